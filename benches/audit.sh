@@ -57,7 +57,7 @@ done
 sql -c "CALL make_people('small', $((entries / 10)))" -c "CALL make_people('large', $entries)" -c 'VACUUM ANALYZE'
 # Each log has an owner of its own, so that an erasure is about one of them.
 for log in small large; do
-    sql -c "CREATE ROLE $log" -c "GRANT USAGE ON SCHEMA community_core TO $log" \
+    sql -c "CREATE ROLE $log" -c "GRANT USAGE ON SCHEMA community_core TO $log" -c "GRANT CREATE ON SCHEMA public TO $log" \
         -c "GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO $log" \
         -c "ALTER TABLE $log OWNER TO $log" -c "SELECT FROM community_core.create_audit_log('$log')"
 done
