@@ -47,6 +47,9 @@ COMMENT ON TABLE sms_messages IS
     'Every text message, once per MessageSid. Bodies are ciphertext under key_version and leave after the retention window; the rest stays.';
 CREATE INDEX sms_messages_user_idx ON sms_messages (user_id);
 CREATE INDEX sms_messages_created_idx ON sms_messages (created_at);
+-- Retention and status() skip the messages whose text is gone already.
+CREATE INDEX sms_messages_with_body_idx ON sms_messages (created_at)
+    WHERE body_ciphertext IS NOT NULL OR body_iv IS NOT NULL OR body_tag IS NOT NULL;
 CREATE INDEX sms_messages_direction_idx ON sms_messages (direction);
 CREATE POLICY sms_messages_select_own ON sms_messages
     FOR SELECT TO authenticated USING (user_id = (SELECT @schema@.current_user_id()));
@@ -82,7 +85,8 @@ COMMENT ON COLUMN sms_outbound_jobs.available_at IS
 CREATE INDEX sms_outbound_jobs_status_idx ON sms_outbound_jobs (status);
 CREATE INDEX sms_outbound_jobs_user_idx ON sms_outbound_jobs (user_id);
 CREATE INDEX sms_outbound_jobs_available_idx ON sms_outbound_jobs (available_at) WHERE status = 'pending';
-CREATE INDEX sms_outbound_jobs_created_idx ON sms_outbound_jobs (created_at);
+CREATE INDEX sms_outbound_jobs_created_idx ON sms_outbound_jobs (created_at)
+    WHERE body_ciphertext IS NOT NULL OR body_iv IS NOT NULL OR body_tag IS NOT NULL;
 
 CREATE TABLE message_events (
     id             uuid        NOT NULL DEFAULT gen_random_uuid(),

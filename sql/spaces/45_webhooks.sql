@@ -139,7 +139,7 @@ COMMENT ON COLUMN webhook_deliveries.available_at IS
 CREATE INDEX webhook_deliveries_webhook_id_idx ON webhook_deliveries (webhook_id, id DESC);
 CREATE INDEX webhook_deliveries_pending_idx ON webhook_deliveries (available_at) WHERE status IN ('pending', 'sending');
 CREATE INDEX webhook_deliveries_payload_idx ON webhook_deliveries USING gin (payload);
-CREATE INDEX webhook_deliveries_created_at_idx ON webhook_deliveries (created_at);
+CREATE INDEX webhook_deliveries_created_at_idx ON webhook_deliveries (created_at) WHERE payload IS NOT NULL;
 CREATE INDEX webhook_deliveries_dead_idx ON webhook_deliveries (created_at) WHERE status = 'dead';
 CREATE POLICY webhook_deliveries_select_owners ON webhook_deliveries
     FOR SELECT TO authenticated USING (webhook_id = ANY (ARRAY(SELECT w.id FROM webhooks w)));

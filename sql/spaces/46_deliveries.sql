@@ -106,5 +106,6 @@ GRANT EXECUTE ON FUNCTION replay_webhook_delivery(uuid) TO authenticated, servic
 
 -- A delivery that was not sent within 30 days becomes dead.
 SELECT community_core.create_retention_policy('webhook_deliveries', 'created_at', '30 days', 'anonymize',
-    '{"payload": "NULL", "status": "CASE WHEN status = ''delivered'' THEN status ELSE ''dead'' END"}')
+    '{"payload": "NULL", "status": "CASE WHEN status = ''delivered'' THEN status ELSE ''dead'' END"}',
+    condition => 'payload IS NOT NULL')
 WHERE NOT community_core.has_retention_policy('webhook_deliveries', 'anonymize_created_at');

@@ -26,7 +26,7 @@ COMMENT ON COLUMN workshop_enrollments.profile_id IS 'NULL once the person is de
 COMMENT ON COLUMN workshop_enrollments.progress IS 'Percent. 100 completes, less takes the completion back.';
 COMMENT ON COLUMN workshop_enrollments.feedback_score IS '1 to 5, from the person alone, once the workshop has begun.';
 CREATE INDEX workshop_enrollments_profile_id_idx ON workshop_enrollments (profile_id, status);
-CREATE INDEX workshop_enrollments_updated_at_idx ON workshop_enrollments (updated_at);
+CREATE INDEX workshop_enrollments_updated_at_idx ON workshop_enrollments (updated_at) WHERE profile_id IS NOT NULL;
 
 CREATE OR REPLACE FUNCTION settle_enrollment() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

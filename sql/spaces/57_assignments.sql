@@ -49,7 +49,7 @@ COMMENT ON COLUMN assignment_submissions.profile_id IS 'NULL 24 months after it 
 COMMENT ON COLUMN assignment_submissions.is_late IS 'True if it came after due_at; set by the database.';
 COMMENT ON COLUMN assignment_submissions.grade IS 'Percent; given by grade_submission.';
 CREATE INDEX assignment_submissions_profile_id_idx ON assignment_submissions (profile_id);
-CREATE INDEX assignment_submissions_submitted_at_idx ON assignment_submissions (submitted_at);
+CREATE INDEX assignment_submissions_submitted_at_idx ON assignment_submissions (submitted_at) WHERE profile_id IS NOT NULL;
 CREATE INDEX assignment_submissions_ungraded_idx ON assignment_submissions (assignment_id, submitted_at)
     WHERE status = 'submitted';
 

@@ -160,11 +160,16 @@ fn treatment(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
         columns.collect::<Vec<_>>().join(", ")
     };
     // Compares the stored bytes: not every type has an operator for equality.
-    let is_undone = format!(
+    let mut is_undone = format!(
         "ROW({})::record OPERATOR(pg_catalog.*<>) ROW({})::record",
         list(&|column, _| format!("t.{column}")),
         list(&|_, sql| sql.clone()),
     );
+    // In this form, a partial index can hold only the rows that are left to empty.
+    if policy.spec.action == "null" {
+        let is_filled = |name: &String| format!("t.{} IS DISTINCT FROM NULL", quote_ident(name));
+        is_undone = Vec::from_iter(columns.keys().map(is_filled)).join(" OR ");
+    }
     let sql = format!(
         "WITH changed AS (UPDATE {name} AS t SET {} FROM {rows} RETURNING {is_undone} AS again)
          SELECT CASE WHEN bool_or(again) THEN NULL ELSE count(*) END FROM changed",
@@ -229,14 +234,9 @@ pub fn apply(
         run("SET CONSTRAINTS ALL IMMEDIATE");
         let cutoff = policy.cutoff(now);
         let outcome = attempt(|| Batch::of(&table, policy, cutoff).apply(size, after));
-        let mut outcome = outcome.unwrap_or_else(|error| {
-            if sql_error_code(&error) == PgSqlErrorCode::ERRCODE_QUERY_CANCELED {
-                error.rethrow();
-            }
-            Outcome {
-                failure: Some(message(&error)),
-                ..Outcome::default()
-            }
+        let mut outcome = outcome.unwrap_or_else(|error| Outcome {
+            failure: Some(message(&error)),
+            ..Outcome::default()
         });
         if outcome.stayed > 0 {
             let reason = outcome
