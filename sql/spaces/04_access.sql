@@ -46,6 +46,11 @@ WHERE m.profile_id = auth.uid() AND (m.status = 'active' OR m.banned_until <= no
 COMMENT ON VIEW own_memberships IS 'The spaces of which the caller is an active member, and as what.';
 GRANT SELECT ON own_memberships TO service_role;
 
+-- The policy of posts asks this first, which spares a member the call of readable_space_ids.
+CREATE OR REPLACE VIEW @private@.joined_spaces AS SELECT m.space_id FROM own_memberships m;
+COMMENT ON VIEW @private@.joined_spaces IS 'The spaces of which the caller is an active member. For policies.';
+GRANT SELECT ON @private@.joined_spaces TO authenticated;
+
 CREATE OR REPLACE FUNCTION readable_space_ids() RETURNS SETOF uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

@@ -61,7 +61,7 @@ CREATE POLICY posts_select_anon ON posts
 CREATE POLICY posts_select_authenticated ON posts
     FOR SELECT TO authenticated
     USING (((state = 'published' OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
-            AND space_id IN (SELECT readable_space_ids())
+            AND (space_id = ANY (ARRAY(TABLE @private@.joined_spaces)) OR space_id IN (SELECT readable_space_ids()))
             AND (author_id = ANY (ARRAY(SELECT b.author_id FROM @private@.shadow_bans b))
                  AND @private@.is_hidden(author_id, space_id)) IS NOT TRUE
             AND (author_id = ANY (ARRAY(SELECT b.blocked_id FROM blocks b))) IS NOT TRUE)
