@@ -34,6 +34,12 @@ mod whole_rows;
 mod tests {
     use pgrx::prelude::*;
 
+    /// The fuzzer asks this. The size of the process would also count freed memory that the allocator has kept.
+    #[pg_extern]
+    fn bytes_in_use() -> i64 {
+        crate::pg::heap::bytes_in_use() as i64
+    }
+
     /// `sessions::cluster` runs this one first: pgrx installs the library before its first test.
     #[pg_test]
     fn the_library_is_installed() {

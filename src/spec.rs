@@ -182,6 +182,8 @@ pub struct Benchmark {
     /// The column with the person's id.
     pub subject: String,
     pub holds: Holds,
+    /// The category of the consent that counts.
+    pub category: String,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub side_tables: Vec<String>,
 }

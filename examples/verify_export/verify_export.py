@@ -126,6 +126,10 @@ class Verifier:
         chain = self.chains.setdefault(seal["chain"], Chain(seal["chain"]))
         sequence, entry = seal["sequence"], seal["entry"]
         own, sealed = bytes.fromhex(seal["hash"]), bytes.fromhex(seal["digest"])
+        if (sequence, own) == (chain.size, chain.hash):
+            # A seal vouches for one row. Without its primary key, a log can hold copies.
+            self.fault(chain.name, None, entry, "unsealed", "the entry was never sealed")
+            return
         if seal["order"] is not None:
             if sha256(seal["order"].encode()) != sealed:
                 self.fault(chain.name, sequence, None, "changed", "the order to erase is not what was sealed")

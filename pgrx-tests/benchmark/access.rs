@@ -143,7 +143,7 @@ mod tests {
              GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO stranger; SET LOCAL ROLE stranger;
              CREATE TABLE bait (id uuid);
              CREATE TRIGGER bait AFTER DELETE ON bait FOR EACH ROW
-                 EXECUTE FUNCTION community_core.benchmark_changed('{\"schema\": \"figures\", \"name\": \"irs_by_stage\", \"subject\": \"id\", \"holds\": \"consent\"}');
+                 EXECUTE FUNCTION community_core.benchmark_changed('{\"schema\": \"figures\", \"name\": \"irs_by_stage\", \"subject\": \"id\", \"holds\": \"group\", \"category\": \"benchmarks\"}');
              INSERT INTO bait VALUES (gen_random_uuid())");
         refused("DELETE FROM bait", "42501");
     }

@@ -16,6 +16,46 @@ mod tests {
     }
 
     #[pg_test]
+    fn the_first_refresh_takes_the_latest_value_and_keeps_odd_dimensions_apart() {
+        run(COMMUNITY);
+        run(
+            r#"SELECT join_in(10 * place::int + n, stage, NULL, 10 * n + place)
+               FROM unnest(ARRAY['NULL', '', '{"a",\}', NULL]) WITH ORDINALITY AS odd (stage, place), generate_series(1, 5) AS n;
+               INSERT INTO scores SELECT id, 100, time FROM people, unnest(ARRAY[NULL, '-infinity', now() - interval '1 day']) AS time;
+               SET LOCAL array_nulls = off"#,
+        );
+        refresh();
+        let averages =
+            "SELECT jsonb_object_agg(stage, average) FROM irs_by_stage WHERE stage IS NOT NULL";
+        assert_eq!(text(averages), r#"{"": 32, "NULL": 31, "{\"a\",\\}": 33}"#);
+    }
+
+    #[pg_test]
+    fn a_change_of_another_consent_hides_nothing() {
+        community(&[50, 60, 70, 80, 90]);
+        run(
+            "INSERT INTO consent_preferences VALUES (person(0), 'directory', true);
+             UPDATE consent_preferences SET enabled = category = 'benchmarks';
+             DELETE FROM consent_preferences WHERE category = 'directory'",
+        );
+        assert_eq!(published(), "seed 5 70 70");
+        run("UPDATE consent_preferences SET category = 'directory' WHERE user_id = person(0)");
+        assert_eq!(published(), "nothing");
+    }
+
+    #[pg_test]
+    fn medians_tell_43050_from_38150_in_a_range_of_200000() {
+        run(COMMUNITY);
+        run("SELECT community_core.create_benchmark('pay',
+                 'SELECT id AS subject, overall_score AS value, created_at AS observed_at, stage FROM profiles JOIN scores ON user_id = id',
+                 '{stage}', minimum => 0, maximum => 200000);
+             SELECT join_in(median + n, median::text, NULL, median + 2000 * n) FROM unnest('{43050, 38150}'::int[]) AS median, generate_series(-5, 5) AS n;
+             SELECT community_core.refresh_benchmark('pay')");
+        let medians = "SELECT string_agg(stage || ' ' || median, ', ' ORDER BY stage) FROM pay";
+        assert_eq!(text(medians), "38150 38000, 43050 44000");
+    }
+
+    #[pg_test]
     fn one_score_of_83_and_four_without_a_score_publish_nothing() {
         community(&[83]);
         run("SELECT join_in(number, 'seed', 'fintech', NULL) FROM generate_series(1, 4) AS number");

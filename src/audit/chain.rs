@@ -24,7 +24,6 @@ pub struct Seal {
     pub written_at: Option<i64>,
     pub digest: Hash,
     pub hash: Hash,
-    pub entry: Option<String>,
     /// The commitments whose values are gone.
     pub erased: Vec<String>,
     pub order: Option<String>,
@@ -44,7 +43,7 @@ pub struct Chain {
     /// The stored hash of the last seal, and the one that it should have.
     hash: Hash,
     expected: Hash,
-    suspects: Vec<Seal>,
+    suspects: Vec<(Seal, Option<String>)>,
     /// Values that are gone, until an order accounts for them.
     erased: BTreeMap<(i64, String), Option<String>>,
     findings: Vec<Finding>,
@@ -63,10 +62,10 @@ impl Chain {
         }
     }
 
-    pub fn take(&mut self, mut seal: Seal) {
+    /// Checks the next seal. `entry` returns the key of its entry, which only a finding needs.
+    pub fn take(&mut self, mut seal: Seal, entry: impl Fn() -> Option<String>) {
         for commitment in std::mem::take(&mut seal.erased) {
-            self.erased
-                .insert((seal.sequence, commitment), seal.entry.clone());
+            self.erased.insert((seal.sequence, commitment), entry());
         }
         if let Some(text) = &seal.order {
             if order_digest(text) == seal.digest {
@@ -94,7 +93,7 @@ impl Chain {
         self.expected = self.link(&before, &seal);
         // A seal that follows from what the one before should be is right: the fault is the other's.
         if follows && seal.hash != self.expected && seal.hash != self.link(&expected, &seal) {
-            self.suspects.push(seal);
+            self.suspects.push((seal, entry()));
         }
     }
 
@@ -110,7 +109,7 @@ impl Chain {
 
     /// Returns what is wrong, when the last seal was taken. `head` is the stored size and hash of the chain.
     pub fn finish(mut self, head: Option<(i64, Hash)>) -> Vec<Finding> {
-        for (place, suspect) in self.suspects.iter().enumerate() {
+        for (place, (suspect, entry)) in self.suspects.iter().enumerate() {
             // The seal before may have been moved away. Comparing each with each is for the few of one tampering.
             let others = self
                 .suspects
@@ -119,11 +118,11 @@ impl Chain {
                 .filter(|(other, _)| *other != place);
             let is_right = others
                 .take(1000)
-                .any(|(_, other)| self.link(&other.hash, suspect) == suspect.hash);
+                .any(|(_, (other, _))| self.link(&other.hash, suspect) == suspect.hash);
             if !is_right {
                 self.findings.push(Finding {
                     sequence: Some(suspect.sequence),
-                    entry: suspect.entry.clone(),
+                    entry: entry.clone(),
                     fault: "broken link",
                     detail: "the seal does not follow from the one before it".to_owned(),
                 });
@@ -183,7 +182,13 @@ impl Chain {
         )
     }
 
-    fn find(&mut self, sequence: i64, entry: Option<String>, fault: &'static str, detail: &str) {
+    pub fn find(
+        &mut self,
+        sequence: i64,
+        entry: Option<String>,
+        fault: &'static str,
+        detail: &str,
+    ) {
         self.findings.push(Finding {
             sequence: Some(sequence),
             entry,

@@ -7,12 +7,11 @@ use super::{protection, seal, unsealed};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
-use crate::pg::statement::each_row;
+use crate::pg::statement::Statement;
 use crate::spec::AuditLog;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;
-use std::collections::HashSet;
 
 pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<String>>) {
     let relation = catalog::open_table(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE);
@@ -279,30 +278,21 @@ pub fn seal_all(log: &Log) -> i64 {
         log.name(),
         without_seal(log)
     );
-    let waiting: HashSet<_> = unsealed::of(log.table)
-        .into_iter()
-        .filter_map(|item| item.entry)
-        .collect();
+    let waiting = unsealed::entries(log.table);
     let mut items = Vec::new();
     let mut count = 0;
     log.as_owner(|| {
         Spi::connect_mut(|client| {
-            let cursor = client.try_open_cursor_mut(unsealed.as_str(), &[]);
-            each_row(
-                cursor.unwrap_or_else(|failure| error::spi(failure)),
-                |row| {
-                    let row = Row::read(log, &row, 1)?;
-                    if waiting.contains(&row.key) {
-                        return Ok(());
-                    }
-                    items.push(seal::item(log, row, &log.spec.erasable));
+            Statement::new(unsealed, &[]).each(client, &[], |row| {
+                let row = Row::read(log, row, 1);
+                if !waiting.contains(&row.key) {
+                    items.push(seal::item(log, row, &log.spec.erasable).into());
                     count += 1;
-                    if items.len() == PORTION {
-                        seal::seal(log, &std::mem::take(&mut items), None);
-                    }
-                    Ok(())
-                },
-            );
+                }
+                if items.len() == PORTION {
+                    seal::seal(log, &std::mem::take(&mut items), None);
+                }
+            });
         });
     });
     seal::seal(log, &items, None);

@@ -3,19 +3,21 @@
 
 use super::chain::{Order, order_digest};
 use super::log::{Log, Row};
-use super::personal::{Secret, digest, erase};
+use super::personal::{Secret, Values, digest, erase};
 use super::seal;
 use super::unsealed::{self, Item};
 use super::verify::table_name;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
-use crate::pg::subtransaction::{attempt, message};
+use crate::pg::record::Record;
+use crate::pg::subtransaction::{attempt, message, sql_error_code};
 use crate::spec;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use pgrx::spi::{self, SpiHeapTupleData};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 /// Erases the person from each of the logs. Returns the logs that had entries about the person, and how many.
 pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
@@ -37,6 +39,7 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
         match result {
             Ok((_, 0)) => (),
             Ok(log) => erased.push(log),
+            Err(failure) if PASSING.contains(&sql_error_code(&failure)) => failure.rethrow(),
             Err(failure) => {
                 let name = table_name(table);
                 warning!(
@@ -48,6 +51,15 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
     }
     erased
 }
+
+/// Errors that the next attempt may not meet. The deletion fails with them, or the person would stay in a sound log.
+const PASSING: [PgSqlErrorCode; 5] = [
+    PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE,
+    PgSqlErrorCode::ERRCODE_T_R_DEADLOCK_DETECTED,
+    PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE,
+    PgSqlErrorCode::ERRCODE_DISK_FULL,
+    PgSqlErrorCode::ERRCODE_OUT_OF_MEMORY,
+];
 
 const ROLE: &str = "SELECT coalesce(nullif(current_setting('role'), 'none'), session_user::text)";
 
@@ -115,13 +127,15 @@ fn erase_sealed(log: &Log, person: &str, role: &str) -> i64 {
 /// Erases the person from the entries that this transaction wrote. Nothing of the person was sealed, so they need no
 /// order.
 pub fn erase_unsealed(log: &Log, person: &str) -> i64 {
-    let mut items: Vec<Item> = unsealed::of(log.table);
-    items.retain(|item| item.names(person));
+    let named = unsealed::of(log.table)
+        .into_iter()
+        .filter(|item| item.names(person));
+    let mut items: Vec<Item> = named.map(Rc::unwrap_or_clone).collect();
     for item in &mut items {
-        let row = erase_entry(log, item.entry.as_deref(), &mut item.secrets, person);
+        let left = erase_entry(log, item.entry.as_deref(), &mut item.secrets, person);
         item.secrets.retain(|secret| secret.salt.is_some());
-        if let Some(row) = row {
-            item.digest = digest(&log.columns, &row.values, &item.secrets);
+        if let Some(values) = left {
+            item.digest = digest(&log.columns, &values, &item.secrets);
         }
     }
     let count = items.len() as i64;
@@ -135,17 +149,22 @@ fn erase_entry(
     entry: Option<&str>,
     secrets: &mut [Secret],
     person: &str,
-) -> Option<Row> {
+) -> Option<Values<'static>> {
     let read = || {
         let keys: Vec<&str> = entry.into_iter().collect();
-        let rows = Spi::connect_mut(|client| {
-            log.by_key
-                .rows(client, &[keys.into()], |row| Row::read(log, &row, 1))
-        });
-        rows.into_iter().next()
+        let mut found = None;
+        let read = |row: &Record| {
+            let values = Row::read(log, row, 1).values.into_iter();
+            found = Some(
+                values
+                    .map(|value| Some(value?.into_owned().into()))
+                    .collect(),
+            );
+        };
+        Spi::connect_mut(|client| log.by_key.each(client, &[keys.into()], read));
+        found
     };
-    let before = read();
-    let values = before.map(|row| row.values).unwrap_or_default();
+    let values = read().unwrap_or_default();
     let changes = erase(&log.columns, &values, secrets, person);
     if changes.is_empty() {
         return None;

@@ -1,10 +1,11 @@
 //! Exports a log as JSON Lines, for review outside the database. Each line contains what was hashed.
 
-use super::hash::to_hex;
+use super::hash::from_bytes;
 use super::log::{Log, Row};
-use super::verify::{fills_of, hash, query, without_seal};
+use super::verify::{fills_of, without_seal};
 use super::{protection, unsealed};
 use crate::pg::catalog;
+use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use serde_json::{Map, Value, json};
@@ -63,28 +64,27 @@ impl Export {
         ];
         self.is_over = true;
         log.as_owner(|| {
-            query(&sql, &arguments, |found| {
+            each_row(&sql, &arguments, |found| {
                 let text = |place| found.get::<String>(place);
                 let json = |text: Option<String>| serde_json::from_str(&text.unwrap_or_default()).unwrap_or(Value::Null);
-                self.place = (text(1)?.unwrap_or_default(), found.get(2)?.unwrap_or_default());
-                let row = Row::read(&log, &found, 9)?;
+                self.place = (found.value(1), found.value(2));
+                let row = Row::read(&log, found, 9);
                 let values = log.columns.iter().zip(&row.values);
                 let values: Map<String, Value> = values
-                    .filter_map(|(column, value)| Some((column.name.clone(), to_hex(value.as_ref()?).into())))
+                    .filter_map(|(column, value)| Some((column.name.clone(), hex::encode(value.as_ref()?).into())))
                     .collect();
                 self.lines.push_back(json!({
                     "chain": self.place.0,
                     "sequence": self.place.1,
-                    "written_at": found.get::<TimestampWithTimeZone>(3)?.map(|time| time.into_inner()),
-                    "digest": to_hex(&hash(&found, 4)?),
-                    "hash": to_hex(&hash(&found, 5)?),
-                    "entry": text(6)?,
+                    "written_at": found.get::<TimestampWithTimeZone>(3).map(|time| time.into_inner()),
+                    "digest": hex::encode(from_bytes(found.bytes(4))),
+                    "hash": hex::encode(from_bytes(found.bytes(5))),
+                    "entry": text(6),
                     "values": (!row.key.is_empty()).then_some(values),
-                    "personal": json(text(7)?),
-                    "order": text(8)?,
+                    "personal": json(text(7)),
+                    "order": text(8),
                 }));
                 self.is_over = false;
-                Ok(())
             });
         });
     }
@@ -109,7 +109,7 @@ fn header(log: &Log) -> Value {
     let fills = log.as_owner(|| fills_of(log));
     let fills = fills
         .into_iter()
-        .map(|(place, value)| json!([log.columns[place].name, to_hex(&value)]));
+        .map(|(place, value)| json!([log.columns[place].name, hex::encode(value)]));
     json!({
         "format": "community_core audit export",
         "version": 1,
@@ -132,16 +132,16 @@ fn heads(log: &Log, only: Option<&str>, since: i64) -> Vec<Value> {
     catalog::rows(&sql, &[only.into(), since.into()], |row| {
         Ok(json!({
             "chain": row.get::<String>(1)?,
-            "head": [json!(row.get::<i64>(2)?), json!(to_hex(&hash(&row, 3)?))],
+            "head": [json!(row.get::<i64>(2)?), json!(hex::encode(from_bytes(row.get(3)?)))],
             "after": since,
-            "hash": to_hex(&hash(&row, 4)?),
+            "hash": hex::encode(from_bytes(row.get(4)?)),
         }))
     })
 }
 
 /// Returns a line for each entry that has no seal.
 fn unsealed_entries(log: &Log, only: Option<&str>) -> Vec<Value> {
-    let waiting = unsealed::of(log.table);
+    let waiting = unsealed::entries(log.table);
     let sql = format!(
         "SELECT {chain}, {key}::text FROM {log} l WHERE ($1::text IS NULL OR {chain} = $1) AND {}",
         without_seal(log),
@@ -150,12 +150,11 @@ fn unsealed_entries(log: &Log, only: Option<&str>) -> Vec<Value> {
         log = log.name(),
     );
     let mut lines = Vec::new();
-    query(&sql, &[only.into()], |row| {
-        let (chain, entry) = (row.get::<String>(1)?, row.get::<String>(2)?);
-        if !waiting.iter().any(|item| item.entry == entry) {
+    each_row(&sql, &[only.into()], |row| {
+        let (chain, entry) = (row.get::<String>(1), row.value::<String>(2));
+        if !waiting.contains(&entry) {
             lines.push(json!({"chain": chain, "unsealed": entry}));
         }
-        Ok(())
     });
     lines
 }

@@ -8,8 +8,10 @@ pub type Hash = [u8; 32];
 /// The hash that the first entry of a chain follows.
 pub const START: Hash = [0; 32];
 
-/// Returns `sha256(array_send(ARRAY[parts]))`.
-pub fn hash_of<'a>(parts: impl ExactSizeIterator<Item = &'a [u8]>) -> Hash {
+/// Returns `sha256(array_send(ARRAY[parts]))`. Each part comes in pieces.
+pub fn hash_of<'a, const PIECES: usize>(
+    parts: impl ExactSizeIterator<Item = [&'a [u8]; PIECES]>,
+) -> Hash {
     const BYTEA: u32 = 17;
     let mut hasher = Sha256::new();
     // Dimensions, no NULLs, the type of the elements, their number, and the first subscript.
@@ -17,8 +19,9 @@ pub fn hash_of<'a>(parts: impl ExactSizeIterator<Item = &'a [u8]>) -> Hash {
         hasher.update(number.to_be_bytes());
     }
     for part in parts {
-        hasher.update((part.len() as u32).to_be_bytes());
-        hasher.update(part);
+        let length: usize = part.iter().map(|piece| piece.len()).sum();
+        hasher.update((length as u32).to_be_bytes());
+        part.iter().for_each(|piece| hasher.update(piece));
     }
     hasher.finalize().into()
 }
@@ -39,17 +42,10 @@ pub fn link(
         written_at.as_ref().map_or(&[], |bytes| bytes),
         digest,
     ];
-    hash_of(parts.into_iter())
+    hash_of(parts.into_iter().map(|part| [part]))
 }
 
-pub fn to_hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
-}
-
-pub fn from_hex(text: &str) -> Option<Vec<u8>> {
-    let digits = |place| text.get(place..place + 2);
-    (0..text.len())
-        .step_by(2)
-        .map(|place| u8::from_str_radix(digits(place)?, 16).ok())
-        .collect()
+/// Returns the zero hash, which matches no entry, unless `bytes` has 32 bytes.
+pub fn from_bytes(bytes: Option<&[u8]>) -> Hash {
+    bytes.unwrap_or_default().try_into().unwrap_or(START)
 }

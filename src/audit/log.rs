@@ -4,14 +4,13 @@ use super::personal::{Column, Kind, Values};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
+use crate::pg::record::Record;
 use crate::pg::side_table;
 use crate::pg::statement::Statement;
 use crate::pg::trigger_cache::{Known, Registry, Remembered};
 use crate::spec::{self, AuditLog};
-use pgrx::pg_sys::{
-    self, BYTEAARRAYOID, BYTEAOID, INT8OID, Oid, TEXTARRAYOID, TEXTOID, TIMESTAMPTZOID,
-};
-use pgrx::spi::{self, SpiHeapTupleData, quote_qualified_identifier};
+use pgrx::pg_sys::{self, BYTEAOID, INT8OID, Oid, TEXTARRAYOID, TEXTOID, TIMESTAMPTZOID};
+use pgrx::spi::quote_qualified_identifier;
 use std::cell::Cell;
 use std::ffi::CStr;
 use std::ops::Deref;
@@ -70,25 +69,25 @@ impl Deref for OpenLog {
 }
 
 /// A row of a log.
-pub struct Row {
+pub struct Row<'a> {
     pub key: String,
     pub chain: String,
-    pub values: Values,
+    pub values: Values<'a>,
 }
 
 /// The triggers of the logs. A log whose own triggers are gone is still known by those on its side tables: these depend on
-/// it, or after a restore are only named after it.
+/// it, or after a restore are only named after it. Its own triggers come first. $1 is a log, or NULL for all.
 const TRIGGERS: &str = "
-SELECT l.oid AS log, t.tgargs, t.tgrelid = l.oid AS is_own
-FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace AND n.nspname = 'community_core'
-JOIN pg_trigger t ON t.tgfoid = p.oid JOIN pg_class c ON c.oid = t.tgrelid
-LEFT JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.deptype)
-                       = ('pg_class'::regclass, c.oid, 'pg_class'::regclass, 'i')
-JOIN pg_class l ON l.relkind = 'r' AND CASE
-    WHEN p.proname <> 'audit_protect' THEN l.oid = c.oid
-    WHEN d.objid IS NOT NULL THEN l.oid = d.refobjid
-    ELSE l.relnamespace = c.relnamespace AND l.relname || '_seal' = c.relname END
-WHERE p.proname IN ('audit_append', 'audit_append_only', 'audit_protect')";
+SELECT l.oid, t.tgargs, pg_has_role(l.relowner, 'USAGE')
+FROM pg_proc p JOIN pg_trigger t ON t.tgfoid = p.oid
+JOIN pg_class l ON l.relkind = 'r' AND l.oid = CASE WHEN p.proname <> 'audit_protect' THEN t.tgrelid ELSE coalesce(
+    (SELECT min(refobjid) FROM pg_depend
+     WHERE (classid, objid, refclassid, deptype) = ('pg_class'::regclass, t.tgrelid, 'pg_class'::regclass, 'i')),
+    (SELECT log.oid FROM pg_class side JOIN pg_class log USING (relnamespace)
+     WHERE side.oid = t.tgrelid AND right(side.relname, 5) = '_seal' AND log.relname = left(side.relname, -5)::name)) END
+WHERE p.proname IN ('audit_append', 'audit_append_only', 'audit_protect')
+  AND p.pronamespace = to_regnamespace('community_core') AND l.oid = coalesce($1, l.oid)
+ORDER BY l.oid, t.tgrelid <> l.oid";
 
 /// Types whose send function depends on OIDs, which differ after a restore, are hashed as text.
 const COLUMNS: &str = "
@@ -104,13 +103,12 @@ LEFT JOIN pg_proc p ON p.oid = t.typsend LEFT JOIN pg_namespace n ON n.oid = p.p
 WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated <> 'v'
 ORDER BY a.attname::text COLLATE \"C\"";
 
-/// Reads the catalog's description of a table. Its own trigger takes precedence over one on a side table.
+/// Reads the catalog's description of a table.
 const DESCRIPTION: &str = "
-SELECT n.nspname::text, c.relname::text, c.relowner, t.tgargs,
+SELECT n.nspname::text, c.relname::text, c.relowner,
        (SELECT a.attname::text FROM pg_index i JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = i.indkey[0]
         WHERE i.indrelid = c.oid AND i.indisprimary AND i.indnkeyatts = 1)
-FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN triggers t ON t.log = c.oid
-WHERE c.oid = $1 ORDER BY t.is_own DESC LIMIT 1";
+FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = $1";
 
 /// The settings on which the text of a value depends.
 pub const TEXT_SETTINGS: [(&CStr, &str); 7] = [
@@ -136,11 +134,13 @@ thread_local! {
 impl Log {
     /// Returns the logs of the database, or those that the current user owns.
     pub fn all(of_everybody: bool) -> Vec<Oid> {
-        let logs = format!(
-            "SELECT DISTINCT log FROM ({TRIGGERS}) t JOIN pg_class c ON c.oid = log
-             WHERE $1 OR pg_has_role(relowner, 'USAGE') ORDER BY log"
-        );
-        catalog::values(&logs, &[of_everybody.into()])
+        let logs = catalog::rows(TRIGGERS, &[None::<Oid>.into()], |row| {
+            let is_own = row.get(3)? == Some(true);
+            Ok(row.get::<Oid>(1)?.filter(|_| of_everybody || is_own))
+        });
+        let mut logs: Vec<Oid> = logs.into_iter().flatten().collect();
+        logs.dedup();
+        logs
     }
 
     /// Returns the log that the table is, or raises 55000.
@@ -162,22 +162,21 @@ impl Log {
     }
 
     fn read(table: Oid) -> Result<Log, String> {
-        let description = format!("WITH triggers AS ({TRIGGERS}) {DESCRIPTION}");
-        let found = catalog::rows(&description, &[table.into()], |row| {
+        let found = catalog::rows(DESCRIPTION, &[table.into()], |row| {
             let text = |place| row.get::<String>(place).map(Option::unwrap_or_default);
             Ok((
                 text(1)?,
                 text(2)?,
                 row.get::<Oid>(3)?,
-                row.get::<Vec<u8>>(4)?,
-                row.get::<String>(5)?,
+                row.get::<String>(4)?,
             ))
         });
-        let Some((schema, relation, owner, arguments, key)) = found.into_iter().next() else {
+        let Some((schema, relation, owner, key)) = found.into_iter().next() else {
             return Err(table.to_u32().to_string());
         };
         let name = quote_qualified_identifier(&schema, &relation);
-        let Some(arguments) = arguments else {
+        let triggers = catalog::rows(TRIGGERS, &[table.into()], |row| row.get::<Vec<u8>>(2));
+        let Some(arguments) = triggers.into_iter().flatten().next() else {
             return Err(name);
         };
         let mut spec: AuditLog = spec::read(
@@ -295,18 +294,19 @@ impl Log {
             format!(
                 "WITH sealed AS (
                      INSERT INTO {seal} (chain, sequence, entry, written_at, digest, hash, personal, erasure)
-                     SELECT $1, $2 + place, entry::{key_type}, $3, digest, hash, personal::jsonb, erasure::json
-                     FROM unnest($4, $5, $6, $7, $8) WITH ORDINALITY
-                          AS e (entry, digest, hash, personal, erasure, place))
-                 UPDATE {head} SET size = $2 + cardinality($5), hash = $9 WHERE chain = $1"
+                     SELECT $1, $2 + place + 1, entry::{key_type}, $3, substr($5, 32 * place + 1, 32),
+                            substr($6, 32 * place + 1, 32), personal::jsonb, erasure::json
+                     FROM (SELECT generate_series(0, cardinality($4) - 1), unnest($4), unnest($7), unnest($8))
+                          AS e (place, entry, personal, erasure))
+                 UPDATE {head} SET size = $2 + cardinality($4), hash = $9 WHERE chain = $1"
             ),
             &[
                 TEXTOID,
                 INT8OID,
                 TIMESTAMPTZOID,
                 TEXTARRAYOID,
-                BYTEAARRAYOID,
-                BYTEAARRAYOID,
+                BYTEAOID,
+                BYTEAOID,
                 TEXTARRAYOID,
                 TEXTARRAYOID,
                 BYTEAOID,
@@ -345,12 +345,12 @@ impl Log {
             .chain_by
             .iter()
             .filter(exists)
-            .map(|name| format!(", coalesce(l.{}::text, '')", quote_ident(name)))
+            .map(|name| format!("coalesce(l.{}::text, '')", quote_ident(name)))
             .collect();
         if values.is_empty() {
             return "''::text".to_owned();
         }
-        format!("concat_ws('/'{})", values.concat())
+        values.join(" || '/' || ")
     }
 
     /// SQL for what [`Row::read`] reads of row `l`.
@@ -363,17 +363,12 @@ impl Log {
         )
     }
 
-    /// SQL for the hash of row `l`, if nothing in it is personal.
-    pub fn digest(&self) -> String {
-        let part = |(column, sent): (&Column, &String)| {
-            let name = super::hash::to_hex(column.name.as_bytes());
-            format!("'\\x{name}00'::bytea || {sent}")
-        };
-        let parts: Vec<String> = self.columns.iter().zip(&self.sent).map(part).collect();
-        format!(
-            "sha256(array_send(array_remove(ARRAY[{}], NULL)))",
-            parts.join(", ")
-        )
+    /// Reads the bytes of each column, which a query has selected from column `first` on.
+    pub fn values<'a>(&self, row: &'a Record, first: usize) -> Values<'a> {
+        let columns = first..first + self.columns.len();
+        columns
+            .map(|column| row.bytes(column).map(Into::into))
+            .collect()
     }
 
     /// Sees to it that the side tables belong to the log's owner and cannot be dropped alone.
@@ -393,14 +388,13 @@ impl Log {
     }
 }
 
-impl Row {
+impl<'a> Row<'a> {
     /// Reads what [`Log::reader`] selects, from column `first` on.
-    pub fn read(log: &Log, row: &SpiHeapTupleData, first: usize) -> spi::Result<Row> {
-        let values = (0..log.columns.len()).map(|place| row.get::<Vec<u8>>(first + 2 + place));
-        Ok(Row {
-            key: row.get(first)?.unwrap_or_default(),
-            chain: row.get(first + 1)?.unwrap_or_default(),
-            values: values.collect::<spi::Result<_>>()?,
-        })
+    pub fn read(log: &Log, row: &'a Record, first: usize) -> Row<'a> {
+        Row {
+            key: row.value(first),
+            chain: row.value(first + 1),
+            values: log.values(row, first + 2),
+        }
     }
 }

@@ -4,7 +4,7 @@
 //! A personal value is a whole column, or a person's id inside a document. The list of erasable columns says whose it
 //! is: a uuid column names a person, and the columns after it belong to that person.
 
-use super::hash::{Hash, from_hex, hash_of, to_hex};
+use super::hash::{Hash, hash_of};
 use crate::pg::claims::uuid;
 use pgrx::Uuid;
 use serde::{Deserialize, Serialize};
@@ -29,7 +29,7 @@ pub struct Column {
 }
 
 /// The bytes that the send function of each column's type writes. NULL is None.
-pub type Values = Vec<Option<Vec<u8>>>;
+pub type Values<'a> = Vec<Option<Cow<'a, [u8]>>>;
 
 /// A personal value of an entry. Before it is erased it has a person and a salt, afterwards the commitment alone.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -52,14 +52,15 @@ impl Secret {
             column: column.to_owned(),
             inside,
             person: Some(person.to_string()),
-            salt: Some(to_hex(uuid::Uuid::new_v4().as_bytes())),
+            salt: Some(hex::encode(uuid::Uuid::new_v4().as_bytes())),
             commitment: None,
         }
     }
 
     /// Reads what the table of seals has.
     pub fn list(text: Option<String>) -> Vec<Secret> {
-        serde_json::from_str(&text.unwrap_or_default()).unwrap_or_default()
+        text.and_then(|text| serde_json::from_str(&text).ok())
+            .unwrap_or_default()
     }
 
     pub fn is_of(&self, person: &str) -> bool {
@@ -68,7 +69,7 @@ impl Secret {
 
     /// Returns sha256(salt || value).
     fn commit(&self, value: &[u8]) -> Hash {
-        let salt = self.salt.as_deref().and_then(from_hex).unwrap_or_default();
+        let salt = hex::decode(self.salt.as_deref().unwrap_or_default()).unwrap_or_default();
         Sha256::new_with_prefix(salt)
             .chain_update(value)
             .finalize()
@@ -78,7 +79,10 @@ impl Secret {
     /// Returns what stands for the person's id in a document.
     fn pseudonym(&self) -> String {
         let person = self.person.as_deref().unwrap_or_default();
-        format!("erased {}", &to_hex(&self.commit(person.as_bytes()))[..32])
+        format!(
+            "erased {}",
+            &hex::encode(self.commit(person.as_bytes()))[..32]
+        )
     }
 }
 
@@ -144,22 +148,26 @@ pub fn secrets(columns: &[Column], values: &Values, erasable: &[String]) -> Vec<
 
 /// Returns the hash of an entry.
 pub fn digest(columns: &[Column], values: &Values, secrets: &[Secret]) -> Hash {
-    let parts = columns.iter().zip(values).filter_map(|(column, value)| {
+    let mut parts: Vec<(&[u8], [u8; 1], Cow<[u8]>)> = Vec::with_capacity(columns.len());
+    parts.extend(columns.iter().zip(values).filter_map(|(column, value)| {
         let mut of_column = secrets.iter().filter(|secret| secret.column == column.name);
         let whole = of_column.find(|secret| !secret.inside);
-        let part = |mark: u8, bytes: &[u8]| [column.name.as_bytes(), &[mark], bytes].concat();
+        let name = column.name.as_bytes();
         let Some(value) = value else {
             let commitment = whole?.commitment.as_deref();
-            return Some(part(1, &from_hex(commitment?)?));
+            return Some((name, [1], hex::decode(commitment?).ok()?.into()));
         };
         let value = hide_ids(column, value, secrets);
         Some(match whole.filter(|secret| secret.salt.is_some()) {
-            Some(secret) => part(1, &secret.commit(&value)),
-            None => part(0, &value),
+            Some(secret) => (name, [1], secret.commit(&value).to_vec().into()),
+            None => (name, [0], value),
         })
-    });
-    let parts: Vec<Vec<u8>> = parts.collect();
-    hash_of(parts.iter().map(Vec::as_slice))
+    }));
+    hash_of(
+        parts
+            .iter()
+            .map(|(name, mark, value)| [name, &mark[..], value]),
+    )
 }
 
 /// Erases what belongs to `person`. Returns the new text of each column that changes.
@@ -185,14 +193,14 @@ pub fn erase(
                 .and_then(|column| Some((&columns[column], values.get_mut(column)?.as_mut()?)));
             let commitment = value.map(|(column, value)| match column.kind {
                 Kind::Document(start) if inside => {
-                    *value = hide(start, value, &secret);
+                    *value = hide(start, value, &secret).into();
                     let text = String::from_utf8_lossy(&value[start..]).into_owned();
                     changes.insert(secret.column.clone(), Some(text));
                     secret.pseudonym()
                 }
                 _ => {
                     changes.insert(secret.column.clone(), None);
-                    to_hex(&secret.commit(&hide_ids(column, value, secrets)))
+                    hex::encode(secret.commit(&hide_ids(column, value, secrets)))
                 }
             });
             secrets[place] = Secret {

@@ -18,6 +18,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap};
 use std::ffi::CStr;
 use std::panic::AssertUnwindSafe;
+use std::rc::Rc;
 
 thread_local! {
     /// The tables that the engine itself is changing.
@@ -84,7 +85,7 @@ fn seal_noted() {
 }
 
 /// Seals the items now. `written_at` is None for entries that no transaction of now wrote.
-pub fn seal(log: &Log, items: &[Item], written_at: Option<TimestampWithTimeZone>) {
+pub fn seal(log: &Log, items: &[Rc<Item>], written_at: Option<TimestampWithTimeZone>) {
     let work = || {
         Spi::connect_mut(|client| {
             if let ([item], Some(time)) = (items, written_at)
@@ -107,12 +108,8 @@ pub fn seal(log: &Log, items: &[Item], written_at: Option<TimestampWithTimeZone>
     });
 }
 
-/// The planner takes the table of heads for small and would read it from end to end, with the dead row of each commit. It
-/// would also plan anew for each list of chains.
-const PLANNING: [(&CStr, &str); 2] = [
-    (c"enable_seqscan", "off"),
-    (c"plan_cache_mode", "force_generic_plan"),
-];
+/// The planner takes the table of heads for small and would read it from end to end, with the dead row of each commit.
+const PLANNING: [(&CStr, &str); 1] = [(c"enable_seqscan", "off")];
 
 /// Seals an item with one statement, in which PostgreSQL computes the hash. Returns false if the chain has no head yet.
 fn seal_one(log: &Log, client: &mut SpiClient, item: &Item, time: TimestampWithTimeZone) -> bool {
@@ -130,7 +127,7 @@ fn seal_one(log: &Log, client: &mut SpiClient, item: &Item, time: TimestampWithT
 fn seal_many(
     log: &Log,
     client: &mut SpiClient,
-    items: &[Item],
+    items: &[Rc<Item>],
     written_at: Option<TimestampWithTimeZone>,
 ) {
     /// Seals are stored in portions, which bounds the memory for them.
@@ -167,15 +164,11 @@ fn heads(log: &Log, client: &mut SpiClient, chains: &[&str]) -> HashMap<String, 
 }
 
 fn lock(log: &Log, client: &mut SpiClient, chains: &[&str]) -> HashMap<String, Head> {
-    let heads = log.heads.rows(client, &[chains.to_vec().into()], |row| {
-        let hash = row.get::<Vec<u8>>(3)?.unwrap_or_default();
-        let head = (
-            row.get(2)?.unwrap_or_default(),
-            hash.try_into().unwrap_or(hash::START),
-        );
-        Ok((row.get::<String>(1)?.unwrap_or_default(), head))
+    let mut heads = HashMap::new();
+    log.heads.each(client, &[chains.to_vec().into()], |row| {
+        heads.insert(row.value(1), (row.value(2), hash::from_bytes(row.bytes(3))));
     });
-    heads.into_iter().collect()
+    heads
 }
 
 /// Stores the next seals of a chain. Returns its new head.
@@ -192,10 +185,10 @@ fn store(
     let hashes = items.iter().map(|item| {
         size += 1;
         hash = hash::link(&hash, chain, size, microseconds, &item.digest);
-        hash.to_vec()
+        hash
     });
-    let hashes: Vec<Vec<u8>> = hashes.collect();
-    let digests: Vec<Vec<u8>> = items.iter().map(|item| item.digest.to_vec()).collect();
+    let hashes: Vec<u8> = hashes.flatten().collect();
+    let digests: Vec<u8> = items.iter().flat_map(|item| item.digest).collect();
     let texts = |text: fn(&Item) -> Option<String>| -> Vec<Option<String>> {
         items.iter().map(|item| text(item)).collect()
     };
@@ -203,7 +196,7 @@ fn store(
         chain.into(),
         before.0.into(),
         written_at.into(),
-        texts(|item| item.entry.clone()).into(),
+        Vec::from_iter(items.iter().map(|item| item.entry.as_deref())).into(),
         digests.into(),
         hashes.into(),
         texts(Item::secrets_text).into(),

@@ -23,8 +23,7 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     with_transition_tables(trigger, |client| {
         log.as_owner(|| {
             log.inserted.each(client, &[], |row| {
-                items.push(seal::item(&log, Row::read(&log, &row, 1)?, erasable));
-                Ok(())
+                items.push(seal::item(&log, Row::read(&log, row, 1), erasable));
             });
         });
     });

@@ -8,8 +8,10 @@ use super::personal::Secret;
 use crate::pg::transaction;
 use crate::spec;
 use pgrx::pg_sys::{Oid, TransactionId};
+use rustc_hash::FxHashMap;
 use std::cell::RefCell;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
+use std::rc::Rc;
 
 #[derive(Clone)]
 pub struct Item {
@@ -37,7 +39,7 @@ impl Item {
 #[derive(Default)]
 struct Noted {
     transaction: Option<TransactionId>,
-    items: Vec<(TransactionId, Item)>,
+    items: Vec<(TransactionId, Rc<Item>)>,
     /// People who were erased in this transaction. Entries that follow may still name them.
     erased: Vec<(TransactionId, String)>,
 }
@@ -58,7 +60,9 @@ pub fn note(items: impl IntoIterator<Item = Item>, erased: Option<&str>) -> bool
                 ..Noted::default()
             };
         }
-        noted.items.extend(items.into_iter().map(|item| (by, item)));
+        noted
+            .items
+            .extend(items.into_iter().map(|item| (by, item.into())));
         noted
             .erased
             .extend(erased.map(|person| (by, person.to_owned())));
@@ -78,10 +82,10 @@ pub fn logs() -> BTreeSet<u32> {
 }
 
 /// Returns the items of a log that still have to be sealed, in their order.
-pub fn of(log: Oid) -> Vec<Item> {
+pub fn of(log: Oid) -> Vec<Rc<Item>> {
     read(|noted| {
-        let mut items: Vec<Item> = Vec::new();
-        let mut places: HashMap<&str, usize> = HashMap::new();
+        let mut items: Vec<Rc<Item>> = Vec::new();
+        let mut places: FxHashMap<&str, usize> = FxHashMap::default();
         for (_, item) in standing(&noted.items).filter(|(_, item)| item.log == log) {
             let place = item
                 .entry
@@ -94,6 +98,14 @@ pub fn of(log: Oid) -> Vec<Item> {
         }
         items
     })
+}
+
+/// Returns the keys of the log's entries that wait for their seals.
+pub fn entries(log: Oid) -> BTreeSet<String> {
+    of(log)
+        .iter()
+        .filter_map(|item| item.entry.clone())
+        .collect()
 }
 
 pub fn erased() -> BTreeSet<String> {
@@ -111,8 +123,10 @@ pub fn clear() {
 
 /// Leaves out what was rolled back.
 fn standing<T>(all: &[(TransactionId, T)]) -> impl Iterator<Item = &(TransactionId, T)> {
-    all.iter()
-        .filter(|(by, _)| !transaction::is_rolled_back(*by))
+    let by_subtransaction = all.chunk_by(|a, b| a.0 == b.0);
+    by_subtransaction
+        .filter(|notes| !transaction::is_rolled_back(notes[0].0))
+        .flatten()
 }
 
 /// Reads the notes of the running transaction; one that was rolled back may have left others.

@@ -1,23 +1,21 @@
-//! Verifies a log: its protection, its entries against their seals, and its seals against each other. Each part is one
-//! query with one snapshot, so commits of other sessions cause no false faults.
+//! Verifies a log: its protection, its entries against their seals, and its seals against each other. All queries share
+//! one snapshot, so commits of other sessions cause no false faults.
 
 use super::chain::{Chain, Finding, Seal};
-use super::hash::{Hash, START, from_hex, to_hex};
-use super::log::{Log, Row};
+use super::hash::{Hash, from_bytes};
+use super::log::Log;
 use super::personal::{Secret, digest};
 use super::{protection, unsealed};
-use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::statement::each_row;
 use crate::pg::subtransaction::{attempt, message};
-use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
-use pgrx::spi::{self, SpiHeapTupleData};
+use pgrx::spi::SpiHeapTupleData;
+use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
-use std::cell::OnceCell;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 
 pub struct Fault {
     pub log: String,
@@ -92,11 +90,11 @@ fn verify_log(table: Oid, chain: Option<&str>, marks: &[Mark]) -> Vec<Fault> {
             .map(|detail| fault(&log, None, None, None, "protection", detail))
             .collect();
         log.as_owner(|| {
-            if !log.spec.erasable.is_empty() || !is_intact(&log, chain) {
-                faults.extend(entries(&log, chain));
-                faults.extend(missing(&log, chain));
-            }
-            faults.extend(links(&log, chain));
+            let mut matched = Matched::default();
+            faults.extend(with_settings(&IN_PARALLEL, || {
+                entries(&log, chain, &mut matched)
+            }));
+            faults.extend(links(&log, chain, &mut matched));
             faults.extend(broken(&log, marks));
         });
         faults.sort_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
@@ -142,38 +140,27 @@ fn fault(
     }
 }
 
-/// Runs a query that reads, and passes each row to `read`.
-pub fn query(
-    sql: &str,
-    arguments: &[DatumWithOid],
-    read: impl FnMut(SpiHeapTupleData) -> spi::Result<()>,
-) {
-    Spi::connect(|client| {
-        let cursor = client.try_open_cursor(sql, arguments);
-        each_row(cursor.unwrap_or_else(|failure| error::spi(failure)), read);
-    });
-}
+/// Parallel workers turn the values into bytes, which costs more than the planner expects, while this backend hashes.
+const IN_PARALLEL: [(&std::ffi::CStr, &str); 3] = [
+    (c"parallel_tuple_cost", "0"),
+    (c"work_mem", "64MB"),
+    (c"jit", "off"),
+];
 
-/// Checks whether each entry is what was sealed, and none is gone. PostgreSQL does it alone and in parallel, which takes a
-/// log without personal values.
-fn is_intact(log: &Log, only: Option<&str>) -> bool {
-    // OFFSET 0 has the wide rows hashed before the join.
-    let sql = format!(
-        "SELECT count(*) = (SELECT count(entry) FROM {seal} WHERE $1::text IS NULL OR chain = $1)
-             AND coalesce(bool_and(coalesce(s.digest = l.digest, false) AND coalesce(s.written_at = ALL (times), true)), true)
-         FROM (SELECT {key} AS key, {chain} AS chain, {digest} AS digest, ARRAY[{times}]::timestamptz[] AS times
-               FROM {log} l OFFSET 0) l LEFT JOIN {seal} s ON s.entry = l.key
-         WHERE $1::text IS NULL OR coalesce(s.chain, l.chain) = $1",
-        seal = log.seal,
-        key = log.key(),
-        chain = log.chain(),
-        digest = log.digest(),
-        times = times(log).join(", "),
-        log = log.name(),
-    );
-    with_settings(&[(c"work_mem", "64MB")], || {
-        catalog::values::<bool>(&sql, &[only.into()]) == [true]
-    })
+/// The seals whose entry was found: for each chain, a bit for each sequence number.
+#[derive(Default)]
+struct Matched(FxHashMap<Vec<u8>, FxHashMap<i64, u64>>);
+
+impl Matched {
+    /// Marks a seal. Returns false if it was marked already.
+    fn insert(&mut self, chain: &[u8], sequence: i64) -> bool {
+        let words = self.0.entry(chain.to_owned()).or_default();
+        let (word, bit) = (
+            words.entry(sequence >> 6).or_default(),
+            1 << (sequence & 63),
+        );
+        std::mem::replace(word, *word | bit) & bit == 0
+    }
 }
 
 /// SQL for the columns of row `l` that hold the time at which the transaction began.
@@ -186,65 +173,60 @@ fn times(log: &Log) -> Vec<String> {
 }
 
 /// Compares each entry with its seal.
-fn entries(log: &Log, only: Option<&str>) -> Vec<Fault> {
-    let invented = format!(
-        "NOT coalesce(s.written_at = ALL (ARRAY[{}]::timestamptz[]), true)",
-        times(log).join(", ")
-    );
+fn entries(log: &Log, only: Option<&str>, matched: &mut Matched) -> Vec<Fault> {
+    let is_invented = times(log)
+        .into_iter()
+        .map(|time| format!(" OR s.written_at <> {time}"));
     // Reads the children of the log too: their rows have no seals.
-    let rows = format!(
-        "FROM {} l LEFT JOIN {} s ON s.entry = {}
-         WHERE ($1::text IS NULL OR coalesce(s.chain, {}) = $1)
-           AND (s.personal IS NOT NULL OR s.digest IS DISTINCT FROM {} OR {invented})",
-        log.name(),
-        log.seal,
-        log.key(),
-        log.chain(),
-        log.digest(),
-    );
-    let waiting = unsealed::of(log.table).into_iter();
-    let waiting: HashSet<String> = waiting.filter_map(|item| item.entry).collect();
-    let fills = OnceCell::new();
-    let mut faults = Vec::new();
     let sql = format!(
-        "SELECT s.chain, s.sequence, s.digest, s.personal::text, {invented}, {} {rows}",
-        log.reader()
+        "SELECT coalesce(s.chain, {chain}), s.sequence, s.digest, s.personal::text, false{is_invented}, {key}, {values}
+         FROM {log} l LEFT JOIN {seal} s ON s.entry = {key} AND l.tableoid = $2
+         WHERE $1::text IS NULL OR coalesce(s.chain, {chain}) = $1",
+        is_invented = is_invented.collect::<String>(),
+        values = log.sent.join(", "),
+        log = log.name(),
+        seal = log.seal,
+        key = log.key(),
+        chain = log.chain(),
     );
-    query(&sql, &[only.into()], |found| {
-        let mut row = Row::read(log, &found, 6)?;
-        let sequence = found.get::<i64>(2)?;
-        if sequence.is_none() && waiting.contains(&row.key) {
-            return Ok(());
-        }
-        let secrets = Secret::list(found.get::<String>(4)?);
-        let sealed = hash(&found, 3)?;
-        let mut is_right = digest(&log.columns, &row.values, &secrets) == sealed;
+    let waiting = unsealed::entries(log.table);
+    let fills = fills_of(log);
+    let mut faults = Vec::new();
+    each_row(&sql, &[only.into(), log.table.into()], |found| {
+        let mut values = log.values(found, 7);
+        let chain = found.bytes(1).unwrap_or_default();
+        // A seal vouches for one row. Without its primary key, a log can hold copies.
+        let sequence = found
+            .get(2)
+            .filter(|sequence| matched.insert(chain, *sequence));
+        let secrets = Secret::list(found.get(4));
+        let sealed = from_bytes(found.bytes(3));
+        let mut is_right = digest(&log.columns, &values, &secrets) == sealed;
         // A column that was added later has the value that it was added with, or the entry says what it never said.
-        for (place, fill) in fills.get_or_init(|| fills_of(log)) {
-            if !is_right && row.values[*place].as_ref() == Some(fill) {
-                row.values[*place] = None;
-                is_right = digest(&log.columns, &row.values, &secrets) == sealed;
+        for (place, fill) in &fills {
+            if !is_right && values[*place].as_deref() == Some(fill) {
+                values[*place] = None;
+                is_right = digest(&log.columns, &values, &secrets) == sealed;
             }
         }
-        let (name, detail) = match (sequence, found.get::<bool>(5)?) {
+        let (name, detail) = match (sequence, found.get::<bool>(5)) {
+            (None, _) if found.text(6).is_some_and(|key| waiting.contains(&key)) => return,
             (None, _) => ("unsealed", "the entry was never sealed"),
             _ if !is_right => ("changed", "the entry is not what was sealed"),
             (_, Some(true)) => (
                 "invented time",
                 "the entry has another time than that at which it was written",
             ),
-            _ => return Ok(()),
+            _ => return,
         };
-        let chain = found.get::<String>(1)?.unwrap_or(row.chain);
         faults.push(fault(
             log,
-            Some(chain),
+            found.get(1),
             sequence,
-            Some(row.key),
+            found.text(6),
             name,
             detail,
         ));
-        Ok(())
     });
     faults
 }
@@ -282,46 +264,21 @@ ORDER BY attnum DESC";
 
 /// SQL for the rows `l` that have no seal.
 pub fn without_seal(log: &Log) -> String {
-    let (seal, key) = (&log.seal, log.key());
-    format!("NOT EXISTS (SELECT FROM {seal} s WHERE s.entry = {key})")
+    let (seal, key, table) = (&log.seal, log.key(), log.table.to_u32());
+    format!("NOT EXISTS (SELECT FROM {seal} s WHERE s.entry = {key} AND l.tableoid = {table})")
 }
 
-/// Finds the seals whose entry is gone.
-fn missing(log: &Log, only: Option<&str>) -> Vec<Fault> {
-    let sql = format!(
-        "SELECT s.chain, s.sequence, s.entry::text FROM {} s
-         WHERE s.entry IS NOT NULL AND ($1::text IS NULL OR s.chain = $1)
-           AND NOT EXISTS (SELECT FROM ONLY {} l WHERE {} = s.entry)",
-        log.seal,
-        log.name(),
-        log.key(),
-    );
-    catalog::rows(&sql, &[only.into()], |row| {
-        let (chain, sequence, entry) = (row.get(1)?, row.get(2)?, row.get(3)?);
-        Ok(fault(
-            log,
-            chain,
-            sequence,
-            entry,
-            "missing",
-            "the entry is gone",
-        ))
-    })
-}
-
-pub fn hash(row: &SpiHeapTupleData, place: usize) -> spi::Result<Hash> {
-    let bytes = row.get::<Vec<u8>>(place)?.unwrap_or_default();
-    Ok(bytes.try_into().unwrap_or(START))
-}
-
-/// Follows each chain from seal to seal.
-fn links(log: &Log, only: Option<&str>) -> Vec<Fault> {
+/// Follows each chain from seal to seal, and finds the seals whose entry is gone.
+fn links(log: &Log, only: Option<&str>, matched: &mut Matched) -> Vec<Fault> {
     let heads = format!(
         "SELECT chain, size, hash FROM {} WHERE $1::text IS NULL OR chain = $1",
         log.head
     );
     let heads = catalog::rows(&heads, &[only.into()], |row| {
-        let head = (row.get::<i64>(2)?.unwrap_or_default(), hash(&row, 3)?);
+        let head = (
+            row.get::<i64>(2)?.unwrap_or_default(),
+            from_bytes(row.get(3)?),
+        );
         Ok((row.get::<String>(1)?.unwrap_or_default(), head))
     });
     let mut heads: BTreeMap<String, (i64, Hash)> = heads.into_iter().collect();
@@ -339,33 +296,32 @@ fn links(log: &Log, only: Option<&str>) -> Vec<Fault> {
         }));
     };
     let seals = format!(
-        "SELECT chain, sequence, written_at, digest, hash, entry::text,
-                CASE WHEN personal @? '$[*].commitment' THEN personal::text END, erasure::text
+        "SELECT chain, sequence, written_at, digest, hash, entry,
+                CASE WHEN personal @? '$[*].commitment' THEN personal::text END, erasure::text, entry IS NOT NULL
          FROM {} WHERE $1::text IS NULL OR chain = $1 ORDER BY chain, sequence",
         log.seal,
     );
     let mut current: Option<Chain> = None;
-    query(&seals, &[only.into()], |row| {
-        let name = row.get::<String>(1)?.unwrap_or_default();
-        if let Some(chain) = current.take_if(|chain| chain.name != name) {
+    each_row(&seals, &[only.into()], |row| {
+        let (name, sequence): (_, i64) = (row.bytes(1).unwrap_or_default(), row.value(2));
+        if let Some(chain) = current.take_if(|chain| chain.name.as_bytes() != name) {
             let head = heads.remove(&chain.name);
             finish(chain, head);
         }
-        current.get_or_insert_with(|| Chain::new(name)).take(Seal {
-            sequence: row.get(2)?.unwrap_or_default(),
-            written_at: row
-                .get::<TimestampWithTimeZone>(3)?
-                .map(|time| time.into_inner()),
-            digest: hash(&row, 4)?,
-            hash: hash(&row, 5)?,
-            entry: row.get(6)?,
-            erased: Secret::list(row.get(7)?)
-                .into_iter()
-                .filter_map(|secret| secret.commitment)
-                .collect(),
-            order: row.get(8)?,
-        });
-        Ok(())
+        let chain = current.get_or_insert_with(|| Chain::new(row.value(1)));
+        if row.value(9) && matched.insert(name, sequence) {
+            chain.find(sequence, row.text(6), "missing", "the entry is gone");
+        }
+        let secrets = Secret::list(row.get(7)).into_iter();
+        let seal = Seal {
+            sequence,
+            written_at: row.get(3).map(TimestampWithTimeZone::into_inner),
+            digest: from_bytes(row.bytes(4)),
+            hash: from_bytes(row.bytes(5)),
+            erased: secrets.filter_map(|secret| secret.commitment).collect(),
+            order: row.get(8),
+        };
+        chain.take(seal, || row.text(6));
     });
     if let Some(chain) = current {
         let head = heads.remove(&chain.name);
@@ -402,7 +358,7 @@ fn ends(log: &Log) -> Vec<Mark> {
                 log: log.name(),
                 chain: row.get(1)?.unwrap_or_default(),
                 size: row.get(2)?.unwrap_or_default(),
-                hash: to_hex(&hash(&row, 3)?),
+                hash: hex::encode(from_bytes(row.get(3)?)),
             })
         })
     })
@@ -416,7 +372,7 @@ fn broken(log: &Log, marks: &[Mark]) -> Vec<Fault> {
     );
     let broken = marks.iter().filter(|mark| {
         let place = [mark.chain.as_str().into(), mark.size.into()];
-        catalog::values::<Vec<u8>>(&sql, &place).first() != from_hex(&mark.hash).as_ref()
+        catalog::values::<Vec<u8>>(&sql, &place).first() != hex::decode(&mark.hash).ok().as_ref()
     });
     broken
         .map(|mark| {

@@ -144,37 +144,3 @@ fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
     let window = window(values.len() as i64, people.fraction?, people.k as i64)?;
     Some(mean(&values[window.start as usize..window.end as usize]))
 }
-
-extension_sql! {
-    r#"
-CREATE AGGREGATE k_anonymous_count(subject uuid, k integer) (
-    SFUNC = k_anonymous_count_step, STYPE = internal, FINALFUNC = k_anonymous_count_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_count(uuid, integer) IS 'Number of different people. subject: the person; k: the fewest people, at least community_core.min_k. NULL below k people. Ignores rows without a subject. Immutable, parallel safe. Errors: 22004 k is NULL, 22023 k below community_core.min_k. Example: SELECT stage, community_core.k_anonymous_count(id, 5) FROM profiles GROUP BY stage';
-CREATE AGGREGATE k_anonymous_avg(subject uuid, value numeric, k integer) (
-    SFUNC = k_anonymous_avg_step, STYPE = internal, FINALFUNC = k_anonymous_avg_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_avg(uuid, numeric, integer) IS 'Average of one value per person, the largest. subject: the person; value: any number; k: the fewest people, at least community_core.min_k. NULL below k people with a value. Immutable, parallel safe. Errors: 22004 k is NULL, 22023 k below community_core.min_k. Example: SELECT community_core.k_anonymous_avg(user_id, score, 5) FROM scores';
-CREATE AGGREGATE k_anonymous_avg(subject uuid, value numeric, k integer, observed_at timestamptz) (
-    SFUNC = k_anonymous_avg_latest_step, STYPE = internal, FINALFUNC = k_anonymous_avg_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_avg(uuid, numeric, integer, timestamptz) IS 'Average of one value per person, the latest by observed_at. Otherwise as k_anonymous_avg(subject, value, k). Example: SELECT community_core.k_anonymous_avg(user_id, score, 5, created_at) FROM scores';
-CREATE AGGREGATE k_anonymous_percentile(subject uuid, value numeric, fraction double precision, k integer) (
-    SFUNC = k_anonymous_percentile_step, STYPE = internal, FINALFUNC = k_anonymous_percentile_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer) IS 'Mean of the k values around a percentile, of one value per person, the largest. subject: the person; value: any number; fraction: 0 to 1, the same in every row, 0.5 is the median; k: the fewest people, at least community_core.min_k. NULL below k people with a value, or beyond the percentile. Immutable, parallel safe. Errors: 22004 fraction or k is NULL, 22023 wrong fraction or k. Example: SELECT community_core.k_anonymous_percentile(user_id, score, 0.5, 5) FROM scores';
-CREATE AGGREGATE k_anonymous_percentile(subject uuid, value numeric, fraction double precision, k integer, observed_at timestamptz) (
-    SFUNC = k_anonymous_percentile_latest_step, STYPE = internal, FINALFUNC = k_anonymous_percentile_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer, timestamptz) IS 'Percentile of the latest value per person by observed_at. Otherwise as k_anonymous_percentile(subject, value, fraction, k). Example: SELECT community_core.k_anonymous_percentile(user_id, score, 0.5, 5, created_at) FROM scores';
-COMMENT ON FUNCTION k_anonymous_count_step(internal, uuid, integer) IS 'Of the aggregate k_anonymous_count.';
-COMMENT ON FUNCTION k_anonymous_avg_step(internal, uuid, numeric, integer) IS 'Of the aggregate k_anonymous_avg.';
-COMMENT ON FUNCTION k_anonymous_avg_latest_step(internal, uuid, numeric, integer, timestamptz) IS 'Of the aggregate k_anonymous_avg.';
-COMMENT ON FUNCTION k_anonymous_percentile_step(internal, uuid, numeric, double precision, integer) IS 'Of the aggregate k_anonymous_percentile.';
-COMMENT ON FUNCTION k_anonymous_percentile_latest_step(internal, uuid, numeric, double precision, integer, timestamptz) IS 'Of the aggregate k_anonymous_percentile.';
-COMMENT ON FUNCTION k_anonymous_count_result(internal) IS 'Of the aggregate k_anonymous_count.';
-COMMENT ON FUNCTION k_anonymous_avg_result(internal) IS 'Of the aggregate k_anonymous_avg.';
-COMMENT ON FUNCTION k_anonymous_percentile_result(internal) IS 'Of the aggregate k_anonymous_percentile.';
-"#,
-    name = "k_anonymous_aggregates",
-    requires = [
-        k_anonymous_count_step, k_anonymous_avg_step, k_anonymous_avg_latest_step, k_anonymous_percentile_step,
-        k_anonymous_percentile_latest_step, k_anonymous_count_result, k_anonymous_avg_result,
-        k_anonymous_percentile_result
-    ],
-}

@@ -2,13 +2,12 @@
 
 use super::figures;
 use super::name::{Name, SOURCE, TABLES, with_settings};
-use super::triggers::{self, Watched, run};
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use super::triggers::{self, Watched};
+use crate::pg::catalog::{self, quote_ident, quote_literal, run};
 use crate::pg::context::as_role_restricted;
 use crate::pg::side_table;
 use crate::spec::Holds;
 use crate::{error, settings};
-use pgrx::pg_sys;
 use pgrx::prelude::*;
 use std::collections::BTreeMap;
 
@@ -62,7 +61,7 @@ pub fn create(definition: &Definition) {
         let source = || name.oid(SOURCE).and_then(view_text);
         let former = source();
         // The author's search path applies to the source and to nothing else.
-        create_source(definition, &name, &tables[0].table);
+        create_source(definition, &name, &tables[0].table, types[2]);
         let is_new = source() != former;
         with_settings(|| {
             keep_private(&name);
@@ -74,12 +73,13 @@ pub fn create(definition: &Definition) {
                 // People may have withdrawn while a trigger was missing.
                 run(&name.sql("INSERT INTO <withdrawn> VALUES (NULL)"));
             }
-            create_view(&name, &definition.dimensions, &types);
+            create_view(&name, &definition.dimensions, &types[3..]);
         });
     });
     if name.schema == *home {
-        let parts = TABLES.iter().filter_map(|part| name.oid(part));
-        parts.for_each(|part| side_table::bind(part, consent));
+        for part in name.tables() {
+            side_table::bind(part, consent);
+        }
     }
 }
 
@@ -111,12 +111,10 @@ fn check(definition: &Definition) {
     }
 }
 
+/// Finds a table along the caller's search path.
 fn find_table(name: &str) -> Option<pg_sys::Oid> {
-    Spi::get_one_with_args(
-        "SELECT pg_catalog.to_regclass($1)::pg_catalog.oid",
-        &[name.into()],
-    )
-    .unwrap_or_else(|failure| error::spi(failure))
+    let find = "SELECT pg_catalog.to_regclass($1)::pg_catalog.oid";
+    Spi::get_one_with_args(find, &[name.into()]).unwrap_or_else(|failure| error::spi(failure))
 }
 
 /// Returns the consent table and the tables that `watch` names.
@@ -136,17 +134,9 @@ fn watched(definition: &Definition, consent: pg_sys::Oid) -> Vec<Watched> {
             error::raise(error::benchmark::other_owner(&names[0], &names[1]));
         }
         let found = catalog::column(&table, subject).type_oid;
-        if found != pg_sys::UUIDOID {
-            raise_wrong_type(
-                &catalog::qualified_name(&table),
-                subject,
-                found,
-                pg_sys::UUIDOID,
-            );
-        }
-        let columns = table.tuple_desc();
-        let mut columns = columns.iter().map(|column| column.name().to_owned());
-        let holds = match columns.any(|column| definition.dimensions.contains(&column)) {
+        require_type(name, subject, found, pg_sys::UUIDOID);
+        let mut dimensions = definition.dimensions.iter();
+        let holds = match dimensions.any(|column| catalog::has_column(&table, column)) {
             true => Holds::Group,
             false => Holds::Value,
         };
@@ -155,50 +145,39 @@ fn watched(definition: &Definition, consent: pg_sys::Oid) -> Vec<Watched> {
     tables
 }
 
-fn raise_wrong_type(table: &str, column: &str, found: pg_sys::Oid, wanted: pg_sys::Oid) -> ! {
-    let [found, wanted] = [found, wanted].map(|oid| catalog::type_name(oid, -1));
-    error::raise(error::benchmark::wrong_type(table, column, &found, &wanted))
+fn require_type(table: &str, column: &str, found: pg_sys::Oid, wanted: pg_sys::Oid) {
+    if found != wanted {
+        let [found, wanted] = [found, wanted].map(|oid| catalog::type_name(oid, -1));
+        error::raise(error::benchmark::wrong_type(table, column, &found, &wanted));
+    }
 }
 
-/// Checks the columns of the source, and returns the types of the dimensions.
+/// Checks the columns of the source, and returns their types: subject, time, value, then the dimensions.
 fn source_types(definition: &Definition, name: &Name) -> Vec<pg_sys::Oid> {
     let fixed = ["subject", "observed_at", "value"].into_iter();
-    let columns: Vec<String> = fixed
-        .chain(definition.dimensions.iter().map(String::as_str))
-        .map(quote_ident)
-        .collect();
-    let statement = format!(
-        "SELECT {} FROM (\n{}\n) AS source LIMIT 0",
-        columns.join(", "),
-        text(definition)
-    );
-    let mut types = Spi::connect(|client| {
+    let dimensions = definition.dimensions.iter().map(String::as_str);
+    let columns: Vec<String> = fixed.chain(dimensions).map(quote_ident).collect();
+    let (list, source) = (columns.join(", "), definition.source);
+    let statement = format!("SELECT {list} FROM (\n{source}\n) AS source LIMIT 0");
+    let types = Spi::connect(|client| {
         let rows = client.select(&statement, None, &[])?;
         let types = (1..=columns.len()).map(|column| Ok(rows.column_type_oid(column)?.value()));
         types.collect::<pgrx::spi::Result<Vec<pg_sys::Oid>>>()
     })
     .unwrap_or_else(|failure| error::spi(failure));
-    let mut wanted = vec![pg_sys::UUIDOID, pg_sys::TIMESTAMPTZOID];
+    let source = format!("the source of benchmark {}", name.view());
+    require_type(&source, "subject", types[0], pg_sys::UUIDOID);
+    require_type(&source, "observed_at", types[1], pg_sys::TIMESTAMPTZOID);
     let is_number = "SELECT typcategory = 'N' FROM pg_type WHERE oid = $1";
     if catalog::values::<bool>(is_number, &[types[2].into()]) != [true] {
-        wanted.push(pg_sys::NUMERICOID);
+        require_type(&source, "value", types[2], pg_sys::NUMERICOID);
     }
-    for (place, wanted) in wanted.into_iter().enumerate() {
-        if types[place] != wanted {
-            let source = format!("the source of benchmark {}", name.view());
-            raise_wrong_type(&source, &columns[place], types[place], wanted);
-        }
-    }
-    types.split_off(3)
-}
-
-fn text<'a>(definition: &Definition<'a>) -> &'a str {
-    definition.source.trim().trim_end_matches(';')
+    types
 }
 
 /// Creates `<name>_source`, the values of people who consent. A view, so that PostgreSQL resolves every name and
 /// operator once, follows renames and dumps it.
-fn create_source(definition: &Definition, name: &Name, consent: &str) {
+fn create_source(definition: &Definition, name: &Name, consent: &str, value_type: pg_sys::Oid) {
     let dimensions = definition.dimensions.iter().map(|dimension| {
         // A longer text could break an index, and with it every refresh.
         format!(
@@ -213,27 +192,29 @@ fn create_source(definition: &Definition, name: &Name, consent: &str) {
         ),
         None => format!("pg_catalog.to_char({value}, '9.9EEEE')::pg_catalog.float8"),
     };
-    // Compared as numeric: a number that is too large for float8 is no value, not an error. The planner believes that
-    // few values lie between two bounds; CASE keeps it from looking up each person alone.
-    run(&format!(
+    // A numeric that is too large for float8 is no value, not an error. Integers compare faster as float8.
+    let is_integer = [pg_sys::INT2OID, pg_sys::INT4OID].contains(&value_type);
+    let number = if is_integer { "float8" } else { "numeric" };
+    // The planner believes that few values lie between two bounds; CASE keeps it from looking up each person alone.
+    Spi::run(&format!(
         "CREATE OR REPLACE VIEW {view} AS
          SELECT source.subject, {value} AS value, {bucket} AS bucket, source.observed_at,
                 ARRAY[{dimensions}]::pg_catalog.text[] AS dimensions
          FROM (\n{source}\n) AS source
          WHERE source.subject IS NOT NULL
-           AND CASE WHEN source.value::pg_catalog.numeric OPERATOR(pg_catalog.>=) '{minimum}'::pg_catalog.numeric
-                     AND source.value::pg_catalog.numeric OPERATOR(pg_catalog.<=) '{maximum}'::pg_catalog.numeric
+           AND CASE WHEN source.value::pg_catalog.{number} OPERATOR(pg_catalog.>=) '{minimum}'::pg_catalog.{number}
+                     AND source.value::pg_catalog.{number} OPERATOR(pg_catalog.<=) '{maximum}'::pg_catalog.{number}
                     THEN true ELSE false END
            AND EXISTS (SELECT FROM {consent} AS consent
                        WHERE consent.user_id OPERATOR(pg_catalog.=) source.subject
                          AND consent.category OPERATOR(pg_catalog.=) {category} AND consent.enabled)",
         dimensions = dimensions.collect::<Vec<String>>().join(", "),
-        source = text(definition),
+        source = definition.source,
         minimum = definition.minimum.unwrap_or(-1e30),
         maximum = definition.maximum.unwrap_or(1e30),
         category = quote_literal(definition.category),
         view = name.sql("<source>"),
-    ));
+    )).unwrap_or_else(|failure| error::spi(failure));
 }
 
 fn view_text(view: pg_sys::Oid) -> Option<String> {
@@ -242,11 +223,7 @@ fn view_text(view: pg_sys::Oid) -> Option<String> {
 
 /// Takes back what default privileges grant, and keeps everybody but the owner out by row security, too.
 fn keep_private(name: &Name) {
-    let parts: Vec<pg_sys::Oid> = TABLES
-        .iter()
-        .chain([&SOURCE])
-        .filter_map(|part| name.oid(part))
-        .collect();
+    let parts = Vec::from_iter(name.tables().chain(name.oid(SOURCE)));
     let statements: Vec<String> = catalog::values(
         "SELECT format('REVOKE ALL ON %s FROM %s', c.oid::regclass,
                        CASE acl.grantee WHEN 0 THEN 'PUBLIC' ELSE acl.grantee::regrole::text END)
@@ -284,17 +261,11 @@ fn define(definition: &Definition, name: &Name) {
 /// Creates the view that is read. It calls a function, so that neither EXPLAIN nor a condition of a reader's own sees
 /// the tables, and so that it goes when the extension goes.
 fn create_view(name: &Name, dimensions: &[String], types: &[pg_sys::Oid]) {
-    let columns = dimensions
-        .iter()
-        .zip(types)
-        .map(|(dimension, column_type)| {
-            let column_type = catalog::type_name(*column_type, -1);
-            format!(
-                "(dimensions ->> {})::{column_type} AS {}, ",
-                quote_literal(dimension),
-                quote_ident(dimension)
-            )
-        });
+    let columns = dimensions.iter().zip(types).map(|(name, type_oid)| {
+        let (key, column) = (quote_literal(name), quote_ident(name));
+        let column_type = catalog::type_name(*type_oid, -1);
+        format!("(dimensions ->> {key})::{column_type} AS {column}, ")
+    });
     run(&format!(
         "CREATE OR REPLACE VIEW {view} AS
          SELECT {}contributors, average, median, p25, p75, p90, released_at FROM community_core.benchmark({})",
@@ -308,16 +279,10 @@ fn create_view(name: &Name, dimensions: &[String], types: &[pg_sys::Oid]) {
 pub fn drop(name: &str) {
     let name = Name::find(name);
     catalog::require_owner(&name.definition());
-    TABLES
-        .iter()
-        .filter_map(|part| name.oid(part))
-        .for_each(side_table::release);
+    name.tables().for_each(side_table::release);
     name.as_owner(|| {
         triggers::drop_all(&name, |_| true);
-        run(&format!("DROP VIEW IF EXISTS {}", name.view()));
-        let tables = TABLES.map(|part| format!("<{part}>")).join(", ");
-        run(&name.sql(&format!(
-            "DROP VIEW IF EXISTS <source>; DROP TABLE {tables}"
-        )));
+        run(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
+        run(&name.sql(&format!("DROP TABLE <{}>", TABLES.join(">, <"))));
     });
 }

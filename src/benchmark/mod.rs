@@ -5,8 +5,8 @@
 //! that were readable within 30 days involves all k people of the youngest block in it.
 //!
 //! [`create`] makes the tables and views of a benchmark, and [`triggers`] its triggers. The triggers run [`report`], which
-//! reports changed people to the next refresh, and hides the blocks of people who withdrew. [`refresh`] retires and forms
-//! blocks. [`read`] adds them up.
+//! reports changed people to the next refresh, and hides the blocks of people who withdrew. [`refresh`] retires blocks and
+//! has [`deal`] form new ones. [`read`] adds them up.
 
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
@@ -15,6 +15,7 @@ use pgrx::{AllocatedByPostgres, AnyNumeric, JsonB};
 
 mod aggregate;
 mod create;
+mod deal;
 mod figures;
 mod name;
 mod read;
@@ -47,7 +48,6 @@ mod triggers;
 ///     dimensions => '{stage}', watch => '{"founders.scores": "user_id"}', minimum => 0, maximum => 100);
 /// ```
 #[pg_extern(volatile, parallel_unsafe)]
-#[allow(clippy::too_many_arguments)]
 fn create_benchmark(
     name: Option<&str>,
     source: Option<&str>,
@@ -68,7 +68,7 @@ fn create_benchmark(
     });
     create::create(&create::Definition {
         name: required(name, "name"),
-        source: required(source, "source"),
+        source: required(source, "source").trim().trim_end_matches(';'),
         dimensions: required(dimensions, "dimensions").0,
         category: required(consent_category, "consent_category"),
         k,
@@ -94,7 +94,6 @@ fn refresh_benchmark(name: &str, full: default!(bool, false)) -> bool {
 
 /// Returns the published groups.
 #[pg_extern(stable, parallel_restricted)]
-#[allow(clippy::type_complexity)]
 fn benchmark(
     name: &str,
 ) -> TableIterator<
@@ -130,7 +129,6 @@ fn benchmark(
 
 /// Returns the benchmarks that the caller may read.
 #[pg_extern(stable, parallel_restricted)]
-#[allow(clippy::type_complexity)]
 fn benchmarks() -> TableIterator<
     'static,
     (
@@ -146,7 +144,6 @@ fn benchmarks() -> TableIterator<
 
 /// Returns for each group whether it is published, and why not.
 #[pg_extern(stable, parallel_restricted)]
-#[allow(clippy::type_complexity)]
 fn benchmark_coverage(
     name: &str,
 ) -> TableIterator<
@@ -179,20 +176,12 @@ fn benchmark_changed<'a>(
     Ok(trigger.new())
 }
 
-extension_sql! {
-    r#"
-COMMENT ON FUNCTION create_benchmark(text, text, text[], text, integer, regclass, jsonb, double precision, double precision, integer) IS 'Creates a benchmark, or repairs the one of that name. name: name or schema.name, at most 40 bytes; source: a SELECT of subject uuid, value (a number), observed_at timestamptz and a column per dimension, of which the latest value per subject counts; dimensions: up to 4 columns; consent_category: in the consent table; k: the fewest people of a figure, at least community_core.min_k; consent: a table with user_id uuid, category text, enabled boolean; watch: {"table": "column with the person''s id"} for the tables of the source; minimum, maximum: range of the value, figures are rounded to 1 % of it; band: contributors are rounded down to a multiple of it, by default of k. Volatile. Errors: 22004, 22023, 42501 not the owner, 42703, 42804, 42P01, 42710 exists with another definition. Example: SELECT community_core.create_benchmark(''founders.irs'', ''SELECT user_id AS subject, score AS value, created_at AS observed_at, stage FROM founders.scores'', dimensions => ''{stage}'', watch => ''{"founders.scores": "user_id"}'', minimum => 0, maximum => 100)';
-COMMENT ON FUNCTION drop_benchmark(text) IS 'Drops a benchmark with its triggers, views and tables. name: name or schema.name. Forgets who was published in the last 30 days. Volatile. Errors: 42P01 no such benchmark, 42501 not its owner, 2BP01 a view reads it. Example: SELECT community_core.drop_benchmark(''founders.irs'')';
-COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS 'Brings a benchmark up to date with the changes since the last refresh. name: name or schema.name; full: read the whole source again. Returns false, with a notice, while another session refreshes it. Volatile. Errors: 42P01 no such benchmark, 42501 not its owner. Example: SELECT community_core.refresh_benchmark(''founders.irs'')';
-COMMENT ON FUNCTION benchmark(text) IS 'Returns the published groups of a benchmark. name: name or schema.name. dimensions: values of the group, none for everybody; contributors: rounded down; average, median, p25, p75, p90: rounded, a quantile is NULL if fewer than k people lie beyond it. The block of a person who withdraws is hidden in the same transaction. Stable. Errors: 42P01 no such benchmark, 42501 without SELECT on its view. Example: SELECT * FROM community_core.benchmark(''founders.irs'')';
-COMMENT ON FUNCTION benchmarks() IS 'Returns the benchmarks whose view the caller may SELECT: name, k, consent_category, dimensions, refreshed_at. Stable. Example: SELECT name, refreshed_at FROM community_core.benchmarks()';
-COMMENT ON FUNCTION benchmark_coverage(text) IS 'Returns for each group of a benchmark why it is not published. name: name or schema.name. reason: NULL if it is published, else too few people, or people rest; back_on: the day from which on enough have rested; people, published: consenting people and those in the figures, for the owner only. Others see no group with fewer than k people. Stable. Errors: 42P01 no such benchmark, 42501 without SELECT on its view. Example: SELECT dimensions, reason FROM community_core.benchmark_coverage(''founders.irs'')';
-COMMENT ON FUNCTION benchmark_position(text) IS 'Returns the place of the caller (claim sub of the request) in each published group that the caller belongs to, those with the most dimensions first: top quarter, upper half, lower half or bottom quarter. name: name or schema.name. No row for a caller without consent or value. Stable. Errors: 42P01 no such benchmark, 42501 without SELECT on its view. Example: SELECT position FROM community_core.benchmark_position(''founders.irs'')';
-COMMENT ON FUNCTION benchmark_changed() IS 'Trigger of create_benchmark. Errors: 39P01 invalid arguments.';
-"#,
+extension_sql_file! {
+    "../../sql/extension/benchmarks.sql",
     name = "benchmark_comments",
     requires = [
-        create_benchmark, drop_benchmark, refresh_benchmark, benchmark, benchmarks, benchmark_coverage,
-        benchmark_position, benchmark_changed
+        create_benchmark, drop_benchmark, refresh_benchmark, benchmark, benchmarks, benchmark_coverage, benchmark_position,
+        benchmark_changed, k_anonymous_count_step, k_anonymous_avg_step, k_anonymous_avg_latest_step, k_anonymous_percentile_step,
+        k_anonymous_percentile_latest_step, k_anonymous_count_result, k_anonymous_avg_result, k_anonymous_percentile_result
     ],
 }

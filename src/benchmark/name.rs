@@ -1,9 +1,10 @@
 //! The name of a benchmark, and the names of its tables and view.
 
 use crate::pg::catalog::{self, quote_ident};
+use crate::pg::{record::Record, statement::each_row};
 use crate::{error, pg};
 use pgrx::prelude::*;
-use pgrx::{PgRelation, pg_sys};
+use pgrx::{PgRelation, datum::DatumWithOid};
 
 /// The longest name made from it is `benchmark_<name>_<event>`, which must have at most 63 bytes.
 const LONGEST: usize = 40;
@@ -19,6 +20,13 @@ pub const TABLES: [&str; 7] = [
     "withdrawn",
 ];
 pub const SOURCE: &str = "source";
+
+/// The fewest people of a figure.
+const K: &str = "greatest(k, current_setting('community_core.min_k')::bigint)";
+/// People whose figures were published rest this long before they enter a new block.
+const MEMORY: &str = "interval '30 days'";
+/// The person in the table `memory`.
+const HASH: &str = "md5((SELECT salt FROM <benchmark>)::text || subject::text)::uuid";
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Name {
@@ -59,23 +67,34 @@ impl Name {
     }
 
     /// Replaces each `<part>` of a statement by the benchmark's relation of that name, for example `<people>` by
-    /// `founders.irs_people`, and `<k>` by the fewest people of a figure.
+    /// `founders.irs_people`, and the other words in angle brackets by their expressions.
     pub fn sql(&self, statement: &str) -> String {
         let schema = quote_ident(&self.schema);
-        let statement = statement.replace(
-            "<k>",
-            "greatest(k, current_setting('community_core.min_k')::bigint)",
-        );
+        let statement = statement.replace("<changed>", "($1 IS NULL OR subject = ANY ($1))");
+        let statement = statement.replace("<k>", K).replace("<hash>", HASH);
+        let statement = statement.replace("<memory_of>", MEMORY);
+        let statement = statement.replace("<view>", &self.view());
         TABLES.iter().chain([&SOURCE]).fold(statement, |sql, part| {
             let relation = quote_ident(&format!("{}_{part}", self.table));
             sql.replace(&format!("<{part}>"), &format!("{schema}.{relation}"))
         })
     }
 
+    /// Runs a statement about the benchmark's tables, and returns what `read` makes of each row.
+    pub fn rows<T>(&self, sql: &str, with: &[DatumWithOid], read: impl Fn(&Record) -> T) -> Vec<T> {
+        let mut rows = Vec::new();
+        each_row(&self.sql(sql), with, |row| rows.push(read(row)));
+        rows
+    }
+
     /// The OID of a part; "" is the view.
     pub fn oid(&self, part: &str) -> Option<pg_sys::Oid> {
         let underscore = if part.is_empty() { "" } else { "_" };
         catalog::find(&self.schema, &format!("{}{underscore}{part}", self.table))
+    }
+
+    pub fn tables(&self) -> impl Iterator<Item = pg_sys::Oid> {
+        TABLES.iter().filter_map(|part| self.oid(part))
     }
 
     /// The table with the definition. Its owner is the role that the benchmark acts as.
@@ -97,20 +116,22 @@ pub fn with_settings<T>(work: impl FnOnce() -> T) -> T {
     pg::context::with_settings(&SETTINGS, work)
 }
 
-/// Compiling takes longer than a refresh.
-const SETTINGS: [(&std::ffi::CStr, &str); 7] = [
+const SETTINGS: [(&std::ffi::CStr, &str); 9] = [
     pg::context::SAFE_SEARCH_PATH,
     (c"TimeZone", "UTC"),
     (c"DateStyle", "ISO"),
     (c"IntervalStyle", "iso_8601"),
     (c"bytea_output", "hex"),
     (c"extra_float_digits", "1"),
+    (c"array_nulls", "on"),
+    // Compiling takes longer than a refresh, and rows from parallel workers cost less than the planner believes.
     (c"jit", "off"),
+    (c"parallel_tuple_cost", "0"),
 ];
 
 fn search_path() -> Vec<String> {
     let schemas = "SELECT pg_catalog.current_schemas(false)::pg_catalog.text[]";
-    Spi::connect(|client| client.select(schemas, None, &[])?.first().get_one())
-        .unwrap_or_else(|failure| error::spi(failure))
-        .unwrap_or_default()
+    let mut path = Vec::new();
+    each_row(schemas, &[], |row| path = row.value(1));
+    path
 }

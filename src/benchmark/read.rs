@@ -2,15 +2,13 @@
 
 use super::figures::{Histogram, Rules, round};
 use super::name::Name;
-use super::refresh::MEMORY;
 use super::triggers;
 use crate::error;
-use crate::pg::catalog::{self, rows};
-use crate::pg::claims;
+use crate::pg::{catalog, claims, record::Record, statement::each_row};
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::{cmp::Reverse, iter::zip};
 
 /// The value of each dimension, or None where it can be any.
 type Label = Vec<Option<String>>;
@@ -68,31 +66,21 @@ WHERE subject = $1 AND NOT EXISTS (SELECT FROM <withdrawn> AS withdrawn WHERE wi
 
 impl Benchmark {
     fn sql(&self, statement: &str) -> String {
-        let statement = statement.replace("<hidden>", HIDDEN);
-        self.name.sql(&statement.replace("<memory_of>", MEMORY))
+        self.name.sql(&statement.replace("<hidden>", HIDDEN))
     }
 
     /// Returns what the blocks of each group add up to. Every group is the sum of whole blocks.
     fn groups(&self) -> BTreeMap<Label, Sum> {
-        let parts = rows(&self.sql(BLOCKS), &[], |row| {
-            let buckets: Vec<f64> = row.get(2)?.unwrap_or_default();
-            let counts: Vec<i64> = row.get(3)?.unwrap_or_default();
-            let sum = Sum {
-                bins: buckets.into_iter().zip(counts).collect(),
-                total: row.get(4)?.unwrap_or_default(),
-                released_at: row.get(5)?,
-            };
-            Ok((row.get(1)?.unwrap_or_default(), sum))
-        });
         let mut groups: BTreeMap<Label, Sum> = BTreeMap::new();
-        for (label, part) in parts {
-            for group in groups_of(&label) {
+        each_row(&self.sql(BLOCKS), &[], |row| {
+            let bins = Vec::from_iter(zip(row.value::<Vec<f64>>(2), row.value::<Vec<i64>>(3)));
+            for group in groups_of(&row.value(1)) {
                 let sum = groups.entry(group).or_default();
-                sum.bins.extend_from_slice(&part.bins);
-                sum.total += part.total.clone();
-                sum.released_at = sum.released_at.max(part.released_at);
+                sum.bins.extend_from_slice(&bins);
+                sum.total += row.value::<AnyNumeric>(4);
+                sum.released_at = sum.released_at.max(row.get(5));
             }
-        }
+        });
         groups
     }
 
@@ -144,17 +132,15 @@ fn as_reader<T>(name: &str, work: impl FnOnce(Benchmark) -> T) -> T {
         error::raise(error::benchmark::may_not_read(&name.view()));
     }
     name.as_owner(|| {
-        let definition = name.sql("SELECT dimensions, <k>, band::bigint, step FROM <benchmark>");
-        let benchmark = rows(&definition, &[], |row| {
-            Ok(Benchmark {
-                name: name.clone(),
-                dimensions: row.get(1)?.unwrap_or_default(),
-                rules: Rules {
-                    k: row.get(2)?.unwrap_or_default(),
-                    band: row.get(3)?.unwrap_or(1),
-                    step: row.get(4)?,
-                },
-            })
+        let definition = "SELECT dimensions, <k>, band::bigint, step FROM <benchmark>";
+        let benchmark = name.rows(definition, &[], |row| Benchmark {
+            name: name.clone(),
+            dimensions: row.value(1),
+            rules: Rules {
+                k: row.value(2),
+                band: row.value(3),
+                step: row.get(4),
+            },
         });
         let missing = || error::raise(error::benchmark::no_such_benchmark(&name.view()));
         work(benchmark.into_iter().next().unwrap_or_else(missing))
@@ -172,9 +158,8 @@ pub fn groups(name: &str) -> (Benchmark, Vec<Figures>) {
 /// value, so that trying out values tells nothing more.
 pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
     as_reader(name, |benchmark| {
-        let person = rows(&benchmark.sql(PERSON), &[claims::user().into()], |row| {
-            Ok((row.get::<Label>(1)?, row.get::<f64>(2)?))
-        });
+        let read = |row: &Record| (row.get::<Label>(1), row.get::<f64>(2));
+        let person = benchmark.name.rows(PERSON, &[claims::user().into()], read);
         let Some((Some(label), Some(value))) = person.into_iter().next() else {
             return Vec::new();
         };
@@ -220,24 +205,16 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
     as_reader(name, |benchmark| {
         let k = benchmark.rules.k;
         let mut groups: BTreeMap<Label, Group> = BTreeMap::new();
-        let counted = rows(&benchmark.sql(PEOPLE), &[], |row| {
-            Ok((
-                row.get::<Label>(1)?,
-                row.get::<i64>(2)?,
-                row.get(3)?,
-                row.get::<i64>(4)?,
-            ))
-        });
-        for (label, people, day, waiting) in counted {
-            for group in groups_of(&label.unwrap_or_default()) {
+        each_row(&benchmark.sql(PEOPLE), &[], |row| {
+            for group in groups_of(&row.value(1)) {
                 let group = groups.entry(group).or_default();
-                group.people += people.unwrap_or_default();
+                group.people += row.value::<i64>(2);
                 if group.waiting < k {
-                    group.back_on = day;
+                    group.back_on = row.get(3);
                 }
-                group.waiting += waiting.unwrap_or_default();
+                group.waiting += row.value::<i64>(4);
             }
-        }
+        });
         let is_owner = catalog::is_owner(&benchmark.name.definition(), caller);
         let figures = benchmark.groups();
         groups.retain(|_, group| is_owner || group.people >= k);
@@ -279,18 +256,9 @@ pub fn benchmarks() -> Vec<Listed> {
         })
         .collect();
     let listed = names.iter().flat_map(|name| {
-        let statement = name.sql("SELECT <k>, category, dimensions, refreshed_at FROM <benchmark>");
-        name.as_owner(|| {
-            rows(&statement, &[], |row| {
-                Ok((
-                    name.view(),
-                    row.get(1)?.unwrap_or_default(),
-                    row.get(2)?.unwrap_or_default(),
-                    row.get(3)?.unwrap_or_default(),
-                    row.get(4)?,
-                ))
-            })
-        })
+        let statement = "SELECT <k>, category, dimensions, refreshed_at FROM <benchmark>";
+        let read = |r: &Record| (name.view(), r.value(1), r.value(2), r.value(3), r.get(4));
+        name.as_owner(|| name.rows(statement, &[], read))
     });
     listed.collect()
 }

@@ -1,19 +1,21 @@
 //! Refreshes a benchmark: looks up the people who changed, retires and renews blocks, and puts people who have rested
 //! into new blocks.
 
+use super::deal::{self, Person};
 use super::name::Name;
-use super::report;
-use super::statements as sql;
-use crate::error;
-use crate::pg::catalog;
+use super::{report, statements as sql};
+use crate::pg::record::Record;
+use crate::pg::statement::each_row;
+use crate::pg::{catalog, transaction};
 use pgrx::datum::{DatumWithOid, Uuid};
 use pgrx::prelude::*;
+use rustc_hash::FxHashMap;
 
-/// People whose figures were published rest this long before they enter a new block.
-pub const MEMORY: &str = "interval '30 days'";
+/// The text of an array of dimensions, and the most blocks that it may get.
+type Label = (Option<String>, Option<i64>);
 
-struct Refresh {
-    name: Name,
+struct Refresh<'a> {
+    name: &'a Name,
     /// The fewest people of a block. Of two people each would know the other's value.
     k: i64,
     dimensions: i32,
@@ -35,41 +37,30 @@ pub fn refresh(name: &str, full: bool) -> bool {
     })
 }
 
-impl Refresh {
-    fn begin(name: &Name) -> Option<Refresh> {
-        let refreshes = rows(&name.sql(sql::LOCK), &[], |row| {
-            Ok(Refresh {
-                name: name.clone(),
-                k: row.get(1)?.unwrap_or_default(),
-                dimensions: row.get(2)?.unwrap_or_default(),
-                is_watched: row.get(3)? == Some(true),
-                is_bounded: row.get(4)? == Some(true),
-            })
-        });
-        refreshes.into_iter().next()
+impl Refresh<'_> {
+    fn begin(name: &Name) -> Option<Refresh<'_>> {
+        // With a transaction id, each statement may write and sees what the one before wrote.
+        transaction::current();
+        let read = |row: &Record| Refresh {
+            name,
+            k: row.value(1),
+            dimensions: row.value(2),
+            is_watched: row.value(3),
+            is_bounded: row.value(4),
+        };
+        name.rows(sql::LOCK, &[], read).pop()
     }
 
     fn run(self, full: bool) {
         report::enqueue_noted();
-        let taken = rows(&self.sql(sql::TAKE), &[], |row| {
-            Ok((row.get::<Vec<Uuid>>(1)?, row.get::<Vec<Uuid>>(2)?))
-        });
-        let (changed, withdrawn) = taken.into_iter().next().unwrap_or_default();
+        let lists = |row: &Record| [1, 2].map(|column| row.get::<Vec<Uuid>>(column));
+        let [changed, withdrawn] = self.name.rows(sql::TAKE, &[], lists).remove(0);
         let changed = changed.filter(|_| self.is_watched && !full);
-        let changed = || DatumWithOid::from(changed.clone());
-
-        self.execute(sql::READ, &[changed()]);
-        self.execute(sql::REMEMBER, &[changed()]);
-        let broken = self.execute(sql::BROKEN, &[changed(), withdrawn.into(), self.k.into()]);
-        self.publish(&broken, -1);
-        self.execute(sql::RETIRE, &[broken.into()]);
-        self.execute(sql::FORGET, &[changed()]);
-
-        let outdated = self.execute(sql::OUTDATED, &[changed(), self.k.into()]);
-        self.publish(&outdated, -1);
-        self.execute(sql::RENEW, &[outdated.clone().into()]);
-        self.publish(&outdated, 1);
-
+        if self.name.rows(sql::IS_EMPTY, &[], |row| row.value(1))[0] && changed.is_none() {
+            self.deal(sql::FROM_SOURCE, self.k);
+        } else {
+            self.follow(changed, withdrawn);
+        }
         // People whose values are too much alike get more company.
         let mut size = self.k;
         while self.deal(sql::BY_COMBINATION, size).1 {
@@ -79,53 +70,129 @@ impl Refresh {
         self.execute(sql::FINISH, &[]);
     }
 
-    fn publish(&self, blocks: &[i32], times: i64) {
+    /// Looks up the changed people, and retires or renews their blocks. None is everybody.
+    fn follow(&self, changed: Option<Vec<Uuid>>, withdrawn: Option<Vec<Uuid>>) {
+        let changed = || DatumWithOid::from(changed.clone());
+
+        self.execute(sql::READ, &[changed()]);
+        self.execute(sql::REMEMBER, &[changed()]);
+        let broken = self.execute(sql::BROKEN, &[changed(), withdrawn.into(), self.k.into()]);
+        self.change(sql::RETIRE, broken);
+        self.execute(sql::FORGET, &[changed()]);
+
+        let fit = |row: &Record| {
+            let [buckets, values] = [2, 3].map(|column| row.value::<Vec<f64>>(column));
+            row.get(1).filter(|_| self.is_fit(&buckets, &values))
+        };
+        let outdated = self
+            .name
+            .rows(sql::OUTDATED, &[changed(), self.k.into()], fit);
+        self.change(sql::RENEW, outdated.into_iter().flatten().collect());
+    }
+
+    fn is_fit(&self, buckets: &[f64], values: &[f64]) -> bool {
+        deal::is_diverse(buckets) && (self.is_bounded || deal::is_balanced(values))
+    }
+
+    /// Runs a statement about blocks. Takes them out of the histograms before, and puts those that are left back in.
+    fn change(&self, statement: &str, blocks: Vec<i32>) {
         if !blocks.is_empty() {
-            self.execute(sql::PUBLISH, &[blocks.to_vec().into(), times.into()]);
+            self.execute(sql::PUBLISH, &[blocks.clone().into(), (-1_i64).into()]);
+            self.execute(statement, &[blocks.clone().into()]);
+            self.execute(sql::PUBLISH, &[blocks.into(), 1_i64.into()]);
         }
     }
 
-    /// Returns whether blocks were formed, and whether any label had enough people for one.
+    /// Deals the candidates to blocks of `size` people or more. Returns whether blocks were formed, and whether any label
+    /// had enough people for one.
     fn deal(&self, candidates: &str, size: i64) -> (bool, bool) {
-        let statement = self.sql(&sql::DEAL.replace("<candidates>", candidates));
-        let dealt = rows(&statement, &[size.into()], |row| {
-            Ok((row.get(1)?, row.get(2)?))
+        let read = |row: &Record| (row.value::<i32>(1), row.value::<f64>(2).to_bits());
+        let (before, seed) = self.name.rows(sql::LAST_BLOCK, &[], read)[0];
+        let (labels, mut people) = self.candidates(candidates, size);
+        deal::shuffle(&mut people, seed);
+        let (mut last, mut is_enough) = (before, false);
+        for people in people.chunk_by_mut(|a, b| a.label == b.label) {
+            is_enough |= people.len() as i64 >= size;
+            self.form(&labels[people[0].label as usize], people, size, &mut last);
+        }
+        if candidates == sql::FROM_SOURCE {
+            // The primary key takes rows fastest in its own order.
+            deal::keep_latest(&mut people);
+            let arguments = [
+                array(&labels, |label| label.0.clone()),
+                array(&people, |one| one.label),
+                array(&people, |one| one.subject),
+                array(&people, |one| one.value),
+                array(&people, |one| one.bucket),
+                array(&people, |one| one.block),
+            ];
+            self.execute(sql::ENTER, &arguments);
+        } else if last > before {
+            let formed = Vec::from_iter(before + 1..=last);
+            self.execute(sql::PLACE, &[formed.clone().into()]);
+            self.execute(sql::PUBLISH, &[formed.into(), 1_i64.into()]);
+        }
+        (last > before, is_enough)
+    }
+
+    /// Stores the blocks of one label that are fit to be published. They get the numbers after `last`.
+    fn form(&self, (label, limit): &Label, people: &mut [Person], size: i64, last: &mut i32) {
+        let buckets = Vec::from_iter(people.iter().map(|one| one.bucket));
+        let values = Vec::from_iter(people.iter().map(|one| one.value));
+        let mut blocks = Vec::from_iter(deal::split(people.len(), size as usize, *limit));
+        blocks.retain(|block| self.is_fit(&buckets[block.clone()], &values[block.clone()]));
+        for block in &blocks {
+            *last += 1;
+            block.clone().for_each(|i| people[i].block = Some(*last));
+        }
+        if !blocks.is_empty() {
+            let arguments = [
+                label.clone().into(),
+                array(people, |one| one.subject),
+                buckets.into(),
+                array(&blocks, |block| people[block.start].block),
+                array(&blocks, |block| values[block.clone()].iter().sum::<f64>()),
+                array(&blocks, |block| block.start as i32 + 1),
+                array(&blocks, |block| block.end as i32),
+            ];
+            self.execute(sql::FORM, &arguments);
+        }
+    }
+
+    /// Returns the labels of the candidates, and the latest value of each candidate.
+    fn candidates(&self, query: &str, size: i64) -> (Vec<Label>, Vec<Person>) {
+        let (mut labels, mut places, mut people) = (Vec::new(), FxHashMap::default(), Vec::new());
+        each_row(&self.name.sql(query), &[size.into()], |row| {
+            let label = row.bytes(5).unwrap_or_default();
+            if !places.contains_key(label) {
+                places.insert(label.to_vec(), labels.len() as i32);
+                labels.push((row.text(5), row.get(6)));
+            }
+            // Memory grows with the number of people, not with the length of their histories.
+            if people.len() == people.capacity() {
+                deal::keep_latest(&mut people);
+                people.reserve_exact(3 * people.len());
+            }
+            let time = row.get(4).map(TimestampWithTimeZone::into_inner);
+            people.extend(row.get(1).map(|subject| Person {
+                subject,
+                observed_at: time.unwrap_or(i64::MIN),
+                value: row.value(2),
+                bucket: row.value(3),
+                label: places[label],
+                block: None,
+            }));
         });
-        let (formed, is_enough) = dealt.into_iter().next().unwrap_or_default();
-        let formed: Vec<i32> = formed.unwrap_or_default();
-        self.publish(&formed, 1);
-        (!formed.is_empty(), is_enough == Some(true))
+        deal::keep_latest(&mut people);
+        (labels, people)
     }
 
     /// Runs a statement, and returns the blocks that it returns.
     fn execute(&self, statement: &str, arguments: &[DatumWithOid]) -> Vec<i32> {
-        let found = rows(&self.sql(statement), arguments, |row| {
-            row.get::<Vec<i32>>(1)
-        });
-        found.into_iter().flatten().flatten().collect()
-    }
-
-    fn sql(&self, statement: &str) -> String {
-        let balanced = if self.is_bounded { "" } else { sql::BALANCED };
-        let statement = statement
-            .replace("<changed>", "($1 IS NULL OR subject = ANY ($1))")
-            .replace("<fit>", &format!("{}{balanced}", sql::DIVERSE))
-            .replace("<memory_of>", MEMORY)
-            .replace("<hash>", sql::HASH);
-        self.name.sql(&statement)
+        self.name.rows(statement, arguments, |row| row.value(1))
     }
 }
 
-fn rows<T>(
-    statement: &str,
-    arguments: &[DatumWithOid],
-    read: impl FnMut(pgrx::spi::SpiHeapTupleData) -> pgrx::spi::Result<T>,
-) -> Vec<T> {
-    Spi::connect_mut(|client| {
-        client
-            .update(statement, None, arguments)?
-            .map(read)
-            .collect::<pgrx::spi::Result<_>>()
-    })
-    .unwrap_or_else(|failure| error::spi(failure))
+fn array<T, V: IntoDatum>(items: &[T], value: impl Fn(&T) -> V) -> DatumWithOid<'static> {
+    Vec::from_iter(items.iter().map(value)).into()
 }

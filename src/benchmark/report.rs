@@ -5,17 +5,15 @@ use super::name::{Name, with_settings};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::as_role_restricted;
-use crate::pg::row::{Row, Stored};
+use crate::pg::row::{Row, Stored, is_same};
 use crate::pg::statement::Statement;
 use crate::pg::transaction;
 use crate::pg::trigger_cache::{Registry, Remembered};
 use crate::spec::{self, Holds};
 use pgrx::datum::Uuid;
 use pgrx::prelude::*;
-use pgrx::{PgTriggerOperation, pg_sys};
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
-use std::num::NonZeroUsize;
 
 /// Reports the changes of one table to one benchmark. Each backend keeps one per trigger.
 struct Reporter {
@@ -23,8 +21,10 @@ struct Reporter {
     table: pg_sys::Oid,
     owner: pg_sys::Oid,
     holds: Holds,
-    /// The number of the column with the person's id.
-    subject: NonZeroUsize,
+    /// The column with the person's id.
+    subject: Stored,
+    /// The columns `enabled` and `category` of the consent table, and the category that counts.
+    consent: Option<([Stored; 2], String)>,
     columns: Vec<Stored>,
     hide: Statement,
     hide_if_outdated: Statement,
@@ -62,19 +62,27 @@ thread_local! {
 pub fn report(trigger: &PgTrigger) {
     let identity = catalog::trigger_identity(trigger);
     let reporter = REPORTERS.with(|known| known.get(identity.oid, || Reporter::new(trigger)));
-    let person =
-        |row: Option<PgHeapTuple<_>>| row?.get_by_index::<Uuid>(reporter.subject).ok().flatten();
-    let (old, new) = (person(trigger.old()), person(trigger.new()));
+    let rows = Row::old_and_new(trigger);
+    let [old, new] = [&rows.0, &rows.1].map(|row| reporter.person(row.as_ref()?));
+    // A WHEN clause would cost more: PostgreSQL parses it for each statement.
+    let (mut is_changed, mut is_deletion) = (old != new, rows.1.is_none());
+    if let ((Some(before), Some(after)), None) = (&rows, &reporter.consent) {
+        for column in &reporter.columns {
+            let (before, after) = (before.value(*column), after.value(*column));
+            is_changed |= !is_same(*column, before, after);
+            is_deletion |= before.is_some() && after.is_none();
+        }
+    }
     let people = old.into_iter().chain(new.filter(|_| new != old));
     as_role_restricted(reporter.owner, || match (trigger.op(), reporter.holds) {
         (Ok(PgTriggerOperation::Truncate), _) => reporter.hide(None),
+        _ if !is_changed => (),
         (Ok(PgTriggerOperation::Insert), Holds::Consent | Holds::Value) => {
             people.for_each(|person| reporter.note(person));
         }
         (_, Holds::Consent) => people.for_each(|person| reporter.hide(Some(person))),
         _ => {
             // A deleted value must not stay published. A changed one may, until the block is released again.
-            let is_deletion = trigger.new().is_none() || reporter.lost_a_value(trigger);
             for person in people {
                 reporter.hide_if_outdated(person, is_deletion && old == Some(person));
             }
@@ -111,8 +119,8 @@ impl Reporter {
         };
         let columns = table.tuple_desc();
         let columns = columns.iter().filter(|column| !column.is_dropped());
-        let columns = columns.map(|column| catalog::column(&table, column.name()));
-        let subject = catalog::column(&table, &spec.subject).number as usize;
+        let stored = |name: &str| catalog::stored(&catalog::column(&table, name));
+        let consent = || (["enabled", "category"].map(stored), spec.category);
         let hide = benchmark.sql("INSERT INTO <withdrawn> VALUES ($1)");
         let hide_if_outdated = benchmark.sql(HIDE_IF_OUTDATED);
         Reporter {
@@ -120,8 +128,9 @@ impl Reporter {
             table: table.oid(),
             owner: catalog::owner(&table),
             holds: spec.holds,
-            subject: NonZeroUsize::new(subject).unwrap_or(NonZeroUsize::MIN),
-            columns: columns.map(|column| catalog::stored(&column)).collect(),
+            subject: stored(&spec.subject),
+            consent: (spec.holds == Holds::Consent).then(consent),
+            columns: columns.map(|column| stored(column.name())).collect(),
             hide: Statement::new(hide, &[pg_sys::UUIDOID]),
             hide_if_outdated: Statement::new(hide_if_outdated, &[pg_sys::UUIDOID, pg_sys::BOOLOID]),
         }
@@ -152,12 +161,12 @@ impl Reporter {
         });
     }
 
-    /// Checks whether an UPDATE set a column to NULL.
-    fn lost_a_value(&self, trigger: &PgTrigger) -> bool {
-        let (Some(old), Some(new)) = Row::old_and_new(trigger) else {
-            return false;
-        };
-        let mut columns = self.columns.iter();
-        columns.any(|column| old.value(*column).is_some() && new.value(*column).is_none())
+    /// Returns the person of a row. A row of the consent table has one only while it gives the consent.
+    fn person(&self, row: &Row) -> Option<Uuid> {
+        let counts = self.consent.iter().all(|([enabled, category], wanted)| {
+            let is_wanted = |found: String| found.trim_end() == wanted.trim_end();
+            row.get(*enabled) == Some(true) && row.text(*category).is_some_and(is_wanted)
+        });
+        row.get(self.subject).filter(|_| counts)
     }
 }

@@ -1,5 +1,5 @@
 //! The statements of a refresh. Each `<name>` stands for a table of the benchmark, and the other words in angle
-//! brackets for an expression that [`super::refresh`] knows. They run in the order of this file.
+//! brackets for an expression that [`super::name`] knows. They run in the order of this file.
 
 /// Reads the definition. A row that another refresh has locked is left out.
 pub const LOCK: &str = "
@@ -16,6 +16,9 @@ SELECT (SELECT coalesce(array_agg(subject), '{}')
         HAVING count(*) = count(subject)),
        (SELECT coalesce(array_agg(DISTINCT subject), '{}') FROM withdrawn LEFT JOIN <people> USING (subject)
         WHERE subject IS NULL OR released <> ALL (kept) HAVING count(*) = count(subject))";
+
+/// Checks whether the benchmark knows no person yet.
+pub const IS_EMPTY: &str = "SELECT NOT EXISTS (TABLE <people>) AND NOT EXISTS (TABLE <memory>)";
 
 /// Reads the latest value of each changed person, and counts the people of each group. The value of a person who is gone
 /// becomes NULL.
@@ -37,9 +40,6 @@ SELECT subject, dimensions, value, bucket FROM latest
 ON CONFLICT (subject) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket)
 WHERE (person.dimensions, person.value) IS DISTINCT FROM (excluded.dimensions, excluded.value)";
 
-/// The person in the table `memory`.
-pub const HASH: &str = "md5((SELECT salt FROM <benchmark>)::text || subject::text)::uuid";
-
 /// Lets people who come back rest as long as if they had stayed.
 pub const REMEMBER: &str = "
 UPDATE <people> AS person SET rests_until = memory.rests_until FROM <memory> AS memory
@@ -48,12 +48,11 @@ WHERE <changed> AND memory.person = <hash> AND person.rests_until < memory.rests
 /// Finds the blocks with a member who is gone or has moved out of the group, and those of fewer than $3 people. People
 /// who withdrew, $2, must also have the value that the block publishes.
 pub const BROKEN: &str = "
-SELECT ARRAY(
-    SELECT DISTINCT block FROM <people> JOIN <blocks> USING (block)
-    WHERE <changed> AND (value IS NULL OR cardinality(members) < $3 OR ($2 IS NULL OR subject = ANY ($2)) AND bucket <> released
+SELECT DISTINCT block FROM <people> JOIN <blocks> USING (block)
+WHERE <changed> AND (value IS NULL OR cardinality(members) < $3 OR ($2 IS NULL OR subject = ANY ($2)) AND bucket <> released
         OR dimensions <> label AND EXISTS (
             SELECT FROM unnest(label, dimensions) AS dimension (wanted, found)
-            WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found)))";
+            WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))";
 
 /// Adds the blocks $1 to the histograms of their labels, $2 times.
 pub const PUBLISH: &str = "
@@ -88,14 +87,15 @@ gone AS (DELETE FROM <people> WHERE <changed> AND value IS NULL RETURNING subjec
 INSERT INTO <memory> AS old SELECT <hash>, rests_until FROM gone WHERE rests_until > now()
 ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, excluded.rests_until)";
 
-/// Finds the blocks in which $2 members have values that the block has not published during `memory`.
+/// Finds the blocks in which $2 members have values that the block has not published during `memory`, with the present
+/// buckets and values.
 pub const OUTDATED: &str = "
 WITH changed AS (SELECT DISTINCT block FROM <people> WHERE <changed> AND bucket <> released)
-SELECT ARRAY(
-    SELECT block FROM changed JOIN <blocks> AS block USING (block) WHERE CASE WHEN $2 <= (
+SELECT block, present.* FROM (
+    SELECT block, members FROM changed JOIN <blocks> AS block USING (block) WHERE $2 <= (
         SELECT count(*) FROM <people> AS person WHERE person.block = block.block AND bucket <> released
-            AND (released_at <= now() - <memory_of> OR bucket <> ALL (coalesce(former, '{}'))))
-    THEN (SELECT <fit> FROM <people> WHERE subject = ANY (members)) END)";
+            AND (released_at <= now() - <memory_of> OR bucket <> ALL (coalesce(former, '{}')))) OFFSET 0) AS outdated,
+    LATERAL (SELECT array_agg(bucket), array_agg(value) FROM <people> WHERE subject = ANY (members)) AS present";
 
 /// Replaces the values that the blocks $1 publish by the present ones. A value that was replaced before `memory` ago
 /// can be published again.
@@ -111,48 +111,47 @@ FROM (SELECT block, array_agg(released ORDER BY released) AS buckets, sum(value:
       FROM member GROUP BY block) AS present
 WHERE block.block = present.block";
 
-/// Two values of an unbounded measure must not hold more than 85 % of the sum, and the others not less than a tenth of
-/// the largest: their owners could estimate each other.
-pub const BALANCED: &str = " AND (array_agg(abs(value) ORDER BY abs(value) DESC))[1] + (array_agg(abs(value) ORDER BY abs(value) DESC))[2]
-        <= least(0.85 * sum(abs(value)), sum(abs(value)) - 0.1 * max(abs(value)))";
+/// The number of the last block, and a seed for dealing.
+pub const LAST_BLOCK: &str = "SELECT coalesce(max(block), 0), random() FROM <blocks>";
 
-/// Nobody may conclude that all others have the same value: after leaving out any member, two values remain.
-pub const DIVERSE: &str =
-    "(array_agg(bucket ORDER BY bucket))[1] <> (array_agg(bucket ORDER BY bucket))[count(*) - 1]
-    AND (array_agg(bucket ORDER BY bucket))[2] <> (array_agg(bucket ORDER BY bucket))[count(*)]";
+/// Stores the blocks $4 with label $1 and the totals $5. Their members lie from $6 to $7 in the lists $2 and $3.
+pub const FORM: &str = "
+INSERT INTO <blocks> (block, label, members, buckets, total, released_at)
+SELECT block, $1::text[], $2[first:last], $3[first:last], total, now()
+FROM unnest($4, $5, $6, $7) AS formed (block, total, first, last)";
 
-/// Deals candidates with the same label to blocks of $1 people or more, and returns the blocks. The second column tells
-/// whether there were enough people for a block, which may not have been fit to be published.
-pub const DEAL: &str = "
-WITH candidate AS (<candidates>),
-company AS (
-    SELECT label, row_number() OVER () AS number, least(count(*) / $1, max(wanted)) AS blocks, max(wanted) AS wanted
-    FROM candidate GROUP BY label),
-dealt AS (
-    SELECT subject, value, bucket, label, number, blocks, company.wanted,
-           row_number() OVER (PARTITION BY number ORDER BY random()) AS place
-    FROM candidate JOIN company USING (label) WHERE blocks > 0),
-formed AS (
-    INSERT INTO <blocks> (block, label, members, buckets, total, released_at)
-    SELECT (SELECT coalesce(max(block), 0) FROM <blocks>) + row_number() OVER (), max(label),
-           array_agg(subject), array_agg(bucket ORDER BY bucket), sum(value::numeric), now()
-    FROM dealt WHERE wanted IS NULL OR place <= blocks * $1
-    GROUP BY number, place % blocks HAVING <fit>
-    RETURNING block, members),
-placed AS (
-    UPDATE <people> SET block = formed.block, released = bucket
-    FROM formed CROSS JOIN unnest(members) AS member WHERE subject = member)
-SELECT ARRAY(SELECT block FROM formed), EXISTS (SELECT FROM company WHERE blocks > 0)";
+/// Puts known people into the blocks $1.
+pub const PLACE: &str = "
+UPDATE <people> SET (block, released) = (formed.block, bucket)
+FROM <blocks> AS formed CROSS JOIN unnest(members) AS member WHERE formed.block = ANY ($1) AND subject = member";
+
+/// Stores the first people of a benchmark, who are in their blocks already, and their groups. $1 are the labels.
+pub const ENTER: &str = "
+WITH label AS MATERIALIZED (SELECT text::text[] AS label, place - 1 AS place FROM unnest($1) WITH ORDINALITY AS label (text, place)),
+bin AS (SELECT unnest($2) AS place, unnest($5) AS bucket, unnest($6) > 0 AS is_dealt),
+counted AS (
+    INSERT INTO <groups> SELECT label, sum(count), coalesce(array_agg(bucket ORDER BY bucket) FILTER (WHERE is_dealt), '{}'),
+        coalesce(array_agg(count ORDER BY bucket) FILTER (WHERE is_dealt), '{}'), coalesce(max(total), 0), now()
+    FROM (SELECT *, count(*) FROM bin GROUP BY 1, 2, 3) AS bin JOIN label USING (place)
+    LEFT JOIN (SELECT label, sum(total) AS total FROM <blocks> GROUP BY label) AS summed USING (label) GROUP BY label)
+INSERT INTO <people> (subject, dimensions, value, bucket, block, released)
+SELECT subject, label, value, bucket, block, CASE WHEN block > 0 THEN bucket END
+FROM (SELECT unnest($2), unnest($3), unnest($4), unnest($5), unnest($6)) AS person (place, subject, value, bucket, block)
+JOIN label USING (place)";
+
+/// Candidates for blocks: the person, the value, its bucket, its time, the label, and the most blocks with this label.
+/// Here they are all values of the source.
+pub const FROM_SOURCE: &str = "
+SELECT subject, value, bucket, observed_at, dimensions, NULL::bigint FROM <source>";
 
 /// People without a block, labelled with all their dimensions.
 pub const BY_COMBINATION: &str = "
-SELECT subject, value, bucket, dimensions AS label, NULL::bigint AS wanted
-FROM <people> WHERE block IS NULL AND rests_until <= now()";
+SELECT subject, value, bucket, now(), dimensions, NULL::bigint FROM <people> WHERE block IS NULL AND rests_until <= now()";
 
 /// People without a block, labelled with one dimension: the one whose group has the smallest share of its people in
 /// blocks. A group takes no more people than it needs for a share of 30 %, so that enough are left for others.
 pub const BY_DIMENSION: &str = "
-SELECT DISTINCT ON (subject) subject, value, bucket,
+SELECT DISTINCT ON (subject) subject, value, bucket, now(),
        ARRAY(SELECT CASE WHEN other = place THEN name END FROM generate_subscripts(dimensions, 1) AS other ORDER BY other) AS label,
        ceil((0.3 * people - published) / $1)::bigint AS wanted
 FROM (SELECT subject, value, bucket, dimensions, place, dimensions[place] AS name,

@@ -2,9 +2,8 @@
 
 use super::name::{Name, TABLES};
 use crate::error;
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::catalog::{self, quote_ident, quote_literal, run};
 use crate::spec::{self, Holds};
-use pgrx::prelude::*;
 use pgrx::{PgRelation, pg_sys};
 
 /// A table whose changes the benchmark follows.
@@ -27,31 +26,6 @@ impl Watched {
             subject: subject.to_owned(),
             holds,
         }
-    }
-
-    /// Returns when the triggers fire: the events, each with its level and condition.
-    fn events(&self, category: &str) -> [(&'static str, String); 4] {
-        let row = || "ROW".to_owned();
-        let (insert, update, delete) = if self.holds == Holds::Consent {
-            // The person who gives consent by a row, or NULL.
-            let [old, new] = ["OLD", "NEW"].map(|row| {
-                let (category, subject) = (quote_literal(category), quote_ident(&self.subject));
-                format!("CASE WHEN {row}.enabled AND {row}.category = {category} THEN {row}.{subject} END")
-            });
-            (
-                format!("ROW WHEN ({new} IS NOT NULL)"),
-                format!("ROW WHEN ({old} IS DISTINCT FROM {new})"),
-                format!("ROW WHEN ({old} IS NOT NULL)"),
-            )
-        } else {
-            (row(), "ROW WHEN (OLD.* *<> NEW.*)".to_owned(), row())
-        };
-        [
-            ("insert", insert),
-            ("update", update),
-            ("delete", delete),
-            ("truncate", "STATEMENT".to_owned()),
-        ]
     }
 }
 
@@ -94,11 +68,16 @@ pub fn create(category: &str, name: &Name, tables: &[Watched]) -> bool {
             name: name.table.clone(),
             subject: watched.subject.clone(),
             holds: watched.holds,
+            category: category.to_owned(),
             side_tables: side_tables
                 .map(|part| format!("{}_{part}", name.table))
                 .collect(),
         }));
-        for (event, level) in watched.events(category) {
+        for event in ["insert", "update", "delete", "truncate"] {
+            let level = match event {
+                "truncate" => "STATEMENT",
+                _ => "ROW",
+            };
             let (table, trigger) = (&watched.table, format!("benchmark_{}_{event}", name.table));
             let old = existing
                 .iter()
@@ -128,8 +107,4 @@ pub fn drop_all(name: &Name, is_obsolete: impl Fn(&str) -> bool) {
     for Trigger { table, name, .. } in triggers.filter(|trigger| is_obsolete(&trigger.table)) {
         run(&format!("DROP TRIGGER {} ON {table}", quote_ident(&name)));
     }
-}
-
-pub fn run(statement: &str) {
-    Spi::run(statement).unwrap_or_else(|failure| error::spi(failure));
 }

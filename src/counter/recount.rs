@@ -31,8 +31,9 @@ pub fn was_counted() -> bool {
 /// Sets wrong figures right, of at most so many parents, and returns of how many.
 pub fn correct_all(client: &mut SpiClient, group: &Group, at_most: Option<i64>) -> i64 {
     let lock = Statement::new(group.lock_wrong(), &[pg_sys::INT8OID]);
-    let places = lock.rows(client, &[at_most.into()], |row| row.get::<Vec<String>>(1));
-    let Some(places) = places.into_iter().flatten().next() else {
+    let mut places: Option<Vec<String>> = None;
+    lock.each(client, &[at_most.into()], |row| places = row.get(1));
+    let Some(places) = places else {
         return 0;
     };
     counted();

@@ -235,12 +235,8 @@ pub fn mend(
         for statement in differences.iter().filter_map(statements::mend) {
             if let Err(failure) = attempt(|| run(&statement, &[])) {
                 let code = sql_error_code(&failure);
-                // The caller's cancel and lock_timeout are about the whole call.
-                if matches!(
-                    code,
-                    PgSqlErrorCode::ERRCODE_QUERY_CANCELED
-                        | PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE
-                ) {
+                // The caller's lock_timeout is about the whole call.
+                if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
                     failure.rethrow();
                 }
                 refused((code, message(&failure)));

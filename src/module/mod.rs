@@ -217,14 +217,9 @@ fn migrate_modules() -> TableIterator<
     TableIterator::new(rows)
 }
 
-/// Runs `work`, and returns the message of an ERROR. A cancel is about the whole call.
+/// Runs `work`, and returns the message of an ERROR.
 fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, String> {
-    subtransaction::attempt(work).map_err(|failure| {
-        if subtransaction::sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_QUERY_CANCELED {
-            failure.rethrow();
-        }
-        subtransaction::message(&failure)
-    })
+    subtransaction::attempt(work).map_err(|failure| subtransaction::message(&failure))
 }
 
 fn migrate(

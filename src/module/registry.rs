@@ -28,7 +28,7 @@ pub fn is_restoring() -> bool {
     is_true("SELECT to_regnamespace('community_state') IS NOT NULL")
 }
 
-fn is_true(query: &str) -> bool {
+fn is_true(query: &'static str) -> bool {
     catalog::values::<bool>(query, &[]) == [true]
 }
 

@@ -3,10 +3,14 @@
 use crate::error;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::row::Stored;
+use crate::pg::statement::Statement;
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use pgrx::{PgRelation, pg_sys};
+use rustc_hash::FxHashMap;
+use std::cell::RefCell;
 use std::ffi::{CStr, CString};
+use std::ops::Deref;
 
 /// Returns the name as SQL writes it.
 pub fn quote_ident(name: &str) -> String {
@@ -115,23 +119,43 @@ pub fn base_type(type_oid: pg_sys::Oid) -> pg_sys::Oid {
     unsafe { pg_sys::getBaseType(type_oid) }
 }
 
+/// The text of a query. A constant is planned once per backend, because planning a query of the catalog takes longer than
+/// running it. A text that was built is planned each time.
+pub trait Query {
+    fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement>;
+}
+
+impl Query for &'static str {
+    fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement> {
+        thread_local! {
+            /// Never freed: when the process exits, the memory contexts of the plans are gone.
+            static KEPT: RefCell<FxHashMap<&'static str, &'static Statement>> = RefCell::default();
+        }
+        let new = || &*Box::leak(Box::new(Statement::like(self, arguments)));
+        KEPT.with_borrow_mut(|kept| *kept.entry(self).or_insert_with(new))
+    }
+}
+
+impl Query for &String {
+    fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement> {
+        Box::new(Statement::once(self, arguments))
+    }
+}
+
 /// Runs a query of the catalog and returns its first column without NULLs.
-pub fn values<T: FromDatum + IntoDatum>(sql: &str, arguments: &[DatumWithOid]) -> Vec<T> {
+pub fn values<T: FromDatum + IntoDatum>(sql: impl Query, arguments: &[DatumWithOid]) -> Vec<T> {
     let values = rows(sql, arguments, |row| row.get::<T>(1));
     values.into_iter().flatten().collect()
 }
 
 /// Runs a query of the catalog and returns what `read` makes of each row.
 pub fn rows<T>(
-    sql: &str,
+    sql: impl Query,
     arguments: &[DatumWithOid],
     read: impl FnMut(pgrx::spi::SpiHeapTupleData) -> pgrx::spi::Result<T>,
 ) -> Vec<T> {
     with_settings(&[SAFE_SEARCH_PATH], || {
-        Spi::connect(|client| -> pgrx::spi::Result<Vec<T>> {
-            client.select(sql, None, arguments)?.map(read).collect()
-        })
-        .unwrap_or_else(|failure| error::spi(failure))
+        sql.statement(arguments).select(arguments, read)
     })
 }
 

@@ -11,11 +11,14 @@ pub mod claims;
 pub mod column_default;
 pub mod context;
 pub mod expression;
+#[cfg(any(test, feature = "pg_test"))]
+pub mod heap;
 pub mod invalidation;
 pub mod keeper;
 pub mod latest_snapshot;
 pub mod operators;
 pub mod parser;
+pub mod record;
 pub mod row;
 pub mod side_table;
 pub mod statement;

@@ -46,6 +46,18 @@ impl<'a> Row<'a> {
         (!is_null).then_some(value)
     }
 
+    /// Returns the value of a column as T, unless it is NULL or of another type.
+    pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: Stored) -> Option<T> {
+        // SAFETY: the value has the column's type, which `try_from_datum` compares with T.
+        unsafe { T::try_from_datum(self.value(column)?, false, column.type_oid) }.ok()?
+    }
+
+    /// Returns the value of a column of any type as text.
+    pub fn text(&self, column: Stored) -> Option<String> {
+        // SAFETY: the value has the column's type.
+        Some(unsafe { crate::pg::record::output(self.value(column)?, column.type_oid) })
+    }
+
     /// The values of some columns as arguments of a statement, or `None` if one is NULL.
     pub fn arguments(&self, columns: &[Stored]) -> Option<Vec<DatumWithOid<'_>>> {
         let argument = |column: &Stored| {

@@ -1,15 +1,19 @@
-//! Statements that an engine runs repeatedly. Each is planned at its first use, and its plan is kept.
+//! Prepared statements. Each is planned at its first use, for any arguments, and its plan is kept.
 
 use crate::error;
+use crate::pg::record::{Receiver, Record};
+use crate::pg::transaction;
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
-use pgrx::spi::{OwnedPreparedStatement, SpiClient, SpiCursor, SpiHeapTupleData, SpiTupleTable};
+use pgrx::spi::{self, SpiClient, SpiHeapTupleData};
 use std::cell::OnceCell;
+use std::ffi::CString;
 
 pub struct Statement {
     sql: String,
-    parameters: Vec<pg_sys::PgOid>,
-    plan: OnceCell<OwnedPreparedStatement>,
+    parameters: Vec<pg_sys::Oid>,
+    planner_options: u32,
+    plan: OnceCell<pg_sys::SPIPlanPtr>,
 }
 
 impl Statement {
@@ -17,9 +21,23 @@ impl Statement {
     pub fn new(sql: String, parameters: &[pg_sys::Oid]) -> Statement {
         Statement {
             sql,
-            parameters: parameters.iter().map(|oid| (*oid).into()).collect(),
+            parameters: parameters.to_vec(),
+            planner_options: pg_sys::CURSOR_OPT_GENERIC_PLAN,
             plan: OnceCell::new(),
         }
+    }
+
+    /// Returns a statement for arguments of the types that these have.
+    pub fn like(sql: &str, arguments: &[DatumWithOid]) -> Statement {
+        let types: Vec<_> = arguments.iter().map(DatumWithOid::oid).collect();
+        Statement::new(sql.to_owned(), &types)
+    }
+
+    /// Returns a statement that is planned for the values of its arguments, and may use parallel workers.
+    pub fn once(sql: &str, arguments: &[DatumWithOid]) -> Statement {
+        let mut statement = Statement::like(sql, arguments);
+        statement.planner_options = pg_sys::CURSOR_OPT_CUSTOM_PLAN | pg_sys::CURSOR_OPT_PARALLEL_OK;
+        statement
     }
 
     pub fn sql(&self) -> &str {
@@ -29,79 +47,108 @@ impl Statement {
     /// Runs a statement over transition tables of `rows` rows, and returns how many rows it processed. It is planned anew
     /// for many rows, since the kept plan is for few.
     pub fn execute_sized(&self, client: &mut SpiClient, rows: i64) -> usize {
-        if rows <= 10 {
-            return self.execute(client, &[]);
+        match rows {
+            ..=10 => self.execute(client, &[]),
+            _ => Statement::new(self.sql.clone(), &[]).execute(client, &[]),
         }
-        let result = client.update(self.sql.as_str(), None, &[]);
-        result.unwrap_or_else(|failure| error::spi(failure)).len()
     }
 
-    /// Runs the statement and returns how many rows it processed.
+    /// Runs a statement that writes or locks, and returns how many rows it processed.
     pub fn execute(&self, client: &mut SpiClient, arguments: &[DatumWithOid]) -> usize {
-        self.run(client, arguments).len()
+        self.each(client, arguments, |_| ())
     }
 
-    /// Runs the statement and returns what `read` makes of each row.
-    pub fn rows<T>(
-        &self,
-        client: &mut SpiClient,
-        arguments: &[DatumWithOid],
-        read: impl FnMut(SpiHeapTupleData) -> pgrx::spi::Result<T>,
-    ) -> Vec<T> {
-        let rows = self.run(client, arguments).map(read);
-        rows.collect::<pgrx::spi::Result<_>>()
-            .unwrap_or_else(|failure| error::spi(failure))
-    }
-
-    /// Runs the statement and passes each row to `read`. Holds only some of the rows at a time.
+    /// As [`Statement::execute`], and passes each row to `read` as the executor produces it.
     pub fn each(
         &self,
         client: &mut SpiClient,
         arguments: &[DatumWithOid],
-        read: impl FnMut(SpiHeapTupleData) -> pgrx::spi::Result<()>,
-    ) {
-        let plan = self.plan(client);
-        let cursor = client.try_open_cursor_mut(plan, arguments);
-        each_row(cursor.unwrap_or_else(|failure| error::spi(failure)), read);
+        mut read: impl FnMut(&Record),
+    ) -> usize {
+        // With a transaction id, this statement and later queries see what the caller has written.
+        transaction::current();
+        self.run(client, arguments, Some(&mut Receiver::new(&mut read)))
     }
 
-    fn run<'c>(&self, client: &mut SpiClient<'c>, arguments: &[DatumWithOid]) -> SpiTupleTable<'c> {
-        let plan = self.plan(client);
-        client
-            .update(plan, None, arguments)
-            .unwrap_or_else(|failure| error::spi(failure))
+    /// Runs a query and returns what `read` makes of each row. Takes no transaction id.
+    pub fn select<T>(
+        &self,
+        arguments: &[DatumWithOid],
+        mut read: impl FnMut(SpiHeapTupleData) -> spi::Result<T>,
+    ) -> Vec<T> {
+        Spi::connect(|client| -> spi::Result<Vec<T>> {
+            let rows = self.run(client, arguments, None);
+            // SAFETY: the query has just left `rows` tuples in this table, which lives as long as the connection.
+            let table = unsafe { pg_sys::SPI_tuptable.as_ref() }.ok_or(spi::Error::NoTupleTable)?;
+            // SAFETY: as above.
+            let row = |i| unsafe { SpiHeapTupleData::new(table.tupdesc, *table.vals.add(i)) };
+            let rows = (0..rows).filter_map(|i| row(i).transpose());
+            rows.map(|row| read(row?)).collect()
+        })
+        .unwrap_or_else(|failure| error::spi(failure))
     }
 
-    fn plan(&self, client: &SpiClient) -> &OwnedPreparedStatement {
-        self.plan.get_or_init(|| {
-            let (sql, parameters) = (self.sql.as_str(), &self.parameters);
-            let prepared = client.prepare_mut(sql, parameters);
-            prepared
-                .unwrap_or_else(|failure| error::spi(failure))
-                .keep()
+    /// A transaction that has not written yet keeps the snapshot of the calling statement.
+    fn run(
+        &self,
+        _connected: &SpiClient,
+        arguments: &[DatumWithOid],
+        receiver: Option<&mut Receiver>,
+    ) -> usize {
+        // SAFETY: SPI is connected. The list has room for each argument, and the executor compares their types with the
+        // plan's. The receiver outlives the call.
+        let (status, rows) = unsafe {
+            let params = pg_sys::makeParamList(arguments.len() as i32);
+            let slots = (*params).params.as_mut_ptr();
+            for (place, argument) in arguments.iter().enumerate() {
+                let datum = argument.datum().map(|datum| datum.sans_lifetime());
+                slots.add(place).write(pg_sys::ParamExternData {
+                    value: datum.unwrap_or(pg_sys::Datum::null()),
+                    isnull: datum.is_none(),
+                    pflags: pg_sys::PARAM_FLAG_CONST as u16,
+                    ptype: argument.oid(),
+                });
+            }
+            let options = pg_sys::SPIExecuteOptions {
+                params,
+                read_only: pg_sys::GetCurrentTransactionIdIfAny() == pg_sys::InvalidTransactionId,
+                dest: receiver.map_or(std::ptr::null_mut(), Receiver::as_ptr),
+                ..Default::default()
+            };
+            let status = pg_sys::SPI_execute_plan_extended(self.plan(), &options);
+            (status, pg_sys::SPI_processed as usize)
+        };
+        Spi::check_status(status).unwrap_or_else(|failure| error::spi(failure));
+        rows
+    }
+
+    fn plan(&self) -> pg_sys::SPIPlanPtr {
+        *self.plan.get_or_init(|| {
+            let sql = CString::new(self.sql.as_str()).unwrap_or_default();
+            let (types, options) = (&self.parameters, self.planner_options as i32);
+            // SAFETY: SPI is connected, and copies the text and the types. `drop` frees the kept plan.
+            unsafe {
+                let (count, types) = (types.len() as i32, types.as_ptr().cast_mut());
+                let plan = pg_sys::SPI_prepare_cursor(sql.as_ptr(), count, types, options);
+                pg_sys::SPI_keepplan(plan);
+                plan
+            }
         })
     }
 }
 
-/// Passes each row of the cursor to `read`. Holds at most 1,000 rows at a time.
-pub fn each_row(
-    mut cursor: SpiCursor,
-    mut read: impl FnMut(SpiHeapTupleData) -> pgrx::spi::Result<()>,
-) {
-    loop {
-        let rows = cursor
-            .fetch(1000)
-            .unwrap_or_else(|failure| error::spi(failure));
-        if rows.is_empty() {
-            return;
+impl Drop for Statement {
+    fn drop(&mut self) {
+        if let Some(plan) = self.plan.take() {
+            // SAFETY: the plan is this statement's alone, and no longer runs.
+            unsafe { pg_sys::SPI_freeplan(plan) };
         }
-        // SAFETY: `fetch` has just set it to the table that `rows` reads.
-        let table = unsafe { pg_sys::SPI_tuptable };
-        for row in rows {
-            read(row).unwrap_or_else(|failure| error::spi(failure));
-        }
-        // SAFETY: the loop above has consumed the rows, and `read` cannot keep any.
-        unsafe { pg_sys::SPI_freetuptable(table) };
-        pgrx::check_for_interrupts!();
     }
+}
+
+/// Runs a statement once and passes each row to `read`, which must not write: parallel workers may be running. Holds one
+/// row at a time, and takes no transaction id.
+pub fn each_row(sql: &str, arguments: &[DatumWithOid], mut read: impl FnMut(&Record)) {
+    let statement = Statement::once(sql, arguments);
+    Spi::connect(|client| statement.run(client, arguments, Some(&mut Receiver::new(&mut read))));
 }

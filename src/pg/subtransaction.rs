@@ -40,9 +40,13 @@ impl Surroundings {
     }
 }
 
-/// Runs `work`. An ERROR undoes its changes and is returned.
+/// Runs `work`. An ERROR undoes its changes and is returned. A cancel or `statement_timeout` is about the whole
+/// statement, and is raised.
 pub fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, CaughtError> {
-    run(true, work)
+    run(true, work).map_err(|error| match sql_error_code(&error) {
+        PgSqlErrorCode::ERRCODE_QUERY_CANCELED => error.rethrow(),
+        _ => error,
+    })
 }
 
 /// Runs `work`, undoes its changes to the database, and returns its value. Raises its ERROR.

@@ -6,10 +6,10 @@ use sha2::Sha256;
 /// The signature of a body that is sent at a time, in lower-case hexadecimal: over the seconds in
 /// decimal digits, a full stop, and the body.
 pub fn signature(secret: &[u8], timestamp: i64, body: &[u8]) -> String {
-    authenticate(secret, &[timestamp.to_string().as_bytes(), b".", body])
-        .iter()
-        .map(|byte| format!("{byte:02x}"))
-        .collect()
+    hex::encode(authenticate(
+        secret,
+        &[timestamp.to_string().as_bytes(), b".", body],
+    ))
 }
 
 fn authenticate(key: &[u8], message: &[&[u8]]) -> [u8; 32] {
@@ -27,10 +27,7 @@ mod signatures {
     use super::*;
 
     fn hexadecimal(key: &[u8], message: &[u8]) -> String {
-        authenticate(key, &[message])
-            .iter()
-            .map(|byte| format!("{byte:02x}"))
-            .collect()
+        hex::encode(authenticate(key, &[message]))
     }
 
     #[test]

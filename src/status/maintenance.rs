@@ -4,7 +4,7 @@
 use crate::error::required;
 use crate::pg::catalog;
 use crate::pg::keeper::as_keeper;
-use crate::pg::subtransaction::{attempt, message, sql_error_code};
+use crate::pg::subtransaction::{attempt, message};
 use pgrx::prelude::*;
 
 /// Returns the tasks of `maintain` in their order: recurring work, retention, then checks of counters and audit logs,
@@ -44,9 +44,6 @@ fn run_maintenance_task(task: Option<&str>) -> bool {
                 Some(format!("{rows} faults"))
             }
             Ok(_) => None,
-            Err(failure) if sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_QUERY_CANCELED => {
-                failure.rethrow()
-            }
             Err(failure) => Some(message(&failure)),
         };
         let is_well = problem.is_none();

@@ -58,7 +58,7 @@ fn status() -> TableIterator<
             as_keeper(|| {
                 rows.extend(run_all(include_str!("modules.sql")));
                 let queues = catalog::values::<String>(include_str!("queues.sql"), &[]);
-                rows.extend(queues.iter().flat_map(|queue| run(queue)));
+                rows.extend(queues.iter().flat_map(run));
             });
         }
         for owner in catalog::values::<pg_sys::Oid>(OWNERS, &[]) {
@@ -87,7 +87,7 @@ fn run_all(checks: &str) -> Vec<Row> {
 }
 
 /// Returns the rows of a check, or one row with the error that it ended with.
-fn run(check: &str) -> Vec<Row> {
+fn run(check: &String) -> Vec<Row> {
     let rows = subtransaction::attempt(|| {
         catalog::rows(check, &[], |row| {
             let text = |column: usize| row.get::<String>(column);
@@ -105,9 +105,6 @@ fn run(check: &str) -> Vec<Row> {
     });
     rows.unwrap_or_else(|failure| {
         let code = subtransaction::sql_error_code(&failure);
-        if code == PgSqlErrorCode::ERRCODE_QUERY_CANCELED {
-            failure.rethrow();
-        }
         // Names of checks are their first literals.
         let name = check.split('\'').nth(1).unwrap_or_default();
         let (level, detail, hint) = if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {

@@ -168,3 +168,17 @@ fn an_account_deletion_that_fails_erases_nothing_and_leaves_every_entry_sealed()
     let named = "SELECT count(*) FROM history h WHERE h::text LIKE '%' || md5('2')::uuid || '%'";
     assert_eq!(count(&mut client, named), 4);
 }
+
+#[test]
+fn an_erasure_that_cannot_get_its_lock_fails_instead_of_leaving_the_person_in_the_log() {
+    let database = Database::engines();
+    let (mut client, mut holder) = (database.connect(), database.connect());
+    consent_log(&mut client);
+    write(&mut client, PERSON, 1);
+    run(&mut holder, "BEGIN; LOCK founders.consent_audit_log_seal");
+    let erase = format!("SELECT community_core.erase_audit_subject('{PERSON}')");
+    for (timeout, state) in [("lock_timeout", "55P03"), ("statement_timeout", "57014")] {
+        let statements = format!("SET LOCAL {timeout} = '300ms'; {erase}");
+        assert_eq!(sqlstate(client.batch_execute(&statements)), state);
+    }
+}

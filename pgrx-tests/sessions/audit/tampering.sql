@@ -11,6 +11,16 @@ DELETE FROM log WHERE id = 5;
 INSERT INTO log VALUES (5000, 'n5');
 -- an entry gets another key: missing 5 5, unsealed - 5000
 UPDATE log SET id = 5000 WHERE id = 5;
+-- an entry is there twice: unsealed - 4
+ALTER TABLE log DROP CONSTRAINT log_pkey;
+INSERT INTO log SELECT * FROM log WHERE id = 4;
+-- a copy of one entry takes the place of another: missing 5 5, unsealed - 4
+ALTER TABLE log DROP CONSTRAINT log_pkey;
+INSERT INTO log SELECT * FROM log WHERE id = 4;
+DELETE FROM log WHERE id = 5;
+-- a child of the log has a copy of an entry: protection - -, unsealed - 4
+CREATE TABLE child () INHERITS (log);
+INSERT INTO child SELECT * FROM log WHERE id = 4;
 -- two seals change places: broken link 4 6, broken link 6 4
 ALTER TABLE log_seal DROP CONSTRAINT log_seal_pkey;
 UPDATE log_seal SET sequence = 10 - sequence WHERE sequence IN (4, 6);

@@ -131,11 +131,10 @@ fn cut(text: &str) -> String {
     text.chars().take(1_000).collect()
 }
 
-/// Memory of the backend's own, in kB.
+/// Returns the memory that the backend has allocated, in kB.
 fn memory(client: &mut Client) -> i64 {
-    let status =
-        "SELECT (regexp_match(pg_read_file('/proc/self/status'), 'RssAnon:\\s+(\\d+)'))[1]::bigint";
-    client.query_one(status, &[]).expect(status).get(0)
+    let in_use = "SELECT tests.bytes_in_use() / 1024";
+    client.query_one(in_use, &[]).expect(in_use).get(0)
 }
 
 /// The largest memory contexts, by name. What they do not explain was allocated by Rust.
@@ -185,9 +184,9 @@ fn every_function_answers_any_value_with_an_error_of_the_callers_and_keeps_no_me
         accidents.len(),
         accidents[..accidents.len().min(50)].join("\n")
     );
-    // The first two rounds fill caches and the heap. The third makes the same calls again.
+    // The first two rounds fill caches. The third makes the same calls again.
     assert!(
-        sizes[2] - sizes[1] < 10_000,
+        sizes[2] - sizes[1] < 1_000,
         "the memory of the backend grows: {sizes:?} kB, {largest:#?}"
     );
 }

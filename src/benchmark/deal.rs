@@ -1,0 +1,55 @@
+//! Deals people to blocks at random, and judges whether a block may be published. Contains no calls to PostgreSQL.
+
+use pgrx::Uuid;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+use std::ops::Range;
+
+/// A value of a person who can enter a block.
+pub struct Person {
+    pub subject: Uuid,
+    pub observed_at: i64,
+    pub value: f64,
+    /// The value as the histograms round it.
+    pub bucket: f64,
+    /// The place of the person's label in a list of labels.
+    pub label: i32,
+    pub block: Option<i32>,
+}
+
+/// Keeps the latest value of each person, and orders the people by their ids. Of two values of one time the larger counts.
+pub fn keep_latest(people: &mut Vec<Person>) {
+    let order = |one: &Person| (u128::from_be_bytes(*one.subject), !one.observed_at);
+    people.sort_unstable_by(|a, b| order(a).cmp(&order(b)).then(b.value.total_cmp(&a.value)));
+    people.dedup_by_key(|one| one.subject);
+}
+
+/// Orders the people by label, and at random within each.
+pub fn shuffle(people: &mut [Person], seed: u64) {
+    let hasher = BuildHasherDefault::<DefaultHasher>::default();
+    people.sort_by_cached_key(|one| (one.label, hasher.hash_one((seed, one.subject))));
+}
+
+/// Splits so many people into blocks of `size` or more. With a `limit` it forms at most so many blocks, of exactly `size`,
+/// and leaves the other people for other labels.
+pub fn split(people: usize, size: usize, limit: Option<i64>) -> impl Iterator<Item = Range<usize>> {
+    let blocks = (people / size).min(limit.unwrap_or(i64::MAX) as usize);
+    let dealt = limit.map_or(people, |_| blocks * size);
+    (0..blocks).map(move |block| dealt * block / blocks..dealt * (block + 1) / blocks)
+}
+
+/// Checks that no member can conclude that all others have the same value: without any one member, two buckets remain.
+pub fn is_diverse(buckets: &[f64]) -> bool {
+    let mut buckets = buckets.to_vec();
+    buckets.sort_by(f64::total_cmp);
+    let n = buckets.len();
+    n >= 3 && buckets[0] != buckets[n - 2] && buckets[1] != buckets[n - 1]
+}
+
+/// Checks that the two largest values hold at most 85 % of the sum, and the others at least a tenth of the largest.
+/// Otherwise their two owners could estimate each other's.
+pub fn is_balanced(values: &[f64]) -> bool {
+    let mut sizes: Vec<f64> = values.iter().map(|value| value.abs()).collect();
+    sizes.sort_by(f64::total_cmp);
+    let sum: f64 = sizes.iter().sum();
+    matches!(sizes[..], [.., second, first] if first + second <= (0.85 * sum).min(sum - 0.1 * first))
+}

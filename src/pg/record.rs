@@ -1,0 +1,134 @@
+//! Hands the rows of a statement to Rust one by one, without storing or copying them.
+
+use crate::error;
+use pgrx::prelude::*;
+use pgrx::varlena;
+use std::ffi::CStr;
+
+/// The row that the executor has just produced. Columns count from 1.
+pub struct Record<'a> {
+    types: &'a [pg_sys::Oid],
+    values: &'a [pg_sys::Datum],
+    nulls: &'a [bool],
+}
+
+impl Record<'_> {
+    /// Returns the value of a column, unless it is NULL.
+    pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> Option<T> {
+        let i = column - 1;
+        // SAFETY: the value has this type, which `try_from_datum` compares with T.
+        let value = unsafe { T::try_from_datum(self.values[i], self.nulls[i], self.types[i]) };
+        value.unwrap_or_else(|failure| error::spi(failure.into()))
+    }
+
+    /// Returns the value of a column that is never NULL.
+    pub fn value<T: FromDatum + IntoDatum + Default + 'static>(&self, column: usize) -> T {
+        self.get(column).unwrap_or_default()
+    }
+
+    /// Returns the stored bytes of a `bytea`, `text` or `text[]`. NULL and values of other types have none.
+    pub fn bytes(&self, column: usize) -> Option<&[u8]> {
+        let i = column - 1;
+        let types = [pg_sys::BYTEAOID, pg_sys::TEXTOID, pg_sys::TEXTARRAYOID];
+        if self.nulls[i] || !types.contains(&self.types[i]) {
+            return None;
+        }
+        let mut value: *mut pg_sys::varlena = self.values[i].cast_mut_ptr();
+        // SAFETY: values of these types have a variable length, and live as long as the row.
+        unsafe {
+            if varlena::varatt_is_1b_e(value) || varlena::varatt_is_4b_c(value) {
+                value = pg_sys::pg_detoast_datum_packed(value);
+            }
+            Some(varlena::varlena_to_byte_slice(value))
+        }
+    }
+
+    /// Returns a value of any type as text.
+    pub fn text(&self, column: usize) -> Option<String> {
+        let i = column - 1;
+        // SAFETY: the value has this type.
+        (!self.nulls[i]).then(|| unsafe { output(self.values[i], self.types[i]) })
+    }
+}
+
+/// Returns a value as its type's output function writes it.
+///
+/// # Safety
+/// The value has this type.
+pub(super) unsafe fn output(value: pg_sys::Datum, type_oid: pg_sys::Oid) -> String {
+    let (mut function, mut is_varlena) = (pg_sys::InvalidOid, false);
+    // SAFETY: an output function returns a palloc'ed NUL-terminated string.
+    unsafe {
+        pg_sys::getTypeOutputInfo(type_oid, &mut function, &mut is_varlena);
+        let text = pg_sys::OidOutputFunctionCall(function, value);
+        let copy = CStr::from_ptr(text).to_string_lossy().into_owned();
+        pg_sys::pfree(text.cast());
+        copy
+    }
+}
+
+/// A destination of rows. PostgreSQL knows its first field only.
+#[repr(C)]
+pub struct Receiver<'a> {
+    callbacks: pg_sys::DestReceiver,
+    types: Vec<pg_sys::Oid>,
+    read: &'a mut dyn FnMut(&Record),
+}
+
+impl<'a> Receiver<'a> {
+    pub fn new(read: &'a mut dyn FnMut(&Record)) -> Receiver<'a> {
+        let callbacks = pg_sys::DestReceiver {
+            rStartup: Some(start),
+            receiveSlot: Some(receive),
+            rShutdown: Some(finish),
+            rDestroy: Some(finish),
+            // SPI has special cases for DestNone and DestSPI, and none for this kind.
+            mydest: pg_sys::CommandDest::DestTuplestore,
+        };
+        let types = Vec::new();
+        Receiver {
+            callbacks,
+            types,
+            read,
+        }
+    }
+
+    pub fn as_ptr(&mut self) -> *mut pg_sys::DestReceiver {
+        std::ptr::from_mut(self).cast()
+    }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn start(
+    receiver: *mut pg_sys::DestReceiver,
+    _operation: i32,
+    columns: pg_sys::TupleDesc,
+) {
+    // SAFETY: the pointer comes from `as_ptr`, and the executor describes the rows that follow.
+    unsafe {
+        let types = (1..=(*columns).natts).map(|number| pg_sys::SPI_gettypeid(columns, number));
+        (*receiver.cast::<Receiver>()).types = types.collect();
+    }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn receive(
+    slot: *mut pg_sys::TupleTableSlot,
+    receiver: *mut pg_sys::DestReceiver,
+) -> bool {
+    // SAFETY: the pointer comes from `as_ptr`. A deformed slot has a value and a flag for each column that `start` saw.
+    unsafe {
+        let Receiver { types, read, .. } = &mut *receiver.cast::<Receiver>();
+        if ((*slot).tts_nvalid as usize) < types.len() {
+            pg_sys::slot_getsomeattrs_int(slot, types.len() as i32);
+        }
+        read(&Record {
+            types,
+            values: std::slice::from_raw_parts((*slot).tts_values, types.len()),
+            nulls: std::slice::from_raw_parts((*slot).tts_isnull, types.len()),
+        });
+    }
+    true
+}
+
+extern "C-unwind" fn finish(_receiver: *mut pg_sys::DestReceiver) {}
