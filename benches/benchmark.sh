@@ -36,7 +36,5 @@ compare '20,000 score inserts with the queue' 'without' ms \
     "$(samples insert ours)" "$(samples insert plain)" '<= 1.15' '<= 1.05'
 compare '20,000 withdrawals' 'the same UPDATEs without the engine' ms \
     "$(samples withdrawal ours)" "$(samples withdrawal plain)" '<= 2.0' '<= 1.3'
-reading=$(median <"$(samples reading ours)")
-report_row benchmark 'reading all cells' '5 ms' ms "$reading" 5 "$(awk -v a="$reading" 'BEGIN { print a / 5 }')" \
-    '' '<= 1.0' '<= 0.2' || failed=1
+report_limit benchmark 'reading all cells' ms "$(median <"$(samples reading ours)")" 5 '<= 0.2' || failed=1
 exit "$failed"

@@ -2,8 +2,8 @@
 # The counter engine beside a PL/pgSQL row trigger and a statement trigger written by hand, on tables as communities have
 # them: a key, a foreign key that cascades, and its index.
 # usage: benches/counter.sh        PG_CONFIG says which PostgreSQL; ROUNDS, CHILDREN and SECONDS_EACH scale it
-# Each round measures one after the other, and gives a ratio. A round of clients is long enough that it is not
-# their first call, which loads a library or compiles a function, that is measured.
+# Each round measures one after the other, and gives a ratio. The first two seconds of clients do not count: each
+# connection loads a library or compiles a function in them.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 rounds=${ROUNDS:-5}
@@ -66,8 +66,8 @@ throughput() {
         load+=($!)
     done
     printf '%s\n' "\\set post $3" "INSERT INTO $1.likes (post_id) VALUES (:post)" >"$cluster/like.sql"
-    "$bin/pgbench" -n -M prepared -c "$2" -j 2 -T "${SECONDS_EACH:-3}" -f "$cluster/like.sql" postgres 2>/dev/null |
-        sed -n 's/^tps = \([0-9.]*\).*/\1/p'
+    "$bin/pgbench" -n -M prepared -c "$2" -j 2 -T $((${SECONDS_EACH:-3} + 2)) -P 1 -f "$cluster/like.sql" postgres 2>&1 |
+        awk '/^progress/ && $2 >= 3 { sum += $4; seconds++ } END { print sum / seconds }'
     for pid in ${load[@]+"${load[@]}"}; do
         kill "$pid"
         wait "$pid" 2>/dev/null || true
@@ -92,9 +92,9 @@ compare() {
 }
 
 measure bulk "$rounds" "$variants" insert "SELECT 1 + n % 10000 FROM generate_series(1, ${CHILDREN:-200000}) AS n"
-measure spread $((3 * rounds)) 'engine per_row' throughput 4 'random(1, 10000)'
-measure hot $((3 * rounds)) 'engine per_row' throughput 16 1
-measure busy $((3 * rounds)) 'engine per_row' throughput 16 1 "$((2 * $(nproc)))"
+measure spread "$rounds" 'engine per_row' throughput 4 'random(1, 10000)'
+measure hot "$rounds" 'engine per_row' throughput 16 1
+measure busy "$rounds" 'engine per_row' throughput 16 1 "$((2 * $(nproc)))"
 
 report_heading
 compare bulk engine statement "${CHILDREN:-200000} children, 10000 parents" 'the trigger by hand' ms '<= 1.05' '<= 0.95'

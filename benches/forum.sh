@@ -44,7 +44,7 @@ request "SELECT * FROM forum.search_forum('template')" >"$cluster/frequent.sql"
 share_a_core
 failed=0
 report_heading
-within() { report_limit forum "$1" "$2" 20 "$3" || failed=1; }
+within() { report_request forum "$1" "$2" 20 "$3" || failed=1; }
 within 'the first page of the feed' feed 5000
 for _ in $(seq "$samples"); do
     request_time newest authenticated 500 >>"$cluster/with"

@@ -43,7 +43,7 @@ request "SELECT * FROM founders.search_members('thing ' || :n % 1000)" >"$cluste
 share_a_core
 failed=0
 report_heading
-within() { report_limit founders "$1" "$2" 100 "$3" || failed=1; }
+within() { report_request founders "$1" "$2" 100 "$3" || failed=1; }
 within 'the first 20 of a stage and an industry, by name' page 20000
 for _ in $(seq "$samples"); do
     request_time page authenticated 500 >>"$cluster/with"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What it costs to read a space: the newest 50 posts of a space among 1,000,000, read by a member under
+# Measures reading a space: front pages, search, the newest 50 posts of a space among 1,000,000, read by a member under
 # the policies, beside the same query by the tables' owner, alone and as PostgREST asks it; and opening a
 # question with 500 answers and 5,000 comments in the order of their threads, by path, beside walking the
 # threads by parent_id.
@@ -27,16 +27,19 @@ SET session_replication_role = replica;
 INSERT INTO auth.users (id)
 SELECT ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid FROM generate_series(1, 1000) n;
 INSERT INTO spaces.profiles (id) SELECT id FROM auth.users;
-INSERT INTO spaces.spaces (id, slug, name, visibility)
-SELECT ('00000000-0000-4000-9000-' || lpad(n::text, 12, '0'))::uuid, 's' || n, 'A space', 'restricted'
+INSERT INTO spaces.spaces (id, slug, name, visibility, language)
+SELECT ('00000000-0000-4000-9000-' || lpad(n::text, 12, '0'))::uuid, 's' || n, 'A space', 'restricted', 'english'
 FROM generate_series(1, :spaces) n;
 INSERT INTO spaces.space_members (space_id, profile_id) SELECT s.id, p.id FROM spaces.spaces s, spaces.profiles p;
 -- Spread, so that the posts of one space lie on as many pages.
-INSERT INTO spaces.posts (id, space_id, author_id, title, body, created_at)
-SELECT gen_random_uuid(), ('00000000-0000-4000-9000-' || lpad((1 + n % :spaces)::text, 12, '0'))::uuid,
+INSERT INTO spaces.posts (id, space_id, author_id, title, body, score, created_at)
+SELECT lpad(n::text, 32, '0')::uuid, ('00000000-0000-4000-9000-' || lpad((1 + n % :spaces)::text, 12, '0'))::uuid,
        ('00000000-0000-4000-8000-' || lpad((1 + n % 1000)::text, 12, '0'))::uuid, 'Post ' || n,
-       repeat('What it says. ', 30), timestamptz '2026-01-01' + n * interval '1 second'
+       'word' || n % 1000 || CASE WHEN n % 2 = 0 THEN ' template. ' ELSE '. ' END || repeat('What it says. ', 28), n % 97,
+       timestamptz '2026-01-01' + n * interval '1 second'
 FROM generate_series(1, :posts) n;
+INSERT INTO spaces_private.search_words
+SELECT id, 'post', space_id, created_at, to_tsvector('english', split_part(body, '.', 1)) FROM spaces.posts;
 SET session_replication_role = origin;
 INSERT INTO spaces.posts (id, space_id, post_type, title)
 SELECT '00000000-0000-7000-8000-000000000001', id, 'question', 'Why?' FROM spaces.spaces WHERE slug = 's1';
@@ -110,8 +113,6 @@ share_a_core
 for _ in $(seq "$samples"); do
     request_time with authenticated 500 >>"$cluster/with"
     request_time without postgres 500 >>"$cluster/without"
-    request_time served postgres 500 >>"$cluster/served"
-    request_time served.owner postgres 500 >>"$cluster/served.owner"
     request_time path authenticated 20 >>"$cluster/path"
     request_time path postgres 20 >>"$cluster/path.owner"
     request_time walk authenticated 20 >>"$cluster/walk"
@@ -121,5 +122,16 @@ report_heading
 question='a question with 5,000 comments, by path'
 compare "$question" 'without policies' path path.owner
 compare "$question" 'walking the threads' path walk
-compare 'the newest 50 posts of a space, as PostgREST asks' 'without policies' served served.owner '<= 1.2'
-compare 'the newest 50 posts of a space, the query alone' 'without policies' with without '<= 1.2'
+compare_requests spaces 'the newest 50 posts of a space, as PostgREST asks' 'without policies' served served.owner 1000 '<= 1.2' || failed=1
+compare 'the newest 50 posts of a space, the query alone' 'without policies' with without '<= 1.2' || failed=1
+within() {
+    request "SELECT * FROM spaces.$2;" >"$cluster/call.sql"
+    report_request spaces "$1" call 10 "$3" || failed=1
+}
+for sort in newest top hot; do
+    within "the $sort posts of a space" "front_page('$sort', ('00000000-0000-4000-9000-' || $s)::uuid)" 5000
+    within "the $sort posts of all spaces" "front_page('$sort')" 5000
+done
+within 'a search for a word in 1 of 1,000 posts' "search('word' || :n % 1000)" 50000
+within 'a search for a word in half of the posts' "search('template')" 50000
+exit "${failed:-0}"

@@ -46,3 +46,8 @@ report_rounds() {
     report_row "$1" "$2" "$3" "$4" "$(median <"$5")" "$(median <"$6")" \
         "$(paste "$5" "$6" | awk '{ print $1 / $2 }' | median)" "$(spread "$5" "$6")" "$7" "${8:-}"
 }
+
+# report_limit BENCH WORK UNIT OURS LIMIT [AIM]
+report_limit() {
+    report_row "$1" "$2" 'the limit' "$3" "$4" "$5" "$(awk -v a="$4" -v b="$5" 'BEGIN { print a / b }')" '' '<= 1' "${6:-}"
+}

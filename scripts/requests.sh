@@ -39,10 +39,25 @@ member_request() {
     echo "$2;"
 }
 
-# report_limit BENCH WORK FILE REQUESTS MICROSECONDS
+# report_request BENCH WORK FILE REQUESTS MICROSECONDS
 # Compares the best of $samples medians with a limit.
-report_limit() {
+report_request() {
     local best
     best=$(for _ in $(seq "$samples"); do request_time "$3" authenticated "$4"; done | sort -n | sed -n 1p)
-    report_row "$1" "$2" 'the limit' us "$best" "$5" "$(awk -v a="$best" -v b="$5" 'BEGIN { print a / b }')" '' '<= 1'
+    report_limit "$1" "$2" us "$best" "$5"
+}
+
+# compare_requests BENCH WORK AGAINST OURS_FILE OTHER_FILE REQUESTS MUST [AIM]
+# Mixes both requests at random on one connection, so that a machine whose speed changes is as fast for one as for the other.
+compare_requests() {
+    local side files=("$cluster/$4.times" "$cluster/$5.times")
+    for _ in $(seq "${SAMPLES:-10}"); do
+        rm -f "$cluster"/request.*
+        PGOPTIONS="$PGOPTIONS -c role=authenticated" "$bin/pgbench" -n -t "$6" -M prepared -l --log-prefix="$cluster/request" \
+            -f "$cluster/$4.sql" -f "$cluster/$5.sql" >/dev/null
+        for side in 0 1; do
+            awk -v side=$side '$4 == side { print $3 }' "$cluster"/request.* | median >>"${files[side]}"
+        done
+    done
+    report_rounds "$1" "$2" "$3" us "${files[@]}" "${@:7}"
 }

@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# Measures CREATE EXTENSION with all modules, beside restoring the same schemas from a dump. Then it measures status() with
+# 1,000,000 rows in a table of each kind that status() reads: counted children, their parents, a queue, and old rows under retention.
+# usage: benches/operations.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
+set -euo pipefail
+cd "$(dirname "$0")/.."
+. scripts/cluster.sh
+. scripts/report.sh
+bin=$("${PG_CONFIG:?}" --bindir)
+rows=${ROWS:-1000000} rounds=${ROUNDS:-5}
+trap stop_cluster EXIT
+start_cluster "$bin" fsync=off full_page_writes=off max_wal_size=8GB shared_buffers=512MB autovacuum=off
+export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
+psql() { "$bin/psql" -qX -o /dev/null -v ON_ERROR_STOP=1 "$@"; }
+# Prints the milliseconds of each statement.
+times() { psql -c '\timing on' "$@" | awk '/^Time/ { print $2 }'; }
+new_database() { psql -d postgres -c 'DROP DATABASE IF EXISTS bench' -c 'CREATE DATABASE bench'; }
+
+new_database
+psql -c 'CREATE EXTENSION community_core'
+"$bin/pg_dump" -f "$cluster/dump.sql"
+for _ in $(seq "$rounds"); do
+    new_database
+    times -1 -f "$cluster/dump.sql" | awk '{ sum += $1 } END { print sum }' >>"$cluster/restore"
+    new_database
+    times -c 'CREATE EXTENSION community_core' >>"$cluster/create"
+done
+
+echo "loading $rows rows into each of four tables" >&2
+psql -v rows="$rows" <<'SQL'
+SET session_replication_role = replica;
+CREATE VIEW numbered AS
+SELECT lpad(n::text, 32, '0')::uuid AS id, now() - interval '1 year' + n * interval '1 ms' AS long_ago FROM generate_series(1, :rows) n;
+INSERT INTO founders.social_feed_posts (id, author_id, content, comment_count) SELECT id, id, 'Hello', 1 FROM numbered;
+INSERT INTO founders.social_feed_comments (id, post_id, author_id, content) SELECT id, id, id, 'Hello' FROM numbered;
+INSERT INTO spaces.webhook_deliveries (id, webhook_id, event_type, status, sent_at, created_at)
+SELECT id, id, 'post.created', 'delivered', long_ago, long_ago FROM numbered;
+INSERT INTO linkup.stripe_events (id, stripe_event_id, event_type, received_at, payload)
+SELECT id, id, 'invoice.paid', long_ago, '{}' FROM numbered;
+VACUUM ANALYZE;
+SQL
+status='SELECT * FROM community_core.status()'
+for _ in $(seq $((3 * rounds))); do
+    times -c "$status" -c "$status" | paste -s >>"$cluster/status"
+done
+
+report_heading
+report_rounds operations 'CREATE EXTENSION' 'restoring its dump' ms "$cluster/create" "$cluster/restore" ''
+report_limit operations 'status(), first call of a session' ms "$(cut -f 1 "$cluster/status" | median)" 100 || failed=1
+report_limit operations 'status(), later calls' ms "$(cut -f 2 "$cluster/status" | median)" 100 || failed=1
+exit "${failed:-0}"
