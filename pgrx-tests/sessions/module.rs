@@ -1,4 +1,4 @@
-//! DESIGN's one structural decision, shown on a real cluster: the extension owns code, the database
+//! The central decision, shown on a real cluster: the extension owns code, the database
 //! owns data. DROP EXTENSION, data loaded into what is installed, and an owner who is no superuser.
 
 use super::cluster::{Cluster, Database, sqlstate};

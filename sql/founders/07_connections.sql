@@ -1,4 +1,4 @@
--- Connections and blocks between two people. Each pair has one row, whoever asked.
+-- Connections and blocks between two people. Each pair has one row, in either direction.
 
 CREATE TABLE founder_connections (
     id           uuid        NOT NULL DEFAULT gen_random_uuid(),

@@ -18,7 +18,7 @@ COMMENT ON TABLE audit_logs IS
 COMMENT ON COLUMN audit_logs.space_id IS 'The space that it concerns, also once it is deleted; NULL: the whole site.';
 COMMENT ON COLUMN audit_logs.actor_id IS 'The person who acted; NULL if nobody was signed in, and after the person is erased.';
 COMMENT ON COLUMN audit_logs.actor_role IS
-    'staff, owner, moderator or member; another signed-in person is authenticated. Where nobody was signed in: the database role.';
+    'staff, owner, moderator or member; another signed-in person is authenticated. Without a signed-in person: the database role.';
 COMMENT ON COLUMN audit_logs.action IS
     'insert, update, delete or truncate, by triggers; another word, such as read or export, by log_staff_action.';
 COMMENT ON COLUMN audit_logs.entity_id IS 'The id of the changed row, or of the person, post or tag that it belongs to; NULL after that person is erased.';

@@ -241,5 +241,5 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT pg_catalog.count(*) FROM ended;
 $$;
 COMMENT ON FUNCTION expire_sanctions() IS
-    'Puts what has expired into the rows: status expired, content published, memberships active, and so the counters. Who may read and write what does not wait for it. Returns how many. Volatile. Example: SELECT expire_sanctions()';
+    'Puts what has expired into the rows: status expired, content published, memberships active, and so the counters. Access returns at the expiry, even without this call. Returns how many. Volatile. Example: SELECT expire_sanctions()';
 GRANT EXECUTE ON FUNCTION expire_sanctions() TO service_role;

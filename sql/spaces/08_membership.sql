@@ -50,7 +50,7 @@ BEGIN
         RETURN NULL;
     ELSIF EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = OLD.profile_id) THEN
         RAISE EXCEPTION 'person % is the last owner of space %', OLD.profile_id, OLD.space_id
-            USING ERRCODE = 'check_violation', HINT = 'Make somebody else an owner first.';
+            USING ERRCODE = 'check_violation', HINT = 'Make another member an owner first.';
     END IF;
     -- The last owner's account is gone: who has been here longest takes over, moderators first.
     UPDATE @schema@.space_members m SET role = 'owner'

@@ -128,7 +128,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION check_required_sections() IS
-    'Trigger: a post written by a template is of its content_type and fills in every section in config.required. What was posted before the template asked for more is asked when it is next edited.';
+    'Trigger: a post written by a template is of its content_type and fills in every section in config.required. An older post must meet new requirements at its next edit.';
 CREATE OR REPLACE TRIGGER posts_check_required_sections
     BEFORE INSERT ON posts FOR EACH ROW
     WHEN (NEW.template_id IS NOT NULL) EXECUTE FUNCTION check_required_sections();

@@ -20,7 +20,7 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN setweight(to_tsvector(language::regconfig, coalesce(title, '')), 'A')
            || to_tsvector(language::regconfig, body)
-           -- A tsvector has at most 1 MB. What is longer is found by its title and body.
+           -- A tsvector has at most 1 MB. A longer post is found by its title and body.
            || CASE WHEN octet_length(content::text) < 200000
                    THEN jsonb_to_tsvector(language::regconfig, content, '["string"]') ELSE '' END;
 END;

@@ -63,7 +63,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION fail_donation(uuid, text) IS
-    'Ends a pending donation or refund that the provider has refused for good; failure: why. Returns the row, also where it has failed already. What a failed refund would have given back can be refunded again. Volatile. Errors: 23514 no failure given, 23514 it is completed or not there. Example: SELECT status FROM fail_donation(''018f0000-0000-7000-8000-000000000001'', ''card_declined'')';
+    'Ends a pending donation or refund that the provider has refused for good; failure: why. Returns the row, also where it has failed already. The amount of a failed refund can be refunded again. Volatile. Errors: 23514 no failure given, 23514 it is completed or not there. Example: SELECT status FROM fail_donation(''018f0000-0000-7000-8000-000000000001'', ''card_declined'')';
 
 CREATE OR REPLACE FUNCTION refund_donation(donation_id uuid, idempotency_key text, amount numeric DEFAULT NULL)
 RETURNS donations

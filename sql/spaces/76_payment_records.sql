@@ -53,7 +53,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION rotate_keys(text, int, int) IS
-    'Hands a worker at most how_many rows that are encrypted under a key older than new_version, to be encrypted anew and given to store_rotated. Where it goes on is in key_rotations, so several workers get different rows, and one that stops is followed by any other; no row means that nothing is left but what another transaction holds. table_name: payment_methods or payout_accounts. Volatile. Errors: 23514 another table, or new_version below 2. Example: SELECT id, key_version, pii_ciphertext, pii_iv, pii_tag FROM rotate_keys(''payment_methods'', 2, 500)';
+    'Hands a worker at most how_many rows that are encrypted under a key older than new_version, to be encrypted anew and given to store_rotated. key_rotations stores the position, so several workers get different rows, and one that stops is followed by any other; no row means that nothing is left but what another transaction holds. table_name: payment_methods or payout_accounts. Volatile. Errors: 23514 another table, or new_version below 2. Example: SELECT id, key_version, pii_ciphertext, pii_iv, pii_tag FROM rotate_keys(''payment_methods'', 2, 500)';
 
 CREATE OR REPLACE FUNCTION store_rotated(
     table_name text, new_version int, ids uuid[], old_ivs bytea[], ciphertexts bytea[], ivs bytea[], tags bytea[])

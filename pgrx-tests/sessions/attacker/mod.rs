@@ -23,7 +23,7 @@ fn prepared(modules: &str) -> (Database<'static>, Client) {
     (database, client)
 }
 
-/// Another seed than the usual can be tried: ATTACKER_SEED=7 cargo pgrx test …
+/// Another seed than the usual can be tried: ATTACKER_SEED=7 make test TEST=attacker
 fn seed() -> u64 {
     let seed = std::env::var("ATTACKER_SEED").ok();
     seed.and_then(|seed| seed.parse().ok()).unwrap_or(1)
