@@ -293,4 +293,47 @@ mod tests {
             assert_eq!(outcome(who, "SELECT community_core.metrics()"), "42501");
         }
     }
+
+    #[pg_test]
+    fn every_job_that_maintenance_names_exists_and_runs() {
+        be(As::Owner);
+        let mut jobs = Vec::new();
+        for module in ["founders", "forum", "spaces", "linkup", "tenancy"] {
+            let start = format!(", '{module}', '");
+            for rest in include_str!("../src/status/tasks.sql")
+                .split(&start)
+                .skip(1)
+            {
+                let name = rest.split(['\'', '(']).next().unwrap_or_default();
+                jobs.push(format!("{module}.{name}"));
+            }
+        }
+        for job in &jobs {
+            let task = text(&format!(
+                "SELECT max(task) FROM community_core.maintenance_tasks() AS task WHERE strpos(task, ' {job}(') > 0"
+            ));
+            assert_ne!(task, "", "{job} is skipped");
+            assert_eq!(outcome(As::Owner, &task), "1", "{task}");
+        }
+        let meant = text(
+            "SELECT string_agg(p.oid::regproc::text, ' ') FROM pg_proc p JOIN community_state.module m ON p.pronamespace = m.schema::regnamespace
+             WHERE p.proname LIKE 'expire%' OR obj_description(p.oid, 'pg_proc') ~ 'For a job|the job is|run it daily'",
+        );
+        for job in meant.split(' ') {
+            assert!(
+                jobs.iter().any(|named| named == job),
+                "maintain() lacks {job}"
+            );
+        }
+    }
+
+    #[pg_test]
+    fn a_backup_role_that_row_security_would_stop_is_named() {
+        be(As::Owner);
+        run("CREATE ROLE dumper IN ROLE pg_read_all_data");
+        let found = row("backup_role", "dumper");
+        assert!(found.starts_with("warn"), "{found}");
+        run(found.split_once(" | ").expect("a hint").1);
+        assert_eq!(row("backup_role", "dumper"), "");
+    }
 }

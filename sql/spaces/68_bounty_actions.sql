@@ -155,7 +155,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION expire_bounties(int, timestamptz) IS
-    'Gives at most how_many funded bounties that have expired back to their sponsors, the oldest first, and returns them: the payments are to be refunded. A disputed one does not expire. at: the time to go by. Volatile. Example: SELECT id, amount, currency FROM expire_bounties(100)';
+    'Gives at most how_many funded bounties that have expired back to their sponsors, the oldest first, and returns them. maintain() calls it, so refund the payments on the webhook bounty.refunded. A disputed one does not expire. at: the time to go by. Volatile. Example: SELECT id, amount, currency FROM expire_bounties(100)';
 GRANT EXECUTE ON FUNCTION fund_bounty(uuid, text), expire_bounties(int, timestamptz) TO service_role;
 GRANT EXECUTE ON FUNCTION release_bounty(uuid, uuid), dispute_bounty(uuid, text), resolve_dispute(uuid, uuid)
     TO authenticated, service_role;
