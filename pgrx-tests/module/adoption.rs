@@ -3,6 +3,7 @@
 #[pgrx::pg_schema]
 mod tests {
     use crate::claims::module::{count, failure, found, run};
+    use crate::claims::request::{As, person, run_as, text};
     use pgrx::prelude::*;
 
     #[pg_test]
@@ -245,5 +246,99 @@ mod tests {
         assert_eq!(found("numbered"), Vec::<String>::new());
         let unknown = "UPDATE numbered.social_feed_posts SET milestone_id = 7000000000";
         assert_eq!(failure(unknown).0, "23503");
+    }
+
+    /// Creates objects in schema `documented`, adopts them, checks `holds`, and removes the module with its data.
+    fn adopt_and_remove(module: &str, ddl: &str, usage: &str, holds: &str) {
+        run(&format!(
+            "CREATE SCHEMA documented; SET LOCAL search_path = documented; {ddl}"
+        ));
+        let objects = || {
+            text(
+            "SELECT string_agg(name, ', ' ORDER BY name) FROM (
+                 SELECT policyname || qual FROM pg_policies WHERE schemaname = 'documented'
+                 UNION ALL SELECT matviewname FROM pg_matviews WHERE schemaname = 'documented'
+                 UNION ALL SELECT prosrc FROM pg_proc WHERE pronamespace = 'documented'::regnamespace
+                 UNION ALL SELECT trigger_name FROM information_schema.triggers WHERE trigger_schema = 'documented') AS o (name)",
+        )
+        };
+        let before = objects();
+        run(&format!(
+            "SELECT community_core.install_module('{module}', 'documented')"
+        ));
+        assert_eq!(found("documented"), Vec::<String>::new());
+        let person = person();
+        run_as(As::Person(&person), usage);
+        assert_eq!(count(holds), 1);
+        run(
+            "SET CONSTRAINTS ALL IMMEDIATE; SELECT community_core.remove_module('documented', true)",
+        );
+        assert_eq!(objects(), before);
+    }
+
+    #[pg_test]
+    fn founders_replaces_the_documents_materialized_views_until_it_is_removed() {
+        adopt_and_remove(
+            "founders",
+            "CREATE TABLE consent_preferences (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), category text);
+             CREATE TABLE consent_audit_log (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), user_id uuid REFERENCES auth.users ON DELETE CASCADE);
+             CREATE MATERIALIZED VIEW benchmark_stage_aggregates AS SELECT category AS stage FROM consent_preferences;
+             CREATE UNIQUE INDEX ON benchmark_stage_aggregates (stage);
+             CREATE FUNCTION refresh_benchmark_aggregates() RETURNS void LANGUAGE plpgsql
+                 AS 'BEGIN REFRESH MATERIALIZED VIEW CONCURRENTLY benchmark_stage_aggregates; END'",
+            "INSERT INTO consent_preferences (category) VALUES ('benchmarks'); SELECT founder_count FROM benchmark_stage_aggregates",
+            "SELECT FROM consent_audit_log",
+        );
+    }
+
+    #[pg_test]
+    fn tenancy_replaces_the_documents_recursive_policy_and_its_audit_until_it_is_removed() {
+        adopt_and_remove(
+            "tenancy",
+            r#"CREATE TABLE organizations (id uuid PRIMARY KEY DEFAULT gen_random_uuid());
+             CREATE TABLE profiles (id uuid PRIMARY KEY, organization_id uuid);
+             CREATE TABLE customers (LIKE organizations INCLUDING ALL);
+             CREATE TABLE ai_usage_log (LIKE organizations INCLUDING ALL);
+             CREATE TABLE audit_logs (LIKE organizations INCLUDING ALL,
+                 organization_id uuid NOT NULL REFERENCES organizations ON DELETE CASCADE, user_id uuid NOT NULL);
+             CREATE POLICY "Users can view profiles in org" ON profiles FOR SELECT
+                 USING (organization_id IN (SELECT organization_id FROM profiles WHERE id = auth.uid()));
+             CREATE FUNCTION audit_trigger_function() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''logged twice''; END';
+             CREATE TRIGGER audit_customers AFTER INSERT ON customers FOR EACH ROW EXECUTE FUNCTION audit_trigger_function()"#,
+            "SELECT create_organization('Acme', 'acme'); SELECT FROM profiles; INSERT INTO customers (name, status) VALUES ('x', 'active')",
+            "SELECT FROM audit_logs",
+        );
+    }
+
+    #[pg_test]
+    fn linkup_adopts_the_documents_policies_and_types_in_one_call() {
+        adopt_and_remove(
+            "linkup",
+            "CREATE TYPE invite_state AS ENUM ('pending', 'accepted', 'declined', 'expired', 'closed');
+             CREATE TABLE profiles (id uuid PRIMARY KEY, user_id uuid);
+             CREATE TABLE linkups (id uuid PRIMARY KEY);
+             CREATE TABLE linkup_invites (id uuid PRIMARY KEY, linkup_id uuid, invited_user_id uuid, state invite_state);
+             CREATE POLICY profiles_select_own ON profiles FOR SELECT USING (user_id = auth.uid());
+             CREATE POLICY profiles_update_own ON profiles FOR UPDATE USING (user_id = auth.uid());
+             CREATE POLICY linkups_select_member ON linkups FOR SELECT
+                 USING (EXISTS (SELECT FROM linkup_invites i WHERE i.linkup_id = linkups.id AND i.invited_user_id = auth.uid()))",
+            "SELECT FROM profiles, linkups",
+            "SELECT FROM pg_policies WHERE schemaname = 'documented' AND policyname = 'profiles_select_own'",
+        );
+    }
+
+    #[pg_test]
+    fn the_file_of_an_adopted_resource_is_hidden_until_forum_is_removed() {
+        adopt_and_remove(
+            "forum",
+            "CREATE TABLE community_resources (id uuid PRIMARY KEY, title text, description text, type text, category text, format text, file_url text);
+             INSERT INTO community_resources VALUES (gen_random_uuid(), 'x', 'x', 'tool', 'business', 'x', 'secret')",
+            "SELECT FROM resource_catalog",
+            "SELECT FROM community_resources r, resource_files f WHERE r.file_url IS NULL AND f.file_url = 'secret'",
+        );
+        assert_eq!(
+            count("SELECT FROM community_resources WHERE file_url = 'secret'"),
+            1
+        );
     }
 }

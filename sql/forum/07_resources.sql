@@ -89,6 +89,8 @@ COMMENT ON FUNCTION move_file_url() IS 'Trigger: moves community_resources.file_
 CREATE OR REPLACE TRIGGER community_resources_move_file_url
     AFTER INSERT OR UPDATE OF file_url ON community_resources
     FOR EACH ROW WHEN (NEW.file_url IS NOT NULL) EXECUTE FUNCTION move_file_url();
+-- Moves the values of an adopted table.
+UPDATE community_resources SET file_url = file_url WHERE file_url IS NOT NULL;
 
 CREATE OR REPLACE VIEW resource_catalog WITH (security_barrier, security_invoker) AS
 SELECT r.id, r.title, r.description, r.type, r.category, r.access,

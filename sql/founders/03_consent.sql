@@ -52,6 +52,8 @@ CREATE INDEX consent_audit_log_user_id_changed_at_idx
 CREATE POLICY consent_audit_log_select_own ON consent_audit_log
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
 
+-- The document's foreign key would delete entries.
+ALTER TABLE consent_audit_log DROP CONSTRAINT IF EXISTS consent_audit_log_user_id_fkey;
 -- Also the service does not date an entry back.
 SELECT community_core.protect_columns('consent_audit_log', maintained => '{changed_at}');
 SELECT community_core.create_audit_log(

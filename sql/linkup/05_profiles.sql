@@ -25,11 +25,11 @@ COMMENT ON COLUMN profiles.boundaries IS 'Activities and conditions that the per
 CREATE INDEX profiles_state_idx ON profiles (state);
 CREATE INDEX profiles_user_idx ON profiles (user_id);
 
-CREATE POLICY profiles_select_own ON profiles
+CREATE POLICY profiles_select_self ON profiles
     FOR SELECT TO authenticated USING (user_id = (SELECT @schema@.current_user_id()));
 CREATE POLICY profiles_insert_own ON profiles
     FOR INSERT TO authenticated WITH CHECK (user_id = (SELECT @schema@.current_user_id()));
-CREATE POLICY profiles_update_own ON profiles
+CREATE POLICY profiles_update_self ON profiles
     FOR UPDATE TO authenticated
     USING (user_id = (SELECT @schema@.current_user_id()))
     WITH CHECK (user_id = (SELECT @schema@.current_user_id()));

@@ -98,6 +98,8 @@ COMMENT ON FUNCTION move_explainability() IS
     'Trigger: moves the column explainability to linkup_invite_explanations, key by key. An empty object changes nothing.';
 CREATE OR REPLACE TRIGGER linkup_invites_move_explainability AFTER INSERT OR UPDATE OF explainability ON linkup_invites
     FOR EACH ROW WHEN (NEW.explainability <> '{}') EXECUTE FUNCTION move_explainability();
+-- Moves the values of an adopted table.
+UPDATE linkup_invites SET explainability = explainability WHERE explainability <> '{}';
 
 CREATE TABLE linkup_participants (
     id         uuid        NOT NULL DEFAULT gen_random_uuid(),

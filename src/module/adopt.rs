@@ -5,6 +5,7 @@ use super::describe::{Description, Key};
 use super::registry::{Origin, objects, run};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
+use crate::pg::subtransaction::{attempt, message};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
@@ -63,6 +64,26 @@ impl Former {
             facts: facts
                 .filter(|(key, definition)| !is_theirs(key, definition))
                 .collect(),
+        }
+    }
+}
+
+/// Drops the objects of the module's document that the module replaces. Returns how its removal creates them again.
+pub fn supersede(module: &str, schema: &str) -> Description {
+    let query = include_str!("superseded.sql");
+    let facts = catalog::rows(query, &[module.into(), schema.into()], Key::read);
+    for (key, _) in &facts {
+        notice!("module {module} replaces {} until it is removed", key.name);
+        run(&format!("DROP {}", key.name), &[]);
+    }
+    Description { facts }
+}
+
+/// Creates again what [`supersede`] dropped. The application may have dropped what an object needs.
+pub fn restore_superseded(schema: &str) {
+    for (key, definition) in objects(schema, Origin::Before).of_kind("superseded") {
+        if let Err(failure) = attempt(|| run(definition, &[])) {
+            warning!("{} is not restored: {}", key.name, message(&failure));
         }
     }
 }
@@ -210,4 +231,18 @@ pub const KEPT_ACCESS: [&str; 4] = [
     "insert_as_before",
     "update_as_before",
     "delete_as_before",
+];
+
+/// Tables whose secret column a module keeps in a second table, and the statement that brings the values back.
+pub const MOVED_COLUMNS: [(&str, &str, &str); 2] = [
+    (
+        "community_resources",
+        "resource_files",
+        "UPDATE community_resources SET file_url = f.file_url FROM resource_files f WHERE f.resource_id = id",
+    ),
+    (
+        "linkup_invites",
+        "linkup_invite_explanations",
+        "UPDATE linkup_invites SET explainability = e.explainability FROM linkup_invite_explanations e WHERE e.invite_id = id",
+    ),
 ];

@@ -65,8 +65,11 @@ pub fn bring_about(
     parts: usize,
     expected: Option<Description>,
 ) {
-    let found = describe(schema);
     let mut was_there = Description::default();
+    if schema_exists(schema) && registry::installed(schema).is_none_or(|found| found.is_removed) {
+        was_there = adopt::supersede(module.name, schema);
+    }
+    let found = describe(schema);
     if !schema_exists(schema) {
         run(&format!("CREATE SCHEMA {}", quote_ident(schema)), &[]);
     } else if registry::installed(schema).is_none() {

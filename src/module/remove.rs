@@ -60,12 +60,13 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             }
         }
         drop_objects(schema, &own, drop_data);
+        let left = describe(schema);
+        adopt::restore_superseded(schema);
         if staying == 0 && drop_data {
             drop_schema(schema);
             registry::forget(schema);
             return;
         }
-        let left = describe(schema);
         let left = left.index();
         let adopted = &installed.adopted;
         let mut stands = own.clone();
@@ -118,6 +119,11 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         of_kinds(&["trigger", "policy"])
             .iter()
             .for_each(|statement| run(statement, &[]));
+        for (table, secrets, statement) in adopt::MOVED_COLUMNS {
+            if adopted.contains(&table) && tables.iter().any(|(key, _)| key.relation == secrets) {
+                run(statement, &[]);
+            }
+        }
         // A function may return rows of a view or a table, and be called by a view or a default.
         let functions = of_kinds(&["function"]);
         functions
@@ -128,6 +134,12 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
             .iter()
             .for_each(|statement| drop_unless_needed(statement));
         if drop_data {
+            // An adopted table may refer to one that goes.
+            give_back(
+                &ours,
+                &|key| is_adopted(key) && key.kind == "constraint",
+                false,
+            );
             // PostgreSQL drops a side table with its table alone, and an adopted table stays.
             let names = tables.iter().map(|(key, _)| &key.relation);
             names
@@ -142,7 +154,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         if drop_data {
             of_kinds(&["enum type"])
                 .iter()
-                .for_each(|statement| run(statement, &[]));
+                .for_each(|statement| drop_unless_needed(statement));
         }
         for statement in catalog::values::<String>(UNUSED_TRIGGER, &[]) {
             drop_unless_needed(&statement);

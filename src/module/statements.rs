@@ -78,7 +78,7 @@ pub fn undo(key: &Key, definition: &str) -> Option<String> {
         "function" => format!("DROP ROUTINE IF EXISTS {}", callable(&key.name)),
         "enum type" => format!("DROP TYPE {name}"),
         "index" => format!("DROP INDEX {name}"),
-        "constraint" => change(&format!("DROP CONSTRAINT {name}")),
+        "constraint" => change(&format!("DROP CONSTRAINT IF EXISTS {name}")),
         "column" => change(&format!("DROP COLUMN {name}")),
         "not null" => change(&format!("ALTER {name} DROP NOT NULL")),
         "default" if definition.starts_with("stored ") => change(&format!("DROP COLUMN {name}")),
