@@ -30,8 +30,8 @@ BEGIN
     FOR key IN SELECT NULL UNION ALL
                SELECT ARRAY(SELECT a.attname::text FROM pg_attribute a WHERE a.attrelid = target AND a.attnum = ANY (i.indkey))
                FROM pg_index i WHERE i.indrelid = target AND i.indisunique AND i.indpred IS NULL AND i.indexprs IS NULL LOOP
-        -- A client that names another key does not know the primary key.
-        sent := ARRAY(SELECT c FROM unnest(columns) c WHERE key IS NULL OR key @> own_key OR c <> ALL (own_key));
+        -- A client that names another key does not know a generated primary key.
+        sent := ARRAY(SELECT c FROM unnest(columns) c WHERE key IS NULL OR key @> own_key OR c <> ALL (own_key) OR (c <> 'id' AND given ? c));
         BEGIN
             IF key IS NULL THEN
                 step := 'UPDATE';

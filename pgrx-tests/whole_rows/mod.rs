@@ -344,4 +344,192 @@ mod tests {
             &["ai_usage_months", "audit_logs"],
         );
     }
+
+    /// Writes rows about a LinkUp `#3` in region `#4`, which the users `#1` and `#2` attended.
+    /// User `#5` has only registered; user `#7` may take part.
+    fn whole_rows_work_in_linkup(
+        role: &str,
+        rows: &[(&str, &str)],
+        written_by_the_database: &[&str],
+    ) {
+        use crate::claims::linkup::{meeting, member, region, registered};
+        run(PEOPLE);
+        let region = region();
+        let (ada, bob, newcomer) = (member(&region), member(&region), registered());
+        let linkup = meeting(&region, &[&ada, &bob]);
+        run(&format!(
+            "DELETE FROM linkup.linkup_outcomes WHERE user_id = '{}'; DELETE FROM linkup.auth_user_map WHERE user_id = '{}'",
+            ada.id, newcomer.id
+        ));
+        let latecomer = member(&region);
+        let ids = [
+            ("#7", &latecomer.id),
+            ("#1", &ada.id),
+            ("#2", &bob.id),
+            ("#3", &linkup),
+            ("#4", &region),
+            ("#5", &newcomer.id),
+        ];
+        let fill = |given: &str| {
+            ids.iter()
+                .fold(given.to_owned(), |given, (mark, id)| {
+                    given.replace(mark, id)
+                })
+                .replace("#hash", &"a".repeat(64))
+        };
+        let filled: Vec<_> = rows
+            .iter()
+            .map(|(table, given)| (*table, fill(given)))
+            .collect();
+        let rows: Vec<_> = filled
+            .iter()
+            .map(|(table, given)| (*table, given.as_str()))
+            .collect();
+        let who = if role == "service_role" {
+            As::Service
+        } else {
+            ada.signed_in()
+        };
+        whole_rows_work(who, role, "linkup", &rows, written_by_the_database);
+    }
+
+    #[pg_test]
+    fn people_write_whole_rows_into_linkup() {
+        whole_rows_work_in_linkup(
+            "authenticated",
+            &[
+                ("profiles", r#"{}"#),
+                (
+                    "linkup_outcomes",
+                    r##"{"linkup_id": "#3", "attendance_response": "attended"}"##,
+                ),
+                (
+                    "contact_exchange_choices",
+                    r##"{"linkup_id": "#3", "target_user_id": "#2", "choice": true}"##,
+                ),
+                (
+                    "safety_reports",
+                    r##"{"reported_user_id": "#2", "report_type": "x"}"##,
+                ),
+                ("user_blocks", r##"{"blocked_user_id": "#2"}"##),
+            ],
+            &[],
+        );
+    }
+
+    #[pg_test]
+    fn the_server_writes_whole_rows_into_linkup() {
+        whole_rows_work_in_linkup(
+            "service_role",
+            &[
+                (
+                    "users",
+                    r##"{"phone_e164": "+4740000099", "phone_hash": "#hash", "first_name": "x", "last_name": "x", "birthday": "1990-01-01", "sms_consent": true, "age_consent": true, "terms_consent": true, "privacy_consent": true}"##,
+                ),
+                (
+                    "auth_user_map",
+                    r##"{"auth_user_id": "#a", "user_id": "#5"}"##,
+                ),
+                (
+                    "otp_sessions",
+                    r##"{"user_id": "#1", "otp_hash": "#hash", "expires_at": "2100-01-01"}"##,
+                ),
+                (
+                    "domain_events",
+                    r##"{"entity_type": "x", "entity_id": "#1", "event_type": "x", "idempotency_key": "x"}"##,
+                ),
+                (
+                    "regions",
+                    r#"{"slug": "whole-rows", "display_name": "x", "geometry": {}}"#,
+                ),
+                (
+                    "region_memberships",
+                    r##"{"user_id": "#5", "region_id": "#4", "status": "active"}"##,
+                ),
+                (
+                    "activity_catalogue",
+                    r#"{"activity_key": "rowing", "display_name": "x"}"#,
+                ),
+                ("conversation_sessions", r##"{"user_id": "#1"}"##),
+                (
+                    "sms_messages",
+                    r#"{"direction": "in", "from_e164": "+4740000099", "to_e164": "+4740000098", "twilio_message_sid": "x"}"#,
+                ),
+                (
+                    "sms_outbound_jobs",
+                    r#"{"to_e164": "+4740000099", "purpose": "x", "idempotency_key": "x"}"#,
+                ),
+                ("message_events", r#"{"event_type": "x", "payload": {}}"#),
+                ("profiles", r##"{"user_id": "#1"}"##),
+                (
+                    "profile_events",
+                    r##"{"user_id": "#1", "event_type": "x", "source": "x", "payload": {}, "idempotency_key": "x"}"##,
+                ),
+                (
+                    "stripe_customers",
+                    r##"{"user_id": "#1", "stripe_customer_id": "x"}"##,
+                ),
+                ("entitlements", r##"{"user_id": "#5"}"##),
+                (
+                    "subscriptions",
+                    r##"{"user_id": "#5", "stripe_subscription_id": "x"}"##,
+                ),
+                (
+                    "stripe_events",
+                    r#"{"stripe_event_id": "x", "event_type": "x", "payload": {}}"#,
+                ),
+                (
+                    "linkups",
+                    r##"{"id": "#6", "initiator_user_id": "#1", "region_id": "#4", "brief": {"activity_key": "coffee", "time_window": "SAT_MORNING"}, "linkup_create_key": "x"}"##,
+                ),
+                (
+                    "linkup_invites",
+                    r##"{"linkup_id": "#6", "invited_user_id": "#2", "idempotency_key": "x"}"##,
+                ),
+                (
+                    "linkup_participants",
+                    r##"{"linkup_id": "#3", "user_id": "#7", "role": "participant"}"##,
+                ),
+                (
+                    "linkup_reminders",
+                    r##"{"linkup_id": "#3", "reminder_type": "x", "scheduled_for": "2100-01-01", "idempotency_key": "x"}"##,
+                ),
+                (
+                    "linkup_outcomes",
+                    r##"{"user_id": "#1", "linkup_id": "#3", "attendance_response": "attended"}"##,
+                ),
+                (
+                    "contact_exchange_choices",
+                    r##"{"linkup_id": "#3", "chooser_user_id": "#1", "target_user_id": "#2", "choice": true}"##,
+                ),
+                ("safety_holds", r##"{"user_id": "#1"}"##),
+                (
+                    "safety_incidents",
+                    r#"{"incident_type": "x", "severity": 1}"#,
+                ),
+                ("safety_reports", r#"{"report_type": "x"}"#),
+                (
+                    "user_blocks",
+                    r##"{"blocker_user_id": "#1", "blocked_user_id": "#2"}"##,
+                ),
+                (
+                    "user_strikes",
+                    r##"{"user_id": "#1", "strike_type": "x", "points": 1, "window_start": "2026-01-01", "window_end": "2100-01-01"}"##,
+                ),
+                (
+                    "admin_users",
+                    r#"{"email": "rows@example.org", "role": "ops"}"#,
+                ),
+                (
+                    "magic_links",
+                    r##"{"user_id": "#1", "token_hash": "#hash", "purpose": "x", "expires_at": "2100-01-01"}"##,
+                ),
+            ],
+            &[
+                "admin_audit_log",
+                "contact_exchanges",
+                "linkup_invite_explanations",
+            ],
+        );
+    }
 }
