@@ -461,3 +461,32 @@ fn a_dump_comes_back_with_its_rules() {
     let illegal = client.batch_execute("UPDATE linkup.users SET state = 'unverified'");
     assert_eq!(sqlstate(illegal), "23514");
 }
+
+#[test]
+fn evidence_against_a_person_who_left_stays_twelve_months() {
+    let database = super::operations::lived_in();
+    let mut client = database.connect();
+    client
+        .batch_execute(
+            "CREATE TEMP TABLE accused AS SELECT id FROM linkup.users WHERE state = 'active' ORDER BY id LIMIT 2;
+             INSERT INTO linkup.safety_incidents (user_id, incident_type, severity) SELECT id, 'threat', 4 FROM accused;
+             INSERT INTO linkup.safety_reports (reported_user_id, report_type) SELECT id, 'threat' FROM accused;
+             INSERT INTO linkup.user_strikes (user_id, strike_type, points, window_start, window_end)
+             SELECT id, 'threat', 1, now(), now() + interval '1 day' FROM accused;
+             SELECT linkup.delete_user(id) FROM accused LIMIT 1",
+        )
+        .expect("one of two accused people leaves");
+    let kept = "SELECT u.state || ' ' || count(*) FROM linkup.users u JOIN (
+                    SELECT user_id FROM linkup.safety_incidents UNION ALL SELECT reported_user_id FROM linkup.safety_reports
+                    UNION ALL SELECT user_id FROM linkup.user_strikes) e ON e.user_id = u.id GROUP BY u.state ORDER BY 1";
+    for (months, expected) in [(11, "active 3, deleted 3"), (13, "active 3")] {
+        let apply = format!(
+            "CALL community_core.apply_retention(now => now() + interval '{months} months')"
+        );
+        client.batch_execute(&apply).expect(&apply);
+        assert_eq!(
+            super::operations::texts(&mut client, kept).join(", "),
+            expected
+        );
+    }
+}
