@@ -176,4 +176,36 @@ mod tests {
             "question"
         );
     }
+
+    #[pg_test]
+    fn a_profile_that_another_person_causes_has_no_name_until_its_own_first_use() {
+        for approach in [
+            "INSERT INTO spaces.blocks (blocked_id) VALUES ('{id}')",
+            "SELECT spaces.send_message('{id}', 'Hello')",
+        ] {
+            let (stranger, ada) = (account(), account());
+            run(&format!(
+                r#"UPDATE auth.users SET raw_user_meta_data = '{{"full_name": "Ada", "avatar_url": "a.png"}}' WHERE id = '{ada}'"#
+            ));
+            let profile = format!(
+                "SELECT concat_ws(' ', display_name, avatar_url) FROM spaces.profiles WHERE id = '{ada}'"
+            );
+            let join = || {
+                run_as(
+                    As::Person(&ada),
+                    &format!("SELECT spaces.join_space('{}')", space("public")),
+                )
+            };
+            run_as(As::Person(&stranger), &approach.replace("{id}", &ada));
+            assert_eq!(text(&profile), "", "{approach}");
+            join();
+            assert_eq!(text(&profile), "Ada a.png");
+            run_as(
+                As::Person(&ada),
+                "UPDATE spaces.profiles SET display_name = NULL, avatar_url = NULL",
+            );
+            join();
+            assert_eq!(text(&profile), "", "a removed name stays removed");
+        }
+    }
 }

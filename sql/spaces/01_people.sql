@@ -12,8 +12,8 @@ CREATE TABLE profiles (
 COMMENT ON TABLE profiles IS
     'The people of the spaces, one row per user, made at the latest when the person first does something here. Signed-in people read all of them, guests those whose writing they can read.';
 COMMENT ON COLUMN profiles.id IS 'The user, as in auth.users.';
-COMMENT ON COLUMN profiles.display_name IS 'The public name; at first the one given at sign-up.';
-COMMENT ON COLUMN profiles.avatar_url IS 'The public picture; at first the one given at sign-up.';
+COMMENT ON COLUMN profiles.display_name IS 'The public name; the person''s first use sets the one given at sign-up.';
+COMMENT ON COLUMN profiles.avatar_url IS 'The public picture; the person''s first use sets the one given at sign-up.';
 
 CREATE POLICY profiles_select_signed_in ON profiles
     FOR SELECT TO authenticated USING ((SELECT auth.uid()) IS NOT NULL);
@@ -60,22 +60,48 @@ COMMENT ON FUNCTION uuid_v7() IS
     'A new time-ordered id (RFC 9562, version 7), for tables that are read in the order of time. Volatile. Example: SELECT uuid_v7()';
 GRANT EXECUTE ON FUNCTION uuid_v7() TO authenticated, service_role;
 
+CREATE TABLE @private@.unused_profiles (
+    id uuid NOT NULL,
+    CONSTRAINT unused_profiles_pkey PRIMARY KEY (id),
+    CONSTRAINT unused_profiles_id_fkey FOREIGN KEY (id) REFERENCES @schema@.profiles (id) ON DELETE CASCADE
+);
+COMMENT ON TABLE @private@.unused_profiles IS
+    'Profiles that another person''s action created, such as a block. They get name and picture at the person''s own first use.';
+
 -- Reads auth.users as a document: a database may have another version of that table.
-CREATE OR REPLACE FUNCTION provide_profile(person uuid) RETURNS void
+CREATE OR REPLACE FUNCTION provide_profile(person uuid, may_be_actor boolean DEFAULT true) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    given jsonb;
 BEGIN
-    IF person IS NULL OR EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = person) THEN
+    IF person IS NULL OR EXISTS (
+        SELECT FROM @schema@.profiles p WHERE p.id = person
+          AND NOT EXISTS (SELECT FROM @private@.unused_profiles n WHERE n.id = person)) THEN
         RETURN;
     END IF;
-    INSERT INTO @schema@.profiles (id, display_name, avatar_url)
-    SELECT person, coalesce(given ->> 'display_name', given ->> 'full_name', given ->> 'name', given ->> 'user_name'),
-           coalesce(given ->> 'avatar_url', given ->> 'picture')
-    FROM (SELECT to_jsonb(u) -> 'raw_user_meta_data' AS given FROM auth.users u WHERE u.id = person) AS signed_up
-    ON CONFLICT (id) DO NOTHING;
+    SELECT to_jsonb(u) -> 'raw_user_meta_data' INTO given FROM auth.users u WHERE u.id = person;
+    IF NOT FOUND THEN
+        RETURN;
+    ELSIF person = auth.uid() OR (may_be_actor AND @schema@.is_server()) THEN
+        INSERT INTO @schema@.profiles AS p (id, display_name, avatar_url)
+        VALUES (person, coalesce(given ->> 'display_name', given ->> 'full_name', given ->> 'name', given ->> 'user_name'),
+                coalesce(given ->> 'avatar_url', given ->> 'picture'))
+        ON CONFLICT (id) DO UPDATE SET display_name = excluded.display_name, avatar_url = coalesce(p.avatar_url, excluded.avatar_url)
+        WHERE coalesce(p.display_name, '') = '';
+        DELETE FROM @private@.unused_profiles n WHERE n.id = person;
+    ELSE
+        -- An adopted table may refuse NULL as a name.
+        WITH made AS (
+            INSERT INTO @schema@.profiles (id, display_name)
+            SELECT person, CASE WHEN a.attnotnull THEN '' END FROM pg_attribute a
+            WHERE a.attrelid = $name$@schema@.profiles$name$::regclass AND a.attname = 'display_name'
+            ON CONFLICT (id) DO NOTHING RETURNING id)
+        INSERT INTO @private@.unused_profiles SELECT id FROM made;
+    END IF;
 END;
 $$;
-COMMENT ON FUNCTION provide_profile(uuid) IS
-    'Creates the profile of a user who has none yet, with the name and the picture given at sign-up. Does nothing for NULL and for no user. Volatile. For other functions. Example: SELECT provide_profile(auth.uid())';
+COMMENT ON FUNCTION provide_profile(uuid, boolean) IS
+    'Creates the profile of a user who has none yet. It gets the name and picture of the sign-up when the person acts, or the server acts for the person. may_be_actor: false if the person is only the target. Does nothing for NULL and for no user. Volatile. For other functions. Example: SELECT provide_profile(auth.uid())';
 
 CREATE OR REPLACE FUNCTION provide_profile_of_row() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -83,16 +109,16 @@ BEGIN
     -- A field is looked up only where its branch runs.
     CASE TG_ARGV[0]
         WHEN 'author_id' THEN PERFORM @schema@.provide_profile(NEW.author_id);
-        WHEN 'profile_id' THEN PERFORM @schema@.provide_profile(NEW.profile_id);
+        WHEN 'profile_id' THEN PERFORM @schema@.provide_profile(NEW.profile_id, TG_TABLE_NAME NOT IN ('notifications', 'sanctions'));
         WHEN 'created_by' THEN PERFORM @schema@.provide_profile(NEW.created_by);
         WHEN 'reporter_id' THEN PERFORM @schema@.provide_profile(NEW.reporter_id);
         WHEN 'sponsor_id' THEN PERFORM @schema@.provide_profile(NEW.sponsor_id);
         WHEN 'blocker_id' THEN
             PERFORM @schema@.provide_profile(NEW.blocker_id);
-            PERFORM @schema@.provide_profile(NEW.blocked_id);
+            PERFORM @schema@.provide_profile(NEW.blocked_id, false);
         WHEN 'initiator_id' THEN
             PERFORM @schema@.provide_profile(NEW.initiator_id);
-            PERFORM @schema@.provide_profile(NEW.recipient_id);
+            PERFORM @schema@.provide_profile(NEW.recipient_id, false);
     END CASE;
     RETURN NEW;
 END;

@@ -63,6 +63,7 @@ BEGIN
     IF NEW.sender_id IS DISTINCT FROM auth.uid() AND NOT @schema@.is_server() THEN
         RETURN NEW;
     END IF;
+    PERFORM @schema@.provide_profile(NEW.sender_id);
     -- Held, so that a block at this moment comes before or after.
     UPDATE @schema@.direct_messages d SET last_message_at = GREATEST(d.last_message_at, NEW.created_at)
     WHERE d.id = NEW.thread_id RETURNING d.* INTO thread;
