@@ -73,4 +73,16 @@ mod tests {
         let seen = Spi::get_one::<i64>("SELECT count(*) FROM founders.consent_preferences");
         assert_eq!(seen, Ok(Some(0)));
     }
+
+    #[pg_test]
+    fn the_older_setting_for_one_claim_has_no_effect() {
+        Spi::run("SET LOCAL request.jwt.claim.sub = '0b7e3c5a-0000-4000-8000-000000000002'")
+            .expect("the older setting");
+        assert_eq!(asked_with(""), None);
+        let person = "0b7e3c5a-0000-4000-8000-000000000001";
+        assert_eq!(
+            asked_with(&format!(r#"{{"sub":"{person}"}}"#)).as_deref(),
+            Some(person)
+        );
+    }
 }

@@ -69,4 +69,72 @@ mod tests {
             "42501: new row violates row-level security policy for table \"note\""
         );
     }
+
+    /// Rows in Ada's name, before and after each secret becomes true. Private spaces are in `spaces/access.rs`.
+    #[pg_test]
+    fn a_stranger_gets_the_same_error_whether_a_secret_is_true_or_false() {
+        use crate::claims::linkup::{failure, meeting, member, region};
+        let region = region();
+        let (ada, bob, stranger) = (member(&region), member(&region), member(&region));
+        let linkup = meeting(&region, &[&ada, &bob]);
+        let (a, b, user_a, user_b) = (&ada.account, &bob.account, &ada.id, &bob.id);
+        run(&format!(
+            "INSERT INTO founders.social_feed_posts (id, author_id, content) VALUES ('{b}', '{b}', 'x');
+             INSERT INTO forum.community_posts (id, author_id, content) VALUES ('{b}', '{b}', 'x');
+             INSERT INTO spaces.direct_messages (id, initiator_id, recipient_id) VALUES ('{b}', '{a}', '{b}')"
+        ));
+        let attempts = [
+            format!(
+                "founders.founder_messages (sender_id, recipient_id, content) VALUES ('{a}', '{b}', 'x')"
+            ),
+            format!(
+                "founders.founder_connections (requester_id, recipient_id) VALUES ('{a}', '{b}')"
+            ),
+            format!(
+                "founders.social_feed_comments (author_id, post_id, content) VALUES ('{a}', '{b}', 'x')"
+            ),
+            format!("founders.social_feed_reactions (user_id, post_id) VALUES ('{a}', '{b}')"),
+            format!(
+                "forum.reports (reporter_id, target_type, target_id, reason) VALUES ('{a}', 'post', '{b}', 'x')"
+            ),
+            format!("spaces.direct_messages (initiator_id, recipient_id) VALUES ('{a}', '{b}')"),
+            format!(
+                "spaces.direct_message_messages (sender_id, thread_id, body) VALUES ('{a}', '{b}', 'x')"
+            ),
+            format!("spaces.blocks (blocker_id, blocked_id) VALUES ('{b}', '{a}')"),
+            format!(
+                "linkup.user_blocks (blocker_user_id, blocked_user_id) VALUES ('{user_b}', '{user_a}')"
+            ),
+            format!("linkup.linkup_outcomes (linkup_id, user_id) VALUES ('{linkup}', '{user_a}')"),
+            format!(
+                "linkup.contact_exchange_choices (linkup_id, chooser_user_id, target_user_id, choice) VALUES ('{linkup}', '{user_a}', '{user_b}', true)"
+            ),
+            format!(
+                "tenancy.customers (organization_id, name, status) VALUES ('{a}', 'x', 'active')"
+            ),
+        ];
+        let errors = || {
+            attempts
+                .each_ref()
+                .map(|row| failure(stranger.signed_in(), &format!("INSERT INTO {row}")))
+        };
+        let before = errors();
+        assert!(
+            before.iter().all(|(state, _)| state == "42501"),
+            "{before:#?}"
+        );
+        for (actor, secret) in [
+            (bob.signed_in(), "INSERT INTO founders.consent_preferences (category, enabled) VALUES ('messaging', true)".to_owned()),
+            (bob.signed_in(), format!("SELECT founders.block_member('{a}')")),
+            (ada.signed_in(), format!("INSERT INTO forum.reports (target_type, target_id, reason) VALUES ('post', '{b}', 'x')")),
+            (As::Owner, format!("INSERT INTO spaces.sanctions (profile_id, type, reason) VALUES ('{a}', 'site_ban', 'x')")),
+            (bob.signed_in(), format!("INSERT INTO spaces.blocks (blocked_id) VALUES ('{a}')")),
+            (bob.signed_in(), format!("INSERT INTO linkup.user_blocks (blocked_user_id) VALUES ('{user_a}')")),
+            (As::Owner, format!("INSERT INTO linkup.safety_holds (user_id, state) VALUES ('{user_a}', 'hard_hold')")),
+            (As::Owner, format!("INSERT INTO tenancy.organizations (id, name, slug) VALUES ('{a}', 'x', 'secret')")),
+        ] {
+            assert_eq!(refusal(actor, &secret), "");
+            assert_eq!(errors(), before, "{secret}");
+        }
+    }
 }

@@ -16,8 +16,23 @@ mod tests {
                 pg_get_expr(p.polqual, p.polrelid) AS qual, pg_get_expr(p.polwithcheck, p.polrelid) AS with_check
          FROM pg_policy p JOIN pg_class c ON c.oid = p.polrelid JOIN module m ON m.oid = c.relnamespace)";
 
-    /// Exactly `allowed` offend, as far as their modules are installed.
+    /// Exactly `allowed` offend, as far as their modules are installed, and the page on security names each.
     fn offenders(query: &str, allowed: &[&str]) {
+        let page = include_str!("../docs/security.md");
+        for exception in allowed {
+            // Arguments, roles and commands are left out.
+            let words = exception
+                .split('(')
+                .next()
+                .unwrap_or_default()
+                .split([' ', ':', ',']);
+            for name in words.filter(|word| word.contains(['.', '_'])) {
+                assert!(
+                    page.contains(&format!("`{name}`")),
+                    "docs/security.md does not justify {name}"
+                );
+            }
+        }
         let found = Spi::connect(|client| {
             let rows = client.select(&format!("{MODULE} {query}"), None, &[])?;
             rows.map(|row| Ok(row.get::<String>(1)?.unwrap_or_default()))

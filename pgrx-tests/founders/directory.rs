@@ -161,4 +161,21 @@ mod tests {
         );
         assert_eq!(outcome(As::Person(&bob), &stolen), "42501");
     }
+
+    #[pg_test]
+    fn a_member_of_the_directory_is_found_by_name_bio_and_achievement() {
+        let (ada, bob) = (member("Ada"), member("Bob"));
+        consent(&ada, "directory", true);
+        for (word, found) in [
+            ("ada", "Ada"),
+            ("bio", "Ada"),
+            ("first", "Ada"),
+            ("Bob", ""),
+        ] {
+            let search = format!(
+                "SELECT string_agg(display_name, ' ') FROM founders.search_members('{word}')"
+            );
+            assert_eq!(text_as(As::Person(&bob), &search), found, "{word}");
+        }
+    }
 }
