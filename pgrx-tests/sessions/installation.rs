@@ -4,7 +4,7 @@
 use super::cluster::{
     Cluster, Database, extension_directory, library_directory, pg_config_program,
 };
-use super::operations::{faults, lived_in, texts};
+use super::operations::{commands_after, faults, lived_in, texts};
 use std::os::unix::fs::MetadataExt;
 use std::process::Command;
 
@@ -104,12 +104,7 @@ fn a_dump_is_restored_by_another_owner_who_is_no_superuser() {
         ))
         .expect("an owner");
     let page = include_str!("../../docs/backup.md");
-    let commands = page
-        .split_once("## Restore for another owner")
-        .and_then(|(_, rest)| rest.split_once("```sh\n"))
-        .and_then(|(_, rest)| rest.split_once("```"))
-        .map(|(commands, _)| commands)
-        .expect("the commands of the page");
+    let commands = commands_after(page, "## Restore for another owner");
     let commands: String = commands
         .lines()
         .filter(|line| !line.starts_with("createdb "))

@@ -1,10 +1,14 @@
 //! Every way in which PostgreSQL makes a copy of a database gives one that is the same: rows, counters,
 //! chains, published figures, and what a user added. `docs/backup.md` says these commands.
 
-use super::{Checkpoint, assert_same, faults, live, live_on, lived_in, portrait, rules, texts};
+use super::{
+    Checkpoint, assert_same, commands_after, faults, live, live_on, lived_in, portrait, rules,
+    texts,
+};
 use crate::claims::sessions::cluster::{Cluster, Database, server_user, wait_until};
 use postgres::Client;
 
+const PAGE: &str = include_str!("../../../docs/backup.md");
 const PSQL: &[&str] = &["-qX", "-o", "/dev/null", "-v", "ON_ERROR_STOP=1"];
 
 /// A database with life in it, how it looked, and a checkpoint that somebody kept.
@@ -241,4 +245,63 @@ fn a_base_backup_is_rolled_forward_to_the_moment_before_an_accident() {
     live_on(&mut client);
     assert_eq!(faults(&mut client), Vec::<String>::new());
     assert_eq!(checkpoint.faults(&mut client), Vec::<String>::new());
+}
+
+/// A role that is no superuser cannot create the extension, just as if its files were missing.
+#[test]
+fn every_row_is_restored_without_the_extension() {
+    let (original, copy) = (lived_in(), Database::bare(Cluster::shared()));
+    let name = &copy.name;
+    let mut client = copy.connect();
+    client
+        .batch_execute(&format!(
+            "CREATE ROLE {name} LOGIN; ALTER DATABASE {name} OWNER TO {name}"
+        ))
+        .expect("an owner");
+    let commands = commands_after(PAGE, "## Restore on a server without")
+        .replace("-d restored", &format!("-d {name}"));
+    copy.cluster.shell(&format!(
+        "mkdir {name}; cd {name}; pg_dump -Fc -f community.dump {}; export PGUSER={name}; set +e\n{commands}true",
+        original.name
+    ));
+    let rows = |client: &mut Client| -> Vec<String> {
+        let tables = "SELECT format('SELECT concat_ws('' '', %L, count(*), md5(string_agg(t::text, '','' ORDER BY t::text))) FROM %1$s t', relid::regclass)
+                      FROM pg_stat_user_tables";
+        texts(client, tables)
+            .iter()
+            .flat_map(|query| texts(client, query))
+            .collect()
+    };
+    assert_eq!(
+        texts(&mut client, "SELECT extname::text FROM pg_extension"),
+        ["plpgsql"]
+    );
+    assert_same(&rows(&mut original.connect()), &rows(&mut client));
+}
+
+#[test]
+fn people_who_left_are_erased_again_from_an_older_state() {
+    let (present, older) = (lived_in(), lived_in());
+    let play = |words: &str, database: &str, prefix: &str| {
+        let commands = commands_after(PAGE, words)
+            .replace("/backup/", &format!("{}-", present.name))
+            .replace("-d community", &format!("-d {database}"));
+        present.cluster.shell(&format!("{prefix}\n{commands}true"));
+    };
+    play("### Erase again", &present.name, "");
+    // A run that cannot connect must not list everybody as erased.
+    play("### Erase again", "unreachable", "set +e");
+    let mut client = present.connect();
+    live_on(&mut client);
+    client
+        .batch_execute("SELECT linkup.delete_user('00000000-0000-4000-8000-0000000000d2')")
+        .expect("leave linkup alone");
+    play("### Erase again", &present.name, "");
+    play("After going back", &older.name, "");
+    let people = "SELECT id::text FROM auth.users UNION ALL SELECT phone_e164 FROM linkup.users";
+    assert_same(
+        &texts(&mut client, people),
+        &texts(&mut older.connect(), people),
+    );
+    assert_eq!(faults(&mut older.connect()), Vec::<String>::new());
 }

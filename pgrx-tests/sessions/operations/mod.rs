@@ -53,6 +53,15 @@ pub fn lived_in() -> Database<'static> {
     Database::copy(Cluster::shared(), template)
 }
 
+/// Returns the first block of shell commands that follows `words` in a page.
+pub fn commands_after<'a>(page: &'a str, words: &str) -> &'a str {
+    page.split_once(words)
+        .and_then(|(_, rest)| rest.split_once("```sh\n"))
+        .and_then(|(_, rest)| rest.split_once("```"))
+        .map(|(commands, _)| commands)
+        .expect("the commands of the page")
+}
+
 pub fn texts(client: &mut Client, query: &str) -> Vec<String> {
     let rows = client.query(query, &[]).expect(query);
     rows.iter().map(|row| row.get(0)).collect()
