@@ -387,7 +387,7 @@ fn pg_cron_refreshes_as_the_owner() {
     client
         .batch_execute(
             "SELECT join_in(number, 'seed', 'fintech', 50 + 10 * number) FROM generate_series(0, 5) AS number;
-             SELECT cron.schedule('benchmarks', '1 second', 'SELECT community_core.refresh_benchmark(''figures.irs_by_stage'')')",
+             SELECT cron.schedule('benchmarks', '* * * * *', 'SELECT community_core.refresh_benchmark(''figures.irs_by_stage'')')",
         )
         .expect("a job");
     wait_until(&mut client, "SELECT count(*) > 0 FROM irs_by_stage");

@@ -88,7 +88,7 @@ fn run_page(page: &Path) -> String {
     let database = Database::bare(Cluster::shared());
     // One session plays the whole page, as a reader would; marks tell the blocks' outputs apart.
     let mut script = String::new();
-    if !text.contains("CREATE EXTENSION") {
+    if !text.contains("CREATE EXTENSION community_core") {
         script += "SET client_min_messages = warning; CREATE EXTENSION community_core; RESET client_min_messages;\n";
     }
     for (number, block) in blocks.iter().enumerate() {

@@ -1,7 +1,7 @@
 //! Claims about status that need a standby, a job scheduler or a committed state.
 
 use super::cluster::{Cluster, Database, PrivateCluster, wait_until};
-use super::operations::{lived_in, texts};
+use super::operations::{commands_after, lived_in, texts};
 use postgres::{Client, NoTls};
 use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
@@ -36,6 +36,40 @@ fn maintenance_leaves_a_database_in_which_nothing_is_wrong() {
     assert_eq!(texts(&mut client, wrong), Vec::<String>::new());
     let done = "SELECT count(*) FROM community_state.maintenance WHERE problem IS NULL";
     assert!(number(&mut client, done) > 20);
+}
+
+#[test]
+fn status_answers_while_every_table_of_the_modules_is_locked() {
+    let database = lived_in();
+    let (mut locker, mut client) = (database.connect(), database.connect());
+    let lock = "SELECT 'BEGIN; LOCK ' || string_agg(c.oid::regclass::text, ', ') FROM pg_class c
+                JOIN community_state.module m ON c.relnamespace = m.schema::regnamespace WHERE c.relkind = 'r'";
+    let lock = texts(&mut locker, lock).concat();
+    locker.batch_execute(&lock).expect("lock");
+    client
+        .batch_execute("SET statement_timeout = '60s'")
+        .expect("a limit");
+    let modules =
+        "SELECT count(*) FROM community_core.status() WHERE check_name = 'module' AND level = 'ok'";
+    assert_eq!(number(&mut client, modules), 6);
+    let errors = "SELECT concat_ws(' ', check_name, object, detail) FROM community_core.status() WHERE level = 'error'";
+    assert_eq!(texts(&mut client, errors), Vec::<String>::new());
+}
+
+#[test]
+fn a_database_of_another_owner_than_its_modules_is_an_error_that_the_hint_ends() {
+    let database = Database::with_modules(Cluster::shared(), "tenancy");
+    let (mut client, name) = (database.connect(), &database.name);
+    client
+        .batch_execute(&format!(
+            "CREATE ROLE {name}_heir; ALTER DATABASE {name} OWNER TO {name}_heir"
+        ))
+        .expect("another owner");
+    let hints =
+        "SELECT hint FROM community_core.status() WHERE check_name = 'owner' AND level = 'error'";
+    let hint = texts(&mut client, hints).pop().expect("an error");
+    client.batch_execute(&hint).expect(&hint);
+    assert_eq!(texts(&mut client, hints), Vec::<String>::new());
 }
 
 /// A standby of a cluster: it is stopped when this is dropped.
@@ -110,16 +144,14 @@ fn pg_cron_runs_the_job_of_the_page_on_monitoring() {
     };
     let mut client = cluster.connect("postgres", "postgres");
     client
-        .batch_execute("CREATE EXTENSION community_core; CREATE EXTENSION pg_cron")
-        .expect("extensions");
-    let page = include_str!("../../docs/monitoring.md");
-    let job = page
-        .split_once("\"SELECT cron.schedule(")
-        .and_then(|(_, rest)| rest.split_once('"'))
-        .map(|(job, _)| format!("SELECT cron.schedule({job}"))
-        .expect("the job of the page");
-    let every_minute = job.replace("*/10 ", "* ");
-    client.batch_execute(&every_minute).expect(&every_minute);
+        .batch_execute("CREATE ROLE community_owner LOGIN; ALTER DATABASE postgres OWNER TO community_owner; CREATE EXTENSION community_core")
+        .expect("an owner who is no superuser");
+    let commands = commands_after(include_str!("../../docs/monitoring.md"), "With pg_cron");
+    cluster.shell(
+        &commands
+            .replace("*/10 ", "* ")
+            .replace("-d community", "-d postgres"),
+    );
     wait_until(
         &mut client,
         "SELECT count(*) > 0 FROM cron.job_run_details WHERE status IN ('succeeded', 'failed')",
@@ -128,4 +160,10 @@ fn pg_cron_runs_the_job_of_the_page_on_monitoring() {
     assert_eq!(number(&mut client, failed), 0);
     let run = "SELECT count(*) FROM community_core.status() WHERE check_name = 'maintenance' AND level = 'ok'";
     assert_eq!(number(&mut client, run), 1);
+    let problems =
+        "SELECT task || ': ' || problem FROM community_state.maintenance WHERE problem IS NOT NULL";
+    assert_eq!(texts(&mut client, problems), Vec::<String>::new());
+    let refreshed =
+        "SELECT count(*) FROM community_state.maintenance WHERE task LIKE '%refresh_benchmark%'";
+    assert_eq!(number(&mut client, refreshed), 1);
 }

@@ -3,7 +3,12 @@
 SELECT 'audit_protection', a.log, CASE WHEN a.problem IS NULL THEN 'ok' ELSE 'error' END, (a.problem IS NOT NULL)::int::numeric, 'logs',
        coalesce(a.problem, format('%s entries are sealed', a.entries)),
        CASE WHEN a.problem IS NOT NULL THEN format('SELECT * FROM community_core.verify_audit(%L), then create_audit_log again.', a.log) END
-FROM community_core.audit_logs() a ORDER BY a.log;
+FROM community_core.audit_logs() a
+-- audit_logs() reports a lock on the log or its side tables as a problem.
+WHERE a.problem IS NULL OR NOT EXISTS (
+    SELECT FROM pg_locks l JOIN pg_database d ON d.oid = l.database AND d.datname = current_database()
+    WHERE l.mode = 'AccessExclusiveLock' AND l.pid <> pg_backend_pid() AND starts_with(l.relation::regclass::text, rtrim(a.log, '"')))
+ORDER BY a.log;
 
 -- A partition that came later has no triggers: rows written into it by its own name are not recorded.
 SELECT 'audit_unrecorded', t.tgrelid::regclass::text, CASE count(c.oid) WHEN 0 THEN 'ok' ELSE 'error' END, count(c.oid)::numeric, 'partitions',
