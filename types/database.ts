@@ -1724,7 +1724,7 @@ export namespace spaces {
      */
     actor_id: string | null;
     /**
-     * staff, owner, moderator or member; another signed-in person is authenticated. Where nobody was signed in: the database role.
+     * staff, owner, moderator or member; another signed-in person is authenticated. Without a signed-in person: the database role.
      */
     actor_role: string;
     created_at: Generated<Timestamp>;
@@ -2609,12 +2609,12 @@ export namespace spaces {
 
   export interface ProfileTable {
     /**
-     * The public picture; at first the one given at sign-up.
+     * The public picture; the person's first use sets the one given at sign-up.
      */
     avatar_url: string | null;
     created_at: Generated<Timestamp | null>;
     /**
-     * The public name; at first the one given at sign-up.
+     * The public name; the person's first use sets the one given at sign-up.
      */
     display_name: string | null;
     /**
@@ -3274,9 +3274,9 @@ export namespace tenancy {
      */
     record_id: string | null;
     /**
-     * The database role that did it: authenticated, service_role, …
+     * The database role that did it: authenticated, service_role, …; empty in entries from before an adoption.
      */
-    role: string;
+    role: Generated<string>;
     table_name: string;
     /**
      * The person who made the change; NULL if no user was signed in, as with the service role.

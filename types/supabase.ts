@@ -560,7 +560,7 @@ export type Database = {
       delete_reply: { Args: { reply_id: string }; Returns: boolean };
       delete_resource: { Args: { resource_id: string }; Returns: boolean };
       download_resource: { Args: { resource_id: string; email?: string }; Returns: string };
-      feed: { Args: { before?: string; page_size?: number }; Returns: Database["forum"]["Tables"]["community_posts"]["Row"][] };
+      feed: { Args: { before_id?: string; page_size?: number }; Returns: Database["forum"]["Tables"]["community_posts"]["Row"][] };
       is_member: { Args: Record<never, never>; Returns: boolean };
       is_staff: { Args: Record<never, never>; Returns: boolean };
       pause_goal: { Args: { goal_id: string }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"] };
@@ -2504,9 +2504,9 @@ export type Database = {
       finish_sms_job: { Args: { job_id: string; attempt: number; message_sid?: string; failure?: string; at?: string }; Returns: boolean };
       ingest_sms: { Args: { message_sid: string; from_e164: string; to_e164: string; body_ciphertext: string; body_iv: string; body_tag: string; key_version?: number; media_count?: number; correlation_id?: string }; Returns: Database["linkup"]["Tables"]["sms_messages"]["Row"] };
       ingest_stripe_event: { Args: { event_id: string; event_type: string; payload: Json }; Returns: Database["linkup"]["Tables"]["stripe_events"]["Row"] };
-      invite_filters: { Args: { user_id: string; region_id: string; present: string[] }; Returns: Json };
+      invite_filters: { Args: { user_id: string; region_id: string; present_ids: string[] }; Returns: Json };
       invite_user: { Args: { linkup_id: string; user_id: string; idempotency_key: string; offered_options?: Json; explainability?: Json; expires_at?: string }; Returns: Database["linkup"]["Tables"]["linkup_invites"]["Row"] };
-      is_blocked: { Args: { one: string; other: string }; Returns: boolean };
+      is_blocked: { Args: { user_id: string; other_id: string }; Returns: boolean };
       is_on_hold: { Args: { user_id: string; at?: string }; Returns: boolean };
       is_service: { Args: Record<never, never>; Returns: boolean };
       leave: { Args: { linkup_id: string }; Returns: "pending" | "accepted" | "declined" | "expired" | "closed" };
@@ -4674,7 +4674,7 @@ export type Database = {
       donation_totals: { Args: { target_type: string; target_id: string }; Returns: { currency: string; donations: number; given: number; fees: number; refunded: number; received: number }[] };
       editable_post: { Args: { post_id: string }; Returns: boolean };
       emit_event: { Args: { space_id: string; event_type: string; payload: Json }; Returns: undefined };
-      enqueue_bounty_payouts: { Args: { recipient?: string }; Returns: number };
+      enqueue_bounty_payouts: { Args: { recipient_id?: string }; Returns: number };
       enqueue_payout: { Args: { idempotency_key: string; payout_account_id: string; amount: number; currency: string; scheduled_for?: string }; Returns: Database["spaces"]["Tables"]["payout_jobs"]["Row"] };
       event_links: { Args: { event_id: string }; Returns: { meeting_link: string; recording_url: string }[] };
       expire_bounties: { Args: { how_many: number; at?: string }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"][] };
@@ -4683,7 +4683,7 @@ export type Database = {
       finish_payout_job: { Args: { job_id: string; attempt: number; external_id?: string; failure?: string; at?: string }; Returns: boolean };
       finish_webhook_delivery: { Args: { delivery_id: string; attempt: number; response_code?: number; failure?: string; at?: string }; Returns: boolean };
       fits_currency: { Args: { amount: number; currency: string }; Returns: boolean };
-      front_page: { Args: { sort?: string; space_id?: string; page_size?: number; after?: string }; Returns: Database["spaces"]["Tables"]["posts"]["Row"][] };
+      front_page: { Args: { sort?: string; space_id?: string; page_size?: number; after_id?: string }; Returns: Database["spaces"]["Tables"]["posts"]["Row"][] };
       fund_bounty: { Args: { bounty_id: string; reference: string }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"] };
       grade_submission: { Args: { submission_id: string; grade: number; feedback?: string }; Returns: Database["spaces"]["Tables"]["assignment_submissions"]["Row"] };
       has_privilege: { Args: { profile_id: string; space_id: string; action: string }; Returns: boolean };
@@ -4706,7 +4706,7 @@ export type Database = {
       mark_read: { Args: { notification_id: string }; Returns: boolean };
       mark_seen: { Args: { follow_id?: string }; Returns: number };
       mark_thread_read: { Args: { thread_id: string }; Returns: number };
-      merge_tags: { Args: { from_tag: string; into_tag: string }; Returns: number };
+      merge_tags: { Args: { from_tag_id: string; into_tag_id: string }; Returns: number };
       moderated_assignment_ids: { Args: Record<never, never>; Returns: string[] };
       moderated_event_ids: { Args: Record<never, never>; Returns: string[] };
       moderated_space_ids: { Args: Record<never, never>; Returns: string[] };
@@ -4742,9 +4742,9 @@ export type Database = {
       replay_webhook_delivery: { Args: { delivery_id: string }; Returns: string };
       reputation: { Args: { profile_id: string; space_id: string; at?: string }; Returns: number };
       require_not_banned: { Args: { space_id: string }; Returns: undefined };
-      require_open_thread: { Args: { post_id: string; author: string }; Returns: undefined };
+      require_open_thread: { Args: { post_id: string; author_id: string }; Returns: undefined };
       require_privilege: { Args: { space_id: string; action: string }; Returns: undefined };
-      require_writer: { Args: { space_id: string; writer: string }; Returns: undefined };
+      require_writer: { Args: { space_id: string; writer_id: string }; Returns: undefined };
       resolve_dispute: { Args: { bounty_id: string; recipient_id?: string }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"] };
       resolve_report: { Args: { report_id: string; resolution: string; notes?: string }; Returns: Database["spaces"]["Tables"]["reports"]["Row"] };
       resolve_tag: { Args: { tag_id: string }; Returns: string };
@@ -4886,7 +4886,7 @@ export type Database = {
           old_data?: Json | null;
           organization_id: string;
           record_id?: string | null;
-          role: string;
+          role?: string;
           table_name: string;
           user_id?: string | null;
         };

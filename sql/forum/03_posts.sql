@@ -78,7 +78,7 @@ GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean) TO authenticated, service_role
 
 -- As the owner, for two reasons: a page goes on from a post that has been deleted since, and the text
 -- search may use its index, which a policy forbids to operators that are not leakproof.
-CREATE OR REPLACE FUNCTION feed(before uuid DEFAULT NULL, page_size integer DEFAULT 50)
+CREATE OR REPLACE FUNCTION feed(before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
 RETURNS SETOF community_posts
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -86,16 +86,16 @@ DECLARE
 BEGIN
     IF NOT @schema@.is_member() THEN
         RETURN;
-    ELSIF before IS NULL THEN
+    ELSIF before_id IS NULL THEN
         RETURN QUERY
         SELECT p.* FROM @schema@.community_posts p
         WHERE p.deleted_at IS NULL
         ORDER BY p.is_pinned DESC, p.created_at DESC, p.id DESC LIMIT LEAST(page_size, 100);
         RETURN;
     END IF;
-    SELECT p.is_pinned, p.created_at, p.id INTO last FROM @schema@.community_posts p WHERE p.id = before;
+    SELECT p.is_pinned, p.created_at, p.id INTO last FROM @schema@.community_posts p WHERE p.id = before_id;
     IF NOT FOUND THEN
-        RAISE EXCEPTION 'the feed cannot go on from post %, which does not exist', before
+        RAISE EXCEPTION 'the feed cannot go on from post %, which does not exist', before_id
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Read the feed from the top.';
     END IF;
     RETURN QUERY
@@ -106,7 +106,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION feed(uuid, integer) IS
-    'A page of the feed: pinned posts first, then the newest; among posts of one moment by id. before: the last post of the page before, also when it has been deleted since; NULL: from the top. page_size: at most 100. No rows for guests. Stable. Errors: 22023 no such post, 2201W a negative page_size. Example: SELECT id, content FROM feed(page_size => 20)';
+    'A page of the feed: pinned posts first, then the newest; among posts of one moment by id. before_id: the last post of the page before, also when it has been deleted since; NULL: from the top. page_size: at most 100. No rows for guests. Stable. Errors: 22023 no such post, 2201W a negative page_size. Example: SELECT id, content FROM feed(page_size => 20)';
 GRANT EXECUTE ON FUNCTION feed(uuid, integer) TO authenticated, service_role;
 
 -- A word that is everywhere matches most posts. Ranking all of them would take seconds, hence the newest alone. The plan

@@ -126,10 +126,10 @@ COMMENT ON FUNCTION announce_block() IS
 CREATE OR REPLACE TRIGGER user_blocks_announce AFTER INSERT ON user_blocks
     FOR EACH ROW EXECUTE FUNCTION announce_block();
 
-CREATE OR REPLACE FUNCTION is_blocked(one uuid, other uuid) RETURNS boolean
+CREATE OR REPLACE FUNCTION is_blocked(user_id uuid, other_id uuid) RETURNS boolean
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT EXISTS (SELECT FROM @schema@.user_blocks b
-                   WHERE (b.blocker_user_id, b.blocked_user_id) IN ((one, other), (other, one)))
+                   WHERE (b.blocker_user_id, b.blocked_user_id) IN ((user_id, other_id), (other_id, user_id)))
 $$;
 COMMENT ON FUNCTION is_blocked(uuid, uuid) IS 'Returns true if either of two users blocks the other. Stable. For the service: users must not learn who blocks them.';
 GRANT EXECUTE ON FUNCTION is_blocked(uuid, uuid) TO service_role;

@@ -1,6 +1,6 @@
 -- Inviting people: the filters that a person must pass, and the checks of who may invite.
 
-CREATE OR REPLACE FUNCTION invite_filters(user_id uuid, region_id uuid, present uuid[]) RETURNS jsonb
+CREATE OR REPLACE FUNCTION invite_filters(user_id uuid, region_id uuid, present_ids uuid[]) RETURNS jsonb
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT pg_catalog.jsonb_build_object(
         'passed', coalesce(pg_catalog.jsonb_agg(f.name ORDER BY f.place) FILTER (WHERE f.passed), '[]'),
@@ -20,8 +20,8 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
         (4, 'not_on_hold', NOT @schema@.is_on_hold(invite_filters.user_id)),
         (5, 'not_blocked', NOT EXISTS (
             SELECT FROM @schema@.user_blocks b
-            WHERE (b.blocker_user_id = invite_filters.user_id AND b.blocked_user_id = ANY (present))
-               OR (b.blocked_user_id = invite_filters.user_id AND b.blocker_user_id = ANY (present))))
+            WHERE (b.blocker_user_id = invite_filters.user_id AND b.blocked_user_id = ANY (present_ids))
+               OR (b.blocked_user_id = invite_filters.user_id AND b.blocker_user_id = ANY (present_ids))))
     ) AS f (place, name, passed)
 $$;
 COMMENT ON FUNCTION invite_filters(uuid, uuid, uuid[]) IS

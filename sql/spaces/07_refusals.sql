@@ -47,7 +47,7 @@ COMMENT ON FUNCTION require_not_banned(uuid) IS
     'Refuses (42501) a caller who is banned from the space or the site, and says until when. space_id: NULL checks the whole site only. Stable. For triggers of the module. Example: SELECT require_not_banned(NULL)';
 GRANT EXECUTE ON FUNCTION require_not_banned(uuid) TO authenticated, service_role;
 
-CREATE OR REPLACE FUNCTION require_writer(space_id uuid, writer uuid) RETURNS void
+CREATE OR REPLACE FUNCTION require_writer(space_id uuid, writer_id uuid) RETURNS void
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     person     CONSTANT uuid := auth.uid();
@@ -59,7 +59,7 @@ BEGIN
     PERFORM @schema@.require_not_banned(require_writer.space_id);
     SELECT CASE WHEN m.banned_until <= now() THEN 'active' ELSE m.status END INTO membership
     FROM @schema@.space_members m WHERE m.space_id = require_writer.space_id AND m.profile_id = person;
-    IF membership = 'active' AND writer = person THEN
+    IF membership = 'active' AND writer_id = person THEN
         RETURN;
     ELSIF require_writer.space_id IS NULL
           OR require_writer.space_id <> ALL (ARRAY(SELECT @schema@.visible_space_ids())) THEN
@@ -69,12 +69,12 @@ BEGIN
         RAISE EXCEPTION 'only members write in space %', require_writer.space_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Call join_space first.';
     END IF;
-    RAISE EXCEPTION 'you write as yourself, not as %', coalesce(writer::text, 'NULL')
+    RAISE EXCEPTION 'you write as yourself, not as %', coalesce(writer_id::text, 'NULL')
         USING ERRCODE = 'insufficient_privilege', HINT = 'Leave the column of the author out.';
 END;
 $$;
 COMMENT ON FUNCTION require_writer(uuid, uuid) IS
-    'Refuses a caller who may not write in a space, and says why: a ban, no membership, or a name other than the caller''s own. writer: as whom. Stable. For triggers of the module. Errors: 42501. Example: SELECT require_writer(''0199a7c2-0000-7000-8000-000000000001'', auth.uid())';
+    'Refuses a caller who may not write in a space, and says why: a ban, no membership, or a name other than the caller''s own. writer_id: as whom. Stable. For triggers of the module. Errors: 42501. Example: SELECT require_writer(''0199a7c2-0000-7000-8000-000000000001'', auth.uid())';
 GRANT EXECUTE ON FUNCTION require_writer(uuid, uuid) TO authenticated, service_role;
 
 -- For policies, as community_core.refuse: the same answer whether the space is there or not.

@@ -126,7 +126,7 @@ COMMENT ON FUNCTION resolve_post_tag() IS
 CREATE OR REPLACE TRIGGER post_tags_resolve
     BEFORE INSERT ON post_tags FOR EACH ROW EXECUTE FUNCTION resolve_post_tag();
 
-CREATE OR REPLACE FUNCTION merge_tags(from_tag uuid, into_tag uuid) RETURNS integer
+CREATE OR REPLACE FUNCTION merge_tags(from_tag_id uuid, into_tag_id uuid) RETURNS integer
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     space uuid;
@@ -134,26 +134,26 @@ DECLARE
 BEGIN
     -- To who does not moderate it, a tag that is there is as one that is not.
     SELECT t.space_id INTO space FROM @schema@.tags t
-    WHERE t.id = into_tag AND t.space_id = ANY (ARRAY(SELECT @schema@.moderated_space_ids()));
+    WHERE t.id = into_tag_id AND t.space_id = ANY (ARRAY(SELECT @schema@.moderated_space_ids()));
     IF NOT FOUND THEN
-        RAISE EXCEPTION 'there is no tag % that you may merge into', into_tag
+        RAISE EXCEPTION 'there is no tag % that you may merge into', into_tag_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'A moderator of its space merges tags.';
     END IF;
     PERFORM FROM @schema@.tags t
-    WHERE t.id IN (from_tag, into_tag)
-       OR t.id IN (SELECT s.synonym_tag_id FROM @schema@.tag_synonyms s WHERE s.tag_id = from_tag AND s.status = 'approved')
+    WHERE t.id IN (from_tag_id, into_tag_id)
+       OR t.id IN (SELECT s.synonym_tag_id FROM @schema@.tag_synonyms s WHERE s.tag_id = from_tag_id AND s.status = 'approved')
     ORDER BY t.id FOR UPDATE;
-    SELECT count(*) INTO moved FROM @schema@.post_tags t WHERE t.tag_id = from_tag;
+    SELECT count(*) INTO moved FROM @schema@.post_tags t WHERE t.tag_id = from_tag_id;
     DELETE FROM @schema@.tag_synonyms s
-    WHERE s.tag_id = from_tag AND s.status = 'approved'
-      AND EXISTS (SELECT FROM @schema@.tag_synonyms o WHERE o.tag_id = into_tag AND o.synonym_tag_id = s.synonym_tag_id);
-    UPDATE @schema@.tag_synonyms s SET tag_id = into_tag WHERE s.tag_id = from_tag AND s.status = 'approved';
+    WHERE s.tag_id = from_tag_id AND s.status = 'approved'
+      AND EXISTS (SELECT FROM @schema@.tag_synonyms o WHERE o.tag_id = into_tag_id AND o.synonym_tag_id = s.synonym_tag_id);
+    UPDATE @schema@.tag_synonyms s SET tag_id = into_tag_id WHERE s.tag_id = from_tag_id AND s.status = 'approved';
     INSERT INTO @schema@.tag_synonyms AS s (space_id, tag_id, synonym_tag_id, status, created_by)
-    VALUES (space, into_tag, from_tag, 'approved', (SELECT p.id FROM @schema@.profiles p WHERE p.id = auth.uid()))
+    VALUES (space, into_tag_id, from_tag_id, 'approved', (SELECT p.id FROM @schema@.profiles p WHERE p.id = auth.uid()))
     ON CONFLICT (tag_id, synonym_tag_id) DO UPDATE SET status = 'approved';
     RETURN moved;
 END;
 $$;
 COMMENT ON FUNCTION merge_tags(uuid, uuid) IS
-    'Makes from_tag, with its own synonyms, a synonym of into_tag and moves its posts there, each once. By moderators; again: moves nothing. Returns how many posts had from_tag. Volatile. Errors: 23503 tags of two spaces, 23514 one and the same tag, or into_tag is itself a synonym, 42501 not a moderator of its space, or no such tag. Example: SELECT merge_tags(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'')';
+    'Makes from_tag_id, with its own synonyms, a synonym of into_tag_id and moves its posts there, each once. By moderators; again: moves nothing. Returns how many posts had from_tag_id. Volatile. Errors: 23503 tags of two spaces, 23514 one and the same tag, or into_tag_id is itself a synonym, 42501 not a moderator of its space, or no such tag. Example: SELECT merge_tags(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'')';
 GRANT EXECUTE ON FUNCTION merge_tags(uuid, uuid) TO authenticated, service_role;

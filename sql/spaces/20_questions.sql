@@ -200,12 +200,12 @@ CREATE OR REPLACE TRIGGER answers_prepare
 CREATE OR REPLACE TRIGGER answers_record_activity
     AFTER INSERT ON answers FOR EACH ROW EXECUTE FUNCTION record_activity();
 
-CREATE OR REPLACE FUNCTION require_open_thread(post_id uuid, author uuid) RETURNS void
+CREATE OR REPLACE FUNCTION require_open_thread(post_id uuid, author_id uuid) RETURNS void
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     place uuid;
 BEGIN
-    IF @schema@.has_blocked(author, auth.uid()) THEN
+    IF @schema@.has_blocked(author_id, auth.uid()) THEN
         RAISE EXCEPTION 'the author does not accept answers, comments and votes from you'
             USING ERRCODE = 'insufficient_privilege', HINT = 'Write a post of your own.';
     END IF;
@@ -218,7 +218,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION require_open_thread(uuid, uuid) IS
-    'Refuses (42501) a caller whom the author has blocked, and below a locked post everybody but moderators. author: of what is answered. Stable. For triggers of the module.';
+    'Refuses (42501) a caller whom the author has blocked, and below a locked post everybody but moderators. author_id: of what is answered. Stable. For triggers of the module.';
 GRANT EXECUTE ON FUNCTION require_open_thread(uuid, uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_privilege_on(post_id uuid, action text) RETURNS void

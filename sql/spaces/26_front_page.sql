@@ -17,7 +17,7 @@ CREATE INDEX posts_pinned_idx ON posts (space_id, pinned_at) WHERE pinned_at IS 
 -- has lines: each query first finds the spaces with the best post, then it reads those alone. Planned once for a session,
 -- because planning takes longer than reading.
 CREATE OR REPLACE FUNCTION front_page(
-    sort text DEFAULT 'hot', space_id uuid DEFAULT NULL, page_size integer DEFAULT 20, after uuid DEFAULT NULL)
+    sort text DEFAULT 'hot', space_id uuid DEFAULT NULL, page_size integer DEFAULT 20, after_id uuid DEFAULT NULL)
 RETURNS SETOF posts
 LANGUAGE plpgsql STABLE ROWS 20 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 DECLARE
@@ -27,8 +27,8 @@ DECLARE
     last   record;
 BEGIN
     SELECT p.created_at, p.score, @schema@.hot_rank(p.score, p.created_at) AS hot, p.id INTO last
-    FROM @schema@.posts p WHERE p.id = after;
-    IF after IS NULL THEN
+    FROM @schema@.posts p WHERE p.id = after_id;
+    IF after_id IS NULL THEN
         SELECT 'infinity'::timestamptz AS created_at, 2147483647 AS score, 'infinity'::float8 AS hot,
                'ffffffff-ffff-ffff-ffff-ffffffffffff'::uuid AS id INTO last;
         RETURN QUERY SELECT p.* FROM @schema@.posts p
@@ -87,5 +87,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION front_page(text, uuid, integer, uuid) IS
-    'The posts that the caller sees first. sort: newest, top (by score) or hot (by score and age); space_id: NULL for all spaces that the caller reads; page_size: at most 100; after: the last post of the page before. The first page of a space begins with its pinned posts, which come in addition. Stable. Errors: 22023 another sort. Example: SELECT title, score FROM front_page(''newest'')';
+    'The posts that the caller sees first. sort: newest, top (by score) or hot (by score and age); space_id: NULL for all spaces that the caller reads; page_size: at most 100; after_id: the last post of the page before. The first page of a space begins with its pinned posts, which come in addition. Stable. Errors: 22023 another sort. Example: SELECT title, score FROM front_page(''newest'')';
 GRANT EXECUTE ON FUNCTION front_page(text, uuid, integer, uuid) TO anon, authenticated, service_role;

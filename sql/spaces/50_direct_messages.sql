@@ -29,7 +29,7 @@ CREATE POLICY direct_messages_select_party ON direct_messages
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON direct_messages FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('initiator_id');
 
-CREATE OR REPLACE FUNCTION thread_with(other uuid) RETURNS direct_messages
+CREATE OR REPLACE FUNCTION thread_with(other_id uuid) RETURNS direct_messages
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     thread @schema@.direct_messages;
@@ -38,7 +38,7 @@ BEGIN
         RAISE EXCEPTION 'nobody is signed in' USING ERRCODE = 'insufficient_privilege', HINT = 'Sign in.';
     END IF;
     -- DO UPDATE, so that the thread that is there is locked and returned.
-    INSERT INTO @schema@.direct_messages AS d (initiator_id, recipient_id) VALUES (auth.uid(), other)
+    INSERT INTO @schema@.direct_messages AS d (initiator_id, recipient_id) VALUES (auth.uid(), other_id)
     ON CONFLICT (LEAST(initiator_id, recipient_id), GREATEST(initiator_id, recipient_id))
     DO UPDATE SET created_at = d.created_at
     RETURNING d.* INTO thread;

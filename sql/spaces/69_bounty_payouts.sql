@@ -3,12 +3,12 @@
 -- Releasing a bounty and verifying an account both lock the recipient's profile. So the second of two concurrent
 -- transactions sees the first, and queues the payout. Payouts are kept for seven years, so a bounty that was closed
 -- within that time and has none was never paid.
-CREATE OR REPLACE FUNCTION enqueue_bounty_payouts(recipient uuid DEFAULT NULL) RETURNS bigint
+CREATE OR REPLACE FUNCTION enqueue_bounty_payouts(recipient_id uuid DEFAULT NULL) RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     enqueued bigint;
 BEGIN
-    PERFORM FROM @schema@.profiles p WHERE p.id = recipient FOR NO KEY UPDATE;
+    PERFORM FROM @schema@.profiles p WHERE p.id = enqueue_bounty_payouts.recipient_id FOR NO KEY UPDATE;
     INSERT INTO @schema@.payout_jobs (idempotency_key, payout_account_id, amount, currency)
     SELECT 'bounty:' || b.id, account.id, b.amount, b.currency
     FROM @schema@.bounties b
@@ -17,7 +17,7 @@ BEGIN
         WHERE a.profile_id = b.recipient_id AND a.kyc_status = 'verified' AND a.status = 'active'
         ORDER BY a.created_at, a.id LIMIT 1) AS account
     WHERE b.status = 'released' AND b.closed_at > now() - '7 years'::interval
-      AND (enqueue_bounty_payouts.recipient IS NULL OR b.recipient_id = enqueue_bounty_payouts.recipient)
+      AND (enqueue_bounty_payouts.recipient_id IS NULL OR b.recipient_id = enqueue_bounty_payouts.recipient_id)
       AND NOT EXISTS (SELECT FROM @schema@.payout_jobs j WHERE j.idempotency_key = 'bounty:' || b.id)
     ORDER BY b.closed_at, b.id
     ON CONFLICT (idempotency_key) DO NOTHING;
@@ -26,7 +26,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION enqueue_bounty_payouts(uuid) IS
-    'Queues the payouts of released bounties that have none yet, under the key bounty:<id>, to the recipient''s oldest verified and active account. Without such an account they stay due. Triggers call it at a release and when an account is verified. recipient: a profile; NULL is everybody. Returns how many. Volatile. Example: SELECT enqueue_bounty_payouts()';
+    'Queues the payouts of released bounties that have none yet, under the key bounty:<id>, to the recipient''s oldest verified and active account. Without such an account they stay due. Triggers call it at a release and when an account is verified. recipient_id: a profile; NULL is everybody. Returns how many. Volatile. Example: SELECT enqueue_bounty_payouts()';
 GRANT EXECUTE ON FUNCTION enqueue_bounty_payouts(uuid) TO service_role;
 
 CREATE OR REPLACE FUNCTION pay_bounty_out() RETURNS trigger
