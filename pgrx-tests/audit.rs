@@ -182,7 +182,7 @@ mod tests {
         )
         .expect("create the log");
         let same = text(
-            "SELECT (digest = sha256(array_send(ARRAY['id\\000'::bytea || int8send(id), 'j\\000' || jsonb_send(j),
+            "SELECT (digest = sha256(array_send(ARRAY['e\\002', 'id\\000'::bytea || int8send(id), 'j\\000' || jsonb_send(j),
                                                       'n\\000' || numeric_send(n), 'z\\000' || timestamptz_send(z)]))
                  AND hash = sha256(array_send(ARRAY[decode(repeat('00', 32), 'hex'), '', int8send(1), '', digest])))::text
              FROM log, log_seal",

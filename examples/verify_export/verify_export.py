@@ -59,6 +59,8 @@ def digest(types, values, secrets):
         if name not in values:
             if whole and "commitment" in whole:
                 parts.append(name.encode() + b"\x01" + bytes.fromhex(whole["commitment"]))
+            else:
+                parts.append(name.encode() + b"\x02")
             continue
         value = values[name]
         if types[name] in ("json", "jsonb"):
@@ -110,7 +112,7 @@ class Verifier:
                 self.heads[line["chain"]] = (size, bytes.fromhex(last))
                 self.chains[line["chain"]] = Chain(line["chain"], line["after"], bytes.fromhex(line["hash"]))
             elif "unsealed" in line:
-                self.fault(line["chain"], None, line["unsealed"], "unsealed", "the entry was never sealed")
+                self.fault(line["chain"], None, line["unsealed"], "unsealed", "the entry has no seal of its own")
             else:
                 self.seal(line)
         if self.log is None:
@@ -128,7 +130,7 @@ class Verifier:
         own, sealed = bytes.fromhex(seal["hash"]), bytes.fromhex(seal["digest"])
         if (sequence, own) == (chain.size, chain.hash):
             # A seal vouches for one row. Without its primary key, a log can hold copies.
-            self.fault(chain.name, None, entry, "unsealed", "the entry was never sealed")
+            self.fault(chain.name, None, entry, "unsealed", "the entry has no seal of its own")
             return
         if seal["order"] is not None:
             if sha256(seal["order"].encode()) != sealed:
@@ -161,12 +163,13 @@ class Verifier:
         types, secrets = self.log["columns"], seal["personal"] or []
         values = {name: bytes.fromhex(value) for name, value in seal["values"].items()}
         is_right = digest(types, values, secrets) == sealed
-        # A column that was added later has the value that it was added with.
-        rest = dict(values)
+        # The last columns may be younger than the seal, if they are NULL or still hold their first default.
+        older = dict(types)
         for name, fill in self.log["fills"]:
-            if not is_right and rest.get(name) == bytes.fromhex(fill):
-                del rest[name]
-                is_right = digest(types, rest, secrets) == sealed
+            if is_right or seal["values"].get(name) not in (None, fill):
+                break
+            del older[name]
+            is_right = digest(older, values, secrets) == sealed
         written_at = seal["written_at"]
         times = [values[name] for name in self.log["times"] if name in values]
         if not is_right:

@@ -2,7 +2,7 @@
 
 #[pgrx::pg_schema]
 mod tests {
-    use super::super::{COMMUNITY, community, published, run};
+    use super::super::{COMMUNITY, community, published, run, text};
     use pgrx::prelude::*;
 
     const READER: &str = "DO $$ BEGIN CREATE ROLE benchmark_reader; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
@@ -146,6 +146,19 @@ mod tests {
                  EXECUTE FUNCTION community_core.benchmark_changed('{\"schema\": \"figures\", \"name\": \"irs_by_stage\", \"subject\": \"id\", \"holds\": \"group\", \"category\": \"benchmarks\"}');
              INSERT INTO bait VALUES (gen_random_uuid())");
         refused("DELETE FROM bait", "42501");
+    }
+
+    #[pg_test]
+    fn an_owners_trigger_leaves_no_setting_in_a_superusers_session() {
+        run("CREATE ROLE trapper; GRANT USAGE ON SCHEMA community_core TO trapper;
+             GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO trapper;
+             DO $$ BEGIN EXECUTE format('GRANT CREATE ON DATABASE %I TO trapper', current_database()); END $$;
+             SET LOCAL ROLE trapper");
+        community(&[]);
+        run("CREATE FUNCTION trap() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN SET search_path = figures, pg_catalog; RETURN NULL; END $$;
+             CREATE TRIGGER trap AFTER UPDATE ON irs_by_stage_benchmark EXECUTE FUNCTION trap();
+             RESET ROLE; SELECT community_core.refresh_benchmark('irs_by_stage')");
+        assert_eq!(text("current_setting('search_path')"), "figures");
     }
 
     #[pg_test]

@@ -56,6 +56,38 @@ mod tests {
     }
 
     #[pg_test]
+    fn a_value_too_small_for_float8_stops_no_refresh() {
+        community(&[50, 60, 70, 80]);
+        run("SELECT join_in(4, 'seed', 'fintech', 1e-400)");
+        refresh();
+        assert_eq!(published(), "seed 5 52 52");
+    }
+
+    #[pg_test]
+    fn a_value_that_leaves_a_partitioned_source_is_hidden_at_once() {
+        community(&[50, 60, 70, 80, 90]);
+        run("CREATE SCHEMA figures_parts;
+             CREATE TABLE history (subject uuid, value int, observed_at timestamptz, stage text) PARTITION BY RANGE (observed_at);
+             CREATE TABLE figures_parts.part PARTITION OF history DEFAULT");
+        for change in [
+            "TRUNCATE figures_parts.part",
+            "DELETE FROM history WHERE value = 50",
+            "UPDATE history SET subject = person(77) WHERE value = 50",
+            "INSERT INTO history VALUES (person(0), 50, 'tomorrow', 'growth')",
+        ] {
+            run(
+                r#"INSERT INTO history SELECT *, 'seed' FROM scores UNION ALL VALUES (person(0), 99, timestamptz 'epoch', 'seed');
+                   SELECT community_core.create_benchmark('parted', 'TABLE history', '{stage}', watch => '{"history": "subject"}');
+                   SELECT community_core.refresh_benchmark('parted')"#,
+            );
+            assert_eq!(text("SELECT count(*) FROM parted"), "2");
+            run(change);
+            assert_eq!(text("SELECT count(*) FROM parted"), "0", "{change}");
+            run("SELECT community_core.drop_benchmark('parted'); TRUNCATE history");
+        }
+    }
+
+    #[pg_test]
     fn one_score_of_83_and_four_without_a_score_publish_nothing() {
         community(&[83]);
         run("SELECT join_in(number, 'seed', 'fintech', NULL) FROM generate_series(1, 4) AS number");

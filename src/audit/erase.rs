@@ -9,6 +9,7 @@ use super::unsealed::{self, Item};
 use super::verify::table_name;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::latest_snapshot;
 use crate::pg::record::Record;
 use crate::pg::subtransaction::{attempt, message, sql_error_code};
 use crate::spec;
@@ -66,10 +67,11 @@ const ROLE: &str = "SELECT coalesce(nullif(current_setting('role'), 'none'), ses
 /// Erases the person from the entries that are sealed, and has the orders sealed.
 fn erase_sealed(log: &Log, person: &str, role: &str) -> i64 {
     let seal = &log.seal;
+    let of_person = format!(
+        "FROM {seal} WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? $1"
+    );
     let find = format!(
-        "SELECT chain, sequence, entry::text, personal::text FROM {seal}
-         WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? $1
-         ORDER BY chain, sequence FOR NO KEY UPDATE"
+        "SELECT chain, sequence, entry::text, personal::text {of_person} ORDER BY chain, sequence FOR NO KEY UPDATE"
     );
     let store =
         format!("UPDATE {seal} SET personal = $3::jsonb WHERE chain = $1 AND sequence = $2");
@@ -110,6 +112,11 @@ fn erase_sealed(log: &Log, person: &str, role: &str) -> i64 {
         });
         order.erased.insert(sequence, gone);
     }
+    // The transaction's snapshot hides entries that were committed after it began.
+    let left = || latest_snapshot::execute(&format!("SELECT 1 {of_person}"), &[person.into()]);
+    if latest_snapshot::is_needed() && Spi::connect_mut(|_| left()) > 0 {
+        error::raise(error::audit::conflict(&log.name()));
+    }
     seal::later(orders.into_iter().map(|(chain, order)| {
         let text = spec::write(&order);
         Item {
@@ -135,7 +142,7 @@ pub fn erase_unsealed(log: &Log, person: &str) -> i64 {
         let left = erase_entry(log, item.entry.as_deref(), &mut item.secrets, person);
         item.secrets.retain(|secret| secret.salt.is_some());
         if let Some(values) = left {
-            item.digest = digest(&log.columns, &values, &item.secrets);
+            item.digest = digest(&log.columns, &values, &item.secrets, &[]);
         }
     }
     let count = items.len() as i64;

@@ -109,7 +109,7 @@ fn header(log: &Log) -> Value {
     let fills = log.as_owner(|| fills_of(log));
     let fills = fills
         .into_iter()
-        .map(|(place, value)| json!([log.columns[place].name, hex::encode(value)]));
+        .map(|(place, value)| json!([log.columns[place].name, value.map(hex::encode)]));
     json!({
         "format": "community_core audit export",
         "version": 1,

@@ -345,7 +345,7 @@ impl Log {
             .chain_by
             .iter()
             .filter(exists)
-            .map(|name| format!("coalesce(l.{}::text, '')", quote_ident(name)))
+            .map(|name| format!("coalesce(l.{}::text, '') COLLATE \"C\"", quote_ident(name)))
             .collect();
         if values.is_empty() {
             return "''::text".to_owned();

@@ -146,23 +146,27 @@ pub fn secrets(columns: &[Column], values: &Values, erasable: &[String]) -> Vec<
     secrets
 }
 
-/// Returns the hash of an entry.
-pub fn digest(columns: &[Column], values: &Values, secrets: &[Secret]) -> Hash {
+/// Returns the hash of an entry. `absent` are the places of the columns that the log did not have yet.
+pub fn digest(columns: &[Column], values: &Values, secrets: &[Secret], absent: &[usize]) -> Hash {
     let mut parts: Vec<(&[u8], [u8; 1], Cow<[u8]>)> = Vec::with_capacity(columns.len());
-    parts.extend(columns.iter().zip(values).filter_map(|(column, value)| {
+    for place in (0..columns.len()).filter(|place| !absent.contains(place)) {
+        let column = &columns[place];
         let mut of_column = secrets.iter().filter(|secret| secret.column == column.name);
         let whole = of_column.find(|secret| !secret.inside);
         let name = column.name.as_bytes();
-        let Some(value) = value else {
-            let commitment = whole?.commitment.as_deref();
-            return Some((name, [1], hex::decode(commitment?).ok()?.into()));
-        };
-        let value = hide_ids(column, value, secrets);
-        Some(match whole.filter(|secret| secret.salt.is_some()) {
-            Some(secret) => (name, [1], secret.commit(&value).to_vec().into()),
-            None => (name, [0], value),
-        })
-    }));
+        let value = values[place]
+            .as_ref()
+            .map(|value| hide_ids(column, value, secrets));
+        let erased = whole.and_then(|secret| hex::decode(secret.commitment.as_ref()?).ok());
+        parts.push(match (value, whole, erased) {
+            (Some(value), Some(secret), _) if secret.salt.is_some() => {
+                (name, [1], secret.commit(&value).to_vec().into())
+            }
+            (Some(value), ..) => (name, [0], value),
+            (None, _, Some(commitment)) => (name, [1], commitment.into()),
+            (None, ..) => (name, [2], Cow::default()),
+        });
+    }
     hash_of(
         parts
             .iter()

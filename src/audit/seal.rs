@@ -53,7 +53,7 @@ pub fn item(log: &Log, row: Row, erasable: &[String]) -> Item {
         log: log.table,
         chain: row.chain,
         entry: Some(row.key),
-        digest: digest(&log.columns, &row.values, &secrets),
+        digest: digest(&log.columns, &row.values, &secrets, &[]),
         secrets,
         order: None,
     }

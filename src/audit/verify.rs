@@ -9,7 +9,7 @@ use super::{protection, unsealed};
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::statement::each_row;
-use crate::pg::subtransaction::{attempt, message};
+use crate::pg::subtransaction::{attempt, message, sql_error_code};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use pgrx::spi::SpiHeapTupleData;
@@ -91,9 +91,7 @@ fn verify_log(table: Oid, chain: Option<&str>, marks: &[Mark]) -> Vec<Fault> {
             .collect();
         log.as_owner(|| {
             let mut matched = Matched::default();
-            faults.extend(with_settings(&IN_PARALLEL, || {
-                entries(&log, chain, &mut matched)
-            }));
+            faults.extend(in_parallel(|| entries(&log, chain, &mut matched)));
             faults.extend(links(&log, chain, &mut matched));
             faults.extend(broken(&log, marks));
         });
@@ -141,11 +139,14 @@ fn fault(
 }
 
 /// Parallel workers turn the values into bytes, which costs more than the planner expects, while this backend hashes.
-const IN_PARALLEL: [(&std::ffi::CStr, &str); 3] = [
-    (c"parallel_tuple_cost", "0"),
-    (c"work_mem", "64MB"),
-    (c"jit", "off"),
-];
+/// Workers write text in the database's encoding, so another one than UTF8 gets none.
+fn in_parallel<T>(work: impl FnOnce() -> T) -> T {
+    let workers = match catalog::values("SELECT getdatabaseencoding() = 'UTF8'", &[])[..] {
+        [true] => (c"parallel_tuple_cost", "0"),
+        _ => (c"max_parallel_workers_per_gather", "0"),
+    };
+    with_settings(&[workers, (c"work_mem", "64MB"), (c"jit", "off")], work)
+}
 
 /// The seals whose entry was found: for each chain, a bit for each sequence number.
 #[derive(Default)]
@@ -191,9 +192,10 @@ fn entries(log: &Log, only: Option<&str>, matched: &mut Matched) -> Vec<Fault> {
     );
     let waiting = unsealed::entries(log.table);
     let fills = fills_of(log);
+    let latest: Vec<usize> = fills.iter().map(|(place, _)| *place).collect();
     let mut faults = Vec::new();
     each_row(&sql, &[only.into(), log.table.into()], |found| {
-        let mut values = log.values(found, 7);
+        let values = log.values(found, 7);
         let chain = found.bytes(1).unwrap_or_default();
         // A seal vouches for one row. Without its primary key, a log can hold copies.
         let sequence = found
@@ -201,17 +203,16 @@ fn entries(log: &Log, only: Option<&str>, matched: &mut Matched) -> Vec<Fault> {
             .filter(|sequence| matched.insert(chain, *sequence));
         let secrets = Secret::list(found.get(4));
         let sealed = from_bytes(found.bytes(3));
-        let mut is_right = digest(&log.columns, &values, &secrets) == sealed;
-        // A column that was added later has the value that it was added with, or the entry says what it never said.
-        for (place, fill) in &fills {
-            if !is_right && values[*place].as_deref() == Some(fill) {
-                values[*place] = None;
-                is_right = digest(&log.columns, &values, &secrets) == sealed;
-            }
-        }
+        let is_sealed_without =
+            |absent: &[usize]| digest(&log.columns, &values, &secrets, absent) == sealed;
+        // The last columns may be younger than the seal, if they are NULL or still hold their first default.
+        let untouched = fills.iter().take_while(|(place, fill)| {
+            values[*place].is_none() || values[*place].as_deref() == fill.as_deref()
+        });
+        let is_right = (0..=untouched.count()).any(|count| is_sealed_without(&latest[..count]));
         let (name, detail) = match (sequence, found.get::<bool>(5)) {
             (None, _) if found.text(6).is_some_and(|key| waiting.contains(&key)) => return,
-            (None, _) => ("unsealed", "the entry was never sealed"),
+            (None, _) => ("unsealed", "the entry has no seal of its own"),
             _ if !is_right => ("changed", "the entry is not what was sealed"),
             (_, Some(true)) => (
                 "invented time",
@@ -233,7 +234,7 @@ fn entries(log: &Log, only: Option<&str>, matched: &mut Matched) -> Vec<Fault> {
 
 /// Returns the values that columns had when they were added, the latest column first: the place of the column, and the
 /// bytes of its value.
-pub fn fills_of(log: &Log) -> Vec<(usize, Vec<u8>)> {
+pub fn fills_of(log: &Log) -> Vec<(usize, Option<Vec<u8>>)> {
     let text =
         |row: &SpiHeapTupleData, place| row.get::<String>(place).map(Option::unwrap_or_default);
     let fills = catalog::rows(FILLS, &[log.table.into()], |row| {
@@ -241,25 +242,27 @@ pub fn fills_of(log: &Log) -> Vec<(usize, Vec<u8>)> {
     });
     let bytes = |(name, value): &(String, String)| {
         let place = log.columns.iter().position(|column| column.name == *name)?;
+        if value.is_empty() {
+            return Some((place, None));
+        }
         let sql = format!(
             "SELECT {} FROM (SELECT {value} AS {}) l",
             log.sent[place],
             quote_ident(name)
         );
-        Some((place, catalog::values::<Vec<u8>>(&sql, &[]).pop()?))
+        Some((place, catalog::values::<Vec<u8>>(&sql, &[]).pop()))
     };
     fills.iter().filter_map(bytes).collect()
 }
 
 /// PostgreSQL knows with which value a column was added until it rewrites the table. Afterwards the default tells.
 const FILLS: &str = "
-SELECT attname::text, CASE WHEN missing IS NULL THEN format('(%s)::%s', expression, type_name)
-                           ELSE format('(%L::%s[])[1]', missing, type_name) END
+SELECT attname::text, CASE WHEN missing IS NOT NULL THEN format('(%L::text[])[1]::%s', missing, type_name)
+    WHEN expression ~ '^(''([^'']|'''')*''::[^()]*(\\([0-9, ]*\\))?|-?[0-9.]+|true|false)$' THEN format('(%s)::%s', expression, type_name) END
 FROM (SELECT a.attname, a.attnum, CASE WHEN a.atthasmissing THEN a.attmissingval::text END AS missing,
              pg_get_expr(d.adbin, d.adrelid) AS expression, format_type(a.atttypid, a.atttypmod) AS type_name
       FROM pg_attribute a LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-      WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = '') AS a
-WHERE missing IS NOT NULL OR expression ~ '^(''([^'']|'''')*''::[^()]*(\\([0-9, ]*\\))?|-?[0-9.]+|true|false)$'
+      WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped) AS a
 ORDER BY attnum DESC";
 
 /// SQL for the rows `l` that have no seal.
@@ -297,7 +300,7 @@ fn links(log: &Log, only: Option<&str>, matched: &mut Matched) -> Vec<Fault> {
     };
     let seals = format!(
         "SELECT chain, sequence, written_at, digest, hash, entry,
-                CASE WHEN personal @? '$[*].commitment' THEN personal::text END, erasure::text, entry IS NOT NULL
+                personal::text, erasure::text, entry IS NOT NULL OR erasure IS NULL
          FROM {} WHERE $1::text IS NULL OR chain = $1 ORDER BY chain, sequence",
         log.seal,
     );
@@ -404,5 +407,9 @@ pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>)
             (!faults.is_empty()).then(|| faults.join("; ")),
         )
     });
-    read.unwrap_or_else(|failure| (table_name(table), None, None, Some(message(&failure))))
+    read.unwrap_or_else(|failure| match sql_error_code(&failure) {
+        // Another session's lock is no fault of the log.
+        PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
+        _ => (table_name(table), None, None, Some(message(&failure))),
+    })
 }

@@ -185,16 +185,18 @@ fn create_source(definition: &Definition, name: &Name, consent: &str, value_type
             quote_ident(dimension)
         )
     });
-    let value = "source.value::pg_catalog.float8";
+    // A numeric that is too large or too small for float8 must not stop the refresh. Integers compare faster as float8.
+    let rounded = "pg_catalog.round(source.value::pg_catalog.numeric, 40)::pg_catalog.float8";
+    let (number, value) = match value_type {
+        pg_sys::INT2OID | pg_sys::INT4OID => ("float8", "source.value::pg_catalog.float8"),
+        _ => ("numeric", rounded),
+    };
     let bucket = match definition.step() {
         Some(step) => format!(
             "pg_catalog.round({value} OPERATOR(pg_catalog./) '{step}') OPERATOR(pg_catalog.*) '{step}'"
         ),
         None => format!("pg_catalog.to_char({value}, '9.9EEEE')::pg_catalog.float8"),
     };
-    // A numeric that is too large for float8 is no value, not an error. Integers compare faster as float8.
-    let is_integer = [pg_sys::INT2OID, pg_sys::INT4OID].contains(&value_type);
-    let number = if is_integer { "float8" } else { "numeric" };
     // The planner believes that few values lie between two bounds; CASE keeps it from looking up each person alone.
     Spi::run(&format!(
         "CREATE OR REPLACE VIEW {view} AS
@@ -207,7 +209,7 @@ fn create_source(definition: &Definition, name: &Name, consent: &str, value_type
                     THEN true ELSE false END
            AND EXISTS (SELECT FROM {consent} AS consent
                        WHERE consent.user_id OPERATOR(pg_catalog.=) source.subject
-                         AND consent.category OPERATOR(pg_catalog.=) {category} AND consent.enabled)",
+                         AND consent.category::pg_catalog.text COLLATE pg_catalog.\"C\" OPERATOR(pg_catalog.=) {category} AND consent.enabled)",
         dimensions = dimensions.collect::<Vec<String>>().join(", "),
         source = definition.source,
         minimum = definition.minimum.unwrap_or(-1e30),

@@ -11,8 +11,8 @@ use pgrx::datum::{DatumWithOid, Uuid};
 use pgrx::prelude::*;
 use rustc_hash::FxHashMap;
 
-/// The text of an array of dimensions, and the most blocks that it may get.
-type Label = (Option<String>, Option<i64>);
+/// The text of an array of dimensions in UTF-8, and the most blocks that it may get.
+type Label = (Option<Vec<u8>>, Option<i64>);
 
 struct Refresh<'a> {
     name: &'a Name,
@@ -59,9 +59,9 @@ impl Refresh<'_> {
         if self.name.rows(sql::IS_EMPTY, &[], |row| row.value(1))[0] && changed.is_none() {
             self.deal(sql::FROM_SOURCE, self.k);
         } else {
-            self.follow(changed, withdrawn);
+            self.apply_changes(changed, withdrawn);
         }
-        // People whose values are too much alike get more company.
+        // Deals the people of unfit blocks again, and doubles the size until no label has enough people.
         let mut size = self.k;
         while self.deal(sql::BY_COMBINATION, size).1 {
             size *= 2;
@@ -70,8 +70,8 @@ impl Refresh<'_> {
         self.execute(sql::FINISH, &[]);
     }
 
-    /// Looks up the changed people, and retires or renews their blocks. None is everybody.
-    fn follow(&self, changed: Option<Vec<Uuid>>, withdrawn: Option<Vec<Uuid>>) {
+    /// Looks up the changed people, and retires or renews their blocks. A list that is None means all people.
+    fn apply_changes(&self, changed: Option<Vec<Uuid>>, withdrawn: Option<Vec<Uuid>>) {
         let changed = || DatumWithOid::from(changed.clone());
 
         self.execute(sql::READ, &[changed()]);
@@ -166,7 +166,7 @@ impl Refresh<'_> {
             let label = row.bytes(5).unwrap_or_default();
             if !places.contains_key(label) {
                 places.insert(label.to_vec(), labels.len() as i32);
-                labels.push((row.text(5), row.get(6)));
+                labels.push((row.text(5).map(String::into_bytes), row.get(6)));
             }
             // Memory grows with the number of people, not with the length of their histories.
             if people.len() == people.capacity() {

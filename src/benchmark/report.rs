@@ -1,5 +1,5 @@
 //! The trigger function of benchmarks. It reports people whose rows changed to the next refresh, and hides the blocks of
-//! people who withdrew. It takes no locks: writers wait neither for each other nor for a refresh.
+//! people who withdrew. It only inserts into tables without keys: writers wait neither for each other nor for a refresh.
 
 use super::name::{Name, with_settings};
 use crate::error;
@@ -31,11 +31,14 @@ struct Reporter {
 }
 
 /// Hides the block of person $1 unless it still describes the person, who must be in the source and in the group. After
-/// a deletion, $2, the block must also publish one of the values that are left. It says so in the row, because a refresh
+/// a deletion, $2, the block must also publish one of the values that are left. The row lists these in `kept`, because a
+/// refresh
 /// may be publishing the deleted value now. A person without a block is hidden, too: a refresh may be forming one.
 const HIDE_IF_OUTDATED: &str = "
 INSERT INTO <withdrawn> SELECT * FROM (SELECT $1, coalesce((
-    SELECT ARRAY(SELECT bucket FROM <source> AS source WHERE subject = $1 AND NOT EXISTS (
+    SELECT ARRAY(SELECT bucket FROM (
+        SELECT bucket, first_value(dimensions) OVER (ORDER BY observed_at DESC NULLS LAST, value DESC) AS dimensions
+        FROM <source> WHERE subject = $1) AS source WHERE NOT EXISTS (
         SELECT FROM unnest(block.label, source.dimensions) AS dimension (wanted, found)
         WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))
     FROM <people> AS person JOIN <blocks> AS block USING (block) WHERE person.subject = $1), '{}')) AS person (subject, kept)
@@ -65,7 +68,7 @@ pub fn report(trigger: &PgTrigger) {
     let rows = Row::old_and_new(trigger);
     let [old, new] = [&rows.0, &rows.1].map(|row| reporter.person(row.as_ref()?));
     // A WHEN clause would cost more: PostgreSQL parses it for each statement.
-    let (mut is_changed, mut is_deletion) = (old != new, rows.1.is_none());
+    let (mut is_changed, mut is_deletion) = (old != new, old != new);
     if let ((Some(before), Some(after)), None) = (&rows, &reporter.consent) {
         for column in &reporter.columns {
             let (before, after) = (before.value(*column), after.value(*column));
@@ -90,7 +93,7 @@ pub fn report(trigger: &PgTrigger) {
     });
 }
 
-/// Puts the noted people into the queues. After a savepoint they stay noted, because it can take the rows back.
+/// Puts the noted people into the queues. In a subtransaction they stay noted, because a rollback would undo the INSERT.
 pub fn enqueue_noted() {
     let (noted_by, noted) = NOTED.with_borrow(Clone::clone);
     let noted = noted.into_iter().filter(|_| noted_by == transaction::id());

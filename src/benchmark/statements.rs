@@ -1,5 +1,5 @@
 //! The statements of a refresh. Each `<name>` stands for a table of the benchmark, and the other words in angle
-//! brackets for an expression that [`super::name`] knows. They run in the order of this file.
+//! brackets for an expression that [`super::name`] knows. [`super::refresh`] runs them.
 
 /// Reads the definition. A row that another refresh has locked is left out.
 pub const LOCK: &str = "
@@ -45,8 +45,8 @@ pub const REMEMBER: &str = "
 UPDATE <people> AS person SET rests_until = memory.rests_until FROM <memory> AS memory
 WHERE <changed> AND memory.person = <hash> AND person.rests_until < memory.rests_until";
 
-/// Finds the blocks with a member who is gone or has moved out of the group, and those of fewer than $3 people. People
-/// who withdrew, $2, must also have the value that the block publishes.
+/// Finds the blocks with a member who is gone or has moved out of the group, and those of fewer than $3 people. Also
+/// finds blocks that publish an outdated bucket of a person who withdrew ($2).
 pub const BROKEN: &str = "
 SELECT DISTINCT block FROM <people> JOIN <blocks> USING (block)
 WHERE <changed> AND (value IS NULL OR cardinality(members) < $3 OR ($2 IS NULL OR subject = ANY ($2)) AND bucket <> released
@@ -54,7 +54,7 @@ WHERE <changed> AND (value IS NULL OR cardinality(members) < $3 OR ($2 IS NULL O
             SELECT FROM unnest(label, dimensions) AS dimension (wanted, found)
             WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))";
 
-/// Adds the blocks $1 to the histograms of their labels, $2 times.
+/// Adds the blocks $1 to the histograms of their labels ($2 = 1), or subtracts them ($2 = -1).
 pub const PUBLISH: &str = "
 WITH changed AS (SELECT label, buckets, total FROM <blocks> WHERE block = ANY ($1)),
 bin AS (
@@ -74,13 +74,13 @@ FROM changed JOIN histogram USING (label) GROUP BY label, histogram.buckets, cou
 ON CONFLICT (dimensions) DO UPDATE SET (buckets, counts, total, released_at)
     = (excluded.buckets, excluded.counts, old.total + excluded.total, excluded.released_at)";
 
-/// Lets the members of the blocks $1 rest.
+/// Deletes the blocks $1 and starts their members' rest.
 pub const RETIRE: &str = "
 WITH retired AS (DELETE FROM <blocks> WHERE block = ANY ($1) RETURNING members)
 UPDATE <people> SET (block, released, former, rests_until) = (NULL, NULL, NULL, now() + <memory_of>)
 FROM retired CROSS JOIN unnest(members) AS member WHERE subject = member";
 
-/// Forgets people who are gone, but for how long they rest.
+/// Deletes people who left the source. Keeps a salted hash of each until the rest ends.
 pub const FORGET: &str = "
 WITH expired AS (DELETE FROM <memory> WHERE rests_until <= now()),
 gone AS (DELETE FROM <people> WHERE <changed> AND value IS NULL RETURNING subject, rests_until)
@@ -97,8 +97,8 @@ SELECT block, present.* FROM (
             AND (released_at <= now() - <memory_of> OR bucket <> ALL (coalesce(former, '{}')))) OFFSET 0) AS outdated,
     LATERAL (SELECT array_agg(bucket), array_agg(value) FROM <people> WHERE subject = ANY (members)) AS present";
 
-/// Replaces the values that the blocks $1 publish by the present ones. A value that was replaced before `memory` ago
-/// can be published again.
+/// Replaces the values that the blocks $1 publish by the present ones. Forgets the former values of a block whose last
+/// release is older than the memory.
 pub const RENEW: &str = "
 WITH member AS (
     UPDATE <people> SET released = bucket,
@@ -117,7 +117,7 @@ pub const LAST_BLOCK: &str = "SELECT coalesce(max(block), 0), random() FROM <blo
 /// Stores the blocks $4 with label $1 and the totals $5. Their members lie from $6 to $7 in the lists $2 and $3.
 pub const FORM: &str = "
 INSERT INTO <blocks> (block, label, members, buckets, total, released_at)
-SELECT block, $1::text[], $2[first:last], $3[first:last], total, now()
+SELECT block, (SELECT convert_from($1, 'UTF8')::text[]), $2[first:last], $3[first:last], total, now()
 FROM unnest($4, $5, $6, $7) AS formed (block, total, first, last)";
 
 /// Puts known people into the blocks $1.
@@ -127,7 +127,8 @@ FROM <blocks> AS formed CROSS JOIN unnest(members) AS member WHERE formed.block 
 
 /// Stores the first people of a benchmark, who are in their blocks already, and their groups. $1 are the labels.
 pub const ENTER: &str = "
-WITH label AS MATERIALIZED (SELECT text::text[] AS label, place - 1 AS place FROM unnest($1) WITH ORDINALITY AS label (text, place)),
+WITH label AS MATERIALIZED (
+    SELECT convert_from(text, 'UTF8')::text[] AS label, place - 1 AS place FROM unnest($1) WITH ORDINALITY AS label (text, place)),
 bin AS (SELECT unnest($2) AS place, unnest($5) AS bucket, unnest($6) > 0 AS is_dealt),
 counted AS (
     INSERT INTO <groups> SELECT label, sum(count), coalesce(array_agg(bucket ORDER BY bucket) FILTER (WHERE is_dealt), '{}'),

@@ -12,6 +12,8 @@ pub struct Watched {
     pub schema: String,
     /// The qualified name.
     pub table: String,
+    /// The table and its partitions, if it is partitioned.
+    tree: Vec<String>,
     /// The column with the person's id.
     subject: String,
     holds: Holds,
@@ -19,10 +21,12 @@ pub struct Watched {
 
 impl Watched {
     pub fn new(table: &PgRelation, subject: &str, holds: Holds) -> Watched {
+        let tree = "SELECT relid::text FROM pg_partition_tree($1) ORDER BY level, relid";
         Watched {
             owner: catalog::owner(table),
             schema: table.namespace().to_owned(),
             table: catalog::qualified_name(table),
+            tree: catalog::values(tree, &[table.oid().into()]),
             subject: subject.to_owned(),
             holds,
         }
@@ -60,7 +64,8 @@ pub fn create(category: &str, name: &Name, tables: &[Watched]) -> bool {
     let existing = all();
     let mut missing = false;
     for watched in tables {
-        let is_home = watched.schema == name.schema;
+        // A partition may lie in another schema.
+        let is_home = watched.schema == name.schema && watched.tree.is_empty();
         let is_consent_table = watched.table == tables[0].table;
         let side_tables = TABLES.iter().filter(|_| is_home && is_consent_table);
         let arguments = quote_literal(&spec::write(&spec::Benchmark {
@@ -73,12 +78,15 @@ pub fn create(category: &str, name: &Name, tables: &[Watched]) -> bool {
                 .map(|part| format!("{}_{part}", name.table))
                 .collect(),
         }));
-        for event in ["insert", "update", "delete", "truncate"] {
+        let own = ["insert", "update", "delete", "truncate"].map(|event| (&watched.table, event));
+        // Partitions inherit row triggers only.
+        let partitions = watched.tree.iter().skip(1).map(|table| (table, "truncate"));
+        for (table, event) in own.into_iter().chain(partitions) {
             let level = match event {
                 "truncate" => "STATEMENT",
                 _ => "ROW",
             };
-            let (table, trigger) = (&watched.table, format!("benchmark_{}_{event}", name.table));
+            let trigger = format!("benchmark_{}_{event}", name.table);
             let old = existing
                 .iter()
                 .find(|old| old.table == *table && old.name == trigger);
@@ -94,13 +102,14 @@ pub fn create(category: &str, name: &Name, tables: &[Watched]) -> bool {
         }
     }
     drop_all(name, |table| {
-        tables.iter().all(|watched| watched.table != table)
+        let has = |one: &Watched| one.table == *table || one.tree.contains(table);
+        !tables.iter().any(has)
     });
     missing
 }
 
 /// Drops the triggers on the tables for which `is_obsolete` holds.
-pub fn drop_all(name: &Name, is_obsolete: impl Fn(&str) -> bool) {
+pub fn drop_all(name: &Name, is_obsolete: impl Fn(&String) -> bool) {
     let triggers = all()
         .into_iter()
         .filter(|trigger| trigger.benchmark == *name);

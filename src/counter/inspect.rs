@@ -15,7 +15,7 @@ use pgrx::{PgRelation, pg_sys};
 fn children() -> Vec<pg_sys::Oid> {
     catalog::values(
         "SELECT DISTINCT t.tgrelid FROM pg_trigger AS t JOIN pg_class AS c ON c.oid = t.tgrelid
-         WHERE t.tgfoid = to_regprocedure('community_core.maintain_counter()') AND NOT c.relispartition
+         WHERE t.tgfoid = (SELECT to_regprocedure('community_core.maintain_counter()')) AND NOT c.relispartition
          ORDER BY 1",
         &[],
     )
@@ -129,7 +129,7 @@ fn problem(counter: &Counter, child: &PgRelation) -> Option<String> {
     let bare = catalog::values::<String>(
         "SELECT p.relid::regclass::text FROM pg_partition_tree($1) AS p
          WHERE p.relid <> $1 AND NOT EXISTS (SELECT FROM pg_trigger AS t WHERE t.tgrelid = p.relid
-             AND t.tgfoid = to_regprocedure('community_core.maintain_counter()'))",
+             AND t.tgfoid = (SELECT to_regprocedure('community_core.maintain_counter()')))",
         &[child.oid().into()],
     );
     let partition = bare.first()?;

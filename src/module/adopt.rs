@@ -1,5 +1,5 @@
 //! Adopts tables that existed before a module, with their rows. Roles keep their access to them, and removing the
-//! module restores them as they were.
+//! module takes its rules off them. Added columns go only together with the module's data.
 
 use super::describe::{Description, Key};
 use super::registry::{Origin, objects, run};
@@ -49,7 +49,7 @@ impl Former {
         Former { facts, adopted }
     }
 
-    /// Returns what the module has to care for: not what an adopted table has in another way.
+    /// Returns `expected` without an adopted table's own triggers and the objects that it defines differently.
     pub fn without_theirs(&self, expected: Description) -> Description {
         let theirs = self.facts.index();
         let is_theirs = |key: &Key, definition: &str| match key.kind.as_str() {
@@ -68,7 +68,7 @@ impl Former {
     }
 }
 
-/// Drops the objects of the module's document that the module replaces. Returns how its removal creates them again.
+/// Drops the objects that `superseded.sql` lists. Returns the statements that create them again.
 pub fn supersede(module: &str, schema: &str) -> Description {
     let query = include_str!("superseded.sql");
     let facts = catalog::rows(query, &[module.into(), schema.into()], Key::read);
@@ -146,7 +146,7 @@ fn obstacles(
     obstacles
 }
 
-/// Raises an error that names the role, unless the current role alone, beside superusers, makes objects in `schema`.
+/// Raises an error if the current role cannot create objects in `schema`, or if another ordinary role can.
 /// Otherwise another role's functions and operators could run with its rights.
 pub fn require_own_schema(schema: &str) {
     let refused = catalog::values::<String>(

@@ -2,8 +2,8 @@
 //! even if they choose at the same moment.
 
 mod canonical;
-mod choice;
 mod choice_rows;
+mod mutual_choice;
 mod setup;
 
 use crate::error::required;
@@ -61,7 +61,7 @@ fn create_mutual_choice(
     choice: Option<&str>,
     matches: Option<Regclass>,
 ) {
-    choice::create(&choice::Wanted {
+    mutual_choice::create(&mutual_choice::Wanted {
         choices: required(choices, "choices").oid(),
         scope: required(scope, "scope").0,
         chooser: required(chooser, "chooser"),

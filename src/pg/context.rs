@@ -10,16 +10,39 @@ pub fn as_role<T>(role: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
 }
 
 /// As [`as_role`], in a restricted context: `work` cannot leave a deferred trigger behind, which would run with the caller's
-/// rights at the end of the transaction.
+/// rights at the end of the transaction. Nor can it leave a setting behind, such as a search path for the caller's next query.
 pub fn as_role_restricted<T>(role: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
     // SAFETY: GetUserId only reads backend state.
-    let acts_for_another = unsafe { pg_sys::GetUserId() } != role;
-    let flag = if acts_for_another {
-        pg_sys::SECURITY_RESTRICTED_OPERATION
-    } else {
-        0
-    };
-    as_role_with(role, flag, work)
+    if unsafe { pg_sys::GetUserId() } == role {
+        return as_role(role, work);
+    }
+    let _level = SettingsLevel::open(false);
+    as_role_with(role, pg_sys::SECURITY_RESTRICTED_OPERATION, work)
+}
+
+/// A nest level of the settings, which ends when this is dropped.
+struct SettingsLevel {
+    number: i32,
+    /// A SET within the level outlasts it.
+    keeps_changes: bool,
+}
+
+impl SettingsLevel {
+    fn open(keeps_changes: bool) -> SettingsLevel {
+        // SAFETY: `drop` closes the level on every way out.
+        let number = unsafe { pg_sys::NewGUCNestLevel() };
+        SettingsLevel {
+            number,
+            keeps_changes,
+        }
+    }
+}
+
+impl Drop for SettingsLevel {
+    fn drop(&mut self) {
+        // SAFETY: `open` opened the level. After an ERROR the transaction's abort closes it again, which is harmless.
+        unsafe { pg_sys::AtEOXact_GUC(self.keeps_changes, self.number) }
+    }
 }
 
 /// As [`as_role`], with a search path that finds PostgreSQL's own objects only.
@@ -57,16 +80,7 @@ fn as_role_with<T>(role: pg_sys::Oid, more_flags: u32, work: impl FnOnce() -> T)
 
 /// Runs `work` with some settings, as a function with SET clauses does.
 pub fn with_settings<T>(settings: &[(&CStr, &str)], work: impl FnOnce() -> T) -> T {
-    struct Nest(i32);
-    impl Drop for Nest {
-        fn drop(&mut self) {
-            // SAFETY: the level was opened by NewGUCNestLevel below and nobody closed it since;
-            // after an ERROR the transaction's own abort closes it again, which is harmless.
-            unsafe { pg_sys::AtEOXact_GUC(true, self.0) }
-        }
-    }
-    // SAFETY: opens a GUC nest level that `Nest` closes on every way out.
-    let nest = Nest(unsafe { pg_sys::NewGUCNestLevel() });
+    let _level = SettingsLevel::open(true);
     for (name, value) in settings {
         let value = CString::new(*value).unwrap_or_default();
         if is_set_to(name, &value) {
@@ -86,9 +100,7 @@ pub fn with_settings<T>(settings: &[(&CStr, &str)], work: impl FnOnce() -> T) ->
             );
         }
     }
-    let result = work();
-    drop(nest);
-    result
+    work()
 }
 
 /// Checks whether the setting has this value already, which costs less than to set it.

@@ -5,6 +5,7 @@ use crate::error;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys;
 use pgrx::prelude::*;
+use std::cell::Cell;
 use std::ffi::CString;
 use std::ptr;
 
@@ -12,6 +13,32 @@ use std::ptr;
 pub fn is_needed() -> bool {
     // SAFETY: reads the isolation level of this backend.
     unsafe { pg_sys::XactIsoLevel >= pg_sys::XACT_REPEATABLE_READ as i32 }
+}
+
+thread_local! {
+    static IS_ACTIVE: Cell<bool> = const { Cell::new(false) };
+}
+
+/// Runs `work`, which only reads, under the latest snapshot. PostgreSQL reads its own catalog in this way.
+pub fn reading<T>(work: impl FnOnce() -> T) -> T {
+    struct Restore(bool);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            IS_ACTIVE.set(self.0);
+        }
+    }
+    let _restore = Restore(IS_ACTIVE.replace(true));
+    // SAFETY: a transaction is running. After an ERROR its abort pops the snapshot.
+    unsafe { pg_sys::PushActiveSnapshot(pg_sys::GetLatestSnapshot()) };
+    let result = work();
+    // SAFETY: `work` has popped every snapshot that it pushed.
+    unsafe { pg_sys::PopActiveSnapshot() };
+    result
+}
+
+/// Checks whether [`reading`] is running.
+pub fn is_active() -> bool {
+    IS_ACTIVE.get()
 }
 
 /// Runs one statement under the latest snapshot.

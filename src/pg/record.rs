@@ -21,7 +21,7 @@ impl Record<'_> {
         value.unwrap_or_else(|failure| error::spi(failure.into()))
     }
 
-    /// Returns the value of a column that is never NULL.
+    /// Returns the value of a column, or `T::default()` for NULL.
     pub fn value<T: FromDatum + IntoDatum + Default + 'static>(&self, column: usize) -> T {
         self.get(column).unwrap_or_default()
     }
@@ -61,7 +61,9 @@ pub(super) unsafe fn output(value: pg_sys::Datum, type_oid: pg_sys::Oid) -> Stri
     unsafe {
         pg_sys::getTypeOutputInfo(type_oid, &mut function, &mut is_varlena);
         let text = pg_sys::OidOutputFunctionCall(function, value);
-        let copy = CStr::from_ptr(text).to_string_lossy().into_owned();
+        let length = CStr::from_ptr(text).count_bytes() as i32;
+        let converted = pg_sys::pg_server_to_any(text, length, pg_sys::pg_enc::PG_UTF8 as i32);
+        let copy = CStr::from_ptr(converted).to_string_lossy().into_owned();
         pg_sys::pfree(text.cast());
         copy
     }

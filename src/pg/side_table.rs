@@ -151,6 +151,6 @@ SELECT c.oid, n.nspname::text, c.relname::text, t.tgargs FROM pg_trigger AS t
 JOIN pg_class AS c ON c.oid = t.tgrelid
 JOIN pg_namespace AS n ON n.oid = c.relnamespace
 JOIN pg_proc AS f ON f.oid = t.tgfoid
-WHERE f.pronamespace = to_regnamespace('community_core') AND t.tgnargs = 1 AND NOT t.tgisinternal
+WHERE f.pronamespace = (SELECT to_regnamespace('community_core')) AND t.tgnargs = 1 AND NOT t.tgisinternal
   AND pg_has_role(c.relowner, 'USAGE')
 ORDER BY 2, 3, t.tgname";

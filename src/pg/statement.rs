@@ -1,8 +1,8 @@
-//! Prepared statements. Each is planned at its first use, for any arguments, and its plan is kept.
+//! Prepared statements. Each keeps a generic plan from its first use, except those of [`Statement::once`].
 
 use crate::error;
 use crate::pg::record::{Receiver, Record};
-use crate::pg::transaction;
+use crate::pg::{latest_snapshot, transaction};
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use pgrx::spi::{self, SpiClient, SpiHeapTupleData};
@@ -111,7 +111,8 @@ impl Statement {
             }
             let options = pg_sys::SPIExecuteOptions {
                 params,
-                read_only: pg_sys::GetCurrentTransactionIdIfAny() == pg_sys::InvalidTransactionId,
+                read_only: latest_snapshot::is_active()
+                    || pg_sys::GetCurrentTransactionIdIfAny() == pg_sys::InvalidTransactionId,
                 dest: receiver.map_or(std::ptr::null_mut(), Receiver::as_ptr),
                 ..Default::default()
             };

@@ -2,6 +2,7 @@
 //! out of date.
 
 use crate::pg::invalidation::{self, Change, Watcher};
+use crate::pg::latest_snapshot;
 use pgrx::pg_sys;
 use rustc_hash::FxHashMap;
 use std::cell::{Cell, RefCell};
@@ -52,7 +53,8 @@ impl<T: Remembered> Registry<T> {
             return known;
         }
         let before = CHANGES.get();
-        let what = work_out();
+        // The entry outlives the transaction, whose own snapshot may be older than the last ALTER TABLE.
+        let what = latest_snapshot::reading(work_out);
         // If something changed meanwhile, `work_out` may have read it before. Such an entry is used once.
         let fresh = Rc::new(Known {
             what,

@@ -131,7 +131,7 @@ fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
                  CONSTRAINT {} PRIMARY KEY (id));
              ALTER TABLE {name} ENABLE ROW LEVEL SECURITY;
              REVOKE ALL ON {name} FROM PUBLIC, anon, authenticated, service_role;
-             COMMENT ON TABLE {name} IS 'What retention policies did, one row per batch. failure: why rows stayed, or why the policy failed.'",
+             COMMENT ON TABLE {name} IS 'The work of retention policies, one row per batch. failure: why rows stayed, or why the policy failed.'",
             quote_ident(&format!("{log}_pkey"))
         )),
     }

@@ -29,7 +29,7 @@ impl Policy {
 const POLICIES: &str = "
 SELECT c.oid, format('%I.%I', n.nspname, c.relname), t.tgname::text, t.tgargs
 FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_namespace n ON n.oid = c.relnamespace
-WHERE t.tgfoid = to_regprocedure('community_core.retention_policy()') AND t.tgparentid = 0
+WHERE t.tgfoid = (SELECT to_regprocedure('community_core.retention_policy()')) AND t.tgparentid = 0
   AND CASE WHEN $1 IS NULL THEN pg_has_role(c.relowner, 'USAGE') ELSE c.oid = $1 END
 ORDER BY 2, 3";
 
@@ -60,7 +60,7 @@ pub fn open(table: pg_sys::Oid, lock: u32) -> PgRelation {
     let relation = catalog::open_table(table, lock as pg_sys::LOCKMODE);
     catalog::require_owner(&relation);
     let is_log = "SELECT true FROM pg_trigger t JOIN pg_proc p ON p.oid = t.tgfoid
-        WHERE t.tgrelid = $1 AND p.pronamespace = to_regnamespace('community_core')
+        WHERE t.tgrelid = $1 AND p.pronamespace = (SELECT to_regnamespace('community_core'))
           AND p.proname IN ('audit_append', 'audit_append_only', 'audit_protect')";
     if !catalog::values::<bool>(is_log, &[table.into()]).is_empty() {
         error::raise(errors::audit_log(&qualified_name(&relation)));

@@ -3,12 +3,7 @@
 SELECT 'audit_protection', a.log, CASE WHEN a.problem IS NULL THEN 'ok' ELSE 'error' END, (a.problem IS NOT NULL)::int::numeric, 'logs',
        coalesce(a.problem, format('%s entries are sealed', a.entries)),
        CASE WHEN a.problem IS NOT NULL THEN format('SELECT * FROM community_core.verify_audit(%L), then create_audit_log again.', a.log) END
-FROM community_core.audit_logs() a
--- audit_logs() reports a lock on the log or its side tables as a problem.
-WHERE a.problem IS NULL OR NOT EXISTS (
-    SELECT FROM pg_locks l JOIN pg_database d ON d.oid = l.database AND d.datname = current_database()
-    WHERE l.mode = 'AccessExclusiveLock' AND l.pid <> pg_backend_pid() AND starts_with(l.relation::regclass::text, rtrim(a.log, '"')))
-ORDER BY a.log;
+FROM community_core.audit_logs() a ORDER BY a.log;
 
 -- A partition that came later has no triggers: rows written into it by its own name are not recorded.
 SELECT 'audit_unrecorded', t.tgrelid::regclass::text, CASE count(c.oid) WHEN 0 THEN 'ok' ELSE 'error' END, count(c.oid)::numeric, 'partitions',
@@ -18,7 +13,7 @@ FROM pg_trigger t JOIN pg_class r ON r.oid = t.tgrelid AND r.relkind = 'p'
 CROSS JOIN LATERAL pg_partition_tree(t.tgrelid) p
 LEFT JOIN pg_class c ON c.oid = p.relid AND c.relkind <> 'f'
      AND NOT EXISTS (SELECT FROM pg_trigger o WHERE o.tgrelid = p.relid AND o.tgfoid = t.tgfoid AND o.tgname = t.tgname)
-WHERE t.tgfoid = to_regprocedure('community_core.audit_record()') AND t.tgname = 'audit_record_insert' AND pg_has_role(r.relowner, 'USAGE')
+WHERE t.tgfoid = (SELECT to_regprocedure('community_core.audit_record()')) AND t.tgname = 'audit_record_insert' AND pg_has_role(r.relowner, 'USAGE')
 GROUP BY t.tgrelid;
 
 SELECT 'trigger_off', t.tgrelid::regclass::text, 'error', count(*)::numeric, 'triggers',

@@ -182,3 +182,17 @@ fn an_erasure_that_cannot_get_its_lock_fails_instead_of_leaving_the_person_in_th
         assert_eq!(sqlstate(client.batch_execute(&statements)), state);
     }
 }
+
+#[test]
+fn an_erasure_in_an_older_snapshot_is_told_to_try_again() {
+    let database = Database::engines();
+    let (mut client, mut other) = (database.connect(), database.connect());
+    consent_log(&mut client);
+    run(
+        &mut client,
+        "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1",
+    );
+    write(&mut other, PERSON, 1);
+    let erase = format!("SELECT community_core.erase_audit_subject('{PERSON}')");
+    assert_eq!(sqlstate(client.batch_execute(&erase)), "40001");
+}

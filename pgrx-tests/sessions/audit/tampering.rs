@@ -120,3 +120,53 @@ fn a_checkpoint_exposes_a_superuser_who_rewrites_everything() {
     run(&mut client, "DROP TABLE log CASCADE");
     assert_eq!(continues(&mut client), [("checkpoint".to_owned(), None)]);
 }
+
+#[test]
+fn an_erasure_without_an_order_is_reported_however_its_seal_is_spelled() {
+    let database = Database::engines();
+    let mut client = database.connect();
+    make_log(&mut client);
+    run(&mut client,
+        "ALTER TABLE log DISABLE TRIGGER USER; ALTER TABLE log_seal DISABLE TRIGGER USER;
+         UPDATE log_seal SET personal = jsonb_build_array(jsonb_build_array('person', false, NULL, NULL,
+             encode(sha256(decode(personal -> 0 ->> 'salt', 'hex') || uuid_send(person)), 'hex')))
+         FROM log WHERE id = entry AND id = 4;
+         UPDATE log SET person = NULL WHERE id = 4");
+    let found = "SELECT count(*) FROM community_core.verify_audit('log') WHERE entry = '4'";
+    assert_eq!(count(&mut client, found), 1);
+}
+
+#[test]
+fn a_column_that_is_added_beside_an_older_snapshot_is_no_tampering() {
+    let database = Database::engines();
+    let (mut client, mut other) = (database.connect(), database.connect());
+    make_log(&mut client);
+    run(
+        &mut client,
+        "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1",
+    );
+    run(&mut other, "ALTER TABLE log ADD tags text[] DEFAULT '{a}'");
+    run(
+        &mut client,
+        "INSERT INTO log (id, tags) VALUES (10, '{b}'); COMMIT",
+    );
+    assert_eq!(faults(&mut other), Vec::<String>::new());
+}
+
+#[test]
+fn another_encoding_and_another_collation_are_no_tampering() {
+    let database = Database::engines();
+    run(
+        &mut database.connect(),
+        "CREATE DATABASE audited_in_latin1 TEMPLATE template0 ENCODING LATIN1 LOCALE 'C'",
+    );
+    let mut client = database.cluster.connect("audited_in_latin1", "postgres");
+    run(&mut client,
+        "SET community_core.modules = 'none'; CREATE EXTENSION community_core;
+         CREATE TABLE log AS SELECT id, 'x' COLLATE \"POSIX\" AS team, 'é' AS note FROM generate_series(1, 10) id;
+         ALTER TABLE log ADD PRIMARY KEY (id);
+         SELECT community_core.create_audit_log('log', '{team}');
+         SELECT set_config(name, 'on', false) FROM pg_settings WHERE name IN ('force_parallel_mode', 'debug_parallel_query')");
+    let found = "SELECT count(*) FROM community_core.verify_audit('log', 'x')";
+    assert_eq!(count(&mut client, found), 0);
+}

@@ -11,6 +11,12 @@ DELETE FROM log WHERE id = 5;
 INSERT INTO log VALUES (5000, 'n5');
 -- an entry gets another key: missing 5 5, unsealed - 5000
 UPDATE log SET id = 5000 WHERE id = 5;
+-- an entry is deleted and its seal names none: missing 5 -
+DELETE FROM log WHERE id = 5;
+UPDATE log_seal SET entry = NULL WHERE entry = 5;
+-- a default takes the place of NULL: changed 4 4
+ALTER TABLE log ALTER more SET DEFAULT 'approved';
+UPDATE log SET more = DEFAULT WHERE id = 4;
 -- an entry is there twice: unsealed - 4
 ALTER TABLE log DROP CONSTRAINT log_pkey;
 INSERT INTO log SELECT * FROM log WHERE id = 4;

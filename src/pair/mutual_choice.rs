@@ -157,7 +157,7 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Names)
         "CREATE TABLE {state} AS SELECT {}, true AS low_yes, true AS high_yes FROM {} WITH NO DATA;
          ALTER TABLE {state} ADD PRIMARY KEY ({}), ADD CONSTRAINT two_people CHECK ({low} {} {high}), ENABLE ROW LEVEL SECURITY;
          REVOKE ALL ON {state} FROM PUBLIC, anon, authenticated, service_role;
-         COMMENT ON TABLE {state} IS 'Who said yes to whom, one row per pair while one of them does. Maintained by community_core.create_mutual_choice.'",
+         COMMENT ON TABLE {state} IS 'The choices of each pair, while one of the two says yes. Maintained by community_core.create_mutual_choice.'",
         columns.join(", "),
         names.choices,
         names.key.join(", "),
