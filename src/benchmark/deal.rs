@@ -19,7 +19,11 @@ pub struct Person {
 /// Keeps the latest value of each person, and orders the people by their ids. Of two values of one time the larger counts.
 pub fn keep_latest(people: &mut Vec<Person>) {
     let order = |one: &Person| (u128::from_be_bytes(*one.subject), !one.observed_at);
-    people.sort_unstable_by(|a, b| order(a).cmp(&order(b)).then(b.value.total_cmp(&a.value)));
+    people.sort_unstable_by(|a, b| {
+        order(a)
+            .cmp(&order(b))
+            .then_with(|| b.value.total_cmp(&a.value))
+    });
     people.dedup_by_key(|one| one.subject);
 }
 

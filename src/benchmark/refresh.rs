@@ -72,13 +72,18 @@ impl Refresh<'_> {
 
     /// Looks up the changed people, and retires or renews their blocks. A list that is None means all people.
     fn apply_changes(&self, changed: Option<Vec<Uuid>>, withdrawn: Option<Vec<Uuid>>) {
+        let is_partial = changed.is_some();
         let changed = || DatumWithOid::from(changed.clone());
-
-        self.execute(sql::READ, &[changed()]);
+        let moved = self.name.rows(sql::READ, &[changed()], |row| row.get(1));
         self.execute(sql::REMEMBER, &[changed()]);
-        let broken = self.execute(sql::BROKEN, &[changed(), withdrawn.into(), self.k.into()]);
+
+        // A changed value alone retires no block.
+        let withdrew = withdrawn.iter().flatten().copied();
+        let left: Vec<Uuid> = moved.into_iter().flatten().chain(withdrew).collect();
+        let left = || DatumWithOid::from(is_partial.then(|| left.clone()));
+        let broken = self.execute(sql::BROKEN, &[left(), withdrawn.into(), self.k.into()]);
         self.change(sql::RETIRE, broken);
-        self.execute(sql::FORGET, &[changed()]);
+        self.execute(sql::FORGET, &[left()]);
 
         let fit = |row: &Record| {
             let [buckets, values] = [2, 3].map(|column| row.value::<Vec<f64>>(column));

@@ -21,7 +21,7 @@ SELECT (SELECT coalesce(array_agg(subject), '{}')
 pub const IS_EMPTY: &str = "SELECT NOT EXISTS (TABLE <people>) AND NOT EXISTS (TABLE <memory>)";
 
 /// Reads the latest value of each changed person, and counts the people of each group. The value of a person who is gone
-/// becomes NULL.
+/// becomes NULL. Returns the people who are gone or have moved.
 pub const READ: &str = "
 WITH latest AS MATERIALIZED (
     SELECT DISTINCT ON (subject) * FROM <source> WHERE <changed> ORDER BY subject, observed_at DESC NULLS LAST, value DESC),
@@ -34,11 +34,12 @@ counted AS (
     ON CONFLICT (dimensions) DO UPDATE SET people = old.people + excluded.people),
 gone AS (
     UPDATE <people> SET (value, bucket) = (NULL, NULL)
-    WHERE subject IN (SELECT subject FROM former EXCEPT SELECT subject FROM latest))
-INSERT INTO <people> AS person (subject, dimensions, value, bucket)
-SELECT subject, dimensions, value, bucket FROM latest
-ON CONFLICT (subject) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket)
-WHERE (person.dimensions, person.value) IS DISTINCT FROM (excluded.dimensions, excluded.value)";
+    WHERE subject IN (SELECT subject FROM former EXCEPT SELECT subject FROM latest)),
+stored AS (
+    INSERT INTO <people> AS person (subject, dimensions, value, bucket) SELECT subject, dimensions, value, bucket FROM latest
+    ON CONFLICT (subject) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket)
+    WHERE (person.dimensions, person.value) IS DISTINCT FROM (excluded.dimensions, excluded.value))
+TABLE former EXCEPT SELECT subject, dimensions COLLATE \"C\" FROM latest";
 
 /// Lets people who come back rest as long as if they had stayed.
 pub const REMEMBER: &str = "
@@ -90,7 +91,9 @@ ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, exclu
 /// Finds the blocks in which $2 members have values that the block has not published during `memory`, with the present
 /// buckets and values.
 pub const OUTDATED: &str = "
-WITH changed AS (SELECT DISTINCT block FROM <people> WHERE <changed> AND bucket <> released)
+WITH changed AS (
+    SELECT block FROM <people> WHERE block = ANY (ARRAY(SELECT block FROM <people> WHERE <changed> AND bucket <> released))
+        AND bucket <> released GROUP BY block HAVING count(*) >= $2)
 SELECT block, present.* FROM (
     SELECT block, members FROM changed JOIN <blocks> AS block USING (block) WHERE $2 <= (
         SELECT count(*) FROM <people> AS person WHERE person.block = block.block AND bucket <> released
