@@ -340,15 +340,10 @@ impl Group {
     }
 
     /// Counts the parents in a sample of whole pages, and those that are wrong in each figure.
-    pub fn drift(&self, parents: i32) -> String {
+    pub fn drift(&self, percent: f64) -> String {
         let wrong =
             self.figures(|i, _| format!("count(*) FILTER (WHERE w.s{i} IS DISTINCT FROM w.a{i})"));
-        let sample = format!(
-            "{} TABLESAMPLE SYSTEM ((SELECT 100.0 * {parents} / GREATEST(t.reltuples, {parents}) \
-             FROM pg_class AS t WHERE t.oid = {}))",
-            self.all_parents(),
-            self.parent_oid.to_u32()
-        );
+        let sample = format!("{} TABLESAMPLE SYSTEM ({percent})", self.all_parents());
         format!("SELECT count(*), {wrong} FROM {}", self.compared(&sample))
     }
 }

@@ -248,7 +248,10 @@ fn counter_drift(
     }
     let mut all = Vec::new();
     inspect::each(None, |group| {
-        catalog::rows(&group.drift(parents), &[], |row| {
+        // As a constant, the share tells the planner how small the sample is.
+        let share = "SELECT 100::float8 * $2 / greatest(reltuples::float8, $2) FROM pg_class WHERE oid = $1";
+        let percent = catalog::values(share, &[group.parent_oid.into(), parents.into()]).pop();
+        catalog::rows(&group.drift(percent.unwrap_or(100.0)), &[], |row| {
             let looked_at = row.get::<i64>(1)?.unwrap_or_default();
             for (i, figure) in group.figures.iter().enumerate() {
                 let wrong = row.get::<i64>(i + 2)?.unwrap_or_default();

@@ -51,7 +51,7 @@ fn status() -> TableIterator<
     ),
 > {
     let mut rows = Vec::new();
-    with_settings(&[(c"lock_timeout", LOCK_TIMEOUT)], || {
+    with_settings(&[(c"lock_timeout", LOCK_TIMEOUT), (c"jit", "off")], || {
         // These read PostgreSQL's catalog alone.
         rows.extend(run_all(include_str!("database.sql")));
         if catalog::values::<bool>(IS_KEEPER, &[]) == [true] {
