@@ -96,11 +96,12 @@ CREATE OR REPLACE TRIGGER spaces_follow_language
     AFTER UPDATE OF language ON spaces FOR EACH ROW WHEN (OLD.language <> NEW.language) EXECUTE FUNCTION follow_language();
 
 -- A word that 1 text of 100 has is found among the newest texts: then nothing else is read. The index of words finds rarer
--- ones. Left to the planner, a word that only old texts have would make it read all newer ones.
+-- ones. Left to the planner, a word that only old texts have would make it read all newer ones. So the search reads no more of
+-- the newest texts than the index would return, as a sample estimates it.
 CREATE OR REPLACE FUNCTION @private@.search_matches(query text, space_id uuid)
 RETURNS TABLE (kind text, id uuid, rank real)
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 300
-SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan SET jit = off AS $$
 #variable_conflict use_column
 DECLARE
     place    CONSTANT uuid := search_matches.space_id;
@@ -108,6 +109,7 @@ DECLARE
     language text;
     wanted   tsquery;
     newest   uuid[];
+    expected bigint;
 BEGIN
     FOR language IN SELECT DISTINCT s.language FROM @schema@.spaces s WHERE s.id = ANY (places) LOOP
         wanted := coalesce(wanted || websearch_to_tsquery(language::regconfig, left(query, 500)),
@@ -116,9 +118,11 @@ BEGIN
     IF coalesce(numnode(wanted), 0) = 0 THEN
         RETURN;
     END IF;
+    SELECT 1000 * count(*) INTO expected FROM @private@.search_words w TABLESAMPLE SYSTEM (0.1) REPEATABLE (0)
+    WHERE w.words @@ wanted AND w.space_id = ANY (places);
     newest := ARRAY(
         SELECT w.id FROM (SELECT * FROM @private@.search_words n WHERE place IS NULL OR n.space_id = place
-                          ORDER BY n.created_at DESC LIMIT 5000) AS w
+                          ORDER BY n.created_at DESC LIMIT greatest(5000, expected)) AS w
         WHERE w.words @@ wanted AND w.space_id = ANY (places) LIMIT 300);
     IF cardinality(newest) < 50 THEN
         WITH matches AS MATERIALIZED (
