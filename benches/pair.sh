@@ -23,12 +23,11 @@ for variant in $variants; do
     psql -c "CREATE SCHEMA $variant" -c "SET search_path = $variant" -f - <<'SQL'
 CREATE TABLE choices (event int NOT NULL, chooser uuid NOT NULL, target uuid NOT NULL,
     choice boolean NOT NULL, UNIQUE (event, chooser, target));
-CREATE TABLE matches (event int NOT NULL, a uuid, b uuid, UNIQUE (event, a, b));
+CREATE TABLE matches (event int NOT NULL, a uuid NOT NULL, b uuid NOT NULL, UNIQUE (event, a, b), CHECK (a < b));
 CREATE SEQUENCE turn;
 SQL
 done
 psql -o /dev/null <<'SQL'
-SELECT community_core.create_canonical_pair('engine.matches', 'a', 'b');
 SELECT community_core.create_mutual_choice('engine.choices', '{event}', 'chooser', 'target', 'choice', 'engine.matches');
 CREATE TABLE trigger.state (event int, low uuid, high uuid, low_yes boolean NOT NULL,
     high_yes boolean NOT NULL, PRIMARY KEY (event, low, high));
