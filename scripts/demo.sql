@@ -62,7 +62,7 @@ SELECT * FROM founders.benchmark_stage_aggregates WHERE stage = 'orbit';
 COMMIT;
 
 \echo
-\echo '== Counters that equal a recount: 100,000 reactions in one statement'
+\echo '== Counters that equal a recount: 100,000 reactions in one statement (in a debug build)'
 INSERT INTO founders.social_feed_posts (author_id, title, content)
 SELECT id, 'Milestone', 'We shipped.' FROM auth.users ORDER BY id LIMIT 500;
 \timing on
@@ -82,7 +82,7 @@ SELECT * FROM community_core.verify_counters();
 SELECT count(*) AS "consent changes logged" FROM founders.consent_audit_log;
 \echo 'What the verifier finds (nothing):'
 SELECT * FROM community_core.verify_audit();
-\echo 'Nobody may change an entry, the owner included:'
+\echo 'No role may change an entry, not even the owner. This error is the right answer:'
 \set ON_ERROR_STOP off
 UPDATE founders.consent_audit_log SET new_value = true
 WHERE user_id = '00000000-0000-4000-8000-000000000005' AND NOT new_value;
