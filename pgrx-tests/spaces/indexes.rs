@@ -120,6 +120,13 @@ mod tests {
 
     #[pg_test]
     fn keys_documents_and_queues_are_read_by_an_index_and_in_its_order() {
+        // In an empty table, reading the whole partial index of retention costs nothing.
+        run("SET LOCAL session_replication_role = replica;
+             INSERT INTO spaces.webhook_deliveries (webhook_id, payload, status, sent_at)
+             SELECT gen_random_uuid(), jsonb_build_object('post_id', n), 'delivered', now() FROM generate_series(1, 2000) AS n;
+             SET LOCAL session_replication_role = origin;
+             SELECT gin_clean_pending_list('spaces.webhook_deliveries_payload_idx');
+             ANALYZE spaces.webhook_deliveries");
         // As if autovacuum had not seen the tables empty: the planner then expects some rows.
         run(
             "UPDATE pg_class SET reltuples = -1 WHERE relnamespace = 'spaces'::regnamespace AND relkind = 'r';
