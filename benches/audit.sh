@@ -13,6 +13,7 @@ rows=${ROWS:-50000} entries=${ENTRIES:-1000000} loaded=${LOADED:-200000} rounds=
 trap stop_cluster EXIT
 start_cluster "$bin" shared_buffers=512MB max_wal_size=8GB checkpoint_timeout=1h autovacuum=off
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
+PGOPTIONS+=' -c request.jwt.claims={"sub":"00000000-0000-4000-8000-000000000001"}'
 "$bin/createdb" bench
 sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
 # Prints the seconds that a statement takes, its commit included.
@@ -24,21 +25,20 @@ sql -c "SET community_core.modules = 'tenancy'" -c 'CREATE EXTENSION community_c
 
 for _ in $(seq "$rounds"); do
     sql -c 'CALL make_tables()'
-    for rival in plain chained; do
+    for rival in bare plain chained; do
         seconds "INSERT INTO $rival.target SELECT * FROM source" >>"$cluster/insert.$rival"
     done
 done
 
-for rival in plain chained; do
+for rival in bare plain chained; do
     echo "INSERT INTO $rival.target VALUES (gen_random_uuid(), md5(:client_id::text)::uuid, 'customer', 'customer@example.org',
         repeat(md5(random()::text), 8), 12.50, 1, true, now());" | tr '\n' ' ' >"$cluster/single.$rival.sql"
 done
 for _ in $(seq "$rounds"); do
     sql -c 'CALL make_tables()'
-    for rival in plain chained; do
+    for rival in bare plain chained; do
         sql -c CHECKPOINT
-        "$bin/pgbench" -n -M prepared -c 8 -j 2 -T "${SECONDS_EACH:-4}" -f "$cluster/single.$rival.sql" 2>/dev/null |
-            awk '/^tps/ { print $3 }' >>"$cluster/single.$rival"
+        steady_throughput 8 "$cluster/single.$rival.sql" >>"$cluster/single.$rival"
     done
 done
 
@@ -85,6 +85,8 @@ report_heading
 report_rounds audit "$rows inserts" 'row trigger, no chain' s "$cluster/insert.chained" "$cluster/insert.plain" '<= 1.0' || failed=1
 report_rounds audit '8 clients, 8 chains' 'row trigger, no chain' tps "$cluster/single.chained" "$cluster/single.plain" '>= 0.8' ||
     failed=1
+report_rounds audit "$rows inserts" "row trigger without actor or owner's rights" s "$cluster/insert.chained" "$cluster/insert.bare"
+report_rounds audit '8 clients, 8 chains' "row trigger without actor or owner's rights" tps "$cluster/single.chained" "$cluster/single.bare"
 report_rounds audit "verify $((entries / 2)) entries" 'hash of each' s "$cluster/verify" "$cluster/hash" '<= 1.5' || failed=1
 report_rounds audit "erase one of $entries" "of $((entries / 10))" ms "$cluster/erase.large" "$cluster/erase.small" '<= 1.5' ||
     failed=1

@@ -10,7 +10,8 @@ bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/report.sh
 . scripts/report.sh
 trap stop_cluster EXIT
-start_cluster "$bin" fsync=off shared_buffers=1GB work_mem=64MB maintenance_work_mem=256MB \
+# The tables take 1.3 GB. Both sides find them in the shared buffers.
+start_cluster "$bin" fsync=off shared_buffers=2GB work_mem=64MB maintenance_work_mem=256MB \
     max_wal_size=8GB checkpoint_timeout=1h autovacuum=off
 export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -X -q -v ON_ERROR_STOP=1 "$@"; }

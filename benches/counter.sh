@@ -2,8 +2,7 @@
 # The counter engine beside a PL/pgSQL row trigger and a statement trigger written by hand, on tables as communities have
 # them: a key, a foreign key that cascades, and its index.
 # usage: benches/counter.sh        PG_CONFIG says which PostgreSQL; ROUNDS, CHILDREN and SECONDS_EACH scale it
-# Each round measures one after the other, and gives a ratio. The first two seconds of clients do not count: each
-# connection loads a library or compiles a function in them.
+# Each round measures one after the other, and gives a ratio.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 rounds=${ROUNDS:-5}
@@ -66,8 +65,7 @@ throughput() {
         load+=($!)
     done
     printf '%s\n' "\\set post $3" "INSERT INTO $1.likes (post_id) VALUES (:post)" >"$cluster/like.sql"
-    "$bin/pgbench" -n -M prepared -c "$2" -j 2 -T $((${SECONDS_EACH:-3} + 2)) -P 1 -f "$cluster/like.sql" postgres 2>&1 |
-        awk '/^progress/ && $2 >= 3 { sum += $4; seconds++ } END { print sum / seconds }'
+    PGDATABASE=postgres steady_throughput "$2" "$cluster/like.sql"
     for pid in ${load[@]+"${load[@]}"}; do
         kill "$pid"
         wait "$pid" 2>/dev/null || true

@@ -40,14 +40,22 @@ spread() {
         awk '{ v[NR] = $1 } END { if (NR > 1) printf "%.3g..%.3g", v[1], v[NR] }'
 }
 
-# report_rounds BENCH WORK AGAINST UNIT OURS_FILE OTHER_FILE MUST [AIM]
+# report_rounds BENCH WORK AGAINST UNIT OURS_FILE OTHER_FILE [MUST [AIM]]
 # The ratio is ours / other: "<=" wants it small, ">=" large.
 report_rounds() {
     report_row "$1" "$2" "$3" "$4" "$(median <"$5")" "$(median <"$6")" \
-        "$(paste "$5" "$6" | awk '{ print $1 / $2 }' | median)" "$(spread "$5" "$6")" "$7" "${8:-}"
+        "$(paste "$5" "$6" | awk '{ print $1 / $2 }' | median)" "$(spread "$5" "$6")" "${7:-}" "${8:-}"
 }
 
 # report_limit BENCH WORK UNIT OURS LIMIT [AIM]
 report_limit() {
     report_row "$1" "$2" 'the limit' "$3" "$4" "$5" "$(awk -v a="$4" -v b="$5" 'BEGIN { print a / b }')" '' '<= 1' "${6:-}"
+}
+
+# steady_throughput CLIENTS FILE
+# Prints the transactions a second of a script for pgbench. The first two seconds do not count: each connection loads a
+# library or compiles a function in them.
+steady_throughput() {
+    "$bin/pgbench" -n -M prepared -c "$1" -j 2 -T $((${SECONDS_EACH:-3} + 2)) -P 1 -f "$2" 2>&1 |
+        awk '/^progress/ && $2 >= 3 { sum += $4; seconds++ } END { print sum / seconds }'
 }

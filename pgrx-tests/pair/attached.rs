@@ -104,7 +104,7 @@ mod tests {
             "ALTER TABLE choices_mutual ALTER event TYPE bigint",
             "ALTER TABLE choices_mutual ALTER low_yes TYPE text",
             "ALTER TABLE choices_mutual DROP CONSTRAINT choices_mutual_pkey",
-            "ALTER TABLE choices_mutual DROP CONSTRAINT two_people",
+            "ALTER TABLE choices_mutual ADD CHECK (low_yes)",
             "ALTER TABLE choices_mutual DROP low_yes",
             "ALTER TABLE choices_mutual DISABLE ROW LEVEL SECURITY",
             "ALTER TABLE choices_mutual ADD note text",

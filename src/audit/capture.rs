@@ -1,8 +1,8 @@
 //! Records what a statement did to a table. One INSERT into the log writes an entry for each changed row, with the
 //! rights of the table's owner.
 
-use super::entry_sql::Entries;
-use super::log::{Log, TEXT_SETTINGS};
+use super::entry_sql::{Entries, Rows};
+use super::log::{DATE_SETTINGS, Log, TEXT_SETTINGS};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::claims;
@@ -15,6 +15,7 @@ use pgrx::PgRelation;
 use pgrx::pg_sys::{Oid, UUIDOID};
 use pgrx::prelude::*;
 use std::cell::RefCell;
+use std::ffi::CStr;
 
 /// A statement with more rows, old and new ones together, has one entry for up to 10,000 rows where that is possible.
 const MANY: i64 = 100_000;
@@ -23,7 +24,9 @@ struct Recorder {
     table: Oid,
     owner: Oid,
     log: Oid,
+    settings: Vec<(&'static CStr, &'static str)>,
     insert: Statement,
+    insert_one: Statement,
     insert_many: Option<Statement>,
     /// The erasable columns of these entries. They replace the log's own list.
     erasable: Vec<String>,
@@ -57,8 +60,6 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: &str) {
         })
     });
     let user = claims::user();
-    let mut settings = TEXT_SETTINGS.to_vec();
-    settings.push(SAFE_SEARCH_PATH);
     let before = WRITING.replace(Some((recorder.log, recorder.erasable.clone())));
     struct Restore(Option<(Oid, Vec<String>)>);
     impl Drop for Restore {
@@ -67,13 +68,17 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: &str) {
         }
     }
     let _restore = Restore(before);
-    let insert = match &recorder.insert_many {
-        Some(insert_many) if count_rows(trigger) > MANY => insert_many,
-        _ => &recorder.insert,
-    };
+    let rows = count_rows(trigger);
+    let is_one = rows == 1 + i64::from(operation == "UPDATE");
+    let insert_many = recorder.insert_many.as_ref().filter(|_| rows > MANY);
     as_role(recorder.owner, || {
-        with_settings(&settings, || {
-            with_transition_tables(trigger, |client| insert.execute(client, &[user.into()]));
+        with_settings(&recorder.settings, || {
+            with_transition_tables(trigger, |client| {
+                if !is_one || recorder.insert_one.execute(client, &[user.into()]) == 0 {
+                    let insert = insert_many.unwrap_or(&recorder.insert);
+                    insert.execute(client, &[user.into()]);
+                }
+            });
         });
     });
 }
@@ -94,10 +99,23 @@ impl Recorder {
             table: table.oid(),
             owner: catalog::owner(table),
             log: log.table,
-            insert: statement(entries.insert()),
+            settings: settings(table),
+            insert: statement(entries.insert(Rows::Any)),
+            insert_one: statement(entries.insert(Rows::OneSmall)),
             insert_many: entries.insert_many().map(statement),
             erasable: personal(&recording, &people, &log),
         }
+    }
+}
+
+/// Returns the settings under which a row of the table has the same image in every session. Each costs time in every
+/// statement, and the common types depend on those for dates alone.
+fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
+    let uncommon = "SELECT true FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND atttypid <> ALL (
+        '{bool, int2, int4, int8, numeric, text, text[], varchar, uuid, uuid[], jsonb, date, timestamptz}'::regtype[])";
+    match catalog::values::<bool>(uncommon, &[table.oid().into()])[..] {
+        [] => [&DATE_SETTINGS[..], &[SAFE_SEARCH_PATH]].concat(),
+        _ => [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[SAFE_SEARCH_PATH]].concat(),
     }
 }
 

@@ -12,10 +12,19 @@ pub struct Entries {
     /// The log, as SQL writes its name.
     log: String,
     fields: Vec<Field>,
-    /// A FROM clause with one row for each entry.
-    from: String,
+    operation: String,
+    /// The recorded columns of the table.
+    columns: Vec<Column>,
     /// The columns that say whose row it is.
     owners: Vec<String>,
+}
+
+/// The rows that a statement records.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Rows {
+    Any,
+    /// The only row of the transition tables, unless it has a large value. This statement starts faster.
+    OneSmall,
 }
 
 /// A column of the log that the entries fill.
@@ -107,15 +116,16 @@ impl Entries {
         Entries {
             log: log.name(),
             fields: fields.into_iter().flatten().collect(),
-            from: from(operation, &columns),
+            operation: operation.to_owned(),
+            columns,
             owners: owners.to_vec(),
         }
     }
 
     /// Returns the statement that writes an entry for each row that changed. $1 is the person who is asking.
-    pub fn insert(&self) -> String {
+    pub fn insert(&self, rows: Rows) -> String {
         let values = self.fields.iter().map(|field| field.value.clone());
-        format!("{} {}", self.insert_values(values), self.from)
+        format!("{} {}", self.insert_values(values), self.from(rows))
     }
 
     /// Returns the statement that writes an entry for up to 10,000 rows, whose images are arrays. None if the entries must
@@ -150,9 +160,29 @@ impl Entries {
              GROUP BY {} \"audit portion\"",
             self.insert_values(values),
             rows.collect::<String>(),
-            self.from,
+            self.from(Rows::Any),
             groups.collect::<String>(),
         ))
+    }
+
+    /// Returns the FROM clause with the rows that changed: `o` as they were, `n` as they are.
+    fn from(&self, rows: Rows) -> String {
+        // Both transition tables of an UPDATE have the rows in the same order.
+        let place = match (self.operation.as_str(), rows) {
+            ("UPDATE", Rows::Any) => "row_number() OVER ()",
+            _ => "1",
+        };
+        let [old, new] =
+            ["old_rows", "new_rows"].map(|table| images(table, &self.columns, place, rows));
+        match self.operation.as_str() {
+            "INSERT" => format!("FROM {new} n"),
+            "DELETE" => format!("FROM {old} o"),
+            "UPDATE" => format!(
+                "FROM {old} o JOIN {new} n USING (\"audit place\") WHERE o.\"audit row\" *<> n.\"audit row\"
+                 ORDER BY \"audit place\""
+            ),
+            _ => String::new(),
+        }
     }
 
     fn insert_values(&self, values: impl Iterator<Item = String>) -> String {
@@ -178,7 +208,8 @@ const FIELDS: &str = "
 SELECT attname::text, format_type(atttypid, atttypmod), NOT attnotnull
 FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
 
-/// The columns of a table. For those that can be large: SQL for the size, and for the bytes to hash, of column of row `r`.
+/// The columns of a table, in the order of a jsonb's keys, which spares `to_jsonb` the sort. For those that can be large:
+/// SQL for the size, and for the bytes to hash, of the column of row `r`.
 const COLUMNS: &str = "
 SELECT a.attname::text, CASE
     WHEN t.typlen > 0 OR a.atttypmod > 0 OR t.typname IN ('numeric', 'name') THEN NULL
@@ -187,7 +218,7 @@ SELECT a.attname::text, CASE
     CASE t.typname WHEN 'bytea' THEN format('r.%I', a.attname)
     ELSE format('convert_to(r.%I::text, ''UTF8'')', a.attname) END
 FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
-WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum";
+WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY octet_length(a.attname), a.attname";
 
 struct Column {
     name: String,
@@ -210,31 +241,15 @@ fn columns(table: &PgRelation, exclude: &[String]) -> Vec<Column> {
         .collect()
 }
 
-/// Returns the FROM clause with the rows that changed: `o` as they were, `n` as they are.
-fn from(operation: &str, columns: &[Column]) -> String {
-    // Both transition tables of an UPDATE have the rows in the same order.
-    let place = ", whole AS \"audit row\", row_number() OVER () AS \"audit place\"";
-    match operation {
-        "INSERT" => format!("FROM {} n", rows("new_rows", columns, "")),
-        "DELETE" => format!("FROM {} o", rows("old_rows", columns, "")),
-        "UPDATE" => format!(
-            "FROM {} o JOIN {} n USING (\"audit place\") WHERE o.\"audit row\" *<> n.\"audit row\"
-             ORDER BY \"audit place\"",
-            rows("old_rows", columns, place),
-            rows("new_rows", columns, place),
-        ),
-        _ => String::new(),
-    }
-}
-
 /// Returns a subquery for the rows of a transition table, each with itself as jsonb. A large value is there as its hash
 /// and its length.
-fn rows(transition_table: &str, columns: &[Column], more: &str) -> String {
+fn images(transition_table: &str, columns: &[Column], place: &str, rows: Rows) -> String {
     let name = |column: &Column| format!("r.{}", quote_ident(&column.name));
     let whole: Vec<String> = columns.iter().map(name).collect();
     let sizes: Vec<&str> = columns
         .iter()
         .filter_map(|column| column.size.as_deref())
+        .chain(["0"])
         .collect();
     let short = columns.iter().map(|column| match &column.size {
         None => name(column),
@@ -247,12 +262,14 @@ fn rows(transition_table: &str, columns: &[Column], more: &str) -> String {
         ),
     });
     let (whole, short) = (whole.join(", "), short.collect::<Vec<_>>().join(", "));
-    let is_large = match sizes.is_empty() {
-        true => "false".to_owned(),
-        false => format!("greatest({}) > {LARGE}", sizes.join(", ")),
+    let is_large = format!("greatest({}) > {LARGE}", sizes.join(", "));
+    let (is_shortened, is_left_out) = match rows {
+        Rows::Any => (is_large.as_str(), "false"),
+        Rows::OneSmall => ("false", is_large.as_str()),
     };
     format!(
-        "(SELECT r.*, CASE WHEN {is_large} THEN to_jsonb(short) ELSE to_jsonb(whole) END AS \"audit image\"{more}
-          FROM {transition_table} r, LATERAL (SELECT {whole}) whole, LATERAL (SELECT {short}) short)"
+        "(SELECT r.*, CASE WHEN {is_shortened} THEN to_jsonb(short) ELSE to_jsonb(whole) END AS \"audit image\",
+                 whole AS \"audit row\", {place} AS \"audit place\"
+          FROM {transition_table} r, LATERAL (SELECT {whole}) whole, LATERAL (SELECT {short}) short WHERE NOT {is_left_out})"
     )
 }

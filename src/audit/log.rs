@@ -5,13 +5,14 @@ use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
 use crate::pg::record::Record;
+use crate::pg::row::Stored;
 use crate::pg::side_table;
 use crate::pg::statement::Statement;
 use crate::pg::trigger_cache::{Known, Registry, Remembered};
 use crate::spec::{self, AuditLog};
 use pgrx::pg_sys::{self, BYTEAOID, INT8OID, Oid, TEXTARRAYOID, TEXTOID, TIMESTAMPTZOID};
 use pgrx::spi::quote_qualified_identifier;
-use std::cell::Cell;
+use std::cell::{Cell, OnceCell};
 use std::ffi::CStr;
 use std::ops::Deref;
 use std::rc::Rc;
@@ -31,6 +32,8 @@ pub struct Log {
     /// SQL for the bytes of each column of row `l`.
     pub sent: Vec<String>,
     settings: Vec<(&'static CStr, &'static str)>,
+    /// The columns of `spec.times`, once an entry was written.
+    pub times: OnceCell<Vec<Stored>>,
     /// `attach_side_tables` ran in this session.
     pub is_attached: Cell<bool>,
     /// Reads the rows that a statement inserted.
@@ -110,11 +113,12 @@ SELECT n.nspname::text, c.relname::text, c.relowner,
         WHERE i.indrelid = c.oid AND i.indisprimary AND i.indnkeyatts = 1)
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = $1";
 
-/// The settings on which the text of a value depends.
-pub const TEXT_SETTINGS: [(&CStr, &str); 7] = [
-    (c"DateStyle", "ISO, YMD"),
+/// The settings on which the text of a date or a time depends.
+pub const DATE_SETTINGS: [(&CStr, &str); 2] = [(c"DateStyle", "ISO, MDY"), (c"TimeZone", "UTC")];
+
+/// The settings on which the text of other values depends.
+pub const TEXT_SETTINGS: [(&CStr, &str); 5] = [
     (c"IntervalStyle", "postgres"),
-    (c"TimeZone", "UTC"),
     (c"extra_float_digits", "1"),
     (c"bytea_output", "hex"),
     (c"lc_monetary", "C"),
@@ -226,7 +230,7 @@ impl Log {
             .iter()
             .any(|bytes| bytes.ends_with("::pg_catalog.text)"))
         {
-            settings.extend(TEXT_SETTINGS);
+            settings.extend(DATE_SETTINGS.iter().chain(&TEXT_SETTINGS));
         }
         let [seal, head] = spec.side_tables.each_ref().map(|name| {
             let found = side_table::find(table, name);
@@ -246,6 +250,7 @@ impl Log {
             columns: names,
             sent,
             settings,
+            times: OnceCell::new(),
             is_attached: Cell::new(false),
             inserted: Statement::new(String::new(), &[]),
             by_key: Statement::new(String::new(), &[]),
@@ -283,7 +288,7 @@ impl Log {
             format!(
                 "WITH next AS (
                      UPDATE {head} SET size = size + 1, hash = sha256(array_send(ARRAY[
-                         hash, convert_to($1, 'UTF8'), int8send(size + 1), timestamptz_send($2), $4]))
+                         hash, textsend($1), int8send(size + 1), timestamptz_send($2), $4]))
                      WHERE chain = $1 RETURNING size, hash)
                  INSERT INTO {seal} (chain, sequence, entry, written_at, digest, hash, personal, erasure)
                  SELECT $1, size, $3::{key_type}, $2, $4, hash, $5::jsonb, $6::json FROM next"

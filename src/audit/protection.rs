@@ -2,7 +2,7 @@
 //! refuse changes, and have each entry sealed.
 
 use super::log::Log;
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::catalog::{self, quote_literal};
 use crate::spec;
 use pgrx::pg_sys::Oid;
 
@@ -35,22 +35,13 @@ pub fn guards(log: &Log) -> Vec<Guard> {
         refuse("audit_protect", log.seal.clone()),
         refuse("audit_protect", log.head.clone()),
     ];
-    let invented =
-        |column: &String| format!("(new.{} IS DISTINCT FROM now())", quote_ident(column));
-    let invented: Vec<String> = log.spec.times.iter().map(invented).collect();
-    if !invented.is_empty() {
-        let condition = invented.join(" OR ");
-        let condition = if invented.len() > 1 {
-            format!("({condition})")
-        } else {
-            condition
-        };
-        let level = format!("FOR EACH ROW WHEN ({condition})");
+    if !log.spec.times.is_empty() {
+        let each = "FOR EACH ROW";
         guards.push(guard(
             "audit_time",
             "BEFORE INSERT",
             log.name(),
-            &level,
+            each,
             false,
         ));
     }

@@ -3,11 +3,10 @@
 use super::log::{Log, Row};
 use super::{capture, erase, seal, unsealed};
 use crate::error;
-use crate::pg::catalog::qualified_name;
+use crate::pg::catalog::{self, qualified_name};
 use crate::pg::transition_tables::with_transition_tables;
-use crate::spec::{self, AuditLog};
+use crate::pg::{row, transaction};
 use pgrx::Uuid;
-use pgrx::datum::datetime_support::now;
 use pgrx::prelude::*;
 
 type Outcome<'a> = Result<Option<PgHeapTuple<'a, AllocatedByRust>>, PgHeapTupleError>;
@@ -37,19 +36,26 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     Ok(None)
 }
 
-/// BEFORE INSERT on a log, for a row with an invented time: puts the time of the transaction in its place.
+/// BEFORE INSERT on a log: puts the time of the transaction in the place of an invented one.
 #[pg_trigger]
-fn audit_time<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
-    let arguments = trigger.extra_args().unwrap_or_default();
-    let log: AuditLog = spec::read("audit_time", &name(trigger), &arguments);
-    let mut entry = trigger.new().map(PgHeapTuple::into_owned);
-    if let Some(entry) = &mut entry {
-        for column in &log.times {
-            let set = entry.set_by_name(column, now());
-            set.unwrap_or_else(|_| error::raise(error::undefined_column(&name(trigger), column)));
-        }
-    }
-    Ok(entry)
+fn audit_time<'a>(
+    trigger: &'a PgTrigger<'a>,
+) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
+    let table = relation(trigger);
+    let log = Log::open(table.oid());
+    let stored = |name: &String| match catalog::column(&table, name) {
+        column if column.type_oid == pg_sys::TIMESTAMPTZOID => catalog::stored(&column),
+        _ => error::raise(error::undefined_column(&log.name(), name)),
+    };
+    let times = log
+        .times
+        .get_or_init(|| log.spec.times.iter().map(stored).collect());
+    Ok(row::Row::old_and_new(trigger).1.map(|mut entry| {
+        let now = Some(transaction::start().into());
+        let invented = times.iter().filter(|time| entry.value(**time) != now);
+        entry.replace(&Vec::from_iter(invented.map(|time| (*time, now))));
+        entry.into_result()
+    }))
 }
 
 /// BEFORE UPDATE, DELETE or TRUNCATE of a log: refuses it.
@@ -90,9 +96,7 @@ fn audit_record<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 }
 
 fn relation(trigger: &PgTrigger) -> pgrx::PgRelation {
-    trigger
-        .relation()
-        .unwrap_or_else(|failure| panic!("{failure}"))
+    catalog::trigger_identity(trigger).relation
 }
 
 fn name(trigger: &PgTrigger) -> String {

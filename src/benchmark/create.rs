@@ -197,7 +197,7 @@ fn create_source(definition: &Definition, name: &Name, consent: &str, value_type
         ),
         None => format!("pg_catalog.to_char({value}, '9.9EEEE')::pg_catalog.float8"),
     };
-    // The planner believes that few values lie between two bounds; CASE keeps it from looking up each person alone.
+    // The planner believes that few values lie between two bounds, and that nearly all are not NULL.
     Spi::run(&format!(
         "CREATE OR REPLACE VIEW {view} AS
          SELECT source.subject, {value} AS value, {bucket} AS bucket, source.observed_at,
@@ -206,7 +206,7 @@ fn create_source(definition: &Definition, name: &Name, consent: &str, value_type
          WHERE source.subject IS NOT NULL
            AND CASE WHEN source.value::pg_catalog.{number} OPERATOR(pg_catalog.>=) '{minimum}'::pg_catalog.{number}
                      AND source.value::pg_catalog.{number} OPERATOR(pg_catalog.<=) '{maximum}'::pg_catalog.{number}
-                    THEN true ELSE false END
+                    THEN true END IS NOT NULL
            AND EXISTS (SELECT FROM {consent} AS consent
                        WHERE consent.user_id OPERATOR(pg_catalog.=) source.subject
                          AND consent.category::pg_catalog.text COLLATE pg_catalog.\"C\" OPERATOR(pg_catalog.=) {category} AND consent.enabled)",

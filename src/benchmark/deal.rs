@@ -1,10 +1,12 @@
 //! Deals people to blocks at random, and judges whether a block may be published. Contains no calls to PostgreSQL.
 
 use pgrx::Uuid;
+use rustc_hash::FxHashMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::ops::Range;
 
 /// A value of a person who can enter a block.
+#[derive(Clone, Copy)]
 pub struct Person {
     pub subject: Uuid,
     pub observed_at: i64,
@@ -16,15 +18,14 @@ pub struct Person {
     pub block: Option<i32>,
 }
 
-/// Keeps the latest value of each person, and orders the people by their ids. Of two values of one time the larger counts.
-pub fn keep_latest(people: &mut Vec<Person>) {
-    let order = |one: &Person| (u128::from_be_bytes(*one.subject), !one.observed_at);
-    people.sort_unstable_by(|a, b| {
-        order(a)
-            .cmp(&order(b))
-            .then_with(|| b.value.total_cmp(&a.value))
-    });
-    people.dedup_by_key(|one| one.subject);
+/// Keeps the latest value of each person. Of two values of one time the larger counts.
+pub fn keep_latest(people: &mut FxHashMap<Uuid, Person>, read: &mut Vec<Person>) {
+    for person in read.drain(..) {
+        let known = people.entry(person.subject).or_insert(person);
+        if (known.observed_at, known.value) < (person.observed_at, person.value) {
+            *known = person;
+        }
+    }
 }
 
 /// Orders the people by label, and at random within each.

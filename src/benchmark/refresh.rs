@@ -74,12 +74,12 @@ impl Refresh<'_> {
     fn apply_changes(&self, changed: Option<Vec<Uuid>>, withdrawn: Option<Vec<Uuid>>) {
         let is_partial = changed.is_some();
         let changed = || DatumWithOid::from(changed.clone());
-        let moved = self.name.rows(sql::READ, &[changed()], |row| row.get(1));
+        let lists = |row: &Record| (row.value::<Vec<Uuid>>(1), row.value::<Vec<i32>>(2));
+        let (mut left, blocks) = self.name.rows(sql::READ, &[changed()], lists).remove(0);
         self.execute(sql::REMEMBER, &[changed()]);
 
         // A changed value alone retires no block.
-        let withdrew = withdrawn.iter().flatten().copied();
-        let left: Vec<Uuid> = moved.into_iter().flatten().chain(withdrew).collect();
+        left.extend(withdrawn.iter().flatten());
         let left = || DatumWithOid::from(is_partial.then(|| left.clone()));
         let broken = self.execute(sql::BROKEN, &[left(), withdrawn.into(), self.k.into()]);
         self.change(sql::RETIRE, broken);
@@ -91,7 +91,7 @@ impl Refresh<'_> {
         };
         let outdated = self
             .name
-            .rows(sql::OUTDATED, &[changed(), self.k.into()], fit);
+            .rows(sql::OUTDATED, &[blocks.into(), self.k.into()], fit);
         self.change(sql::RENEW, outdated.into_iter().flatten().collect());
     }
 
@@ -118,11 +118,20 @@ impl Refresh<'_> {
         let (mut last, mut is_enough) = (before, false);
         for people in people.chunk_by_mut(|a, b| a.label == b.label) {
             is_enough |= people.len() as i64 >= size;
-            self.form(&labels[people[0].label as usize], people, size, &mut last);
+            let (label, before) = (&labels[people[0].label as usize], last.into());
+            self.form(label, people, size, &mut last);
+            if candidates == sql::FROM_SOURCE {
+                let dealt = people
+                    .iter()
+                    .filter_map(|one| one.block.map(|_| one.bucket));
+                let (label, count) = (label.0.clone().into(), (people.len() as i64).into());
+                let buckets = Vec::from_iter(dealt).into();
+                self.execute(sql::FIRST_GROUP, &[label, count, buckets, before]);
+            }
         }
         if candidates == sql::FROM_SOURCE {
             // The primary key takes rows fastest in its own order.
-            deal::keep_latest(&mut people);
+            people.sort_unstable_by_key(|one| u128::from_be_bytes(*one.subject));
             let arguments = [
                 array(&labels, |label| label.0.clone()),
                 array(&people, |one| one.label),
@@ -166,30 +175,31 @@ impl Refresh<'_> {
 
     /// Returns the labels of the candidates, and the latest value of each candidate.
     fn candidates(&self, query: &str, size: i64) -> (Vec<Label>, Vec<Person>) {
-        let (mut labels, mut places, mut people) = (Vec::new(), FxHashMap::default(), Vec::new());
+        let (mut labels, mut places) = (Vec::new(), FxHashMap::default());
+        let (mut people, mut read) = (FxHashMap::default(), Vec::new());
         each_row(&self.name.sql(query), &[size.into()], |row| {
             let label = row.bytes(5).unwrap_or_default();
-            if !places.contains_key(label) {
+            let label = places.get(label).copied().unwrap_or_else(|| {
                 places.insert(label.to_vec(), labels.len() as i32);
                 labels.push((row.text(5).map(String::into_bytes), row.get(6)));
-            }
-            // Memory grows with the number of people, not with the length of their histories.
-            if people.len() == people.capacity() {
-                deal::keep_latest(&mut people);
-                people.reserve_exact(3 * people.len());
+                labels.len() as i32 - 1
+            });
+            // In a tight loop the processor waits for many cache misses at once.
+            if read.len() == 1_000 {
+                deal::keep_latest(&mut people, &mut read);
             }
             let time = row.get(4).map(TimestampWithTimeZone::into_inner);
-            people.extend(row.get(1).map(|subject| Person {
+            read.extend(row.get(1).map(|subject| Person {
                 subject,
                 observed_at: time.unwrap_or(i64::MIN),
                 value: row.value(2),
                 bucket: row.value(3),
-                label: places[label],
+                label,
                 block: None,
             }));
         });
-        deal::keep_latest(&mut people);
-        (labels, people)
+        deal::keep_latest(&mut people, &mut read);
+        (labels, people.into_values().collect())
     }
 
     /// Runs a statement, and returns the blocks that it returns.

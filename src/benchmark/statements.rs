@@ -21,11 +21,11 @@ SELECT (SELECT coalesce(array_agg(subject), '{}')
 pub const IS_EMPTY: &str = "SELECT NOT EXISTS (TABLE <people>) AND NOT EXISTS (TABLE <memory>)";
 
 /// Reads the latest value of each changed person, and counts the people of each group. The value of a person who is gone
-/// becomes NULL. Returns the people who are gone or have moved.
+/// becomes NULL. Returns the people who are gone or have moved, and the blocks of all changed people.
 pub const READ: &str = "
 WITH latest AS MATERIALIZED (
     SELECT DISTINCT ON (subject) * FROM <source> WHERE <changed> ORDER BY subject, observed_at DESC NULLS LAST, value DESC),
-former AS MATERIALIZED (SELECT subject, dimensions FROM <people> WHERE <changed>),
+former AS MATERIALIZED (SELECT subject, dimensions, block FROM <people> WHERE <changed>),
 counted AS (
     INSERT INTO <groups> AS old (dimensions, people)
     SELECT dimensions, sum(change) FROM (
@@ -39,7 +39,8 @@ stored AS (
     INSERT INTO <people> AS person (subject, dimensions, value, bucket) SELECT subject, dimensions, value, bucket FROM latest
     ON CONFLICT (subject) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket)
     WHERE (person.dimensions, person.value) IS DISTINCT FROM (excluded.dimensions, excluded.value))
-TABLE former EXCEPT SELECT subject, dimensions COLLATE \"C\" FROM latest";
+SELECT ARRAY(SELECT subject FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions COLLATE \"C\" FROM latest) AS moved),
+       ARRAY(SELECT DISTINCT block FROM former WHERE block IS NOT NULL)";
 
 /// Lets people who come back rest as long as if they had stayed.
 pub const REMEMBER: &str = "
@@ -88,12 +89,10 @@ gone AS (DELETE FROM <people> WHERE <changed> AND value IS NULL RETURNING subjec
 INSERT INTO <memory> AS old SELECT <hash>, rests_until FROM gone WHERE rests_until > now()
 ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, excluded.rests_until)";
 
-/// Finds the blocks in which $2 members have values that the block has not published during `memory`, with the present
-/// buckets and values.
+/// Finds those of the blocks $1 in which $2 members have values that the block has not published during `memory`, with
+/// the present buckets and values.
 pub const OUTDATED: &str = "
-WITH changed AS (
-    SELECT block FROM <people> WHERE block = ANY (ARRAY(SELECT block FROM <people> WHERE <changed> AND bucket <> released))
-        AND bucket <> released GROUP BY block HAVING count(*) >= $2)
+WITH changed AS (SELECT block FROM <people> WHERE block = ANY ($1) AND bucket <> released GROUP BY block HAVING count(*) >= $2)
 SELECT block, present.* FROM (
     SELECT block, members FROM changed JOIN <blocks> AS block USING (block) WHERE $2 <= (
         SELECT count(*) FROM <people> AS person WHERE person.block = block.block AND bucket <> released
@@ -128,16 +127,17 @@ pub const PLACE: &str = "
 UPDATE <people> SET (block, released) = (formed.block, bucket)
 FROM <blocks> AS formed CROSS JOIN unnest(members) AS member WHERE formed.block = ANY ($1) AND subject = member";
 
-/// Stores the first people of a benchmark, who are in their blocks already, and their groups. $1 are the labels.
+/// Stores the first group with label $1. It has $2 people, and its blocks have the buckets $3 and are those after $4.
+pub const FIRST_GROUP: &str = "
+INSERT INTO <groups>
+SELECT convert_from($1, 'UTF8')::text[], $2, coalesce(array_agg(bucket ORDER BY bucket), '{}'),
+       coalesce(array_agg(count ORDER BY bucket), '{}'), (SELECT coalesce(sum(total), 0) FROM <blocks> WHERE block > $4 AND block <= $4 + $2), now()
+FROM (SELECT bucket, count(*) FROM (SELECT unnest($3)) AS member (bucket) GROUP BY bucket) AS bin";
+
+/// Stores the first people of a benchmark, who are in their blocks already. $1 are the labels.
 pub const ENTER: &str = "
 WITH label AS MATERIALIZED (
-    SELECT convert_from(text, 'UTF8')::text[] AS label, place - 1 AS place FROM unnest($1) WITH ORDINALITY AS label (text, place)),
-bin AS (SELECT unnest($2) AS place, unnest($5) AS bucket, unnest($6) > 0 AS is_dealt),
-counted AS (
-    INSERT INTO <groups> SELECT label, sum(count), coalesce(array_agg(bucket ORDER BY bucket) FILTER (WHERE is_dealt), '{}'),
-        coalesce(array_agg(count ORDER BY bucket) FILTER (WHERE is_dealt), '{}'), coalesce(max(total), 0), now()
-    FROM (SELECT *, count(*) FROM bin GROUP BY 1, 2, 3) AS bin JOIN label USING (place)
-    LEFT JOIN (SELECT label, sum(total) AS total FROM <blocks> GROUP BY label) AS summed USING (label) GROUP BY label)
+    SELECT convert_from(text, 'UTF8')::text[] AS label, place - 1 AS place FROM unnest($1) WITH ORDINALITY AS label (text, place))
 INSERT INTO <people> (subject, dimensions, value, bucket, block, released)
 SELECT subject, label, value, bucket, block, CASE WHEN block > 0 THEN bucket END
 FROM (SELECT unnest($2), unnest($3), unnest($4), unnest($5), unnest($6)) AS person (place, subject, value, bucket, block)

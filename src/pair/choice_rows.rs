@@ -26,7 +26,7 @@ pub struct Names {
     pub of_choices: Vec<String>,
     /// The operators that compare the key.
     equal: Vec<String>,
-    pub less: String,
+    less: String,
 }
 
 impl Names {
@@ -85,6 +85,7 @@ pub fn upsert(names: &Names, source: &str, is_one: bool) -> String {
 }
 
 /// A flag that `source` says nothing about is NULL there, and stays. One row needs neither groups nor an order.
+/// A person who chooses themself sets both flags, and the CHECK of the matches refuses that pair.
 fn set_flags(names: &Names, source: &str, is_one: bool) -> String {
     let (state, less, key) = (&names.state, &names.less, names.key.join(", "));
     let scope = names.of_choices.iter().rev().skip(2).rev();
@@ -104,7 +105,7 @@ fn set_flags(names: &Names, source: &str, is_one: bool) -> String {
     format!(
         "INSERT INTO {state} AS s ({key}, low_yes, high_yes)
          SELECT {}, {flag}(CASE WHEN NOT c.{target} {less} c.{chooser} THEN c.yes END),
-                {flag}(CASE WHEN c.{target} {less} c.{chooser} THEN c.yes END)
+                {flag}(CASE WHEN NOT c.{chooser} {less} c.{target} THEN c.yes END)
          FROM ({source}) AS c {order}
          ON CONFLICT ({key}) DO UPDATE SET low_yes = coalesce(excluded.low_yes, s.low_yes),
                                            high_yes = coalesce(excluded.high_yes, s.high_yes)",

@@ -150,18 +150,14 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Names)
     let columns: Vec<_> = columns
         .map(|(from, to)| format!("{from} AS {to}"))
         .collect();
-    let [.., low, high] = &names.key[..] else {
-        return;
-    };
     run(&format!(
         "CREATE TABLE {state} AS SELECT {}, true AS low_yes, true AS high_yes FROM {} WITH NO DATA;
-         ALTER TABLE {state} ADD PRIMARY KEY ({}), ADD CONSTRAINT two_people CHECK ({low} {} {high}), ENABLE ROW LEVEL SECURITY;
+         ALTER TABLE {state} ADD PRIMARY KEY ({}), ENABLE ROW LEVEL SECURITY;
          REVOKE ALL ON {state} FROM PUBLIC, anon, authenticated, service_role;
          COMMENT ON TABLE {state} IS 'The choices of each pair, while one of the two says yes. Maintained by community_core.create_mutual_choice.'",
         columns.join(", "),
         names.choices,
         names.key.join(", "),
-        names.less,
     ));
     if let Some(side) = side_table::find(choices, side) {
         side_table::bind(side.oid, choices);

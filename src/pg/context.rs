@@ -80,12 +80,14 @@ fn as_role_with<T>(role: pg_sys::Oid, more_flags: u32, work: impl FnOnce() -> T)
 
 /// Runs `work` with some settings, as a function with SET clauses does.
 pub fn with_settings<T>(settings: &[(&CStr, &str)], work: impl FnOnce() -> T) -> T {
-    let _level = SettingsLevel::open(true);
+    // Closing a level visits every setting on PostgreSQL 15, so one is opened only for a change.
+    let mut level = None;
     for (name, value) in settings {
         let value = CString::new(*value).unwrap_or_default();
         if is_set_to(name, &value) {
             continue;
         }
+        level.get_or_insert_with(|| SettingsLevel::open(true));
         // SAFETY: name and value are NUL-terminated and copied by set_config_option.
         unsafe {
             pg_sys::set_config_option(

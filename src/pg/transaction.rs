@@ -22,6 +22,12 @@ pub fn id() -> Option<TransactionId> {
     (id != pg_sys::InvalidTransactionId).then_some(id)
 }
 
+/// Returns `now()`.
+pub fn start() -> pg_sys::TimestampTz {
+    // SAFETY: reads the state of the transaction.
+    unsafe { pg_sys::GetCurrentTransactionStartTimestamp() }
+}
+
 /// Runs `work` right before the running transaction commits or is prepared, after every deferred trigger.
 pub fn before_commit(work: fn()) {
     let run = move || {
