@@ -30,13 +30,16 @@ for _ in $(seq "$rounds"); do
     done
 done
 
+row="(gen_random_uuid(), md5(:client_id::text)::uuid, 'customer', 'customer@example.org', repeat(md5(random()::text), 8), 12.50, 1, true, now())"
 for rival in bare plain chained; do
-    echo "INSERT INTO $rival.target VALUES (gen_random_uuid(), md5(:client_id::text)::uuid, 'customer', 'customer@example.org',
-        repeat(md5(random()::text), 8), 12.50, 1, true, now());" | tr '\n' ' ' >"$cluster/single.$rival.sql"
+    echo "INSERT INTO $rival.target VALUES $row;" >"$cluster/single.$rival.sql"
 done
+echo "INSERT INTO chained.log (organization_id, user_id, action, table_name, record_id, new_data)
+    SELECT organization_id, auth.uid(), 'INSERT', 'target', id, to_jsonb(r)
+    FROM (VALUES $row) AS r (id, organization_id, name, email, notes, amount, visits, active, created_at);" >"$cluster/single.log.sql"
 for _ in $(seq "$rounds"); do
     sql -c 'CALL make_tables()'
-    for rival in bare plain chained; do
+    for rival in bare plain chained log; do
         sql -c CHECKPOINT
         steady_throughput 8 "$cluster/single.$rival.sql" >>"$cluster/single.$rival"
     done
@@ -87,6 +90,7 @@ report_rounds audit '8 clients, 8 chains' 'row trigger, no chain' tps "$cluster/
     failed=1
 report_rounds audit "$rows inserts" "row trigger without actor or owner's rights" s "$cluster/insert.chained" "$cluster/insert.bare"
 report_rounds audit '8 clients, 8 chains' "row trigger without actor or owner's rights" tps "$cluster/single.chained" "$cluster/single.bare"
+report_rounds audit '8 clients, 8 chains, into the log itself' 'row trigger, no chain' tps "$cluster/single.log" "$cluster/single.plain"
 report_rounds audit "verify $((entries / 2)) entries" 'hash of each' s "$cluster/verify" "$cluster/hash" '<= 1.5' || failed=1
 report_rounds audit "erase one of $entries" "of $((entries / 10))" ms "$cluster/erase.large" "$cluster/erase.small" '<= 1.5' ||
     failed=1

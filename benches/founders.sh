@@ -32,10 +32,10 @@ SELECT user_id, display_name, stage, industry, bio, true, true FROM founders.com
 VACUUM ANALYZE;
 SQL
 
-request() { member_request "$members" "$1"; }
+request() { member_request "$members" "$@"; }
 member="('00000000-0000-4000-8000-' || lpad(:n::text, 12, '0'))::uuid"
 request "SELECT * FROM founders.community_directory WHERE stage = 'seed' AND industry = 'health' ORDER BY display_name LIMIT 20" >"$cluster/page.sql"
-request "SELECT * FROM founders.directory_entries WHERE stage = 'seed' AND industry = 'health' AND is_listed ORDER BY display_name LIMIT 20" >"$cluster/plain.sql"
+request "SELECT * FROM founders.directory_entries WHERE stage = 'seed' AND industry = 'health' AND is_listed ORDER BY display_name LIMIT 20" postgres >"$cluster/plain.sql"
 request "SELECT * FROM founders.community_directory WHERE user_id = $member" >"$cluster/member.sql"
 request "SELECT * FROM founders.community_profiles WHERE user_id = $member" >"$cluster/profile.sql"
 request "SELECT * FROM founders.search_members('thing ' || :n % 1000)" >"$cluster/search.sql"
@@ -45,11 +45,7 @@ failed=0
 report_heading
 within() { report_request founders "$1" "$2" 100 "$3" || failed=1; }
 within 'the first 20 of a stage and an industry, by name' page 20000
-for _ in $(seq "$samples"); do
-    request_time page authenticated 500 >>"$cluster/with"
-    request_time plain postgres 500 >>"$cluster/without"
-done
-report_best founders 'the first 20 of a stage and an industry' 'the same without policies' "$cluster/with" "$cluster/without" '<= 1.2' || failed=1
+compare_requests founders 'the first 20 of a stage and an industry' 'the same without policies' page plain 1000 '<= 1.2' || failed=1
 within 'one member of the directory' member 2000
 within 'one whole profile' profile 2000
 within 'a search for words' search 50000

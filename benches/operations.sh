@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures CREATE EXTENSION with all modules, beside restoring the same schemas from a dump. Then it measures status() with
-# 1,000,000 rows in a table of each kind that status() reads: counted children, their parents, a queue, and old rows under retention.
+# 1,000,000 rows in each table that it reads.
 # usage: benches/operations.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -26,19 +26,8 @@ for _ in $(seq "$rounds"); do
     times -c 'CREATE EXTENSION community_core' >>"$cluster/create"
 done
 
-echo "loading $rows rows into each of four tables" >&2
-psql -v rows="$rows" <<'SQL'
-SET session_replication_role = replica;
-CREATE VIEW numbered AS
-SELECT lpad(n::text, 32, '0')::uuid AS id, now() - interval '1 year' + n * interval '1 ms' AS long_ago FROM generate_series(1, :rows) n;
-INSERT INTO founders.social_feed_posts (id, author_id, content, comment_count) SELECT id, id, 'Hello', 1 FROM numbered;
-INSERT INTO founders.social_feed_comments (id, post_id, author_id, content) SELECT id, id, id, 'Hello' FROM numbered;
-INSERT INTO spaces.webhook_deliveries (id, webhook_id, event_type, status, sent_at, created_at)
-SELECT id, id, 'post.created', 'delivered', long_ago, long_ago FROM numbered;
-INSERT INTO linkup.stripe_events (id, stripe_event_id, event_type, received_at, payload)
-SELECT id, id, 'invoice.paid', long_ago, '{}' FROM numbered;
-VACUUM ANALYZE;
-SQL
+echo "loading $rows rows into each table that status() reads" >&2
+psql -v rows="$rows" -f benches/operations.sql
 status='SELECT * FROM community_core.status()'
 for _ in $(seq $((3 * rounds))); do
     times -c "$status" -c "$status" | paste -s >>"$cluster/status"

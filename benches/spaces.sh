@@ -69,15 +69,15 @@ claims="json_build_object('sub', '00000000-0000-4000-8000-' || $n, 'role', 'auth
 # On a connection that is held: set the claims, then read. Both sides do.
 request() {
     drawn
-    echo "SELECT set_config('request.jwt.claims', $claims, false);"
+    echo "SELECT set_config('request.jwt.claims', $claims, false)${2:+, set_config(\$\$role\$\$, \$\$$2\$\$, false)};"
     echo "$1"
 }
 newest() {
     echo "SELECT id, author_id, title, body, score, comment_count, created_at FROM spaces.posts
 WHERE space_id = ('00000000-0000-4000-9000-' || $s)::uuid $1 ORDER BY created_at DESC, id DESC LIMIT 50"
 }
-request "$(newest '');" >"$cluster/with.sql"
-request "$(newest "AND state = 'published'");" >"$cluster/without.sql"
+request "$(newest '');" authenticated >"$cluster/with.sql"
+request "$(newest "AND state = 'published'");" postgres >"$cluster/without.sql"
 # The same as PostgREST asks it: in a transaction, with the settings that it makes, and the rows as one JSON text.
 served() {
     drawn
@@ -111,8 +111,6 @@ SELECT id, answer_id, parent_id, author_id, body, created_at FROM thread ORDER B
 
 share_a_core
 for _ in $(seq "$samples"); do
-    request_time with authenticated 500 >>"$cluster/with"
-    request_time without postgres 500 >>"$cluster/without"
     request_time path authenticated 20 >>"$cluster/path"
     request_time path postgres 20 >>"$cluster/path.owner"
     request_time walk authenticated 20 >>"$cluster/walk"
@@ -123,7 +121,7 @@ question='a question with 5,000 comments, by path'
 compare "$question" 'without policies' path path.owner
 compare "$question" 'walking the threads' path walk
 compare_requests spaces 'the newest 50 posts of a space, as PostgREST asks' 'without policies' served served.owner 1000 '<= 1.2' || failed=1
-compare 'the newest 50 posts of a space, the query alone' 'without policies' with without '<= 1.2' || failed=1
+compare_requests spaces 'the newest 50 posts of a space, the query alone' 'without policies' with without 1000 '<= 1.2' || failed=1
 within() {
     request "SELECT * FROM spaces.$2;" >"$cluster/call.sql"
     report_request spaces "$1" call 10 "$3" || failed=1

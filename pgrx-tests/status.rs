@@ -178,6 +178,32 @@ mod tests {
         assert!(row("retention_due", object).starts_with("warn 2: "));
         run("INSERT INTO late.notes VALUES (3, now() - interval '9 days')");
         assert!(row("retention_due", object).starts_with("error 3: "));
+        run(
+            "INSERT INTO late.notes SELECT n, now() - n * interval '1 day' FROM generate_series(4, 2000) n",
+        );
+        let many = row("retention_due", object);
+        assert!(
+            many.starts_with("error 1000: at least 1000 rows should have left, the oldest by 199"),
+            "{many}"
+        );
+    }
+
+    #[pg_test]
+    fn a_sample_has_fewer_parents_where_each_has_many_children() {
+        be(As::Owner);
+        run("CREATE SCHEMA popular; CREATE TABLE popular.posts (id int PRIMARY KEY, likes int NOT NULL DEFAULT 0);
+             CREATE TABLE popular.likes (post_id int);
+             INSERT INTO popular.posts VALUES (1);
+             INSERT INTO popular.likes SELECT 1 FROM generate_series(1, 20000);
+             SELECT community_core.create_counter('popular.likes', 'post_id', 'popular.posts', 'likes');
+             ANALYZE popular.posts, popular.likes");
+        let looked_at = |parents: i32| {
+            text(&format!(
+                "SELECT looked_at::text FROM community_core.counter_drift({parents}) WHERE parent = 'popular.posts'"
+            ))
+        };
+        assert_eq!(looked_at(200), "1");
+        assert!((0..10).any(|_| looked_at(1) == "0"));
     }
 
     #[pg_test]

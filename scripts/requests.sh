@@ -29,13 +29,13 @@ report_best() {
         "$(spread "$4" "$5")" "${6:-}"
 }
 
-# member_request MEMBERS STATEMENT
+# member_request MEMBERS STATEMENT [ROLE]
 # Prints a script for pgbench: one of so many members sends a request, as PostgREST does on a connection that it holds.
 # :n is the number of the member.
 member_request() {
     echo "\\set n random(1, $1)"
     echo "SELECT set_config('request.jwt.claims', json_build_object('sub', '00000000-0000-4000-8000-' || lpad(:n::text, 12, '0')," \
-        "'role', 'authenticated')::text, false);"
+        "'role', 'authenticated')::text, false), set_config('role', '${3:-authenticated}', false);"
     echo "$2;"
 }
 

@@ -50,7 +50,7 @@ COMMENT ON FUNCTION counters(regclass) IS
 COMMENT ON FUNCTION verify_counters(regclass) IS
 'Returns one row for each figure that differs from a recount: parent, key, counter, stored and actual. No row means that all are right. parent: NULL for each table that the caller owns. Stable. Error: 42501 not the owner. Example: SELECT * FROM community_core.verify_counters(''posts'');';
 COMMENT ON FUNCTION counter_drift(integer) IS
-'Returns the number of parents with a wrong figure in a sample, for monitoring. parents: about how many to look at for each counter of the caller''s; whole pages of the table, others each time. Stable. Errors: 22004, 22023. Example: SELECT * FROM community_core.counter_drift() WHERE wrong > 0;';
+'Returns the number of parents with a wrong figure in a sample, for monitoring. parents: about how many to look at for each counter of the caller''s, fewer if they have over 100 children on average; whole pages of the table, others each time. Stable. Errors: 22004, 22023. Example: SELECT * FROM community_core.counter_drift() WHERE wrong > 0;';
 COMMENT ON FUNCTION recount_counters(regclass, bigint) IS
 'Corrects the figures that verify_counters returns, and returns the number of corrected parents. parent: NULL for each table that the caller owns. at_most: the most parents to lock; NULL for all. Other sessions go on writing. Volatile. Error: 42501 not the owner. Example: SELECT community_core.recount_counters(''posts'', 10000);';
 COMMENT ON FUNCTION maintain_counter() IS

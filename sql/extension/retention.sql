@@ -65,8 +65,8 @@ COMMENT ON FUNCTION has_retention_policy(regclass, text) IS
 'Checks whether a table has a policy of that name. NULL for NULL. Stable. Example: SELECT community_core.has_retention_policy(''linkup.magic_links'', ''delete_expires_at'')';
 COMMENT ON FUNCTION retention_policies() IS
 'Lists the retention policies of the caller''s tables. Stable. Example: SELECT * FROM community_core.retention_policies()';
-COMMENT ON FUNCTION retention_due(timestamptz) IS
-'Counts the rows that are due at now, one row per policy of the caller''s tables. Stable. Example: SELECT * FROM community_core.retention_due()';
+COMMENT ON FUNCTION retention_due(timestamptz, bigint) IS
+'Counts the rows that are due at now, one row per policy of the caller''s tables. at_most: counting ends at so many rows; NULL counts all. Stable. Errors: 22004, 2201W. Example: SELECT * FROM community_core.retention_due()';
 COMMENT ON FUNCTION apply_retention_batch(regclass, text, int, timestamptz, uuid, text) IS
 'Applies a policy to one batch of rows and records it, in the caller''s transaction. after: last of the batch before, or NULL. Returns how many rows it deleted or changed, how many refused, the last row (NULL: none was due), and why rows stayed or the policy failed. Volatile. Errors: 22004, 22023, 42501, 42704, 55000. Example: SELECT treated, failure FROM community_core.apply_retention_batch(''linkup.magic_links'', ''delete_expires_at'', 1000, now(), gen_random_uuid())';
 COMMENT ON FUNCTION retention_policy() IS

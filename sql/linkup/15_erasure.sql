@@ -46,16 +46,19 @@ WHERE NOT community_core.has_retention_policy('otp_sessions', 'delete_expires_at
 SELECT community_core.create_retention_policy('magic_links', 'expires_at', '30 days', 'delete')
 WHERE NOT community_core.has_retention_policy('magic_links', 'delete_expires_at');
 
-CREATE OR REPLACE FUNCTION has_left(user_id uuid) RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT EXISTS (SELECT FROM @schema@.users u WHERE u.id = has_left.user_id AND u.deleted_at IS NOT NULL)
-$$;
-COMMENT ON FUNCTION has_left(uuid) IS 'Returns true if the user is deleted. Stable. For the retention of evidence.';
-SELECT community_core.create_retention_policy('safety_incidents', 'created_at', '12 months', 'delete', condition => 'has_left(user_id)')
+-- Evidence about a deleted user leaves after 12 months.
+CREATE INDEX users_deleted_idx ON users (id) WHERE deleted_at IS NOT NULL;
+CREATE INDEX safety_incidents_created_at_idx ON safety_incidents (created_at);
+SELECT community_core.create_retention_policy('safety_incidents', 'created_at', '12 months', 'delete',
+    condition => 'user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL)')
 WHERE NOT community_core.has_retention_policy('safety_incidents', 'delete_created_at');
-SELECT community_core.create_retention_policy('safety_reports', 'created_at', '12 months', 'delete', condition => 'has_left(reported_user_id)')
+CREATE INDEX safety_reports_created_at_idx ON safety_reports (created_at);
+SELECT community_core.create_retention_policy('safety_reports', 'created_at', '12 months', 'delete',
+    condition => 'reported_user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL)')
 WHERE NOT community_core.has_retention_policy('safety_reports', 'delete_created_at');
-SELECT community_core.create_retention_policy('user_strikes', 'created_at', '12 months', 'delete', condition => 'has_left(user_id)')
+CREATE INDEX user_strikes_created_at_idx ON user_strikes (created_at);
+SELECT community_core.create_retention_policy('user_strikes', 'created_at', '12 months', 'delete',
+    condition => 'user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL)')
 WHERE NOT community_core.has_retention_policy('user_strikes', 'delete_created_at');
 
 CREATE OR REPLACE FUNCTION without_person(payload jsonb) RETURNS jsonb

@@ -54,7 +54,7 @@ CREATE UNIQUE INDEX event_tickets_live_key ON event_tickets (event_id, profile_i
 CREATE INDEX event_tickets_event_id_idx ON event_tickets (event_id);
 CREATE INDEX event_tickets_profile_id_idx ON event_tickets (profile_id, status);
 CREATE INDEX event_tickets_coupon_id_idx ON event_tickets (coupon_id);
-CREATE INDEX event_tickets_ticket_type_id_idx ON event_tickets (event_id, ticket_type_id);
+CREATE INDEX event_tickets_ticket_type_id_idx ON event_tickets (ticket_type_id, event_id);
 CREATE INDEX event_tickets_reserved_until_idx ON event_tickets (reserved_until) WHERE reserved_until IS NOT NULL;
 CREATE INDEX event_tickets_event_end_at_idx ON event_tickets (event_end_at) WHERE qr_code IS NOT NULL;
 

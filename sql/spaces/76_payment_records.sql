@@ -125,7 +125,7 @@ CREATE OR REPLACE TRIGGER bounties_record_dispute
 
 -- Payments are kept for seven years. A donation is kept as long as its refunds.
 SELECT community_core.create_retention_policy('donations', 'settled_at', '7 years', 'delete',
-    condition => 'id NOT IN (SELECT r.refund_of FROM @schema@.donations r WHERE r.refund_of IS NOT NULL)')
+    condition => 'NOT EXISTS (SELECT FROM @schema@.donations r WHERE r.refund_of = t.id)')
 WHERE NOT community_core.has_retention_policy('donations', 'delete_settled_at');
 SELECT community_core.create_retention_policy('payout_jobs', 'processed_at', '7 years', 'delete')
 WHERE NOT community_core.has_retention_policy('payout_jobs', 'delete_processed_at');

@@ -42,6 +42,7 @@ pub struct Figure {
 
 pub struct Group {
     pub parent_oid: pg_sys::Oid,
+    pub child_oid: pg_sys::Oid,
     pub parent: String,
     pub child: String,
     /// Parents are locked in the order of these columns.

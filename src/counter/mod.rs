@@ -249,8 +249,11 @@ fn counter_drift(
     let mut all = Vec::new();
     inspect::each(None, |group| {
         // As a constant, the share tells the planner how small the sample is.
-        let share = "SELECT 100::float8 * $2 / greatest(reltuples::float8, $2) FROM pg_class WHERE oid = $1";
-        let percent = catalog::values(share, &[group.parent_oid.into(), parents.into()]).pop();
+        // It has about 100 children for each of the parents at most.
+        let share = "SELECT 100::float8 * $3 / greatest(p.reltuples::float8, c.reltuples / 100, $3)
+                     FROM pg_class p, pg_class c WHERE p.oid = $1 AND c.oid = $2";
+        let (parent, child) = (group.parent_oid.into(), group.child_oid.into());
+        let percent = catalog::values(share, &[parent, child, parents.into()]).pop();
         catalog::rows(&group.drift(percent.unwrap_or(100.0)), &[], |row| {
             let looked_at = row.get::<i64>(1)?.unwrap_or_default();
             for (i, figure) in group.figures.iter().enumerate() {

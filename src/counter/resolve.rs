@@ -31,6 +31,7 @@ fn group(counters: &[&Counter], child: &PgRelation) -> Group {
         .collect();
     Group {
         parent_oid: parent.oid(),
+        child_oid: child.oid(),
         parent: qualified_name(&parent),
         child: child_name.clone(),
         identity: identity(&parent, &keys),

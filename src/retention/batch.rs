@@ -49,7 +49,7 @@ impl<'a> Batch<'a> {
         Batch {
             policy,
             cutoff,
-            count: format!("SELECT count(*), min({age})::timestamptz {due}"),
+            count: format!("SELECT count(*), min({age})::timestamptz FROM (SELECT {age} {due} ORDER BY 1 LIMIT $2) AS t"),
             choose: format!(
                 "SELECT concat_ws('|', t.tableoid, t.ctid, {age}) {due}
                      AND ($2::text IS NULL OR ({age}, t.tableoid, t.ctid)
@@ -67,9 +67,9 @@ impl<'a> Batch<'a> {
     }
 
     /// Returns how many rows are due, and the age of the oldest.
-    pub fn due(&self) -> (i64, Option<TimestampWithTimeZone>) {
+    pub fn due(&self, at_most: Option<i64>) -> (i64, Option<TimestampWithTimeZone>) {
         let read = |row: spi::SpiHeapTupleData| Ok((row.get(1)?.unwrap_or_default(), row.get(2)?));
-        let due = catalog::rows(&self.count, &[self.cutoff.into()], read);
+        let due = catalog::rows(&self.count, &[self.cutoff.into(), at_most.into()], read);
         due.into_iter().next().unwrap_or_default()
     }
 

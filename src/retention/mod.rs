@@ -134,14 +134,16 @@ fn retention_policies() -> TableIterator<
     }))
 }
 
-/// Counts the rows that are due at `now`, per policy of the caller's tables. Stable; takes no transaction id.
+/// Counts the rows that are due at `now`, per policy of the caller's tables. Counting ends at `at_most` rows, unless that
+/// is NULL. Stable; takes no transaction id. Errors: 22004 NULL, 2201W a negative limit.
 ///
 /// ```sql
 /// SELECT * FROM community_core.retention_due();
 /// ```
 #[pg_extern(stable)]
 fn retention_due(
-    now: default!(TimestampWithTimeZone, "now()"),
+    now: default!(Option<TimestampWithTimeZone>, "now()"),
+    at_most: default!(Option<i64>, "NULL"),
 ) -> TableIterator<
     'static,
     (
@@ -153,11 +155,12 @@ fn retention_due(
         name!(oldest, Option<TimestampWithTimeZone>),
     ),
 > {
+    let now = required(now, "now");
     let due = |policy: policy::Policy| {
         let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
         let table = catalog::open_table(policy.table, lock);
         let cutoff = policy.cutoff(now);
-        let count = || Batch::of(&table, &policy, cutoff).due();
+        let count = || Batch::of(&table, &policy, cutoff).due(at_most);
         let (rows, oldest) = as_role_restricted(catalog::owner(&table), count);
         (
             policy.table_name,
