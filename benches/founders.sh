@@ -34,7 +34,7 @@ SQL
 
 request() { member_request "$members" "$@"; }
 member="('00000000-0000-4000-8000-' || lpad(:n::text, 12, '0'))::uuid"
-request "SELECT * FROM founders.community_directory WHERE stage = 'seed' AND industry = 'health' ORDER BY display_name LIMIT 20" >"$cluster/page.sql"
+request "SELECT * FROM founders.community_directory WHERE stage = 'seed' AND industry = 'health' ORDER BY display_name LIMIT 20" authenticated >"$cluster/page.sql"
 request "SELECT * FROM founders.directory_entries WHERE stage = 'seed' AND industry = 'health' AND is_listed ORDER BY display_name LIMIT 20" postgres >"$cluster/plain.sql"
 request "SELECT * FROM founders.community_directory WHERE user_id = $member" >"$cluster/member.sql"
 request "SELECT * FROM founders.community_profiles WHERE user_id = $member" >"$cluster/profile.sql"

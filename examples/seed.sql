@@ -103,7 +103,7 @@ SELECT phone, linkup.phone_hash(phone, 'seed'), split_part(name, ' ', 1), split_
 FROM person, LATERAL (SELECT '+3519100000' || lpad(n::text, 2, '0') AS phone) AS number WHERE n <= 6;
 INSERT INTO linkup.auth_user_map (auth_user_id, user_id)
 SELECT p.id, u.id FROM person p JOIN linkup.users u ON u.first_name = split_part(p.name, ' ', 1) WHERE n <= 6;
-UPDATE linkup.users SET state = 'verified';
+UPDATE linkup.users SET state = 'verified' WHERE true;
 UPDATE linkup.users SET state = 'interviewing';
 UPDATE linkup.users SET state = 'active';
 INSERT INTO linkup.region_memberships (user_id, region_id, status) SELECT id, :'region', 'active' FROM linkup.users;

@@ -21,6 +21,8 @@ mod protect;
 mod refusals;
 mod request;
 mod retention;
+#[cfg(test)]
+mod safeupdate;
 mod scaling;
 mod security;
 #[cfg(test)]

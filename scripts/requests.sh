@@ -33,9 +33,10 @@ report_best() {
 # Prints a script for pgbench: one of so many members sends a request, as PostgREST does on a connection that it holds.
 # :n is the number of the member.
 member_request() {
+    local role=", set_config('role', '${3:-}', false)"
     echo "\\set n random(1, $1)"
     echo "SELECT set_config('request.jwt.claims', json_build_object('sub', '00000000-0000-4000-8000-' || lpad(:n::text, 12, '0')," \
-        "'role', 'authenticated')::text, false), set_config('role', '${3:-authenticated}', false);"
+        "'role', 'authenticated')::text, false)${3:+$role};"
     echo "$2;"
 }
 

@@ -169,7 +169,7 @@ impl Maintenance {
         let unsaid = source(&names, "old_rows", "false");
         let for_one = (has_new && !has_old).then(|| upsert(&names, &said, true));
         let statements = match (has_old, has_new) {
-            (false, false) => vec![format!("DELETE FROM {}", names.state)],
+            (false, false) => vec![format!("DELETE FROM {} WHERE true", names.state)],
             (false, true) => {
                 require_one_table(choices);
                 vec![upsert(&names, &said, false)]
