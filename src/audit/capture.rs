@@ -1,5 +1,5 @@
-//! Records what a statement did to a table. One INSERT into the log writes an entry for each changed row, with the
-//! rights of the table's owner.
+//! Records a statement's changes to a table in an audit log. One INSERT, run as the table's owner, writes an entry
+//! for each changed row.
 
 use super::entry_sql::{Entries, Rows};
 use super::log::{DATE_SETTINGS, Log, TEXT_SETTINGS};
@@ -17,7 +17,7 @@ use pgrx::prelude::*;
 use std::cell::RefCell;
 use std::ffi::CStr;
 
-/// A statement with more rows, old and new ones together, has one entry for up to 10,000 rows where that is possible.
+/// Above this number of transition rows (old plus new), one entry covers up to 10,000 rows if the log allows it.
 const MANY: i64 = 100_000;
 
 struct Recorder {
@@ -28,7 +28,7 @@ struct Recorder {
     insert: Statement,
     insert_one: Statement,
     insert_many: Option<Statement>,
-    /// The erasable columns of these entries. They replace the log's own list.
+    /// The erasable columns and jsonb keys of this table's entries. Overrides the log's own list.
     erasable: Vec<String>,
 }
 
@@ -40,11 +40,11 @@ impl Remembered for Recorder {
 
 thread_local! {
     static RECORDERS: &'static Registry<Recorder> = Registry::leak();
-    /// The log that a recorder is writing to, and what of the entries is personal.
+    /// The log that a recorder is currently writing to, and that recorder's `erasable` list.
     static WRITING: RefCell<Option<(Oid, Vec<String>)>> = const { RefCell::new(None) };
 }
 
-/// Returns what is personal in the entries that a recorder is writing to this log.
+/// Returns the `erasable` list of the recorder that is currently writing to this log, if there is one.
 pub fn erasable_of(log: Oid) -> Option<Vec<String>> {
     WRITING.with_borrow(|writing| {
         let (table, erasable) = writing.as_ref()?;
@@ -108,8 +108,8 @@ impl Recorder {
     }
 }
 
-/// Returns the settings under which a row of the table has the same image in every session. Each costs time in every
-/// statement, and the common types depend on those for dates alone.
+/// Returns the settings that make a row convert to the same jsonb in every session. Each setting slows every
+/// statement, so a table with only common column types skips `TEXT_SETTINGS`.
 fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
     let uncommon = "SELECT true FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND atttypid <> ALL (
         '{bool, int2, int4, int8, numeric, text, text[], varchar, uuid, uuid[], jsonb, date, timestamptz}'::regtype[])";
@@ -122,7 +122,7 @@ fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
 /// The recorded columns that refer to people.
 #[derive(Default)]
 struct People {
-    /// These say whose row it is.
+    /// The columns that identify the people to whom the row belongs.
     owners: Vec<String>,
     others: Vec<String>,
 }
@@ -148,8 +148,8 @@ impl People {
     }
 }
 
-/// The columns of a table that refer to people, through any number of foreign keys, and whether the row belongs to the
-/// person: it has the person's key, or is deleted with the person.
+/// Finds the columns of table $1 that refer to `auth.users` through a path of foreign keys. The second result is true if
+/// the row belongs to that person: every foreign key on the path cascades deletes or is its table's primary key.
 const PEOPLE: &str = "
 WITH RECURSIVE people (relation, attribute, owns) AS (
     SELECT a.attrelid, a.attnum, true
@@ -165,8 +165,8 @@ SELECT a.attname::text, bool_or(p.owns) FROM people p
 JOIN pg_attribute a ON a.attrelid = p.relation AND a.attnum = p.attribute
 WHERE p.relation = $1 GROUP BY a.attname ORDER BY a.attname";
 
-/// Returns what is personal in the entries about this table. The data of a row belongs to a person if the row does.
-/// Otherwise only the ids of people in it do.
+/// Returns the log columns and jsonb keys (`column.key`) that hold personal data in this table's entries.
+/// If a row belongs to a person, its whole jsonb image is personal. Otherwise only the people's ids in it are.
 fn personal(recording: &Recording, people: &People, log: &Log) -> Vec<String> {
     let is_image = |column: &&String| {
         let source = recording.mapping.get(*column);

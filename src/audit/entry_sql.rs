@@ -1,29 +1,30 @@
-//! Builds the SQL that writes the entries about a statement, from its transition tables `old_rows` and `new_rows`.
+//! Builds the INSERT that writes audit entries from a statement's transition tables, `old_rows` and `new_rows`.
+//! An image is a row's recorded columns as jsonb.
 
 use super::log::Log;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::spec::Recording;
 use pgrx::PgRelation;
 
-/// A value with more bytes is recorded as its hash and its length.
+/// Size limit in bytes. An entry stores only the hash and length of a larger value.
 const LARGE: usize = 1_000_000;
 
 pub struct Entries {
-    /// The log, as SQL writes its name.
+    /// The log's quoted name.
     log: String,
     fields: Vec<Field>,
     operation: String,
     /// The recorded columns of the table.
     columns: Vec<Column>,
-    /// The columns that say whose row it is.
+    /// The columns that identify the people to whom the row belongs.
     owners: Vec<String>,
 }
 
-/// The rows that a statement records.
+/// The rows that a generated INSERT can record.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Rows {
     Any,
-    /// The only row of the transition tables, unless it has a large value. This statement starts faster.
+    /// A single changed row. This INSERT starts faster, but writes nothing if the row has a value above `LARGE`.
     OneSmall,
 }
 
@@ -70,7 +71,7 @@ impl Entries {
             _ => "NULL".to_owned(),
         };
         let changes = |alias: &str, other: &str| match operation {
-            // The owners stay, so that an erasure finds them.
+            // Keeps the owner columns even if they are unchanged, so that erasure finds the person's entries.
             "UPDATE" => format!(
                 "(SELECT jsonb_object_agg(key, value) FROM jsonb_each({})
                   WHERE value IS DISTINCT FROM {} -> key OR key = ANY ({}))",
@@ -122,14 +123,16 @@ impl Entries {
         }
     }
 
-    /// Returns the statement that writes an entry for each row that changed. $1 is the person who is asking.
+    /// Returns the INSERT that writes one entry per changed row. $1 is the id of the request's person.
     pub fn insert(&self, rows: Rows) -> String {
         let values = self.fields.iter().map(|field| field.value.clone());
         format!("{} {}", self.insert_values(values), self.from(rows))
     }
 
-    /// Returns the statement that writes an entry for up to 10,000 rows, whose images are arrays. None if the entries must
-    /// tell the rows apart: to erase one person's, or because they have no whole image or need the key.
+    /// Returns the INSERT that combines up to 10,000 rows into one entry, with arrays of images.
+    ///
+    /// Returns None if rows belong to people, because erasure needs one entry per row. Also returns None if the log
+    /// stores no whole image, stores changed columns, or requires the row's key.
     pub fn insert_many(&self) -> Option<String> {
         let tells_apart = |field: &Field| {
             field.source == Source::Changes || field.source == Source::Key && !field.is_nullable
@@ -165,7 +168,7 @@ impl Entries {
         ))
     }
 
-    /// Returns the FROM clause with the rows that changed: `o` as they were, `n` as they are.
+    /// Returns the FROM clause for the changed rows, with the aliases `o` (old) and `n` (new).
     fn from(&self, rows: Rows) -> String {
         // Both transition tables of an UPDATE have the rows in the same order.
         let place = match (self.operation.as_str(), rows) {
@@ -208,8 +211,8 @@ const FIELDS: &str = "
 SELECT attname::text, format_type(atttypid, atttypmod), NOT attnotnull
 FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
 
-/// The columns of a table, in the order of a jsonb's keys, which spares `to_jsonb` the sort. For those that can be large:
-/// SQL for the size, and for the bytes to hash, of the column of row `r`.
+/// Lists the columns of table $1 in jsonb key order, which saves `to_jsonb` a sort. Each has two SQL expressions
+/// over row `r`: the value's size (NULL for types of limited size), and the bytes to hash.
 const COLUMNS: &str = "
 SELECT a.attname::text, CASE
     WHEN t.typlen > 0 OR a.atttypmod > 0 OR t.typname IN ('numeric', 'name') THEN NULL
@@ -241,8 +244,8 @@ fn columns(table: &PgRelation, exclude: &[String]) -> Vec<Column> {
         .collect()
 }
 
-/// Returns a subquery for the rows of a transition table, each with itself as jsonb. A large value is there as its hash
-/// and its length.
+/// Returns a subquery that adds an image to each row of a transition table.
+/// `Rows::Any` replaces a large value with its hash and length. `Rows::OneSmall` skips a row with such a value.
 fn images(transition_table: &str, columns: &[Column], place: &str, rows: Rows) -> String {
     let name = |column: &Column| format!("r.{}", quote_ident(&column.name));
     let whole: Vec<String> = columns.iter().map(name).collect();

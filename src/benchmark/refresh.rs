@@ -1,5 +1,7 @@
-//! Refreshes a benchmark: looks up the people who changed, retires and renews blocks, and puts people who have rested
-//! into new blocks.
+//! Refreshes a benchmark: reads the changed values, retires or renews the affected blocks, and forms new blocks.
+//!
+//! A block is a fixed set of at least k people who enter and leave the published figures together.
+//! `docs/glossary.md` defines label, bucket, deal, retire and rest.
 
 use super::deal::{self, Person};
 use super::name::Name;
@@ -11,19 +13,19 @@ use pgrx::datum::{DatumWithOid, Uuid};
 use pgrx::prelude::*;
 use rustc_hash::FxHashMap;
 
-/// The text of an array of dimensions in UTF-8, and the most blocks that it may get.
+/// A label's dimensions as a UTF-8 array literal, and an optional limit on its number of new blocks.
 type Label = (Option<Vec<u8>>, Option<i64>);
 
 struct Refresh<'a> {
     name: &'a Name,
-    /// The fewest people of a block. Of two people each would know the other's value.
+    /// The minimum block size. It is at least 3, because two people could each derive the other's value.
     k: i64,
     dimensions: i32,
     is_watched: bool,
     is_bounded: bool,
 }
 
-/// Returns false, with a notice, while another session refreshes the benchmark.
+/// Refreshes the benchmark. Returns false, with a notice, if another session is already refreshing it.
 pub fn refresh(name: &str, full: bool) -> bool {
     let name = Name::find(name);
     catalog::require_owner(&name.definition());
@@ -39,7 +41,7 @@ pub fn refresh(name: &str, full: bool) -> bool {
 
 impl Refresh<'_> {
     fn begin(name: &Name) -> Option<Refresh<'_>> {
-        // With a transaction id, each statement may write and sees what the one before wrote.
+        // Assigns a transaction id, so that the following statements may write and see each other's changes.
         transaction::current();
         let read = |row: &Record| Refresh {
             name,
@@ -61,7 +63,8 @@ impl Refresh<'_> {
         } else {
             self.apply_changes(changed, withdrawn);
         }
-        // Deals the people of unfit blocks again, and doubles the size until no label has enough people.
+        // Deals the people who still have no block. Larger blocks pass `is_fit` more easily, so the size doubles
+        // until no label has enough people left.
         let mut size = self.k;
         while self.deal(sql::BY_COMBINATION, size).1 {
             size *= 2;
@@ -70,7 +73,7 @@ impl Refresh<'_> {
         self.execute(sql::FINISH, &[]);
     }
 
-    /// Looks up the changed people, and retires or renews their blocks. A list that is None means all people.
+    /// Reads the changed people's values, and retires or renews their blocks. None in either list means all people.
     fn apply_changes(&self, changed: Option<Vec<Uuid>>, withdrawn: Option<Vec<Uuid>>) {
         let is_partial = changed.is_some();
         let changed = || DatumWithOid::from(changed.clone());
@@ -78,7 +81,7 @@ impl Refresh<'_> {
         let (mut left, blocks) = self.name.rows(sql::READ, &[changed()], lists).remove(0);
         self.execute(sql::REMEMBER, &[changed()]);
 
-        // A changed value alone retires no block.
+        // Checks only people who left, changed group or withdrew. A changed value alone does not retire a block.
         left.extend(withdrawn.iter().flatten());
         let left = || DatumWithOid::from(is_partial.then(|| left.clone()));
         let broken = self.execute(sql::BROKEN, &[left(), withdrawn.into(), self.k.into()]);
@@ -99,7 +102,7 @@ impl Refresh<'_> {
         deal::is_diverse(buckets) && (self.is_bounded || deal::is_balanced(values))
     }
 
-    /// Runs a statement about blocks. Takes them out of the histograms before, and puts those that are left back in.
+    /// Subtracts the blocks from the histograms, runs the statement on them, and adds back those that still exist.
     fn change(&self, statement: &str, blocks: Vec<i32>) {
         if !blocks.is_empty() {
             self.execute(sql::PUBLISH, &[blocks.clone().into(), (-1_i64).into()]);
@@ -108,8 +111,8 @@ impl Refresh<'_> {
         }
     }
 
-    /// Deals the candidates to blocks of `size` people or more. Returns whether blocks were formed, and whether any label
-    /// had enough people for one.
+    /// Deals the people from the query `candidates` into blocks of at least `size`.
+    /// Returns two flags: a block was formed, and some label had at least `size` candidates.
     fn deal(&self, candidates: &str, size: i64) -> (bool, bool) {
         let read = |row: &Record| (row.value::<i32>(1), row.value::<f64>(2).to_bits());
         let (before, seed) = self.name.rows(sql::LAST_BLOCK, &[], read)[0];
@@ -130,7 +133,7 @@ impl Refresh<'_> {
             }
         }
         if candidates == sql::FROM_SOURCE {
-            // The primary key takes rows fastest in its own order.
+            // Sorts by primary key, which speeds up the index inserts.
             people.sort_unstable_by_key(|one| u128::from_be_bytes(*one.subject));
             let arguments = [
                 array(&labels, |label| label.0.clone()),
@@ -149,7 +152,7 @@ impl Refresh<'_> {
         (last > before, is_enough)
     }
 
-    /// Stores the blocks of one label that are fit to be published. They get the numbers after `last`.
+    /// Splits one label's people into blocks and stores those that pass `is_fit`. Numbers them from `last + 1`.
     fn form(&self, (label, limit): &Label, people: &mut [Person], size: i64, last: &mut i32) {
         let buckets = Vec::from_iter(people.iter().map(|one| one.bucket));
         let values = Vec::from_iter(people.iter().map(|one| one.value));
@@ -184,7 +187,7 @@ impl Refresh<'_> {
                 labels.push((row.text(5).map(String::into_bytes), row.get(6)));
                 labels.len() as i32 - 1
             });
-            // In a tight loop the processor waits for many cache misses at once.
+            // Updates the hash map in batches, so that the processor can overlap the cache misses.
             if read.len() == 1_000 {
                 deal::keep_latest(&mut people, &mut read);
             }
@@ -202,7 +205,7 @@ impl Refresh<'_> {
         (labels, people.into_values().collect())
     }
 
-    /// Runs a statement, and returns the blocks that it returns.
+    /// Runs a statement and returns the block numbers in its first column.
     fn execute(&self, statement: &str, arguments: &[DatumWithOid]) -> Vec<i32> {
         self.name.rows(statement, arguments, |row| row.value(1))
     }
