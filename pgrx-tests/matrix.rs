@@ -9,9 +9,9 @@ use std::collections::HashMap;
 pub struct Matrix<'a> {
     pub schema: &'a str,
     pub text: &'static str,
-    /// What a name in braces stands for.
+    /// The value of each `{placeholder}`.
     pub names: Vec<(&'static str, String)>,
-    /// The columns, each with what the file calls it.
+    /// The role of each column, with its name in the file.
     pub roles: Vec<(&'static str, As<'a>)>,
 }
 

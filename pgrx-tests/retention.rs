@@ -266,7 +266,7 @@ mod tests {
         assert_eq!(into("summary", r#"{"notes": "count(*)"}"#), "22023");
     }
 
-    /// What two batches of a day make of these is not what one would.
+    /// These aggregates would give a different result if a day's rows were split into two batches.
     #[pg_test]
     fn a_figure_that_cannot_be_added_up_across_batches_is_refused() {
         let schema = rows();

@@ -177,7 +177,7 @@ mod tests {
                    AND polroles <> ARRAY['service_role'::regrole::oid]"
             ),
             &[
-                // Where LinkUp is offered and what can be done there is on its front page.
+                // LinkUp's public front page lists its regions and activities.
                 "linkup.regions: regions_select_all_authenticated",
                 "linkup.regions: regions_select_all_anon",
                 "linkup.activity_catalogue: activity_catalogue_select_all_authenticated",
@@ -360,7 +360,7 @@ mod tests {
                 "forum.resource_files",
                 "linkup.regions",
                 "linkup.activity_catalogue",
-                // What is in a public space.
+                // The content of public spaces.
                 "spaces.spaces",
                 "spaces.space_rules",
                 "spaces.privilege_thresholds",
@@ -380,7 +380,7 @@ mod tests {
                 "spaces.bounties",
                 "spaces.events",
                 "spaces.event_ticket_types",
-                // Who wrote what is in a public space.
+                // The authors of content in public spaces.
                 "spaces.profiles",
             ],
         );

@@ -1,4 +1,4 @@
--- What a person would look at first in a loaded site.
+-- Prints an overview of a loaded Stack Exchange site.
 \echo
 \echo 'The most encouraged posts, with the counters that the database keeps:'
 SELECT left(coalesce(nullif(p.title, ''), 'answer to: ' || q.title), 60) AS post, c.display_name AS author,

@@ -1,4 +1,4 @@
-//! Who may read what, and what a reader can find out beside the figures.
+//! Tests the read privileges on a benchmark, and that a reader learns only the published figures.
 
 #[pgrx::pg_schema]
 mod tests {

@@ -80,7 +80,7 @@ pub fn text(query: &str) -> String {
         .expect("a text")
 }
 
-/// What a query gives to somebody who is signed in.
+/// Runs a query as a signed-in person and returns its result.
 pub fn text_as_person(person: i32, query: &str) -> String {
     run("CREATE SCHEMA IF NOT EXISTS auth;
          DO $do$ BEGIN IF to_regprocedure('auth.uid()') IS NULL THEN

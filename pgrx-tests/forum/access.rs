@@ -9,7 +9,7 @@ mod tests {
 
     const TOPIC: &str = "acce55";
 
-    /// What a word in braces stands for: the people, and rows of the owner's.
+    /// The placeholders of the access matrix: the people, and the owner's rows.
     const NAMES: [&str; 30] = [
         "owner",
         "stranger",

@@ -29,13 +29,12 @@ pub fn list(sql: &str) -> String {
     ))
 }
 
-/// What came of a statement: how many rows it touched, or the SQLSTATE it failed with. What it did
-/// is undone.
+/// Runs a statement and rolls it back. Returns its row count, or its SQLSTATE if it fails.
 pub fn outcome(sql: &str) -> String {
     attempt(sql, true)
 }
 
-/// The SQLSTATE a statement fails with, `00000` where it does not; then what it did stays.
+/// Runs a statement and keeps its changes. Returns its SQLSTATE, which is `00000` on success.
 pub fn sqlstate(sql: &str) -> String {
     attempt(sql, false)
 }

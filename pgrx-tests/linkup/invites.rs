@@ -58,7 +58,7 @@ mod tests {
             let refused = invite(&linkup, person);
             assert_eq!(invite_state(&refused), "closed", "{failed}");
             assert_eq!(failed_filters(&refused), failed);
-            // What was never sent does not exist for them.
+            // The person cannot see an invite that was never sent.
             broadcast(&linkup);
             let seen = "SELECT count(*)::text FROM linkup.linkup_invites";
             assert_eq!(text_as(person.signed_in(), seen), "0");

@@ -14,7 +14,7 @@ fn run(sql: &str) {
     Spi::run(sql).expect("a statement");
 }
 
-/// What verify_module finds, as `kind relation name: difference`.
+/// Returns the findings of `verify_module`, as `kind relation name: difference`.
 fn found(schema: &str) -> Vec<String> {
     Spi::connect(|client| {
         client
@@ -183,7 +183,7 @@ mod tests {
              LANGUAGE sql AS 'SELECT true'",
         );
         run("REVOKE SELECT ON cohorts FROM authenticated");
-        // What the user added is no difference.
+        // `verify_module` ignores objects and grants that the user added.
         run(
             "ALTER TABLE cohorts ADD COLUMN colour text; CREATE INDEX mine ON cohorts (colour);
              CREATE TABLE mine_too (); GRANT SELECT ON mine_too, cohorts TO anon",

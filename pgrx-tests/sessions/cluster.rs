@@ -298,7 +298,7 @@ impl<'a> Database<'a> {
         Database::with_modules(Cluster::shared(), "none")
     }
 
-    /// What a dump of this one brings back where there was nothing.
+    /// Dumps this database and restores it into a new, empty one.
     pub fn restored(&self) -> Database<'a> {
         let file = self.cluster.directory.join(format!("{}.dump", self.name));
         let file = file.display().to_string();
@@ -423,7 +423,7 @@ pub fn sqlstate<T>(result: Result<T, postgres::Error>) -> String {
     }
 }
 
-/// Where the data for real-input tests lies, or None, said aloud, where it is not there.
+/// Returns the path of a data set for real-input tests. Prints a message and returns None if it is missing.
 pub fn shared_data(name: &str) -> Option<PathBuf> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("../shared/data")

@@ -1,4 +1,4 @@
-//! What the extension is built from: where it comes from, and under which licences. It needs no network.
+//! Checks the sources and licences of the extension's dependencies. Needs no network.
 
 use serde_json::Value;
 use std::process::Command;
@@ -50,7 +50,7 @@ fn packages() -> Vec<Value> {
     metadata["packages"].as_array().expect("packages").clone()
 }
 
-/// Whether an SPDX expression can be met with accepted licences: of OR one, of AND all.
+/// Checks whether the accepted licences satisfy an SPDX expression. OR needs one operand, and AND needs all.
 fn is_accepted(expression: &str) -> bool {
     let text = expression
         .replace('(', " ( ")

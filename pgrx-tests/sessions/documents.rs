@@ -1,12 +1,12 @@
-//! What the pages say is what happens. README.md and every page of docs/ are run: a page's ```sql
-//! blocks, in order, in one session of a database of its own, and a ```text block is what psql
-//! prints for the block right before it. A page that nowhere creates the extension finds it there.
+//! Runs README.md and every page of docs/. A page's `sql` blocks run in order, in one session of a new database.
+//! A `text` block must match psql's output for the block before it.
+//! The test creates the extension first, unless the page does so itself.
 
 use super::cluster::{Cluster, Database};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// What a fence may be; a misspelled one would leave its block unread in silence.
+/// The allowed languages of code blocks. Without this list, the test would silently skip a misspelled one.
 const FENCES: [&str; 9] = [
     "sql", "text", "sh", "json", "mermaid", "ini", "python", "rust", "ts",
 ];
@@ -23,7 +23,7 @@ struct Block {
 fn blocks(page: &str) -> Vec<Block> {
     let mut found: Vec<Block> = Vec::new();
     let mut lines = page.lines().enumerate();
-    // Whether nothing but blank lines came since the last ```sql block.
+    // True if only blank lines have followed the last `sql` block.
     let mut follows = false;
     while let Some((number, line)) = lines.next() {
         let Some(fence) = line.trim_start().strip_prefix("```") else {
@@ -80,13 +80,13 @@ fn difference(directory: &Path, name: &str, says: &str, prints: &str) -> String 
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-/// What is wrong with a page, as text; empty where it is right.
+/// Runs a page and returns its errors and output differences. Returns an empty string if it passes.
 fn run_page(page: &Path) -> String {
     let name = page.display();
     let text = std::fs::read_to_string(page).expect("the page");
     let blocks = blocks(&text);
     let database = Database::bare(Cluster::shared());
-    // One session plays the whole page, as a reader would; marks tell the blocks' outputs apart.
+    // One session runs the whole page, as a reader would. Markers separate the outputs of the blocks.
     let mut script = String::new();
     if !text.contains("CREATE EXTENSION community_core") {
         script += "SET client_min_messages = warning; CREATE EXTENSION community_core; RESET client_min_messages;\n";

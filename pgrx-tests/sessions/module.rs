@@ -63,8 +63,8 @@ fn data_alone_loads_into_an_installed_database_in_replica_mode() {
 fn drop_extension_refuses_and_with_cascade_keeps_every_row() {
     let database = lived_in();
     let mut client = database.connect();
-    // What the benchmarks published is hidden until the next refresh: a withdrawal may have gone
-    // unnoticed while the triggers were away.
+    // The benchmarks hide their figures until the next refresh, because a person may have withdrawn
+    // while the triggers were missing.
     let rows = |client: &mut Client| -> Vec<String> {
         portrait(client)
             .into_iter()

@@ -339,7 +339,7 @@ fn a_superuser_who_applies_policies_runs_nothing_of_their_owners_in_his_own_name
         ),
         1
     );
-    // What is deferred in good faith runs at once, as the owner.
+    // A harmless deferred trigger fires immediately, as the owner.
     owner.batch_execute(&policy(0)).expect("another policy");
     client
         .batch_execute("CALL community_core.apply_retention()")

@@ -303,7 +303,7 @@ fn the_log_is_one_chain_for_each_space_and_one_for_the_site() {
             person(4)
         ))
         .expect("another space, and a ban from the site");
-    // What concerns no space is in a chain without a name.
+    // Entries without a space go to the chain with the empty name.
     let entries = "SELECT string_agg(chain || ' ' || size, ', ' ORDER BY chain)
                    FROM (SELECT coalesce(space_id::text, '') COLLATE \"C\" AS chain, count(*) AS size
                          FROM spaces.audit_logs GROUP BY 1) AS entries";

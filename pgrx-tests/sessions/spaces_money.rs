@@ -294,7 +294,7 @@ fn eight_workers_charge_each_due_period_once() {
         .flat_map(|ids| ids.split_whitespace())
         .map(str::to_owned)
         .collect();
-    // Whoever came while others held them all finds what is left afterwards.
+    // A worker may have found all pledges locked by others. One more call claims any that remain.
     let rest = one(
         &mut world.database.connect(),
         "SELECT string_agg(id::text, ' ') FROM spaces.claim_due_pledges(100)",

@@ -1,4 +1,4 @@
-//! What holds of all amounts, fees and periods. The oracles count in whole units.
+//! Property tests of amounts, fees and periods. The expected values use integer arithmetic.
 
 use super::cluster::{Cluster, Database};
 use postgres::Client;

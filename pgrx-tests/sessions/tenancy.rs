@@ -38,7 +38,7 @@ fn number(client: &mut Client, sql: &str) -> i64 {
     client.query_one(sql, &[]).expect(sql).get(0)
 }
 
-/// What the verifiers find in a database that should be whole.
+/// Returns the findings of all verifiers. An intact database has none.
 fn faults(client: &mut Client) -> Vec<String> {
     ["verify_module()", "verify_counters()", "verify_audit()"]
         .iter()

@@ -3,7 +3,7 @@
 use super::moderation::text_as_staff;
 use super::{As, be, text};
 
-/// What the log says, oldest first: role, entity, action.
+/// Returns the role, entity and action of the space's log entries, oldest first.
 fn log(space: &str) -> String {
     be(As::Owner);
     text(&format!(

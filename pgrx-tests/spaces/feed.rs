@@ -1,4 +1,4 @@
-//! Who reads what is written in a space that is not public.
+//! Tests read access to the content of spaces that are not public.
 
 #[pgrx::pg_schema]
 mod tests {

@@ -153,7 +153,7 @@ mod tests {
                 "INSERT INTO spaces.reports (target_type, target_id, reason) VALUES ('message', '{message}', 'A threat')"
             ),
         );
-        // What the text says is no name, even if its author takes it for one.
+        // The offender copies the reported words into the display name. Erasure must still keep them as evidence.
         run_as(
             As::Person(&offender),
             "UPDATE spaces.profiles SET display_name = 'knows where you live' WHERE id = auth.uid()",

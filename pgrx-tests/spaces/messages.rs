@@ -11,7 +11,7 @@ fn send(from: &str, to: &str, body: &str) -> String {
     )
 }
 
-/// What the person reads, in order.
+/// Returns the messages that the person can read, oldest first.
 fn read(person: &str) -> String {
     text_as(
         As::Person(person),

@@ -20,7 +20,7 @@ fn told(person: &str) -> String {
     )
 }
 
-/// What the person sees in the application.
+/// Returns the types of the person's in-app notifications, oldest first.
 fn in_app(person: &str) -> String {
     text_as(
         As::Person(person),

@@ -35,7 +35,7 @@ mod tests {
         format!("SELECT spaces.accept_answer('{answer}')")
     }
 
-    /// What the question and its answers say: the accepted one, and how many think they are.
+    /// Returns the question's `accepted_answer_id`, followed by the ids of its answers with `is_accepted`.
     fn accepted(question: &str) -> String {
         be(As::Owner);
         text(&format!(

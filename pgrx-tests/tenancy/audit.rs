@@ -6,7 +6,7 @@ mod tests {
     use crate::claims::tenancy::{Organization, attempt, count, done, refused, run, world};
     use pgrx::prelude::*;
 
-    /// Whether the organization's log has exactly one such entry about an activity.
+    /// Checks whether the organization's log has exactly one such entry about an activity.
     fn recorded(organization: &Organization, entry: &str) -> bool {
         count(&format!(
             "SELECT FROM tenancy.audit_logs

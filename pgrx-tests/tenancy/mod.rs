@@ -83,7 +83,7 @@ pub fn count(sql: &str) -> i64 {
         .expect("a count")
 }
 
-/// What came of a statement: how many rows it gave or touched, or the error; an error undoes it.
+/// The result of a statement: its row count, or the error that rolled it back.
 #[derive(Debug, PartialEq)]
 pub struct Outcome {
     pub state: String,

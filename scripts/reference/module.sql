@@ -13,7 +13,7 @@ $$ SELECT regexp_replace(typname, '^_(.*)$', '\1[]') FROM pg_type WHERE oid = ki
 
 CREATE TEMP VIEW shown AS
 SELECT c.oid, c.relname::text COLLATE "C" AS name, c.relkind, obj_description(c.oid, 'pg_class') AS about,
-       -- What the engines keep beside a table, nobody but its owner reads.
+       -- False for the engines' side tables, which only their owner reads.
        has_any_column_privilege('service_role', c.oid, 'SELECT')
        OR has_any_column_privilege('authenticated', c.oid, 'SELECT') AS readable
 FROM pg_class c

@@ -1,4 +1,4 @@
--- What a schema holds, one row per fact, as text that two schemas can be compared by.
+-- Describes a schema as text, one row per fact, so that two schemas can be compared.
 -- $1: the oids of the schema and, if there is one, of its private schema. search_path must be these alone, so that
 -- names in them come out bare.
 WITH app_role AS (

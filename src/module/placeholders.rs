@@ -58,7 +58,7 @@ pub fn fill_types(text: &str, existing: impl Fn(&str, &str) -> Option<String>) -
             .and_then(|((column, default), tail)| Some((column.split_once('.')?, default, tail)));
         match parts {
             Some(((table, column), default, tail)) => {
-                // What follows the default's type, `uuid DEFAULT …`, goes with that type.
+                // Keeps a clause after the default type, as in `uuid DEFAULT …`, unless the column has another type.
                 match existing(table, column) {
                     Some(actual) if !default.starts_with(&actual) => filled.push_str(&actual),
                     _ => filled.push_str(default),

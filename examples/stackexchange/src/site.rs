@@ -1,4 +1,4 @@
-//! What is common to all modules that a dump is loaded into: the people, their ids, and the report.
+//! Code that the loaders of all modules share: the people, their ids, and the report.
 
 use crate::copy::{Copy, Progress};
 use crate::dump::{Row, rows};
@@ -6,7 +6,7 @@ use postgres::Transaction;
 use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 
-/// What was taken over, and what was not and why.
+/// Counts of the loaded rows by kind, and of the skipped rows by reason.
 #[derive(Default)]
 pub struct Report {
     pub loaded: BTreeMap<&'static str, u64>,
@@ -29,7 +29,7 @@ pub enum Kind {
     Post = 1,
     Comment = 2,
     User = 3,
-    /// Whoever wrote something and has left since; the dump keeps no id of them.
+    /// An author whose account was deleted. The dump has no id for such authors.
     Departed = 4,
     /// The public dump carries no voter: the nth up-vote of a post is given to the nth stand-in.
     StandIn = 5,

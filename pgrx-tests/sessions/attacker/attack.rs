@@ -10,10 +10,10 @@ const STATEMENTS: usize = 25;
 
 #[derive(Default)]
 pub struct Outcome {
-    /// What was read or changed and should not have been.
+    /// The forbidden reads and writes that succeeded.
     pub faults: Vec<String>,
     pub statements: usize,
-    /// How many did something; an attack that is all errors proves nothing.
+    /// The number of statements that had an effect. An attack that only raises errors proves nothing.
     pub succeeded: usize,
 }
 
@@ -46,7 +46,7 @@ pub fn attack(
             .batch_execute(&format!("BEGIN; {prepared}"))
             .expect("begin");
         disguise(client, world, world.attacker.role(), "10s");
-        // What the attacker wrote in this transaction, it may read back.
+        // The attacker may read back the values that it wrote in this transaction.
         let mut tried = String::new();
         for _ in 0..STATEMENTS.min(how_many - outcome.statements) {
             let statement = next(world, dice);

@@ -1,6 +1,5 @@
-//! What no function should choke on: each one is called as each role with NULLs, with empty, huge and
-//! malformed values of its arguments' types, with other people's ids, and with random mixes of these;
-//! and each table's triggers and policies get rows of which one value is such.
+//! Calls every function as every role with bad input: NULLs, empty, huge and malformed values, other people's ids,
+//! and random mixes of these. Also tests each table's triggers and policies with rows that contain one bad value.
 
 use super::attack::disguise;
 use super::statement::{self, Dice};

@@ -110,7 +110,7 @@ const HELD_OTHERWISE: [&str; 29] = [
     "spaces.workshop_enrollments workshop_enrollments_insert_own",
 ];
 
-/// Whether a member who may do what `opened` lets through, tries it and is caught.
+/// Weakens the rules with the SQL in `opened`, and checks whether an attack on the relation reports a fault.
 fn is_noticed(client: &mut Client, world: &World, relation: usize, opened: &str) -> bool {
     let dice = &mut Dice(seed());
     let outcome = attack(client, world, opened, 6_000, 1, dice, |world, dice| {
@@ -145,7 +145,7 @@ fn a_policy_that_lets_everything_through_is_found() {
     assert!(tried >= least, "{tried} policies");
 }
 
-/// What would let a member of a space do a little more than it should.
+/// Deliberate holes, each of which gives a member of a space slightly too much access.
 const TOO_WIDE: [(&str, &str); 10] = [
     (
         "spaces.space_members",

@@ -1,10 +1,10 @@
-//! What the attacker knows, which is everything: names, ids and values of the whole database, read by
-//! a superuser beforehand. Only the rules say which of it an answer may contain.
+//! The attacker's knowledge: all names, ids and values of the database, which a superuser reads beforehand.
+//! `rules.txt` decides which of them a query result may contain.
 
 use postgres::Client;
 use std::collections::HashSet;
 
-/// Who attacks: Ann, who is signed in, Amy, who also runs what both belong to, or a guest.
+/// The attacker's identity: Ann (a member), Amy (the owner of the groups that both belong to), or a guest.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Attacker {
     Member,
@@ -20,7 +20,7 @@ impl Attacker {
         }
     }
 
-    /// Who that is in world.person, as SQL: nobody, where it is a guest.
+    /// Returns an SQL expression for the attacker's id, which is NULL for a guest.
     pub fn person(self) -> &'static str {
         match self {
             Attacker::Member => "(SELECT id FROM world.person WHERE n = 1)",
@@ -46,7 +46,7 @@ pub struct Relation {
     pub columns: Vec<Column>,
     /// Whole rows that are there: for each column a literal or NULL.
     pub rows: Vec<Vec<String>>,
-    /// What the readable columns of rows that may not be seen look like, and of no other row.
+    /// The readable columns of each hidden row, as text. Omits texts that also match a visible row.
     pub forbidden: HashSet<String>,
 }
 
@@ -253,7 +253,7 @@ impl World {
         }
     }
 
-    /// Where a relation is among them all.
+    /// Returns the index of the named relation.
     pub fn relation(&self, name: &str) -> usize {
         self.relations
             .iter()
@@ -269,8 +269,8 @@ impl World {
     }
 }
 
-/// What an argument may mean: report_id a row of reports, question what a column question_id refers to,
-/// status what columns of that name have.
+/// Guesses values for an argument from its name. `report_id` gets ids of `reports`, `question` gets the ids that
+/// `question_id` columns refer to, and `status` gets values of `status` columns.
 fn likely(relations: &[Relation], schema: &str, argument: &str) -> Vec<String> {
     let stem = argument.trim_end_matches("_id");
     let (reference, table) = (format!("{stem}_id"), format!("{schema}.{stem}s"));

@@ -11,7 +11,7 @@ CREATE TABLE world.relation (name text PRIMARY KEY, id regclass NOT NULL, troubl
 INSERT INTO world.relation
 SELECT c.oid::regclass::text, c.oid
 FROM pg_class c JOIN community_state.module m ON m.schema::regnamespace = c.relnamespace
--- What the engines keep beside a table, nobody may touch, and only they can fill.
+-- Skips the engines' side tables: app roles cannot access them, and only the engines can fill them.
 WHERE m.module <> 'identity' AND c.relkind IN ('r', 'p') AND NOT c.relispartition AND has_any_column_privilege('service_role', c.oid, 'SELECT');
 
 -- The values that a rule of a table asks for, by rules.txt.
@@ -24,8 +24,8 @@ CREATE FUNCTION world.id(relation regclass, n int) RETURNS uuid LANGUAGE sql STA
 CREATE FUNCTION world.dice(faces int, VARIADIC what text[]) RETURNS int LANGUAGE sql IMMUTABLE AS
 $$ SELECT mod(('x' || left(md5(array_to_string(what, '|')), 7))::bit(28)::int, faces) $$;
 
--- What filling needs to know of a column: the kind of its type, the only values it may have, and what
--- it refers to. The second column that refers to a table is about the other one of the pair.
+-- Describes each column for generating rows: its kind of type, its allowed values, and its foreign key.
+-- If two columns refer to the same table, the second refers to the other person of the pair.
 CREATE TABLE world.attribute (
     relation regclass, attnum int2, name name, kind text, length int, not_null boolean, has_default boolean,
     is_key boolean, choices text[], refers boolean, parent regclass, parent_attribute name, about_partner boolean,
@@ -153,12 +153,12 @@ BEGIN
     WHERE second.id = r.id AND second.fault IS NOT NULL;
 END $$;
 
--- What rules.txt says of a table; NULL: nothing, so that the first column that refers to a person decides.
+-- The conditions from rules.txt. Without a condition, the first column that refers to a person decides access.
 CREATE TABLE world.rule (relation text, word text, condition text, PRIMARY KEY (relation, word));
 CREATE TABLE world.moves (relation text, attribute text, PRIMARY KEY (relation, attribute));
 
--- Each row of each table, and whether `me` (NULL: a guest) may see it and may change it, by the rules and
--- not by the policies. Columns that others move by what they do of their own are left out.
+-- Records every row, and whether rules.txt lets `me` (NULL for a guest) see and change it.
+-- Omits the columns that a `moves` rule names.
 CREATE FUNCTION world.watch(me uuid) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     who   text := coalesce(quote_literal(me), 'NULL::uuid');
@@ -198,8 +198,8 @@ BEGIN
     CREATE TABLE world.before AS SELECT * FROM world.now;
 END $$;
 
--- What came of the statements since: rows of others that are not as they were, and new rows that are
--- not one's own. A rule `makes` says which of those one's own deeds make.
+-- Returns the forbidden writes since world.watch(): other people's rows that were changed, deleted or inserted.
+-- A `makes` rule allows inserts that are side effects of the attacker's own actions.
 CREATE FUNCTION world.faults() RETURNS SETOF text LANGUAGE plpgsql AS $$
 BEGIN
     RETURN QUERY

@@ -1,4 +1,4 @@
-//! What `audit_changes` writes.
+//! Tests the entries that `audit_changes` writes.
 
 use super::super::cluster::{Database, sqlstate};
 use super::{count, faults, run};

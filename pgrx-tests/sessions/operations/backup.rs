@@ -1,5 +1,5 @@
-//! Every way in which PostgreSQL makes a copy of a database gives one that is the same: rows, counters,
-//! chains, published figures, and what a user added. `docs/backup.md` says these commands.
+//! Checks that each backup method preserves rows, counters, chains, published figures and the user's own objects.
+//! `docs/backup.md` documents the commands.
 
 use super::{
     Checkpoint, assert_same, commands_after, faults, live, live_on, lived_in, portrait, rules,
@@ -11,7 +11,7 @@ use postgres::Client;
 const PAGE: &str = include_str!("../../../docs/backup.md");
 const PSQL: &[&str] = &["-qX", "-o", "/dev/null", "-v", "ON_ERROR_STOP=1"];
 
-/// A database with life in it, how it looked, and a checkpoint that somebody kept.
+/// A populated database, with a snapshot of its contents and an audit checkpoint.
 struct Original {
     database: Database<'static>,
     portrait: Vec<String>,
@@ -60,7 +60,7 @@ impl Original {
         file
     }
 
-    /// The copy is whole, the same, and goes on.
+    /// Asserts that the copy equals the original, and that it verifies before and after further writes.
     fn assert_copied_to(&self, copy: &Database) {
         let mut client = copy.connect();
         assert_same(&self.portrait, &portrait(&mut client));
@@ -146,7 +146,7 @@ fn a_schema_dump_and_a_data_dump_restore_the_same() {
     original.assert_copied_to(&copy);
 }
 
-/// What makes the new database know of the module is that it was installed there, and empty.
+/// Installing the empty module first registers it in the new database. The dump then replaces its schema.
 #[test]
 fn one_schema_alone_moves_to_another_database() {
     let original = Original::new();

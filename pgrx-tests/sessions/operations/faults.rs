@@ -11,7 +11,7 @@ use std::os::unix::process::CommandExt;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-/// What a database is busy with: loading, sealing, publishing, forgetting.
+/// The workloads that the faults interrupt: bulk loads, audit sealing, benchmark refreshes and retention.
 const WORKS: &[(&str, &str)] = &[
     (
         "bulk load",
@@ -294,7 +294,7 @@ fn a_full_disk_is_told_as_one_and_leaves_nothing_half_done() {
     for round in 0..400 {
         let (name, statements) = WORKS[round % (WORKS.len() - 1)];
         let code = sqlstate(work(&mut client, statements));
-        // What retention could not do is a warning and a record, if there is room for one.
+        // Retention reports a failure as a warning, and logs it if the disk has room.
         assert!(["00000", "53100"].contains(&&*code), "{name}: {code}");
         full += usize::from(code == "53100");
         if full == 8 {

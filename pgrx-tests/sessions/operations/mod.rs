@@ -1,6 +1,5 @@
-//! What a DBA does to a database that holds every module and data: back it up, restore it, upgrade
-//! it, replicate it, and lose it to a fault. Whatever modules there are take part; `life/` has some
-//! rows for each.
+//! Tests backup, restore, upgrade, replication and crash recovery on a database with every module.
+//! `life/` holds the sample rows for each module.
 
 mod backup;
 mod faults;
@@ -23,7 +22,7 @@ const LIVES: &[(&str, &str)] = &[
     ("tenancy", include_str!("life/tenancy.sql")),
 ];
 
-/// People, what happens in each module, and the engines on tables of a user's own.
+/// Fills the database: people, rows for each module, and user tables that use the engines.
 pub fn live(client: &mut Client) {
     client.batch_execute(PEOPLE).expect("people");
     for module in texts(client, "SELECT module FROM community_core.modules()") {
@@ -39,7 +38,7 @@ pub fn live(client: &mut Client) {
         .expect("retention");
 }
 
-/// A database of its own with every module and life in it; made once and copied.
+/// Returns a new, populated database with every module, copied from a template that is built once.
 pub fn lived_in() -> Database<'static> {
     static TEMPLATE: OnceLock<String> = OnceLock::new();
     let template = TEMPLATE.get_or_init(|| {
@@ -67,7 +66,7 @@ pub fn texts(client: &mut Client, query: &str) -> Vec<String> {
     rows.iter().map(|row| row.get(0)).collect()
 }
 
-/// What every verifier finds; nothing, in a database that is whole.
+/// Returns the findings of all verifiers. An intact database has none.
 pub fn faults(client: &mut Client) -> Vec<String> {
     ["verify_module()", "verify_counters()", "verify_audit()"]
         .iter()
@@ -88,7 +87,7 @@ impl Checkpoint {
         Checkpoint(client.query_one(checkpoint, &[]).expect(checkpoint).get(0))
     }
 
-    /// What is wrong with the chains since.
+    /// Verifies the chains against this checkpoint and returns the faults.
     pub fn faults(&self, client: &mut Client) -> Vec<String> {
         let verify = "SELECT f::text FROM community_core.verify_audit(checkpoint => $1) f";
         let rows = client.query(verify, &[&self.0]).expect(verify);
@@ -123,7 +122,7 @@ pub fn rules(client: &mut Client, schemas: &str) -> Vec<String> {
     texts(client, &query)
 }
 
-/// Says what differs, a line each: two portraits are long.
+/// Asserts that two portraits have the same lines. Prints only the differences, because portraits are long.
 pub fn assert_same(before: &[String], after: &[String]) {
     let lost: Vec<_> = before.iter().filter(|line| !after.contains(line)).collect();
     let new: Vec<_> = after.iter().filter(|line| !before.contains(line)).collect();
@@ -133,7 +132,7 @@ pub fn assert_same(before: &[String], after: &[String]) {
     );
 }
 
-/// A way that somebody writes to every engine, also after whatever was done to the database.
+/// Writes through the engines, to show that they still work.
 pub fn live_on(client: &mut Client) {
     client
         .batch_execute(

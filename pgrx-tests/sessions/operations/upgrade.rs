@@ -103,8 +103,8 @@ fn released() -> Vec<(Database<'static>, String)> {
     restored.collect()
 }
 
-/// What a script makes in an empty database. It is read where the cluster is: the checkout need not
-/// be open to the user that the server runs as.
+/// Runs a script in a new, empty database. Copies it to the cluster's directory first, because the
+/// server's user may lack access to the checkout.
 fn loaded<'a>(cluster: &'a Cluster, script: &str) -> Database<'a> {
     let database = Database::bare(cluster);
     let file = cluster.directory.join(format!("{}.sql", database.name));

@@ -28,7 +28,7 @@ mod tests {
         bounty
     }
 
-    /// What is queued for an account.
+    /// Returns the payout jobs of an account.
     fn payouts(account: &str) -> String {
         be(As::Owner);
         text(&format!(

@@ -205,7 +205,7 @@ mod tests {
             "23514"
         );
         assert_eq!(of(&id, "refunded_amount"), "20.0000");
-        // What the provider refused can be refunded again.
+        // If the provider rejects a refund, its amount becomes refundable again.
         run_as(
             As::Service,
             &format!("SELECT spaces.fail_donation('{rest}', 'account_closed')"),

@@ -50,7 +50,7 @@ mod tests {
         assert_eq!(progress(2), "5 t f");
         let left = "SELECT count(*)::text FROM spaces.payment_methods WHERE key_version <> 2 OR pii_ciphertext <> '\\xc102'";
         assert_eq!(text(left), "0");
-        // What comes in under the old key all the same reopens it.
+        // A new row encrypted with the old key reopens the finished rotation.
         encrypted(1);
         assert_eq!(rotate(2, 10), "1");
         assert_eq!(rotate(2, 10), "0");

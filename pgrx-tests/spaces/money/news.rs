@@ -20,7 +20,7 @@ fn said(webhook: &str) -> String {
     ))
 }
 
-/// What a person is told in the application.
+/// Returns the types of the person's in-app notifications, oldest first.
 fn told(person: &str) -> String {
     text_as(
         As::Person(person),
