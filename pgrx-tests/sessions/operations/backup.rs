@@ -1,5 +1,5 @@
 //! Checks that each backup method preserves rows, counters, chains, published figures and the user's own objects.
-//! `docs/backup.md` documents the commands.
+//! `docs/backup.md` and `docs/operations.md` document the commands.
 
 use super::{
     Checkpoint, assert_same, commands_after, faults, live, live_on, lived_in, portrait, rules,
