@@ -100,6 +100,8 @@ fn run_page(page: &Path) -> String {
     let output = database
         .cluster
         .program("psql")
+        // Pages include files by their path in the repository.
+        .current_dir(env!("CARGO_MANIFEST_DIR"))
         .args(["-qX", "-v", "ON_ERROR_STOP=1", "-P", "footer=off", "-f"])
         .args([&file.display().to_string(), &database.name])
         .output()
