@@ -2,6 +2,7 @@
 
 #[pgrx::pg_schema]
 mod tests {
+    use crate::claims::request::{As, person, run_as, text_as};
     use crate::claims::tenancy::{by, count, done, refused, run, value, world};
     use pgrx::prelude::*;
 
@@ -408,5 +409,48 @@ mod tests {
             ),
             "23514"
         );
+    }
+
+    #[pg_test]
+    fn an_open_invitation_gives_no_more_rights_than_its_sender_still_has() {
+        let (ada, bob) = (person(), person());
+        let founded = text_as(
+            As::Person(&ada),
+            "SELECT id::text FROM tenancy.create_organization('Open', auth.uid()::text) WHERE admin_count = 1",
+        );
+        run_as(
+            As::Owner,
+            &format!(
+                "INSERT INTO tenancy.profiles (id, organization_id, role) VALUES ('{bob}', '{founded}', 'admin')"
+            ),
+        );
+        run_as(As::Person(&ada), "SELECT tenancy.invite_member('a@open')");
+        run_as(
+            As::Person(&bob),
+            "SELECT tenancy.invite_member('b@open'), tenancy.invite_member('c@open', 'admin')",
+        );
+        let open = format!(
+            "SELECT string_agg(email, ' ' ORDER BY email) FROM tenancy.organization_invitations WHERE organization_id = '{founded}'"
+        );
+        for (who, statement, left) in [
+            (
+                As::Person(&ada),
+                format!("SELECT tenancy.set_member_role('{bob}', 'member')"),
+                "a@open b@open",
+            ),
+            (
+                As::Person(&ada),
+                format!("SELECT tenancy.remove_member('{bob}')"),
+                "a@open",
+            ),
+            (
+                As::Owner,
+                format!("DELETE FROM auth.users WHERE id = '{ada}'"),
+                "",
+            ),
+        ] {
+            run_as(who, &statement);
+            assert_eq!(text_as(As::Owner, &open), left, "{statement}");
+        }
     }
 }

@@ -146,8 +146,7 @@ BEGIN
     INSERT INTO @schema@.organizations (name, slug) VALUES (create_organization.name, create_organization.slug)
     RETURNING * INTO founded;
     INSERT INTO @schema@.organization_members (organization_id, user_id, role) VALUES (founded.id, auth.uid(), 'admin');
-    PERFORM @schema@.switch_organization(founded.id);
-    RETURN founded;
+    RETURN @schema@.switch_organization(founded.id);
 END
 $$;
 COMMENT ON FUNCTION create_organization(text, text) IS

@@ -42,13 +42,30 @@ CREATE POLICY organization_invitations_delete_admins ON organization_invitations
 CREATE OR REPLACE FUNCTION forget_invitations() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    DELETE FROM @schema@.organization_invitations i WHERE lower(i.email) = lower(OLD.email);
+    DELETE FROM @schema@.organization_invitations i
+    WHERE lower(i.email) = lower(OLD.email) OR (i.invited_by = OLD.id AND i.accepted_at IS NULL);
+    RETURN OLD;
+END
+$$;
+COMMENT ON FUNCTION forget_invitations() IS
+    'Trigger function of auth.users: deletes the invitations to the account''s address, and the open ones that it sent.';
+CREATE OR REPLACE TRIGGER "@schema:raw@_forget_invitations"
+    BEFORE DELETE ON auth.users FOR EACH ROW EXECUTE FUNCTION forget_invitations();
+
+-- Otherwise a former admin could come back through an invitation to a second address.
+CREATE OR REPLACE FUNCTION withdraw_invitations() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    DELETE FROM @schema@.organization_invitations i
+    WHERE i.organization_id = OLD.organization_id AND i.invited_by = OLD.user_id AND i.accepted_at IS NULL
+      AND (TG_OP = 'DELETE' OR (NEW.role <> 'admin' AND i.role = 'admin'));
     RETURN NULL;
 END
 $$;
-COMMENT ON FUNCTION forget_invitations() IS 'Trigger function of auth.users: with an account go the invitations to its address.';
-CREATE OR REPLACE TRIGGER "@schema:raw@_forget_invitations"
-    AFTER DELETE ON auth.users FOR EACH ROW EXECUTE FUNCTION forget_invitations();
+COMMENT ON FUNCTION withdraw_invitations() IS
+    'Trigger function of organization_members: deletes the open invitations that give more rights than their sender still has.';
+CREATE OR REPLACE TRIGGER organization_members_withdraw_invitations
+    AFTER UPDATE OF role OR DELETE ON organization_members FOR EACH ROW EXECUTE FUNCTION withdraw_invitations();
 
 -- Two admins who demote each other at the same time must not both succeed. So each action of an admin locks the
 -- organization's row first, and then checks again that the caller is an admin. Under REPEATABLE READ it fails with
@@ -142,6 +159,9 @@ DECLARE
     invitation @schema@.organization_invitations;
 BEGIN
     SELECT * INTO person FROM auth.users u WHERE u.id = auth.uid();
+    -- Admins lock the organization before its invitations.
+    PERFORM FROM @schema@.organizations o JOIN @schema@.organization_invitations i ON i.organization_id = o.id
+    WHERE i.id = invitation_id FOR NO KEY UPDATE OF o;
     SELECT * INTO invitation FROM @schema@.organization_invitations i
     WHERE i.id = invitation_id FOR UPDATE;
     -- Another's invitation and none at all look the same. An address counts once it is confirmed,
