@@ -118,4 +118,27 @@ mod tests {
             "Ada L https://example.org/lovelace.png"
         );
     }
+
+    #[pg_test]
+    fn evidence_in_the_forum_keeps_the_offence_without_the_offenders_name() {
+        sign_up();
+        let post = "INSERT INTO forum.community_posts (id, content) VALUES (auth.uid(), E'I know where you live.\\nAda Lovelace, lovelace@example.org');
+                    SELECT forum.change_name('I know where you live')";
+        run_as(As::Person(ADA), post);
+        run_as(
+            As::Person(BOB),
+            &format!(
+                "INSERT INTO forum.reports (id, target_type, target_id, reason) VALUES ('{BOB}', 'post', '{ADA}', 'threat')"
+            ),
+        );
+        run_as(
+            As::Owner,
+            &format!("DELETE FROM auth.users WHERE id = '{ADA}'"),
+        );
+        assert_eq!(traces("forum"), "");
+        let evidence = format!(
+            "SELECT content ->> 'content' FROM forum.report_evidence WHERE report_id = '{BOB}'"
+        );
+        assert_eq!(text(&evidence), "I know where you live.\n…, …");
+    }
 }

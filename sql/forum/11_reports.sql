@@ -75,6 +75,19 @@ CREATE OR REPLACE TRIGGER reports_complete
     BEFORE INSERT ON reports FOR EACH ROW WHEN (NEW.target_type IN ('post', 'reply', 'review'))
     EXECUTE FUNCTION complete_report();
 
+-- Only a short name counts as one. Otherwise an offender could take the offending text for a name.
+CREATE OR REPLACE FUNCTION without_identity(content text, user_id uuid) RETURNS text
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT coalesce(regexp_replace(content,
+        '(?<!\w)(' || string_agg(regexp_replace(known.words, '\W', '\\\&', 'g'), '|') || ')(?!\w)', '…', 'gi'), content)
+    FROM auth.users u LEFT JOIN @schema@.member_names n ON n.user_id = u.id, to_jsonb(u) AS account,
+         unnest(ARRAY[account ->> 'email', account ->> 'phone', n.display_name,
+                      community_core.signup_name(account -> 'raw_user_meta_data')]) AS known (words)
+    WHERE u.id = without_identity.user_id AND char_length(known.words) BETWEEN 2 AND 254 AND known.words ~ '^\S+( \S+){0,3}$';
+$$;
+COMMENT ON FUNCTION without_identity(text, uuid) IS
+    'Returns the text without the person''s names, e-mail address and phone number. NULL for a NULL text. Stable. For keep_evidence.';
+
 CREATE OR REPLACE FUNCTION keep_evidence() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -82,13 +95,14 @@ BEGIN
     SELECT NEW.id, coalesce((SELECT e.author FROM @schema@.reports r JOIN @schema@.report_evidence e ON e.report_id = r.id
                              WHERE r.reported_id = NEW.reported_id LIMIT 1),
                             'person ' || left(gen_random_uuid()::text, 8)), written.content
-    FROM (SELECT jsonb_build_object('title', p.title, 'content', p.content) AS content
+    FROM (SELECT jsonb_build_object('title', @schema@.without_identity(p.title, NEW.reported_id),
+                                    'content', @schema@.without_identity(p.content, NEW.reported_id)) AS content
           FROM @schema@.community_posts p WHERE NEW.target_type = 'post' AND p.id = NEW.target_id
           UNION ALL
-          SELECT jsonb_build_object('content', r.content)
+          SELECT jsonb_build_object('content', @schema@.without_identity(r.content, NEW.reported_id))
           FROM @schema@.community_post_replies r WHERE NEW.target_type = 'reply' AND r.id = NEW.target_id
           UNION ALL
-          SELECT jsonb_build_object('rating', r.rating, 'review', r.review)
+          SELECT jsonb_build_object('rating', r.rating, 'review', @schema@.without_identity(r.review, NEW.reported_id))
           FROM @schema@.resource_ratings r WHERE NEW.target_type = 'review' AND r.id = NEW.target_id) AS written;
     RETURN NULL;
 END;
