@@ -178,4 +178,18 @@ mod tests {
             assert_eq!(text_as(As::Person(&bob), &search), found, "{word}");
         }
     }
+
+    #[pg_test]
+    fn a_second_insert_leaves_an_empty_profile_that_the_application_inserted() {
+        let ada = person();
+        let insert = "INSERT INTO founders.community_profiles DEFAULT VALUES ON CONFLICT (user_id) DO NOTHING";
+        let id = || {
+            run_as(As::Person(&ada), insert);
+            text_as(
+                As::Person(&ada),
+                "SELECT id::text FROM founders.community_profiles WHERE user_id = auth.uid()",
+            )
+        };
+        assert_eq!(id(), id());
+    }
 }

@@ -204,4 +204,26 @@ mod tests {
         let twice = format!("{}; {}", react(&other, &news), react(&other, &news));
         assert_eq!(outcome(As::Person(&other), &twice), "23505");
     }
+
+    #[pg_test]
+    fn a_blocked_person_cannot_rewrite_a_comment_under_the_blockers_post() {
+        let (ada, bob) = (person(), person());
+        run_as(
+            As::Person(&ada),
+            "INSERT INTO founders.social_feed_posts (id, content) VALUES (auth.uid(), 'Hello')",
+        );
+        run_as(
+            As::Person(&bob),
+            &format!(
+                "INSERT INTO founders.social_feed_comments (post_id, content) VALUES ('{ada}', 'Hi')"
+            ),
+        );
+        let edit = "UPDATE founders.social_feed_comments SET content = content || '!'";
+        run_as(As::Person(&bob), edit);
+        run_as(
+            As::Person(&ada),
+            &format!("SELECT founders.block_member('{bob}')"),
+        );
+        assert_eq!(outcome(As::Person(&bob), edit), "42501");
+    }
 }

@@ -42,6 +42,7 @@ CREATE TABLE directory_entries (
     achievements  text[],
     is_listed     boolean NOT NULL DEFAULT false,
     hides_nothing boolean NOT NULL DEFAULT false,
+    is_automatic  boolean NOT NULL DEFAULT false,
     CONSTRAINT directory_entries_pkey PRIMARY KEY (user_id),
     CONSTRAINT directory_entries_user_id_fkey FOREIGN KEY (user_id)
         REFERENCES community_profiles (user_id) ON UPDATE CASCADE ON DELETE CASCADE
@@ -51,11 +52,12 @@ COMMENT ON TABLE directory_entries IS
 COMMENT ON COLUMN directory_entries.avatar_url IS 'Shown with the name.';
 COMMENT ON COLUMN directory_entries.is_listed IS 'The person consents to category directory.';
 COMMENT ON COLUMN directory_entries.hides_nothing IS 'The whole profile may be read.';
+COMMENT ON COLUMN directory_entries.is_automatic IS 'The database created the profile, and no client has changed it.';
 CREATE INDEX directory_entries_stage_industry_idx ON directory_entries (stage, industry, display_name);
 CREATE INDEX directory_entries_industry_idx ON directory_entries (industry, display_name);
 CREATE INDEX directory_entries_display_name_idx ON directory_entries (display_name);
 SELECT community_core.protect_columns('directory_entries', maintained =>
-    '{display_name, avatar_url, stage, industry, bio, achievements, is_listed, hides_nothing}');
+    '{display_name, avatar_url, stage, industry, bio, achievements, is_listed, hides_nothing, is_automatic}');
 
 CREATE POLICY directory_entries_select_listed ON directory_entries
     FOR SELECT TO authenticated
@@ -90,6 +92,7 @@ DECLARE
 BEGIN
     IF NOT EXISTS (SELECT FROM @schema@.community_profiles p WHERE p.user_id = person) THEN
         INSERT INTO @schema@.community_profiles (user_id) VALUES (person) ON CONFLICT (user_id) DO NOTHING;
+        UPDATE @schema@.directory_entries d SET is_automatic = true WHERE d.user_id = person AND FOUND;
     END IF;
     RETURN NULL;
 END;
@@ -98,12 +101,11 @@ COMMENT ON FUNCTION create_profile() IS
     'Trigger: creates the profile of the person in the column TG_ARGV[0] at the first use of the module.';
 
 -- The application inserts profiles of its own, at sign-up or later. That INSERT replaces a profile that create_profile
--- made, as long as it says nothing but what create_profile wrote: another INSERT must not show what the person hides.
+-- made, as long as no client has changed it: another INSERT must not show what the person hides.
 CREATE OR REPLACE FUNCTION complete_profile() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    metadata    jsonb;
-    signup_name text;
+    metadata jsonb;
 BEGIN
     IF NOT @schema@.may_act_as(NEW.user_id) THEN
         RETURN NEW;  -- Row security refuses it.
@@ -113,22 +115,19 @@ BEGIN
     IF NEW.user_id = auth.uid() THEN
         PERFORM pg_advisory_xact_lock(hashtext($name$@schema@.community_profiles$name$), hashtext(NEW.user_id::text));
     END IF;
-    SELECT pg_catalog.to_jsonb(u) -> 'raw_user_meta_data' INTO metadata FROM auth.users u WHERE u.id = NEW.user_id;
-    signup_name := coalesce(substring(community_core.signup_name(metadata) FROM '^.*@visible@.*$'), '');
-    DELETE FROM @schema@.community_profiles p
-    WHERE p.user_id = NEW.user_id AND p.updated_at = p.created_at AND p.bio = '' AND p.achievements = '{}'
-      AND num_nonnulls(p.stage, p.industry) = 0 AND p.display_name IN ('', signup_name)
-      AND (p.avatar_url IS NULL OR p.avatar_url = community_core.signup_picture(metadata))
-      AND EXISTS (SELECT FROM @schema@.directory_entries d WHERE d.user_id = p.user_id AND d.hides_nothing);
+    -- The times notice an UPDATE that commits while this statement waits for the row.
+    DELETE FROM @schema@.community_profiles p USING @schema@.directory_entries d
+    WHERE p.user_id = NEW.user_id AND d.user_id = p.user_id AND d.is_automatic AND p.updated_at = p.created_at;
     IF NEW.display_name = '' THEN
-        NEW.display_name := signup_name;
+        SELECT pg_catalog.to_jsonb(u) -> 'raw_user_meta_data' INTO metadata FROM auth.users u WHERE u.id = NEW.user_id;
+        NEW.display_name := coalesce(substring(community_core.signup_name(metadata) FROM '^.*@visible@.*$'), '');
         NEW.avatar_url := coalesce(NEW.avatar_url, community_core.signup_picture(metadata));
     END IF;
     RETURN NEW;
 END;
 $$;
 COMMENT ON FUNCTION complete_profile() IS
-    'Trigger: a new profile without a name takes name and picture from the sign-up, and replaces an empty profile of the same person.';
+    'Trigger: a new profile without a name takes name and picture from the sign-up, and replaces a profile that the database created.';
 CREATE OR REPLACE TRIGGER community_profiles_complete
     BEFORE INSERT ON community_profiles FOR EACH ROW EXECUTE FUNCTION complete_profile();
 
@@ -151,7 +150,7 @@ BEGIN
             CASE WHEN shows @> '{"show_industry": true}' THEN NEW.industry END,
             CASE WHEN shows @> '{"show_bio": true}' THEN NEW.bio END,
             CASE WHEN shows @> '{"show_achievements": true}' THEN NEW.achievements END)
-    ON CONFLICT (user_id) DO UPDATE SET hides_nothing = excluded.hides_nothing,
+    ON CONFLICT (user_id) DO UPDATE SET hides_nothing = excluded.hides_nothing, is_automatic = false,
         display_name = excluded.display_name, avatar_url = excluded.avatar_url, stage = excluded.stage,
         industry = excluded.industry, bio = excluded.bio, achievements = excluded.achievements;
     RETURN NULL;

@@ -212,6 +212,9 @@ COMMENT ON FUNCTION refuse_blocked_answer() IS
     'Trigger: refuses (42501) comments on and reactions to the posts and comments of a person when either of the two blocked the other.';
 CREATE OR REPLACE TRIGGER social_feed_comments_refuse_blocked
     BEFORE INSERT ON social_feed_comments FOR EACH ROW EXECUTE FUNCTION refuse_blocked_answer();
+CREATE OR REPLACE TRIGGER social_feed_comments_refuse_blocked_edit
+    BEFORE UPDATE ON social_feed_comments
+    FOR EACH ROW WHEN (NEW.content <> OLD.content) EXECUTE FUNCTION refuse_blocked_answer();
 CREATE OR REPLACE TRIGGER social_feed_reactions_refuse_blocked
     BEFORE INSERT ON social_feed_reactions FOR EACH ROW EXECUTE FUNCTION refuse_blocked_answer();
 
