@@ -157,4 +157,16 @@ mod tests {
         assert_eq!(text("SELECT state FROM note"), "published!");
         assert!(refusal(PERSON, "UPDATE note SET state = 'removed'").contains("changed directly"));
     }
+
+    #[pg_test]
+    fn a_time_cut_to_milliseconds_is_no_change_of_a_column_that_a_function_sets() {
+        run(r#"CREATE TABLE pins (pinned_at timestamptz);
+             GRANT SELECT, UPDATE ON pins TO authenticated;
+             INSERT INTO pins VALUES ('2026-01-01 12:00:00.123456Z');
+             SELECT community_core.protect_columns('pins', functions => '{"pinned_at": "pin()"}')"#);
+        let save = |time: &str| refusal(PERSON, &format!("UPDATE pins SET pinned_at = '{time}'"));
+        assert_eq!(save("2026-01-01 12:00:00.123Z"), "");
+        assert_eq!(text("SELECT to_char(pinned_at, 'US') FROM pins"), "123456");
+        assert!(save("2026-01-01 12:00:00.122Z").contains("pinned_at"));
+    }
 }

@@ -143,7 +143,9 @@ impl Protected {
                 // An upsert that names every column sends the default: that is no attempt to change it.
                 let evaluator = Evaluator::new();
                 let default = evaluator.value(&column.default);
-                if !is_same(column.stored, new.value(column.stored), default) {
+                if !is_same(column.stored, new.value(column.stored), default)
+                    && !column.is_cut_to_milliseconds(old, new)
+                {
                     error::raise(errors::has_function(&column.name, &self.name, function));
                 }
                 kept.push(column);
