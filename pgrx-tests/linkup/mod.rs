@@ -5,6 +5,7 @@ mod access;
 mod admin;
 mod billing;
 mod contacts;
+mod erasure;
 mod invites;
 mod leaving;
 mod meetings;
@@ -206,4 +207,35 @@ pub fn failed_filters(invite: &str) -> String {
     text(&format!(
         "SELECT explainability #>> '{{filters,failed}}' FROM linkup.linkup_invite_explanations WHERE invite_id = '{invite}'"
     ))
+}
+
+/// Returns a member with a row in every table that refers to users: the initial rows of the access matrix, and feedback.
+pub fn member_of_every_table() -> Member {
+    let region = region();
+    let (ada, bob) = (member(&region), member(&region));
+    let linkup = meeting(&region, &[&ada, &bob]);
+    let unsure = meeting(&region, &[&bob, &ada]);
+    let matrix = include_str!("access_matrix.txt")
+        .replace("{owner}", &format!("'{}'", ada.id))
+        .replace("{party}", &format!("'{}'", bob.id))
+        .replace("{linkup}", &format!("'{linkup}'"));
+    for statement in matrix.lines().filter_map(|line| line.strip_prefix("#+ ")) {
+        run(statement);
+    }
+    run(&format!(
+        "UPDATE linkup.linkup_outcomes SET feedback = 'Nice' WHERE user_id = '{0}';
+         UPDATE linkup.linkup_outcomes SET attendance_response = 'unsure' WHERE linkup_id = '{unsure}';
+         UPDATE linkup.linkup_participants SET status = 'confirmed' WHERE linkup_id = '{unsure}';
+         UPDATE linkup.linkup_reminders SET user_id = '{0}' WHERE linkup_id = '{linkup}';
+         UPDATE linkup.profiles SET state = 'partial' WHERE user_id = '{0}'",
+        ada.id
+    ));
+    let without = text(&format!(
+        "SELECT string_agg(conrelid::regclass::text, ' ') FROM pg_constraint
+         WHERE CASE WHEN confrelid = 'linkup.users'::regclass
+               THEN table_to_xml(conrelid, true, false, '')::text NOT LIKE '%{}%' END",
+        ada.id
+    ));
+    assert_eq!(without, "");
+    ada
 }

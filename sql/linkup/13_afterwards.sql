@@ -33,6 +33,11 @@ SELECT community_core.protect_columns('linkup_outcomes', maintained => '{updated
 CREATE OR REPLACE FUNCTION admit_outcome() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    -- Removing the feedback needs no admission: erase_user does it after the account and the place are gone.
+    IF TG_OP = 'UPDATE' AND NEW.feedback IS NULL
+       AND pg_catalog.to_jsonb(NEW) - 'feedback' - 'updated_at' = pg_catalog.to_jsonb(OLD) - 'feedback' - 'updated_at' THEN
+        RETURN NEW;
+    END IF;
     -- Row security judges after this trigger, whose answer would tell a stranger who was there.
     PERFORM @schema@.require_self(NEW.user_id);
     IF NOT EXISTS (
@@ -60,7 +65,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION mark_attendance() IS 'Trigger: a participant''s own answer sets attended or no_show; unsure leaves it open.';
-CREATE OR REPLACE TRIGGER linkup_outcomes_mark_attendance AFTER INSERT OR UPDATE ON linkup_outcomes
+CREATE OR REPLACE TRIGGER linkup_outcomes_mark_attendance AFTER INSERT OR UPDATE OF attendance_response ON linkup_outcomes
     FOR EACH ROW WHEN (NEW.attendance_response IN ('attended', 'no_show')) EXECUTE FUNCTION mark_attendance();
 
 CREATE TABLE contact_exchange_choices (
