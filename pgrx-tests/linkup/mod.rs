@@ -16,6 +16,7 @@ mod profiles;
 mod safety;
 mod schema;
 mod story;
+mod upserts;
 mod users;
 
 use super::request::{As, be, outcome, run, run_as, text, text_as};

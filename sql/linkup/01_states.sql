@@ -131,7 +131,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION keep_state() IS
-    'Trigger: a state moves only as state_transitions() says (23514).';
+    'Trigger: a state moves only as state_transitions() says (23514). The initial state is checked AFTER INSERT, which an upsert of an existing row does not fire.';
 
 -- Functions of this schema run as the table's owner.
 CREATE OR REPLACE FUNCTION acts_as_owner(relation oid) RETURNS boolean

@@ -69,6 +69,12 @@ CREATE OR REPLACE TRIGGER users_lower_email BEFORE INSERT OR UPDATE OF email ON 
 CREATE OR REPLACE FUNCTION keep_user_lifecycle() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    IF TG_OP = 'INSERT' THEN
+        -- The row that an upsert proposes must pass the CHECKs before it updates the existing one.
+        NEW.suspended_at := coalesce(NEW.suspended_at, CASE NEW.state WHEN 'suspended' THEN now() END);
+        NEW.deleted_at := coalesce(NEW.deleted_at, CASE NEW.state WHEN 'deleted' THEN now() END);
+        RETURN NEW;
+    END IF;
     IF NEW.state = 'verified' AND OLD.state <> 'verified'
        AND NEW.birthday > pg_catalog.timezone('UTC', now())::date
            - pg_catalog.make_interval(years => community_core.linkup_setting('minimum_age')) THEN
@@ -88,9 +94,11 @@ END;
 $$;
 COMMENT ON FUNCTION keep_user_lifecycle() IS
     'Trigger: only adults become verified (23514); suspended_at and deleted_at follow the state.';
-CREATE OR REPLACE TRIGGER users_keep_lifecycle BEFORE UPDATE OF state ON users
+CREATE OR REPLACE TRIGGER users_keep_lifecycle BEFORE INSERT OR UPDATE OF state ON users
     FOR EACH ROW EXECUTE FUNCTION keep_user_lifecycle();
-CREATE OR REPLACE TRIGGER users_keep_state BEFORE INSERT OR UPDATE OF state ON users
+CREATE OR REPLACE TRIGGER users_keep_initial_state AFTER INSERT ON users
+    FOR EACH ROW EXECUTE FUNCTION keep_state();
+CREATE OR REPLACE TRIGGER users_keep_state BEFORE UPDATE OF state ON users
     FOR EACH ROW EXECUTE FUNCTION keep_state();
 CREATE OR REPLACE TRIGGER users_record_creation AFTER INSERT ON users
     FOR EACH ROW EXECUTE FUNCTION record_move();

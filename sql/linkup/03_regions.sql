@@ -65,7 +65,7 @@ END;
 $$;
 COMMENT ON FUNCTION keep_region_membership() IS
     'Trigger: only an open region takes active members (23514).';
-CREATE OR REPLACE TRIGGER region_memberships_keep_open BEFORE INSERT OR UPDATE ON region_memberships
+CREATE OR REPLACE TRIGGER region_memberships_keep_open AFTER INSERT OR UPDATE ON region_memberships
     FOR EACH ROW EXECUTE FUNCTION keep_region_membership();
 
 CREATE OR REPLACE FUNCTION follow_region_membership() RETURNS trigger

@@ -88,7 +88,9 @@ COMMENT ON FUNCTION check_document() IS
 CREATE OR REPLACE TRIGGER profiles_check_documents
     BEFORE INSERT OR UPDATE OF fingerprint, activity_patterns, boundaries ON profiles
     FOR EACH ROW EXECUTE FUNCTION check_document('fingerprint', 'activity_patterns', 'boundaries');
-CREATE OR REPLACE TRIGGER profiles_keep_state BEFORE INSERT OR UPDATE OF state ON profiles
+CREATE OR REPLACE TRIGGER profiles_keep_initial_state AFTER INSERT ON profiles
+    FOR EACH ROW EXECUTE FUNCTION keep_state();
+CREATE OR REPLACE TRIGGER profiles_keep_state BEFORE UPDATE OF state ON profiles
     FOR EACH ROW EXECUTE FUNCTION keep_state();
 CREATE OR REPLACE TRIGGER profiles_record_creation AFTER INSERT ON profiles
     FOR EACH ROW EXECUTE FUNCTION record_move();

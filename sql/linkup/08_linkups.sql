@@ -197,7 +197,9 @@ CREATE OR REPLACE TRIGGER linkups_check_brief BEFORE INSERT OR UPDATE OF brief O
 CREATE OR REPLACE TRIGGER linkups_by_function BEFORE UPDATE OF state ON linkups
     FOR EACH ROW WHEN (OLD.state <> NEW.state)
     EXECUTE FUNCTION keep_to_functions('the state', 'broadcast, lock_linkup, cancel, complete or expire_due');
-CREATE OR REPLACE TRIGGER linkups_keep_state BEFORE INSERT OR UPDATE OF state ON linkups
+CREATE OR REPLACE TRIGGER linkups_keep_initial_state AFTER INSERT ON linkups
+    FOR EACH ROW EXECUTE FUNCTION keep_state();
+CREATE OR REPLACE TRIGGER linkups_keep_state BEFORE UPDATE OF state ON linkups
     FOR EACH ROW EXECUTE FUNCTION keep_state();
 CREATE OR REPLACE TRIGGER linkups_record_creation AFTER INSERT ON linkups
     FOR EACH ROW EXECUTE FUNCTION record_move();
@@ -207,7 +209,9 @@ CREATE OR REPLACE TRIGGER linkups_record_move AFTER UPDATE OF state ON linkups
 CREATE OR REPLACE TRIGGER linkup_invites_by_function BEFORE UPDATE OF state ON linkup_invites
     FOR EACH ROW WHEN (OLD.state <> NEW.state)
     EXECUTE FUNCTION keep_to_functions('the state', 'accept_invite or decline_invite');
-CREATE OR REPLACE TRIGGER linkup_invites_keep_state BEFORE INSERT OR UPDATE OF state ON linkup_invites
+CREATE OR REPLACE TRIGGER linkup_invites_keep_initial_state AFTER INSERT ON linkup_invites
+    FOR EACH ROW EXECUTE FUNCTION keep_state();
+CREATE OR REPLACE TRIGGER linkup_invites_keep_state BEFORE UPDATE OF state ON linkup_invites
     FOR EACH ROW EXECUTE FUNCTION keep_state();
 CREATE OR REPLACE TRIGGER linkup_invites_record_creation AFTER INSERT ON linkup_invites
     FOR EACH ROW EXECUTE FUNCTION record_move();

@@ -64,31 +64,38 @@ COMMENT ON FUNCTION require_initiator(uuid, uuid) IS
 
 CREATE OR REPLACE FUNCTION admit_linkup() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    existing @schema@.linkups;
 BEGIN
-    PERFORM @schema@.require_initiator(NEW.initiator_user_id, NEW.region_id);
+    -- A row whose key is taken is never inserted. The row lock keeps the key taken.
+    SELECT l.* INTO existing FROM @schema@.linkups l
+    WHERE l.id = NEW.id OR l.linkup_create_key = NEW.linkup_create_key FOR KEY SHARE;
+    IF FOUND THEN
+        -- protect_columns has reset locked_at, and the row that an upsert proposes must pass the CHECKs.
+        NEW.locked_at := coalesce(NEW.locked_at, existing.locked_at);
+    ELSE
+        PERFORM @schema@.require_initiator(NEW.initiator_user_id, NEW.region_id);
+    END IF;
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION admit_linkup() IS 'Trigger: refuses a LinkUp of a user who may not initiate one (42501).';
+COMMENT ON FUNCTION admit_linkup() IS 'Trigger: refuses a new LinkUp of a user who may not initiate one (42501).';
 CREATE OR REPLACE TRIGGER linkups_admit BEFORE INSERT ON linkups
     FOR EACH ROW EXECUTE FUNCTION admit_linkup();
 
-CREATE OR REPLACE FUNCTION admit_invite() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+CREATE OR REPLACE FUNCTION admitted_invite(linkup linkups, invite linkup_invites) RETURNS linkup_invites
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    linkup  @schema@.linkups;
     filters jsonb;
 BEGIN
     -- Updates the row instead of only locking it. So a transaction with an older snapshot that locks the LinkUp fails
     -- with 40001.
-    UPDATE @schema@.linkups l SET lock_version = l.lock_version WHERE l.id = NEW.linkup_id RETURNING l.* INTO linkup;
-    IF NOT FOUND THEN
-        RETURN NEW; -- the foreign key says so
-    ELSIF NOT @schema@.takes_answers(linkup) AND linkup.state <> 'draft' THEN
+    UPDATE @schema@.linkups l SET lock_version = l.lock_version WHERE l.id = linkup.id;
+    IF NOT @schema@.takes_answers(linkup) AND linkup.state <> 'draft' THEN
         RAISE EXCEPTION 'LinkUp % is %', linkup.id, linkup.state
             USING ERRCODE = 'check_violation', HINT = 'Invite people before it takes place.';
-    ELSIF NEW.invited_user_id = linkup.initiator_user_id THEN
-        RAISE EXCEPTION 'user % initiated LinkUp %', NEW.invited_user_id, linkup.id
+    ELSIF invite.invited_user_id = linkup.initiator_user_id THEN
+        RAISE EXCEPTION 'user % initiated LinkUp %', invite.invited_user_id, linkup.id
             USING ERRCODE = 'check_violation', HINT = 'The initiator is in without an invite.';
     END IF;
     IF linkup.state = 'locked' THEN
@@ -99,24 +106,45 @@ BEGIN
                 USING ERRCODE = 'check_violation', HINT = 'Invite a replacement when a participant leaves and the waitlist is empty.';
         END IF;
     END IF;
-    filters := @schema@.invite_filters(NEW.invited_user_id, linkup.region_id, @schema@.present_user_ids(linkup.id));
-    NEW.explainability := NEW.explainability || pg_catalog.jsonb_build_object('filters', filters);
-    NEW.sent_at := NULL;
+    filters := @schema@.invite_filters(invite.invited_user_id, linkup.region_id, @schema@.present_user_ids(linkup.id));
+    invite.explainability := invite.explainability || pg_catalog.jsonb_build_object('filters', filters);
+    invite.sent_at := NULL;
     IF filters -> 'failed' <> '[]' THEN
-        NEW.state := 'closed';
-        NEW.closed_at := now();
+        invite.state := 'closed';
+        invite.closed_at := now();
     ELSIF linkup.state = 'broadcasting' THEN
-        NEW.sent_at := now();
-        NEW.expires_at := coalesce(NEW.expires_at, linkup.acceptance_window_ends_at);
+        invite.sent_at := now();
+        invite.expires_at := coalesce(invite.expires_at, linkup.acceptance_window_ends_at);
     ELSIF linkup.state = 'locked' THEN
-        NEW.sent_at := now();
-        NEW.expires_at := coalesce(NEW.expires_at, @schema@.offer_ends_at(linkup));
+        invite.sent_at := now();
+        invite.expires_at := coalesce(invite.expires_at, @schema@.offer_ends_at(linkup));
     END IF;
-    RETURN NEW;
+    RETURN invite;
 END;
 $$;
-COMMENT ON FUNCTION admit_invite() IS
-    'Trigger: closes an invite that fails a filter, with the filter''s name in explainability, and never sends it. Errors: 23514 the initiator, no free place after the lock, or the LinkUp takes no invites any more.';
+COMMENT ON FUNCTION admitted_invite(linkups, linkup_invites) IS
+    'Returns an invite as it is to be stored. One that fails a filter is closed and unsent, with the filter''s name in explainability. Volatile. For callers that hold the row lock of the LinkUp. Errors: 23514 the initiator, no free place after the lock, or the LinkUp takes no invites any more.';
+
+CREATE OR REPLACE FUNCTION admit_invite() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    linkup @schema@.linkups;
+BEGIN
+    SELECT l.* INTO linkup FROM @schema@.linkups l WHERE l.id = NEW.linkup_id FOR NO KEY UPDATE;
+    IF NOT FOUND THEN
+        RETURN NEW; -- the foreign key says so
+    END IF;
+    -- A row whose key is taken is never inserted: see admit_linkup.
+    PERFORM FROM @schema@.linkup_invites i
+    WHERE i.id = NEW.id OR i.idempotency_key = NEW.idempotency_key
+       OR (i.linkup_id = NEW.linkup_id AND i.invited_user_id = NEW.invited_user_id) FOR KEY SHARE;
+    IF FOUND THEN
+        RETURN NEW;
+    END IF;
+    RETURN @schema@.admitted_invite(linkup, NEW);
+END;
+$$;
+COMMENT ON FUNCTION admit_invite() IS 'Trigger: passes a new invite through admitted_invite (23514).';
 CREATE OR REPLACE TRIGGER linkup_invites_admit BEFORE INSERT ON linkup_invites
     FOR EACH ROW EXECUTE FUNCTION admit_invite();
 

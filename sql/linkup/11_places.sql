@@ -121,6 +121,14 @@ BEGIN
         RETURN NEW;
     END IF;
     SELECT l.* INTO linkup FROM @schema@.linkups l WHERE l.id = NEW.linkup_id FOR NO KEY UPDATE;
+    IF TG_OP = 'INSERT' THEN
+        -- A row whose key is taken is never inserted: see admit_linkup.
+        PERFORM FROM @schema@.linkup_participants p
+        WHERE p.id = NEW.id OR (p.linkup_id = NEW.linkup_id AND p.user_id = NEW.user_id) FOR KEY SHARE;
+        IF FOUND THEN
+            RETURN NEW;
+        END IF;
+    END IF;
     IF linkup.locked_at IS NULL THEN
         RAISE EXCEPTION 'LinkUp % is not locked', NEW.linkup_id
             USING ERRCODE = 'check_violation', HINT = 'Call lock_linkup: it adds the people who accepted.';
@@ -140,6 +148,8 @@ COMMENT ON FUNCTION admit_participant() IS
     'Trigger: the service adds a participant only to a locked LinkUp with a free place, and only one who passes the filters (23514).';
 CREATE OR REPLACE TRIGGER linkup_participants_admit BEFORE INSERT ON linkup_participants
     FOR EACH ROW EXECUTE FUNCTION admit_participant();
+CREATE OR REPLACE TRIGGER linkup_participants_readmit BEFORE UPDATE OF status ON linkup_participants
+    FOR EACH ROW WHEN (OLD.status = 'canceled' AND NEW.status = 'confirmed') EXECUTE FUNCTION admit_participant();
 
 CREATE OR REPLACE FUNCTION is_removed(user_id uuid) RETURNS boolean
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

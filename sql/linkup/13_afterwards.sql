@@ -176,7 +176,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION require_two_yeses() IS 'Trigger: a contact exchange needs a yes from both (23514).';
-CREATE OR REPLACE TRIGGER contact_exchanges_require_two_yeses BEFORE INSERT ON contact_exchanges
+CREATE OR REPLACE TRIGGER contact_exchanges_require_two_yeses AFTER INSERT ON contact_exchanges
     FOR EACH ROW EXECUTE FUNCTION require_two_yeses();
 
 CREATE OR REPLACE FUNCTION withhold_blocked_exchange() RETURNS trigger
