@@ -172,4 +172,41 @@ mod tests {
             assert_eq!(outcome(initiator.signed_in(), &invite), "22023", "{invite}");
         }
     }
+
+    #[pg_test]
+    fn a_person_who_never_answered_can_be_the_replacement() {
+        let region = region();
+        let [ada, bob, cleo, blocker] = [(); 4].map(|()| member(&region));
+        let linkup = draft(&ada, &region, (2, 2), "NULL");
+        let [to_bob, to_cleo, to_blocker] =
+            [&bob, &cleo, &blocker].map(|person| invite(&linkup, person));
+        broadcast(&linkup);
+        accept(&to_bob);
+        run(&format!(
+            "SELECT linkup.lock_linkup('{linkup}', 0);
+             INSERT INTO linkup.user_blocks (blocker_user_id, blocked_user_id) VALUES ('{}', '{}')",
+            blocker.id, ada.id
+        ));
+        let ask = |person: &Member, key: &str| {
+            format!(
+                "SELECT state::text FROM linkup.invite_user('{linkup}', '{0}', '{0}{key}')",
+                person.id
+            )
+        };
+        assert_eq!(outcome(ada.signed_in(), &ask(&cleo, "a")), "23514", "full");
+        run_as(bob.signed_in(), &format!("SELECT linkup.leave('{linkup}')"));
+        assert_eq!(outcome(ada.signed_in(), &ask(&bob, "a")), "23505");
+        for key in ["a", "b"] {
+            for person in [&cleo, &blocker] {
+                assert_eq!(text_as(ada.signed_in(), &ask(person, key)), "pending");
+            }
+        }
+        assert_eq!(invite_state(&to_blocker), "closed");
+        assert_eq!(accept(&to_cleo), "accepted");
+        assert_eq!(
+            text_as(As::Service, &ask(&cleo, "b")),
+            "accepted",
+            "a retry"
+        );
+    }
 }

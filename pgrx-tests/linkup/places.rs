@@ -382,4 +382,21 @@ mod tests {
         );
         assert_eq!(text_as(bob.signed_in(), contacts), "");
     }
+
+    #[pg_test]
+    fn a_participant_whom_the_service_added_can_leave() {
+        let full = full();
+        full.lock();
+        leave(&full.people[1], &full.linkup);
+        let newcomer = member(&full.region);
+        run_as(
+            As::Service,
+            &format!(
+                "INSERT INTO linkup.linkup_participants (linkup_id, user_id, role) VALUES ('{}', '{}', 'participant')",
+                full.linkup, newcomer.id
+            ),
+        );
+        assert_eq!(leave(&newcomer, &full.linkup), "declined");
+        assert_eq!(full.reminders(0), "participant_left participant_left");
+    }
 }

@@ -66,6 +66,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
     ('linkup_invites', 'pending',  'declined'),
     ('linkup_invites', 'pending',  'expired'),
     ('linkup_invites', 'pending',  'closed'),
+    ('linkup_invites', 'closed',   'pending'),    -- unanswered, and sent again after the lock
+    ('linkup_invites', 'expired',  'pending'),
     ('linkup_invites', 'accepted', 'declined'),   -- a changed mind before the lock
     ('linkup_invites', 'accepted', 'closed')
 $$;

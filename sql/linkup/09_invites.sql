@@ -148,6 +148,39 @@ COMMENT ON FUNCTION admit_invite() IS 'Trigger: passes a new invite through admi
 CREATE OR REPLACE TRIGGER linkup_invites_admit BEFORE INSERT ON linkup_invites
     FOR EACH ROW EXECUTE FUNCTION admit_invite();
 
+CREATE OR REPLACE FUNCTION renew_invite(
+    linkup_id uuid, user_id uuid, idempotency_key text, offered_options jsonb, explainability jsonb, expires_at timestamptz)
+RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    linkup @schema@.linkups;
+    invite @schema@.linkup_invites;
+BEGIN
+    SELECT l.* INTO linkup FROM @schema@.linkups l WHERE l.id = renew_invite.linkup_id FOR NO KEY UPDATE;
+    -- Pending and closed invites are treated alike, since a difference would reveal a block.
+    SELECT i.* INTO invite FROM @schema@.linkup_invites i
+    WHERE linkup.state = 'locked' AND i.linkup_id = linkup.id AND i.invited_user_id = renew_invite.user_id
+      AND i.state IN ('pending', 'closed', 'expired') AND i.responded_at IS NULL
+      AND i.idempotency_key <> renew_invite.idempotency_key FOR UPDATE;
+    IF NOT FOUND THEN
+        RETURN;
+    END IF;
+    invite.state := 'pending';
+    invite.closed_at := NULL;
+    invite.expires_at := renew_invite.expires_at;
+    invite.explainability := renew_invite.explainability;
+    invite := @schema@.admitted_invite(linkup, invite);
+    UPDATE @schema@.linkup_invites i
+    SET state = CASE WHEN i.state = 'expired' AND invite.state = 'closed' THEN i.state ELSE invite.state END,
+        idempotency_key = renew_invite.idempotency_key, offered_options = renew_invite.offered_options,
+        sent_at = invite.sent_at, expires_at = invite.expires_at, closed_at = invite.closed_at,
+        explainability = invite.explainability
+    WHERE i.id = invite.id;
+END;
+$$;
+COMMENT ON FUNCTION renew_invite(uuid, uuid, text, jsonb, jsonb, timestamptz) IS
+    'Sends a user''s unanswered invite to a locked LinkUp again, under a new key and by the rules for a new invite. Does nothing without such an invite. Volatile. For invite_user.';
+
 CREATE OR REPLACE FUNCTION invite_user(
     linkup_id uuid, user_id uuid, idempotency_key text,
     offered_options jsonb DEFAULT NULL, explainability jsonb DEFAULT '{}', expires_at timestamptz DEFAULT NULL)
@@ -172,6 +205,9 @@ BEGIN
     END IF;
     SELECT i.* INTO invite FROM @schema@.linkup_invites i WHERE i.idempotency_key = invite_user.idempotency_key;
     IF NOT FOUND THEN
+        -- A renewed invite takes the key, and the INSERT then does nothing.
+        PERFORM @schema@.renew_invite(invite_user.linkup_id, invite_user.user_id, invite_user.idempotency_key,
+                                      invite_user.offered_options, invite_user.explainability, invite_user.expires_at);
         INSERT INTO @schema@.linkup_invites AS i
             (linkup_id, invited_user_id, idempotency_key, offered_options, explainability, expires_at)
         VALUES (invite_user.linkup_id, invite_user.user_id, invite_user.idempotency_key,
@@ -194,5 +230,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) IS
-    'Invites a user once per idempotency key and once per LinkUp, as its initiator or as the service; sent at once where the LinkUp is broadcasting or locked, else by broadcast. After the lock it takes a free place and an empty waitlist. Returns the row, on a retry the same one. The service reads state closed and explainability.filters.failed where a filter failed; the initiator always reads pending. Volatile. Errors: 22023 no user or key; 42501 not yours; 23505 invited already, or the key is another invite''s; 23514 no free place, the initiator, or over; 40001 under REPEATABLE READ or SERIALIZABLE where the LinkUp has changed. Example: SELECT state FROM invite_user(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''wave1:2'')';
+    'Invites a user once per idempotency key and once per LinkUp, as its initiator or as the service; sent at once where the LinkUp is broadcasting or locked, else by broadcast. After the lock it takes a free place and an empty waitlist, and a new key sends an unanswered invite again. Returns the row, on a retry the same one. The service reads state closed and explainability.filters.failed where a filter failed; the initiator always reads pending. Volatile. Errors: 22023 no user or key; 42501 not yours; 23505 invited already, or the key is another invite''s; 23514 no free place, the initiator, or over; 40001 under REPEATABLE READ or SERIALIZABLE where the LinkUp has changed. Example: SELECT state FROM invite_user(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''wave1:2'')';
 GRANT EXECUTE ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) TO authenticated, service_role;

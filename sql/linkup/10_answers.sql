@@ -111,6 +111,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     me     CONSTANT uuid := @schema@.current_user_id();
     invite uuid;
+    linkup @schema@.linkups;
 BEGIN
     SELECT i.id INTO invite FROM @schema@.linkup_invites i
     WHERE i.linkup_id = leave.linkup_id AND i.invited_user_id = me AND i.sent_at IS NOT NULL
@@ -120,6 +121,16 @@ BEGIN
     ELSIF EXISTS (SELECT FROM @schema@.linkups l WHERE l.id = leave.linkup_id AND l.initiator_user_id = me) THEN
         RAISE EXCEPTION 'you initiated LinkUp %', linkup_id
             USING ERRCODE = 'check_violation', HINT = 'Call cancel(linkup_id, reason).';
+    ELSIF EXISTS (SELECT FROM @schema@.linkup_participants p
+                  WHERE p.linkup_id = leave.linkup_id AND p.user_id = me AND p.status <> 'canceled') THEN
+        -- A participant whom the service added has no invite to decline.
+        SELECT l.* INTO linkup FROM @schema@.linkups l WHERE l.id = leave.linkup_id FOR NO KEY UPDATE;
+        IF NOT @schema@.takes_answers(linkup) THEN
+            RETURN 'accepted';
+        END IF;
+        UPDATE @schema@.linkup_participants p SET status = 'canceled', left_at = now()
+        WHERE p.linkup_id = linkup.id AND p.user_id = me AND p.status = 'confirmed';
+        RETURN 'declined';
     END IF;
     RAISE EXCEPTION 'you do not take part in LinkUp %', linkup_id
         USING ERRCODE = 'insufficient_privilege', HINT = 'Pass the id of a LinkUp that you have accepted.';
