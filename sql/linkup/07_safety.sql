@@ -84,6 +84,26 @@ SELECT community_core.protect_columns('safety_reports', maintained => '{updated_
 CREATE OR REPLACE TRIGGER safety_reports_own BEFORE INSERT ON safety_reports
     FOR EACH ROW EXECUTE FUNCTION require_own_row('reporter_user_id');
 
+CREATE OR REPLACE FUNCTION redacted(document jsonb, names text[], phones text[]) RETURNS jsonb
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
+    -- Reads tokens instead of recursing, and cuts long names, so that no input can make an erasure fail.
+    SELECT string_agg(CASE WHEN v.value ~* p.pattern
+                           THEN to_jsonb(regexp_replace(v.value, p.pattern, '[deleted]', 'gi'))::text
+                           ELSE t.token[1] END, '' ORDER BY t.place)::jsonb
+    FROM (SELECT string_agg(a.pattern, '|') FROM (
+              SELECT '(?<!\w)' || regexp_replace(left(btrim(name), 254), '[!-/:-@[-`{-~]', '\\\&', 'g') || '(?!\w)'
+              FROM unnest(names) name WHERE btrim(name) <> ''
+              UNION ALL
+              -- A country code has one to three digits, and people often leave it out.
+              SELECT '[+(]?' || array_to_string(string_to_array(substr(phone, start), NULL), '[ ()./-]*')
+              FROM unnest(phones) phone, generate_series(2, 5) start WHERE substr(phone, start) ~ '^[0-9]{7,15}$'
+          ) a (pattern)) p (pattern),
+         regexp_matches(document::text, '"(?:[^"\\]|\\.)*":?|[0-9.-]+|[^"0-9.-]+', 'g') WITH ORDINALITY t (token, place),
+         LATERAL (SELECT CASE WHEN right(t.token[1], 1) ~ '["0-9]' THEN t.token[1]::jsonb #>> '{}' END) v (value)
+$$;
+COMMENT ON FUNCTION redacted(jsonb, text[], text[]) IS
+    'Replaces names, as whole words, and phone numbers by [deleted] in the values of a document. phones: in E.164 form. Stable. For erase_user.';
+
 CREATE TABLE user_blocks (
     id              uuid        NOT NULL DEFAULT gen_random_uuid(),
     blocker_user_id uuid        NOT NULL DEFAULT current_user_id(),

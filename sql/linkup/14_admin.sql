@@ -83,7 +83,9 @@ BEGIN
     INTO changes
     FROM pg_catalog.jsonb_object_keys(before || after) key
     -- The hash of a phone number may belong to a person who is no user, and could then never be erased.
-    WHERE key NOT IN ('updated_at', 'reporter_phone_hash') AND before -> key IS DISTINCT FROM after -> key;
+    WHERE key NOT IN ('updated_at', 'reporter_phone_hash') AND before -> key IS DISTINCT FROM after -> key
+      -- The text of a report may name its reporter, whose erasure does not reach this entry.
+      AND (TG_TABLE_NAME, key) <> ('safety_reports', 'details');
     IF changes IS NOT NULL THEN
         PERFORM @schema@.log_admin_action(pg_catalog.lower(TG_OP), TG_TABLE_NAME, (row_now ->> 'id')::uuid,
             row_now ->> 'reason', pg_catalog.jsonb_build_object(
@@ -93,7 +95,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION log_admin_change() IS
-    'Trigger with argument always or by_admin: writes what changed, with old and new values, to admin_audit_log; of reporter_phone_hash nothing.';
+    'Trigger with argument always or by_admin: writes what changed, with old and new values, to admin_audit_log; of reporter_phone_hash and the details of a report nothing.';
 CREATE OR REPLACE TRIGGER admin_users_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON admin_users
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('always');
 CREATE OR REPLACE TRIGGER regions_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON regions

@@ -61,6 +61,26 @@ SELECT community_core.create_retention_policy('user_strikes', 'created_at', '12 
     condition => 'user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL)')
 WHERE NOT community_core.has_retention_policy('user_strikes', 'delete_created_at');
 
+-- The phone hash that erase_user keeps for safety leaves 12 months after its user.
+CREATE INDEX users_deleted_at_idx ON users (deleted_at) WHERE deleted_at IS NOT NULL;
+SELECT community_core.create_retention_policy('users', 'deleted_at', '12 months', 'anonymize',
+    '{"phone_hash": "encode(sha256(convert_to(''deleted:'' || id::text, ''UTF8'')), ''hex'')"}')
+WHERE NOT community_core.has_retention_policy('users', 'anonymize_deleted_at');
+
+CREATE OR REPLACE FUNCTION forget_phone_hash() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    UPDATE @schema@.safety_reports r SET reporter_phone_hash = NULL
+    WHERE r.reporter_phone_hash IS NOT NULL AND (r.reporter_user_id = OLD.id OR r.reporter_phone_hash = OLD.phone_hash);
+    UPDATE @schema@.safety_incidents i SET reporter_phone_hash = NULL
+    WHERE i.reporter_phone_hash IS NOT NULL AND (i.reporter_user_id = OLD.id OR i.reporter_phone_hash = OLD.phone_hash);
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION forget_phone_hash() IS 'Trigger: removes a deleted user''s phone hash from reports and incidents when it leaves users.';
+CREATE OR REPLACE TRIGGER users_forget_phone_hash AFTER UPDATE OF phone_hash ON users
+    FOR EACH ROW WHEN (NEW.deleted_at IS NOT NULL AND NEW.phone_hash <> OLD.phone_hash) EXECUTE FUNCTION forget_phone_hash();
+
 CREATE OR REPLACE FUNCTION without_person(payload jsonb) RETURNS jsonb
 LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
     SELECT pg_catalog.jsonb_build_object('created', payload -> 'created', 'data', pg_catalog.jsonb_build_object('object',
@@ -98,6 +118,7 @@ DECLARE
     open_linkup uuid;
     known_hash  text;
     words       text[];
+    phones      text[];
     written     text;
 BEGIN
     -- The LinkUps first, as everywhere: what is being locked or answered waits, and then sees that
@@ -141,12 +162,26 @@ BEGIN
     WHERE i.invited_user_id = person.id;
     DELETE FROM @schema@.linkup_reminders r WHERE r.user_id = person.id;
 
+    -- The person's messages show former numbers. One that another user has now is that user's.
+    SELECT pg_catalog.array_agg(k.phone) INTO phones
+    FROM (SELECT CASE m.direction WHEN 'in' THEN m.from_e164 ELSE m.to_e164 END
+          FROM @schema@.sms_messages m WHERE m.user_id = person.id
+          UNION SELECT j.to_e164 FROM @schema@.sms_outbound_jobs j WHERE j.user_id = person.id
+          UNION SELECT person.phone_e164) AS k (phone)
+    WHERE NOT EXISTS (SELECT FROM @schema@.users u WHERE u.phone_e164 = k.phone AND u.id <> person.id);
+    -- Reports stay as evidence, without their reporter's name, addresses and numbers.
+    UPDATE @schema@.safety_reports r
+    SET details = @schema@.redacted(r.details, ARRAY[person.first_name, person.last_name, person.email::text] || ARRAY(
+        SELECT pg_catalog.to_jsonb(a) ->> 'email' FROM auth.users a
+        JOIN @schema@.auth_user_map m ON m.auth_user_id = a.id WHERE m.user_id = person.id), phones)
+    WHERE r.reporter_user_id = person.id OR r.reporter_phone_hash = person.phone_hash;
     -- Words that lead from an event to the person.
     SELECT pg_catalog.array_agg(pg_catalog.lower(k.word)) INTO words
     FROM (SELECT c.stripe_customer_id FROM @schema@.stripe_customers c WHERE c.user_id = person.id
           UNION ALL SELECT pg_catalog.to_jsonb(a) ->> 'email' FROM auth.users a
                     JOIN @schema@.auth_user_map m ON m.auth_user_id = a.id WHERE m.user_id = person.id
-          UNION ALL VALUES (person.id::text), (pg_catalog.ltrim(person.phone_e164, '+'))) AS k (word)
+          UNION ALL SELECT pg_catalog.ltrim(p.phone, '+') FROM pg_catalog.unnest(phones) p (phone) WHERE p.phone ~ '[0-9]{7}'
+          UNION ALL SELECT person.id::text) AS k (word)
     WHERE k.word <> '';
     -- People write this address themselves, so it counts as a whole value alone, and in events of nobody else.
     IF person.email LIKE '%_@_%' THEN
@@ -183,15 +218,16 @@ BEGIN
           AND c.user_id <> person.id));
     UPDATE @schema@.sms_messages m
     SET body_ciphertext = NULL, body_iv = NULL, body_tag = NULL,
-        from_e164 = CASE m.from_e164 WHEN person.phone_e164 THEN gone ELSE m.from_e164 END,
-        to_e164 = CASE m.to_e164 WHEN person.phone_e164 THEN gone ELSE m.to_e164 END
-    WHERE m.user_id = person.id OR person.phone_e164 IN (m.from_e164, m.to_e164);
+        from_e164 = CASE WHEN m.from_e164 = ANY (phones) OR (m.user_id = person.id AND m.direction = 'in') THEN gone ELSE m.from_e164 END,
+        to_e164 = CASE WHEN m.to_e164 = ANY (phones) OR (m.user_id = person.id AND m.direction = 'out') THEN gone ELSE m.to_e164 END
+    WHERE m.user_id = person.id OR person.phone_e164 IN (m.from_e164, m.to_e164)
+       OR (m.user_id IS NULL AND CASE m.direction WHEN 'in' THEN m.from_e164 ELSE m.to_e164 END = ANY (phones));
     UPDATE @schema@.sms_outbound_jobs j
     SET body_ciphertext = NULL, body_iv = NULL, body_tag = NULL, to_e164 = gone,
         status = CASE j.status WHEN 'pending' THEN 'failed' ELSE j.status END,
         -- An error of the gateway names the number.
         last_error = CASE j.status WHEN 'pending' THEN 'the user left' END
-    WHERE j.user_id = person.id OR j.to_e164 = person.phone_e164;
+    WHERE j.user_id = person.id OR j.to_e164 = person.phone_e164 OR (j.user_id IS NULL AND j.to_e164 = ANY (phones));
     UPDATE @schema@.entitlements e SET eligible_to_participate = false, eligible_to_initiate = false
     WHERE e.user_id = person.id;
     UPDATE @schema@.region_memberships m SET released_at = GREATEST(now(), m.joined_at)
@@ -203,11 +239,6 @@ BEGIN
        OR EXISTS (SELECT FROM @schema@.safety_holds h WHERE h.user_id = person.id AND h.state <> 'none')
        OR EXISTS (SELECT FROM @schema@.safety_incidents i WHERE i.user_id = person.id AND i.status <> 'resolved') THEN
         known_hash := person.phone_hash;
-    ELSE
-        UPDATE @schema@.safety_reports r SET reporter_phone_hash = NULL
-        WHERE r.reporter_phone_hash IS NOT NULL AND (r.reporter_user_id = person.id OR r.reporter_phone_hash = person.phone_hash);
-        UPDATE @schema@.safety_incidents i SET reporter_phone_hash = NULL
-        WHERE i.reporter_phone_hash IS NOT NULL AND (i.reporter_user_id = person.id OR i.reporter_phone_hash = person.phone_hash);
     END IF;
     UPDATE @schema@.users u
     SET state = 'deleted', first_name = 'Deleted', last_name = 'User', birthday = '1900-01-01', email = NULL,
