@@ -209,4 +209,22 @@ mod tests {
             "a retry"
         );
     }
+
+    #[pg_test]
+    fn the_count_of_a_broadcast_does_not_reveal_a_block() {
+        let region = region();
+        let (ada, bob) = (member(&region), member(&region));
+        run(&format!(
+            "INSERT INTO linkup.user_blocks (blocker_user_id, blocked_user_id) VALUES ('{}', '{}')",
+            bob.id, ada.id
+        ));
+        for (who, sent) in [(ada.signed_in(), "1"), (As::Service, "0")] {
+            let linkup = draft(&ada, &region, (2, 4), "NULL");
+            invite(&linkup, &bob);
+            assert_eq!(
+                text_as(who, &format!("SELECT linkup.broadcast('{linkup}')::text")),
+                sent
+            );
+        }
+    }
 }

@@ -86,11 +86,15 @@ BEGIN
     UPDATE @schema@.linkup_invites i SET sent_at = now(), expires_at = coalesce(i.expires_at, ends)
     WHERE i.linkup_id = linkup.id AND i.state = 'pending' AND i.sent_at IS NULL;
     GET DIAGNOSTICS sent = ROW_COUNT;
+    IF NOT @schema@.is_service() THEN
+        -- The number of sent invites would reveal a block.
+        RETURN (SELECT pg_catalog.count(*) FROM @schema@.linkup_invites i WHERE i.linkup_id = linkup.id);
+    END IF;
     RETURN sent;
 END;
 $$;
 COMMENT ON FUNCTION broadcast(uuid, timestamptz) IS
-    'Sends a draft''s invites to those who still pass the filters and opens its acceptance window; of a LinkUp that is broadcasting it changes nothing. Returns how many invites were sent. Volatile. Errors: 22023 no window; 42501; 23503; 23514 it is neither draft nor broadcasting. Example: SELECT broadcast(id, now() + ''6 hours'') FROM linkups WHERE state = ''draft'' LIMIT 1';
+    'Sends a draft''s invites to those who still pass the filters and opens its acceptance window; of a LinkUp that is broadcasting it changes nothing. Returns the number of sent invites to the service, and the number of all invites to the initiator. Volatile. Errors: 22023 no window; 42501; 23503; 23514 it is neither draft nor broadcasting. Example: SELECT broadcast(id, now() + ''6 hours'') FROM linkups WHERE state = ''draft'' LIMIT 1';
 
 CREATE OR REPLACE FUNCTION lock_linkup(linkup_id uuid, expected_lock_version int) RETURNS linkups
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
