@@ -399,4 +399,41 @@ mod tests {
         assert_eq!(leave(&newcomer, &full.linkup), "declined");
         assert_eq!(full.reminders(0), "participant_left participant_left");
     }
+
+    #[pg_test]
+    fn a_suspension_frees_an_accepted_place_and_an_offered_one() {
+        let full = full();
+        let suspend = |n: usize| {
+            run_as(
+                As::Service,
+                &format!(
+                    "UPDATE linkup.users SET state = 'suspended' WHERE id = '{}'",
+                    full.people[n].id
+                ),
+            )
+        };
+        suspend(1);
+        assert_eq!(full.states(), "closed accepted accepted pending pending");
+        full.lock();
+        leave(&full.people[2], &full.linkup);
+        suspend(4);
+        assert_eq!(full.reminders(5), "place_offered");
+    }
+
+    #[pg_test]
+    fn canceling_a_locked_linkup_tells_the_group_once() {
+        let full = full();
+        full.lock();
+        for _ in 0..2 {
+            run_as(
+                full.people[0].signed_in(),
+                &format!("SELECT linkup.cancel('{}')", full.linkup),
+            );
+        }
+        let told = format!(
+            "linkup.linkup_reminders WHERE linkup_id = '{}' AND reminder_type = 'canceled' AND status = 'pending'",
+            full.linkup
+        );
+        assert_eq!(count(&told), "1");
+    }
 }

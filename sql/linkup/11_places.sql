@@ -164,7 +164,8 @@ CREATE OR REPLACE FUNCTION remove_from_linkups(user_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
-    own uuid;
+    own  uuid;
+    held record;
 BEGIN
     FOR own IN
         SELECT l.id FROM @schema@.linkups l
@@ -177,10 +178,23 @@ BEGIN
     FROM @schema@.linkups l
     WHERE l.id = p.linkup_id AND p.user_id = remove_from_linkups.user_id AND p.role = 'participant'
       AND p.status = 'confirmed' AND l.state = 'locked' AND @schema@.takes_answers(l);
+    -- An invite holds a place when it is accepted before the lock, or offered after it. SKIP LOCKED: see fill_places.
+    FOR held IN
+        SELECT i.id, i.linkup_id, l.region_id FROM @schema@.linkups l JOIN @schema@.linkup_invites i ON i.linkup_id = l.id
+        WHERE i.invited_user_id = remove_from_linkups.user_id
+          AND (i.state = 'accepted' AND l.state = 'broadcasting' OR i.state = 'pending' AND i.offered_at IS NOT NULL)
+        ORDER BY l.id FOR NO KEY UPDATE OF l, i SKIP LOCKED
+    LOOP
+        UPDATE @schema@.linkup_invites i
+        SET state = 'closed', closed_at = now(), explainability = pg_catalog.jsonb_build_object(
+            'filters', @schema@.invite_filters(i.invited_user_id, held.region_id, @schema@.present_user_ids(held.linkup_id)))
+        WHERE i.id = held.id;
+        PERFORM @schema@.fill_places(held.linkup_id);
+    END LOOP;
 END;
 $$;
 COMMENT ON FUNCTION remove_from_linkups(uuid) IS
-    'Takes a user out of the locked LinkUps that have not taken place, and cancels those that the user initiated. Volatile. For safety.';
+    'Takes a user out of the LinkUps that have not taken place, and cancels the locked ones that the user initiated. Volatile. For safety.';
 
 CREATE OR REPLACE FUNCTION follow_safety() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -178,17 +178,21 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
     linkup @schema@.linkups := @schema@.linkup_for_move(linkup_id);
+    was_draft CONSTANT boolean := linkup.state = 'draft';
 BEGIN
     IF linkup.state <> 'canceled' THEN
         UPDATE @schema@.linkups l SET state = 'canceled', canceled_reason = cancel.reason
         WHERE l.id = linkup.id RETURNING l.* INTO linkup;
         PERFORM @schema@.close_linkup(linkup.id, 'closed');
+        IF NOT was_draft THEN
+            PERFORM @schema@.remind(linkup.id, NULL, 'canceled', linkup.id);
+        END IF;
     END IF;
     RETURN linkup;
 END;
 $$;
 COMMENT ON FUNCTION cancel(uuid, text) IS
-    'Cancels a LinkUp before it has taken place, as its initiator or as the service; canceling twice changes nothing. Returns the row. Volatile. Errors: 42501; 23503; 23514 it is over. Example: SELECT canceled_reason FROM cancel(''0199a7c2-0000-7000-8000-000000000001'', ''rain'')';
+    'Cancels a LinkUp before it has taken place, as its initiator or as the service; canceling twice changes nothing. Adds the reminder canceled for the group, except for a draft. Returns the row. Volatile. Errors: 42501; 23503; 23514 it is over. Example: SELECT canceled_reason FROM cancel(''0199a7c2-0000-7000-8000-000000000001'', ''rain'')';
 
 CREATE OR REPLACE FUNCTION cancel_without_initiator(linkup_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -246,7 +250,9 @@ BEGIN
     PERFORM @schema@.remove_from_linkups(r.user_id)
     FROM (SELECT u.id FROM @schema@.users u WHERE u.state = 'suspended'
           UNION SELECT h.user_id FROM @schema@.safety_holds h WHERE h.state = 'hard_hold') r (user_id)
-    WHERE EXISTS (SELECT FROM @schema@.linkup_participants p WHERE p.user_id = r.user_id AND p.status = 'confirmed')
+    WHERE EXISTS (SELECT FROM @schema@.linkup_participants p WHERE p.user_id = r.user_id AND p.status = 'confirmed'
+                  UNION ALL
+                  SELECT FROM @schema@.linkup_invites i WHERE i.invited_user_id = r.user_id AND i.state IN ('pending', 'accepted'))
       AND @schema@.is_removed(r.user_id);
     PERFORM @schema@.fill_places(w.linkup_id)
     FROM (SELECT DISTINCT i.linkup_id FROM @schema@.linkup_invites i
