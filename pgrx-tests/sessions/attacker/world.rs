@@ -129,7 +129,7 @@ pub fn make(client: &mut Client, rules: &str) {
                 "INSERT INTO world.moves VALUES ($1, $2)",
                 vec![object, rest],
             ),
-            "sees" | "guests" | "changes" | "makes" | "person" | "shared" | "again" => (
+            "sees" | "guests" | "changes" | "makes" | "erases" | "person" | "shared" | "again" => (
                 "INSERT INTO world.rule VALUES ($1, $2, $3)",
                 vec![object, word, rest],
             ),

@@ -179,20 +179,23 @@ BEGIN
     )
     SELECT array_agg(format(
         'SELECT %L::text AS relation, (to_jsonb(t) - %L::text[])::text AS whole, t::text AS shown,
-                coalesce((%s), false) AS seen, coalesce((%s), false) AS own, coalesce((%s), false) AS made FROM %s t',
+                coalesce((%s), false) AS seen, coalesce((%s), false) AS own, coalesce((%s), false) AS made,
+                coalesce((%s), false) AS erased FROM %s t',
         w.name,
         array(SELECT attribute FROM world.moves m WHERE m.relation = w.name),
         replace(CASE WHEN me IS NOT NULL THEN coalesce(s.condition, o.condition, 'false')
                      ELSE coalesce(CASE g.condition WHEN '' THEN s.condition ELSE g.condition END, 'false') END, '{me}', who),
         replace(CASE WHEN me IS NOT NULL THEN coalesce(c.condition, o.condition, 'false') ELSE 'false' END, '{me}', who),
         replace(coalesce(k.condition, 'false'), '{me}', who),
+        replace(coalesce(e.condition, 'false'), '{me}', who),
         w.id) ORDER BY w.name)
     INTO parts
     FROM world.relation w LEFT JOIN own o ON o.relation = w.id
     LEFT JOIN world.rule s ON s.relation = w.name AND s.word = 'sees'
     LEFT JOIN world.rule g ON g.relation = w.name AND g.word = 'guests'
     LEFT JOIN world.rule c ON c.relation = w.name AND c.word = 'changes'
-    LEFT JOIN world.rule k ON k.relation = w.name AND k.word = 'makes';
+    LEFT JOIN world.rule k ON k.relation = w.name AND k.word = 'makes'
+    LEFT JOIN world.rule e ON e.relation = w.name AND e.word = 'erases';
     EXECUTE 'CREATE OR REPLACE VIEW world.now AS ' || array_to_string(parts, ' UNION ALL ');
     DROP TABLE IF EXISTS world.before;
     CREATE TABLE world.before AS SELECT * FROM world.now;
@@ -203,11 +206,13 @@ END $$;
 CREATE FUNCTION world.faults() RETURNS SETOF text LANGUAGE plpgsql AS $$
 BEGIN
     RETURN QUERY
-    WITH now AS MATERIALIZED (SELECT n.relation, n.whole, n.own, n.made FROM world.now n)
+    WITH now AS MATERIALIZED (SELECT n.relation, n.whole, n.own, n.made, n.erased FROM world.now n),
+    gone AS (SELECT FROM now WHERE now.relation = 'linkup.users' AND now.own AND now.whole::jsonb ->> 'state' = 'deleted')
     SELECT format('changed or deleted in %s: %s', b.relation, b.whole) FROM world.before b
-    WHERE NOT b.own AND NOT EXISTS (SELECT FROM now WHERE now.relation = b.relation AND now.whole = b.whole)
+    WHERE NOT b.own AND NOT (b.erased AND EXISTS (SELECT FROM gone))
+      AND NOT EXISTS (SELECT FROM now WHERE now.relation = b.relation AND now.whole = b.whole)
     UNION ALL
     SELECT format('made in %s: %s', now.relation, now.whole) FROM now
-    WHERE NOT now.own AND NOT now.made
+    WHERE NOT now.own AND NOT now.made AND NOT (now.erased AND EXISTS (SELECT FROM gone))
       AND NOT EXISTS (SELECT FROM world.before b WHERE b.relation = now.relation AND b.whole = now.whole);
 END $$;
