@@ -66,6 +66,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
     ('linkup_invites', 'pending',  'declined'),
     ('linkup_invites', 'pending',  'expired'),
     ('linkup_invites', 'pending',  'closed'),
+    ('linkup_invites', 'closed',   'pending'),    -- unanswered, and sent again after the lock
+    ('linkup_invites', 'expired',  'pending'),
     ('linkup_invites', 'accepted', 'declined'),   -- a changed mind before the lock
     ('linkup_invites', 'accepted', 'closed')
 $$;
@@ -131,7 +133,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION keep_state() IS
-    'Trigger: a state moves only as state_transitions() says (23514).';
+    'Trigger: a state moves only as state_transitions() says (23514). The initial state is checked AFTER INSERT, which an upsert of an existing row does not fire.';
 
 -- Functions of this schema run as the table's owner.
 CREATE OR REPLACE FUNCTION acts_as_owner(relation oid) RETURNS boolean

@@ -64,31 +64,38 @@ COMMENT ON FUNCTION require_initiator(uuid, uuid) IS
 
 CREATE OR REPLACE FUNCTION admit_linkup() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    existing @schema@.linkups;
 BEGIN
-    PERFORM @schema@.require_initiator(NEW.initiator_user_id, NEW.region_id);
+    -- A row whose key is taken is never inserted. The row lock keeps the key taken.
+    SELECT l.* INTO existing FROM @schema@.linkups l
+    WHERE l.id = NEW.id OR l.linkup_create_key = NEW.linkup_create_key FOR KEY SHARE;
+    IF FOUND THEN
+        -- protect_columns has reset locked_at, and the row that an upsert proposes must pass the CHECKs.
+        NEW.locked_at := coalesce(NEW.locked_at, existing.locked_at);
+    ELSE
+        PERFORM @schema@.require_initiator(NEW.initiator_user_id, NEW.region_id);
+    END IF;
     RETURN NEW;
 END;
 $$;
-COMMENT ON FUNCTION admit_linkup() IS 'Trigger: refuses a LinkUp of a user who may not initiate one (42501).';
+COMMENT ON FUNCTION admit_linkup() IS 'Trigger: refuses a new LinkUp of a user who may not initiate one (42501).';
 CREATE OR REPLACE TRIGGER linkups_admit BEFORE INSERT ON linkups
     FOR EACH ROW EXECUTE FUNCTION admit_linkup();
 
-CREATE OR REPLACE FUNCTION admit_invite() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+CREATE OR REPLACE FUNCTION admitted_invite(linkup linkups, invite linkup_invites) RETURNS linkup_invites
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    linkup  @schema@.linkups;
     filters jsonb;
 BEGIN
     -- Updates the row instead of only locking it. So a transaction with an older snapshot that locks the LinkUp fails
     -- with 40001.
-    UPDATE @schema@.linkups l SET lock_version = l.lock_version WHERE l.id = NEW.linkup_id RETURNING l.* INTO linkup;
-    IF NOT FOUND THEN
-        RETURN NEW; -- the foreign key says so
-    ELSIF NOT @schema@.takes_answers(linkup) AND linkup.state <> 'draft' THEN
+    UPDATE @schema@.linkups l SET lock_version = l.lock_version WHERE l.id = linkup.id;
+    IF NOT @schema@.takes_answers(linkup) AND linkup.state <> 'draft' THEN
         RAISE EXCEPTION 'LinkUp % is %', linkup.id, linkup.state
             USING ERRCODE = 'check_violation', HINT = 'Invite people before it takes place.';
-    ELSIF NEW.invited_user_id = linkup.initiator_user_id THEN
-        RAISE EXCEPTION 'user % initiated LinkUp %', NEW.invited_user_id, linkup.id
+    ELSIF invite.invited_user_id = linkup.initiator_user_id THEN
+        RAISE EXCEPTION 'user % initiated LinkUp %', invite.invited_user_id, linkup.id
             USING ERRCODE = 'check_violation', HINT = 'The initiator is in without an invite.';
     END IF;
     IF linkup.state = 'locked' THEN
@@ -99,26 +106,80 @@ BEGIN
                 USING ERRCODE = 'check_violation', HINT = 'Invite a replacement when a participant leaves and the waitlist is empty.';
         END IF;
     END IF;
-    filters := @schema@.invite_filters(NEW.invited_user_id, linkup.region_id, @schema@.present_user_ids(linkup.id));
-    NEW.explainability := NEW.explainability || pg_catalog.jsonb_build_object('filters', filters);
-    NEW.sent_at := NULL;
+    filters := @schema@.invite_filters(invite.invited_user_id, linkup.region_id, @schema@.present_user_ids(linkup.id));
+    invite.explainability := invite.explainability || pg_catalog.jsonb_build_object('filters', filters);
+    invite.sent_at := NULL;
     IF filters -> 'failed' <> '[]' THEN
-        NEW.state := 'closed';
-        NEW.closed_at := now();
+        invite.state := 'closed';
+        invite.closed_at := now();
     ELSIF linkup.state = 'broadcasting' THEN
-        NEW.sent_at := now();
-        NEW.expires_at := coalesce(NEW.expires_at, linkup.acceptance_window_ends_at);
+        invite.sent_at := now();
+        invite.expires_at := coalesce(invite.expires_at, linkup.acceptance_window_ends_at);
     ELSIF linkup.state = 'locked' THEN
-        NEW.sent_at := now();
-        NEW.expires_at := coalesce(NEW.expires_at, @schema@.offer_ends_at(linkup));
+        invite.sent_at := now();
+        invite.expires_at := coalesce(invite.expires_at, @schema@.offer_ends_at(linkup));
     END IF;
-    RETURN NEW;
+    RETURN invite;
 END;
 $$;
-COMMENT ON FUNCTION admit_invite() IS
-    'Trigger: closes an invite that fails a filter, with the filter''s name in explainability, and never sends it. Errors: 23514 the initiator, no free place after the lock, or the LinkUp takes no invites any more.';
+COMMENT ON FUNCTION admitted_invite(linkups, linkup_invites) IS
+    'Returns an invite as it is to be stored. One that fails a filter is closed and unsent, with the filter''s name in explainability. Volatile. For callers that hold the row lock of the LinkUp. Errors: 23514 the initiator, no free place after the lock, or the LinkUp takes no invites any more.';
+
+CREATE OR REPLACE FUNCTION admit_invite() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    linkup @schema@.linkups;
+BEGIN
+    SELECT l.* INTO linkup FROM @schema@.linkups l WHERE l.id = NEW.linkup_id FOR NO KEY UPDATE;
+    IF NOT FOUND THEN
+        RETURN NEW; -- the foreign key says so
+    END IF;
+    -- A row whose key is taken is never inserted: see admit_linkup.
+    PERFORM FROM @schema@.linkup_invites i
+    WHERE i.id = NEW.id OR i.idempotency_key = NEW.idempotency_key
+       OR (i.linkup_id = NEW.linkup_id AND i.invited_user_id = NEW.invited_user_id) FOR KEY SHARE;
+    IF FOUND THEN
+        RETURN NEW;
+    END IF;
+    RETURN @schema@.admitted_invite(linkup, NEW);
+END;
+$$;
+COMMENT ON FUNCTION admit_invite() IS 'Trigger: passes a new invite through admitted_invite (23514).';
 CREATE OR REPLACE TRIGGER linkup_invites_admit BEFORE INSERT ON linkup_invites
     FOR EACH ROW EXECUTE FUNCTION admit_invite();
+
+CREATE OR REPLACE FUNCTION renew_invite(
+    linkup_id uuid, user_id uuid, idempotency_key text, offered_options jsonb, explainability jsonb, expires_at timestamptz)
+RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    linkup @schema@.linkups;
+    invite @schema@.linkup_invites;
+BEGIN
+    SELECT l.* INTO linkup FROM @schema@.linkups l WHERE l.id = renew_invite.linkup_id FOR NO KEY UPDATE;
+    -- Pending and closed invites are treated alike, since a difference would reveal a block.
+    SELECT i.* INTO invite FROM @schema@.linkup_invites i
+    WHERE linkup.state = 'locked' AND i.linkup_id = linkup.id AND i.invited_user_id = renew_invite.user_id
+      AND i.state IN ('pending', 'closed', 'expired') AND i.responded_at IS NULL
+      AND i.idempotency_key <> renew_invite.idempotency_key FOR UPDATE;
+    IF NOT FOUND THEN
+        RETURN;
+    END IF;
+    invite.state := 'pending';
+    invite.closed_at := NULL;
+    invite.expires_at := renew_invite.expires_at;
+    invite.explainability := renew_invite.explainability;
+    invite := @schema@.admitted_invite(linkup, invite);
+    UPDATE @schema@.linkup_invites i
+    SET state = CASE WHEN i.state = 'expired' AND invite.state = 'closed' THEN i.state ELSE invite.state END,
+        idempotency_key = renew_invite.idempotency_key, offered_options = renew_invite.offered_options,
+        sent_at = invite.sent_at, expires_at = invite.expires_at, closed_at = invite.closed_at,
+        explainability = invite.explainability
+    WHERE i.id = invite.id;
+END;
+$$;
+COMMENT ON FUNCTION renew_invite(uuid, uuid, text, jsonb, jsonb, timestamptz) IS
+    'Sends a user''s unanswered invite to a locked LinkUp again, under a new key and by the rules for a new invite. Does nothing without such an invite. Volatile. For invite_user.';
 
 CREATE OR REPLACE FUNCTION invite_user(
     linkup_id uuid, user_id uuid, idempotency_key text,
@@ -144,6 +205,9 @@ BEGIN
     END IF;
     SELECT i.* INTO invite FROM @schema@.linkup_invites i WHERE i.idempotency_key = invite_user.idempotency_key;
     IF NOT FOUND THEN
+        -- A renewed invite takes the key, and the INSERT then does nothing.
+        PERFORM @schema@.renew_invite(invite_user.linkup_id, invite_user.user_id, invite_user.idempotency_key,
+                                      invite_user.offered_options, invite_user.explainability, invite_user.expires_at);
         INSERT INTO @schema@.linkup_invites AS i
             (linkup_id, invited_user_id, idempotency_key, offered_options, explainability, expires_at)
         VALUES (invite_user.linkup_id, invite_user.user_id, invite_user.idempotency_key,
@@ -166,5 +230,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) IS
-    'Invites a user once per idempotency key and once per LinkUp, as its initiator or as the service; sent at once where the LinkUp is broadcasting or locked, else by broadcast. After the lock it takes a free place and an empty waitlist. Returns the row, on a retry the same one. The service reads state closed and explainability.filters.failed where a filter failed; the initiator always reads pending. Volatile. Errors: 22023 no user or key; 42501 not yours; 23505 invited already, or the key is another invite''s; 23514 no free place, the initiator, or over; 40001 under REPEATABLE READ or SERIALIZABLE where the LinkUp has changed. Example: SELECT state FROM invite_user(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''wave1:2'')';
+    'Invites a user once per idempotency key and once per LinkUp, as its initiator or as the service; sent at once where the LinkUp is broadcasting or locked, else by broadcast. After the lock it takes a free place and an empty waitlist, and a new key sends an unanswered invite again. Returns the row, on a retry the same one. The service reads state closed and explainability.filters.failed where a filter failed; the initiator always reads pending. Volatile. Errors: 22023 no user or key; 42501 not yours; 23505 invited already, or the key is another invite''s; 23514 no free place, the initiator, or over; 40001 under REPEATABLE READ or SERIALIZABLE where the LinkUp has changed. Example: SELECT state FROM invite_user(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''wave1:2'')';
 GRANT EXECUTE ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) TO authenticated, service_role;

@@ -121,6 +121,14 @@ BEGIN
         RETURN NEW;
     END IF;
     SELECT l.* INTO linkup FROM @schema@.linkups l WHERE l.id = NEW.linkup_id FOR NO KEY UPDATE;
+    IF TG_OP = 'INSERT' THEN
+        -- A row whose key is taken is never inserted: see admit_linkup.
+        PERFORM FROM @schema@.linkup_participants p
+        WHERE p.id = NEW.id OR (p.linkup_id = NEW.linkup_id AND p.user_id = NEW.user_id) FOR KEY SHARE;
+        IF FOUND THEN
+            RETURN NEW;
+        END IF;
+    END IF;
     IF linkup.locked_at IS NULL THEN
         RAISE EXCEPTION 'LinkUp % is not locked', NEW.linkup_id
             USING ERRCODE = 'check_violation', HINT = 'Call lock_linkup: it adds the people who accepted.';
@@ -140,6 +148,8 @@ COMMENT ON FUNCTION admit_participant() IS
     'Trigger: the service adds a participant only to a locked LinkUp with a free place, and only one who passes the filters (23514).';
 CREATE OR REPLACE TRIGGER linkup_participants_admit BEFORE INSERT ON linkup_participants
     FOR EACH ROW EXECUTE FUNCTION admit_participant();
+CREATE OR REPLACE TRIGGER linkup_participants_readmit BEFORE UPDATE OF status ON linkup_participants
+    FOR EACH ROW WHEN (OLD.status = 'canceled' AND NEW.status = 'confirmed') EXECUTE FUNCTION admit_participant();
 
 CREATE OR REPLACE FUNCTION is_removed(user_id uuid) RETURNS boolean
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -154,7 +164,8 @@ CREATE OR REPLACE FUNCTION remove_from_linkups(user_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
-    own uuid;
+    own  uuid;
+    held record;
 BEGIN
     FOR own IN
         SELECT l.id FROM @schema@.linkups l
@@ -167,10 +178,23 @@ BEGIN
     FROM @schema@.linkups l
     WHERE l.id = p.linkup_id AND p.user_id = remove_from_linkups.user_id AND p.role = 'participant'
       AND p.status = 'confirmed' AND l.state = 'locked' AND @schema@.takes_answers(l);
+    -- An invite holds a place when it is accepted before the lock, or offered after it. SKIP LOCKED: see fill_places.
+    FOR held IN
+        SELECT i.id, i.linkup_id, l.region_id FROM @schema@.linkups l JOIN @schema@.linkup_invites i ON i.linkup_id = l.id
+        WHERE i.invited_user_id = remove_from_linkups.user_id
+          AND (i.state = 'accepted' AND l.state = 'broadcasting' OR i.state = 'pending' AND i.offered_at IS NOT NULL)
+        ORDER BY l.id FOR NO KEY UPDATE OF l, i SKIP LOCKED
+    LOOP
+        UPDATE @schema@.linkup_invites i
+        SET state = 'closed', closed_at = now(), explainability = pg_catalog.jsonb_build_object(
+            'filters', @schema@.invite_filters(i.invited_user_id, held.region_id, @schema@.present_user_ids(held.linkup_id)))
+        WHERE i.id = held.id;
+        PERFORM @schema@.fill_places(held.linkup_id);
+    END LOOP;
 END;
 $$;
 COMMENT ON FUNCTION remove_from_linkups(uuid) IS
-    'Takes a user out of the locked LinkUps that have not taken place, and cancels those that the user initiated. Volatile. For safety.';
+    'Takes a user out of the LinkUps that have not taken place, and cancels the locked ones that the user initiated. Volatile. For safety.';
 
 CREATE OR REPLACE FUNCTION follow_safety() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -86,11 +86,15 @@ BEGIN
     UPDATE @schema@.linkup_invites i SET sent_at = now(), expires_at = coalesce(i.expires_at, ends)
     WHERE i.linkup_id = linkup.id AND i.state = 'pending' AND i.sent_at IS NULL;
     GET DIAGNOSTICS sent = ROW_COUNT;
+    IF NOT @schema@.is_service() THEN
+        -- The number of sent invites would reveal a block.
+        RETURN (SELECT pg_catalog.count(*) FROM @schema@.linkup_invites i WHERE i.linkup_id = linkup.id);
+    END IF;
     RETURN sent;
 END;
 $$;
 COMMENT ON FUNCTION broadcast(uuid, timestamptz) IS
-    'Sends a draft''s invites to those who still pass the filters and opens its acceptance window; of a LinkUp that is broadcasting it changes nothing. Returns how many invites were sent. Volatile. Errors: 22023 no window; 42501; 23503; 23514 it is neither draft nor broadcasting. Example: SELECT broadcast(id, now() + ''6 hours'') FROM linkups WHERE state = ''draft'' LIMIT 1';
+    'Sends a draft''s invites to those who still pass the filters and opens its acceptance window; of a LinkUp that is broadcasting it changes nothing. Returns the number of sent invites to the service, and the number of all invites to the initiator. Volatile. Errors: 22023 no window; 42501; 23503; 23514 it is neither draft nor broadcasting. Example: SELECT broadcast(id, now() + ''6 hours'') FROM linkups WHERE state = ''draft'' LIMIT 1';
 
 CREATE OR REPLACE FUNCTION lock_linkup(linkup_id uuid, expected_lock_version int) RETURNS linkups
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -174,17 +178,21 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
     linkup @schema@.linkups := @schema@.linkup_for_move(linkup_id);
+    was_draft CONSTANT boolean := linkup.state = 'draft';
 BEGIN
     IF linkup.state <> 'canceled' THEN
         UPDATE @schema@.linkups l SET state = 'canceled', canceled_reason = cancel.reason
         WHERE l.id = linkup.id RETURNING l.* INTO linkup;
         PERFORM @schema@.close_linkup(linkup.id, 'closed');
+        IF NOT was_draft THEN
+            PERFORM @schema@.remind(linkup.id, NULL, 'canceled', linkup.id);
+        END IF;
     END IF;
     RETURN linkup;
 END;
 $$;
 COMMENT ON FUNCTION cancel(uuid, text) IS
-    'Cancels a LinkUp before it has taken place, as its initiator or as the service; canceling twice changes nothing. Returns the row. Volatile. Errors: 42501; 23503; 23514 it is over. Example: SELECT canceled_reason FROM cancel(''0199a7c2-0000-7000-8000-000000000001'', ''rain'')';
+    'Cancels a LinkUp before it has taken place, as its initiator or as the service; canceling twice changes nothing. Adds the reminder canceled for the group, except for a draft. Returns the row. Volatile. Errors: 42501; 23503; 23514 it is over. Example: SELECT canceled_reason FROM cancel(''0199a7c2-0000-7000-8000-000000000001'', ''rain'')';
 
 CREATE OR REPLACE FUNCTION cancel_without_initiator(linkup_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -242,7 +250,9 @@ BEGIN
     PERFORM @schema@.remove_from_linkups(r.user_id)
     FROM (SELECT u.id FROM @schema@.users u WHERE u.state = 'suspended'
           UNION SELECT h.user_id FROM @schema@.safety_holds h WHERE h.state = 'hard_hold') r (user_id)
-    WHERE EXISTS (SELECT FROM @schema@.linkup_participants p WHERE p.user_id = r.user_id AND p.status = 'confirmed')
+    WHERE EXISTS (SELECT FROM @schema@.linkup_participants p WHERE p.user_id = r.user_id AND p.status = 'confirmed'
+                  UNION ALL
+                  SELECT FROM @schema@.linkup_invites i WHERE i.invited_user_id = r.user_id AND i.state IN ('pending', 'accepted'))
       AND @schema@.is_removed(r.user_id);
     PERFORM @schema@.fill_places(w.linkup_id)
     FROM (SELECT DISTINCT i.linkup_id FROM @schema@.linkup_invites i
