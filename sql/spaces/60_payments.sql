@@ -129,3 +129,17 @@ CREATE OR REPLACE TRIGGER payment_methods_note_encryption
     BEFORE INSERT OR UPDATE ON payment_methods FOR EACH ROW EXECUTE FUNCTION note_encryption();
 CREATE OR REPLACE TRIGGER payment_methods_bar_card_numbers
     BEFORE INSERT OR UPDATE ON payment_methods FOR EACH ROW EXECUTE FUNCTION refuse_card_numbers();
+
+CREATE OR REPLACE FUNCTION keep_exact_times() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    stored CONSTANT jsonb := to_jsonb(OLD);
+    sent   CONSTANT jsonb := to_jsonb(NEW);
+BEGIN
+    RETURN jsonb_populate_record(NEW, coalesce((
+        SELECT jsonb_object_agg(c.name, stored -> c.name) FROM unnest(TG_ARGV) AS c (name)
+        WHERE (sent ->> c.name)::timestamptz = date_trunc('milliseconds', (stored ->> c.name)::timestamptz)), '{}'));
+END;
+$$;
+COMMENT ON FUNCTION keep_exact_times() IS
+    'Trigger: keeps a stored time that a client sends back cut to milliseconds. Arguments: the columns. It fires before the trigger that refuses changes.';

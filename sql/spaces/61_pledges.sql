@@ -101,7 +101,8 @@ BEGIN
         END IF;
         NEW.cancelled_at := CASE WHEN NEW.status = 'cancelled' THEN coalesce(OLD.cancelled_at, now()) END;
     ELSE
-        NEW.period := 0;
+        -- An upsert by the server keeps the period of the existing pledge.
+        NEW.period := coalesce((SELECT p.period FROM @schema@.pledges p WHERE p.id = NEW.id AND @schema@.is_server()), 0);
         NEW.cancelled_at := CASE WHEN NEW.status = 'cancelled' THEN now() END;
     END IF;
     NEW.next_charge_at := CASE WHEN NEW.status = 'active'
@@ -117,3 +118,6 @@ CREATE OR REPLACE TRIGGER pledges_keep
     BEFORE INSERT OR UPDATE ON pledges FOR EACH ROW EXECUTE FUNCTION keep_pledge();
 CREATE OR REPLACE TRIGGER pledges_bar_card_numbers
     BEFORE INSERT OR UPDATE ON pledges FOR EACH ROW EXECUTE FUNCTION refuse_card_numbers();
+CREATE OR REPLACE TRIGGER pledges_exact_times
+    BEFORE UPDATE OF starts_at, created_at ON pledges FOR EACH ROW
+    EXECUTE FUNCTION keep_exact_times('starts_at', 'created_at');

@@ -141,7 +141,10 @@ DECLARE
 BEGIN
     -- Refunds of one donation take turns.
     SELECT d.* INTO original FROM @schema@.donations d WHERE d.id = NEW.refund_of FOR NO KEY UPDATE;
-    IF original.status IS DISTINCT FROM 'completed' OR original.refund_of IS NOT NULL THEN
+    IF EXISTS (SELECT FROM @schema@.donations d WHERE d.id = NEW.id AND d.refund_of = NEW.refund_of) THEN
+        -- An upsert of this refund: its amount is counted already.
+        NULL;
+    ELSIF original.status IS DISTINCT FROM 'completed' OR original.refund_of IS NOT NULL THEN
         RAISE EXCEPTION 'donation % is not a completed donation', NEW.refund_of
             USING ERRCODE = 'check_violation', HINT = 'Only what was paid is given back.';
     ELSIF NEW.currency <> original.currency THEN
@@ -190,3 +193,6 @@ CREATE OR REPLACE TRIGGER donations_count_new_refund
     AFTER INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL) EXECUTE FUNCTION count_refund();
 CREATE OR REPLACE TRIGGER donations_count_refund
     AFTER UPDATE OF status OR DELETE ON donations FOR EACH ROW WHEN (OLD.refund_of IS NOT NULL) EXECUTE FUNCTION count_refund();
+CREATE OR REPLACE TRIGGER donations_exact_times
+    BEFORE UPDATE OF period_start, available_at, settled_at, created_at ON donations FOR EACH ROW
+    EXECUTE FUNCTION keep_exact_times('period_start', 'available_at', 'settled_at', 'created_at');

@@ -187,6 +187,12 @@ $$;
 COMMENT ON FUNCTION keep_payout_job() IS
     'Trigger: refuses changes of the amount and the account, changes of a paid job, payments to an account that is not verified and active, and deletion within seven years (23514).';
 CREATE OR REPLACE TRIGGER payout_jobs_keep
-    BEFORE INSERT OR UPDATE OR DELETE ON payout_jobs FOR EACH ROW EXECUTE FUNCTION keep_payout_job();
+    BEFORE UPDATE OR DELETE ON payout_jobs FOR EACH ROW EXECUTE FUNCTION keep_payout_job();
+-- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an existing row.
+CREATE OR REPLACE TRIGGER payout_jobs_check_new
+    AFTER INSERT ON payout_jobs FOR EACH ROW EXECUTE FUNCTION keep_payout_job();
 CREATE OR REPLACE TRIGGER payout_jobs_bar_card_numbers
     BEFORE INSERT OR UPDATE ON payout_jobs FOR EACH ROW EXECUTE FUNCTION refuse_card_numbers();
+CREATE OR REPLACE TRIGGER payout_jobs_exact_times
+    BEFORE UPDATE OF scheduled_for, available_at, processed_at, created_at, updated_at ON payout_jobs FOR EACH ROW
+    EXECUTE FUNCTION keep_exact_times('scheduled_for', 'available_at', 'processed_at', 'created_at', 'updated_at');

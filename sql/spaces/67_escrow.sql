@@ -70,10 +70,13 @@ BEGIN
         RETURN OLD;
     END IF;
     NEW.closed_at := CASE WHEN NEW.status = 'cancelled' THEN coalesce(NEW.closed_at, now()) ELSE NEW.closed_at END;
+    IF TG_OP = 'INSERT' AND TG_WHEN = 'BEFORE' THEN
+        RETURN NEW;
+    END IF;
     SELECT coalesce((pg_catalog.array_agg(t.transaction_type ORDER BY t.number DESC))[1], 'pending') AS status,
            coalesce(pg_catalog.sum(CASE 'escrow' WHEN t.to_account THEN t.amount WHEN t.from_account THEN -t.amount END), 0) AS escrow,
            coalesce(pg_catalog.sum(CASE 'dispute' WHEN t.to_account THEN t.amount WHEN t.from_account THEN -t.amount END), 0) AS dispute
-    -- A new bounty has none. A client may have chosen the id of another one, whose ledger is not told.
+    -- A new bounty has none.
     INTO led FROM @schema@.bounty_transactions t WHERE t.bounty_id = NEW.id AND TG_OP = 'UPDATE';
     IF (NEW.status, NEW.escrow_balance, NEW.dispute_balance) IS DISTINCT FROM (led.status, led.escrow, led.dispute)
        AND NOT (led.status = 'pending' AND NEW.status = 'cancelled') THEN
@@ -129,9 +132,15 @@ CREATE OR REPLACE TRIGGER bounties_check_writer
     BEFORE INSERT ON bounties FOR EACH ROW EXECUTE FUNCTION require_writer_of_row('sponsor_id');
 CREATE OR REPLACE TRIGGER bounties_keep
     BEFORE INSERT OR UPDATE OR DELETE ON bounties FOR EACH ROW EXECUTE FUNCTION keep_bounty();
+-- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an existing row.
+CREATE OR REPLACE TRIGGER bounties_check_new
+    AFTER INSERT ON bounties FOR EACH ROW EXECUTE FUNCTION keep_bounty();
 CREATE OR REPLACE TRIGGER bounties_bar_card_numbers
     BEFORE INSERT OR UPDATE ON bounties FOR EACH ROW EXECUTE FUNCTION refuse_card_numbers();
 CREATE OR REPLACE TRIGGER bounties_show
     AFTER UPDATE OF status ON bounties FOR EACH ROW
     WHEN (NEW.target_type = 'question' AND NEW.status <> OLD.status AND NEW.status <> 'cancelled')
     EXECUTE FUNCTION show_bounty();
+CREATE OR REPLACE TRIGGER bounties_exact_times
+    BEFORE UPDATE OF closed_at, created_at ON bounties FOR EACH ROW
+    EXECUTE FUNCTION keep_exact_times('closed_at', 'created_at');

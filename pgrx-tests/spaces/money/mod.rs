@@ -10,6 +10,7 @@ mod keys;
 mod news;
 mod payouts;
 mod pledges;
+mod saving;
 
 use super::super::linkup::failure;
 use super::{As, answer, be, member, outcome, person, question, run, run_as, space, text, text_as};
