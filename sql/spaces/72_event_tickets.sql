@@ -113,6 +113,26 @@ $$;
 COMMENT ON FUNCTION release_reservations(uuid) IS
     'Releases the places of an event that were not paid or taken in time; the caller has locked the event. Returns how many. Volatile. For other functions.';
 
+CREATE OR REPLACE FUNCTION has_free_place(event_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    places bigint;
+BEGIN
+    IF NOT EXISTS (SELECT FROM @schema@.events e
+                   WHERE e.id = has_free_place.event_id AND (e.capacity IS NULL OR e.places_taken < e.capacity)) THEN
+        RETURN false;
+    END IF;
+    SELECT sum(k.capacity) INTO places FROM @schema@.event_ticket_types k
+    WHERE k.event_id = has_free_place.event_id HAVING every(k.capacity IS NOT NULL);
+    -- Counts the tickets, because a reservation has no type yet and the counter of a type may follow the event's.
+    RETURN places IS NULL OR places > (SELECT count(*) FROM @schema@.event_tickets t
+                                       WHERE t.event_id = has_free_place.event_id AND t.status <> 'cancelled'
+                                         AND (t.ticket_type_id IS NOT NULL OR t.status = 'reserved'));
+END;
+$$;
+COMMENT ON FUNCTION has_free_place(uuid) IS
+    'Checks whether the capacities of an event and its ticket types leave a place. Stable. For other functions.';
+
 CREATE OR REPLACE FUNCTION open_event(event_id uuid) RETURNS events
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
@@ -128,6 +148,7 @@ BEGIN
             USING ERRCODE = 'insufficient_privilege', HINT = 'Sign in. People who read a space and are not banned there may take part.';
     END IF;
     PERFORM @schema@.release_reservations(open_event.event_id);
+    PERFORM @schema@.offer_free_places(open_event.event_id);
     SELECT e.* INTO event FROM @schema@.events e WHERE e.id = open_event.event_id;
     IF event.status <> 'published' OR event.end_at <= now() THEN
         RAISE EXCEPTION 'event % is over or cancelled', event_id
@@ -155,8 +176,8 @@ BEGIN
     IF ticket.status = 'booked' THEN
         RAISE EXCEPTION 'you have a ticket of event % already', event.id
             USING ERRCODE = 'unique_violation', HINT = 'One person has one ticket.';
-    ELSIF ticket.id IS NULL AND event.places_taken >= event.capacity THEN
-        RAISE EXCEPTION 'all % places of event % are taken', event.capacity, event.id
+    ELSIF ticket.id IS NULL AND NOT @schema@.has_free_place(event.id) THEN
+        RAISE EXCEPTION 'all % places of event % are taken', event.places_taken, event.id
             USING ERRCODE = 'check_violation', HINT = 'Call join_waitlist.';
     END IF;
     SELECT k.* INTO kind FROM @schema@.event_ticket_types k
@@ -192,6 +213,8 @@ BEGIN
         -- Booking again changes the type and the coupon, not the time that is left to pay.
         UPDATE @schema@.event_tickets t
         SET ticket_type = coalesce(kind.name, t.ticket_type), ticket_type_id = kind.id, coupon_id = discount.id, price = due,
+            -- A checkout that began at the old price must not pay this ticket.
+            id = CASE WHEN t.price = due THEN t.id ELSE gen_random_uuid() END,
             status = CASE WHEN due > 0 THEN 'unpaid' ELSE 'booked' END,
             reserved_until = CASE WHEN due > 0 AND t.status = 'unpaid' THEN t.reserved_until
                                   WHEN due > 0 THEN @schema@.payment_deadline(event) END
@@ -201,7 +224,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION book_ticket(uuid, text, text) IS
-    'Books a place for the caller, or the one that is kept for the caller from the waitlist. coupon: a code in any case, or NULL; ticket_type: the name of one of event_ticket_types, NULL where the event has none. Returns the ticket: booked if it is free, else unpaid and held until reserved_until. Volatile. Errors: 22023 no such coupon or type, 23505 there is a ticket already, 23514 all places are taken, the event is over, or the coupon expired or used up, 42501; 40001 in REPEATABLE READ when another person booked. Example: SELECT status, price FROM book_ticket(''6f1c7a0e-0000-4000-8000-000000000001'', ''summer'')';
+    'Books a place for the caller, or the one that is kept for the caller from the waitlist. coupon: a code in any case, or NULL; ticket_type: the name of one of event_ticket_types, NULL where the event has none. Returns the ticket: booked if it is free, else unpaid and held until reserved_until. Booking again at another price changes its id. Volatile. Errors: 22023 no such coupon or type, 23505 there is a ticket already, 23514 all places are taken, the event is over, or the coupon expired or used up, 42501; 40001 in REPEATABLE READ when another person booked. Example: SELECT status, price FROM book_ticket(''6f1c7a0e-0000-4000-8000-000000000001'', ''summer'')';
 GRANT EXECUTE ON FUNCTION book_ticket(uuid, text, text) TO authenticated;
 
 CREATE OR REPLACE FUNCTION payment_deadline(event events) RETURNS timestamptz

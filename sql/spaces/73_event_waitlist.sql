@@ -29,33 +29,56 @@ CREATE POLICY event_waitlist_select_party ON event_waitlist
     FOR SELECT TO authenticated
     USING (profile_id = (SELECT auth.uid()) OR event_id = ANY (ARRAY(SELECT moderated_event_ids())));
 
--- Fired by the counter's own update of the event, it sees every way in which a place gets free: a
--- ticket is cancelled or deleted, a reservation lapses, a person leaves, the capacity grows.
-CREATE OR REPLACE FUNCTION offer_places() RETURNS trigger
+CREATE OR REPLACE FUNCTION offer_free_places(event_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
+    event    @schema@.events;
     next     @schema@.event_waitlist;
     reserved @schema@.event_tickets;
 BEGIN
-    WHILE EXISTS (SELECT FROM @schema@.events e
-                  WHERE e.id = NEW.id AND (e.capacity IS NULL OR e.places_taken < e.capacity)) LOOP
+    SELECT e.* INTO event FROM @schema@.events e
+    WHERE e.id = offer_free_places.event_id AND e.status = 'published' AND e.end_at > now()
+      AND EXISTS (SELECT FROM @schema@.event_waitlist w WHERE w.event_id = e.id AND w.status = 'waiting');
+    WHILE @schema@.has_free_place(event.id) LOOP
         UPDATE @schema@.event_waitlist w SET status = 'offered', notified_at = now()
         WHERE w.id = (SELECT f.id FROM @schema@.event_waitlist f
-                      WHERE f.event_id = NEW.id AND f.status = 'waiting'
+                      WHERE f.event_id = event.id AND f.status = 'waiting'
                         -- A moderator may have given this person a ticket directly.
                         AND NOT EXISTS (SELECT FROM @schema@.event_tickets t
-                                        WHERE t.event_id = NEW.id AND t.profile_id = f.profile_id AND t.status <> 'cancelled')
+                                        WHERE t.event_id = event.id AND t.profile_id = f.profile_id AND t.status <> 'cancelled')
+                        AND NOT EXISTS (SELECT FROM @schema@.active_sanctions s
+                                        WHERE s.profile_id = f.profile_id
+                                          AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = event.space_id)))
                       ORDER BY f.id LIMIT 1)
         RETURNING w.* INTO next;
         EXIT WHEN NOT FOUND;
         INSERT INTO @schema@.event_tickets AS t (event_id, profile_id, price, status, reserved_until)
-        VALUES (NEW.id, next.profile_id, NEW.price, 'reserved',
-                LEAST(NEW.end_at, now() + pg_catalog.make_interval(hours => community_core.spaces_setting('waitlist_hours'))))
+        VALUES (event.id, next.profile_id, event.price, 'reserved',
+                LEAST(event.end_at, now() + pg_catalog.make_interval(hours => community_core.spaces_setting('waitlist_hours'))))
         RETURNING t.* INTO reserved;
         PERFORM @schema@.notify(next.profile_id, 'event.place_offered',
-            pg_catalog.jsonb_build_object('event_id', NEW.id, 'title', NEW.title, 'reserved_until', reserved.reserved_until),
-            NEW.space_id);
+            pg_catalog.jsonb_build_object('event_id', event.id, 'title', event.title, 'reserved_until', reserved.reserved_until),
+            event.space_id);
     END LOOP;
+END;
+$$;
+COMMENT ON FUNCTION offer_free_places(uuid) IS
+    'Reserves the free places of an event for the first people on its waitlist who are not banned. The caller has locked the event. Volatile. For other functions.';
+
+-- Fired by the counter's own update of the event, it sees every way in which a place gets free: a
+-- ticket is cancelled or deleted, a reservation lapses, a person leaves, the capacity grows.
+CREATE OR REPLACE FUNCTION offer_places() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF TG_TABLE_NAME = 'events' THEN
+        PERFORM @schema@.offer_free_places(NEW.id);
+    ELSE
+        -- A booking locks the event before the type, so waiting could deadlock. The next booking or release_places catches up.
+        PERFORM FROM @schema@.events e WHERE e.id = NEW.event_id FOR NO KEY UPDATE SKIP LOCKED;
+        IF FOUND THEN
+            PERFORM @schema@.offer_free_places(NEW.event_id);
+        END IF;
+    END IF;
     RETURN NULL;
 END;
 $$;
@@ -64,9 +87,34 @@ COMMENT ON FUNCTION offer_places() IS
 CREATE OR REPLACE TRIGGER events_offer_places
     AFTER UPDATE OF places_taken, capacity ON events FOR EACH ROW
     WHEN (NEW.status = 'published' AND NEW.end_at > now()
-          AND ((NEW.capacity IS NULL AND OLD.capacity IS NOT NULL)
+          AND ((NEW.capacity IS NULL AND OLD.capacity IS NOT NULL) OR NEW.places_taken < OLD.places_taken
                OR NEW.capacity - NEW.places_taken > OLD.capacity - OLD.places_taken))
     EXECUTE FUNCTION offer_places();
+CREATE OR REPLACE TRIGGER event_ticket_types_offer_places
+    AFTER INSERT OR UPDATE OF capacity ON event_ticket_types FOR EACH ROW EXECUTE FUNCTION offer_places();
+
+CREATE OR REPLACE FUNCTION withdraw_offers() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    offered uuid;
+BEGIN
+    FOR offered IN
+        SELECT e.id FROM @schema@.events e
+        WHERE (NEW.space_id IS NULL OR e.space_id = NEW.space_id)
+          AND e.id IN (SELECT t.event_id FROM @schema@.event_tickets t WHERE t.profile_id = NEW.profile_id AND t.status = 'reserved')
+        ORDER BY e.id FOR NO KEY UPDATE
+    LOOP
+        UPDATE @schema@.event_tickets t SET status = 'cancelled', reserved_until = NULL
+        WHERE t.event_id = offered AND t.profile_id = NEW.profile_id AND t.status = 'reserved';
+    END LOOP;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION withdraw_offers() IS
+    'Trigger: passes the places reserved for a banned person to the next people on the waitlists.';
+CREATE OR REPLACE TRIGGER sanctions_withdraw_offers
+    AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type IN ('space_ban', 'site_ban') AND NEW.status = 'active')
+    EXECUTE FUNCTION withdraw_offers();
 
 CREATE OR REPLACE FUNCTION settle_offer() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -126,7 +174,7 @@ DECLARE
     event CONSTANT @schema@.events := @schema@.open_event(event_id);
     entry @schema@.event_waitlist;
 BEGIN
-    IF event.capacity IS NULL OR event.places_taken < event.capacity THEN
+    IF @schema@.has_free_place(event.id) THEN
         RAISE EXCEPTION 'event % has places left', event.id
             USING ERRCODE = 'check_violation', HINT = 'Call book_ticket.';
     ELSIF EXISTS (SELECT FROM @schema@.event_tickets t
@@ -173,11 +221,16 @@ DECLARE
     released int := 0;
 BEGIN
     FOR lapsed IN
-        SELECT DISTINCT t.event_id FROM @schema@.event_tickets t
-        WHERE t.reserved_until <= now() ORDER BY t.event_id
+        SELECT t.event_id FROM @schema@.event_tickets t WHERE t.reserved_until <= now()
+        UNION
+        SELECT e.id FROM @schema@.events e
+        WHERE e.id IN (SELECT w.event_id FROM @schema@.event_waitlist w WHERE w.status = 'waiting')
+          AND e.status = 'published' AND e.end_at > now() AND @schema@.has_free_place(e.id)
+        ORDER BY 1
     LOOP
         PERFORM FROM @schema@.events e WHERE e.id = lapsed FOR NO KEY UPDATE;
         released := released + @schema@.release_reservations(lapsed);
+        PERFORM @schema@.offer_free_places(lapsed);
     END LOOP;
     RETURN released;
 END;

@@ -150,4 +150,29 @@ mod tests {
             "nothing moved"
         );
     }
+
+    #[pg_test]
+    fn a_cheap_checkout_does_not_pay_a_dearer_ticket() {
+        let (event, ada) = (paid_event(&space("public"), "5"), person());
+        let cheap = booked(&event, &ada);
+        assert_eq!(booked(&event, &ada), cheap);
+        run_as(
+            As::Owner,
+            &format!(
+                "INSERT INTO spaces.event_ticket_types (event_id, name, price) VALUES ('{event}', 'vip', 500)"
+            ),
+        );
+        run_as(
+            As::Person(&ada),
+            &format!("SELECT spaces.book_ticket('{event}', ticket_type => 'vip')"),
+        );
+        assert_eq!(outcome(As::Service, &pay(&cheap, "pi_1")), "23514");
+        assert_eq!(
+            text_as(
+                As::Owner,
+                &format!("SELECT places_taken::text FROM spaces.events WHERE id = '{event}'")
+            ),
+            "1"
+        );
+    }
 }

@@ -131,4 +131,72 @@ mod tests {
             "1"
         );
     }
+
+    #[pg_test]
+    fn sold_out_ticket_types_open_the_waitlist() {
+        let event = event(&space("public"), "NULL");
+        let (ada, bob, cleo) = (person(), person(), person());
+        run_as(
+            As::Owner,
+            &format!(
+                "INSERT INTO spaces.event_ticket_types (event_id, name, capacity) VALUES ('{event}', 'seat', 1)"
+            ),
+        );
+        run_as(
+            As::Person(&ada),
+            &format!("SELECT spaces.book_ticket('{event}', ticket_type => 'seat')"),
+        );
+        wait(&event, &bob);
+        wait(&event, &cleo);
+        run_as(
+            As::Person(&ada),
+            "SELECT spaces.cancel_ticket(id) FROM spaces.event_tickets",
+        );
+        assert_eq!(
+            [&bob, &cleo].map(|who| entry_of(&event, who)),
+            ["offered", "waiting"]
+        );
+        assert_eq!(
+            outcome(
+                As::Person(&ada),
+                &format!("SELECT spaces.book_ticket('{event}', ticket_type => 'seat')")
+            ),
+            "23514"
+        );
+        run_as(
+            As::Person(&bob),
+            &format!("SELECT spaces.book_ticket('{event}', ticket_type => 'seat')"),
+        );
+        run_as(
+            As::Owner,
+            &format!(
+                "UPDATE spaces.event_ticket_types SET capacity = 2 WHERE event_id = '{event}'"
+            ),
+        );
+        assert_eq!(entry_of(&event, &cleo), "offered");
+    }
+
+    #[pg_test]
+    fn a_banned_person_does_not_hold_up_the_waitlist() {
+        let event = event(&space("public"), "1");
+        let ticket = booked(&event, &person());
+        let (ada, bob, cleo) = (person(), person(), person());
+        for who in [&ada, &bob, &cleo] {
+            wait(&event, who);
+        }
+        run_as(
+            As::Service,
+            &format!("SELECT spaces.sanction('{ada}', 'site_ban', 'Spam')"),
+        );
+        run_as(
+            As::Service,
+            &format!("SELECT spaces.cancel_ticket('{ticket}')"),
+        );
+        assert_eq!(entry_of(&event, &bob), "offered");
+        run_as(
+            As::Service,
+            &format!("SELECT spaces.sanction('{bob}', 'site_ban', 'Spam')"),
+        );
+        assert_eq!(entry_of(&event, &cleo), "offered");
+    }
 }
