@@ -92,4 +92,57 @@ mod tests {
             assert_eq!(outcome(who, &ask), "42501");
         }
     }
+
+    #[pg_test]
+    fn a_blocked_person_cannot_edit_restore_or_reply_but_can_leave() {
+        let place = space("public");
+        let author = member(&place, "member");
+        let other = member(&place, "member");
+        let post = post(&place, &author);
+        let (kept, deleted) = (comment(&post, &other), comment(&post, &other));
+        run_as(
+            As::Person(&other),
+            &format!("UPDATE spaces.comments SET body = 'me@example.org' WHERE id = '{kept}'"),
+        );
+        run_as(
+            As::Person(&other),
+            &format!("SELECT spaces.delete_comment('{deleted}')"),
+        );
+        run_as(
+            As::Person(&author),
+            &format!("INSERT INTO spaces.blocks (blocked_id) VALUES ('{other}')"),
+        );
+        assert_eq!(
+            outcome(
+                As::Person(&other),
+                &format!("UPDATE spaces.comments SET body = 'x' WHERE id = '{kept}'")
+            ),
+            "42501"
+        );
+        assert_eq!(
+            outcome(
+                As::Person(&other),
+                &format!("SELECT spaces.restore_content('comment', '{deleted}')")
+            ),
+            "42501"
+        );
+        let question = question(&place, &other);
+        let answer = answer(&question, &author);
+        let parent = inserted(&format!(
+            "INSERT INTO spaces.comments (post_id, answer_id, body) VALUES ('{question}', '{answer}', 'x')"
+        ));
+        assert_eq!(
+            outcome(
+                As::Person(&other),
+                &format!(
+                    "INSERT INTO spaces.comments (post_id, parent_id, body) VALUES ('{question}', '{parent}', 'x')"
+                )
+            ),
+            "42501"
+        );
+        run_as(
+            As::Person(&other),
+            "RESET ROLE; DELETE FROM auth.users WHERE id = auth.uid()",
+        );
+    }
 }

@@ -166,4 +166,31 @@ mod tests {
             ["published", "deleted", "removed"]
         );
     }
+
+    #[pg_test]
+    fn moderators_hear_of_a_person_who_has_a_case_with_site_staff() {
+        let place = space("public");
+        let author = member(&place, "member");
+        let other = member(&place, "member");
+        let (moderator, stranger) = (member(&place, "owner"), person());
+        run_as(
+            As::Person(&stranger),
+            &format!(
+                "INSERT INTO spaces.reports (target_type, target_id, reason) VALUES ('profile', '{author}', 'Rude')"
+            ),
+        );
+        run_as(
+            As::Person(&other),
+            &format!(
+                "INSERT INTO spaces.reports (space_id, target_type, target_id, reason) VALUES ('{place}', 'profile', '{author}', 'Rude')"
+            ),
+        );
+        assert_eq!(
+            outcome(
+                As::Person(&moderator),
+                "SELECT FROM spaces.notifications WHERE type = 'report.created' AND channel = 'in_app'"
+            ),
+            "1"
+        );
+    }
 }

@@ -208,4 +208,51 @@ mod tests {
             assert_eq!(text(&profile), "", "a removed name stays removed");
         }
     }
+
+    #[pg_test]
+    fn the_first_insert_fills_a_profile_that_another_person_caused() {
+        let (new, other) = (account(), person());
+        run_as(
+            As::Person(&other),
+            &format!("INSERT INTO spaces.blocks (blocked_id) VALUES ('{new}')"),
+        );
+        let insert =
+            format!("INSERT INTO spaces.profiles (id, display_name) VALUES ('{new}', 'Dan')");
+        assert_eq!(outcome(As::Person(&other), &insert), "42501");
+        run_as(As::Person(&new), &insert);
+        assert_eq!(
+            text_as(
+                As::Owner,
+                &format!("SELECT display_name FROM spaces.profiles WHERE id = '{new}'")
+            ),
+            "Dan"
+        );
+        assert_eq!(
+            outcome(As::Person(&other), "SELECT FROM spaces.blocks"),
+            "1"
+        );
+        assert_eq!(outcome(As::Person(&new), &insert), "23505");
+    }
+
+    #[pg_test]
+    fn a_blank_display_name_gives_way_to_the_full_name() {
+        let (new, place) = (account(), space("public"));
+        run_as(
+            As::Owner,
+            &format!(
+                "UPDATE auth.users SET raw_user_meta_data = jsonb_build_object('display_name', '', 'full_name', 'Dan Pike') WHERE id = '{new}'"
+            ),
+        );
+        run_as(
+            As::Person(&new),
+            &format!("SELECT spaces.join_space('{place}')"),
+        );
+        assert_eq!(
+            text_as(
+                As::Owner,
+                &format!("SELECT display_name FROM spaces.profiles WHERE id = '{new}'")
+            ),
+            "Dan Pike"
+        );
+    }
 }

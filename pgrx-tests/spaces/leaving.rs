@@ -174,4 +174,77 @@ mod tests {
         };
         assert_eq!([due("11 months"), due("13 months")], ["0", "1"]);
     }
+
+    #[pg_test]
+    fn the_sign_up_name_leaves_documents_and_descriptions() {
+        let place = space("public");
+        let author = member(&place, "owner");
+        run_as(
+            As::Owner,
+            &format!(
+                "UPDATE auth.users SET raw_user_meta_data = jsonb_build_object('full_name', 'Bob Quill') WHERE id = '{author}'"
+            ),
+        );
+        run_as(
+            As::Person(&author),
+            &format!(
+                "INSERT INTO spaces.posts (space_id, title, content) VALUES ('{place}', 'Hi', jsonb_build_object('text', 'Regards,\nBob Quill'))"
+            ),
+        );
+        run_as(
+            As::Person(&author),
+            &format!(
+                "UPDATE spaces.spaces SET description = 'Run by Bob Quill' WHERE id = '{place}'"
+            ),
+        );
+        run_as(
+            As::Person(&author),
+            &format!(
+                "INSERT INTO spaces.events (space_id, title, description, start_at, end_at) VALUES ('{place}', 'Tea', 'Ask Bob Quill', now(), now() + '1h')"
+            ),
+        );
+        run_as(
+            As::Owner,
+            &format!("DELETE FROM auth.users WHERE id = '{author}'"),
+        );
+        assert_eq!(tables_with("(?i)quill"), "audit_logs");
+    }
+
+    #[pg_test]
+    fn a_threat_chosen_as_a_name_stays_in_the_evidence() {
+        let place = space("public");
+        let author = member(&place, "member");
+        let other = member(&place, "member");
+        for (name, body) in [
+            ("burn your house", "I will burn your house"),
+            ("Die Now", "Die now!"),
+        ] {
+            let post = post(&place, &author);
+            run_as(
+                As::Person(&author),
+                &format!(
+                    "UPDATE spaces.profiles SET display_name = '{name}' WHERE id = auth.uid()"
+                ),
+            );
+            run_as(
+                As::Person(&author),
+                &format!("UPDATE spaces.posts SET body = '{body}' WHERE id = '{post}'"),
+            );
+            run_as(
+                As::Person(&other),
+                &format!(
+                    "INSERT INTO spaces.reports (target_type, target_id, reason) VALUES ('post', '{post}', 'Threat')"
+                ),
+            );
+            assert_eq!(
+                outcome(
+                    As::Owner,
+                    &format!(
+                        "SELECT FROM spaces.report_evidence WHERE content ->> 'body' = '{body}'"
+                    )
+                ),
+                "1"
+            );
+        }
+    }
 }

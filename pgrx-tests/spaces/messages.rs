@@ -262,4 +262,30 @@ mod tests {
         run("SELECT spaces.reverse_sanction(id) FROM spaces.sanctions");
         assert_eq!(read(&b), "spam");
     }
+
+    #[pg_test]
+    fn a_discarded_message_does_not_move_its_thread() {
+        let (ada, bob) = (person(), person());
+        run_as(
+            As::Person(&ada),
+            &format!("SELECT spaces.send_message('{bob}', 'Hi')"),
+        );
+        run_as(
+            As::Owner,
+            &format!(
+                "UPDATE spaces.direct_messages SET last_message_at = '2020-01-01' WHERE initiator_id = '{ada}'"
+            ),
+        );
+        run_as(
+            As::Person(&ada),
+            "INSERT INTO spaces.direct_message_messages SELECT * FROM spaces.direct_message_messages ON CONFLICT DO NOTHING",
+        );
+        assert_eq!(
+            outcome(
+                As::Person(&ada),
+                "SELECT FROM spaces.direct_messages WHERE last_message_at = '2020-01-01'"
+            ),
+            "1"
+        );
+    }
 }

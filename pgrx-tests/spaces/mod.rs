@@ -13,6 +13,7 @@ mod feed;
 mod first_use;
 mod follows;
 mod front_page;
+mod held;
 mod indexes;
 mod leaving;
 mod membership;

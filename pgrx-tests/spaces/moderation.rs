@@ -274,7 +274,7 @@ mod tests {
                 As::Person(&moderator),
                 &format!("SELECT spaces.sanction_content('post', '{post}', 'removal', 'x')")
             ),
-            "23514"
+            "1"
         );
     }
 

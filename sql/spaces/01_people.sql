@@ -68,6 +68,16 @@ CREATE TABLE @private@.unused_profiles (
 COMMENT ON TABLE @private@.unused_profiles IS
     'Profiles that another person''s action created, such as a block. They get name and picture at the person''s own first use.';
 
+CREATE OR REPLACE FUNCTION sign_up_names(given jsonb) RETURNS text[]
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN ARRAY(SELECT given ->> k.key FROM unnest('{display_name,full_name,name,user_name}'::text[]) WITH ORDINALITY AS k (key, place)
+                 WHERE given ->> k.key ~ '@visible@' ORDER BY k.place);
+END;
+$$;
+COMMENT ON FUNCTION sign_up_names(jsonb) IS
+    'Returns the names in raw_user_meta_data that are not blank, the preferred one first. Immutable. For other functions.';
+
 -- Reads auth.users as a document: a database may have another version of that table.
 CREATE OR REPLACE FUNCTION provide_profile(person uuid, may_be_actor boolean DEFAULT true) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -83,13 +93,13 @@ BEGIN
     IF NOT FOUND THEN
         RETURN;
     ELSIF person = auth.uid() OR (may_be_actor AND @schema@.is_server()) THEN
+        DELETE FROM @private@.unused_profiles n WHERE n.id = person;
         INSERT INTO @schema@.profiles AS p (id, display_name, avatar_url)
-        VALUES (person, coalesce(given ->> 'display_name', given ->> 'full_name', given ->> 'name', given ->> 'user_name'),
-                coalesce(given ->> 'avatar_url', given ->> 'picture'))
+        VALUES (person, coalesce((@schema@.sign_up_names(given))[1], given ->> 'display_name'),
+                coalesce(nullif(given ->> 'avatar_url', ''), given ->> 'picture'))
         ON CONFLICT (id) DO UPDATE SET display_name = excluded.display_name, avatar_url = coalesce(p.avatar_url, excluded.avatar_url)
         WHERE coalesce(p.display_name, '') = '';
-        DELETE FROM @private@.unused_profiles n WHERE n.id = person;
-    ELSE
+    ELSIF NOT EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = person) THEN
         -- An adopted table may refuse NULL as a name.
         WITH made AS (
             INSERT INTO @schema@.profiles (id, display_name)
@@ -125,3 +135,47 @@ END;
 $$;
 COMMENT ON FUNCTION provide_profile_of_row() IS
     'Trigger: creates the profile that a new row refers to. Argument: the column. So an account can use every table right after sign-up.';
+
+CREATE OR REPLACE FUNCTION claim_unused_profile(profile_id uuid) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    DELETE FROM @private@.unused_profiles n USING @schema@.profiles p
+    WHERE n.id = claim_unused_profile.profile_id AND p.id = n.id AND coalesce(p.display_name, '') = ''
+      AND (n.id = auth.uid() OR @schema@.is_server());
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION claim_unused_profile(uuid) IS
+    'Marks a nameless profile that another person''s action created as used, for its person or the server. Returns false for any other profile. Volatile. For triggers of the module. Example: SELECT claim_unused_profile(auth.uid())';
+GRANT EXECUTE ON FUNCTION claim_unused_profile(uuid) TO authenticated, service_role;
+
+-- Runs with the caller's rights, so the application's own policies and grants apply.
+CREATE OR REPLACE FUNCTION fill_unused_profile() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    assignments text;
+    filled      boolean;
+BEGIN
+    IF NOT has_function_privilege($name$@schema@.claim_unused_profile(uuid)$name$, 'EXECUTE') THEN
+        RETURN NEW;
+    ELSIF NOT EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = NEW.id) THEN
+        RETURN NEW;
+    -- An upsert handles the conflict itself and must return its row. Only the statement's text shows the clause.
+    ELSIF current_query() ~* '\mON\s+CONFLICT\M' THEN
+        RETURN NEW;
+    ELSIF NOT @schema@.claim_unused_profile(NEW.id) THEN
+        RETURN NEW;
+    END IF;
+    SELECT string_agg(format('%1$I = ($1).%1$I', a.attname), ', ') INTO assignments FROM pg_attribute a
+    WHERE a.attrelid = TG_RELID AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = '' AND a.attidentity = ''
+      AND a.attname <> 'id' AND has_column_privilege(TG_RELID, a.attnum, 'UPDATE');
+    IF assignments IS NOT NULL THEN
+        EXECUTE format('UPDATE @schema@.profiles p SET %s WHERE p.id = ($1).id RETURNING true', assignments) INTO filled USING NEW;
+    END IF;
+    RETURN CASE WHEN filled THEN NULL ELSE NEW END;
+END;
+$$;
+COMMENT ON FUNCTION fill_unused_profile() IS
+    'Trigger: stores the application''s first INSERT in the nameless profile that another person''s action created. That INSERT returns no row.';
+CREATE OR REPLACE TRIGGER profiles_fill_unused
+    BEFORE INSERT ON profiles FOR EACH ROW EXECUTE FUNCTION fill_unused_profile();

@@ -72,7 +72,8 @@ CREATE POLICY posts_insert_own ON posts
     WITH CHECK (author_id = (SELECT auth.uid()) AND space_id = ANY (ARRAY(SELECT writable_space_ids())));
 CREATE POLICY posts_update_author_or_editor ON posts
     FOR UPDATE TO authenticated
-    USING ((author_id = (SELECT auth.uid()) AND state IN ('published', 'held')
+    USING ((author_id = (SELECT auth.uid())
+            AND (state IN ('published', 'held') OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
             AND space_id = ANY (ARRAY(SELECT writable_space_ids())))
            OR (state = 'published' AND space_id = ANY (ARRAY(SELECT privileged_space_ids('edit')))))
     -- An edit may be held for review by a trigger.

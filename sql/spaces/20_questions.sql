@@ -110,10 +110,12 @@ CREATE POLICY answers_select_authenticated ON answers
 CREATE POLICY answers_insert_own ON answers
     FOR INSERT TO authenticated
     WITH CHECK (author_id = (SELECT auth.uid()) AND space_id = ANY (ARRAY(SELECT writable_space_ids()))
-                AND EXISTS (SELECT FROM posts p WHERE p.id = question_id AND p.state = 'published'));
+                AND EXISTS (SELECT FROM posts p WHERE p.id = question_id
+                            AND (p.state = 'published' OR (p.state IN ('quarantined', 'removed') AND p.hidden_until <= now()))));
 CREATE POLICY answers_update_author_or_editor ON answers
     FOR UPDATE TO authenticated
-    USING ((author_id = (SELECT auth.uid()) AND state IN ('published', 'held')
+    USING ((author_id = (SELECT auth.uid())
+            AND (state IN ('published', 'held') OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
             AND space_id = ANY (ARRAY(SELECT writable_space_ids())))
            OR (state = 'published' AND space_id = ANY (ARRAY(SELECT privileged_space_ids('edit')))))
     WITH CHECK (space_id = ANY (ARRAY(SELECT readable_space_ids())));

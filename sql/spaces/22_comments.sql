@@ -119,12 +119,15 @@ CREATE POLICY comments_select_authenticated ON comments
 CREATE POLICY comments_insert_own ON comments
     FOR INSERT TO authenticated
     WITH CHECK (author_id = (SELECT auth.uid()) AND space_id = ANY (ARRAY(SELECT writable_space_ids()))
-                AND EXISTS (SELECT FROM posts p WHERE p.id = post_id AND p.state = 'published')
+                AND EXISTS (SELECT FROM posts p WHERE p.id = post_id
+                            AND (p.state = 'published' OR (p.state IN ('quarantined', 'removed') AND p.hidden_until <= now())))
                 AND (answer_id IS NULL
-                     OR EXISTS (SELECT FROM answers a WHERE a.id = answer_id AND a.state = 'published')));
+                     OR EXISTS (SELECT FROM answers a WHERE a.id = answer_id
+                                AND (a.state = 'published' OR (a.state IN ('quarantined', 'removed') AND a.hidden_until <= now())))));
 CREATE POLICY comments_update_own ON comments
     FOR UPDATE TO authenticated
-    USING (author_id = (SELECT auth.uid()) AND state IN ('published', 'held')
+    USING (author_id = (SELECT auth.uid())
+           AND (state IN ('published', 'held') OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
            AND space_id = ANY (ARRAY(SELECT writable_space_ids())))
     WITH CHECK (author_id = (SELECT auth.uid()));
 SELECT community_core.protect_columns('comments', maintained => '{thread_root_id,path,mentions,updated_at}',

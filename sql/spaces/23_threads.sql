@@ -39,6 +39,34 @@ COMMENT ON FUNCTION admit_comment() IS
 CREATE OR REPLACE TRIGGER comments_admit
     BEFORE INSERT ON comments FOR EACH ROW EXECUTE FUNCTION admit_comment();
 
+CREATE OR REPLACE FUNCTION refuse_blocked_author() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NEW.author_id IS DISTINCT FROM auth.uid() THEN
+        RETURN NULL;
+    ELSIF TG_TABLE_NAME = 'answers' THEN
+        PERFORM @schema@.require_open_thread(NULL, p.author_id) FROM @schema@.posts p WHERE p.id = NEW.question_id;
+    ELSE
+        PERFORM @schema@.require_open_thread(NULL, p.author_id) FROM @schema@.posts p WHERE p.id = NEW.post_id;
+        PERFORM @schema@.require_open_thread(NULL, a.author_id) FROM @schema@.answers a WHERE a.id = NEW.answer_id;
+        PERFORM @schema@.require_open_thread(NULL, c.author_id) FROM @schema@.comments c WHERE c.id = NEW.parent_id;
+    END IF;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION refuse_blocked_author() IS
+    'Trigger: refuses (42501) an author who replies, edits or restores below the text of a person who has blocked that author.';
+-- A reply inherits answer_id after admit_comment has run.
+CREATE OR REPLACE TRIGGER comments_refuse_blocked_reply
+    AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.parent_id IS NOT NULL AND NEW.answer_id IS NOT NULL)
+    EXECUTE FUNCTION refuse_blocked_author();
+CREATE OR REPLACE TRIGGER comments_refuse_blocked_change
+    AFTER UPDATE OF body, state ON comments FOR EACH ROW
+    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')) EXECUTE FUNCTION refuse_blocked_author();
+CREATE OR REPLACE TRIGGER answers_refuse_blocked_change
+    AFTER UPDATE OF body, state ON answers FOR EACH ROW
+    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')) EXECUTE FUNCTION refuse_blocked_author();
+
 CREATE OR REPLACE FUNCTION place_comment() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -55,7 +83,8 @@ BEGIN
     IF NOT FOUND THEN
         RAISE EXCEPTION 'there is no comment % on post %', NEW.parent_id, NEW.post_id
             USING ERRCODE = 'foreign_key_violation', HINT = 'A comment answers a comment on the same post.';
-    ELSIF parent.state <> 'published' THEN
+    ELSIF parent.state <> 'published'
+          AND (parent.state IN ('quarantined', 'removed') AND parent.hidden_until <= now()) IS NOT TRUE THEN
         RAISE EXCEPTION 'comment % is %', NEW.parent_id, parent.state
             USING ERRCODE = 'check_violation', HINT = 'Only a published comment can be answered.';
     ELSIF NEW.answer_id IS NOT NULL AND NEW.answer_id IS DISTINCT FROM parent.answer_id THEN
@@ -160,14 +189,25 @@ RETURNS TABLE (id uuid, parent_id uuid, thread_root_id uuid, path text, answer_i
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 10 AS $$
     SELECT c.id, c.parent_id, c.thread_root_id, c.path, c.answer_id FROM @schema@.comments c
     WHERE c.post_id = answered_comments.post_id
-      AND EXISTS (SELECT FROM @schema@.posts p WHERE p.id = answered_comments.post_id AND p.state = 'published')
+      AND EXISTS (SELECT FROM @schema@.posts p WHERE p.id = answered_comments.post_id
+                    AND (p.state = 'published' OR (p.state IN ('quarantined', 'removed') AND p.hidden_until <= now()))
+                    AND NOT @private@.is_hidden(p.author_id, p.space_id))
       AND c.space_id = ANY (ARRAY(SELECT @schema@.readable_space_ids()))
       AND (c.state <> 'published' OR (c.author_id = ANY (ARRAY(SELECT b.author_id FROM @private@.shadow_bans b))
                                        AND @private@.is_hidden(c.author_id, c.space_id)))
-      AND EXISTS (SELECT FROM @schema@.comments a WHERE a.parent_id = c.id AND a.post_id = c.post_id);
+      AND EXISTS (SELECT FROM @schema@.comments r
+                  WHERE r.post_id = c.post_id AND r.path > c.path AND r.path < c.path || 'g'
+                    AND ((r.author_id = auth.uid() AND r.state <> 'deleted')
+                         OR ((r.state = 'published' OR (r.state IN ('quarantined', 'removed') AND r.hidden_until <= now()))
+                             AND NOT @private@.is_hidden(r.author_id, r.space_id)
+                             AND (r.answer_id IS NULL OR EXISTS (
+                                 SELECT FROM @schema@.answers a
+                                 WHERE a.id = r.answer_id AND NOT @private@.is_hidden(a.author_id, a.space_id)
+                                   AND ((a.author_id = auth.uid() AND a.state <> 'deleted') OR a.state = 'published'
+                                        OR (a.state IN ('quarantined', 'removed') AND a.hidden_until <= now())))))));
 $$;
 COMMENT ON FUNCTION answered_comments(uuid) IS
-    'Returns the positions of comments that have answers but are hidden from some readers; for comment_thread. Stable. Example: SELECT count(*) FROM answered_comments(''0199a7c2-0000-7000-8000-000000000001'')';
+    'Returns the positions of hidden comments that have a visible reply below them; for comment_thread. Stable. Example: SELECT count(*) FROM answered_comments(''0199a7c2-0000-7000-8000-000000000001'')';
 GRANT EXECUTE ON FUNCTION answered_comments(uuid) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION comment_thread(post_id uuid)

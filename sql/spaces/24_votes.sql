@@ -38,8 +38,10 @@ CREATE POLICY votes_insert_own ON votes
     FOR INSERT TO authenticated
     WITH CHECK (profile_id = (SELECT auth.uid()) AND space_id = ANY (ARRAY(SELECT writable_space_ids()))
                 AND (value = 1 OR space_id = ANY (ARRAY(SELECT privileged_space_ids('vote_down'))))
-                AND (EXISTS (SELECT FROM posts p WHERE p.id = post_id AND p.state = 'published')
-                     OR EXISTS (SELECT FROM answers a WHERE a.id = answer_id AND a.state = 'published')));
+                AND (EXISTS (SELECT FROM posts p WHERE p.id = post_id
+                             AND (p.state = 'published' OR (p.state IN ('quarantined', 'removed') AND p.hidden_until <= now())))
+                     OR EXISTS (SELECT FROM answers a WHERE a.id = answer_id
+                                AND (a.state = 'published' OR (a.state IN ('quarantined', 'removed') AND a.hidden_until <= now())))));
 CREATE POLICY votes_delete_own ON votes
     FOR DELETE TO authenticated
     USING (profile_id = (SELECT auth.uid()) AND space_id = ANY (ARRAY(SELECT writable_space_ids())));

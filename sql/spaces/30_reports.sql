@@ -139,6 +139,26 @@ CREATE POLICY report_evidence_select_moderators ON report_evidence
                    WHERE r.id = report_id AND r.reported_id IS DISTINCT FROM (SELECT auth.uid())
                      AND (r.space_id = ANY (ARRAY(SELECT moderated_space_ids())) OR (SELECT is_staff()))));
 
+-- An author can choose the words of a threat as a name. In doubt, the evidence keeps the words.
+CREATE OR REPLACE FUNCTION pattern_for_evidence(name text, evidence jsonb) RETURNS text
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    said    CONSTANT text := coalesce(nullif(evidence ->> 'body', ''), evidence ->> 'title', '');
+    pattern text;
+BEGIN
+    IF char_length(name) > 40 THEN
+        RETURN NULL;
+    ELSIF btrim(name) ~ '^\S+(\s+\S+)?$' THEN
+        pattern := @schema@.pattern_of_name(name);
+    ELSIF btrim(name) ~ '^[^[:lower:]]\S*(\s+\S+){1,2}\s+[^[:lower:][:space:]]\S*$' THEN
+        pattern := @schema@.pattern_of(name);
+    END IF;
+    RETURN CASE WHEN said !~ pattern OR regexp_replace(said, pattern, '', 'g') ~ '[^[:space:][:punct:]]' THEN pattern END;
+END;
+$$;
+COMMENT ON FUNCTION pattern_for_evidence(text, jsonb) IS
+    'Returns the pattern that removes a name from evidence. NULL if the name is the whole text or reads like a sentence. A name has at most 40 characters and two words, or four if the first and last are capitalized. Immutable. For keep_evidence.';
+
 CREATE OR REPLACE FUNCTION keep_evidence() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -148,11 +168,13 @@ BEGIN
     CASE NEW.target_type
         WHEN 'post' THEN
             SELECT jsonb_build_object('title', p.title, 'body', p.body, 'content', p.content) INTO evidence
-            FROM @schema@.posts p WHERE p.id = NEW.target_id;
+            FROM @schema@.posts p WHERE p.id = NEW.target_id AND p.space_id = NEW.space_id;
         WHEN 'answer' THEN
-            SELECT jsonb_build_object('body', a.body) INTO evidence FROM @schema@.answers a WHERE a.id = NEW.target_id;
+            SELECT jsonb_build_object('body', a.body) INTO evidence
+            FROM @schema@.answers a WHERE a.id = NEW.target_id AND a.space_id = NEW.space_id;
         WHEN 'comment' THEN
-            SELECT jsonb_build_object('body', c.body) INTO evidence FROM @schema@.comments c WHERE c.id = NEW.target_id;
+            SELECT jsonb_build_object('body', c.body) INTO evidence
+            FROM @schema@.comments c WHERE c.id = NEW.target_id AND c.space_id = NEW.space_id;
         WHEN 'message' THEN
             SELECT jsonb_build_object('body', m.body, 'attachments', m.attachments) INTO evidence
             FROM @schema@.direct_message_messages m WHERE m.id = NEW.target_id;
@@ -160,8 +182,10 @@ BEGIN
         ELSE RETURN NULL;
     END CASE;
     -- Now, not when the account is deleted: until then its owner could take the words of the text for a name.
-    SELECT concat_ws('|', @schema@.pattern_of_name(p.display_name), @schema@.pattern_of(to_jsonb(a) ->> 'email'),
-                     @schema@.pattern_of(to_jsonb(a) ->> 'phone')) INTO identity
+    SELECT concat_ws('|', @schema@.pattern_for_evidence(p.display_name, evidence),
+                     @schema@.pattern_for_evidence((@schema@.sign_up_names(to_jsonb(a) -> 'raw_user_meta_data'))[1], evidence),
+                     @schema@.pattern_of_name(to_jsonb(a) ->> 'email'), @schema@.pattern_of(to_jsonb(a) ->> 'phone'))
+    INTO identity
     FROM auth.users a LEFT JOIN @schema@.profiles p ON p.id = a.id WHERE a.id = NEW.reported_id;
     INSERT INTO @schema@.report_evidence (report_id, author, content)
     SELECT NEW.id, coalesce((SELECT e.author FROM @schema@.reports r JOIN @schema@.report_evidence e ON e.report_id = r.id

@@ -82,10 +82,6 @@ BEGIN
             USING ERRCODE = 'insufficient_privilege', HINT = 'It may have been deleted.';
     END IF;
     PERFORM @schema@.require_authority(content.space_id, content.author_id);
-    IF content.state = 'deleted' THEN
-        RAISE EXCEPTION '% % was deleted by its author', sanction_content.target_type, sanction_content.target_id
-            USING ERRCODE = 'check_violation', HINT = 'Nobody reads it any more.';
-    END IF;
     INSERT INTO @schema@.sanctions AS s
         (space_id, profile_id, type, reason, target_type, target_id, expires_at, created_by)
     VALUES (content.space_id, content.author_id, sanction_content.type, sanction_content.reason,
@@ -95,24 +91,30 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION sanction_content(text, uuid, text, text, timestamptz) IS
-    'Hides a post, answer or comment, for moderators of its space. type: removal or quarantine; reason: its author reads it; expires_at: the end, NULL for none. Returns the sanction. Volatile. Errors: 42501 not allowed, one''s own, or an owner''s; 42501 there is none; 22023 another target_type; 23514 another type, a blank reason, or an end that has passed; 23514 its author deleted it. Example: SELECT id FROM sanction_content(''post'', ''20000000-0000-4000-8000-000000000001'', ''quarantine'', ''Under review'', now() + interval ''2 days'')';
+    'Hides a post, answer or comment, for moderators of its space. type: removal or quarantine; reason: its author reads it; expires_at: the end, NULL for none. A sanction of deleted content takes effect if the author restores it. Returns the sanction. Volatile. Errors: 42501 not allowed, one''s own, or an owner''s; 42501 there is none; 22023 another target_type; 23514 another type, a blank reason, or an end that has passed. Example: SELECT id FROM sanction_content(''post'', ''20000000-0000-4000-8000-000000000001'', ''quarantine'', ''Under review'', now() + interval ''2 days'')';
 GRANT EXECUTE ON FUNCTION sanction_content(text, uuid, text, text, timestamptz) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION restore_content(target_type text, target_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     restored uuid;
+    place    uuid;
+    held     boolean;
 BEGIN
     PERFORM @schema@.require_signed_in();
-    PERFORM FROM @schema@.lock_content(restore_content.target_type, restore_content.target_id);
+    SELECT c.space_id INTO place FROM @schema@.lock_content(restore_content.target_type, restore_content.target_id) c;
+    held := EXISTS (SELECT FROM @schema@.reports r
+                    WHERE r.target_id = restore_content.target_id AND r.target_type = restore_content.target_type
+                      AND r.space_id = place AND r.automatic AND r.status IN ('open', 'claimed'));
     EXECUTE pg_catalog.format(
-        'UPDATE @schema@.%I t SET state = ''published'', deleted_at = NULL
+        'UPDATE @schema@.%I t SET state = $3, hidden_until = NULL, deleted_at = NULL
          WHERE t.id = $1 AND t.author_id = $2 AND t.state = ''deleted'' AND t.deleted_at > now() - interval ''1 day''
          RETURNING t.id', restore_content.target_type || 's')
-        INTO restored USING restore_content.target_id, auth.uid();
+        INTO restored USING restore_content.target_id, auth.uid(), CASE WHEN held THEN 'held' ELSE 'published' END;
     IF restored IS NULL THEN
         RETURN false;
     END IF;
+    PERFORM @schema@.require_not_banned(place);
     -- A sanction that was imposed before still holds.
     UPDATE @schema@.sanctions s SET status = s.status
     WHERE s.target_id = restored AND s.status IN ('active', 'appealed');
@@ -120,7 +122,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION restore_content(text, uuid) IS
-    'Restores a post, answer or comment that the caller deleted within the last day. target_type: post, answer or comment. Returns false if it is not deleted. Volatile. Errors: 22023 another type, 42501 there is none. Example: SELECT restore_content(''post'', ''0199a7c2-0000-7000-8000-000000000001'')';
+    'Restores a post, answer or comment that the caller deleted within the last day. Held content stays held, and sanctions still apply. target_type: post, answer or comment. Returns false if it is not deleted. Volatile. Errors: 22023 another type, 42501 there is none, or the caller is banned or blocked there. Example: SELECT restore_content(''post'', ''0199a7c2-0000-7000-8000-000000000001'')';
 GRANT EXECUTE ON FUNCTION restore_content(text, uuid) TO authenticated;
 
 CREATE OR REPLACE FUNCTION pin_post(post_id uuid, pinned boolean DEFAULT true) RETURNS boolean

@@ -58,7 +58,8 @@ CREATE OR REPLACE TRIGGER automod_rules_check_config
 
 -- Returns the number that a rule compares. It runs for each enabled rule of the space, and stops counting at the
 -- rule's limit.
-CREATE OR REPLACE FUNCTION automod_fact(rule_type text, config jsonb, author_id uuid, space_id uuid) RETURNS float8
+CREATE OR REPLACE FUNCTION automod_fact(rule_type text, config jsonb, author_id uuid, space_id uuid, except_id uuid DEFAULT NULL)
+RETURNS float8
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
@@ -74,12 +75,15 @@ BEGIN
         SELECT pg_catalog.count(*) INTO fact FROM (
             SELECT FROM @schema@.posts p
             WHERE p.author_id = author AND p.space_id = place AND p.created_at > since AND kinds ? 'post'
+              AND (p.id = except_id AND p.state = 'held') IS NOT TRUE
             UNION ALL
             SELECT FROM @schema@.answers a
             WHERE a.author_id = author AND a.space_id = place AND a.created_at > since AND kinds ? 'answer'
+              AND (a.id = except_id AND a.state = 'held') IS NOT TRUE
             UNION ALL
             SELECT FROM @schema@.comments c
             WHERE c.author_id = author AND c.space_id = place AND c.created_at > since AND kinds ? 'comment'
+              AND (c.id = except_id AND c.state = 'held') IS NOT TRUE
             LIMIT most) AS written;
     ELSIF rule_type = 'first_post' THEN
         SELECT pg_catalog.count(*) INTO fact FROM (
@@ -97,8 +101,8 @@ BEGIN
     RETURN fact;
 END;
 $$;
-COMMENT ON FUNCTION automod_fact(text, jsonb, uuid, uuid) IS
-    'Returns the number that an automod rule compares: how much the author has written within the rule''s time, how much of it is published (both counted up to the rule''s number), or the author''s reputation in the space; NULL for a banned_domain. Stable. For automod.';
+COMMENT ON FUNCTION automod_fact(text, jsonb, uuid, uuid, uuid) IS
+    'Returns the number that an automod rule compares: how much the author has written within the rule''s time, how much of it is published (both counted up to the rule''s number), or the author''s reputation in the space; NULL for a banned_domain. except_id: a held text that a rate limit leaves out. Stable. For automod.';
 
 -- A rate limit is exact because each author's insert writes the author's membership first: another one
 -- waits, and then counts this one, or under REPEATABLE READ is to be tried again (40001).
@@ -112,11 +116,17 @@ DECLARE
 BEGIN
     SELECT pg_catalog.bool_or(r.rule_type = 'rate_limit') INTO limited
     FROM @schema@.automod_rules r WHERE r.space_id = NEW.space_id AND r.enabled;
-    IF limited IS NULL OR EXISTS (SELECT FROM @schema@.space_members m
-                                  WHERE m.space_id = NEW.space_id AND m.profile_id = writer AND m.role <> 'member') THEN
+    IF TG_WHEN = 'BEFORE'
+       AND (limited IS NULL OR EXISTS (SELECT FROM @schema@.space_members m
+                                       WHERE m.space_id = NEW.space_id AND m.profile_id = writer AND m.role <> 'member')) THEN
         RETURN NEW;
     END IF;
-    IF limited AND TG_OP = 'INSERT' THEN
+    -- An upsert of the author's own text is an edit, which the UPDATE trigger checks.
+    IF TG_OP = 'INSERT' AND TG_WHEN = 'BEFORE'
+       AND EXISTS (SELECT FROM @schema@.content_of(TG_ARGV[0], NEW.id) c
+                   WHERE c.space_id = NEW.space_id AND c.author_id = writer) THEN
+        RETURN NEW;
+    ELSIF limited AND TG_OP = 'INSERT' AND TG_WHEN = 'BEFORE' THEN
         UPDATE @schema@.space_members m SET last_active_at = pg_catalog.now()
         WHERE m.space_id = NEW.space_id AND m.profile_id = writer;
     END IF;
@@ -129,28 +139,33 @@ BEGIN
     FROM (SELECT pg_catalog.array_agg(r.id ORDER BY r.created_at, r.id) AS ids,
                  pg_catalog.array_agg(r.rule_type ORDER BY r.created_at, r.id) AS types,
                  pg_catalog.array_agg(r.config::text ORDER BY r.created_at, r.id) AS configs,
-                 pg_catalog.array_agg(@schema@.automod_fact(r.rule_type, r.config, writer, NEW.space_id)
+                 pg_catalog.array_agg(@schema@.automod_fact(r.rule_type, r.config, writer, NEW.space_id,
+                                                            CASE TG_WHEN WHEN 'AFTER' THEN NEW.id END)
                                       ORDER BY r.created_at, r.id) AS facts
           FROM @schema@.automod_rules r
           -- Only banned domains apply to edits. Authors can edit existing texts even when a rate limit stops new ones.
           WHERE r.space_id = NEW.space_id AND r.enabled
             AND (TG_OP = 'INSERT' OR r.rule_type = 'banned_domain')) AS rules,
          LATERAL community_core.automod_verdict(rules.types, rules.configs, rules.facts, TG_ARGV[0], texts) v;
-    IF verdict.action = 'refuse' THEN
+    IF TG_WHEN = 'AFTER' THEN
+        INSERT INTO @schema@.reports (space_id, target_type, target_id, reported_id, reporter_id, reason, automatic)
+        VALUES (NEW.space_id, TG_ARGV[0], NEW.id, NEW.author_id, NULL,
+                coalesce('Rule ' || verdict.rule_id || ' (' || verdict.rule_type || '): ' || verdict.message,
+                         'Held for review'), true);
+    ELSIF verdict.action = 'refuse' THEN
         RAISE EXCEPTION '%', verdict.message
             USING ERRCODE = 'check_violation',
                   HINT = pg_catalog.format('Rule %s (%s) of space %s.', verdict.rule_id, verdict.rule_type, NEW.space_id);
-    ELSIF verdict.action = 'hold' AND NEW.state = 'published' THEN
+    ELSIF verdict.action = 'hold'
+          AND (NEW.state = 'published' OR (NEW.state IN ('quarantined', 'removed') AND NEW.hidden_until <= now())) THEN
         NEW.state := 'held';
-        INSERT INTO @schema@.reports (space_id, target_type, target_id, reported_id, reporter_id, reason, automatic)
-        VALUES (NEW.space_id, TG_ARGV[0], NEW.id, NEW.author_id, NULL,
-                pg_catalog.format('Rule %s (%s): %s', verdict.rule_id, verdict.rule_type, verdict.message), true);
+        NEW.hidden_until := NULL;
     END IF;
     RETURN NEW;
 END;
 $$;
 COMMENT ON FUNCTION screen_content() IS
-    'Trigger: checks the texts of ordinary members against the enabled automod_rules of the space. A broken rule refuses the text with the rule''s message (23514), or holds and reports it. Argument: post, answer or comment.';
+    'Trigger: checks the texts of ordinary members against the enabled automod_rules of the space. A broken rule refuses the text with the rule''s message (23514), or holds it. As an AFTER trigger it reports the held text. Argument: post, answer or comment.';
 CREATE OR REPLACE TRIGGER posts_screen
     BEFORE INSERT ON posts FOR EACH ROW EXECUTE FUNCTION screen_content('post');
 -- Edits by people, not by the trigger that erases a person.
@@ -168,3 +183,20 @@ CREATE OR REPLACE TRIGGER comments_screen
 CREATE OR REPLACE TRIGGER comments_screen_again
     BEFORE UPDATE OF body ON comments FOR EACH ROW WHEN (pg_trigger_depth() = 0 AND OLD.body <> NEW.body)
     EXECUTE FUNCTION screen_content('comment');
+
+-- AFTER triggers write the report: a BEFORE trigger also fires for a row that ON CONFLICT discards.
+CREATE OR REPLACE TRIGGER posts_report_held
+    AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.state = 'held') EXECUTE FUNCTION screen_content('post');
+CREATE OR REPLACE TRIGGER posts_report_held_again
+    AFTER UPDATE OF title, body, content, state ON posts FOR EACH ROW
+    WHEN (NEW.state = 'held' AND OLD.state NOT IN ('held', 'deleted')) EXECUTE FUNCTION screen_content('post');
+CREATE OR REPLACE TRIGGER answers_report_held
+    AFTER INSERT ON answers FOR EACH ROW WHEN (NEW.state = 'held') EXECUTE FUNCTION screen_content('answer');
+CREATE OR REPLACE TRIGGER answers_report_held_again
+    AFTER UPDATE OF body, state ON answers FOR EACH ROW
+    WHEN (NEW.state = 'held' AND OLD.state NOT IN ('held', 'deleted')) EXECUTE FUNCTION screen_content('answer');
+CREATE OR REPLACE TRIGGER comments_report_held
+    AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.state = 'held') EXECUTE FUNCTION screen_content('comment');
+CREATE OR REPLACE TRIGGER comments_report_held_again
+    AFTER UPDATE OF body, state ON comments FOR EACH ROW
+    WHEN (NEW.state = 'held' AND OLD.state NOT IN ('held', 'deleted')) EXECUTE FUNCTION screen_content('comment');

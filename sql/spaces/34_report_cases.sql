@@ -78,10 +78,11 @@ BEGIN
     SELECT max(c.reason) FILTER (WHERE c.automatic) INTO automatic FROM closed c;
     SELECT r.* INTO resolved FROM @schema@.reports r WHERE r.id = resolve_report.report_id;
     -- Content that automod held for review is decided with the case.
-    IF automatic IS NOT NULL THEN
-        SELECT c.state = 'held' INTO held FROM @schema@.content_of(resolved.target_type, resolved.target_id) c;
+    IF automatic IS NOT NULL AND EXISTS (SELECT FROM @schema@.content_of(resolved.target_type, resolved.target_id) c
+                                         WHERE c.space_id = resolved.space_id) THEN
+        -- The author can restore deleted content, so the decision covers it too.
+        SELECT c.state IN ('held', 'deleted') INTO held FROM @schema@.lock_content(resolved.target_type, resolved.target_id) c;
         IF held AND resolution = 'dismissed' THEN
-            PERFORM FROM @schema@.lock_content(resolved.target_type, resolved.target_id);
             PERFORM @schema@.set_content_state(resolved.target_type, resolved.target_id, 'published');
         ELSIF held THEN
             PERFORM @schema@.sanction_content(resolved.target_type, resolved.target_id, 'removal',
@@ -101,7 +102,7 @@ BEGIN
     -- One notification for a case.
     IF NOT EXISTS (SELECT FROM @schema@.reports r
                    WHERE r.target_id = NEW.target_id AND r.target_type = NEW.target_type AND r.id <> NEW.id
-                     AND r.status IN ('open', 'claimed')) THEN
+                     AND r.space_id = NEW.space_id AND r.status IN ('open', 'claimed')) THEN
         PERFORM @schema@.notify_people(array_agg(m.profile_id), 'report.created',
             jsonb_build_object('report_id', NEW.id, 'target_type', NEW.target_type, 'target_id', NEW.target_id), NEW.space_id)
         FROM @schema@.space_members m

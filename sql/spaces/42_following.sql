@@ -86,23 +86,34 @@ CREATE OR REPLACE FUNCTION tell_followers_of_post() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     post @schema@.posts;
+    tags uuid[];
+    tag  uuid;
 BEGIN
     IF TG_ARGV[0] = 'space.post' THEN
         PERFORM @schema@.tell(array_agg(f.profile_id), 'space.post', jsonb_build_object('post_id', NEW.id, 'author_id', NEW.author_id),
                               NEW.space_id, NEW.author_id)
         FROM @schema@.follows f WHERE f.space_id = NEW.space_id AND f.tag_id IS NULL AND f.post_id IS NULL;
-        RETURN NULL;
+        IF TG_OP = 'INSERT' THEN
+            RETURN NULL;
+        END IF;
+        -- An approved post got its tags while it was held.
+        post := NEW;
+        tags := ARRAY(SELECT t.tag_id FROM @schema@.post_tags t WHERE t.post_id = NEW.id ORDER BY t.tag_id);
+    ELSE
+        SELECT p.* INTO post FROM @schema@.posts p WHERE p.id = NEW.post_id AND p.state = 'published';
+        tags := ARRAY[NEW.tag_id];
     END IF;
-    SELECT p.* INTO post FROM @schema@.posts p WHERE p.id = NEW.post_id AND p.state = 'published';
-    -- One notification for a post, whatever tags it has.
-    PERFORM @schema@.tell(array_agg(f.profile_id), 'tag.post',
-                          jsonb_build_object('post_id', post.id, 'author_id', post.author_id, 'tag_id', NEW.tag_id),
-                          post.space_id, post.author_id)
-    FROM @schema@.follows f
-    WHERE f.tag_id = NEW.tag_id
-      AND NOT EXISTS (SELECT FROM @schema@.notifications n
-                      WHERE n.profile_id = f.profile_id AND n.type IN ('space.post', 'tag.post')
-                        AND n.payload @> jsonb_build_object('post_id', post.id));
+    FOREACH tag IN ARRAY tags LOOP
+        -- One notification for a post, whatever tags it has.
+        PERFORM @schema@.tell(array_agg(f.profile_id), 'tag.post',
+                              jsonb_build_object('post_id', post.id, 'author_id', post.author_id, 'tag_id', tag),
+                              post.space_id, post.author_id)
+        FROM @schema@.follows f
+        WHERE f.tag_id = tag
+          AND NOT EXISTS (SELECT FROM @schema@.notifications n
+                          WHERE n.profile_id = f.profile_id AND n.type IN ('space.post', 'tag.post')
+                            AND n.payload @> jsonb_build_object('post_id', post.id));
+    END LOOP;
     RETURN NULL;
 END;
 $$;

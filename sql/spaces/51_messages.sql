@@ -65,8 +65,7 @@ BEGIN
     END IF;
     PERFORM @schema@.provide_profile(NEW.sender_id);
     -- Held, so that a block at this moment comes before or after.
-    UPDATE @schema@.direct_messages d SET last_message_at = GREATEST(d.last_message_at, NEW.created_at)
-    WHERE d.id = NEW.thread_id RETURNING d.* INTO thread;
+    SELECT d.* INTO thread FROM @schema@.direct_messages d WHERE d.id = NEW.thread_id FOR NO KEY UPDATE;
     IF NOT FOUND OR NEW.sender_id NOT IN (thread.initiator_id, thread.recipient_id) THEN
         RAISE EXCEPTION 'there is no thread % of %', NEW.thread_id, NEW.sender_id
             USING ERRCODE = 'check_violation', HINT = 'Only the two people of a thread write in it; send_message begins one.';
@@ -85,6 +84,19 @@ COMMENT ON FUNCTION place_message() IS
     'Trigger: one of the two of a thread writes in it (23514), not while it is blocked or the sender banned from the site (42501).';
 CREATE OR REPLACE TRIGGER direct_message_messages_place
     BEFORE INSERT ON direct_message_messages FOR EACH ROW EXECUTE FUNCTION place_message();
+
+CREATE OR REPLACE FUNCTION note_last_message() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    UPDATE @schema@.direct_messages d SET last_message_at = GREATEST(d.last_message_at, NEW.created_at)
+    WHERE d.id = NEW.thread_id;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION note_last_message() IS
+    'Trigger: sets last_message_at of the thread once a message is stored.';
+CREATE OR REPLACE TRIGGER direct_message_messages_note_last
+    AFTER INSERT ON direct_message_messages FOR EACH ROW EXECUTE FUNCTION note_last_message();
 
 CREATE OR REPLACE FUNCTION tell_of_message() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
