@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures CREATE EXTENSION with all modules, beside restoring the same schemas from a dump. Then it measures status() with
-# 1,000,000 rows in each table that it reads.
+# 1,000,000 rows in each table that it reads. Loading them takes ten minutes and 15 GB of disk.
 # usage: benches/operations.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -628,6 +628,10 @@ export namespace founders {
     hides_nothing: ColumnType<boolean, never, never>;
     industry: ColumnType<string | null, never, never>;
     /**
+     * The database created the profile, and no client has changed it.
+     */
+    is_automatic: ColumnType<boolean, never, never>;
+    /**
      * The person consents to category directory.
      */
     is_listed: ColumnType<boolean, never, never>;

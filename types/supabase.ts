@@ -772,6 +772,7 @@ export type Database = {
           display_name: string | null;
           hides_nothing: boolean;
           industry: string | null;
+          is_automatic: boolean;
           is_listed: boolean;
           stage: string | null;
           user_id: string;
@@ -783,6 +784,7 @@ export type Database = {
           display_name?: string | null;
           hides_nothing?: boolean;
           industry?: string | null;
+          is_automatic?: boolean;
           is_listed?: boolean;
           stage?: string | null;
           user_id: string;
@@ -794,6 +796,7 @@ export type Database = {
           display_name?: string | null;
           hides_nothing?: boolean;
           industry?: string | null;
+          is_automatic?: boolean;
           is_listed?: boolean;
           stage?: string | null;
           user_id?: string;

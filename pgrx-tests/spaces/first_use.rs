@@ -210,14 +210,16 @@ mod tests {
     }
 
     #[pg_test]
-    fn the_first_insert_fills_a_profile_that_another_person_caused() {
+    fn an_upsert_fills_a_profile_that_another_person_caused() {
         let (new, other) = (account(), person());
         run_as(
             As::Person(&other),
             &format!("INSERT INTO spaces.blocks (blocked_id) VALUES ('{new}')"),
         );
-        let insert =
-            format!("INSERT INTO spaces.profiles (id, display_name) VALUES ('{new}', 'Dan')");
+        let insert = format!(
+            "INSERT INTO spaces.profiles (id, display_name) VALUES ('{new}', 'Dan')
+             ON CONFLICT (id) DO UPDATE SET display_name = excluded.display_name"
+        );
         assert_eq!(outcome(As::Person(&other), &insert), "42501");
         run_as(As::Person(&new), &insert);
         assert_eq!(
@@ -231,7 +233,6 @@ mod tests {
             outcome(As::Person(&other), "SELECT FROM spaces.blocks"),
             "1"
         );
-        assert_eq!(outcome(As::Person(&new), &insert), "23505");
     }
 
     #[pg_test]

@@ -62,9 +62,11 @@ SELECT community_core.create_retention_policy('user_strikes', 'created_at', '12 
 WHERE NOT community_core.has_retention_policy('user_strikes', 'delete_created_at');
 
 -- The phone hash that erase_user keeps for safety leaves 12 months after its user.
-CREATE INDEX users_deleted_at_idx ON users (deleted_at) WHERE deleted_at IS NOT NULL;
+CREATE INDEX users_deleted_at_idx ON users (deleted_at)
+    WHERE deleted_at IS NOT NULL AND phone_hash <> encode(sha256(('deleted:' || id::text)::bytea), 'hex');
 SELECT community_core.create_retention_policy('users', 'deleted_at', '12 months', 'anonymize',
-    '{"phone_hash": "encode(sha256(convert_to(''deleted:'' || id::text, ''UTF8'')), ''hex'')"}')
+    '{"phone_hash": "encode(sha256((''deleted:'' || id::text)::bytea), ''hex'')"}',
+    condition => $$phone_hash <> encode(sha256(('deleted:' || id::text)::bytea), 'hex')$$)
 WHERE NOT community_core.has_retention_policy('users', 'anonymize_deleted_at');
 
 CREATE OR REPLACE FUNCTION forget_phone_hash() RETURNS trigger

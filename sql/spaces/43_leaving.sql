@@ -138,7 +138,7 @@ COMMENT ON FUNCTION erase_identity() IS
 CREATE OR REPLACE TRIGGER profiles_erase_identity
     BEFORE DELETE ON profiles FOR EACH ROW EXECUTE FUNCTION erase_identity();
 
--- remove_module fails if a trigger on auth.users shares its function with a trigger of a module table.
+-- A trigger on auth.users needs a function of its own: a role that does not own the table drops it with that function.
 CREATE OR REPLACE FUNCTION erase_account_identity() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
