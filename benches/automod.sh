@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What automod costs: ordinary members post, under the policies, in a space with one rule of each type that
+# Measures what automod costs: ordinary members post, under the policies, in a space with one rule of each type that
 # lets them pass, beside the same posts in a space without rules.
 # usage: benches/automod.sh        PG_CONFIG says which PostgreSQL; MEMBERS, ROUNDS and POSTS scale it
 # Rounds are interleaved, so that a busy machine is busy for both; medians are compared.

@@ -59,7 +59,7 @@ END $$;
 VACUUM ANALYZE;
 SQL
 
-# Who asks, and about which space.
+# Draws a member and a space.
 n='lpad(:n::text, 12, $$0$$)' s='lpad(:s::text, 12, $$0$$)'
 drawn() {
     echo "\\set n random(1, 1000)"

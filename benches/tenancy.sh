@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What row security costs a reader: the newest 50 of 5,000,000 rows in 10,000 organizations, read by a
+# Measures what row security costs a reader: the newest 50 of 5,000,000 rows in 10,000 organizations, read by a
 # member under the policies, beside the same query by the tables' owner with the organization spelt out.
 # usage: benches/tenancy.sh        PG_CONFIG says which PostgreSQL; ROWS, ORGANIZATIONS and SAMPLES scale it
 set -euo pipefail
