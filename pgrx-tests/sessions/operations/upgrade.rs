@@ -86,6 +86,8 @@ fn released() -> Vec<(Database<'static>, String)> {
         let unpacked = Command::new("tar")
             .args(["-xzf", &archive.display().to_string(), "-C"])
             .arg(&cluster.directory)
+            // By name, or the archive's own folder would give the cluster's directory to root.
+            .args(["./install.sql", "./database.sql"])
             .status();
         assert!(unpacked.is_ok_and(|status| status.success()));
         let script = extension_directory().join(format!("community_core--{version}.sql"));
@@ -172,7 +174,9 @@ fn definitions(client: &mut Client) -> Vec<String> {
     ));
     lines.extend(texts(
         client,
-        "SELECT o::text FROM community_state.module_object AS o ORDER BY schema, origin, ordinal",
+        // Comments are numbered as the catalog lists them, and a restore changes that order.
+        "SELECT (to_jsonb(o) - CASE origin WHEN 'comment' THEN 'ordinal' ELSE '' END)::text
+         FROM community_state.module_object AS o ORDER BY 1",
     ));
     lines.extend(texts(
         client,
