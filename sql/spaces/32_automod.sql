@@ -121,12 +121,7 @@ BEGIN
                                        WHERE m.space_id = NEW.space_id AND m.profile_id = writer AND m.role <> 'member')) THEN
         RETURN NEW;
     END IF;
-    -- An upsert of the author's own text is an edit, which the UPDATE trigger checks.
-    IF TG_OP = 'INSERT' AND TG_WHEN = 'BEFORE'
-       AND EXISTS (SELECT FROM @schema@.content_of(TG_ARGV[0], NEW.id) c
-                   WHERE c.space_id = NEW.space_id AND c.author_id = writer) THEN
-        RETURN NEW;
-    ELSIF limited AND TG_OP = 'INSERT' AND TG_WHEN = 'BEFORE' THEN
+    IF limited AND TG_OP = 'INSERT' AND TG_WHEN = 'BEFORE' THEN
         UPDATE @schema@.space_members m SET last_active_at = pg_catalog.now()
         WHERE m.space_id = NEW.space_id AND m.profile_id = writer;
     END IF;
@@ -152,6 +147,12 @@ BEGIN
         VALUES (NEW.space_id, TG_ARGV[0], NEW.id, NEW.author_id, NULL,
                 coalesce('Rule ' || verdict.rule_id || ' (' || verdict.rule_type || '): ' || verdict.message,
                          'Held for review'), true);
+    ELSIF verdict.action IS NULL THEN
+        RETURN NEW;
+    ELSIF TG_OP = 'INSERT' AND EXISTS (SELECT FROM @schema@.content_of(TG_ARGV[0], NEW.id) c
+                                       WHERE c.space_id = NEW.space_id AND c.author_id = writer) THEN
+        -- An upsert of the author's own text is an edit, which the UPDATE trigger checks.
+        RETURN NEW;
     ELSIF verdict.action = 'refuse' THEN
         RAISE EXCEPTION '%', verdict.message
             USING ERRCODE = 'check_violation',
