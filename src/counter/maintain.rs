@@ -110,8 +110,7 @@ impl Plan {
                 same.push(group);
             }
             plan.tables.push(parent);
-            plan.parents
-                .push(Parent::of(same, plan.event, table, &child));
+            plan.parents.push(Parent::of(same, plan.event, table));
         }
         plan
     }
@@ -133,13 +132,12 @@ impl Plan {
 }
 
 impl Parent {
-    fn of(groups: Vec<Group>, event: Event, table: &PgRelation, child: &PgRelation) -> Parent {
+    fn of(groups: Vec<Group>, event: Event, table: &PgRelation) -> Parent {
         let statement = |sql| Statement::new(sql, &[]);
-        let is_referenced = |group| is_always_referenced(group, child.oid());
         Parent {
             table: groups[0].parent_oid,
             event,
-            child_first: !groups.iter().all(is_referenced),
+            child_first: !groups.iter().all(is_always_referenced),
             single: match groups.as_slice() {
                 [group] if group.is_exact() => Single::of(group, event, table),
                 _ => None,

@@ -89,7 +89,7 @@ impl Plan {
                 continue;
             }
             for group in groups(&spec, &child) {
-                plan.recounts.push(Recount::of(group, table, &child));
+                plan.recounts.push(Recount::of(group, table));
             }
         }
         plan
@@ -97,7 +97,7 @@ impl Plan {
 }
 
 impl Recount {
-    fn of(group: Group, table: &PgRelation, child: &PgRelation) -> Recount {
+    fn of(group: Group, table: &PgRelation) -> Recount {
         // A partition may have its columns in another order than the partitioned table.
         let own = |name: &str| catalog::column(table, name);
         let keys = group.keys.iter();
@@ -106,7 +106,7 @@ impl Recount {
         let memory = OwnMemory::new();
         let figures = group.figures.iter();
         Recount {
-            child_first: !is_always_referenced(&group, child.oid()),
+            child_first: !is_always_referenced(&group),
             starts_at_defaults: figures.clone().all(|figure| {
                 let default = default_of(table, &own(&figure.name));
                 figure.starts_at(&default.unwrap_or_else(|| "NULL".to_owned()))

@@ -176,7 +176,7 @@ pub fn find_table(name: &str) -> Option<pg_sys::Oid> {
 
 /// Checks whether a foreign key lets no child be without its parent at the end of a statement. With a partitioned
 /// parent, a child can refer to a row that its REPEATABLE READ transaction does not see.
-pub fn is_always_referenced(group: &Group, child: pg_sys::Oid) -> bool {
+pub fn is_always_referenced(group: &Group) -> bool {
     let pairs = group.keys.iter();
     let pairs = pairs.map(|key| format!("{} {}", quote_ident(&key.child_column.name), key.parent));
     let found = catalog::values::<bool>(
@@ -188,7 +188,7 @@ pub fn is_always_referenced(group: &Group, child: pg_sys::Oid) -> bool {
                 JOIN pg_attribute AS c ON c.attrelid = f.conrelid AND c.attnum = k.child
                 JOIN pg_attribute AS p ON p.attrelid = f.confrelid AND p.attnum = k.parent) @> $3",
         &[
-            child.into(),
+            group.child_oid.into(),
             group.parent_oid.into(),
             pairs.collect::<Vec<_>>().into(),
         ],
