@@ -11,7 +11,7 @@ CHECK ?=
 ROUNDS ?= 50
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo app screenshots clients test faults types docs install package bench clean
+.PHONY: help setup demo app screenshots clients test faults types docs upgrade install package bench clean
 
 help: ## list these targets
 	@grep -hE '^[a-z]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -43,6 +43,9 @@ types: setup ## write types/database.ts from a database and check it; CHECK=1 on
 
 docs: setup ## write docs/reference from the catalogue of a database; CHECK=1 only compares
 	@scripts/docs $(PG) $(if $(CHECK),--check)
+
+upgrade: setup ## write the script of ALTER EXTENSION UPDATE from each stored release
+	@scripts/write-upgrades $(PG)
 
 install: setup ## install a release build into the PostgreSQL of PG_CONFIG=/path/pg_config
 	@scripts/install $(PG_CONFIG)

@@ -1,36 +1,14 @@
-//! The tests, one file per engine and per module. `#[pg_test]`s run inside a backend, each in a
-//! transaction that is rolled back; what needs several connections, a dump or a restart is in
-//! `sessions/` and uses a throwaway cluster of its own.
+//! The tests, a folder per engine, module and concern. A `#[pg_test]` runs inside a backend, in a transaction that is
+//! rolled back. A `#[test]` connects to a throwaway cluster. Files in a folder `cases` are plain SQL tests.
 
-mod attacks;
-mod audit;
-mod benchmark;
 mod clients;
-mod counter;
-mod forum;
-mod founders;
-mod identity;
-mod leaving;
-mod linkup;
-mod matrix;
-mod module;
-mod pair;
-mod parts;
-mod plans;
-mod protect;
-mod refusals;
-mod request;
-mod retention;
+mod engines;
+mod modules;
+mod operations;
 #[cfg(test)]
-mod safeupdate;
-mod scaling;
+mod releases;
 mod security;
-#[cfg(test)]
-mod sessions;
-mod spaces;
-mod status;
-mod tenancy;
-mod whole_rows;
+mod support;
 
 #[pgrx::pg_schema]
 mod tests {
@@ -42,7 +20,7 @@ mod tests {
         crate::pg::heap::bytes_in_use() as i64
     }
 
-    /// `sessions::cluster` runs this one first: pgrx installs the library before its first test.
+    /// `support::cluster` runs this one first: pgrx installs the library before its first test.
     #[pg_test]
     fn the_library_is_installed() {
         let loaded = Spi::get_one::<bool>(

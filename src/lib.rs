@@ -1,6 +1,6 @@
 //! community_core: the data layer of a community, with rules that the database itself enforces.
 //!
-//! The extension's members are functions, aggregates and types in schema `community_core`, and nothing else.
+//! The extension's members are functions, aggregates and types in schema `community_core`, and event triggers.
 //! [`module`] creates the tables from the files in `sql/`. They are ordinary tables of the database's owner, so they
 //! are dumped, restored, moved and dropped like any table.
 //!
@@ -12,18 +12,25 @@ use pgrx::prelude::*;
 mod audit;
 mod benchmark;
 mod counter;
+mod ddl;
 mod error;
 mod identity;
+mod input;
 mod linkup;
 mod module;
 mod pair;
+mod person;
 mod pg;
+mod policy;
 mod protect;
 mod retention;
+mod search;
 mod settings;
 mod spaces;
 mod spec;
+mod sql_files;
 mod status;
+mod text;
 
 ::pgrx::pg_module_magic!(name, version);
 
@@ -33,6 +40,7 @@ extension_sql_file!("../sql/extension/finalize.sql", name = "finalize", finalize
 pub extern "C-unwind" fn _PG_init() {
     pg::backtrace::disable();
     settings::register();
+    input::quota_settings::register();
 }
 
 #[cfg(any(test, feature = "pg_test"))]

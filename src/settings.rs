@@ -2,6 +2,7 @@
 //! here: a session that never loaded the library could otherwise define a setting of the same name itself.
 
 use crate::error;
+use crate::pg::claims;
 use pgrx::guc::{GucContext, GucFlags, GucRegistry, GucSetting};
 use pgrx::prelude::*;
 use std::ffi::{CStr, CString};
@@ -18,6 +19,9 @@ const CATEGORIES: [&str; 6] = [
     "none",
     "social_feed",
 ];
+static AUDIT_CONTEXT: GucSetting<Option<CString>> = GucSetting::<Option<CString>>::new(Some(c""));
+static ALLOW_ANONYMOUS_SIGN_INS: GucSetting<bool> = GucSetting::<bool>::new(false);
+static FOLLOW_DDL: GucSetting<bool> = GucSetting::<bool>::new(true);
 static MIN_K: GucSetting<i32> = GucSetting::<i32>::new(5);
 
 /// A whole number that a module's SQL reads by `forum_setting` or `linkup_setting`.
@@ -77,6 +81,7 @@ settings! { SPACES "spaces_"
     "accepted_answer_points" = 15 from 0, "Reputation for an answer that was accepted.";
     "up_vote_points" = 10 from 0, "Reputation for an up-vote.";
     "down_vote_points" = 2 from 0, "Reputation that a down-vote takes.";
+    "notify_at_once" = 500 from 0, "Recipients that a transaction notifies itself; a job notifies a larger audience.";
     "waitlist_hours" = 24 from 1, "Hours for which a place is kept for the first of a waitlist.";
     "payment_minutes" = 30 from 1, "Minutes for which a ticket is held until it is paid.";
     "reminder_hours" = 24 from 1, "Hours before an event begins in which its ticket holders are reminded.";
@@ -116,6 +121,30 @@ pub fn register() {
         GucContext::Suset,
         GucFlags::default(),
     );
+    GucRegistry::define_string_guc(
+        c"community_core.audit_context",
+        c"Text that audit entries record as their context, such as the id of a request.",
+        c"The application sets it for each transaction.",
+        &AUDIT_CONTEXT,
+        GucContext::Userset,
+        GucFlags::default(),
+    );
+    GucRegistry::define_bool_guc(
+        c"community_core.allow_anonymous_sign_ins",
+        c"Lets anonymous sign-ins read the directory, benchmarks and member-only files, and count in benchmarks.",
+        c"Superusers only: one visitor can create any number of anonymous accounts.",
+        &ALLOW_ANONYMOUS_SIGN_INS,
+        GucContext::Suset,
+        GucFlags::default(),
+    );
+    GucRegistry::define_bool_guc(
+        c"community_core.follow_ddl",
+        c"Makes engines follow migrations, and refuses those that would break one.",
+        c"Superusers only. status() names what broke while it was off.",
+        &FOLLOW_DDL,
+        GucContext::Suset,
+        GucFlags::default(),
+    );
     for setting in FORUM.iter().chain(&LINKUP).chain(&SPACES) {
         GucRegistry::define_int_guc(
             setting.guc,
@@ -147,8 +176,30 @@ pub fn modules() -> Vec<String> {
     words(&MODULES)
 }
 
+pub fn follows_ddl() -> bool {
+    FOLLOW_DDL.get()
+}
+
 pub fn min_k() -> i32 {
     MIN_K.get()
+}
+
+pub fn allows_anonymous_sign_ins() -> bool {
+    ALLOW_ANONYMOUS_SIGN_INS.get()
+}
+
+/// Checks whether the request's claim `is_anonymous` is true while the setting
+/// `community_core.allow_anonymous_sign_ins` is off. Stable, parallel safe; never an error.
+///
+/// ```sql
+/// SELECT community_core.is_anonymous_guest();
+/// ```
+#[pg_extern(stable, parallel_safe)]
+pub fn is_anonymous_guest() -> bool {
+    !allows_anonymous_sign_ins()
+        && claims::claims()
+            .and_then(|mut claims| claims.remove("is_anonymous"))
+            .is_some_and(|claim| claim.as_bool().unwrap_or(claim == "true"))
 }
 
 /// Checks whether the database itself enforces consent of this category, by the setting
@@ -224,9 +275,17 @@ COMMENT ON FUNCTION linkup_setting(text) IS
 'A setting of the linkup module, a whole number, by its name after community_core.linkup_. NULL gives NULL. Stable, parallel safe. Errors: 22023. Example: SELECT community_core.linkup_setting(''otp_attempts'')';
 COMMENT ON FUNCTION spaces_setting(text) IS
 'A setting of the spaces module, a whole number, by its name after community_core.spaces_. NULL gives NULL. Stable, parallel safe. Errors: 22023. Example: SELECT community_core.spaces_setting(''comment_depth'')';
+COMMENT ON FUNCTION is_anonymous_guest() IS
+'Checks whether the request''s claim is_anonymous is true while the setting community_core.allow_anonymous_sign_ins is off. Stable, parallel safe, never an error. Example: SELECT community_core.is_anonymous_guest()';
 COMMENT ON FUNCTION consent_gated(text) IS
 'Returns whether the setting community_core.consent_gates (default benchmarks,directory) names this consent category. NULL gives NULL. Stable, parallel safe. Example: SELECT community_core.consent_gated(''benchmarks'')';
 "#,
     name = "settings_comments",
-    requires = [consent_gated, forum_setting, linkup_setting, spaces_setting]
+    requires = [
+        is_anonymous_guest,
+        consent_gated,
+        forum_setting,
+        linkup_setting,
+        spaces_setting
+    ]
 );

@@ -46,7 +46,16 @@ pub struct Recording {
     pub mapping: BTreeMap<String, String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exclude: Vec<String>,
+    /// Excluded names whose columns were dropped or renamed. A new column of such a name is excluded.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub absent: Vec<String>,
+    /// `erase_audit_record` can erase the entries of one row.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub erasable: bool,
 }
+
+/// The comment on a counter's column. It tells `status()` which columns nothing maintains after DROP EXTENSION … CASCADE.
+pub const COUNTER_COMMENT: &str = "Maintained by community_core.";
 
 /// The counters of a child table: the argument of `maintain_counter`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -153,6 +162,20 @@ pub struct MutualChoice {
     pub choice: String,
     /// Columns of both tables.
     pub scope: Vec<String>,
+    /// The names of these columns in the matches, if a rename made them differ.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub match_scope: Option<Vec<String>>,
+}
+
+impl MutualChoice {
+    pub fn choice_key(&self) -> impl Iterator<Item = &String> + Clone {
+        self.scope.iter().chain([&self.chooser, &self.target])
+    }
+
+    pub fn match_key(&self) -> impl Iterator<Item = &String> {
+        let scope = self.match_scope.as_ref().unwrap_or(&self.scope);
+        scope.iter().chain([&self.low, &self.high])
+    }
 }
 
 /// A retention policy: the argument of the trigger that it is. Expressions are those of a user, with each name qualified.
@@ -168,8 +191,14 @@ pub struct Retention {
     /// The table that deleted rows are counted in, as SQL writes it.
     pub summary: Option<String>,
     pub condition: Option<String>,
-    /// The audit log in the schema of the table.
+    /// The audit log.
     pub log: String,
+    /// The schema of the log, unless the table is in the same one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub log_schema: Option<String>,
+    /// The caller chose the policy's name.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_named: bool,
 }
 
 /// A trigger of a benchmark.
@@ -186,6 +215,12 @@ pub struct Benchmark {
     pub category: String,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub side_tables: Vec<String>,
+    /// The consent table's column `category`, if it was renamed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub category_column: Option<String>,
+    /// The consent table's column `enabled`, if it was renamed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub enabled_column: Option<String>,
 }
 
 /// The kind of data about a person that a table of a benchmark's source holds.

@@ -232,6 +232,20 @@ export namespace forum {
   export type NewProfile = Insertable<ProfileTable>;
   export type ProfileUpdate = Updateable<ProfileTable>;
 
+  export interface QuotaUsageTable {
+    quota: string;
+    /**
+     * 24 hours after the first counted row. The count then starts again.
+     */
+    resets_at: Timestamp;
+    used: number;
+    user_id: string;
+  }
+
+  export type QuotaUsage = Selectable<QuotaUsageTable>;
+  export type NewQuotaUsage = Insertable<QuotaUsageTable>;
+  export type QuotaUsageUpdate = Updateable<QuotaUsageTable>;
+
   export interface RemovedContentTable {
     removed_at: Generated<Timestamp>;
     target_id: string;
@@ -444,6 +458,7 @@ export namespace forum {
     goal_metrics: GoalMetricTable;
     last_visits: LastVisitTable;
     profiles: ProfileTable;
+    quota_usage: QuotaUsageTable;
     removed_content: RemovedContentTable;
     report_cases: ReportCaseTable;
     report_evidence: ReportEvidenceTable;
@@ -591,6 +606,10 @@ export namespace founders {
     ip_address: string | null;
     new_value: boolean;
     previous_value: boolean;
+    /**
+     * The version of the text that was agreed to or withdrawn; NULL if the consent had none.
+     */
+    text_version: string | null;
     user_agent: string | null;
     /**
      * The person who gave or withdrew the consent; NULL after the user is deleted. No foreign key, so that the entry stays.
@@ -606,6 +625,10 @@ export namespace founders {
     category: "benchmarks" | "social_feed" | "directory" | "messaging" | "investor_intros";
     enabled: Generated<boolean>;
     id: Generated<string>;
+    /**
+     * The version of the text that the person agreed to, such as a date or a hash. The log seals it, so it must not name the person.
+     */
+    text_version: string | null;
     updated_at: ColumnType<Date, never, never>;
     user_id: Generated<string>;
   }
@@ -782,6 +805,20 @@ export namespace founders {
   export type NewProfile = Insertable<ProfileTable>;
   export type ProfileUpdate = Updateable<ProfileTable>;
 
+  export interface QuotaUsageTable {
+    quota: string;
+    /**
+     * 24 hours after the first counted row. The count then starts again.
+     */
+    resets_at: Timestamp;
+    used: number;
+    user_id: string;
+  }
+
+  export type QuotaUsage = Selectable<QuotaUsageTable>;
+  export type NewQuotaUsage = Insertable<QuotaUsageTable>;
+  export type QuotaUsageUpdate = Updateable<QuotaUsageTable>;
+
   export interface RemovedContentTable {
     removed_at: Generated<Timestamp>;
     target_id: string;
@@ -926,6 +963,7 @@ export namespace founders {
     irs_by_group: IrsByGroupTable;
     milestones: MilestoneTable;
     profiles: ProfileTable;
+    quota_usage: QuotaUsageTable;
     removed_content: RemovedContentTable;
     reputation_events: ReputationEventTable;
     reputation_leaderboard: ReputationLeaderboardTable;
@@ -1336,6 +1374,20 @@ export namespace linkup {
   export type NewProfile = Insertable<ProfileTable>;
   export type ProfileUpdate = Updateable<ProfileTable>;
 
+  export interface QuotaUsageTable {
+    quota: string;
+    /**
+     * 24 hours after the first counted row. The count then starts again.
+     */
+    resets_at: Timestamp;
+    used: number;
+    user_id: string;
+  }
+
+  export type QuotaUsage = Selectable<QuotaUsageTable>;
+  export type NewQuotaUsage = Insertable<QuotaUsageTable>;
+  export type QuotaUsageUpdate = Updateable<QuotaUsageTable>;
+
   export interface RegionMembershipTable {
     created_at: Generated<Timestamp>;
     id: Generated<string>;
@@ -1499,6 +1551,13 @@ export namespace linkup {
   export type StripeEventUpdate = Updateable<StripeEventTable>;
 
   export interface SubscriptionTable {
+    /**
+     * The time at which Stripe will cancel the subscription, in this period or a later one.
+     */
+    cancel_at: Timestamp | null;
+    /**
+     * The subscription does not renew: Stripe says so, or cancel_at lies in this period.
+     */
     cancel_at_period_end: Generated<boolean>;
     created_at: Generated<Timestamp>;
     current_period_end: Timestamp | null;
@@ -1595,6 +1654,7 @@ export namespace linkup {
     otp_sessions: OtpSessionTable;
     profile_events: ProfileEventTable;
     profiles: ProfileTable;
+    quota_usage: QuotaUsageTable;
     region_memberships: RegionMembershipTable;
     regions: RegionTable;
     safety_holds: SafetyHoldTable;
@@ -1916,7 +1976,10 @@ export namespace spaces {
      * The time at which the recipient read it.
      */
     read_at: Timestamp | null;
-    sender_id: ColumnType<string, string | undefined, never>;
+    /**
+     * NULL in a tombstone whose sender has left.
+     */
+    sender_id: ColumnType<string | null, string | null | undefined, never>;
     /**
      * sent, or deleted: a tombstone, which leaves 12 months after deleted_at.
      */
@@ -1934,9 +1997,9 @@ export namespace spaces {
     /**
      * The person who began the thread.
      */
-    initiator_id: Generated<string>;
+    initiator_id: Generated<string | null>;
     last_message_at: Timestamp | null;
-    recipient_id: string;
+    recipient_id: string | null;
     /**
      * blocked while either person has blocked the other; then neither can write. Set by a trigger.
      */
@@ -1969,6 +2032,10 @@ export namespace spaces {
      * The fee of the payment provider; see donation_fee.
      */
     fee_amount: Generated<Numeric>;
+    /**
+     * The time at which a worker first got provider_key, or submitted the payment.
+     */
+    first_sent_at: ColumnType<Date | null, never, never>;
     id: Generated<string>;
     idempotency_key: string | null;
     is_recurring: Generated<boolean>;
@@ -1978,9 +2045,13 @@ export namespace spaces {
      * The donor; NULL after the account is deleted.
      */
     profile_id: ColumnType<string | null, string | null | undefined, never>;
+    /**
+     * The idempotency key to send to the provider. It changes only after a failure that is reported as definite.
+     */
+    provider_key: ColumnType<string | null, never, never>;
     receipt_url: string | null;
     /**
-     * The amount that the target gets, without the fee unless donor_covers_fees. In a refund: the amount that the target gives back.
+     * The amount that the target gets: charged_amount without the fee. In a refund: the amount that the target gives back.
      */
     received_amount: ColumnType<string, never, never>;
     refund_of: string | null;
@@ -1988,6 +2059,10 @@ export namespace spaces {
      * The part of charged_amount that pending and completed refunds give back; maintained by a trigger.
      */
     refunded_amount: ColumnType<string, never, never>;
+    /**
+     * The number of times that the provider has changed a settled result.
+     */
+    revision: ColumnType<number, never, never>;
     /**
      * The time at which it was completed or failed; set by a trigger.
      */
@@ -2414,17 +2489,29 @@ export namespace spaces {
      */
     earlier_attempts: Generated<number>;
     /**
-     * The payment provider's id of the payment.
+     * The payment provider's id of the payment. After a failure it stays until the next claim.
      */
     external_id: string | null;
+    /**
+     * The time at which a worker first got provider_key, or submitted the payment.
+     */
+    first_sent_at: ColumnType<Date | null, never, never>;
     id: Generated<string>;
     idempotency_key: Generated<string>;
     last_error: string | null;
     payout_account_id: string;
     processed_at: Timestamp | null;
+    /**
+     * The idempotency key to send to the provider. It changes only after a failure that is reported as definite.
+     */
+    provider_key: ColumnType<string | null, never, never>;
+    /**
+     * The number of times that the provider has changed a settled result.
+     */
+    revision: ColumnType<number, never, never>;
     scheduled_for: Generated<Timestamp>;
     /**
-     * queued; processing: a worker has it; paid; dead: it failed too often, until retry_payout_job.
+     * queued; processing: a worker or the provider has it; paid; dead: it failed too often or came back, until retry_payout_job.
      */
     status: Generated<"queued" | "processing" | "paid" | "dead">;
     updated_at: Generated<Timestamp>;
@@ -2664,6 +2751,20 @@ export namespace spaces {
   export type NewQuestion = Insertable<QuestionTable>;
   export type QuestionUpdate = Updateable<QuestionTable>;
 
+  export interface QuotaUsageTable {
+    quota: string;
+    /**
+     * 24 hours after the first counted row. The count then starts again.
+     */
+    resets_at: Timestamp;
+    used: number;
+    user_id: string;
+  }
+
+  export type QuotaUsage = Selectable<QuotaUsageTable>;
+  export type NewQuotaUsage = Insertable<QuotaUsageTable>;
+  export type QuotaUsageUpdate = Updateable<QuotaUsageTable>;
+
   export interface ReportCaseTable {
     claimed_by: string | null;
     first_reported_at: Timestamp | null;
@@ -2833,6 +2934,10 @@ export namespace spaces {
      * The end of a ban, after which the person is an active member again; NULL: no end. Follows the sanctions.
      */
     banned_until: Timestamp | null;
+    /**
+     * The time of invite_member. An invitation by the server has no invited_by.
+     */
+    invited_at: Timestamp | null;
     invited_by: string | null;
     joined_at: Generated<Timestamp>;
     last_active_at: Timestamp | null;
@@ -3164,6 +3269,7 @@ export namespace spaces {
     privilege_thresholds: PrivilegeThresholdTable;
     profiles: ProfileTable;
     questions: QuestionTable;
+    quota_usage: QuotaUsageTable;
     report_cases: ReportCaseTable;
     report_evidence: ReportEvidenceTable;
     reports: ReportTable;
@@ -3401,6 +3507,20 @@ export namespace tenancy {
   export type NewProfile = Insertable<ProfileTable>;
   export type ProfileUpdate = Updateable<ProfileTable>;
 
+  export interface QuotaUsageTable {
+    quota: string;
+    /**
+     * 24 hours after the first counted row. The count then starts again.
+     */
+    resets_at: Timestamp;
+    used: number;
+    user_id: string;
+  }
+
+  export type QuotaUsage = Selectable<QuotaUsageTable>;
+  export type NewQuotaUsage = Insertable<QuotaUsageTable>;
+  export type QuotaUsageUpdate = Updateable<QuotaUsageTable>;
+
   export interface RevenueTable {
     /**
      * In the organization's own currency; below zero for a refund.
@@ -3440,6 +3560,7 @@ export namespace tenancy {
     organization_members: OrganizationMemberTable;
     organizations: OrganizationTable;
     profiles: ProfileTable;
+    quota_usage: QuotaUsageTable;
     revenue: RevenueTable;
     user_preferences: UserPreferenceTable;
   }
@@ -3463,6 +3584,7 @@ export const TABLE_NAMES = {
     goal_metrics: "forum.goal_metrics",
     last_visits: "forum.last_visits",
     profiles: "forum.profiles",
+    quota_usage: "forum.quota_usage",
     removed_content: "forum.removed_content",
     report_cases: "forum.report_cases",
     report_evidence: "forum.report_evidence",
@@ -3494,6 +3616,7 @@ export const TABLE_NAMES = {
     irs_by_group: "founders.irs_by_group",
     milestones: "founders.milestones",
     profiles: "founders.profiles",
+    quota_usage: "founders.quota_usage",
     removed_content: "founders.removed_content",
     reputation_events: "founders.reputation_events",
     reputation_leaderboard: "founders.reputation_leaderboard",
@@ -3526,6 +3649,7 @@ export const TABLE_NAMES = {
     otp_sessions: "linkup.otp_sessions",
     profile_events: "linkup.profile_events",
     profiles: "linkup.profiles",
+    quota_usage: "linkup.quota_usage",
     region_memberships: "linkup.region_memberships",
     regions: "linkup.regions",
     safety_holds: "linkup.safety_holds",
@@ -3579,6 +3703,7 @@ export const TABLE_NAMES = {
     privilege_thresholds: "spaces.privilege_thresholds",
     profiles: "spaces.profiles",
     questions: "spaces.questions",
+    quota_usage: "spaces.quota_usage",
     report_cases: "spaces.report_cases",
     report_evidence: "spaces.report_evidence",
     reports: "spaces.reports",
@@ -3612,6 +3737,7 @@ export const TABLE_NAMES = {
     organization_members: "tenancy.organization_members",
     organizations: "tenancy.organizations",
     profiles: "tenancy.profiles",
+    quota_usage: "tenancy.quota_usage",
     revenue: "tenancy.revenue",
     user_preferences: "tenancy.user_preferences",
   },

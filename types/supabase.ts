@@ -257,6 +257,27 @@ export type Database = {
         };
         Relationships: [{ foreignKeyName: "profiles_current_goal_id_fkey"; columns: ["current_goal_id"]; isOneToOne: false; referencedRelation: "track_goals"; referencedColumns: ["id"] }];
       };
+      quota_usage: {
+        Row: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Insert: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Update: {
+          quota?: string;
+          resets_at?: string;
+          used?: number;
+          user_id?: string;
+        };
+        Relationships: [];
+      };
       removed_content: {
         Row: {
           removed_at: string;
@@ -514,6 +535,14 @@ export type Database = {
       };
     };
     Views: {
+      member_names: {
+        Row: {
+          avatar_url: string | null;
+          display_name: string | null;
+          user_id: string | null;
+        };
+        Relationships: [];
+      };
       report_cases: {
         Row: {
           claimed_by: string | null;
@@ -552,29 +581,30 @@ export type Database = {
       };
     };
     Functions: {
-      author: { Args: Record<never, never>; Returns: string[] };
-      change_name: { Args: { display_name: string; avatar_url?: string }; Returns: string[] };
-      claim_report: { Args: { report_id: string }; Returns: Database["forum"]["Tables"]["reports"]["Row"] };
-      complete_goal: { Args: { goal_id: string }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"] };
-      delete_post: { Args: { post_id: string }; Returns: boolean };
-      delete_reply: { Args: { reply_id: string }; Returns: boolean };
-      delete_resource: { Args: { resource_id: string }; Returns: boolean };
-      download_resource: { Args: { resource_id: string; email?: string }; Returns: string };
-      feed: { Args: { before_id?: string; page_size?: number }; Returns: Database["forum"]["Tables"]["community_posts"]["Row"][] };
+      author: { Args: { "": Database["forum"]["Tables"]["community_posts"]["Row"] }; Returns: Database["forum"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "community_posts"; to: "member_names"; isOneToOne: true; isSetofReturn: true } } | { Args: { "": Database["forum"]["Tables"]["community_post_replies"]["Row"] }; Returns: Database["forum"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "community_post_replies"; to: "member_names"; isOneToOne: true; isSetofReturn: true } } | { Args: { "": Database["forum"]["Tables"]["resource_ratings"]["Row"] }; Returns: Database["forum"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "resource_ratings"; to: "member_names"; isOneToOne: true; isSetofReturn: true } };
+      change_name: { Args: { display_name: string | null; avatar_url?: string | null }; Returns: Database["forum"]["Views"]["member_names"]["Row"][]; SetofOptions: { from: "*"; to: "member_names"; isOneToOne: false; isSetofReturn: true } };
+      claim_report: { Args: { report_id: string | null }; Returns: Database["forum"]["Tables"]["reports"]["Row"]; SetofOptions: { from: "*"; to: "reports"; isOneToOne: true; isSetofReturn: false } };
+      complete_goal: { Args: { goal_id: string | null }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"]; SetofOptions: { from: "*"; to: "user_goal_history"; isOneToOne: true; isSetofReturn: false } };
+      delete_post: { Args: { post_id: string | null }; Returns: boolean };
+      delete_reply: { Args: { reply_id: string | null }; Returns: boolean };
+      delete_resource: { Args: { resource_id: string | null }; Returns: boolean };
+      download_resource: { Args: { resource_id: string | null; email?: string | null }; Returns: string };
+      feed: { Args: { before_id?: string | null; page_size?: number | null }; Returns: Database["forum"]["Tables"]["community_posts"]["Row"][]; SetofOptions: { from: "*"; to: "community_posts"; isOneToOne: false; isSetofReturn: true } };
       is_member: { Args: Record<never, never>; Returns: boolean };
       is_staff: { Args: Record<never, never>; Returns: boolean };
-      pause_goal: { Args: { goal_id: string }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"] };
-      pin_post: { Args: { post_id: string; pinned?: boolean }; Returns: boolean };
+      may_read_post: { Args: { post_id: string | null }; Returns: boolean };
+      pause_goal: { Args: { goal_id: string | null }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"]; SetofOptions: { from: "*"; to: "user_goal_history"; isOneToOne: true; isSetofReturn: false } };
+      pin_post: { Args: { post_id: string | null; pinned?: boolean | null }; Returns: boolean };
       record_visit: { Args: Record<never, never>; Returns: string };
       refresh_resource_flags: { Args: Record<never, never>; Returns: number };
-      resolve_report: { Args: { report_id: string; resolution: string; notes?: string }; Returns: Database["forum"]["Tables"]["reports"]["Row"] };
-      restore_content: { Args: { target_type: string; target_id: string }; Returns: boolean };
-      resume_goal: { Args: { goal_id: string }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"] };
-      search_forum: { Args: { query: string; page_size?: number }; Returns: { target_type: string; target_id: string; post_id: string; title: string; excerpt: string; created_at: string }[] };
-      search_posts: { Args: { query: string; page_size?: number }; Returns: Database["forum"]["Tables"]["community_posts"]["Row"][] };
-      search_resources: { Args: { query: string; page_size?: number }; Returns: Database["forum"]["Views"]["resource_catalog"]["Row"][] };
-      start_goal: { Args: { goal_id: string }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"] };
-      unread_posts: { Args: { page_size?: number }; Returns: Database["forum"]["Tables"]["community_posts"]["Row"][] };
+      resolve_report: { Args: { report_id: string | null; resolution: string | null; notes?: string | null }; Returns: Database["forum"]["Tables"]["reports"]["Row"]; SetofOptions: { from: "*"; to: "reports"; isOneToOne: true; isSetofReturn: false } };
+      restore_content: { Args: { target_type: string | null; target_id: string | null }; Returns: boolean };
+      resume_goal: { Args: { goal_id: string | null }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"]; SetofOptions: { from: "*"; to: "user_goal_history"; isOneToOne: true; isSetofReturn: false } };
+      search_forum: { Args: { query: string | null; page_size?: number | null }; Returns: { target_type: string; target_id: string; post_id: string; title: string; excerpt: string; created_at: string }[] };
+      search_posts: { Args: { query: string | null; page_size?: number | null }; Returns: Database["forum"]["Tables"]["community_posts"]["Row"][]; SetofOptions: { from: "*"; to: "community_posts"; isOneToOne: false; isSetofReturn: true } };
+      search_resources: { Args: { query: string | null; page_size?: number | null }; Returns: Database["forum"]["Views"]["resource_catalog"]["Row"][]; SetofOptions: { from: "*"; to: "resource_catalog"; isOneToOne: false; isSetofReturn: true } };
+      start_goal: { Args: { goal_id: string | null }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"]; SetofOptions: { from: "*"; to: "user_goal_history"; isOneToOne: true; isSetofReturn: false } };
+      unread_posts: { Args: { page_size?: number | null }; Returns: Database["forum"]["Tables"]["community_posts"]["Row"][]; SetofOptions: { from: "*"; to: "community_posts"; isOneToOne: false; isSetofReturn: true } };
     };
     Enums: Record<never, never>;
     CompositeTypes: Record<never, never>;
@@ -715,6 +745,7 @@ export type Database = {
           ip_address: string | null;
           new_value: boolean;
           previous_value: boolean;
+          text_version: string | null;
           user_agent: string | null;
           user_id: string | null;
         };
@@ -725,6 +756,7 @@ export type Database = {
           ip_address?: string | null;
           new_value: boolean;
           previous_value: boolean;
+          text_version?: string | null;
           user_agent?: string | null;
           user_id?: string | null;
         };
@@ -735,6 +767,7 @@ export type Database = {
           ip_address?: string | null;
           new_value?: boolean;
           previous_value?: boolean;
+          text_version?: string | null;
           user_agent?: string | null;
           user_id?: string | null;
         };
@@ -745,6 +778,7 @@ export type Database = {
           category: string;
           enabled: boolean;
           id: string;
+          text_version: string | null;
           updated_at: string;
           user_id: string;
         };
@@ -752,6 +786,7 @@ export type Database = {
           category: string;
           enabled?: boolean;
           id?: string;
+          text_version?: string | null;
           updated_at?: string;
           user_id?: string;
         };
@@ -759,6 +794,7 @@ export type Database = {
           category?: string;
           enabled?: boolean;
           id?: string;
+          text_version?: string | null;
           updated_at?: string;
           user_id?: string;
         };
@@ -986,6 +1022,27 @@ export type Database = {
           id?: string;
           industry?: string | null;
           stage?: string | null;
+        };
+        Relationships: [];
+      };
+      quota_usage: {
+        Row: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Insert: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Update: {
+          quota?: string;
+          resets_at?: string;
+          used?: number;
+          user_id?: string;
         };
         Relationships: [];
       };
@@ -1234,6 +1291,14 @@ export type Database = {
         };
         Relationships: [];
       };
+      member_names: {
+        Row: {
+          avatar_url: string | null;
+          display_name: string | null;
+          user_id: string | null;
+        };
+        Relationships: [];
+      };
       reputation_leaderboard: {
         Row: {
           display_name: string | null;
@@ -1245,27 +1310,31 @@ export type Database = {
       };
     };
     Functions: {
-      author: { Args: Record<never, never>; Returns: string[] };
+      author: { Args: { "": Database["founders"]["Tables"]["social_feed_posts"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "social_feed_posts"; to: "member_names"; isOneToOne: true; isSetofReturn: true } } | { Args: { "": Database["founders"]["Tables"]["social_feed_comments"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "social_feed_comments"; to: "member_names"; isOneToOne: true; isSetofReturn: true } };
       benchmark_coverage: { Args: Record<never, never>; Returns: { stage: string; industry: string; reason: string; back_on: string }[] };
       benchmark_position: { Args: Record<never, never>; Returns: { stage: string; industry: string; position: string }[] };
-      block_member: { Args: { member_id: string }; Returns: undefined };
+      block_member: { Args: { member_id: string | null }; Returns: undefined };
       blocked_members: { Args: Record<never, never>; Returns: string[] };
+      directory_points: { Args: { member_id: string | null }; Returns: number };
       directory_reputation: { Args: Record<never, never>; Returns: { user_id: string; points: number }[] };
-      has_consent: { Args: { member_id: string; category: string }; Returns: boolean };
-      mark_messages_read: { Args: { sender_id: string }; Returns: number };
-      member: { Args: Record<never, never>; Returns: string[] };
-      member_words: { Args: { display_name: string; bio: string; achievements: string[] }; Returns: string };
+      has_consent: { Args: { member_id: string | null; category: string | null }; Returns: boolean };
+      inbox: { Args: { member_id?: string | null; before_id?: string | null; page_size?: number | null }; Returns: Database["founders"]["Tables"]["founder_messages"]["Row"][]; SetofOptions: { from: "*"; to: "founder_messages"; isOneToOne: false; isSetofReturn: true } };
+      is_own_post: { Args: { post_id: string | null }; Returns: boolean };
+      mark_messages_read: { Args: { sender_id: string | null }; Returns: number };
+      may_read_post: { Args: { post_id: string | null }; Returns: boolean };
+      member: { Args: { "": Database["founders"]["Tables"]["cohort_members"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "cohort_members"; to: "member_names"; isOneToOne: true; isSetofReturn: true } } | { Args: { "": Database["founders"]["Tables"]["social_feed_reactions"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "social_feed_reactions"; to: "member_names"; isOneToOne: true; isSetofReturn: true } } | { Args: { "": Database["founders"]["Tables"]["expert_listings"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "expert_listings"; to: "member_names"; isOneToOne: true; isSetofReturn: true } };
+      member_words: { Args: { display_name: string | null; bio: string | null; achievements: string[] | null }; Returns: string };
       my_cohorts: { Args: Record<never, never>; Returns: string[] };
-      recipient: { Args: Record<never, never>; Returns: string[] };
-      record_checkin: { Args: { day?: string }; Returns: Database["founders"]["Tables"]["engagement_streaks"]["Row"] };
+      recipient: { Args: { "": Database["founders"]["Tables"]["founder_connections"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "founder_connections"; to: "member_names"; isOneToOne: true; isSetofReturn: true } } | { Args: { "": Database["founders"]["Tables"]["founder_messages"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "founder_messages"; to: "member_names"; isOneToOne: true; isSetofReturn: true } };
+      record_checkin: { Args: { day?: string | null }; Returns: Database["founders"]["Tables"]["engagement_streaks"]["Row"]; SetofOptions: { from: "*"; to: "engagement_streaks"; isOneToOne: true; isSetofReturn: false } };
       refresh_benchmark_aggregates: { Args: Record<never, never>; Returns: undefined };
-      reputation_total: { Args: { member_id?: string }; Returns: number };
-      request_connection: { Args: { member_id: string; source?: string }; Returns: Database["founders"]["Tables"]["founder_connections"]["Row"] };
-      requester: { Args: Record<never, never>; Returns: string[] };
-      search_members: { Args: { query: string; page_size?: number }; Returns: Database["founders"]["Views"]["community_directory"]["Row"][] };
-      sender: { Args: Record<never, never>; Returns: string[] };
-      shows_posts: { Args: { author_id: string }; Returns: boolean };
-      unblock_member: { Args: { member_id: string }; Returns: boolean };
+      reputation_total: { Args: { member_id?: string | null }; Returns: number };
+      request_connection: { Args: { member_id: string | null; source?: string | null }; Returns: Database["founders"]["Tables"]["founder_connections"]["Row"]; SetofOptions: { from: "*"; to: "founder_connections"; isOneToOne: true; isSetofReturn: false } };
+      requester: { Args: { "": Database["founders"]["Tables"]["founder_connections"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "founder_connections"; to: "member_names"; isOneToOne: true; isSetofReturn: true } };
+      search_members: { Args: { query: string | null; page_size?: number | null }; Returns: Database["founders"]["Views"]["community_directory"]["Row"][]; SetofOptions: { from: "*"; to: "community_directory"; isOneToOne: false; isSetofReturn: true } };
+      sender: { Args: { "": Database["founders"]["Tables"]["founder_messages"]["Row"] }; Returns: Database["founders"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "founder_messages"; to: "member_names"; isOneToOne: true; isSetofReturn: true } };
+      shows_posts: { Args: { author_id: string | null }; Returns: boolean };
+      unblock_member: { Args: { member_id: string | null }; Returns: boolean };
     };
     Enums: Record<never, never>;
     CompositeTypes: Record<never, never>;
@@ -1426,7 +1495,7 @@ export type Database = {
           user_a_id?: string;
           user_b_id?: string;
         };
-        Relationships: [{ foreignKeyName: "contact_exchanges_linkup_id_fkey"; columns: ["linkup_id"]; isOneToOne: false; referencedRelation: "linkups"; referencedColumns: ["id"] }, { foreignKeyName: "contact_exchanges_user_a_id_fkey"; columns: ["user_a_id"]; isOneToOne: false; referencedRelation: "users"; referencedColumns: ["id"] }, { foreignKeyName: "contact_exchanges_user_b_id_fkey"; columns: ["user_b_id"]; isOneToOne: false; referencedRelation: "users"; referencedColumns: ["id"] }];
+        Relationships: [{ foreignKeyName: "contact_exchanges_linkup_id_fkey"; columns: ["linkup_id"]; isOneToOne: false; referencedRelation: "linkups"; referencedColumns: ["id"] }, { foreignKeyName: "contact_exchanges_user_a_id_fkey"; columns: ["user_a_id"]; isOneToOne: false; referencedRelation: "users"; referencedColumns: ["id"] }];
       };
       conversation_sessions: {
         Row: {
@@ -1953,6 +2022,27 @@ export type Database = {
         };
         Relationships: [{ foreignKeyName: "profiles_user_id_fkey"; columns: ["user_id"]; isOneToOne: true; referencedRelation: "users"; referencedColumns: ["id"] }];
       };
+      quota_usage: {
+        Row: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Insert: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Update: {
+          quota?: string;
+          resets_at?: string;
+          used?: number;
+          user_id?: string;
+        };
+        Relationships: [];
+      };
       region_memberships: {
         Row: {
           created_at: string;
@@ -2306,6 +2396,7 @@ export type Database = {
       };
       subscriptions: {
         Row: {
+          cancel_at: string | null;
           cancel_at_period_end: boolean;
           created_at: string;
           current_period_end: string | null;
@@ -2318,6 +2409,7 @@ export type Database = {
           user_id: string;
         };
         Insert: {
+          cancel_at?: string | null;
           cancel_at_period_end?: boolean;
           created_at?: string;
           current_period_end?: string | null;
@@ -2330,6 +2422,7 @@ export type Database = {
           user_id: string;
         };
         Update: {
+          cancel_at?: string | null;
           cancel_at_period_end?: boolean;
           created_at?: string;
           current_period_end?: string | null;
@@ -2489,52 +2582,53 @@ export type Database = {
       };
     };
     Functions: {
-      accept_invite: { Args: { invite_id: string; selected_option?: string; response_message_sid?: string }; Returns: "pending" | "accepted" | "declined" | "expired" | "closed" };
-      acts_as_owner: { Args: { relation: string }; Returns: boolean };
-      backfill_progress: { Args: { name: string }; Returns: { chunks: number; rows: number; resume_token: string; finished: boolean; recorded_at: string }[] };
-      broadcast: { Args: { linkup_id: string; acceptance_window_ends_at?: string }; Returns: number };
-      cancel: { Args: { linkup_id: string; reason?: string }; Returns: Database["linkup"]["Tables"]["linkups"]["Row"] };
-      claim_sms_jobs: { Args: { how_many: number; at?: string }; Returns: Database["linkup"]["Tables"]["sms_outbound_jobs"]["Row"][] };
-      complete: { Args: { linkup_id: string; at?: string }; Returns: Database["linkup"]["Tables"]["linkups"]["Row"] };
-      consume_magic_link: { Args: { token_hash: string; purpose: string }; Returns: { user_id: string; linkup_id: string }[] };
-      create_linkup: { Args: { initiator_user_id: string; region_id: string; brief: Json; linkup_create_key: string; event_time?: string; acceptance_window_ends_at?: string; venue?: Json; correlation_id?: string }; Returns: Database["linkup"]["Tables"]["linkups"]["Row"] };
+      accept_invite: { Args: { invite_id: string | null; selected_option?: string | null; response_message_sid?: string | null }; Returns: "pending" | "accepted" | "declined" | "expired" | "closed" };
+      acts_as_owner: { Args: { relation: string | null }; Returns: boolean };
+      backfill_progress: { Args: { name: string | null }; Returns: { chunks: number; rows: number; resume_token: string; finished: boolean; recorded_at: string }[] };
+      broadcast: { Args: { linkup_id: string | null; acceptance_window_ends_at?: string | null }; Returns: number };
+      cancel: { Args: { linkup_id: string | null; reason?: string | null }; Returns: Database["linkup"]["Tables"]["linkups"]["Row"]; SetofOptions: { from: "*"; to: "linkups"; isOneToOne: true; isSetofReturn: false } };
+      claim_sms_jobs: { Args: { how_many: number | null; at?: string | null }; Returns: Database["linkup"]["Tables"]["sms_outbound_jobs"]["Row"][]; SetofOptions: { from: "*"; to: "sms_outbound_jobs"; isOneToOne: false; isSetofReturn: true } };
+      complete: { Args: { linkup_id: string | null; at?: string | null }; Returns: Database["linkup"]["Tables"]["linkups"]["Row"]; SetofOptions: { from: "*"; to: "linkups"; isOneToOne: true; isSetofReturn: false } };
+      consume_magic_link: { Args: { token_hash: string | null; purpose: string | null }; Returns: { user_id: string; linkup_id: string }[] };
+      create_linkup: { Args: { initiator_user_id: string | null; region_id: string | null; brief: Json | null; linkup_create_key: string | null; event_time?: string | null; acceptance_window_ends_at?: string | null; venue?: Json | null; correlation_id?: string | null }; Returns: Database["linkup"]["Tables"]["linkups"]["Row"]; SetofOptions: { from: "*"; to: "linkups"; isOneToOne: true; isSetofReturn: false } };
       current_admin_id: { Args: Record<never, never>; Returns: string };
       current_user_id: { Args: Record<never, never>; Returns: string };
-      decline_invite: { Args: { invite_id: string; response_message_sid?: string }; Returns: "pending" | "accepted" | "declined" | "expired" | "closed" };
-      delete_user: { Args: { user_id: string }; Returns: boolean };
-      enqueue_sms: { Args: { idempotency_key: string; user_id: string; to_e164: string; purpose: string; body_ciphertext: string; body_iv: string; body_tag: string; key_version?: number; correlation_id?: string }; Returns: Database["linkup"]["Tables"]["sms_outbound_jobs"]["Row"] };
-      expire_due: { Args: { at?: string }; Returns: number };
-      finish_sms_job: { Args: { job_id: string; attempt: number; message_sid?: string; failure?: string; at?: string }; Returns: boolean };
-      ingest_sms: { Args: { message_sid: string; from_e164: string; to_e164: string; body_ciphertext: string; body_iv: string; body_tag: string; key_version?: number; media_count?: number; correlation_id?: string }; Returns: Database["linkup"]["Tables"]["sms_messages"]["Row"] };
-      ingest_stripe_event: { Args: { event_id: string; event_type: string; payload: Json }; Returns: Database["linkup"]["Tables"]["stripe_events"]["Row"] };
-      invite_filters: { Args: { user_id: string; region_id: string; present_ids: string[] }; Returns: Json };
-      invite_user: { Args: { linkup_id: string; user_id: string; idempotency_key: string; offered_options?: Json; explainability?: Json; expires_at?: string }; Returns: Database["linkup"]["Tables"]["linkup_invites"]["Row"] };
-      is_blocked: { Args: { user_id: string; other_id: string }; Returns: boolean };
-      is_on_hold: { Args: { user_id: string; at?: string }; Returns: boolean };
+      decline_invite: { Args: { invite_id: string | null; response_message_sid?: string | null }; Returns: "pending" | "accepted" | "declined" | "expired" | "closed" };
+      delete_user: { Args: { user_id: string | null }; Returns: boolean };
+      enqueue_sms: { Args: { idempotency_key: string | null; user_id: string | null; to_e164: string | null; purpose: string | null; body_ciphertext: string | null; body_iv: string | null; body_tag: string | null; key_version?: number | null; correlation_id?: string | null }; Returns: Database["linkup"]["Tables"]["sms_outbound_jobs"]["Row"]; SetofOptions: { from: "*"; to: "sms_outbound_jobs"; isOneToOne: true; isSetofReturn: false } };
+      expire_due: { Args: { at?: string | null }; Returns: number };
+      finish_sms_job: { Args: { job_id: string | null; attempt: number | null; message_sid?: string | null; failure?: string | null; at?: string | null; definite?: boolean | null }; Returns: boolean };
+      ingest_sms: { Args: { message_sid: string | null; from_e164: string | null; to_e164: string | null; body_ciphertext: string | null; body_iv: string | null; body_tag: string | null; key_version?: number | null; media_count?: number | null; correlation_id?: string | null }; Returns: Database["linkup"]["Tables"]["sms_messages"]["Row"]; SetofOptions: { from: "*"; to: "sms_messages"; isOneToOne: true; isSetofReturn: false } };
+      ingest_stripe_event: { Args: { event_id: string | null; event_type: string | null; payload: Json | null }; Returns: Database["linkup"]["Tables"]["stripe_events"]["Row"]; SetofOptions: { from: "*"; to: "stripe_events"; isOneToOne: true; isSetofReturn: false } };
+      invite_filters: { Args: { user_id: string | null; region_id: string | null; present_ids: string[] | null }; Returns: Json };
+      invite_user: { Args: { linkup_id: string | null; user_id: string | null; idempotency_key: string | null; offered_options?: Json | null; explainability?: Json | null; expires_at?: string | null }; Returns: Database["linkup"]["Tables"]["linkup_invites"]["Row"]; SetofOptions: { from: "*"; to: "linkup_invites"; isOneToOne: true; isSetofReturn: false } };
+      is_blocked: { Args: { user_id: string | null; other_id: string | null }; Returns: boolean };
+      is_on_hold: { Args: { user_id: string | null; at?: string | null }; Returns: boolean };
       is_service: { Args: Record<never, never>; Returns: boolean };
-      leave: { Args: { linkup_id: string }; Returns: "pending" | "accepted" | "declined" | "expired" | "closed" };
-      lock_linkup: { Args: { linkup_id: string; expected_lock_version: number }; Returns: Database["linkup"]["Tables"]["linkups"]["Row"] };
-      log_admin_action: { Args: { action: string; target_type: string; target_id?: string; reason?: string; payload?: Json }; Returns: string };
+      leave: { Args: { linkup_id: string | null }; Returns: "pending" | "accepted" | "declined" | "expired" | "closed" };
+      lock_linkup: { Args: { linkup_id: string | null; expected_lock_version: number | null }; Returns: Database["linkup"]["Tables"]["linkups"]["Row"]; SetofOptions: { from: "*"; to: "linkups"; isOneToOne: true; isSetofReturn: false } };
+      log_admin_action: { Args: { action: string | null; target_type: string | null; target_id?: string | null; reason?: string | null; payload?: Json | null }; Returns: string };
       my_exchange_ids: { Args: Record<never, never>; Returns: string[] };
       my_fellows: { Args: Record<never, never>; Returns: { user_id: string; first_name: string }[] };
       my_linkup_ids: { Args: Record<never, never>; Returns: string[] };
       my_shared_linkup_ids: { Args: Record<never, never>; Returns: string[] };
-      phone_hash: { Args: { e164: string; pepper: string }; Returns: string };
-      present_user_ids: { Args: { linkup_id: string }; Returns: string[] };
-      record_backfill: { Args: { name: string; chunk: number; resume_token: string; rows: number; finished?: boolean }; Returns: boolean };
-      release_expired_holds: { Args: { at?: string }; Returns: number };
+      phone_hash: { Args: { e164: string | null; pepper: string | null }; Returns: string };
+      phone_of: { Args: { address: string | null }; Returns: string };
+      present_user_ids: { Args: { linkup_id: string | null }; Returns: string[] };
+      record_backfill: { Args: { name: string | null; chunk: number | null; resume_token: string | null; rows: number | null; finished?: boolean | null }; Returns: boolean };
+      release_expired_holds: { Args: { at?: string | null }; Returns: number };
       request_correlation_id: { Args: Record<never, never>; Returns: string };
-      require_self: { Args: { user_id: string }; Returns: undefined };
+      require_self: { Args: { user_id: string | null }; Returns: undefined };
       retry_stripe_events: { Args: Record<never, never>; Returns: number };
       seed_linkup_examples: { Args: Record<never, never>; Returns: { regions: number; activities: number }[] };
-      start_otp: { Args: { user_id: string; otp_hash: string; expires_at: string }; Returns: string };
+      start_otp: { Args: { user_id: string | null; otp_hash: string | null; expires_at: string | null }; Returns: string };
       state_transitions: { Args: Record<never, never>; Returns: { entity: string; from_state: string; to_state: string }[] };
-      users: { Args: { participant: string }; Returns: Database["linkup"]["Tables"]["users"]["Row"][] } | { Args: { exchange: string }; Returns: Database["linkup"]["Tables"]["users"]["Row"][] };
-      valid_activity_patterns: { Args: { document: Json }; Returns: boolean };
-      valid_boundaries: { Args: { document: Json }; Returns: boolean };
-      valid_brief: { Args: { document: Json }; Returns: boolean };
-      valid_fingerprint: { Args: { document: Json }; Returns: boolean };
-      verify_otp: { Args: { user_id: string; otp_hash: string }; Returns: boolean };
+      users: { Args: { participant: Database["linkup"]["Tables"]["linkup_participants"]["Row"] }; Returns: Database["linkup"]["Tables"]["users"]["Row"]; SetofOptions: { from: "linkup_participants"; to: "users"; isOneToOne: true; isSetofReturn: true } } | { Args: { exchange: Database["linkup"]["Tables"]["contact_exchanges"]["Row"] }; Returns: Database["linkup"]["Tables"]["users"]["Row"]; SetofOptions: { from: "contact_exchanges"; to: "users"; isOneToOne: true; isSetofReturn: true } };
+      valid_activity_patterns: { Args: { document: Json | null }; Returns: boolean };
+      valid_boundaries: { Args: { document: Json | null }; Returns: boolean };
+      valid_brief: { Args: { document: Json | null }; Returns: boolean };
+      valid_fingerprint: { Args: { document: Json | null }; Returns: boolean };
+      verify_otp: { Args: { user_id: string | null; otp_hash: string | null }; Returns: boolean };
     };
     Enums: {
       conversation_mode: "idle" | "interviewing" | "linkup_forming" | "awaiting_invite_reply" | "safety_hold";
@@ -2921,7 +3015,7 @@ export type Database = {
           deleted_at: string | null;
           id: string;
           read_at: string | null;
-          sender_id: string;
+          sender_id: string | null;
           status: string;
           thread_id: string;
         };
@@ -2932,7 +3026,7 @@ export type Database = {
           deleted_at?: string | null;
           id?: string;
           read_at?: string | null;
-          sender_id?: string;
+          sender_id?: string | null;
           status?: string;
           thread_id: string;
         };
@@ -2943,7 +3037,7 @@ export type Database = {
           deleted_at?: string | null;
           id?: string;
           read_at?: string | null;
-          sender_id?: string;
+          sender_id?: string | null;
           status?: string;
           thread_id?: string;
         };
@@ -2953,25 +3047,25 @@ export type Database = {
         Row: {
           created_at: string;
           id: string;
-          initiator_id: string;
+          initiator_id: string | null;
           last_message_at: string | null;
-          recipient_id: string;
+          recipient_id: string | null;
           status: string;
         };
         Insert: {
           created_at?: string;
           id?: string;
-          initiator_id?: string;
+          initiator_id?: string | null;
           last_message_at?: string | null;
-          recipient_id: string;
+          recipient_id?: string | null;
           status?: string;
         };
         Update: {
           created_at?: string;
           id?: string;
-          initiator_id?: string;
+          initiator_id?: string | null;
           last_message_at?: string | null;
-          recipient_id?: string;
+          recipient_id?: string | null;
           status?: string;
         };
         Relationships: [{ foreignKeyName: "direct_messages_initiator_id_fkey"; columns: ["initiator_id"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "direct_messages_recipient_id_fkey"; columns: ["recipient_id"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }];
@@ -2987,16 +3081,19 @@ export type Database = {
           external_id: string | null;
           failure: string | null;
           fee_amount: number;
+          first_sent_at: string | null;
           id: string;
           idempotency_key: string | null;
           is_recurring: boolean;
           period_start: string | null;
           pledge_id: string | null;
           profile_id: string | null;
+          provider_key: string | null;
           receipt_url: string | null;
           received_amount: number;
           refund_of: string | null;
           refunded_amount: number;
+          revision: number;
           settled_at: string | null;
           space_id: string | null;
           status: string;
@@ -3014,16 +3111,19 @@ export type Database = {
           external_id?: string | null;
           failure?: string | null;
           fee_amount?: number;
+          first_sent_at?: string | null;
           id?: string;
           idempotency_key?: string | null;
           is_recurring?: boolean;
           period_start?: string | null;
           pledge_id?: string | null;
           profile_id?: string | null;
+          provider_key?: string | null;
           receipt_url?: string | null;
           received_amount?: number;
           refund_of?: string | null;
           refunded_amount?: number;
+          revision?: number;
           settled_at?: string | null;
           space_id?: string | null;
           status?: string;
@@ -3041,16 +3141,19 @@ export type Database = {
           external_id?: string | null;
           failure?: string | null;
           fee_amount?: number;
+          first_sent_at?: string | null;
           id?: string;
           idempotency_key?: string | null;
           is_recurring?: boolean;
           period_start?: string | null;
           pledge_id?: string | null;
           profile_id?: string | null;
+          provider_key?: string | null;
           receipt_url?: string | null;
           received_amount?: number;
           refund_of?: string | null;
           refunded_amount?: number;
+          revision?: number;
           settled_at?: string | null;
           space_id?: string | null;
           status?: string;
@@ -3630,11 +3733,14 @@ export type Database = {
           currency: string;
           earlier_attempts: number;
           external_id: string | null;
+          first_sent_at: string | null;
           id: string;
           idempotency_key: string;
           last_error: string | null;
           payout_account_id: string;
           processed_at: string | null;
+          provider_key: string | null;
+          revision: number;
           scheduled_for: string;
           status: string;
           updated_at: string;
@@ -3647,11 +3753,14 @@ export type Database = {
           currency: string;
           earlier_attempts?: number;
           external_id?: string | null;
+          first_sent_at?: string | null;
           id?: string;
           idempotency_key?: string;
           last_error?: string | null;
           payout_account_id: string;
           processed_at?: string | null;
+          provider_key?: string | null;
+          revision?: number;
           scheduled_for?: string;
           status?: string;
           updated_at?: string;
@@ -3664,11 +3773,14 @@ export type Database = {
           currency?: string;
           earlier_attempts?: number;
           external_id?: string | null;
+          first_sent_at?: string | null;
           id?: string;
           idempotency_key?: string;
           last_error?: string | null;
           payout_account_id?: string;
           processed_at?: string | null;
+          provider_key?: string | null;
+          revision?: number;
           scheduled_for?: string;
           status?: string;
           updated_at?: string;
@@ -3961,7 +4073,28 @@ export type Database = {
           post_type?: string;
           space_id?: string;
         };
-        Relationships: [{ foreignKeyName: "questions_accepted_answer_id_fkey"; columns: ["accepted_answer_id","post_id"]; isOneToOne: true; referencedRelation: "answers"; referencedColumns: ["id","question_id"] }, { foreignKeyName: "questions_closed_by_fkey"; columns: ["closed_by"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "questions_post_id_fkey"; columns: ["post_id","space_id","post_type"]; isOneToOne: true; referencedRelation: "posts"; referencedColumns: ["id","space_id","post_type"] }];
+        Relationships: [{ foreignKeyName: "questions_closed_by_fkey"; columns: ["closed_by"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "questions_post_id_fkey"; columns: ["post_id","space_id","post_type"]; isOneToOne: true; referencedRelation: "posts"; referencedColumns: ["id","space_id","post_type"] }];
+      };
+      quota_usage: {
+        Row: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Insert: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Update: {
+          quota?: string;
+          resets_at?: string;
+          used?: number;
+          user_id?: string;
+        };
+        Relationships: [];
       };
       report_evidence: {
         Row: {
@@ -4176,6 +4309,7 @@ export type Database = {
       space_members: {
         Row: {
           banned_until: string | null;
+          invited_at: string | null;
           invited_by: string | null;
           joined_at: string;
           last_active_at: string | null;
@@ -4186,6 +4320,7 @@ export type Database = {
         };
         Insert: {
           banned_until?: string | null;
+          invited_at?: string | null;
           invited_by?: string | null;
           joined_at?: string;
           last_active_at?: string | null;
@@ -4196,6 +4331,7 @@ export type Database = {
         };
         Update: {
           banned_until?: string | null;
+          invited_at?: string | null;
           invited_by?: string | null;
           joined_at?: string;
           last_active_at?: string | null;
@@ -4204,7 +4340,7 @@ export type Database = {
           space_id?: string;
           status?: string;
         };
-        Relationships: [{ foreignKeyName: "space_members_invited_by_fkey"; columns: ["invited_by"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "space_members_profile_id_fkey"; columns: ["profile_id"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "space_members_space_id_fkey"; columns: ["space_id"]; isOneToOne: false; referencedRelation: "spaces"; referencedColumns: ["id"] }];
+        Relationships: [{ foreignKeyName: "space_members_profile_id_fkey"; columns: ["profile_id"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "space_members_space_id_fkey"; columns: ["space_id"]; isOneToOne: false; referencedRelation: "spaces"; referencedColumns: ["id"] }];
       };
       space_rules: {
         Row: {
@@ -4645,132 +4781,148 @@ export type Database = {
       };
     };
     Functions: {
-      accept_answer: { Args: { answer_id: string }; Returns: boolean };
-      answered_comments: { Args: { post_id: string }; Returns: { id: string; parent_id: string; thread_root_id: string; path: string; answer_id: string }[] };
-      answers: { Args: Record<never, never>; Returns: Database["spaces"]["Tables"]["answers"]["Row"][] };
-      appeal_sanction: { Args: { sanction_id: string; appeal: string }; Returns: undefined };
-      backfill_reputation: { Args: { resume?: string; batch?: number }; Returns: string };
-      book_ticket: { Args: { event_id: string; coupon?: string; ticket_type?: string }; Returns: Database["spaces"]["Tables"]["event_tickets"]["Row"] };
-      bounty_balances: { Args: { bounty_id: string }; Returns: { account: string; balance: number }[] };
-      cancel_event: { Args: { event_id: string }; Returns: undefined };
-      cancel_ticket: { Args: { ticket_id: string }; Returns: undefined };
-      check_in: { Args: { qr_code: string }; Returns: Database["spaces"]["Tables"]["event_tickets"]["Row"] };
-      claim_due_pledges: { Args: { how_many: number; at?: string }; Returns: Database["spaces"]["Tables"]["donations"]["Row"][] };
-      claim_payout_jobs: { Args: { how_many: number; at?: string }; Returns: Database["spaces"]["Tables"]["payout_jobs"]["Row"][] };
-      claim_report: { Args: { report_id: string }; Returns: Database["spaces"]["Tables"]["reports"]["Row"] };
-      claim_webhook_deliveries: { Args: { how_many: number; at?: string }; Returns: { delivery_id: string; attempt: number; target_url: string; event_type: string; body: string; signed_at: number; signature: string }[] };
-      close_question: { Args: { question_id: string; reason: string }; Returns: boolean };
-      comment_thread: { Args: { post_id: string }; Returns: { id: string; answer_id: string; parent_id: string; thread_root_id: string; depth: number; author_id: string; body: string; state: string; created_at: string }[] };
-      complete_donation: { Args: { donation_id: string; external_id: string; fee_amount?: number; receipt_url?: string }; Returns: Database["spaces"]["Tables"]["donations"]["Row"] };
-      complete_event: { Args: { event_id: string }; Returns: undefined };
-      create_space: { Args: { slug: string; name: string; visibility?: string; description?: string; rules?: string }; Returns: Database["spaces"]["Tables"]["spaces"]["Row"] };
-      currency_decimals: { Args: { currency: string }; Returns: number };
-      decay_factor: { Args: { elapsed: string }; Returns: number };
-      decay_reputation: { Args: { batch?: number; at?: string }; Returns: number };
-      delete_answer: { Args: { answer_id: string }; Returns: boolean };
-      delete_comment: { Args: { comment_id: string }; Returns: boolean };
-      delete_message: { Args: { message_id: string }; Returns: boolean };
-      delete_post: { Args: { post_id: string }; Returns: boolean };
-      discounted_price: { Args: { price: number; currency: string; discount_type: string; discount_value: number }; Returns: number };
-      dispute_bounty: { Args: { bounty_id: string; reason: string }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"] };
-      donation_fee: { Args: { amount: number; currency: string; rate: number; fixed_fee: number; donor_covers_fees: boolean }; Returns: number };
-      donation_totals: { Args: { target_type: string; target_id: string }; Returns: { currency: string; donations: number; given: number; fees: number; refunded: number; received: number }[] };
-      editable_post: { Args: { post_id: string }; Returns: boolean };
-      emit_event: { Args: { space_id: string; event_type: string; payload: Json }; Returns: undefined };
-      enqueue_bounty_payouts: { Args: { recipient_id?: string }; Returns: number };
-      enqueue_payout: { Args: { idempotency_key: string; payout_account_id: string; amount: number; currency: string; scheduled_for?: string }; Returns: Database["spaces"]["Tables"]["payout_jobs"]["Row"] };
-      event_links: { Args: { event_id: string }; Returns: { meeting_link: string; recording_url: string }[] };
-      expire_bounties: { Args: { how_many: number; at?: string }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"][] };
+      accept_answer: { Args: { answer_id: string | null }; Returns: boolean };
+      answered_comments: { Args: { post_id: string | null }; Returns: { id: string; parent_id: string; thread_root_id: string; path: string; answer_id: string }[] };
+      answers: { Args: { "": Database["spaces"]["Tables"]["questions"]["Row"] }; Returns: Database["spaces"]["Tables"]["answers"]["Row"][]; SetofOptions: { from: "questions"; to: "answers"; isOneToOne: false; isSetofReturn: true } } | { Args: { "": Database["spaces"]["Tables"]["posts"]["Row"] }; Returns: Database["spaces"]["Tables"]["answers"]["Row"][]; SetofOptions: { from: "posts"; to: "answers"; isOneToOne: false; isSetofReturn: true } };
+      appeal_sanction: { Args: { sanction_id: string | null; appeal: string | null }; Returns: undefined };
+      backfill_reputation: { Args: { resume?: string | null; batch?: number | null }; Returns: string };
+      book_ticket: { Args: { event_id: string | null; coupon?: string | null; ticket_type?: string | null }; Returns: Database["spaces"]["Tables"]["event_tickets"]["Row"]; SetofOptions: { from: "*"; to: "event_tickets"; isOneToOne: true; isSetofReturn: false } };
+      bounty_balances: { Args: { bounty_id: string | null }; Returns: { account: string; balance: number }[] };
+      cancel_event: { Args: { event_id: string | null }; Returns: undefined };
+      cancel_ticket: { Args: { ticket_id: string | null }; Returns: undefined };
+      check_in: { Args: { qr_code: string | null }; Returns: Database["spaces"]["Tables"]["event_tickets"]["Row"]; SetofOptions: { from: "*"; to: "event_tickets"; isOneToOne: true; isSetofReturn: false } };
+      claim_due_pledges: { Args: { how_many: number | null; at?: string | null; fee_rate?: number | null; fixed_fees?: Json | null }; Returns: Database["spaces"]["Tables"]["donations"]["Row"][]; SetofOptions: { from: "*"; to: "donations"; isOneToOne: false; isSetofReturn: true } };
+      claim_payout_jobs: { Args: { how_many: number | null; at?: string | null }; Returns: Database["spaces"]["Tables"]["payout_jobs"]["Row"][]; SetofOptions: { from: "*"; to: "payout_jobs"; isOneToOne: false; isSetofReturn: true } };
+      claim_report: { Args: { report_id: string | null }; Returns: Database["spaces"]["Tables"]["reports"]["Row"]; SetofOptions: { from: "*"; to: "reports"; isOneToOne: true; isSetofReturn: false } };
+      claim_webhook_deliveries: { Args: { how_many: number | null; at?: string | null }; Returns: { delivery_id: string; attempt: number; target_url: string; event_type: string; body: string; signed_at: number; signature: string }[] };
+      close_question: { Args: { question_id: string | null; reason: string | null }; Returns: boolean };
+      comment_thread: { Args: { post_id: string | null }; Returns: { id: string; answer_id: string; parent_id: string; thread_root_id: string; depth: number; author_id: string; body: string; state: string; created_at: string }[] };
+      complete_donation: { Args: { donation_id: string | null; external_id: string | null; fee_amount?: number | null; receipt_url?: string | null }; Returns: Database["spaces"]["Tables"]["donations"]["Row"]; SetofOptions: { from: "*"; to: "donations"; isOneToOne: true; isSetofReturn: false } };
+      complete_event: { Args: { event_id: string | null }; Returns: undefined };
+      create_space: { Args: { slug: string | null; name: string | null; visibility?: string | null; description?: string | null; rules?: string | null }; Returns: Database["spaces"]["Tables"]["spaces"]["Row"]; SetofOptions: { from: "*"; to: "spaces"; isOneToOne: true; isSetofReturn: false } };
+      currency_decimals: { Args: { currency: string | null }; Returns: number };
+      decay_factor: { Args: { elapsed: string | null }; Returns: number };
+      decay_reputation: { Args: { batch?: number | null; at?: string | null }; Returns: number };
+      delete_answer: { Args: { answer_id: string | null }; Returns: boolean };
+      delete_comment: { Args: { comment_id: string | null }; Returns: boolean };
+      delete_message: { Args: { message_id: string | null }; Returns: boolean };
+      delete_post: { Args: { post_id: string | null }; Returns: boolean };
+      discounted_price: { Args: { price: number | null; currency: string | null; discount_type: string | null; discount_value: number | null }; Returns: number };
+      dispute_bounty: { Args: { bounty_id: string | null; reason: string | null }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"]; SetofOptions: { from: "*"; to: "bounties"; isOneToOne: true; isSetofReturn: false } };
+      donation_fee: { Args: { amount: number | null; currency: string | null; rate: number | null; fixed_fee: number | null; donor_covers_fees: boolean | null }; Returns: number };
+      donation_totals: { Args: { target_type: string | null; target_id: string | null }; Returns: { currency: string; donations: number; given: number; fees: number; refunded: number; received: number }[] };
+      editable_post: { Args: { post_id: string | null }; Returns: boolean };
+      emit_event: { Args: { space_id: string | null; event_type: string | null; payload: Json | null }; Returns: undefined };
+      enqueue_bounty_payouts: { Args: { recipient_id?: string | null }; Returns: number };
+      enqueue_payout: { Args: { idempotency_key: string | null; payout_account_id: string | null; amount: number | null; currency: string | null; scheduled_for?: string | null }; Returns: Database["spaces"]["Tables"]["payout_jobs"]["Row"]; SetofOptions: { from: "*"; to: "payout_jobs"; isOneToOne: true; isSetofReturn: false } };
+      event_links: { Args: { event_id: string | null }; Returns: { meeting_link: string; recording_url: string }[] };
+      expire_bounties: { Args: { how_many: number | null; at?: string | null }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"][]; SetofOptions: { from: "*"; to: "bounties"; isOneToOne: false; isSetofReturn: true } };
       expire_sanctions: { Args: Record<never, never>; Returns: number };
-      fail_donation: { Args: { donation_id: string; failure: string }; Returns: Database["spaces"]["Tables"]["donations"]["Row"] };
-      finish_payout_job: { Args: { job_id: string; attempt: number; external_id?: string; failure?: string; at?: string }; Returns: boolean };
-      finish_webhook_delivery: { Args: { delivery_id: string; attempt: number; response_code?: number; failure?: string; at?: string }; Returns: boolean };
-      fits_currency: { Args: { amount: number; currency: string }; Returns: boolean };
-      front_page: { Args: { sort?: string; space_id?: string; page_size?: number; after_id?: string }; Returns: Database["spaces"]["Tables"]["posts"]["Row"][] };
-      fund_bounty: { Args: { bounty_id: string; reference: string }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"] };
-      grade_submission: { Args: { submission_id: string; grade: number; feedback?: string }; Returns: Database["spaces"]["Tables"]["assignment_submissions"]["Row"] };
-      has_privilege: { Args: { profile_id: string; space_id: string; action: string }; Returns: boolean };
-      hot_rank: { Args: { score: number; created_at: string }; Returns: number };
-      invite_member: { Args: { space_id: string; profile_id: string }; Returns: string };
-      is_public_https: { Args: { url: string }; Returns: boolean };
+      fail_donation: { Args: { donation_id: string | null; failure: string | null; definite?: boolean | null }; Returns: Database["spaces"]["Tables"]["donations"]["Row"]; SetofOptions: { from: "*"; to: "donations"; isOneToOne: true; isSetofReturn: false } };
+      few_readable_spaces: { Args: Record<never, never>; Returns: string[] };
+      finish_payout_job: { Args: { job_id: string | null; attempt: number | null; external_id?: string | null; failure?: string | null; at?: string | null; definite?: boolean | null }; Returns: boolean };
+      finish_webhook_delivery: { Args: { delivery_id: string | null; attempt: number | null; response_code?: number | null; failure?: string | null; at?: string | null }; Returns: boolean };
+      fits_currency: { Args: { amount: number | null; currency: string | null }; Returns: boolean };
+      front_page: { Args: { sort?: string | null; space_id?: string | null; page_size?: number | null; after_id?: string | null }; Returns: Database["spaces"]["Tables"]["posts"]["Row"][]; SetofOptions: { from: "*"; to: "posts"; isOneToOne: false; isSetofReturn: true } };
+      fund_bounty: { Args: { bounty_id: string | null; reference: string | null }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"]; SetofOptions: { from: "*"; to: "bounties"; isOneToOne: true; isSetofReturn: false } };
+      grade_submission: { Args: { submission_id: string | null; grade: number | null; feedback?: string | null }; Returns: Database["spaces"]["Tables"]["assignment_submissions"]["Row"]; SetofOptions: { from: "*"; to: "assignment_submissions"; isOneToOne: true; isSetofReturn: false } };
+      has_privilege: { Args: { profile_id: string | null; space_id: string | null; action: string | null }; Returns: boolean };
+      hot_rank: { Args: { score: number | null; created_at: string | null }; Returns: number };
+      inbox: { Args: { before_at?: string | null; before_id?: string | null; page_size?: number | null }; Returns: Database["spaces"]["Tables"]["direct_messages"]["Row"][]; SetofOptions: { from: "*"; to: "direct_messages"; isOneToOne: false; isSetofReturn: true } };
+      invite_member: { Args: { space_id: string | null; profile_id: string | null }; Returns: string };
+      is_public_https: { Args: { url: string | null }; Returns: boolean };
       is_site_banned: { Args: Record<never, never>; Returns: boolean };
       is_staff: { Args: Record<never, never>; Returns: boolean };
-      is_time_zone: { Args: { name: string }; Returns: boolean };
-      join_space: { Args: { space_id: string }; Returns: string };
-      join_waitlist: { Args: { event_id: string }; Returns: Database["spaces"]["Tables"]["event_waitlist"]["Row"] };
+      is_time_zone: { Args: { name: string | null }; Returns: boolean };
+      join_space: { Args: { space_id: string | null }; Returns: string };
+      join_waitlist: { Args: { event_id: string | null }; Returns: Database["spaces"]["Tables"]["event_waitlist"]["Row"]; SetofOptions: { from: "*"; to: "event_waitlist"; isOneToOne: true; isSetofReturn: false } };
       joinable_space_ids: { Args: Record<never, never>; Returns: string[] };
       joinable_workshop_ids: { Args: Record<never, never>; Returns: string[] };
-      key_versions: { Args: { at?: string }; Returns: { table_name: string; key_version: number; rows: number; oldest: string; due: boolean }[] };
-      leave_space: { Args: { space_id: string }; Returns: boolean };
-      leave_waitlist: { Args: { event_id: string }; Returns: boolean };
-      lock_thread: { Args: { post_id: string; locked?: boolean }; Returns: boolean };
-      log_staff_action: { Args: { action: string; entity_type: string; entity_id?: string; space_id?: string; details?: Json }; Returns: string };
-      mark_all_read: { Args: { space_id?: string }; Returns: number };
-      mark_read: { Args: { notification_id: string }; Returns: boolean };
-      mark_seen: { Args: { follow_id?: string }; Returns: number };
-      mark_thread_read: { Args: { thread_id: string }; Returns: number };
-      merge_tags: { Args: { from_tag_id: string; into_tag_id: string }; Returns: number };
+      key_versions: { Args: { at?: string | null }; Returns: { table_name: string; key_version: number; rows: number; oldest: string; due: boolean }[] };
+      leave_space: { Args: { space_id: string | null }; Returns: boolean };
+      leave_waitlist: { Args: { event_id: string | null }; Returns: boolean };
+      lock_thread: { Args: { post_id: string | null; locked?: boolean | null }; Returns: boolean };
+      log_staff_action: { Args: { action: string | null; entity_type: string | null; entity_id?: string | null; space_id?: string | null; details?: Json | null }; Returns: string };
+      mark_all_read: { Args: { space_id?: string | null }; Returns: number };
+      mark_read: { Args: { notification_id: string | null }; Returns: boolean };
+      mark_seen: { Args: { follow_id?: string | null }; Returns: number };
+      mark_thread_read: { Args: { thread_id: string | null }; Returns: number };
+      may_moderate: { Args: { space_id: string | null }; Returns: boolean };
+      may_read_answer: { Args: { answer_id: string | null }; Returns: boolean };
+      may_read_event: { Args: { event_id: string | null }; Returns: boolean };
+      may_read_post: { Args: { post_id: string | null }; Returns: boolean };
+      may_read_space: { Args: { space_id: string | null }; Returns: boolean };
+      may_read_workshop: { Args: { workshop_id: string | null }; Returns: boolean };
+      may_see_space: { Args: { space_id: string | null }; Returns: boolean };
+      may_take_part: { Args: { space_id: string | null }; Returns: boolean };
+      may_write_in: { Args: { space_id: string | null }; Returns: boolean };
+      merge_tags: { Args: { from_tag_id: string | null; into_tag_id: string | null }; Returns: number };
       moderated_assignment_ids: { Args: Record<never, never>; Returns: string[] };
       moderated_event_ids: { Args: Record<never, never>; Returns: string[] };
       moderated_space_ids: { Args: Record<never, never>; Returns: string[] };
       moderated_workshop_ids: { Args: Record<never, never>; Returns: string[] };
-      money_target_space: { Args: { target_type: string; target_id: string }; Returns: { is_there: boolean; space_id: string } };
-      move_comment: { Args: { comment_id: string; parent_id: string }; Returns: boolean };
+      money_target_space: { Args: { target_type: string | null; target_id: string | null }; Returns: { is_there: boolean; space_id: string } };
+      move_comment: { Args: { comment_id: string | null; parent_id: string | null }; Returns: boolean };
       my_event_ids: { Args: Record<never, never>; Returns: string[] };
       my_workshop_ids: { Args: Record<never, never>; Returns: string[] };
-      notify: { Args: { profile_id: string; type: string; payload?: Json; space_id?: string }; Returns: undefined };
+      notify: { Args: { profile_id: string | null; type: string | null; payload?: Json | null; space_id?: string | null }; Returns: undefined };
       open_assignment_ids: { Args: Record<never, never>; Returns: string[] };
       own_bounty_ids: { Args: Record<never, never>; Returns: string[] };
       own_payout_account_ids: { Args: Record<never, never>; Returns: string[] };
       owned_space_ids: { Args: Record<never, never>; Returns: string[] };
-      pay_ticket: { Args: { ticket_id: string; payment_id: string }; Returns: Database["spaces"]["Tables"]["event_tickets"]["Row"] };
-      period_start: { Args: { anchor: string; interval: string; number: number }; Returns: string };
-      pin_post: { Args: { post_id: string; pinned?: boolean }; Returns: boolean };
-      privileged_space_ids: { Args: { action: string }; Returns: string[] };
-      profiles: { Args: Record<never, never>; Returns: Database["spaces"]["Tables"]["profiles"]["Row"][] };
-      publish_event: { Args: { event_id: string }; Returns: undefined };
-      questions: { Args: Record<never, never>; Returns: Database["spaces"]["Tables"]["questions"]["Row"][] };
+      pay_ticket: { Args: { ticket_id: string | null; payment_id: string | null }; Returns: Database["spaces"]["Tables"]["event_tickets"]["Row"]; SetofOptions: { from: "*"; to: "event_tickets"; isOneToOne: true; isSetofReturn: false } };
+      period_start: { Args: { anchor: string | null; interval: string | null; number: number | null }; Returns: string };
+      pin_post: { Args: { post_id: string | null; pinned?: boolean | null }; Returns: boolean };
+      privileged_space_ids: { Args: { action: string | null }; Returns: string[] };
+      profiles: { Args: { "": Database["spaces"]["Tables"]["space_members"]["Row"] }; Returns: Database["spaces"]["Tables"]["profiles"]["Row"]; SetofOptions: { from: "space_members"; to: "profiles"; isOneToOne: true; isSetofReturn: true } };
+      publish_event: { Args: { event_id: string | null }; Returns: undefined };
+      questions: { Args: { "": Database["spaces"]["Tables"]["answers"]["Row"] }; Returns: Database["spaces"]["Tables"]["questions"]["Row"]; SetofOptions: { from: "answers"; to: "questions"; isOneToOne: true; isSetofReturn: true } };
       readable_event_ids: { Args: Record<never, never>; Returns: string[] };
       readable_space_ids: { Args: Record<never, never>; Returns: string[] };
       readable_workshop_ids: { Args: Record<never, never>; Returns: string[] };
-      refresh_search: { Args: { space_id: string }; Returns: number };
-      refund_donation: { Args: { donation_id: string; idempotency_key: string; amount?: number }; Returns: Database["spaces"]["Tables"]["donations"]["Row"] };
-      refuse_banned: { Args: { table_id: string }; Returns: boolean };
-      refuse_outsider: { Args: { table_id: string; thing: string; id: string }; Returns: boolean };
-      release_bounty: { Args: { bounty_id: string; recipient_id?: string }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"] };
+      refresh_search: { Args: { space_id: string | null }; Returns: number };
+      refund_donation: { Args: { donation_id: string | null; idempotency_key: string | null; amount?: number | null }; Returns: Database["spaces"]["Tables"]["donations"]["Row"]; SetofOptions: { from: "*"; to: "donations"; isOneToOne: true; isSetofReturn: false } };
+      refuse_banned: { Args: { table_id: string | null }; Returns: boolean };
+      refuse_outsider: { Args: { table_id: string | null; thing: string | null; id: string | null }; Returns: boolean };
+      release_bounty: { Args: { bounty_id: string | null; recipient_id?: string | null }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"]; SetofOptions: { from: "*"; to: "bounties"; isOneToOne: true; isSetofReturn: false } };
       release_places: { Args: Record<never, never>; Returns: number };
       remind_ticket_holders: { Args: Record<never, never>; Returns: number };
-      remove_member: { Args: { space_id: string; profile_id: string }; Returns: boolean };
-      reopen_question: { Args: { question_id: string }; Returns: boolean };
-      replay_webhook_delivery: { Args: { delivery_id: string }; Returns: string };
-      reputation: { Args: { profile_id: string; space_id: string; at?: string }; Returns: number };
-      require_not_banned: { Args: { space_id: string }; Returns: undefined };
-      require_open_thread: { Args: { post_id: string; author_id: string }; Returns: undefined };
-      require_privilege: { Args: { space_id: string; action: string }; Returns: undefined };
-      require_writer: { Args: { space_id: string; writer_id: string }; Returns: undefined };
-      resolve_dispute: { Args: { bounty_id: string; recipient_id?: string }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"] };
-      resolve_report: { Args: { report_id: string; resolution: string; notes?: string }; Returns: Database["spaces"]["Tables"]["reports"]["Row"] };
-      resolve_tag: { Args: { tag_id: string }; Returns: string };
-      restore_content: { Args: { target_type: string; target_id: string }; Returns: boolean };
-      retry_payout_job: { Args: { job_id: string }; Returns: boolean };
-      reverse_sanction: { Args: { sanction_id: string }; Returns: undefined };
-      rotate_keys: { Args: { table_name: string; new_version: number; how_many?: number }; Returns: { id: string; key_version: number; pii_ciphertext: string; pii_iv: string; pii_tag: string }[] };
-      round_half_even: { Args: { amount: number; decimals: number; divisor?: number }; Returns: number };
-      sanction: { Args: { profile_id: string; type: string; reason: string; space_id?: string; expires_at?: string }; Returns: Database["spaces"]["Tables"]["sanctions"]["Row"] };
-      sanction_content: { Args: { target_type: string; target_id: string; type: string; reason: string; expires_at?: string }; Returns: Database["spaces"]["Tables"]["sanctions"]["Row"] };
-      search: { Args: { query: string; space_id?: string; page_size?: number; skip?: number }; Returns: { kind: string; id: string; space_slug: string; post_id: string; title: string; excerpt: string; author_id: string; author_name: string; score: number; created_at: string }[] };
-      send_message: { Args: { recipient_id: string; body: string; attachments?: Json }; Returns: string };
-      set_member_role: { Args: { space_id: string; profile_id: string; role: string }; Returns: boolean };
-      set_member_status: { Args: { space_id: string; profile_id: string; status: string }; Returns: boolean };
-      store_rotated: { Args: { table_name: string; new_version: number; ids: string[]; old_ivs: string[]; ciphertexts: string[]; ivs: string[]; tags: string[] }; Returns: number };
-      take_digest: { Args: { profile_id: string }; Returns: { space_id: string; type: string; unread: number; first_at: string; last_at: string }[] };
-      unaccept_answer: { Args: { question_id: string }; Returns: boolean };
-      uphold_sanction: { Args: { sanction_id: string }; Returns: undefined };
+      remove_member: { Args: { space_id: string | null; profile_id: string | null }; Returns: boolean };
+      reopen_question: { Args: { question_id: string | null }; Returns: boolean };
+      replay_webhook_delivery: { Args: { delivery_id: string | null }; Returns: string };
+      reputation: { Args: { profile_id: string | null; space_id: string | null; at?: string | null }; Returns: number };
+      require_not_banned: { Args: { space_id: string | null }; Returns: undefined };
+      require_open_thread: { Args: { post_id: string | null; author_id: string | null }; Returns: undefined };
+      require_privilege: { Args: { space_id: string | null; action: string | null }; Returns: undefined };
+      require_writer: { Args: { space_id: string | null; writer_id: string | null }; Returns: undefined };
+      resolve_dispute: { Args: { bounty_id: string | null; recipient_id?: string | null }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"]; SetofOptions: { from: "*"; to: "bounties"; isOneToOne: true; isSetofReturn: false } };
+      resolve_report: { Args: { report_id: string | null; resolution: string | null; notes?: string | null }; Returns: Database["spaces"]["Tables"]["reports"]["Row"]; SetofOptions: { from: "*"; to: "reports"; isOneToOne: true; isSetofReturn: false } };
+      resolve_tag: { Args: { tag_id: string | null }; Returns: string };
+      restore_content: { Args: { target_type: string | null; target_id: string | null }; Returns: boolean };
+      retry_payout_job: { Args: { job_id: string | null }; Returns: boolean };
+      reverse_sanction: { Args: { sanction_id: string | null }; Returns: undefined };
+      rotate_keys: { Args: { table_name: string | null; new_version: number | null; how_many?: number | null }; Returns: { id: string; key_version: number; pii_ciphertext: string; pii_iv: string; pii_tag: string }[] };
+      round_half_even: { Args: { amount: number | null; decimals: number | null; divisor?: number | null }; Returns: number };
+      sanction: { Args: { profile_id: string | null; type: string | null; reason: string | null; space_id?: string | null; expires_at?: string | null }; Returns: Database["spaces"]["Tables"]["sanctions"]["Row"]; SetofOptions: { from: "*"; to: "sanctions"; isOneToOne: true; isSetofReturn: false } };
+      sanction_content: { Args: { target_type: string | null; target_id: string | null; type: string | null; reason: string | null; expires_at?: string | null }; Returns: Database["spaces"]["Tables"]["sanctions"]["Row"]; SetofOptions: { from: "*"; to: "sanctions"; isOneToOne: true; isSetofReturn: false } };
+      search: { Args: { query: string | null; space_id?: string | null; page_size?: number | null; skip?: number | null }; Returns: { kind: string; id: string; space_slug: string; post_id: string; title: string; excerpt: string; author_id: string; author_name: string; score: number; created_at: string }[] };
+      send_announcements: { Args: Record<never, never>; Returns: boolean };
+      send_message: { Args: { recipient_id: string | null; body: string | null; attachments?: Json | null }; Returns: string };
+      set_member_role: { Args: { space_id: string | null; profile_id: string | null; role: string | null }; Returns: boolean };
+      set_member_status: { Args: { space_id: string | null; profile_id: string | null; status: string | null }; Returns: boolean };
+      store_rotated: { Args: { table_name: string | null; new_version: number | null; ids: string[] | null; old_ivs: string[] | null; ciphertexts: string[] | null; ivs: string[] | null; tags: string[] | null }; Returns: number };
+      submit_donation: { Args: { donation_id: string | null; external_id: string | null }; Returns: Database["spaces"]["Tables"]["donations"]["Row"]; SetofOptions: { from: "*"; to: "donations"; isOneToOne: true; isSetofReturn: false } };
+      submit_payout_job: { Args: { job_id: string | null; attempt: number | null; external_id: string | null }; Returns: boolean };
+      take_digest: { Args: { profile_id: string | null }; Returns: { space_id: string; type: string; unread: number; first_at: string; last_at: string }[] };
+      thread_messages: { Args: { thread_id: string | null; before_id?: string | null; page_size?: number | null }; Returns: Database["spaces"]["Tables"]["direct_message_messages"]["Row"][]; SetofOptions: { from: "*"; to: "direct_message_messages"; isOneToOne: false; isSetofReturn: true } };
+      unaccept_answer: { Args: { question_id: string | null }; Returns: boolean };
+      unsettled_payments: { Args: { at?: string | null }; Returns: { table_name: string; id: string; provider_key: string; external_id: string; since: string; if_paid: string; if_failed: string }[] };
+      uphold_sanction: { Args: { sanction_id: string | null }; Returns: undefined };
       uuid_v7: { Args: Record<never, never>; Returns: string };
-      valid_currency: { Args: { currency: string }; Returns: boolean };
+      valid_currency: { Args: { currency: string | null }; Returns: boolean };
       visible_space_ids: { Args: Record<never, never>; Returns: string[] };
-      vote_points: { Args: { value: number }; Returns: number };
-      workshop_links: { Args: { workshop_id: string }; Returns: { session_number: number; meeting_link: string }[] };
+      vote_points: { Args: { value: number | null }; Returns: number };
+      workshop_links: { Args: { workshop_id: string | null }; Returns: { session_number: number; meeting_link: string }[] };
       writable_space_ids: { Args: Record<never, never>; Returns: string[] };
     };
     Enums: Record<never, never>;
@@ -5075,6 +5227,27 @@ export type Database = {
         };
         Relationships: [{ foreignKeyName: "profiles_organization_id_fkey"; columns: ["organization_id"]; isOneToOne: false; referencedRelation: "organizations"; referencedColumns: ["id"] }];
       };
+      quota_usage: {
+        Row: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Insert: {
+          quota: string;
+          resets_at: string;
+          used: number;
+          user_id: string;
+        };
+        Update: {
+          quota?: string;
+          resets_at?: string;
+          used?: number;
+          user_id?: string;
+        };
+        Relationships: [];
+      };
       revenue: {
         Row: {
           amount: number;
@@ -5142,20 +5315,21 @@ export type Database = {
       };
     };
     Functions: {
-      accept_invitation: { Args: { invitation_id: string }; Returns: string };
+      accept_invitation: { Args: { invitation_id: string | null }; Returns: string };
       administered_organization_id: { Args: Record<never, never>; Returns: string };
-      close_organization: { Args: { slug: string }; Returns: undefined };
-      create_organization: { Args: { name: string; slug: string }; Returns: Database["tenancy"]["Tables"]["organizations"]["Row"] };
+      close_organization: { Args: { slug: string | null }; Returns: undefined };
+      colleagues: { Args: { organization_id?: string | null }; Returns: { user_id: string; full_name: string; avatar_url: string; role: string }[] };
+      create_organization: { Args: { name: string | null; slug: string | null }; Returns: Database["tenancy"]["Tables"]["organizations"]["Row"]; SetofOptions: { from: "*"; to: "organizations"; isOneToOne: true; isSetofReturn: false } };
       current_organization_id: { Args: Record<never, never>; Returns: string };
-      delete_customer: { Args: { customer_id: string }; Returns: undefined };
-      hand_over_organization: { Args: { member_id: string }; Returns: undefined };
-      invite_member: { Args: { email: string; role?: string }; Returns: string };
+      delete_customer: { Args: { customer_id: string | null }; Returns: undefined };
+      hand_over_organization: { Args: { member_id: string | null; organization_id?: string | null }; Returns: undefined };
+      invite_member: { Args: { email: string | null; role?: string | null; organization_id?: string | null }; Returns: string };
       my_invitations: { Args: Record<never, never>; Returns: { invitation_id: string; organization_name: string; role: string; invited_by: string; expires_at: string }[] };
-      record_ai_usage: { Args: { organization_id: string; user_id: string; query_id: string; model: string; input_tokens: number; output_tokens: number; cost_usd: number; date?: string }; Returns: string };
-      remove_member: { Args: { member_id: string }; Returns: undefined };
-      restore_customer: { Args: { customer_id: string }; Returns: undefined };
-      set_member_role: { Args: { member_id: string; role: string }; Returns: undefined };
-      switch_organization: { Args: { organization_id: string }; Returns: Database["tenancy"]["Tables"]["organizations"]["Row"] };
+      record_ai_usage: { Args: { organization_id: string | null; user_id: string | null; query_id: string | null; model: string | null; input_tokens: number | null; output_tokens: number | null; cost_usd: number | null; date?: string | null }; Returns: string };
+      remove_member: { Args: { member_id: string | null; organization_id?: string | null }; Returns: undefined };
+      restore_customer: { Args: { customer_id: string | null }; Returns: undefined };
+      set_member_role: { Args: { member_id: string | null; role: string | null; organization_id?: string | null }; Returns: undefined };
+      switch_organization: { Args: { organization_id: string | null }; Returns: Database["tenancy"]["Tables"]["organizations"]["Row"]; SetofOptions: { from: "*"; to: "organizations"; isOneToOne: true; isSetofReturn: false } };
     };
     Enums: Record<never, never>;
     CompositeTypes: Record<never, never>;

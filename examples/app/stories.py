@@ -9,6 +9,7 @@ import json
 import os
 import subprocess
 import sys
+import tempfile
 import time
 import urllib.error
 import urllib.request
@@ -167,9 +168,37 @@ def status_is_a_page(one, other):
     one.sees("extension")
 
 
+def a_member_downloads_her_data_and_leaves(one: Browser, other: Browser) -> None:
+    one.open("/chiara/account")
+    name = one.script("return document.querySelector('header strong').innerText")
+    one.open("/chiara/spaces")
+    one.write("title", "Who wants my old server?")
+    one.write("body", f"Ask {name} before Friday.")
+    one.press("Ask")
+    one.click("//a[.='Account']")
+    with tempfile.TemporaryDirectory() as folder:
+        one.call("/goog/cdp/execute", {"cmd": "Browser.setDownloadBehavior", "params": {"behavior": "allow", "downloadPath": folder}})
+        one.call("/element/" + one.find("//a[.='Download my data']") + "/click", {})
+        file = Path(folder) / "my-data.json"
+        one.until(lambda: file.exists() and file.stat().st_size > 0, "the download arrives")
+        data = json.loads(file.read_text(encoding="utf-8"))
+    assert [account["raw_user_meta_data"]["full_name"] for account in data["auth.users"]] == [name]
+    assert f"Ask {name} before Friday." in [post["body"] for post in data["spaces.posts"]]
+    one.call("/element/" + one.find("//*[@name='sure']") + "/click", {})
+    one.press("Delete my account")
+    one.sees("Who are you?")
+    assert name not in one.text()
+    one.open("/chiara/account")
+    one.sees("There is no such page.")
+    other.open("/ben/spaces")
+    other.click("//a[contains(., 'Who wants my old server')]")
+    other.sees("Ask … before Friday.")
+    assert name not in other.text()
+
+
 def pages_fit_a_phone(driver):
     phone = Browser(driver, 390, 800, dark=True)
-    for page in ("/", "/ada/founders", "/ada/spaces", "/ada/linkup", "/ada/tenancy"):
+    for page in ("/", "/ada/founders", "/ada/spaces", "/ada/linkup", "/ada/tenancy", "/ada/account"):
         phone.open(page)
         assert phone.script("return document.documentElement.scrollWidth <= window.innerWidth"), f"{page} is too wide"
     phone.close()
@@ -181,7 +210,7 @@ try:
     address = "http://127.0.0.1:" + line.rstrip(".\n ").rsplit(" ", 1)[1]
     browsers = Browser(address), Browser(address)
     for story in (founders_see_a_withdrawn_score_leave, spaces_answer_a_question, linkup_exchanges_contacts_when_both_say_yes,
-                  tenancy_names_the_entry_that_a_superuser_changed, status_is_a_page):
+                  tenancy_names_the_entry_that_a_superuser_changed, status_is_a_page, a_member_downloads_her_data_and_leaves):
         story(*browsers)
         print("ok", story.__name__, flush=True)
     for browser in browsers:

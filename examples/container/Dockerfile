@@ -2,7 +2,7 @@
 # Build from the top of the repository:  docker build -f examples/container/Dockerfile --target database .
 #
 # Tested by scripts/test-container: the RUN steps and create.sh, in a fresh Debian 12 with PostgreSQL 15.
-# Not tested: the base images, compose.yaml, and PostgREST in front of it.
+# Not tested: the base images, compose.yaml, and PostgREST and nginx in front of it.
 ARG PG_MAJOR=17
 
 FROM postgres:${PG_MAJOR}-bookworm AS build

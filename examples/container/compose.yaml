@@ -17,12 +17,18 @@ services:
   api:
     image: postgrest/postgrest:v12.2.8
     depends_on: { database: { condition: service_healthy } }
-    ports: ["127.0.0.1:3000:3000"]
     environment:
       PGRST_DB_URI: postgres://authenticator:change-me-too@database/community
       PGRST_DB_SCHEMAS: founders, forum, spaces, tenancy, linkup
       PGRST_DB_ANON_ROLE: anon
       PGRST_JWT_SECRET: change-this-secret-of-at-least-32-characters
+
+  # Only the proxy is published, so that each request carries its client's address.
+  proxy:
+    image: nginx:stable-alpine
+    depends_on: [api]
+    ports: ["127.0.0.1:3000:3000"]
+    volumes: ["./proxy.conf:/etc/nginx/conf.d/default.conf:ro"]
 
   app:
     build: { context: ../.., dockerfile: examples/container/Dockerfile, target: app }

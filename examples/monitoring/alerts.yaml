@@ -1,4 +1,4 @@
-# For Prometheus: rule_files: [alerts.yaml]. docs/night-shift.md says what each check means.
+# For Prometheus: rule_files: [alerts.yaml]. docs/runbook.md says what each check means.
 groups:
   - name: community_core
     rules:
@@ -8,18 +8,18 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.check }} of {{ $labels.object }} in database {{ $labels.database }} needs attention"
-          runbook: docs/night-shift.md
+          runbook: docs/runbook.md
       - alert: CommunityCoreWarning
         expr: community_core_level == 1
         for: 1h
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.check }} of {{ $labels.object }} in database {{ $labels.database }}"
-          runbook: docs/night-shift.md
+          runbook: docs/runbook.md
       - alert: CommunityCoreSilent
         expr: absent(community_core_level{check="extension"})
         for: 15m
         labels: { severity: page }
         annotations:
           summary: "No metrics of community_core arrive"
-          runbook: docs/night-shift.md
+          runbook: docs/runbook.md

@@ -15,7 +15,7 @@ tests:
           - exp_labels: { severity: page, database: a, check: rules, object: forum }
             exp_annotations:
               summary: "rules of forum in database a needs attention"
-              runbook: docs/night-shift.md
+              runbook: docs/runbook.md
       - eval_time: 16m
         alertname: CommunityCoreSilent
         exp_alerts: []
@@ -28,4 +28,4 @@ tests:
           - exp_labels: { severity: page, check: extension }
             exp_annotations:
               summary: "No metrics of community_core arrive"
-              runbook: docs/night-shift.md
+              runbook: docs/runbook.md

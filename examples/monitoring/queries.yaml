@@ -6,7 +6,7 @@ community_core:
     FROM community_core.status()
   metrics:
     - database: { usage: LABEL, description: "The database" }
-    - check: { usage: LABEL, description: "The check, as docs/night-shift.md lists it" }
+    - check: { usage: LABEL, description: "The check, as docs/runbook.md lists it" }
     - object: { usage: LABEL, description: "The table, schema or role that it is about" }
     - level: { usage: GAUGE, description: "0 ok, 1 warn, 2 error" }
     - value: { usage: GAUGE, description: "The figure of the check" }

@@ -2,22 +2,25 @@
 """Checks an export of a community_core audit log without a database.
 
     psql -XAtc "SELECT community_core.export_audit('founders.consent_audit_log')" > log.jsonl
-    python3 verify_export.py log.jsonl [--checkpoint checkpoint.txt]
+    python3 verify_export.py log.jsonl [--checkpoint checkpoint.txt [--partial]]
 
 Prints a line for each fault, as verify_audit does: chain, number, entry, kind and detail, separated by tabs. The exit
-status is 0 when there is none, 1 when there is one, and 2 when the file cannot be read.
+status is 0 when there is none, 1 when there is one, and 2 when a file is empty or cannot be read.
 
 Needs Python 3.8 or later and nothing else. It shares no code with the extension: docs/audit.md describes the format.
 """
 
 import argparse
+import codecs
 import hashlib
+import io
 import json
 import re
 import struct
 import sys
 
 START = bytes(32)
+NOTES = "~notes"
 ID = "[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}"
 # A string that is an id, and no key of an object.
 ID_VALUE = re.compile(r'(?<!\\)"(%s)"(?!\s*:)' % ID)
@@ -77,52 +80,221 @@ def digest(types, values, secrets):
     return hash_of(parts)
 
 
+def typed(plain, types):
+    """Returns the digest that also covers the types. Entries of release 0.2.0 have the plain one."""
+    return sha256(plain, hash_of([(name + "\0" + types[name]).encode() for name in sorted(types, key=str.encode)]))
+
+
+class Unreadable(Exception):
+    pass
+
+
+def read_lines(path, take):
+    """Passes each JSON line of a file in UTF-8 or UTF-16 to take. An error names the file and the line."""
+    place, count = path, 0
+    try:
+        with sys.stdin.buffer if path == "-" else open(path, "rb") as file:
+            start = file.peek(2)[:2]
+            encoding = "utf-8"
+            if start == codecs.BOM_UTF16_LE or start[1:] == b"\0":
+                encoding = "utf-16-le"
+            elif start == codecs.BOM_UTF16_BE or start[:1] == b"\0":
+                encoding = "utf-16-be"
+            # The decoder reads ahead. It turns an invalid byte into NUL, which JSON refuses in the right line.
+            codecs.register_error("nul", lambda error: ("\0", error.end))
+            for number, line in enumerate(io.TextIOWrapper(file, encoding, "nul"), 1):
+                place, text = "%s, line %d" % (path, number), line.lstrip("\ufeff").strip()
+                if text:
+                    take(json.loads(text))
+                    count += 1
+    except json.JSONDecodeError as error:
+        raise Unreadable("%s: invalid JSON in column %d" % (place, error.colno)) from error
+    except KeyError as error:
+        raise Unreadable("%s: %s is missing" % (place, error)) from error
+    except (OSError, ValueError, TypeError, AttributeError, RecursionError, struct.error) as error:
+        raise Unreadable("%s: %s" % (place, error)) from error
+    if not count:
+        raise Unreadable("%s: the file is empty" % path)
+
+
+class Checkpoint:
+    def __init__(self):
+        self.marks = {}
+        # The hash that the export has at each place that a line names.
+        self.found = {}
+
+    def take(self, line):
+        log, chain, size, last = line["log"], line["chain"], line["size"], line["hash"]
+        if [type(part) for part in (log, chain, size, last)] != [str, str, int, str]:
+            raise ValueError("this is no line of a checkpoint")
+        self.marks.setdefault(log, []).append((chain, size, last.lower()))
+        self.found[chain, size] = None if size else START.hex()
+
+    def see(self, chain):
+        if chain.size and (chain.name, chain.size) in self.found:
+            self.found[chain.name, chain.size] = chain.hash.hex()
+
+
+class Shape:
+    """The columns and fills that the first line claims, and those that the notes have sealed."""
+
+    def __init__(self, header):
+        self.types = dict(header["columns"])
+        self.fills = {name: fill for name, fill in header["fills"] if name in self.types}
+        # Release 0.2.0 guessed the fills. There, older entries may all have NULL instead.
+        self.is_guess = header["version"] == 1
+        self.sealed = {}
+        self.lacking_in_typed = set()
+        self.empty = set()
+        self.filled = {}
+        self.varying = {}
+
+    def take_note(self, note):
+        for name, kind in note["columns"].items():
+            self.sealed.setdefault(name, (kind, note["fills"].get(name)))
+
+    def is_sealed(self, seal, values, sealed):
+        """Checks an entry. The latest columns may be younger than its seal if they hold their fills."""
+        older, younger = dict(self.types), []
+        for name in [None, *self.fills]:
+            if name is not None:
+                fill, value = self.fills[name], seal["values"].get(name)
+                if value != fill and not isinstance(fill, dict) and not (self.is_guess and value is None):
+                    break
+                del older[name]
+                younger.append(name)
+            plain = digest(older, values, seal["personal"] or [])
+            if sealed in (plain, typed(plain, older)):
+                self.lacking_in_typed.update(younger if sealed != plain else [])
+                self.take_fills(seal, values, younger)
+                return values.keys() <= self.types.keys()
+        return False
+
+    def take_fills(self, seal, values, younger):
+        for name in younger:
+            if name not in values:
+                self.empty.add(name)
+            elif isinstance(self.fills[name], dict):
+                hashes = self.varying.setdefault(name, {}).setdefault(seal["chain"], [])
+                hashes.append(sha256(bytes.fromhex(seal["digest"]), values[name]))
+            elif self.is_guess:
+                self.filled.setdefault(name, []).append((seal["chain"], seal["sequence"], seal["entry"]))
+
+    def faults(self, whole_chains):
+        for name, (kind, _) in self.sealed.items():
+            if self.types.get(name) != kind:
+                yield None, None, None, "shape", "the sealed column %s of type %s is gone" % (name, kind)
+        for name, fill in self.fills.items():
+            kind, sealed = self.sealed.get(name, (self.types[name], None))
+            needs_note = self.sealed or name in self.lacking_in_typed or isinstance(fill, dict)
+            if needs_note and kind == self.types[name] and (fill != sealed or self.is_guess):
+                yield None, None, None, "shape", "no note seals the value with which column %s was added" % name
+            if name in self.empty:
+                for place in self.filled.get(name, []):
+                    yield (*place, "changed", "the entry is not what was sealed")
+            for chain in whole_chains if isinstance(fill, dict) else []:
+                hashes = self.varying.get(name, {}).get(chain)
+                if fill.get(chain) != (hashes and sha256(*sorted(hashes)).hex()):
+                    yield chain, None, None, "changed", "column %s lacks the values with which it was added" % name
+
+
 class Chain:
     def __init__(self, name, size=0, previous=START):
         self.name = name
-        self.size = size
+        self.size = self.after = size
         self.hash = self.expected = previous
         self.suspects = []
         self.erased = {}
 
 
 class Verifier:
-    def __init__(self, marks):
-        self.log = None
+    def __init__(self, checkpoint, is_partial):
+        self.log = self.shape = None
+        self.former_names = []
         self.chains = {}
         self.heads = {}
-        self.marks = marks
+        self.checkpoint = checkpoint
+        self.is_partial = is_partial
+        self.compared = set()
         self.entries = 0
         self.faults = []
 
     def fault(self, chain, sequence, entry, kind, detail):
         self.faults.append((chain, sequence, entry, kind, detail))
 
-    def read(self, lines):
-        for text in lines:
-            line = json.loads(text)
-            if self.log is None:
-                if (line.get("format"), line.get("version")) != ("community_core audit export", 1):
-                    raise ValueError("this is no export of a community_core audit log, version 1")
-                self.log = line
-                for detail in line["protection"]:
-                    self.fault(None, None, None, "protection", detail)
-            elif "head" in line:
-                size, last = line["head"]
-                self.heads[line["chain"]] = (size, bytes.fromhex(last))
-                self.chains[line["chain"]] = Chain(line["chain"], line["after"], bytes.fromhex(line["hash"]))
-            elif "unsealed" in line:
-                self.fault(line["chain"], None, line["unsealed"], "unsealed", "the entry has no seal of its own")
-            else:
-                self.seal(line)
+    def take(self, line):
         if self.log is None:
-            raise ValueError("the file is empty")
+            if line.get("format") != "community_core audit export" or line.get("version") not in (1, 2):
+                raise ValueError("this is no export of a community_core audit log, version 1 or 2")
+            self.log, self.shape = line, Shape(line)
+            line.update(log=str(line["log"]), reused_names=list(line.get("reused_names", [])))
+            for detail in line["protection"]:
+                self.fault(None, None, None, "protection", detail)
+        elif "head" in line:
+            size, last = line["head"]
+            chain = Chain(line["chain"], int(line["after"]), bytes.fromhex(line["hash"]))
+            if chain.name in self.chains:
+                raise ValueError("chain %r begins twice" % chain.name)
+            if chain.name == NOTES and chain.after:
+                raise ValueError("the first notes are left out")
+            self.heads[chain.name], self.chains[chain.name] = (int(size), bytes.fromhex(last)), chain
+            if self.is_partial:
+                self.checkpoint.see(chain)
+        elif "unsealed" in line:
+            self.fault(line["chain"], None, line["unsealed"], "unsealed", "the entry has no seal of its own")
+        else:
+            self.seal(line)
+
+    def end(self):
         for chain in self.chains.values():
             self.finish(chain)
-        for mark in self.marks:
-            if mark["size"]:
-                self.fault(mark["chain"], mark["size"], None, "checkpoint",
-                           "the chain does not continue the checkpoint of %d entries" % mark["size"])
+        self.faults += self.shape.faults([chain.name for chain in self.chains.values() if not chain.after])
+        if self.log.get("only") not in (None, *self.chains):
+            self.fault(self.log["only"], None, None, "unknown chain", "there is no chain of this name")
+        if self.checkpoint.marks:
+            self.compare()
+
+    def compare(self):
+        """Compares the chains with the checkpoint's lines about the log's present and former names."""
+        marks = []
+        for name in dict.fromkeys([self.log["log"], *reversed(self.former_names)]):
+            # Beside lines of a later name, those of a former one are about the log that has taken it.
+            if not marks or name not in self.log["reused_names"]:
+                marks += self.checkpoint.marks.get(name, [])
+        if self.is_partial:
+            marks = [(name, size, last) for name, size, last in marks
+                     if name == NOTES or name in self.chains and size >= self.chains[name].after]
+        if not marks or self.is_partial and all(name == NOTES for name, _, _ in marks):
+            self.fault(None, None, None, "checkpoint",
+                       "the checkpoint has no line about this " + ("part of the log" if self.is_partial else "log"))
+        for name, size, last in marks:
+            self.compared.add(name)
+            if self.checkpoint.found[name, size] != last:
+                self.fault(name, size, None, "checkpoint", "the chain does not continue the checkpoint of %d entries" % size)
+
+    def order(self, chain, order):
+        """Takes an order to erase, or a note."""
+        for number, commitments in order.get("erased", {}).items():
+            for commitment in commitments:
+                chain.erased.pop((int(number), commitment), None)
+        if chain.name == NOTES and "note" in order:
+            if order["note"] == "shape":
+                self.shape.take_note(order)
+            if order["note"] == "log_renamed":
+                self.former_names.append(str(order["former"]))
+            self.former_names.append(str(order["log"]))
+
+    def summary(self):
+        yield "%s: %d entries in %d chains, %d faults" % (
+            self.log["log"], self.entries, len(self.chains.keys() - {NOTES}), len(self.faults))
+        yield "%d chains compared with a checkpoint" % len(self.compared - {NOTES})
+        for name in sorted(set(self.former_names) - {self.log["log"]}):
+            yield "the log was called %s before" % name
+        for name, fill in self.shape.fills.items():
+            if fill is not None and (name in self.shape.filled or not self.shape.is_guess):
+                yield "column %s was added later: older entries show the value that it was added with" % name
+        if self.log.get("only") is not None or any(chain.after for chain in self.chains.values()):
+            yield "the export is only a part of the log; --partial compares that part with a checkpoint"
 
     def seal(self, seal):
         chain = self.chains.setdefault(seal["chain"], Chain(seal["chain"]))
@@ -134,11 +306,9 @@ class Verifier:
             return
         if seal["order"] is not None:
             if sha256(seal["order"].encode()) != sealed:
-                self.fault(chain.name, sequence, None, "changed", "the order to erase is not what was sealed")
+                self.fault(chain.name, sequence, None, "changed", "the order or note is not what was sealed")
             else:
-                for number, commitments in json.loads(seal["order"])["erased"].items():
-                    for commitment in commitments:
-                        chain.erased.pop((int(number), commitment), None)
+                self.order(chain, json.loads(seal["order"]))
         elif seal["values"] is None:
             self.fault(chain.name, sequence, entry, "missing", "the entry is gone")
         else:
@@ -155,24 +325,14 @@ class Verifier:
         # A seal that follows from what the one before should be is right: the fault is the other's.
         if follows and own not in (chain.expected, link(expected, chain.name, seal)):
             chain.suspects.append((own, seal))
-        self.marks = [mark for mark in self.marks
-                      if (mark["chain"], mark["size"], mark["hash"]) != (chain.name, sequence, seal["hash"])]
+        self.checkpoint.see(chain)
 
     def entry(self, chain, seal, sealed):
         self.entries += 1
-        types, secrets = self.log["columns"], seal["personal"] or []
         values = {name: bytes.fromhex(value) for name, value in seal["values"].items()}
-        is_right = digest(types, values, secrets) == sealed
-        # The last columns may be younger than the seal, if they are NULL or still hold their first default.
-        older = dict(types)
-        for name, fill in self.log["fills"]:
-            if is_right or seal["values"].get(name) not in (None, fill):
-                break
-            del older[name]
-            is_right = digest(older, values, secrets) == sealed
         written_at = seal["written_at"]
         times = [values[name] for name in self.log["times"] if name in values]
-        if not is_right:
+        if not self.shape.is_sealed(seal, values, sealed):
             self.fault(chain, seal["sequence"], seal["entry"], "changed", "the entry is not what was sealed")
         elif written_at is not None and any(time != struct.pack(">q", written_at) for time in times):
             self.fault(chain, seal["sequence"], seal["entry"], "invented time",
@@ -204,26 +364,20 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("export", help="the file, or - for standard input")
     parser.add_argument("--checkpoint", help="the text of audit_checkpoint that the log must continue")
+    parser.add_argument("--partial", action="store_true", help="ignore the checkpoint's lines about what the export leaves out")
     options = parser.parse_args()
+    verifier = Verifier(Checkpoint(), options.partial)
     try:
-        marks = []
-        if options.checkpoint:
-            with open(options.checkpoint, encoding="utf-8") as file:
-                marks = [json.loads(line) for line in file if line.strip()]
-        file = sys.stdin if options.export == "-" else open(options.export, encoding="utf-8")
-        with file:
-            lines = iter(file)
-            first = next(lines, "")
-            log = json.loads(first or "null")
-            verifier = Verifier([mark for mark in marks if mark["log"] == (log or {}).get("log")])
-            verifier.read([first] if not log else (line for part in ([first], lines) for line in part))
-    except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
-        print("%s: %s" % (options.export, error), file=sys.stderr)
+        if options.checkpoint is not None:
+            read_lines(options.checkpoint, verifier.checkpoint.take)
+        read_lines(options.export, verifier.take)
+    except Unreadable as error:
+        print(error, file=sys.stderr)
         return 2
+    verifier.end()
     for fault in sorted(verifier.faults, key=str):
         print("\t".join("" if part is None else str(part) for part in fault))
-    print("%s: %d entries in %d chains, %d faults"
-          % (verifier.log["log"], verifier.entries, len(verifier.chains), len(verifier.faults)), file=sys.stderr)
+    print("\n".join(verifier.summary()), file=sys.stderr)
     return 1 if verifier.faults else 0
 
 

@@ -1,5 +1,5 @@
--- Prints the functions of :schema, of the extension or of a module, as Markdown. What Postgres alone
--- can call, the steps of an aggregate and the like, is left out.
+-- Prints the functions of :schema that :names lists, as Markdown. Internals are left out: trigger functions, steps of
+-- aggregates, a module's functions that no app role can call, and helpers whose comment says so ("For policies").
 CREATE TEMP VIEW routine AS
 SELECT p.oid, p.proname::text COLLATE "C" AS name, p.prokind, p.prorettype = 'trigger'::regtype AS is_trigger,
        p.provolatile, p.proparallel, p.prosecdef,
@@ -14,15 +14,15 @@ WHERE p.pronamespace = :'schema'::regnamespace
   AND 'internal'::regtype <> ALL (p.proargtypes::oid[]) AND p.prorettype NOT IN ('internal'::regtype, 'cstring'::regtype)
   AND 'cstring'::regtype <> ALL (p.proargtypes::oid[]);
 
-SELECT E'## Functions\n';
-SELECT format(E'### %s\n\n`%s%s(%s)%s`\n\n%s\n\n%s\n', name,
+SELECT format(E'## %s\n\n`%s%s(%s)%s`\n\n%s\n\n%s\n', name,
               CASE prokind WHEN 'p' THEN 'CALL ' WHEN 'a' THEN 'aggregate ' ELSE '' END, name, arguments,
               CASE WHEN prokind <> 'p' THEN ' → ' || result ELSE '' END,
               replace(about, '<', '\<'),
               concat_ws('; ', CASE provolatile WHEN 'i' THEN 'Immutable' WHEN 's' THEN 'Stable' ELSE 'Volatile' END,
                         CASE WHEN prosecdef THEN 'runs with the rights of its owner' END,
                         'callable by ' || coalesce(callers, 'the database''s owner alone')) || '.')
-FROM routine WHERE NOT is_trigger ORDER BY name, identity;
-
-SELECT E'## Trigger functions\n\n' || string_agg(format('- `%s`: %s', name, replace(about, '<', '\<')), E'\n' ORDER BY name) || E'\n'
-FROM routine WHERE is_trigger HAVING count(*) > 0;
+FROM routine
+WHERE NOT is_trigger AND result IS DISTINCT FROM 'event_trigger' AND name = ANY (:'names'::text[])
+  AND (callers IS NOT NULL OR :'schema' = 'community_core')
+  AND coalesce(about, '') !~ '^(The last step of|Internal)|For (the )?(polic(y|ies)|(event )?triggers|other functions|maintain\(\)|upgrades?)(?![^.]*service)'
+ORDER BY name, identity;

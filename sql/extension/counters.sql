@@ -52,7 +52,7 @@ COMMENT ON FUNCTION verify_counters(regclass) IS
 COMMENT ON FUNCTION counter_drift(integer) IS
 'Returns the number of parents with a wrong figure in a sample, for monitoring. parents: about how many to look at for each counter of the caller''s, fewer if they have over 100 children on average; whole pages of the table, others each time. Stable. Errors: 22004, 22023. Example: SELECT * FROM community_core.counter_drift() WHERE wrong > 0;';
 COMMENT ON FUNCTION recount_counters(regclass, bigint) IS
-'Corrects the figures that verify_counters returns, and returns the number of corrected parents. parent: NULL for each table that the caller owns. at_most: the most parents to lock; NULL for all. Other sessions go on writing. Volatile. Error: 42501 not the owner. Example: SELECT community_core.recount_counters(''posts'', 10000);';
+'Corrects the figures that verify_counters returns, and returns the number of corrected parents. parent: NULL for each table that the caller owns. at_most: the most parents to lock; NULL for all. Other sessions go on writing. Volatile. Errors: 42501 not the owner, 40001 uncounted newer rows under REPEATABLE READ. Example: SELECT community_core.recount_counters(''posts'', 10000);';
 COMMENT ON FUNCTION maintain_counter() IS
 'Trigger function of a counter''s child. create_counter attaches it.';
 COMMENT ON FUNCTION maintain_new_parent() IS

@@ -6,10 +6,13 @@ DO $$
 DECLARE
     routine regprocedure;
     app_functions CONSTANT text[] := ARRAY[
-        'request_claims', 'request_user', 'consent_gated', 'benchmark', 'benchmark_coverage', 'benchmark_position',
+        'request_claims', 'request_user', 'is_service', 'consent_gated', 'benchmark', 'benchmark_coverage', 'benchmark_position',
+        'clean_value', 'email_spellings', 'search_vector', 'search_query', 'search_excerpt',
+        'audit_history', 'audit_row_at',
         'k_anonymous_count', 'k_anonymous_avg', 'k_anonymous_percentile',
         'linkup_setting', 'linkup_document_fault', 'forum_setting', 'spaces_setting', 'uuid_v7',
-        'canonical_pair', 'refuse', 'refuse_other_person'
+        'export_person', 'export_person_as_text',
+        'is_anonymous_guest', 'canonical_pair', 'memoized', 'refuse', 'refuse_other_person'
     ];
 BEGIN
     FOR routine IN
@@ -19,6 +22,8 @@ BEGIN
         JOIN pg_catalog.pg_extension e
              ON d.refclassid = 'pg_catalog.pg_extension'::regclass AND d.refobjid = e.oid
         WHERE e.extname = 'community_core' AND n.nspname = '@extschema@'
+          -- An update leaves the grants of existing functions alone.
+          AND NOT EXISTS (SELECT FROM pg_catalog.aclexplode(p.proacl) g WHERE g.grantee = 'pg_database_owner'::regrole)
     LOOP
         EXECUTE pg_catalog.format(
             'REVOKE EXECUTE ON ROUTINE %s FROM PUBLIC, anon, authenticated, service_role',
@@ -29,9 +34,14 @@ BEGIN
                 'GRANT EXECUTE ON ROUTINE %s TO anon, authenticated, service_role', routine);
         END IF;
     END LOOP;
+    IF NOT EXISTS (SELECT FROM pg_catalog.pg_namespace n, pg_catalog.aclexplode(n.nspacl) g
+                   WHERE n.nspname = '@extschema@' AND g.grantee = 'pg_database_owner'::regrole) THEN
+        GRANT USAGE ON SCHEMA @extschema@ TO pg_database_owner, anon, authenticated, service_role;
+    END IF;
 END
 $$;
 
-GRANT USAGE ON SCHEMA @extschema@ TO pg_database_owner, anon, authenticated, service_role;
+-- Indexes call this pure function as the role that writes the row, which may be any role of the application.
+GRANT EXECUTE ON FUNCTION @extschema@.search_vector(text, text, text, boolean) TO PUBLIC;
 
 SELECT @extschema@.install_chosen_modules();

@@ -43,7 +43,10 @@ BEGIN
             -- It commits after each batch, and records in its own logs what it did.
             CALL @extschema@.apply_retention(counts => outcome);
         ELSE
-            PERFORM @extschema@.run_maintenance_task(task);
+            WHILE @extschema@.run_maintenance_batch(task) AND (clock_timestamp() > deadline) IS NOT TRUE LOOP
+                COMMIT;
+                PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
+            END LOOP;
         END IF;
         COMMIT;
         PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);

@@ -1,4 +1,4 @@
--- Tables that the forum document expects to exist: goals, courses, profiles and what people did. An existing table of
+-- Tables that an application usually has already: goals, courses, profiles and what people did. An existing table of
 -- that name is adopted with its rows and columns. The module adds no policy for app roles to these tables. In a new
 -- database only service_role reads and writes them, until the application adds policies.
 
@@ -35,6 +35,7 @@ ALTER TABLE profiles ADD COLUMN display_name @type_of:profiles.display_name:text
 ALTER TABLE profiles ADD COLUMN avatar_url @type_of:profiles.avatar_url:text@;
 COMMENT ON COLUMN profiles.display_name IS 'The name beside posts; NULL: the one given at sign-up.';
 COMMENT ON COLUMN profiles.avatar_url IS 'The address of the picture beside posts; NULL: the one given at sign-up.';
+SELECT community_core.create_value_rules('profiles', '{"display_name": "name", "avatar_url": "link"}');
 
 CREATE TABLE user_actions (
     id             uuid        NOT NULL DEFAULT gen_random_uuid(),

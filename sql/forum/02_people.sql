@@ -1,14 +1,9 @@
 -- Checks who the caller is: a guest, a member or staff. All rules that depend on it call these functions.
 
--- Inside a SECURITY DEFINER function current_user is the module's owner; who called is in the
--- setting role, which such a function cannot change, and without SET ROLE it is who logged in.
 CREATE OR REPLACE FUNCTION is_staff() RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    caller CONSTANT name := coalesce(nullif(pg_catalog.current_setting('role'), 'none'), session_user);
 BEGIN
-    RETURN pg_catalog.pg_has_role(caller, 'service_role', 'USAGE')
-        OR pg_catalog.pg_has_role(caller, current_user, 'USAGE')
+    RETURN community_core.is_service()
         OR (auth.uid() IS NOT NULL
             AND coalesce(auth.jwt() #> '{app_metadata,staff}'
                          @> pg_catalog.to_jsonb((pg_catalog.parse_ident($name$@schema@$name$))[1]), false));
@@ -19,8 +14,10 @@ COMMENT ON FUNCTION is_staff() IS
 GRANT EXECUTE ON FUNCTION is_staff() TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION is_member() RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT auth.uid() IS NOT NULL OR @schema@.is_staff();
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN auth.uid() IS NOT NULL OR @schema@.is_staff();
+END;
 $$;
 COMMENT ON FUNCTION is_member() IS
     'Returns true if the caller is a member: anybody who is signed in, and staff. Everybody else is a guest. Stable. Example: SELECT is_member()';
@@ -56,20 +53,20 @@ COMMENT ON FUNCTION require_user() IS
 -- The names behind ids. A caller has an id from a row that the caller may read, such as a post. The functions named
 -- author return them, so that a request embeds them: community_posts?select=*,author(*).
 CREATE OR REPLACE VIEW member_names WITH (security_barrier) AS
-SELECT id AS user_id, display_name::text, avatar_url::text FROM profiles;
+SELECT u.id AS user_id, coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
+       coalesce(p.avatar_url::text, community_core.signup_picture(signup.metadata)) AS avatar_url
+FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
+-- OFFSET makes the row a document once, not once for each key.
+CROSS JOIN LATERAL (SELECT to_jsonb(u) -> 'raw_user_meta_data' OFFSET 0) AS signup (metadata);
 COMMENT ON VIEW member_names IS
-    'Name and picture that people chose for this community. For the functions that embed a person.';
+    'Name and picture of each user: those chosen for this community, or else those of the sign-up. For the functions that embed a person.';
 
-CREATE OR REPLACE FUNCTION member_name(user_id uuid) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT u.id,
-           coalesce(n.display_name, community_core.signup_name(pg_catalog.to_jsonb(u) -> 'raw_user_meta_data')),
-           coalesce(n.avatar_url, community_core.signup_picture(pg_catalog.to_jsonb(u) -> 'raw_user_meta_data'))
-    FROM auth.users u LEFT JOIN @schema@.member_names n ON n.user_id = u.id
-    WHERE u.id = member_name.user_id AND @schema@.is_member();
-$$;
-COMMENT ON FUNCTION member_name(uuid) IS
-    'Name and picture of a person: those in profiles, else those given at sign-up. No row for guests. Stable. For the functions that embed a person.';
+-- App roles cannot name this view, so they cannot list it. The functions named author can: their bodies are parsed when they
+-- are created. They have no settings, so PostgreSQL plans them as part of the request. Their LIMIT keeps each a lookup by key.
+CREATE OR REPLACE VIEW @private@.authors AS
+SELECT n.user_id, n.display_name, n.avatar_url FROM member_names n WHERE (SELECT is_member());
+COMMENT ON VIEW @private@.authors IS 'The rows of member_names, if the caller is a member. For the functions named author.';
+GRANT SELECT ON @private@.authors TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION change_name(display_name text, avatar_url text DEFAULT NULL) RETURNS SETOF member_names
 LANGUAGE plpgsql ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -80,7 +77,7 @@ BEGIN
     INSERT INTO @schema@.profiles AS p (id, display_name, avatar_url)
     VALUES (person, change_name.display_name, change_name.avatar_url)
     ON CONFLICT (id) DO UPDATE SET display_name = excluded.display_name, avatar_url = excluded.avatar_url;
-    RETURN QUERY SELECT n.* FROM @schema@.member_name(person) n;
+    RETURN QUERY SELECT n.* FROM @schema@.member_names n WHERE n.user_id = person;
 END;
 $$;
 COMMENT ON FUNCTION change_name(text, text) IS

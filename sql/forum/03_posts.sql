@@ -32,6 +32,8 @@ COMMENT ON COLUMN community_posts.replies_count IS 'Replies that are not deleted
 COMMENT ON COLUMN community_posts.deleted_at IS
     'Set by delete_post, cleared by restore_content. Meanwhile only the author, staff and service_role see the post.';
 COMMENT ON COLUMN community_posts.deleted_by_author IS 'True if the author deleted it. Authors can undo only their own deletion, for a day.';
+SELECT community_core.create_value_rules('community_posts',
+    '{"title": "text 300", "category": "name 100", "content": "text 100000"}', quota => 'posts');
 ALTER TABLE community_posts REPLICA IDENTITY FULL;
 CREATE INDEX idx_community_posts_author ON community_posts (author_id);
 CREATE INDEX idx_community_posts_created ON community_posts (created_at DESC);
@@ -41,7 +43,7 @@ CREATE INDEX idx_community_posts_pinned ON community_posts (is_pinned, created_a
 -- For search_posts. Not of a generated column: PostgreSQL 18 leaves those out of publications, and then refuses to
 -- update and delete rows whose identity is FULL.
 CREATE INDEX community_posts_content_idx ON community_posts
-    USING gin (to_tsvector('pg_catalog.english', coalesce(title, '') || ' ' || content));
+    USING gin (community_core.search_vector('english', title, content));
 CREATE INDEX community_posts_category_idx ON community_posts (category, created_at DESC) WHERE category IS NOT NULL;
 
 CREATE POLICY community_posts_select_member ON community_posts
@@ -57,11 +59,22 @@ SELECT community_core.protect_columns('community_posts', maintained => '{likes_c
     immutable => '{author_id}', server => '{created_at, deleted_by_author}',
     functions => '{"is_pinned": "pin_post(post_id)", "deleted_at": "delete_post(post_id)"}');
 CREATE OR REPLACE FUNCTION author(community_posts) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT n.* FROM @schema@.member_name($1.author_id) n;
-$$;
+LANGUAGE sql STABLE ROWS 1
+BEGIN ATOMIC
+    SELECT n.* FROM @private@.authors n WHERE n.user_id = $1.author_id LIMIT 1;
+END;
 COMMENT ON FUNCTION author(community_posts) IS 'The author of the post, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM community_posts r';
 GRANT EXECUTE ON FUNCTION author(community_posts) TO authenticated, service_role;
+
+CREATE OR REPLACE FUNCTION may_read_post(post_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM @schema@.community_posts p WHERE p.id = post_id);
+END;
+$$;
+COMMENT ON FUNCTION may_read_post(uuid) IS
+    'Checks whether the policies of community_posts show the post to the caller. NULL gives NULL. Stable. Example: SELECT may_read_post(id) FROM community_posts';
+GRANT EXECUTE ON FUNCTION may_read_post(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION pin_post(post_id uuid, pinned boolean DEFAULT true) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -80,7 +93,7 @@ GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean) TO authenticated, service_role
 -- search may use its index, which a policy forbids to operators that are not leakproof.
 CREATE OR REPLACE FUNCTION feed(before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
 RETURNS SETOF community_posts
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 DECLARE
     last record;
 BEGIN
@@ -119,11 +132,11 @@ BEGIN
         RETURN QUERY
         SELECT (m.post).* FROM (
             SELECT p AS post FROM @schema@.community_posts p
-            WHERE to_tsvector('pg_catalog.english', coalesce(p.title, '') || ' ' || p.content)
-                  @@ websearch_to_tsquery('pg_catalog.english', left(query, 500)) AND p.deleted_at IS NULL
+            WHERE community_core.search_vector('english', p.title, p.content)
+                  @@ community_core.search_query('english', query) AND p.deleted_at IS NULL
             ORDER BY p.created_at DESC LIMIT 500) AS m
-        ORDER BY ts_rank(to_tsvector('pg_catalog.english', coalesce((m.post).title, '') || ' ' || (m.post).content),
-                         websearch_to_tsquery('pg_catalog.english', left(query, 500))) DESC,
+        ORDER BY ts_rank(community_core.search_vector('english', (m.post).title, (m.post).content),
+                         community_core.search_query('english', query)) DESC,
                  (m.post).created_at DESC, (m.post).id DESC
         LIMIT LEAST(page_size, 100);
     END IF;

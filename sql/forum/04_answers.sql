@@ -1,6 +1,5 @@
 -- Likes and replies of posts, and their counters. People who cannot see a post can neither see nor write its likes and
--- replies, because the subqueries obey the policies of posts. Policies for SELECT use scalar subqueries. For EXISTS,
--- the planner ignores the query's LIMIT and hashes all posts to show fifty replies.
+-- replies, because may_read_post and the subqueries obey the policies of posts.
 
 CREATE TABLE community_post_likes (
     id         uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -20,7 +19,7 @@ CREATE INDEX idx_post_likes_user ON community_post_likes (user_id);
 
 CREATE POLICY community_post_likes_select_member ON community_post_likes
     FOR SELECT TO authenticated
-    USING (user_id = (SELECT auth.uid()) OR (SELECT true FROM community_posts p WHERE p.id = post_id));
+    USING (user_id = (SELECT auth.uid()) OR community_core.memoized('may_read_post(uuid)', post_id));
 CREATE POLICY community_post_likes_insert_own ON community_post_likes
     FOR INSERT TO authenticated
     WITH CHECK ((user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'))
@@ -56,15 +55,17 @@ COMMENT ON COLUMN community_post_replies.content IS 'Not blank, at most 10,000 c
 COMMENT ON COLUMN community_post_replies.deleted_at IS
     'Set by delete_reply, cleared by restore_content. Meanwhile only the author, staff and service_role see the reply.';
 COMMENT ON COLUMN community_post_replies.deleted_by_author IS 'As in community_posts.';
+SELECT community_core.create_value_rules('community_post_replies', '{"content": "text 10000"}', quota => 'replies');
 ALTER TABLE community_post_replies REPLICA IDENTITY FULL;
 CREATE INDEX idx_post_replies_post ON community_post_replies (post_id);
+CREATE INDEX community_post_replies_thread_idx ON community_post_replies (post_id, created_at);
 CREATE INDEX idx_post_replies_author ON community_post_replies (author_id);
 CREATE INDEX idx_post_replies_created ON community_post_replies (created_at);
 
 CREATE POLICY community_post_replies_select_member ON community_post_replies
     FOR SELECT TO authenticated
     USING (author_id = (SELECT auth.uid())
-           OR (deleted_at IS NULL AND (SELECT true FROM community_posts p WHERE p.id = post_id))
+           OR (deleted_at IS NULL AND community_core.memoized('may_read_post(uuid)', post_id))
            OR (SELECT is_staff()));
 CREATE POLICY community_post_replies_insert_own ON community_post_replies
     FOR INSERT TO authenticated
@@ -79,14 +80,15 @@ SELECT community_core.protect_columns('community_post_replies', maintained => '{
     immutable => '{post_id, author_id}', server => '{created_at, deleted_by_author}',
     functions => '{"deleted_at": "delete_reply(reply_id)"}');
 CREATE OR REPLACE FUNCTION author(community_post_replies) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT n.* FROM @schema@.member_name($1.author_id) n;
-$$;
+LANGUAGE sql STABLE ROWS 1
+BEGIN ATOMIC
+    SELECT n.* FROM @private@.authors n WHERE n.user_id = $1.author_id LIMIT 1;
+END;
 COMMENT ON FUNCTION author(community_post_replies) IS 'The author of the reply, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM community_post_replies r';
 GRANT EXECUTE ON FUNCTION author(community_post_replies) TO authenticated, service_role;
 -- For search.
 CREATE INDEX community_post_replies_content_idx ON community_post_replies
-    USING gin (to_tsvector('pg_catalog.english', content));
+    USING gin (community_core.search_vector('english', NULL, content));
 
 SELECT community_core.create_counter('community_post_likes', 'post_id',
                                      'community_posts', 'likes_count');

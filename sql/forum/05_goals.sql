@@ -27,6 +27,8 @@ CREATE TABLE user_goal_history (
 COMMENT ON TABLE user_goal_history IS
     'Each time a person set out for a goal, and how it went. Seen by the person. At most one entry per person and goal is active.';
 COMMENT ON COLUMN user_goal_history.progress IS 'Per cent, as the person sees it; 100 once completed.';
+SELECT community_core.create_value_rules('user_goal_history',
+    checks => '{"user_goal_history_dates_check": "completed_at must be finite, and not before a finite started_at"}');
 CREATE UNIQUE INDEX user_goal_history_user_id_goal_id_active_key
     ON user_goal_history (user_id, goal_id) WHERE status = 'active';
 CREATE INDEX idx_user_goal_history_goal ON user_goal_history (goal_id);

@@ -36,7 +36,7 @@ CREATE INDEX idx_goal_metrics_ranking ON goal_metrics (ranking);
 
 CREATE POLICY goal_metrics_select_own ON goal_metrics
     FOR SELECT TO authenticated
-    USING (EXISTS (SELECT FROM user_goal_history h WHERE h.id = user_goal_history_id));
+    USING (user_goal_history_id = ANY (ARRAY(SELECT h.id FROM user_goal_history h)));
 
 -- A day may be all that the application records of an action: then the bounds are days as well.
 CREATE OR REPLACE FUNCTION measure_goal(entry user_goal_history) RETURNS void

@@ -47,16 +47,19 @@ COMMENT ON COLUMN community_resources.is_new IS 'As of the last refresh_resource
 COMMENT ON COLUMN community_resources.published_at IS 'From when on it is listed; NULL: it is not.';
 COMMENT ON COLUMN community_resources.deleted_at IS
     'Set by delete_resource, cleared by restore_content. Meanwhile only staff and service_role see the resource.';
+SELECT community_core.create_value_rules('community_resources',
+    '{"title": "text 300", "description": "text 100000", "file_url": "link", "file_size": "text 200",
+      "format": "text 200", "tags": "list"}');
 CREATE INDEX idx_resources_category ON community_resources (category);
 CREATE INDEX idx_resources_type ON community_resources (type);
 CREATE INDEX idx_resources_access ON community_resources (access);
 CREATE INDEX idx_resources_popular ON community_resources (is_popular);
+CREATE INDEX community_resources_published_at_idx ON community_resources (published_at);
 CREATE INDEX idx_resources_new ON community_resources (is_new);
 CREATE INDEX idx_resources_rating ON community_resources (rating DESC);
 CREATE INDEX idx_resources_downloads ON community_resources (download_count DESC);
 CREATE INDEX community_resources_search_idx ON community_resources
-    USING gin ((setweight(to_tsvector('pg_catalog.english', title), 'A')
-                || setweight(to_tsvector('pg_catalog.english', description), 'B')));
+    USING gin (community_core.search_vector('english', title, description));
 SELECT community_core.protect_columns('community_resources', maintained => '{download_count, rating, updated_at}');
 
 CREATE POLICY community_resources_select_anybody ON community_resources
@@ -72,9 +75,12 @@ CREATE TABLE resource_files (
 );
 COMMENT ON TABLE resource_files IS
     'The addresses of the files, for members; guests get them from download_resource. Delete a row to take a file away.';
+SELECT community_core.create_value_rules('resource_files', '{"file_url": "link"}');
 CREATE POLICY resource_files_select_member ON resource_files
     FOR SELECT TO anon, authenticated
-    USING ((SELECT auth.uid()) IS NOT NULL AND (SELECT true FROM community_resources r WHERE r.id = resource_id));
+    USING ((SELECT auth.uid()) IS NOT NULL
+           AND (SELECT r.access <> 'member-only' OR NOT (SELECT community_core.is_anonymous_guest())
+                FROM community_resources r WHERE r.id = resource_id));
 
 CREATE OR REPLACE FUNCTION move_file_url() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -92,7 +98,7 @@ CREATE OR REPLACE TRIGGER community_resources_move_file_url
 -- Moves the values of an adopted table.
 UPDATE community_resources SET file_url = file_url WHERE file_url IS NOT NULL;
 
-CREATE OR REPLACE VIEW resource_catalog WITH (security_barrier, security_invoker) AS
+CREATE OR REPLACE VIEW resource_catalog WITH (security_invoker) AS
 SELECT r.id, r.title, r.description, r.type, r.category, r.access,
        (SELECT f.file_url FROM resource_files f WHERE f.resource_id = r.id) AS file_url,
        r.file_size, r.format, r.difficulty, r.tags, r.download_count, r.rating,
@@ -108,14 +114,14 @@ CREATE OR REPLACE FUNCTION search_resources(query text, page_size integer DEFAUL
 RETURNS SETOF resource_catalog
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT c.id, c.title, c.description, c.type, c.category, c.access,
-           CASE WHEN (SELECT @schema@.is_member()) THEN c.file_url END, c.file_size, c.format, c.difficulty, c.tags,
+           CASE WHEN (SELECT @schema@.is_member()) AND (c.access <> 'member-only' OR NOT (SELECT community_core.is_anonymous_guest()))
+                THEN c.file_url END, c.file_size, c.format, c.difficulty, c.tags,
            c.download_count, c.rating, c.is_popular, c.is_new, c.created_at, c.updated_at, c.published_at
     FROM (
         SELECT r.id, pg_catalog.ts_rank(words, wanted) AS rank
         FROM @schema@.community_resources r,
-             LATERAL (SELECT pg_catalog.setweight(pg_catalog.to_tsvector('pg_catalog.english', r.title), 'A')
-                             || pg_catalog.setweight(pg_catalog.to_tsvector('pg_catalog.english', r.description), 'B'),
-                             pg_catalog.websearch_to_tsquery('pg_catalog.english', pg_catalog.left(query, 500))) AS s (words, wanted)
+             LATERAL (SELECT community_core.search_vector('english', r.title, r.description),
+                             (SELECT community_core.search_query('english', query))) AS s (words, wanted)
         WHERE words @@ wanted) AS found
     JOIN @schema@.resource_catalog c ON c.id = found.id
     ORDER BY found.rank DESC, c.published_at DESC, c.id DESC

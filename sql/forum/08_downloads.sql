@@ -24,6 +24,7 @@ COMMENT ON COLUMN resource_downloads.user_id IS 'The member; NULL for a guest, a
 COMMENT ON COLUMN resource_downloads.email IS 'The guest''s address, in lower case; NULL for a member.';
 COMMENT ON COLUMN resource_downloads.ip_address IS 'The result of request_address(); erased with the member.';
 COMMENT ON COLUMN resource_downloads.user_agent IS 'The request''s header user-agent; erased with the member.';
+SELECT community_core.create_value_rules('resource_downloads', '{"email": "email"}');
 CREATE INDEX idx_resource_downloads_resource ON resource_downloads (resource_id);
 CREATE INDEX idx_resource_downloads_user ON resource_downloads (user_id);
 CREATE INDEX idx_resource_downloads_email ON resource_downloads (email, downloaded_at);
@@ -52,19 +53,6 @@ CREATE OR REPLACE TRIGGER resource_downloads_forget_downloader
     BEFORE UPDATE OF user_id ON resource_downloads
     FOR EACH ROW WHEN (OLD.user_id IS NOT NULL AND NEW.user_id IS NULL)
     EXECUTE FUNCTION forget_downloader();
-
-CREATE OR REPLACE FUNCTION forget_guest() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    UPDATE @schema@.resource_downloads d SET email = NULL, ip_address = NULL, user_agent = NULL
-    WHERE d.email = pg_catalog.lower(OLD.email);
-    RETURN NULL;
-END;
-$$;
-COMMENT ON FUNCTION forget_guest() IS
-    'Trigger on auth.users: with an account goes its address from the downloads made before the sign-up.';
-CREATE OR REPLACE TRIGGER "@schema:raw@_forget_guest"
-    AFTER DELETE ON auth.users FOR EACH ROW EXECUTE FUNCTION forget_guest();
 
 -- PostgREST passes the request's headers as JSON in a setting, which any client of SQL can set to
 -- anything. A download must not fail for that, hence OTHERS.
@@ -140,7 +128,7 @@ CREATE OR REPLACE FUNCTION download_resource(resource_id uuid, email text DEFAUL
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     member   CONSTANT uuid := auth.uid();
-    guest    CONSTANT text := CASE WHEN auth.uid() IS NULL THEN pg_catalog.lower(pg_catalog.btrim(email)) END;
+    guest    CONSTANT text := CASE WHEN auth.uid() IS NULL THEN pg_catalog.lower(coalesce(community_core.clean_value('email', email), email)) END;
     address  CONSTANT inet := @schema@.request_address();
     resource @schema@.community_resources;
     file     text;
@@ -150,7 +138,7 @@ BEGIN
     IF NOT FOUND THEN
         RAISE EXCEPTION 'there is no resource %', coalesce(download_resource.resource_id::text, 'NULL')
             USING ERRCODE = 'foreign_key_violation', HINT = 'Choose one of resource_catalog.';
-    ELSIF resource.access = 'member-only' AND NOT @schema@.is_member() THEN
+    ELSIF resource.access = 'member-only' AND (NOT @schema@.is_member() OR community_core.is_anonymous_guest()) THEN
         RAISE EXCEPTION 'resource "%" is for members', resource.title
             USING ERRCODE = 'insufficient_privilege', HINT = 'Sign in to download it.';
     END IF;
@@ -166,7 +154,8 @@ BEGIN
     PERFORM pg_catalog.pg_advisory_xact_lock(pg_catalog.hashtext($name$@schema@.resource_downloads$name$),
                                              pg_catalog.hashtext(coalesce(member::text, guest)) | 1);
     IF EXISTS (SELECT FROM @schema@.resource_downloads d
-               WHERE d.resource_id = resource.id AND (d.user_id = member OR d.email = guest)
+               -- Not by =, so that the person's downloads are read, and not all of a popular resource.
+               WHERE d.resource_id IS NOT DISTINCT FROM resource.id AND (d.user_id = member OR d.email = guest)
                  AND d.downloaded_at > pg_catalog.now() - interval '24 hours') THEN
         RETURN file;
     ELSIF member IS NULL THEN

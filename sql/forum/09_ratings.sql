@@ -21,6 +21,7 @@ COMMENT ON TABLE resource_ratings IS
     'A member''s rating of a resource, and a review. Seen by members while the resource is listed.';
 COMMENT ON COLUMN resource_ratings.rating IS '1 to 5.';
 COMMENT ON COLUMN resource_ratings.review IS 'At most 10,000 characters.';
+SELECT community_core.create_value_rules('resource_ratings', '{"review": "text 10000"}');
 CREATE INDEX idx_resource_ratings_user ON resource_ratings (user_id);
 
 CREATE POLICY resource_ratings_select_member ON resource_ratings
@@ -43,9 +44,10 @@ CREATE POLICY resource_ratings_delete_own ON resource_ratings
 SELECT community_core.protect_columns('resource_ratings', maintained => '{updated_at}',
     immutable => '{resource_id, user_id}', server => '{created_at}');
 CREATE OR REPLACE FUNCTION author(resource_ratings) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT n.* FROM @schema@.member_name($1.user_id) n;
-$$;
+LANGUAGE sql STABLE ROWS 1
+BEGIN ATOMIC
+    SELECT n.* FROM @private@.authors n WHERE n.user_id = $1.user_id LIMIT 1;
+END;
 COMMENT ON FUNCTION author(resource_ratings) IS 'The person who rated the resource, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM resource_ratings r';
 GRANT EXECUTE ON FUNCTION author(resource_ratings) TO authenticated, service_role;
 

@@ -7,6 +7,7 @@ CREATE TABLE last_visits (
     CONSTRAINT last_visits_user_id_fkey FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE last_visits IS 'The last visit of each member to the forum. Only the member reads and writes it.';
+SELECT community_core.create_value_rules('last_visits', '{"visited_at": "finite"}');
 CREATE POLICY last_visits_select_own ON last_visits
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
 CREATE POLICY last_visits_insert_own ON last_visits
@@ -18,7 +19,10 @@ SELECT community_core.protect_columns('last_visits');
 
 -- As the owner, like the feed. The newest thousand of each are enough: a page has at most a hundred posts.
 CREATE OR REPLACE FUNCTION unread_posts(page_size integer DEFAULT 50) RETURNS SETOF community_posts
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     WITH visit AS (
         SELECT coalesce((SELECT v.visited_at FROM @schema@.last_visits v WHERE v.user_id = auth.uid()), '-infinity') AS at
     ), news AS (
@@ -29,17 +33,23 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
         (SELECT r.post_id, r.created_at FROM @schema@.community_post_replies r
          WHERE r.created_at > (SELECT at FROM visit) AND r.author_id <> auth.uid() AND r.deleted_at IS NULL
          ORDER BY r.created_at DESC LIMIT 1000))
-    SELECT p.* FROM @schema@.community_posts p
-    JOIN (SELECT n.post_id, max(n.created_at) AS at FROM news n GROUP BY n.post_id) AS newest ON newest.post_id = p.id
-    WHERE p.deleted_at IS NULL ORDER BY newest.at DESC, p.id LIMIT LEAST(page_size, 100);
+    SELECT p.* FROM (SELECT n.post_id, max(n.created_at) AS at FROM news n GROUP BY n.post_id ORDER BY 2 DESC, 1) AS newest,
+    LATERAL (SELECT * FROM @schema@.community_posts c WHERE c.id = newest.post_id AND c.deleted_at IS NULL LIMIT 1) AS p
+    ORDER BY newest.at DESC, newest.post_id LIMIT LEAST(page_size, 100);
+END;
 $$;
 COMMENT ON FUNCTION unread_posts(integer) IS
     'The posts that others wrote or replied to since the caller''s last visit, the newest activity first. page_size: at most 100. Stable. Example: SELECT id, title FROM unread_posts()';
 
 CREATE OR REPLACE FUNCTION record_visit() RETURNS timestamptz
-LANGUAGE sql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    result timestamptz;
+BEGIN
     INSERT INTO @schema@.last_visits AS v (user_id) VALUES (@schema@.require_user())
-    ON CONFLICT (user_id) DO UPDATE SET visited_at = excluded.visited_at RETURNING v.visited_at;
+    ON CONFLICT (user_id) DO UPDATE SET visited_at = excluded.visited_at RETURNING v.visited_at INTO result;
+    RETURN result;
+END;
 $$;
 COMMENT ON FUNCTION record_visit() IS
     'Marks everything as read for the caller. Returns the time from which on posts are unread. Volatile. Errors: 42501 not signed in. Example: SELECT record_visit()';
@@ -47,34 +57,32 @@ GRANT EXECUTE ON FUNCTION unread_posts(integer), record_visit() TO authenticated
 
 CREATE OR REPLACE FUNCTION search_forum(query text, page_size integer DEFAULT 20)
 RETURNS TABLE (target_type text, target_id uuid, post_id uuid, title text, excerpt text, created_at timestamptz)
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    WITH wanted AS (
-        -- Excerpts are sought by any of the words: for phrases and repeated words ts_headline takes minutes.
-        SELECT pg_catalog.websearch_to_tsquery('pg_catalog.english', pg_catalog.left(query, 500)) AS words,
-               (SELECT pg_catalog.string_agg('''' || pg_catalog.replace(pg_catalog.replace(l.word, '\', '\\'), '''', '''''') || '''', '|')
-                FROM pg_catalog.unnest(pg_catalog.to_tsvector('pg_catalog.english', pg_catalog.left(query, 500))) AS l (word)
-               )::pg_catalog.tsquery AS any_word
-    ), found AS (
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+DECLARE
+    words CONSTANT tsquery := community_core.search_query('english', query);
+BEGIN
+    RETURN QUERY
+    WITH found AS (
         (SELECT 'post' AS target_type, p.id AS target_id, p.id AS post_id, p.title, p.content, p.created_at
          FROM @schema@.search_posts(query, page_size) p)
         UNION ALL
         (SELECT 'reply', r.id, r.post_id, p.title, r.content, r.created_at
          FROM @schema@.community_post_replies r JOIN @schema@.community_posts p ON p.id = r.post_id
          WHERE (SELECT @schema@.is_member()) AND r.deleted_at IS NULL AND p.deleted_at IS NULL
-           AND pg_catalog.to_tsvector('pg_catalog.english', r.content)
-               @@ pg_catalog.websearch_to_tsquery('pg_catalog.english', pg_catalog.left(query, 500))
+           AND community_core.search_vector('english', NULL, r.content) @@ words
          ORDER BY r.created_at DESC LIMIT LEAST(page_size, 100))
         UNION ALL
         (SELECT 'resource', c.id, NULL, c.title, c.description, c.published_at
          FROM @schema@.search_resources(query, page_size) c))
     SELECT f.target_type, f.target_id, f.post_id, f.title,
-           pg_catalog.ts_headline('pg_catalog.english', pg_catalog.left(f.content, 10000), w.any_word, 'MaxWords=30, MinWords=10'),
+           community_core.search_excerpt('english', f.content, query, is_html => true),
            f.created_at
-    FROM found f, wanted w
-    ORDER BY pg_catalog.ts_rank(pg_catalog.to_tsvector('pg_catalog.english', concat_ws(' ', f.title, f.content)), w.words) DESC,
+    FROM found f
+    ORDER BY pg_catalog.ts_rank(community_core.search_vector('english', CASE WHEN f.target_type <> 'reply' THEN f.title END, f.content), words) DESC,
              f.created_at DESC, f.target_id
     LIMIT LEAST(page_size, 100);
+END;
 $$;
 COMMENT ON FUNCTION search_forum(text, integer) IS
-    'Posts, replies and resources that match a query as a search engine takes it ("exact words", or, -without), best first, with an excerpt. post_id: where a reply is. Only the first 500 characters of the query count. page_size: at most 100. Guests find resources alone. Stable. Example: SELECT target_type, title, excerpt FROM search_forum(''pricing'')';
+    'Posts, replies and resources that match a query as a search engine takes it ("exact words", or, -without), best first. excerpt is HTML: the escaped text, with the matches in bold. title is plain text. post_id: where a reply is. Only the first 500 characters of the query count. page_size: at most 100. Guests find resources alone. Stable. Example: SELECT target_type, title, excerpt FROM search_forum(''pricing'')';
 GRANT EXECUTE ON FUNCTION search_forum(text, integer) TO anon, authenticated, service_role;

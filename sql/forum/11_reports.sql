@@ -29,6 +29,8 @@ COMMENT ON COLUMN reports.target_type IS 'post, reply or review, which is a row 
 COMMENT ON COLUMN reports.reported_id IS 'The author, set by the database.';
 COMMENT ON COLUMN reports.reporter_id IS 'NULL after the account is deleted.';
 COMMENT ON COLUMN reports.status IS 'claimed: staff looks at it; upheld: the reporter was right; dismissed: not.';
+SELECT community_core.create_value_rules('reports', '{"reason": "text 10000", "resolution_notes": "text 10000"}',
+    quota => 'reports');
 CREATE INDEX reports_queue_idx ON reports (created_at) WHERE status IN ('open', 'claimed');
 CREATE INDEX reports_target_id_idx ON reports (target_id, target_type);
 CREATE INDEX reports_reporter_id_idx ON reports (reporter_id, created_at);
@@ -75,19 +77,6 @@ CREATE OR REPLACE TRIGGER reports_complete
     BEFORE INSERT ON reports FOR EACH ROW WHEN (NEW.target_type IN ('post', 'reply', 'review'))
     EXECUTE FUNCTION complete_report();
 
--- Only a short name counts as one. Otherwise an offender could take the offending text for a name.
-CREATE OR REPLACE FUNCTION without_identity(content text, user_id uuid) RETURNS text
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT coalesce(regexp_replace(content,
-        '(?<!\w)(' || string_agg(regexp_replace(known.words, '\W', '\\\&', 'g'), '|') || ')(?!\w)', '…', 'gi'), content)
-    FROM auth.users u LEFT JOIN @schema@.member_names n ON n.user_id = u.id, to_jsonb(u) AS account,
-         unnest(ARRAY[account ->> 'email', account ->> 'phone', n.display_name,
-                      community_core.signup_name(account -> 'raw_user_meta_data')]) AS known (words)
-    WHERE u.id = without_identity.user_id AND char_length(known.words) BETWEEN 2 AND 254 AND known.words ~ '^\S+( \S+){0,3}$';
-$$;
-COMMENT ON FUNCTION without_identity(text, uuid) IS
-    'Returns the text without the person''s names, e-mail address and phone number. NULL for a NULL text. Stable. For keep_evidence.';
-
 CREATE OR REPLACE FUNCTION keep_evidence() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -95,14 +84,14 @@ BEGIN
     SELECT NEW.id, coalesce((SELECT e.author FROM @schema@.reports r JOIN @schema@.report_evidence e ON e.report_id = r.id
                              WHERE r.reported_id = NEW.reported_id LIMIT 1),
                             'person ' || left(gen_random_uuid()::text, 8)), written.content
-    FROM (SELECT jsonb_build_object('title', @schema@.without_identity(p.title, NEW.reported_id),
-                                    'content', @schema@.without_identity(p.content, NEW.reported_id)) AS content
+    FROM (SELECT jsonb_build_object('title', @schema@.without_identity(p.title, NEW.reported_id, 'evidence'),
+                                    'content', @schema@.without_identity(p.content, NEW.reported_id, 'evidence')) AS content
           FROM @schema@.community_posts p WHERE NEW.target_type = 'post' AND p.id = NEW.target_id
           UNION ALL
-          SELECT jsonb_build_object('content', @schema@.without_identity(r.content, NEW.reported_id))
+          SELECT jsonb_build_object('content', @schema@.without_identity(r.content, NEW.reported_id, 'evidence'))
           FROM @schema@.community_post_replies r WHERE NEW.target_type = 'reply' AND r.id = NEW.target_id
           UNION ALL
-          SELECT jsonb_build_object('rating', r.rating, 'review', @schema@.without_identity(r.review, NEW.reported_id))
+          SELECT jsonb_build_object('rating', r.rating, 'review', @schema@.without_identity(r.review, NEW.reported_id, 'evidence'))
           FROM @schema@.resource_ratings r WHERE NEW.target_type = 'review' AND r.id = NEW.target_id) AS written;
     RETURN NULL;
 END;

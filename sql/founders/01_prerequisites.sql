@@ -1,4 +1,4 @@
--- Tables that the founders document expects to exist: profiles, milestones, readiness scores and communities. An
+-- Tables that an application usually has already: profiles, milestones, readiness scores and communities. An
 -- existing table of that name is adopted with its rows and columns. The module adds no policy for app roles to these
 -- tables. In a new database only service_role reads and writes them, until the application adds policies.
 

@@ -67,9 +67,11 @@ CREATE TABLE subcommunity_sponsors (
     CONSTRAINT subcommunity_sponsors_period_check CHECK (expires_at > started_at)
 );
 COMMENT ON TABLE subcommunity_sponsors IS
-    'Sponsors of subcommunities, with the period of each (phase 53). Managed by the service role.';
+    'Sponsors of subcommunities, with the period of each. Managed by the service role.';
 COMMENT ON COLUMN subcommunity_sponsors.sponsor_user_id IS
     'The sponsor''s user, if there is one; a sponsorship outlives it.';
+SELECT community_core.create_value_rules('subcommunity_sponsors',
+    '{"sponsor_name": "name 200", "sponsor_logo_url": "link", "sponsor_url": "link"}');
 CREATE INDEX subcommunity_sponsors_sponsor_user_id_idx ON subcommunity_sponsors (sponsor_user_id);
 
 CREATE POLICY subcommunity_sponsors_select_authenticated ON subcommunity_sponsors

@@ -7,15 +7,20 @@ CREATE TABLE consent_preferences (
     category   text        NOT NULL,
     enabled    boolean     NOT NULL DEFAULT false,
     updated_at timestamptz NOT NULL DEFAULT now(),
+    text_version text,
     CONSTRAINT consent_preferences_pkey PRIMARY KEY (id),
     CONSTRAINT consent_preferences_user_id_category_key UNIQUE (user_id, category),
     CONSTRAINT consent_preferences_user_id_fkey
         FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE,
+    CONSTRAINT consent_preferences_text_version_check CHECK (char_length(text_version) <= 200),
     CONSTRAINT consent_preferences_category_check CHECK (
         category IN ('benchmarks', 'social_feed', 'directory', 'messaging', 'investor_intros'))
 );
 COMMENT ON TABLE consent_preferences IS
-    'Consents of each person (phase 47). Without a row there is no consent. Only the person sees them.';
+    'Consents of each person. Without a row there is no consent. Only the person sees them.';
+COMMENT ON COLUMN consent_preferences.text_version IS
+    'The version of the text that the person agreed to, such as a date or a hash. The log seals it, so it must not name the person.';
+SELECT community_core.create_value_rules('consent_preferences', '{"text_version": "text 200"}');
 CREATE INDEX consent_preferences_category_idx ON consent_preferences (category) WHERE enabled;
 
 CREATE POLICY consent_preferences_select_own ON consent_preferences
@@ -38,21 +43,23 @@ CREATE TABLE consent_audit_log (
     changed_at     timestamptz NOT NULL DEFAULT now(),
     ip_address     text,
     user_agent     text,
+    text_version   text,
     CONSTRAINT consent_audit_log_pkey PRIMARY KEY (id)
 );
 COMMENT ON TABLE consent_audit_log IS
-    'Every change of consent, with the old and the new value (phase 47). Append-only for everybody; chained, so that community_core.verify_audit names a row that was changed all the same.';
+    'Every change of consent, with the old and the new value. Append-only for everybody; chained, so that community_core.verify_audit names a row that was changed all the same.';
 COMMENT ON COLUMN consent_audit_log.user_id IS
     'The person who gave or withdrew the consent; NULL after the user is deleted. No foreign key, so that the entry stays.';
 COMMENT ON COLUMN consent_audit_log.ip_address IS
     'As the request''s headers report it (x-forwarded-for, else x-real-ip): a client can forge it unless a proxy sets it.';
+COMMENT ON COLUMN consent_audit_log.text_version IS 'The version of the text that was agreed to or withdrawn; NULL if the consent had none.';
 CREATE INDEX consent_audit_log_user_id_changed_at_idx
     ON consent_audit_log (user_id, changed_at DESC);
 
 CREATE POLICY consent_audit_log_select_own ON consent_audit_log
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
 
--- The document's foreign key would delete entries.
+-- An adopted table's foreign key would delete entries.
 ALTER TABLE consent_audit_log DROP CONSTRAINT IF EXISTS consent_audit_log_user_id_fkey;
 -- Also the service does not date an entry back.
 SELECT community_core.protect_columns('consent_audit_log', maintained => '{changed_at}');
@@ -62,26 +69,23 @@ SELECT community_core.create_audit_log(
 -- A category that the setting community_core.consent_gates does not name needs no consent. App roles cannot call this
 -- function, because it reveals other people's consent.
 CREATE OR REPLACE FUNCTION has_consent(member_id uuid, category text) RETURNS boolean
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT NOT community_core.consent_gated(has_consent.category)
-        OR EXISTS (SELECT FROM @schema@.consent_preferences c
-                   WHERE c.user_id = has_consent.member_id
-                     AND c.category = has_consent.category AND c.enabled);
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NOT community_core.consent_gated(category) THEN
+        RETURN true;
+    END IF;
+    RETURN EXISTS (SELECT FROM @schema@.consent_preferences c
+                   WHERE c.user_id = member_id AND c.category = has_consent.category AND c.enabled);
+END;
 $$;
 COMMENT ON FUNCTION has_consent(uuid, text) IS
     'Returns true if the member gave consent of this category, or if the setting community_core.consent_gates does not require it. NULL category: NULL. Stable. For triggers and the service role. Example: SELECT has_consent(id, ''messaging'') FROM auth.users';
 GRANT EXECUTE ON FUNCTION has_consent(uuid, text) TO service_role;
 
--- In a SECURITY DEFINER function current_user is the owner. The setting role says what SET ROLE made of the session.
 CREATE OR REPLACE FUNCTION may_act_as(person uuid DEFAULT auth.uid()) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    caller CONSTANT name := coalesce(nullif(pg_catalog.current_setting('role'), 'none'), session_user);
 BEGIN
-    RETURN coalesce(may_act_as.person = auth.uid(), false)
-        OR pg_catalog.pg_has_role(caller, 'service_role', 'USAGE')
-        OR pg_catalog.pg_has_role(caller, (SELECT c.relowner FROM pg_catalog.pg_class c
-                                           WHERE c.oid = '@schema@.consent_preferences'::pg_catalog.regclass), 'USAGE');
+    RETURN coalesce(may_act_as.person = auth.uid(), false) OR community_core.is_service();
 END;
 $$;
 COMMENT ON FUNCTION may_act_as(uuid) IS
@@ -119,17 +123,17 @@ BEGIN
     IF (TG_OP = 'DELETE' OR moved) AND OLD.enabled
        AND EXISTS (SELECT FROM auth.users u WHERE u.id = OLD.user_id) THEN
         INSERT INTO @schema@.consent_audit_log
-            (user_id, category, previous_value, new_value, ip_address, user_agent)
-        VALUES (OLD.user_id, OLD.category, true, false, ip, agent);
+            (user_id, category, previous_value, new_value, ip_address, user_agent, text_version)
+        VALUES (OLD.user_id, OLD.category, true, false, ip, agent, OLD.text_version);
     END IF;
     IF TG_OP = 'INSERT' OR moved THEN
         INSERT INTO @schema@.consent_audit_log
-            (user_id, category, previous_value, new_value, ip_address, user_agent)
-        VALUES (NEW.user_id, NEW.category, false, NEW.enabled, ip, agent);
-    ELSIF TG_OP = 'UPDATE' AND OLD.enabled <> NEW.enabled THEN
+            (user_id, category, previous_value, new_value, ip_address, user_agent, text_version)
+        VALUES (NEW.user_id, NEW.category, false, NEW.enabled, ip, agent, NEW.text_version);
+    ELSIF TG_OP = 'UPDATE' AND (OLD.enabled, OLD.text_version) IS DISTINCT FROM (NEW.enabled, NEW.text_version) THEN
         INSERT INTO @schema@.consent_audit_log
-            (user_id, category, previous_value, new_value, ip_address, user_agent)
-        VALUES (NEW.user_id, NEW.category, OLD.enabled, NEW.enabled, ip, agent);
+            (user_id, category, previous_value, new_value, ip_address, user_agent, text_version)
+        VALUES (NEW.user_id, NEW.category, OLD.enabled, NEW.enabled, ip, agent, NEW.text_version);
     END IF;
     RETURN NULL;
 END;
@@ -143,8 +147,8 @@ CREATE OR REPLACE TRIGGER consent_preferences_log_change
 CREATE OR REPLACE FUNCTION log_consent_truncate() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    INSERT INTO @schema@.consent_audit_log (user_id, category, previous_value, new_value)
-    SELECT c.user_id, c.category, true, false FROM @schema@.consent_preferences c WHERE c.enabled;
+    INSERT INTO @schema@.consent_audit_log (user_id, category, previous_value, new_value, text_version)
+    SELECT c.user_id, c.category, true, false, c.text_version FROM @schema@.consent_preferences c WHERE c.enabled;
     RETURN NULL;
 END;
 $$;

@@ -24,12 +24,16 @@ CREATE TABLE community_profiles (
         CHECK (jsonb_typeof(visibility_settings) = 'object')
 );
 COMMENT ON TABLE community_profiles IS
-    'Profiles of founders (phase 48). Others read a whole profile only if the person is in the directory and hides nothing. community_directory shows what the others allow.';
+    'Profiles of founders. Others read a whole profile only if the person is in the directory and hides nothing. community_directory shows what the others allow.';
 COMMENT ON COLUMN community_profiles.display_name IS
     'At most 100 characters, not only invisible ones. A new profile without a name takes the one given at sign-up.';
 COMMENT ON COLUMN community_profiles.bio IS 'At most 5,000 characters.';
 COMMENT ON COLUMN community_profiles.visibility_settings IS
     'show_name, show_stage, show_industry, show_bio, show_achievements: others see a column only if its key is true.';
+SELECT community_core.create_value_rules('community_profiles',
+    '{"display_name": "name 100", "bio": "text 5000", "avatar_url": "link", "stage": "name", "industry": "name",
+      "achievements": "list", "visibility_settings": "json 10000"}',
+    checks => '{"community_profiles_display_name_check": "display_name must be empty or have a visible character"}');
 SELECT community_core.protect_columns('community_profiles', maintained => '{updated_at}', server => '{created_at}');
 
 CREATE TABLE directory_entries (
@@ -61,7 +65,7 @@ SELECT community_core.protect_columns('directory_entries', maintained =>
 
 CREATE POLICY directory_entries_select_listed ON directory_entries
     FOR SELECT TO authenticated
-    USING ((SELECT auth.uid()) IS NOT NULL
+    USING ((SELECT auth.uid()) IS NOT NULL AND NOT (SELECT community_core.is_anonymous_guest())
            AND (is_listed OR NOT (SELECT community_core.consent_gated('directory'))));
 -- Says it again, so that also a server that reads everything shows only those who agreed.
 CREATE OR REPLACE VIEW community_directory WITH (security_invoker = true) AS
@@ -162,13 +166,17 @@ CREATE OR REPLACE TRIGGER community_profiles_keep_directory_entry
     AFTER INSERT OR UPDATE ON community_profiles FOR EACH ROW EXECUTE FUNCTION keep_directory_entry();
 
 CREATE OR REPLACE FUNCTION keep_directory_consent() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
+    IF TG_LEVEL = 'STATEMENT' THEN
+        UPDATE @schema@.directory_entries d SET is_listed = false WHERE d.is_listed;
+        RETURN NULL;
+    END IF;
     UPDATE @schema@.directory_entries d
     SET is_listed = EXISTS (SELECT FROM @schema@.consent_preferences c
                             WHERE c.user_id = d.user_id AND c.category = 'directory' AND c.enabled)
     -- Of an account that is being deleted, the profile is gone already.
-    WHERE (TG_LEVEL = 'STATEMENT' OR d.user_id IN (OLD.user_id, NEW.user_id))
+    WHERE d.user_id IN (OLD.user_id, NEW.user_id)
       AND EXISTS (SELECT FROM @schema@.community_profiles p WHERE p.user_id = d.user_id);
     RETURN NULL;
 END;
@@ -202,41 +210,25 @@ COMMENT ON VIEW member_names IS
 CREATE OR REPLACE FUNCTION member_words(display_name text, bio text, achievements text[]) RETURNS tsvector
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN pg_catalog.to_tsvector('pg_catalog.simple',
-        pg_catalog.concat_ws(' ', display_name, bio, pg_catalog.array_to_string(achievements, ' ')));
+    RETURN community_core.search_vector('simple', display_name,
+        pg_catalog.concat_ws(' ', bio, pg_catalog.array_to_string(achievements, ' ')), has_names => true);
 END;
 $$;
 COMMENT ON FUNCTION member_words(text, text, text[]) IS 'The words by which search_members finds a member. Immutable.';
 GRANT EXECUTE ON FUNCTION member_words(text, text, text[]) TO service_role;
-CREATE INDEX directory_entries_words_idx ON directory_entries USING gin (member_words(display_name, bio, achievements));
+CREATE INDEX directory_entries_search_idx ON directory_entries USING gin (member_words(display_name, bio, achievements));
 
 -- As the owner, because a policy forbids the index to operators that are not leakproof.
 CREATE OR REPLACE FUNCTION search_members(query text, page_size integer DEFAULT 20) RETURNS SETOF community_directory
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT d.user_id, d.display_name, d.avatar_url, d.stage, d.industry, d.bio, d.achievements, d.hides_nothing
     FROM @schema@.directory_entries d
-    WHERE (SELECT @schema@.may_act_as())
+    WHERE (SELECT @schema@.may_act_as() AND NOT community_core.is_anonymous_guest())
       AND (d.is_listed OR NOT (SELECT community_core.consent_gated('directory')))
       AND @schema@.member_words(d.display_name, d.bio, d.achievements)
-          @@ pg_catalog.websearch_to_tsquery('pg_catalog.simple', pg_catalog.left(query, 500))
+          @@ (SELECT community_core.search_query('simple', query, has_names => true))
     ORDER BY d.display_name, d.user_id LIMIT LEAST(page_size, 100);
 $$;
 COMMENT ON FUNCTION search_members(text, integer) IS
-    'The members in the directory whose name, bio or achievements have the words of a query ("exact words", or, -without), by name. Only the first 500 characters of the query count. page_size: at most 100. NULL query: no rows. Stable. Example: SELECT display_name FROM search_members(''climate -policy'')';
+    'The members in the directory whose name, bio or achievements have the words of a query ("exact words", or, -without), by name. The start of a name is enough. Only the first 500 characters of the query count. page_size: at most 100. NULL query: no rows. Stable. Example: SELECT display_name FROM search_members(''climate -policy'')';
 GRANT EXECUTE ON FUNCTION search_members(text, integer) TO authenticated, service_role;
-
-CREATE OR REPLACE FUNCTION forget_sponsor() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    UPDATE @schema@.subcommunity_sponsors s
-    SET sponsor_name = 'Former member', sponsor_logo_url = NULL, sponsor_url = NULL
-    WHERE s.sponsor_user_id = OLD.id AND lower(s.sponsor_name) IN (
-        SELECT lower(p.display_name) FROM @schema@.community_profiles p WHERE p.user_id = OLD.id
-        UNION ALL SELECT lower(community_core.signup_name(to_jsonb(OLD) -> 'raw_user_meta_data')));
-    RETURN OLD;
-END;
-$$;
-COMMENT ON FUNCTION forget_sponsor() IS
-    'Trigger on auth.users: a sponsorship outlives the account, but not with the person''s own name.';
-CREATE OR REPLACE TRIGGER "@schema:raw@_forget_sponsor"
-    BEFORE DELETE ON auth.users FOR EACH ROW EXECUTE FUNCTION forget_sponsor();

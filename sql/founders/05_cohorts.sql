@@ -17,10 +17,11 @@ CREATE TABLE cohorts (
     CONSTRAINT cohorts_status_check CHECK (status IN ('forming', 'active', 'archived'))
 );
 COMMENT ON TABLE cohorts IS
-    'Groups of founders matched by stage, industry or hand (phase 50). Managed by the service role.';
+    'Groups of founders matched by stage, industry or hand. Managed by the service role.';
 COMMENT ON COLUMN cohorts.max_members IS 'The most active members; kept under concurrent joins.';
 COMMENT ON COLUMN cohorts.status IS 'forming and active take members, archived takes nobody.';
 COMMENT ON COLUMN cohorts.updated_at IS 'The last change of the cohort or of its members.';
+SELECT community_core.create_value_rules('cohorts', '{"name": "name 200", "match_criteria": "json"}');
 
 CREATE TABLE cohort_members (
     id        uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -39,16 +40,19 @@ CREATE TABLE cohort_members (
     CONSTRAINT cohort_members_role_check CHECK (role IN ('member', 'facilitator'))
 );
 COMMENT ON TABLE cohort_members IS
-    'Present and past members of cohorts (phase 50). Facilitators count towards max_members.';
+    'Present and past members of cohorts. Facilitators count towards max_members.';
 COMMENT ON COLUMN cohort_members.is_active IS 'True while the member is in the cohort.';
 CREATE INDEX cohort_members_user_id_cohort_id_idx ON cohort_members (user_id, cohort_id) WHERE is_active;
 CREATE INDEX cohort_members_user_id_idx ON cohort_members (user_id);
 
 -- A policy on cohort_members that reads cohort_members would recurse endlessly (42P17).
 CREATE OR REPLACE FUNCTION my_cohorts() RETURNS SETOF uuid
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN QUERY
     SELECT m.cohort_id FROM @schema@.cohort_members m
     WHERE m.user_id = (SELECT auth.uid()) AND m.is_active;
+END;
 $$;
 COMMENT ON FUNCTION my_cohorts() IS
     'Returns the caller''s present cohorts; none for an anonymous request. Stable. Example: SELECT my_cohorts()';
@@ -63,8 +67,12 @@ CREATE POLICY cohort_members_delete_own ON cohort_members
     FOR DELETE TO authenticated USING (user_id = (SELECT auth.uid()));
 
 CREATE OR REPLACE FUNCTION member(cohort_members) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id;
+END;
 $$;
 COMMENT ON FUNCTION member(cohort_members) IS 'The person in the cohort, by name and picture. Stable. Example: SELECT (member(r)).display_name FROM cohort_members r';
 GRANT EXECUTE ON FUNCTION member(cohort_members) TO authenticated, service_role;

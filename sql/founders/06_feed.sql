@@ -27,43 +27,25 @@ CREATE TABLE social_feed_posts (
     CONSTRAINT social_feed_posts_view_count_check CHECK (view_count >= 0)
 );
 COMMENT ON TABLE social_feed_posts IS
-    'Posts of the feed (phase 49). One that is not public is its author''s alone.';
+    'Posts of the feed. One that is not public is its author''s alone.';
 COMMENT ON COLUMN social_feed_posts.title IS 'At most 300 characters; may be empty.';
 COMMENT ON COLUMN social_feed_posts.content IS 'Not blank, at most 100,000 characters.';
 COMMENT ON COLUMN social_feed_posts.reaction_count IS 'Maintained by the counter engine.';
 COMMENT ON COLUMN social_feed_posts.comment_count IS 'Maintained by the counter engine.';
 COMMENT ON COLUMN social_feed_posts.view_count IS 'Written by the service role.';
+SELECT community_core.create_value_rules('social_feed_posts',
+    '{"title": "text 300", "content": "text 100000", "metadata": "json"}', quota => 'posts');
 ALTER TABLE social_feed_posts REPLICA IDENTITY FULL;
 CREATE INDEX social_feed_posts_author_id_created_at_idx ON social_feed_posts (author_id, created_at DESC);
 CREATE INDEX social_feed_posts_created_at_idx ON social_feed_posts (created_at DESC);
 CREATE INDEX social_feed_posts_milestone_id_idx ON social_feed_posts (milestone_id);
-
--- Asked for the posts of a page, and only where consent of category social_feed is enforced.
-CREATE OR REPLACE FUNCTION shows_posts(author_id uuid) RETURNS boolean
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT @schema@.may_act_as() AND @schema@.has_consent(shows_posts.author_id, 'social_feed')
-       AND EXISTS (SELECT FROM @schema@.social_feed_posts p WHERE p.author_id = shows_posts.author_id AND p.is_public);
-$$;
-COMMENT ON FUNCTION shows_posts(uuid) IS
-    'Returns whether the feed shows posts of this author: there are public ones, and the author consents to category social_feed where that is enforced. Stable. Example: SELECT shows_posts(auth.uid())';
-GRANT EXECUTE ON FUNCTION shows_posts(uuid) TO authenticated, service_role;
-
-CREATE OR REPLACE FUNCTION blocked_members() RETURNS SETOF uuid
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT CASE c.requester_id WHEN auth.uid() THEN c.recipient_id ELSE c.requester_id END
-    FROM @schema@.founder_connections c
-    WHERE (c.requester_id = auth.uid() OR c.recipient_id = auth.uid()) AND auth.uid() = ANY (c.blocked_by);
-$$;
-COMMENT ON FUNCTION blocked_members() IS
-    'The members whom the caller blocks. Stable. Example: SELECT blocked_members()';
-GRANT EXECUTE ON FUNCTION blocked_members() TO authenticated, service_role;
 
 CREATE POLICY social_feed_posts_select_authenticated ON social_feed_posts
     FOR SELECT TO authenticated
     USING (author_id = (SELECT auth.uid())
            OR (is_public AND (SELECT auth.uid()) IS NOT NULL
                AND author_id <> ALL (ARRAY(SELECT blocked_members()))
-               AND (NOT (SELECT community_core.consent_gated('social_feed')) OR shows_posts(author_id))));
+               AND (NOT (SELECT community_core.consent_gated('social_feed')) OR community_core.memoized('shows_posts(uuid)', author_id))));
 CREATE POLICY social_feed_posts_insert_own ON social_feed_posts
     FOR INSERT TO authenticated WITH CHECK (author_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'author_id'));
 CREATE POLICY social_feed_posts_update_own ON social_feed_posts
@@ -76,8 +58,12 @@ SELECT community_core.protect_columns('social_feed_posts', maintained => '{react
 CREATE OR REPLACE TRIGGER social_feed_posts_create_profile
     AFTER INSERT ON social_feed_posts FOR EACH ROW EXECUTE FUNCTION create_profile('author_id');
 CREATE OR REPLACE FUNCTION author(social_feed_posts) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.author_id;
+END;
 $$;
 COMMENT ON FUNCTION author(social_feed_posts) IS 'The author of the post, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM social_feed_posts r';
 GRANT EXECUTE ON FUNCTION author(social_feed_posts) TO authenticated, service_role;
@@ -99,20 +85,23 @@ CREATE TABLE social_feed_reactions (
         CHECK (reaction_type IN ('encourage', 'celebrate', 'insightful'))
 );
 COMMENT ON TABLE social_feed_reactions IS
-    'Reactions to posts, at most one of each kind per person (phase 49). People who see the post see them.';
+    'Reactions to posts, at most one of each kind per person. People who see the post see them.';
+SELECT community_core.create_value_rules('social_feed_reactions');
+-- Realtime matches a subscriber's filter on post_id against the replica identity of a deleted row.
+ALTER TABLE social_feed_reactions REPLICA IDENTITY FULL;
 CREATE INDEX social_feed_reactions_user_id_idx ON social_feed_reactions (user_id);
 
--- The subqueries obey the policies of social_feed_posts. People who cannot see a post neither see nor add reactions and
+-- may_read_post obeys the policies of social_feed_posts. People who cannot see a post neither see nor add reactions and
 -- comments, but can always remove their own.
 CREATE POLICY social_feed_reactions_select_authenticated ON social_feed_reactions
     FOR SELECT TO authenticated
     USING (user_id = (SELECT auth.uid())
            OR (user_id <> ALL (ARRAY(SELECT blocked_members()))
-               AND (SELECT true FROM social_feed_posts p WHERE p.id = post_id)));
+               AND community_core.memoized('may_read_post(uuid)', post_id)));
 CREATE POLICY social_feed_reactions_insert_own ON social_feed_reactions
     FOR INSERT TO authenticated
     WITH CHECK ((user_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'user_id'))
-                AND (EXISTS (SELECT FROM social_feed_posts p WHERE p.id = post_id)
+                AND (may_read_post(post_id)
                      OR community_core.refuse(tableoid, format('there is no post %s that you can read', post_id), 'It may have been deleted.')));
 -- Nothing of a reaction changes, but an upsert of the same one works.
 CREATE POLICY social_feed_reactions_update_own ON social_feed_reactions
@@ -123,8 +112,12 @@ CREATE POLICY social_feed_reactions_delete_own ON social_feed_reactions
 SELECT community_core.protect_columns('social_feed_reactions', immutable => '{post_id, user_id, reaction_type}',
     server => '{created_at}');
 CREATE OR REPLACE FUNCTION member(social_feed_reactions) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id;
+END;
 $$;
 COMMENT ON FUNCTION member(social_feed_reactions) IS 'The person who reacted, by name and picture. Stable. Example: SELECT (member(r)).display_name FROM social_feed_reactions r';
 GRANT EXECUTE ON FUNCTION member(social_feed_reactions) TO authenticated, service_role;
@@ -151,9 +144,11 @@ CREATE TABLE social_feed_comments (
         CHECK (content ~ '@visible@' AND char_length(content) <= 10000)
 );
 COMMENT ON TABLE social_feed_comments IS
-    'Comments on posts and answers to comments (phase 49). Seen by those who see the post.';
+    'Comments on posts and answers to comments. Seen by those who see the post.';
 COMMENT ON COLUMN social_feed_comments.content IS 'Not blank, at most 10,000 characters.';
 COMMENT ON COLUMN social_feed_comments.parent_comment_id IS 'The comment this one answers; NULL on the post itself.';
+SELECT community_core.create_value_rules('social_feed_comments', '{"content": "text 10000"}', quota => 'replies');
+ALTER TABLE social_feed_comments REPLICA IDENTITY FULL;
 CREATE INDEX social_feed_comments_post_id_created_at_idx ON social_feed_comments (post_id, created_at DESC);
 CREATE INDEX social_feed_comments_author_id_idx ON social_feed_comments (author_id);
 CREATE INDEX social_feed_comments_parent_comment_id_idx
@@ -162,13 +157,12 @@ CREATE INDEX social_feed_comments_parent_comment_id_idx
 CREATE POLICY social_feed_comments_select_authenticated ON social_feed_comments
     FOR SELECT TO authenticated
     USING (author_id = (SELECT auth.uid())
-           OR (SELECT p.author_id = (SELECT auth.uid())
-                      OR social_feed_comments.author_id <> ALL (ARRAY(SELECT blocked_members()))
-               FROM social_feed_posts p WHERE p.id = post_id));
+           OR CASE WHEN author_id <> ALL (ARRAY(SELECT blocked_members())) THEN community_core.memoized('may_read_post(uuid)', post_id)
+                   ELSE community_core.memoized('is_own_post(uuid)', post_id) END);
 CREATE POLICY social_feed_comments_insert_own ON social_feed_comments
     FOR INSERT TO authenticated
     WITH CHECK ((author_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'author_id'))
-                AND (EXISTS (SELECT FROM social_feed_posts p WHERE p.id = post_id)
+                AND (may_read_post(post_id)
                      OR community_core.refuse(tableoid, format('there is no post %s that you can read', post_id), 'It may have been deleted.')));
 CREATE POLICY social_feed_comments_update_own ON social_feed_comments
     FOR UPDATE TO authenticated
@@ -183,40 +177,23 @@ SELECT community_core.protect_columns('social_feed_comments', maintained => '{up
 CREATE OR REPLACE TRIGGER social_feed_comments_create_profile
     AFTER INSERT ON social_feed_comments FOR EACH ROW EXECUTE FUNCTION create_profile('author_id');
 CREATE OR REPLACE FUNCTION author(social_feed_comments) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.author_id;
+END;
 $$;
 COMMENT ON FUNCTION author(social_feed_comments) IS 'The author of the comment, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM social_feed_comments r';
 GRANT EXECUTE ON FUNCTION author(social_feed_comments) TO authenticated, service_role;
 
-CREATE OR REPLACE FUNCTION refuse_blocked_answer() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    member CONSTANT uuid := auth.uid();
-    parent CONSTANT uuid := pg_catalog.to_jsonb(NEW) ->> 'parent_comment_id';
-BEGIN
-    IF EXISTS (SELECT FROM @schema@.social_feed_posts p
-               LEFT JOIN @schema@.social_feed_comments a ON a.id = parent AND a.post_id = p.id
-               CROSS JOIN LATERAL pg_catalog.unnest(ARRAY[p.author_id, a.author_id]) AS answered (author_id)
-               JOIN @schema@.founder_connections c
-                    ON LEAST(c.requester_id, c.recipient_id) = LEAST(answered.author_id, member)
-                   AND GREATEST(c.requester_id, c.recipient_id) = GREATEST(answered.author_id, member)
-               WHERE p.id = NEW.post_id AND p.is_public AND answered.author_id <> member AND c.status = 'blocked') THEN
-        RAISE EXCEPTION 'you cannot answer here: you or the author blocked the other'
-            USING ERRCODE = 'insufficient_privilege', HINT = 'Answer other members.';
-    END IF;
-    RETURN NEW;
-END;
-$$;
-COMMENT ON FUNCTION refuse_blocked_answer() IS
-    'Trigger: refuses (42501) comments on and reactions to the posts and comments of a person when either of the two blocked the other.';
 CREATE OR REPLACE TRIGGER social_feed_comments_refuse_blocked
-    BEFORE INSERT ON social_feed_comments FOR EACH ROW EXECUTE FUNCTION refuse_blocked_answer();
+    BEFORE INSERT ON social_feed_comments FOR EACH ROW WHEN (auth.uid() IS NOT NULL) EXECUTE FUNCTION refuse_blocked_answer();
 CREATE OR REPLACE TRIGGER social_feed_comments_refuse_blocked_edit
     BEFORE UPDATE ON social_feed_comments
     FOR EACH ROW WHEN (NEW.content <> OLD.content) EXECUTE FUNCTION refuse_blocked_answer();
 CREATE OR REPLACE TRIGGER social_feed_reactions_refuse_blocked
-    BEFORE INSERT ON social_feed_reactions FOR EACH ROW EXECUTE FUNCTION refuse_blocked_answer();
+    BEFORE INSERT ON social_feed_reactions FOR EACH ROW WHEN (auth.uid() IS NOT NULL) EXECUTE FUNCTION refuse_blocked_answer();
 
 SELECT community_core.create_counter('social_feed_reactions', 'post_id',
                                      'social_feed_posts', 'reaction_count');

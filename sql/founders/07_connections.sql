@@ -28,7 +28,7 @@ CREATE TABLE founder_connections (
         CHECK (declined_at IS NULL OR status IN ('declined', 'blocked'))
 );
 COMMENT ON TABLE founder_connections IS
-    'One row for two founders: asked for, accepted, declined or blocked (phase 52). Cancelling is deleting.';
+    'One row for two founders: asked for, accepted, declined or blocked. Cancelling is deleting.';
 COMMENT ON COLUMN founder_connections.requester_id IS 'The person who asked, or who blocked first.';
 COMMENT ON COLUMN founder_connections.status IS
     'pending, then accepted or declined by the recipient; blocked by either, at any time.';
@@ -36,7 +36,11 @@ COMMENT ON COLUMN founder_connections.blocked_by IS
     'The people of the pair who block the other: none, one or both. Only they can remove their block.';
 COMMENT ON COLUMN founder_connections.declined_at IS
     'The time at which the recipient declined. A block keeps it.';
+SELECT community_core.create_value_rules('founder_connections', quota => 'invitations',
+    checks => '{"founder_connections_pair_check": "recipient_id must be another person than the requester"}');
 CREATE INDEX founder_connections_recipient_id_idx ON founder_connections (recipient_id);
+CREATE INDEX founder_connections_blocked_requester_idx ON founder_connections (requester_id) WHERE status = 'blocked';
+CREATE INDEX founder_connections_blocked_recipient_idx ON founder_connections (recipient_id) WHERE status = 'blocked';
 -- One row per pair, in either direction.
 CREATE UNIQUE INDEX founder_connections_pair_key
     ON founder_connections (LEAST(requester_id, recipient_id), GREATEST(requester_id, recipient_id));
@@ -63,35 +67,25 @@ SELECT community_core.protect_columns('founder_connections', maintained => '{upd
 CREATE OR REPLACE TRIGGER founder_connections_create_profile
     AFTER INSERT ON founder_connections FOR EACH ROW EXECUTE FUNCTION create_profile('requester_id');
 CREATE OR REPLACE FUNCTION requester(founder_connections) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.requester_id;
+END;
 $$;
 COMMENT ON FUNCTION requester(founder_connections) IS 'The person who asked, by name and picture. Stable. Example: SELECT (requester(r)).display_name FROM founder_connections r';
 GRANT EXECUTE ON FUNCTION requester(founder_connections) TO authenticated, service_role;
 CREATE OR REPLACE FUNCTION recipient(founder_connections) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.recipient_id;
+END;
 $$;
 COMMENT ON FUNCTION recipient(founder_connections) IS 'The person who was asked, by name and picture. Stable. Example: SELECT (recipient(r)).display_name FROM founder_connections r';
 GRANT EXECUTE ON FUNCTION recipient(founder_connections) TO authenticated, service_role;
-
--- A message takes this lock in shared mode, a block in exclusive mode. So no message is sent while a block is being made.
--- All pairs share 1,024 locks, because a bulk load of messages must not fill the lock table.
-CREATE OR REPLACE FUNCTION lock_pair(one uuid, other uuid, exclusively boolean) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    family CONSTANT integer := pg_catalog.hashtext($name$@schema@.founder_connections$name$);
-    pair   CONSTANT integer := pg_catalog.hashtext(LEAST(one, other)::text || GREATEST(one, other)::text) & 1023;
-BEGIN
-    IF exclusively THEN
-        PERFORM pg_catalog.pg_advisory_xact_lock(family, pair);
-    ELSE
-        PERFORM pg_catalog.pg_advisory_xact_lock_shared(family, pair);
-    END IF;
-END;
-$$;
-COMMENT ON FUNCTION lock_pair(uuid, uuid, boolean) IS
-    'Lets messages between two people and a block of one by the other happen one after the other. For triggers.';
 
 CREATE OR REPLACE FUNCTION keep_connection_lifecycle() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -144,7 +138,6 @@ BEGIN
         NEW.declined_at := coalesce(OLD.declined_at, pg_catalog.now());
     END IF;
     IF NEW.status = 'blocked' THEN
-        PERFORM @schema@.lock_pair(NEW.requester_id, NEW.recipient_id, true);
         IF member IS NOT NULL AND (TG_OP = 'INSERT' OR NEW.blocked_by = OLD.blocked_by)
            AND member <> ALL (NEW.blocked_by) THEN
             NEW.blocked_by := NEW.blocked_by || member;

@@ -19,13 +19,17 @@ CREATE TABLE founder_messages (
         CHECK (content ~ '@visible@' AND char_length(content) <= 10000)
 );
 COMMENT ON TABLE founder_messages IS
-    'Direct messages (phase 52). Immutable but for is_read; read by the two people they are between.';
+    'Direct messages. Immutable but for is_read; read by the two people they are between.';
 COMMENT ON COLUMN founder_messages.content IS 'Not blank, at most 10,000 characters.';
 COMMENT ON COLUMN founder_messages.is_read IS 'Only the recipient sets it.';
 COMMENT ON COLUMN founder_messages.is_fred_facilitated IS 'Set by the service role when it sends.';
+SELECT community_core.create_value_rules('founder_messages', '{"content": "text 10000", "metadata": "json"}',
+    quota => 'messages',
+    checks => '{"founder_messages_another_check": "recipient_id must be another person than the sender"}');
 ALTER TABLE founder_messages REPLICA IDENTITY FULL;
 CREATE INDEX founder_messages_sender_id_created_at_idx ON founder_messages (sender_id, created_at DESC);
 CREATE INDEX founder_messages_recipient_id_created_at_idx ON founder_messages (recipient_id, created_at DESC);
+CREATE INDEX founder_messages_conversation_idx ON founder_messages (sender_id, recipient_id, created_at DESC);
 CREATE INDEX founder_messages_recipient_id_sender_id_idx ON founder_messages (recipient_id, sender_id) WHERE NOT is_read;
 
 CREATE POLICY founder_messages_select_party ON founder_messages
@@ -43,14 +47,22 @@ SELECT community_core.protect_columns('founder_messages', immutable => '{sender_
 CREATE OR REPLACE TRIGGER founder_messages_create_profile
     AFTER INSERT ON founder_messages FOR EACH ROW EXECUTE FUNCTION create_profile('sender_id');
 CREATE OR REPLACE FUNCTION sender(founder_messages) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.sender_id;
+END;
 $$;
 COMMENT ON FUNCTION sender(founder_messages) IS 'The person who sent the message, by name and picture. Stable. Example: SELECT (sender(r)).display_name FROM founder_messages r';
 GRANT EXECUTE ON FUNCTION sender(founder_messages) TO authenticated, service_role;
 CREATE OR REPLACE FUNCTION recipient(founder_messages) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.recipient_id;
+END;
 $$;
 COMMENT ON FUNCTION recipient(founder_messages) IS 'The person who received the message, by name and picture. Stable. Example: SELECT (recipient(r)).display_name FROM founder_messages r';
 GRANT EXECUTE ON FUNCTION recipient(founder_messages) TO authenticated, service_role;
@@ -75,6 +87,37 @@ CREATE OR REPLACE TRIGGER founder_messages_refuse_reading_for_another
     BEFORE UPDATE ON founder_messages FOR EACH ROW WHEN (OLD.is_read <> NEW.is_read)
     EXECUTE FUNCTION refuse_reading_for_another();
 
+-- A message takes this lock in shared mode, a block in exclusive mode. So no message is sent while a block is being made.
+-- All pairs share 1,024 locks, because a bulk load of messages must not fill the lock table.
+CREATE OR REPLACE FUNCTION lock_pair(one uuid, other uuid, exclusively boolean) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    family CONSTANT integer := pg_catalog.hashtext($name$@schema@.founder_connections$name$);
+    pair   CONSTANT integer := pg_catalog.hashtext(LEAST(one, other)::text || GREATEST(one, other)::text) & 1023;
+BEGIN
+    IF exclusively THEN
+        PERFORM pg_catalog.pg_advisory_xact_lock(family, pair);
+    ELSE
+        PERFORM pg_catalog.pg_advisory_xact_lock_shared(family, pair);
+    END IF;
+END;
+$$;
+COMMENT ON FUNCTION lock_pair(uuid, uuid, boolean) IS
+    'Lets messages between two people and a block of one by the other happen one after the other. For triggers.';
+
+-- After the row is written, so that an upsert and an UPDATE both lock the row before the pair.
+CREATE OR REPLACE FUNCTION await_messages() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @schema@.lock_pair(NEW.requester_id, NEW.recipient_id, true);
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION await_messages() IS
+    'Trigger: a block waits for the messages of the pair that are being sent.';
+CREATE OR REPLACE TRIGGER founder_connections_await_messages
+    AFTER INSERT OR UPDATE ON founder_connections FOR EACH ROW WHEN (NEW.status = 'blocked') EXECUTE FUNCTION await_messages();
+
 CREATE OR REPLACE FUNCTION refuse_unwanted_message() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -97,9 +140,10 @@ BEGIN
             USING ERRCODE = 'insufficient_privilege',
                   HINT = 'A message needs the recipient''s consent of category messaging.';
     -- The service and the owner write for the application, to whom they want.
-    ELSIF auth.uid() IS NULL OR connection = 'accepted'
-          OR EXISTS (SELECT FROM @schema@.founder_messages m
-                     WHERE m.sender_id = NEW.recipient_id AND m.recipient_id = NEW.sender_id) THEN
+    ELSIF auth.uid() IS NULL OR connection = 'accepted' THEN
+        RETURN NEW;
+    ELSIF EXISTS (SELECT FROM @schema@.founder_messages m
+                  WHERE m.sender_id = NEW.recipient_id AND m.recipient_id = NEW.sender_id) THEN
         RETURN NEW;
     ELSIF NOT EXISTS (SELECT FROM @schema@.consent_preferences c
                       WHERE c.user_id = NEW.recipient_id AND c.category = 'messaging' AND c.enabled) THEN
@@ -127,13 +171,19 @@ CREATE OR REPLACE TRIGGER founder_messages_refuse_unwanted
     FOR EACH ROW EXECUTE FUNCTION refuse_unwanted_message();
 
 CREATE OR REPLACE FUNCTION mark_messages_read(sender_id uuid) RETURNS bigint
-LANGUAGE sql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql VOLATILE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    result bigint;
+BEGIN
     WITH marked AS (
         UPDATE @schema@.founder_messages m SET is_read = true
         WHERE m.recipient_id = (SELECT auth.uid()) AND m.sender_id = mark_messages_read.sender_id
           AND NOT m.is_read
         RETURNING 1)
-    SELECT count(*) FROM marked;
+    SELECT count(*) FROM marked INTO result;
+    RETURN result;
+END;
 $$;
 COMMENT ON FUNCTION mark_messages_read(uuid) IS
     'Marks every unread message from this sender to the caller as read. Returns how many. Volatile. Example: SELECT mark_messages_read(''0199a7c2-0000-7000-8000-000000000002'')';

@@ -18,9 +18,11 @@ CREATE TABLE expert_listings (
     CONSTRAINT expert_listings_description_check
         CHECK (description ~ '@visible@' AND char_length(description) <= 10000)
 );
-COMMENT ON TABLE expert_listings IS 'Expertise that founders offer (phase 51). Any signed-in user can read it.';
+COMMENT ON TABLE expert_listings IS 'Expertise that founders offer. Any signed-in user can read it.';
 COMMENT ON COLUMN expert_listings.title IS 'Not blank, at most 200 characters.';
 COMMENT ON COLUMN expert_listings.description IS 'Not blank, at most 10,000 characters.';
+SELECT community_core.create_value_rules('expert_listings', '{"title": "text 200", "description": "text 10000"}',
+    quota => 'listings');
 CREATE INDEX expert_listings_user_id_idx ON expert_listings (user_id);
 CREATE INDEX expert_listings_expertise_type_created_at_idx
     ON expert_listings (expertise_type, created_at DESC) WHERE is_active;
@@ -39,8 +41,12 @@ SELECT community_core.protect_columns('expert_listings', maintained => '{updated
 CREATE OR REPLACE TRIGGER expert_listings_create_profile
     AFTER INSERT ON expert_listings FOR EACH ROW EXECUTE FUNCTION create_profile('user_id');
 CREATE OR REPLACE FUNCTION member(expert_listings) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id;
+END;
 $$;
 COMMENT ON FUNCTION member(expert_listings) IS 'The person who offers help, by name and picture. Stable. Example: SELECT (member(r)).display_name FROM expert_listings r';
 GRANT EXECUTE ON FUNCTION member(expert_listings) TO authenticated, service_role;

@@ -16,7 +16,7 @@ CREATE TABLE reputation_events (
         ('intro_made', 'roundtable_participation', 'help_given', 'expertise_shared', 'mentor_session'))
 );
 COMMENT ON TABLE reputation_events IS
-    'Events for which people earned points (phase 51). Written by the service role, read by the person.';
+    'Events for which people earned points. Written by the service role, read by the person.';
 CREATE INDEX reputation_events_user_id_created_at_idx ON reputation_events (user_id, created_at DESC);
 
 CREATE POLICY reputation_events_select_own ON reputation_events
@@ -24,11 +24,15 @@ CREATE POLICY reputation_events_select_own ON reputation_events
 
 -- Tells no more than the leaderboard shows, so every signed-in user may call it.
 CREATE OR REPLACE FUNCTION directory_reputation() RETURNS TABLE (user_id uuid, points bigint)
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT e.user_id, sum(e.points)
     FROM @schema@.reputation_events e JOIN @schema@.community_directory d ON d.user_id = e.user_id
-    WHERE (SELECT @schema@.may_act_as())
+    WHERE (SELECT @schema@.may_act_as() AND NOT community_core.is_anonymous_guest())
     GROUP BY e.user_id;
+END;
 $$;
 COMMENT ON FUNCTION directory_reputation() IS
     'The points of everybody who is in the directory and has any. Stable. Example: SELECT * FROM directory_reputation()';
@@ -42,16 +46,31 @@ COMMENT ON VIEW reputation_leaderboard IS
     'The members in the directory by reputation, with the names they show.';
 GRANT SELECT ON reputation_leaderboard TO authenticated, service_role;
 
+CREATE OR REPLACE FUNCTION directory_points(member_id uuid) RETURNS bigint
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN (SELECT sum(e.points) FROM @schema@.reputation_events e
+            WHERE e.user_id = member_id AND @schema@.may_act_as() AND NOT community_core.is_anonymous_guest()
+              AND EXISTS (SELECT FROM @schema@.community_directory d WHERE d.user_id = member_id));
+END;
+$$;
+COMMENT ON FUNCTION directory_points(uuid) IS
+    'Returns the points that directory_reputation shows for one member, or NULL; for reputation_total. Stable. Example: SELECT directory_points(auth.uid())';
+GRANT EXECUTE ON FUNCTION directory_points(uuid) TO authenticated, service_role;
+
 CREATE OR REPLACE FUNCTION reputation_total(member_id uuid DEFAULT auth.uid()) RETURNS bigint
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT coalesce(
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN coalesce(
         (SELECT sum(e.points) FROM @schema@.reputation_events e WHERE e.user_id = reputation_total.member_id),
-        (SELECT r.points FROM @schema@.directory_reputation() r WHERE r.user_id = reputation_total.member_id),
+        @schema@.directory_points(reputation_total.member_id),
         CASE WHEN reputation_total.member_id = (SELECT auth.uid())
                   OR EXISTS (SELECT FROM @schema@.community_directory d WHERE d.user_id = reputation_total.member_id)
                   OR NOT pg_catalog.row_security_active($name$@schema@.reputation_events$name$)
-                  OR pg_catalog.pg_has_role(current_user, 'service_role', 'USAGE')
+                  OR community_core.is_service()
              THEN 0 END);
+END;
 $$;
 COMMENT ON FUNCTION reputation_total(uuid) IS
     'A person''s reputation points; 0 without any. member_id: left out, the caller. NULL for other people who are not in the directory. Stable. Example: SELECT reputation_total()';
@@ -74,7 +93,7 @@ CREATE TABLE engagement_streaks (
         CHECK (current_streak BETWEEN 0 AND longest_streak AND longest_streak <= total_checkins)
 );
 COMMENT ON TABLE engagement_streaks IS
-    'Days in a row on which each person checked in (phase 51). Written by record_checkin, read by the person.';
+    'Days in a row on which each person checked in. Written by record_checkin, read by the person.';
 COMMENT ON COLUMN engagement_streaks.current_streak IS 'Days in a row up to last_checkin_date.';
 
 CREATE POLICY engagement_streaks_select_own ON engagement_streaks

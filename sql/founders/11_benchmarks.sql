@@ -1,6 +1,6 @@
 -- Benchmarks of investor readiness by stage and by industry. The benchmark engine keeps the figures, because a
--- materialized view would include withdrawn people until its next refresh. Two views have the names that the document
--- gives.
+-- materialized view would include withdrawn people until its next refresh. Two views take the place of an adopted
+-- database's materialized views.
 
 SELECT community_core.create_benchmark(
     'irs_by_group',
@@ -55,5 +55,5 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     FROM community_core.benchmark_coverage($name$@schema@.irs_by_group$name$) AS known;
 $$;
 COMMENT ON FUNCTION benchmark_coverage() IS
-    'Returns why a stage or an industry has no figure. stage, industry: the group; NULL is any. reason: NULL if there is one, else too few people, or people rest; back_on: the day from which on enough have rested. A group without a row has too few people. Stable. Errors: 42501 not signed in. Example: SELECT reason, back_on FROM benchmark_coverage() WHERE stage = ''seed'' AND industry IS NULL';
+    'Returns why a stage or an industry has no figure. stage, industry: the group; NULL is any. reason: NULL if there is one, else people rest; back_on: the day from which on enough have rested. A group without a row has too few people. Stable. Errors: 42501 not signed in. Example: SELECT reason, back_on FROM benchmark_coverage() WHERE stage = ''seed'' AND industry IS NULL';
 GRANT EXECUTE ON FUNCTION benchmark_coverage() TO authenticated, service_role;

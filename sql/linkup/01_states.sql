@@ -19,7 +19,9 @@ COMMENT ON TYPE region_state IS 'open: people can join; otherwise they can only 
 
 CREATE OR REPLACE FUNCTION state_transitions()
 RETURNS TABLE (entity text, from_state text, to_state text)
-LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN QUERY
     VALUES
     -- NULL: where a life begins.
     ('users', NULL, 'unverified'),
@@ -66,10 +68,11 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
     ('linkup_invites', 'pending',  'declined'),
     ('linkup_invites', 'pending',  'expired'),
     ('linkup_invites', 'pending',  'closed'),
-    ('linkup_invites', 'closed',   'pending'),    -- unanswered, and sent again after the lock
+    ('linkup_invites', 'closed',   'pending'),    -- invited again
     ('linkup_invites', 'expired',  'pending'),
     ('linkup_invites', 'accepted', 'declined'),   -- a changed mind before the lock
-    ('linkup_invites', 'accepted', 'closed')
+    ('linkup_invites', 'accepted', 'closed');
+END;
 $$;
 COMMENT ON FUNCTION state_transitions() IS
     'Every move that users, profiles, LinkUps and invites may make, and no other. from_state NULL: where a life begins. Immutable. Example: SELECT to_state FROM state_transitions() WHERE entity = ''linkups'' AND from_state = ''broadcasting''';
@@ -101,7 +104,7 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     given text;
 BEGIN
-    given := pg_catalog.current_setting('request.headers', true)::jsonb ->> 'x-correlation-id';
+    given := nullif(pg_catalog.current_setting('request.headers', true), '')::jsonb ->> 'x-correlation-id';
     RETURN given::uuid;
 EXCEPTION WHEN data_exception THEN
     RETURN NULL;
@@ -137,8 +140,12 @@ COMMENT ON FUNCTION keep_state() IS
 
 -- Functions of this schema run as the table's owner.
 CREATE OR REPLACE FUNCTION acts_as_owner(relation oid) RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT pg_catalog.pg_has_role(current_user, c.relowner, 'USAGE') FROM pg_catalog.pg_class c WHERE c.oid = relation
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN (
+        SELECT pg_catalog.pg_has_role(current_user, c.relowner, 'USAGE') FROM pg_catalog.pg_class c WHERE c.oid = relation);
+END;
 $$;
 COMMENT ON FUNCTION acts_as_owner(oid) IS
     'Returns whether the current role has the privileges of a table''s owner, as the functions of this module have. Stable. For triggers.';
@@ -182,13 +189,8 @@ COMMENT ON FUNCTION record_move() IS
 -- The claim to act for a user: the service, the schema's owner, or the user's own session.
 CREATE OR REPLACE FUNCTION is_service() RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    caller CONSTANT pg_catalog.name := CASE pg_catalog.current_setting('role') WHEN 'none' THEN session_user::text
-                                            ELSE pg_catalog.current_setting('role') END;
 BEGIN
-    RETURN pg_catalog.pg_has_role(caller, 'service_role', 'MEMBER')
-        OR pg_catalog.pg_has_role(caller, (SELECT p.proowner FROM pg_catalog.pg_proc p
-               WHERE p.oid = '@schema@.state_transitions()'::pg_catalog.regprocedure), 'MEMBER');
+    RETURN community_core.is_service();
 END;
 $$;
 COMMENT ON FUNCTION is_service() IS

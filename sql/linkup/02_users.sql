@@ -25,21 +25,26 @@ CREATE TABLE users (
         phone_e164 ~ '^\+[1-9][0-9]{6,14}$' OR (deleted_at IS NOT NULL AND phone_e164 = 'deleted:' || id)),
     CONSTRAINT users_phone_hash_check CHECK (phone_hash ~ '^[0-9a-f]{64}$'),
     CONSTRAINT users_names_check CHECK (btrim(first_name) <> '' AND btrim(last_name) <> ''),
-    -- Users must consent before they are verified. They can withdraw consent later.
+    -- Users must consent before they are verified. They can withdraw sms_consent in every state, so a trigger checks it.
     CONSTRAINT users_verified_check CHECK (
-        state <> 'verified' OR (sms_consent AND age_consent AND terms_consent AND privacy_consent)),
+        state <> 'verified' OR (age_consent AND terms_consent AND privacy_consent)),
     CONSTRAINT users_suspended_at_check CHECK ((state = 'suspended') <= (suspended_at IS NOT NULL)),
     CONSTRAINT users_deleted_at_check CHECK ((state = 'deleted') = (deleted_at IS NOT NULL))
 );
 COMMENT ON TABLE users IS 'The core record of a person, keyed by phone. Soft-deleted by delete_user(id).';
 COMMENT ON COLUMN users.phone_hash IS 'phone_hash(e164, pepper): a stable key for logs and safety work. The pepper is in no table.';
 COMMENT ON COLUMN users.email IS 'Stored in lower case.';
+SELECT community_core.create_value_rules('users',
+    '{"phone_e164": "phone", "first_name": "name", "last_name": "name", "email": "email", "birthday": "finite"}',
+    checks => '{"users_phone_e164_check": "phone_e164 must be a phone number with its country, such as +14155550100",
+                "users_names_check": "first_name must not be blank, and neither must last_name"}');
 CREATE INDEX users_region_idx ON users (region_id);
 CREATE INDEX users_state_idx ON users (state);
 
 CREATE OR REPLACE FUNCTION phone_hash(e164 text, pepper text) RETURNS text
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    e164 := coalesce(community_core.clean_value('phone', e164), e164);
     IF e164 !~ '^\+[1-9][0-9]{6,14}$' THEN
         RAISE EXCEPTION '"%" is not a phone number in E.164 form', e164
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Write it as +14155550100.';
@@ -81,6 +86,10 @@ BEGIN
         RAISE EXCEPTION 'user % is not % years old', NEW.id, community_core.linkup_setting('minimum_age')
             USING ERRCODE = 'check_violation', HINT = 'Only adults are verified (setting community_core.linkup_minimum_age).';
     END IF;
+    IF NEW.state = 'verified' AND OLD.state = 'unverified' AND NOT NEW.sms_consent THEN
+        RAISE EXCEPTION 'user % has not consented to text messages', NEW.id
+            USING ERRCODE = 'check_violation', HINT = 'Record sms_consent before the verification.';
+    END IF;
     IF NEW.state = 'suspended' AND OLD.state <> 'suspended' THEN
         NEW.suspended_at := now();
     ELSIF NEW.state NOT IN ('suspended', 'deleted') THEN
@@ -93,7 +102,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION keep_user_lifecycle() IS
-    'Trigger: only adults become verified (23514); suspended_at and deleted_at follow the state.';
+    'Trigger: only adults with sms_consent become verified (23514); suspended_at and deleted_at follow the state.';
 CREATE OR REPLACE TRIGGER users_keep_lifecycle BEFORE INSERT OR UPDATE OF state ON users
     FOR EACH ROW EXECUTE FUNCTION keep_user_lifecycle();
 CREATE OR REPLACE TRIGGER users_keep_initial_state AFTER INSERT ON users
@@ -188,7 +197,7 @@ CREATE TABLE otp_sessions (
     CONSTRAINT otp_sessions_attempts_check CHECK (attempts >= 0)
 );
 COMMENT ON TABLE otp_sessions IS 'One-time codes sent to a phone, as hashes: at most one per user is open.';
--- The document's constraint of this name allows several open codes.
+-- An adopted table's constraint of this name allows several open codes.
 ALTER TABLE otp_sessions DROP CONSTRAINT IF EXISTS otp_one_active_per_user;
 CREATE UNIQUE INDEX otp_one_active_per_user ON otp_sessions (user_id) WHERE verified_at IS NULL;
 CREATE INDEX otp_sessions_user_idx ON otp_sessions (user_id);

@@ -15,6 +15,7 @@ CREATE TABLE regions (
 COMMENT ON TABLE regions IS 'Regions in which LinkUps take place.';
 COMMENT ON COLUMN regions.geometry IS 'Polygon or zip code definitions.';
 COMMENT ON COLUMN regions.rules IS 'Border rules, minimum density thresholds.';
+SELECT community_core.create_value_rules('regions', '{"slug": "slug", "display_name": "name"}');
 CREATE INDEX regions_state_idx ON regions (state);
 CREATE POLICY regions_select_all_anon ON regions FOR SELECT TO anon USING (true);
 CREATE POLICY regions_select_all_authenticated ON regions FOR SELECT TO authenticated USING (true);
@@ -38,7 +39,7 @@ CREATE TABLE region_memberships (
     CONSTRAINT region_memberships_released_at_check CHECK (released_at >= joined_at)
 );
 COMMENT ON TABLE region_memberships IS 'A user''s primary region, the ones waited for, and those of the past (released_at).';
--- Past memberships do not count, so that a user can come back. The document's constraint of this name counts them.
+-- Past memberships do not count, so that a user can come back. An adopted table's constraint of this name counts them.
 ALTER TABLE region_memberships DROP CONSTRAINT IF EXISTS region_membership_one_active;
 CREATE UNIQUE INDEX region_membership_one_active ON region_memberships (user_id)
     WHERE status = 'active' AND released_at IS NULL;

@@ -45,6 +45,7 @@ CREATE TABLE sms_messages (
 );
 COMMENT ON TABLE sms_messages IS
     'Every text message, once per MessageSid. Bodies are ciphertext under key_version and leave after the retention window; the rest stays.';
+SELECT community_core.create_value_rules('sms_messages', '{"from_e164": "phone", "to_e164": "phone"}');
 CREATE INDEX sms_messages_user_idx ON sms_messages (user_id);
 CREATE INDEX sms_messages_created_idx ON sms_messages (created_at);
 -- Retention and status() skip the messages whose text is gone already.
@@ -82,6 +83,7 @@ CREATE TABLE sms_outbound_jobs (
 COMMENT ON TABLE sms_outbound_jobs IS 'Messages to be sent: once per idempotency key, by enqueue_sms, claim_sms_jobs, finish_sms_job.';
 COMMENT ON COLUMN sms_outbound_jobs.available_at IS
     'The time from which a worker may claim the job: after the back-off, or after the lease of a worker that has not answered.';
+SELECT community_core.create_value_rules('sms_outbound_jobs', '{"to_e164": "phone"}');
 CREATE INDEX sms_outbound_jobs_status_idx ON sms_outbound_jobs (status);
 CREATE INDEX sms_outbound_jobs_user_idx ON sms_outbound_jobs (user_id);
 CREATE INDEX sms_outbound_jobs_available_idx ON sms_outbound_jobs (available_at) WHERE status = 'pending';
@@ -103,6 +105,14 @@ CREATE INDEX message_events_type_idx ON message_events (event_type);
 CREATE INDEX message_events_created_idx ON message_events (created_at);
 SELECT community_core.protect_columns('message_events', maintained => '{created_at}');
 
+CREATE OR REPLACE FUNCTION phone_of(address text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE STRICT SET search_path = pg_catalog, pg_temp AS $$
+    SELECT regexp_replace(coalesce(community_core.clean_value('phone', address), address), '^(whatsapp|rcs):', '', 'i');
+$$;
+COMMENT ON FUNCTION phone_of(text) IS
+    'Returns an address of Twilio without the prefix whatsapp: or rcs:. NULL gives NULL. Immutable. Example: SELECT phone_of(''whatsapp:+14155550100'')';
+GRANT EXECUTE ON FUNCTION phone_of(text) TO service_role;
+
 CREATE OR REPLACE FUNCTION ingest_sms(
     message_sid text, from_e164 text, to_e164 text,
     body_ciphertext bytea, body_iv bytea, body_tag bytea,
@@ -116,7 +126,7 @@ BEGIN
     INSERT INTO @schema@.sms_messages AS m
         (user_id, direction, from_e164, to_e164, twilio_message_sid, body_ciphertext, body_iv, body_tag,
          key_version, media_count, correlation_id, status, last_status_at)
-    SELECT (SELECT u.id FROM @schema@.users u WHERE u.phone_e164 = ingest_sms.from_e164), 'in',
+    SELECT (SELECT u.id FROM @schema@.users u WHERE u.phone_e164 = @schema@.phone_of(ingest_sms.from_e164)), 'in',
            ingest_sms.from_e164, ingest_sms.to_e164, ingest_sms.message_sid, ingest_sms.body_ciphertext,
            ingest_sms.body_iv, ingest_sms.body_tag, ingest_sms.key_version, ingest_sms.media_count,
            coalesce(ingest_sms.correlation_id, @schema@.request_correlation_id()), 'received', now()
@@ -128,8 +138,9 @@ BEGIN
     END IF;
     SELECT m.* INTO message FROM @schema@.sms_messages m WHERE m.twilio_message_sid = ingest_sms.message_sid;
     -- A retry encrypts the body anew, so the bodies are not compared.
-    IF (message.direction, message.from_e164, message.to_e164)
-       IS DISTINCT FROM ('in', ingest_sms.from_e164, ingest_sms.to_e164)
+    IF (message.direction = 'in'
+        AND message.from_e164 IN (ingest_sms.from_e164, community_core.clean_value('phone', ingest_sms.from_e164))
+        AND message.to_e164 IN (ingest_sms.to_e164, community_core.clean_value('phone', ingest_sms.to_e164))) IS NOT TRUE
        AND 'deleted:' || message.user_id IS DISTINCT FROM message.from_e164 THEN
         RAISE EXCEPTION 'message % exists with another sender or recipient', ingest_sms.message_sid
             USING ERRCODE = 'unique_violation', HINT = 'Pass the MessageSid, From and To of one webhook.';
@@ -138,7 +149,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION ingest_sms(text, text, text, bytea, bytea, bytea, int, int, uuid) IS
-    'Stores an inbound message once per MessageSid and returns its row, on a retry the first one, however the body is encrypted. Finds the user by from_e164; body_*: ciphertext, initialization vector, tag, or all NULL. Volatile. Errors: 23505 that MessageSid has another sender or recipient. Example: SELECT id FROM ingest_sms(''SM1'', ''+14155550100'', ''+14155550199'', ''\x01'', ''\x02'', ''\x03'')';
+    'Stores an inbound message once per MessageSid and returns its row, on a retry the first one, however the body is encrypted. Finds the user by from_e164, also after whatsapp: or rcs:; body_*: ciphertext, initialization vector, tag, or all NULL. Volatile. Errors: 23505 that MessageSid has another sender or recipient. Example: SELECT id FROM ingest_sms(''SM1'', ''+14155550100'', ''+14155550199'', ''\x01'', ''\x02'', ''\x03'')';
 GRANT EXECUTE ON FUNCTION ingest_sms(text, text, text, bytea, bytea, bytea, int, int, uuid) TO service_role;
 
 CREATE OR REPLACE FUNCTION enqueue_sms(
@@ -162,7 +173,8 @@ BEGIN
     END IF;
     SELECT j.* INTO job FROM @schema@.sms_outbound_jobs j WHERE j.idempotency_key = enqueue_sms.idempotency_key;
     -- A retry encrypts the body anew, so the bodies are not compared.
-    IF (job.to_e164, job.purpose) IS DISTINCT FROM (enqueue_sms.to_e164, enqueue_sms.purpose)
+    IF (job.to_e164 IN (enqueue_sms.to_e164, community_core.clean_value('phone', enqueue_sms.to_e164))
+        AND job.purpose = enqueue_sms.purpose) IS NOT TRUE
        AND 'deleted:' || job.user_id IS DISTINCT FROM job.to_e164 THEN
         RAISE EXCEPTION 'job % exists with another recipient or purpose', enqueue_sms.idempotency_key
             USING ERRCODE = 'unique_violation', HINT = 'Give each message its own idempotency_key.';
@@ -171,32 +183,51 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION enqueue_sms(text, uuid, text, text, bytea, bytea, bytea, int, uuid) IS
-    'Queues a message once per idempotency key and returns its job, on a retry the first one, however the body is encrypted. Volatile. Errors: 23503 no such user, 23505 that key has another recipient or purpose. Example: SELECT id FROM enqueue_sms(''invite:7'', NULL, ''+14155550100'', ''invite'', ''\x01'', ''\x02'', ''\x03'')';
+    'Queues a message once per idempotency key and returns its job, on a retry the first one, however the body is encrypted. The job of a user without sms_consent is failed at once. Volatile. Errors: 23503 no such user, 23505 that key has another recipient or purpose. Example: SELECT id FROM enqueue_sms(''invite:7'', NULL, ''+14155550100'', ''invite'', ''\x01'', ''\x02'', ''\x03'')';
 GRANT EXECUTE ON FUNCTION enqueue_sms(text, uuid, text, text, bytea, bytea, bytea, int, uuid) TO service_role;
+
+CREATE OR REPLACE VIEW waiting_sms_jobs WITH (security_invoker) AS
+    SELECT j.id, j.attempts, j.available_at AS due_at FROM sms_outbound_jobs j WHERE j.status = 'pending';
+COMMENT ON VIEW waiting_sms_jobs IS 'Messages that a worker can claim from due_at on, those with an expired lease included.';
 
 CREATE OR REPLACE FUNCTION claim_sms_jobs(how_many int, at timestamptz DEFAULT now())
 RETURNS SETOF sms_outbound_jobs
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    job     @schema@.sms_outbound_jobs;
+    wanted  int := how_many;
+    stopped int;
 BEGIN
     -- A worker died with the last attempt.
     UPDATE @schema@.sms_outbound_jobs j
     SET status = 'failed', last_error = coalesce(j.last_error, 'no worker came back with an answer')
     WHERE j.id IN (
-        SELECT d.id FROM @schema@.sms_outbound_jobs d
-        WHERE d.status = 'pending' AND d.available_at <= claim_sms_jobs.at
+        SELECT d.id FROM @schema@.waiting_sms_jobs d
+        WHERE d.due_at <= claim_sms_jobs.at
           AND d.attempts >= community_core.linkup_setting('sms_attempts')
         FOR UPDATE SKIP LOCKED);
-    RETURN QUERY
-    UPDATE @schema@.sms_outbound_jobs j
-    SET attempts = j.attempts + 1,
-        available_at = claim_sms_jobs.at
-                     + pg_catalog.make_interval(secs => community_core.linkup_setting('sms_lease'))
-    WHERE j.id IN (
-        SELECT d.id FROM @schema@.sms_outbound_jobs d
-        WHERE d.status = 'pending' AND d.available_at <= claim_sms_jobs.at
-          AND d.attempts < community_core.linkup_setting('sms_attempts')
-        ORDER BY d.available_at LIMIT how_many FOR UPDATE SKIP LOCKED)
-    RETURNING j.*;
+    -- The trigger require_sms_consent fails a job that a withdrawal could not see. The next job takes its place.
+    LOOP
+        stopped := 0;
+        FOR job IN
+            UPDATE @schema@.sms_outbound_jobs j
+            SET attempts = j.attempts + 1,
+                available_at = claim_sms_jobs.at + pg_catalog.make_interval(secs => community_core.linkup_setting('sms_lease'))
+            WHERE j.id = ANY (ARRAY(
+                SELECT d.id FROM @schema@.waiting_sms_jobs d
+                WHERE d.due_at <= claim_sms_jobs.at AND d.attempts < community_core.linkup_setting('sms_attempts')
+                ORDER BY d.due_at LIMIT wanted FOR UPDATE SKIP LOCKED))
+            RETURNING j.*
+        LOOP
+            IF job.status = 'pending' THEN
+                RETURN NEXT job;
+            ELSE
+                stopped := stopped + 1;
+            END IF;
+        END LOOP;
+        EXIT WHEN stopped = 0;
+        wanted := stopped;
+    END LOOP;
 END;
 $$;
 COMMENT ON FUNCTION claim_sms_jobs(int, timestamptz) IS
@@ -205,7 +236,7 @@ GRANT EXECUTE ON FUNCTION claim_sms_jobs(int, timestamptz) TO service_role;
 
 CREATE OR REPLACE FUNCTION finish_sms_job(
     job_id uuid, attempt int, message_sid text DEFAULT NULL, failure text DEFAULT NULL,
-    at timestamptz DEFAULT now())
+    at timestamptz DEFAULT now(), definite boolean DEFAULT false)
 RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -217,15 +248,17 @@ BEGIN
     -- nothing.
     UPDATE @schema@.sms_outbound_jobs j
     SET status = CASE WHEN failure IS NULL THEN 'sent'
-                      WHEN j.attempts >= community_core.linkup_setting('sms_attempts') THEN 'failed'
+                      WHEN definite OR j.attempts >= community_core.linkup_setting('sms_attempts') THEN 'failed'
                       ELSE 'pending' END,
         twilio_message_sid = message_sid, last_error = coalesce(failure, j.last_error),
         available_at = finish_sms_job.at + pg_catalog.make_interval(
             secs => community_core.linkup_setting('sms_backoff') * pg_catalog.power(2, LEAST(j.attempts, 16) - 1))
-    WHERE j.id = job_id AND j.status = 'pending' AND j.attempts = attempt AND attempt > 0;
+    WHERE j.id = job_id AND j.attempts = attempt AND attempt > 0
+      -- A message that was on its way when the user withdrew the consent is recorded as sent.
+      AND (j.status = 'pending' OR (failure IS NULL AND j.status = 'failed' AND j.last_error = 'no sms_consent'));
     RETURN FOUND;
 END;
 $$;
-COMMENT ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz) IS
-    'Ends a claim: sent with Twilio''s message_sid, or failed with the reason, to be tried again after setting community_core.linkup_sms_backoff seconds, doubled with each attempt. attempt: as claim_sms_jobs gave it. Returns false where the claim has passed to another worker. Volatile. Errors: 22023. Example: SELECT finish_sms_job(id, attempts, message_sid => ''SM2'') FROM claim_sms_jobs(1)';
-GRANT EXECUTE ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz) TO service_role;
+COMMENT ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean) IS
+    'Ends a claim: sent with Twilio''s message_sid, or failed with the reason, to be tried again after setting community_core.linkup_sms_backoff seconds, doubled with each attempt. attempt: as claim_sms_jobs gave it; definite: the failure is final, and the job is not tried again. Returns false where the claim has passed to another worker. Volatile. Errors: 22023. Example: SELECT finish_sms_job(id, attempts, message_sid => ''SM2'') FROM claim_sms_jobs(1)';
+GRANT EXECUTE ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean) TO service_role;

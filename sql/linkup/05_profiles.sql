@@ -22,6 +22,9 @@ COMMENT ON TABLE profiles IS 'The Friend Fingerprint, activity patterns and boun
 COMMENT ON COLUMN profiles.fingerprint IS 'Twelve factors at most, each with range_value and confidence from 0 to 1; see valid_fingerprint.';
 COMMENT ON COLUMN profiles.activity_patterns IS 'Activities that the person likes, with times and motives; see valid_activity_patterns.';
 COMMENT ON COLUMN profiles.boundaries IS 'Activities and conditions that the person refuses; see valid_boundaries.';
+SELECT community_core.create_value_rules('profiles',
+    '{"fingerprint": "json", "activity_patterns": "json", "boundaries": "json", "preferences": "json",
+      "active_intent": "json", "last_interview_step": "text 500"}');
 CREATE INDEX profiles_state_idx ON profiles (state);
 CREATE INDEX profiles_user_idx ON profiles (user_id);
 

@@ -24,11 +24,14 @@ CREATE TABLE subscriptions (
     last_stripe_event_id   text,
     created_at             timestamptz        NOT NULL DEFAULT now(),
     updated_at             timestamptz        NOT NULL DEFAULT now(),
+    cancel_at              timestamptz,
     CONSTRAINT subscriptions_pkey PRIMARY KEY (id),
     CONSTRAINT subscriptions_user_uniq UNIQUE (user_id),
     CONSTRAINT subscriptions_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE subscriptions IS 'The subscription that counts for each user, after Stripe''s last word on each of the customer''s.';
+COMMENT ON COLUMN subscriptions.cancel_at IS 'The time at which Stripe will cancel the subscription, in this period or a later one.';
+COMMENT ON COLUMN subscriptions.cancel_at_period_end IS 'The subscription does not renew: Stripe says so, or cancel_at lies in this period.';
 CREATE INDEX subscriptions_state_idx ON subscriptions (state);
 CREATE POLICY subscriptions_select_own ON subscriptions
     FOR SELECT TO authenticated USING (user_id = (SELECT @schema@.current_user_id()));
@@ -67,7 +70,7 @@ BEGIN
         (user_id, eligible_to_participate, eligible_to_initiate, source, expires_at)
     VALUES (NEW.user_id, entitled, entitled, 'stripe',
             CASE WHEN NEW.state = 'past_due' THEN NEW.grace_until
-                 WHEN entitled THEN NEW.current_period_end + pg_catalog.make_interval(
+                 WHEN entitled THEN least(NEW.current_period_end, NEW.cancel_at) + pg_catalog.make_interval(
                      days => community_core.linkup_setting('grace_days')) END)
     ON CONFLICT (user_id) DO UPDATE
     SET eligible_to_participate = excluded.eligible_to_participate,
@@ -101,31 +104,57 @@ CREATE INDEX stripe_events_customer_idx ON stripe_events ((payload #>> '{data,ob
 CREATE INDEX stripe_events_unprocessed_idx ON stripe_events (received_at) WHERE processed_at IS NULL;
 CREATE INDEX stripe_events_failed_idx ON stripe_events (received_at) WHERE processing_error IS NOT NULL;
 
-CREATE OR REPLACE FUNCTION subscription_words(customer text, event_id uuid)
-RETURNS TABLE (subscription text, stripe_event_id text, state subscription_state, told_at timestamptz,
-               ends_at timestamptz, cancels boolean, age bigint)
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT w.subscription, w.stripe_event_id, w.state, w.told_at, w.ends_at, w.cancels,
-           -- Stripe tells time in seconds: in one second a creation is the oldest event and a deletion the newest.
-           pg_catalog.row_number() OVER (PARTITION BY w.subscription ORDER BY w.told_at DESC,
-               w.event_type = 'customer.subscription.created', w.event_type <> 'customer.subscription.deleted',
-               w.received_at DESC, w.stripe_event_id DESC)
-    FROM (SELECT e.event_type, e.stripe_event_id, e.received_at, o.object ->> 'id' AS subscription,
-                 pg_catalog.to_timestamp((e.payload ->> 'created')::float8) AS told_at,
-                 pg_catalog.to_timestamp(coalesce(o.object ->> 'current_period_end',
-                     o.object #>> '{items,data,0,current_period_end}')::float8) AS ends_at,
-                 coalesce((o.object ->> 'cancel_at_period_end')::boolean, false) AS cancels,
-                 CASE WHEN e.event_type = 'customer.subscription.deleted' THEN 'canceled'
-                      WHEN o.object ->> 'status' IN ('trialing', 'active', 'past_due', 'canceled', 'unpaid')
-                          THEN (o.object ->> 'status')::@schema@.subscription_state
-                      WHEN o.object ->> 'status' = 'incomplete_expired' THEN 'canceled'
-                      ELSE 'none' END AS state
-          FROM @schema@.stripe_events e, LATERAL (SELECT e.payload #> '{data,object}') o (object)
-          WHERE e.payload #>> '{data,object,customer}' = customer AND e.event_type LIKE 'customer.subscription.%'
-            AND (e.processed_at IS NOT NULL OR e.id = event_id)) w
+CREATE OR REPLACE FUNCTION subscription_terms(object jsonb) RETURNS jsonb
+LANGUAGE sql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+    SELECT jsonb_strip_nulls(jsonb_build_object(
+        'status', object -> 'status', 'cancel_at', object -> 'cancel_at',
+        'cancel_at_period_end', nullif(object -> 'cancel_at_period_end', 'false'),
+        'ends_at', coalesce(object ->> 'current_period_end', object #>> '{items,data,0,current_period_end}')));
 $$;
-COMMENT ON FUNCTION subscription_words(text, uuid) IS
-    'Returns what Stripe''s processed events, and the given one, say of each subscription of a customer; age 1 is the last word. Stable. For apply_stripe_event.';
+COMMENT ON FUNCTION subscription_terms(jsonb) IS
+    'Returns the fields of Stripe''s subscription object that this module reads. Stable. For subscription_history.';
+
+-- Stripe dates events in whole seconds. Within a second, each event leads from the terms in previous_attributes to
+-- those in its object. The final terms were reached more often than left. If the changes cancel out, the terms of an
+-- earlier second hold. The order of arrival never decides.
+CREATE OR REPLACE FUNCTION subscription_history(customer text, event_id uuid)
+RETURNS TABLE (subscription text, stripe_event_id text, state subscription_state, told_at timestamptz,
+               ends_at timestamptz, cancels boolean, cancel_at timestamptz, age bigint)
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+    WITH event AS MATERIALIZED (
+        SELECT e.event_type, e.stripe_event_id, o.object ->> 'id' AS subscription, terms,
+               -- previous_attributes may list items without their unchanged period.
+               jsonb_strip_nulls(jsonb_build_object('ends_at', terms -> 'ends_at'))
+                   || @schema@.subscription_terms(o.object || (e.payload #> '{data,previous_attributes}')) AS previous_terms,
+               to_timestamp((e.payload ->> 'created')::float8) AS told_at,
+               to_timestamp((terms ->> 'ends_at')::float8) AS ends_at,
+               to_timestamp(CASE jsonb_typeof(terms -> 'cancel_at') WHEN 'number' THEN (terms ->> 'cancel_at')::float8 END) AS cancel_at,
+               CASE WHEN e.event_type = 'customer.subscription.deleted' OR terms ->> 'status' = 'incomplete_expired' THEN 'canceled'
+                    WHEN terms ->> 'status' IN ('trialing', 'active', 'past_due', 'canceled', 'unpaid')
+                        THEN (terms ->> 'status')::@schema@.subscription_state
+                    ELSE 'none' END AS state
+        FROM @schema@.stripe_events e, LATERAL (SELECT e.payload #> '{data,object}') o (object), @schema@.subscription_terms(o.object) terms
+        WHERE e.payload #>> '{data,object,customer}' = customer AND e.event_type LIKE 'customer.subscription.%'
+          AND (e.processed_at IS NOT NULL OR e.id = event_id)
+    ), visit AS MATERIALIZED (
+        SELECT e.subscription, e.told_at, step.terms,
+               coalesce(sum(step.sign) FILTER (WHERE e.previous_terms IS NOT NULL OR e.event_type = 'customer.subscription.created'), 0) AS balance,
+               max(CASE WHEN sum(step.sign) >= 0 THEN e.told_at END) OVER (
+                   PARTITION BY e.subscription, step.terms ORDER BY e.told_at ROWS UNBOUNDED PRECEDING EXCLUDE CURRENT ROW) AS held_at
+        FROM event e, LATERAL (VALUES (e.terms, 1), (e.previous_terms, -1)) AS step (terms, sign)
+        GROUP BY e.subscription, e.told_at, step.terms
+    )
+    SELECT e.subscription, e.stripe_event_id, e.state, e.told_at, e.ends_at,
+           ((e.terms ->> 'cancel_at_period_end')::boolean OR e.cancel_at <= coalesce(e.ends_at, 'infinity')) IS TRUE, e.cancel_at,
+           row_number() OVER (PARTITION BY e.subscription ORDER BY e.told_at DESC,
+               -- A subscription never leaves canceled, and never returns to incomplete.
+               e.event_type = 'customer.subscription.created', e.state <> 'canceled', e.terms ->> 'status' = 'incomplete',
+               v.balance DESC, v.held_at DESC NULLS LAST, e.ends_at DESC NULLS LAST, e.state NOT IN ('trialing', 'active'),
+               e.terms::text COLLATE "C", e.stripe_event_id COLLATE "C" DESC)
+    FROM event e JOIN visit v USING (subscription, told_at, terms)
+$$;
+COMMENT ON FUNCTION subscription_history(text, uuid) IS
+    'Returns the states of a customer''s subscriptions by the processed events and the given one; age 1 is the latest. Stable. For apply_stripe_event.';
 
 CREATE OR REPLACE FUNCTION apply_stripe_event(event stripe_events) RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -133,10 +162,17 @@ DECLARE
     object      CONSTANT jsonb := event.payload #> '{data,object}';
     customer_of uuid;
 BEGIN
-    IF event.event_type NOT LIKE 'customer.subscription.%' THEN
+    IF event.event_type ~ '^v[0-9]+[.]customer[.]subscription[.]' THEN
+        RETURN 'a thin event does not contain the subscription: send snapshot events';
+    ELSIF event.event_type NOT LIKE 'customer.subscription.%' THEN
         RETURN NULL;
     ELSIF event.payload ->> 'created' IS NULL OR object ->> 'id' IS NULL OR object ->> 'customer' IS NULL THEN
         RETURN 'the payload lacks created, data.object.id or data.object.customer';
+    ELSIF event.event_type <> 'customer.subscription.deleted' AND coalesce(object ->> 'status', '') NOT IN (
+            'incomplete', 'incomplete_expired', 'trialing', 'active', 'past_due', 'canceled', 'unpaid', 'paused') THEN
+        RETURN format('the payload has the unknown status %L', object ->> 'status');
+    ELSIF jsonb_typeof(object -> 'cancel_at') NOT IN ('number', 'null') THEN
+        RETURN format('the payload has cancel_at %s, which is not a number', object -> 'cancel_at');
     END IF;
     -- Written, not only locked: events that arrive side by side are applied one after the other, and one in an
     -- older snapshot fails with 40001.
@@ -146,10 +182,10 @@ BEGIN
         RETURN pg_catalog.format('customer %s is not known', object ->> 'customer');
     END IF;
     -- A subscription that is paid counts before one that is not, and then the one that lasts longer.
-    WITH words AS MATERIALIZED (SELECT * FROM @schema@.subscription_words(object ->> 'customer', event.id))
+    WITH words AS MATERIALIZED (SELECT * FROM @schema@.subscription_history(object ->> 'customer', event.id))
     INSERT INTO @schema@.subscriptions AS s
-        (user_id, stripe_subscription_id, state, current_period_end, cancel_at_period_end, grace_until, last_stripe_event_id)
-    SELECT customer_of, w.subscription, w.state, w.ends_at, w.cancels,
+        (user_id, stripe_subscription_id, state, current_period_end, cancel_at_period_end, cancel_at, grace_until, last_stripe_event_id)
+    SELECT customer_of, w.subscription, w.state, w.ends_at, w.cancels, w.cancel_at,
            -- Grace runs from the first failed payment.
            CASE w.state WHEN 'past_due' THEN pg_catalog.make_interval(days => community_core.linkup_setting('grace_days'))
                + (SELECT pg_catalog.min(f.told_at) FROM words f
@@ -163,7 +199,7 @@ BEGIN
     ON CONFLICT (user_id) DO UPDATE
     SET stripe_subscription_id = excluded.stripe_subscription_id, state = excluded.state,
         current_period_end = excluded.current_period_end, cancel_at_period_end = excluded.cancel_at_period_end,
-        grace_until = excluded.grace_until, last_stripe_event_id = excluded.last_stripe_event_id;
+        cancel_at = excluded.cancel_at, grace_until = excluded.grace_until, last_stripe_event_id = excluded.last_stripe_event_id;
     RETURN NULL;
 EXCEPTION WHEN data_exception THEN
     RETURN 'the payload is malformed: ' || SQLERRM;
@@ -204,11 +240,14 @@ COMMENT ON FUNCTION ingest_stripe_event(text, text, jsonb) IS
     'Stores a webhook event once, and updates the subscription and the entitlements in the same transaction. Events may arrive twice and in any order. An event that cannot be processed is kept with its processing_error. Its next delivery or retry_stripe_events() processes it again. Returns the row. Volatile. Errors: 23505 the id exists with another type. Example: SELECT processed_at FROM ingest_stripe_event(''evt_1'', ''invoice.paid'', ''{"id": "evt_1"}'')';
 GRANT EXECUTE ON FUNCTION ingest_stripe_event(text, text, jsonb) TO service_role;
 
+CREATE OR REPLACE VIEW waiting_stripe_events WITH (security_invoker) AS
+    SELECT e.id, e.stripe_event_id, e.event_type, e.payload, e.received_at AS due_at FROM stripe_events e WHERE e.processed_at IS NULL;
+COMMENT ON VIEW waiting_stripe_events IS 'Events of Stripe that are not applied yet.';
+
 CREATE OR REPLACE FUNCTION retry_stripe_events() RETURNS bigint
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT pg_catalog.count(i.processed_at)
-    FROM (SELECT e.stripe_event_id, e.event_type, e.payload FROM @schema@.stripe_events e
-          WHERE e.processed_at IS NULL ORDER BY e.received_at, e.id) e,
+    FROM (SELECT e.stripe_event_id, e.event_type, e.payload FROM @schema@.waiting_stripe_events e ORDER BY e.due_at, e.id) e,
          LATERAL @schema@.ingest_stripe_event(e.stripe_event_id, e.event_type, e.payload) i
 $$;
 COMMENT ON FUNCTION retry_stripe_events() IS

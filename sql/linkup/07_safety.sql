@@ -21,10 +21,13 @@ CREATE INDEX safety_holds_state_idx ON safety_holds (state);
 CREATE INDEX safety_holds_applied_by_admin_idx ON safety_holds (applied_by_admin);
 
 CREATE OR REPLACE FUNCTION is_on_hold(user_id uuid, at timestamptz DEFAULT now()) RETURNS boolean
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT EXISTS (SELECT FROM @schema@.safety_holds h
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN EXISTS (SELECT FROM @schema@.safety_holds h
                    WHERE h.user_id = is_on_hold.user_id AND h.state <> 'none' AND h.cleared_at IS NULL
-                     AND (h.expires_at IS NULL OR h.expires_at > is_on_hold.at))
+                     AND (h.expires_at IS NULL OR h.expires_at > is_on_hold.at));
+END;
 $$;
 COMMENT ON FUNCTION is_on_hold(uuid, timestamptz) IS
     'Returns true if the user has a hold that has neither expired nor been cleared. Stable. Example: SELECT is_on_hold(id) FROM users LIMIT 1';
@@ -72,6 +75,9 @@ CREATE TABLE safety_reports (
     CONSTRAINT safety_reports_status_check CHECK (status IN ('open', 'reviewing', 'resolved'))
 );
 COMMENT ON TABLE safety_reports IS 'Reports of users about one another. The reporter sees a report, the reported user never.';
+SELECT community_core.create_value_rules('safety_reports', '{"report_type": "text 500", "details": "json"}',
+    quota => 'reports',
+    checks => '{"safety_reports_self_check": "reported_user_id must be another person than the reporter"}');
 CREATE INDEX safety_reports_status_idx ON safety_reports (status);
 CREATE INDEX safety_reports_reporter_user_id_idx ON safety_reports (reporter_user_id);
 CREATE INDEX safety_reports_reported_user_id_idx ON safety_reports (reported_user_id);
@@ -83,26 +89,6 @@ SELECT community_core.protect_columns('safety_reports', maintained => '{updated_
     immutable => '{reporter_user_id, reported_user_id, report_type, details}', server => '{reporter_phone_hash, status, created_at}');
 CREATE OR REPLACE TRIGGER safety_reports_own BEFORE INSERT ON safety_reports
     FOR EACH ROW EXECUTE FUNCTION require_own_row('reporter_user_id');
-
-CREATE OR REPLACE FUNCTION redacted(document jsonb, names text[], phones text[]) RETURNS jsonb
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
-    -- Reads tokens instead of recursing, and cuts long names, so that no input can make an erasure fail.
-    SELECT string_agg(CASE WHEN v.value ~* p.pattern
-                           THEN to_jsonb(regexp_replace(v.value, p.pattern, '[deleted]', 'gi'))::text
-                           ELSE t.token[1] END, '' ORDER BY t.place)::jsonb
-    FROM (SELECT string_agg(a.pattern, '|') FROM (
-              SELECT '(?<!\w)' || regexp_replace(left(btrim(name), 254), '[!-/:-@[-`{-~]', '\\\&', 'g') || '(?!\w)'
-              FROM unnest(names) name WHERE btrim(name) <> ''
-              UNION ALL
-              -- A country code has one to three digits, and people often leave it out.
-              SELECT '[+(]?' || array_to_string(string_to_array(substr(phone, start), NULL), '[ ()./-]*')
-              FROM unnest(phones) phone, generate_series(2, 5) start WHERE substr(phone, start) ~ '^[0-9]{7,15}$'
-          ) a (pattern)) p (pattern),
-         regexp_matches(document::text, '"(?:[^"\\]|\\.)*":?|[0-9.-]+|[^"0-9.-]+', 'g') WITH ORDINALITY t (token, place),
-         LATERAL (SELECT CASE WHEN right(t.token[1], 1) ~ '["0-9]' THEN t.token[1]::jsonb #>> '{}' END) v (value)
-$$;
-COMMENT ON FUNCTION redacted(jsonb, text[], text[]) IS
-    'Replaces names, as whole words, and phone numbers by [deleted] in the values of a document. phones: in E.164 form. Stable. For erase_user.';
 
 CREATE TABLE user_blocks (
     id              uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -147,9 +133,12 @@ CREATE OR REPLACE TRIGGER user_blocks_announce AFTER INSERT ON user_blocks
     FOR EACH ROW EXECUTE FUNCTION announce_block();
 
 CREATE OR REPLACE FUNCTION is_blocked(user_id uuid, other_id uuid) RETURNS boolean
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT EXISTS (SELECT FROM @schema@.user_blocks b
-                   WHERE (b.blocker_user_id, b.blocked_user_id) IN ((user_id, other_id), (other_id, user_id)))
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN EXISTS (SELECT FROM @schema@.user_blocks b
+                   WHERE (b.blocker_user_id, b.blocked_user_id) IN ((user_id, other_id), (other_id, user_id)));
+END;
 $$;
 COMMENT ON FUNCTION is_blocked(uuid, uuid) IS 'Returns true if either of two users blocks the other. Stable. For the service: users must not learn who blocks them.';
 GRANT EXECUTE ON FUNCTION is_blocked(uuid, uuid) TO service_role;

@@ -29,6 +29,11 @@ CREATE TABLE linkups (
 COMMENT ON TABLE linkups IS 'A meeting of a small group, from the draft to its end; moved by functions alone.';
 COMMENT ON COLUMN linkups.lock_version IS 'The number of times that it was locked. Callers pass the value that they have read to lock_linkup.';
 COMMENT ON COLUMN linkups.brief IS 'The plan of the LinkUp; see valid_brief.';
+SELECT community_core.create_value_rules('linkups',
+    '{"brief": "json", "venue": "json", "canceled_reason": "text 10000", "linkup_create_key": "text 1000",
+      "event_time": "finite", "acceptance_window_ends_at": "finite"}',
+    quota => 'listings',
+    checks => '{"linkups_size_check": "min_size must be from 2 to max_size"}');
 CREATE INDEX linkups_region_state_idx ON linkups (region_id, state);
 CREATE INDEX linkups_initiator_idx ON linkups (initiator_user_id);
 CREATE INDEX linkups_window_idx ON linkups (acceptance_window_ends_at);
@@ -66,6 +71,9 @@ COMMENT ON COLUMN linkup_invites.waitlisted_at IS
 COMMENT ON COLUMN linkup_invites.offered_at IS 'The time at which a person on the waitlist was offered a place that became free after the lock.';
 COMMENT ON COLUMN linkup_invites.explainability IS
     'Write it here; a trigger moves it to linkup_invite_explanations, since the invited person reads this row.';
+SELECT community_core.create_value_rules('linkup_invites',
+    '{"offered_options": "json", "selected_option": "text 1000", "response_message_sid": "text 1000",
+      "idempotency_key": "text 1000", "explainability": "json", "expires_at": "finite"}', quota => 'invitations');
 CREATE INDEX linkup_invites_user_state_idx ON linkup_invites (invited_user_id, state);
 CREATE INDEX linkup_invites_linkup_idx ON linkup_invites (linkup_id);
 CREATE INDEX invites_linkup_state_idx ON linkup_invites (linkup_id, state);
@@ -143,7 +151,7 @@ CREATE TABLE linkup_reminders (
     CONSTRAINT linkup_reminders_sent_at_check CHECK ((status = 'sent') = (sent_at IS NOT NULL))
 );
 COMMENT ON TABLE linkup_reminders IS
-    'Messages that the service sends, each once. The database adds participant_left, moved_up, place_offered and canceled.';
+    'Messages that the service sends, each once. The database adds those of the types in notice_types(). Pending ones of other types move with event_time.';
 COMMENT ON COLUMN linkup_reminders.user_id IS 'Recipient; NULL for the whole group.';
 CREATE INDEX linkup_reminders_sched_idx ON linkup_reminders (scheduled_for);
 CREATE INDEX linkup_reminders_linkup_id_idx ON linkup_reminders (linkup_id);
@@ -162,20 +170,29 @@ $$;
 COMMENT ON FUNCTION my_shared_linkup_ids() IS
     'Returns the LinkUps that the signed-in user is a participant of and has not left. Stable. For policies.';
 CREATE OR REPLACE FUNCTION my_linkup_ids() RETURNS SETOF uuid
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN QUERY
     WITH me (id) AS MATERIALIZED (SELECT @schema@.current_user_id())
     SELECT l.id FROM @schema@.linkups l JOIN me ON l.initiator_user_id = me.id
     UNION SELECT @schema@.my_shared_linkup_ids()
     UNION SELECT i.linkup_id FROM @schema@.linkup_invites i JOIN me ON i.invited_user_id = me.id
-          WHERE i.sent_at IS NOT NULL AND i.state IN ('pending', 'accepted')
+          WHERE i.sent_at IS NOT NULL AND i.state IN ('pending', 'accepted');
+END;
 $$;
 COMMENT ON FUNCTION my_linkup_ids() IS
     'Returns the LinkUps that the signed-in user initiated, takes part in, or holds an open or accepted invite to. Stable. For policies.';
 CREATE OR REPLACE FUNCTION my_fellows() RETURNS TABLE (user_id uuid, first_name text)
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT DISTINCT u.id, u.first_name
-    FROM @schema@.linkup_participants p JOIN @schema@.users u ON u.id = p.user_id
-    WHERE p.linkup_id = ANY (ARRAY(SELECT @schema@.my_shared_linkup_ids())) AND u.deleted_at IS NULL
+LANGUAGE plpgsql STABLE ROWS 10 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
+    SELECT u.id, u.first_name
+    FROM @schema@.users u
+    WHERE u.id = ANY (ARRAY(SELECT p.user_id FROM @schema@.linkup_participants p
+                            WHERE p.linkup_id = ANY (ARRAY(SELECT @schema@.my_shared_linkup_ids()))))
+      AND u.deleted_at IS NULL;
+END;
 $$;
 COMMENT ON FUNCTION my_fellows() IS
     'Returns the participants of the signed-in user''s LinkUps, the user included and deleted users left out. Stable. For policies and my_group.';

@@ -1,35 +1,43 @@
 -- Inviting people: the filters that a person must pass, and the checks of who may invite.
 
 CREATE OR REPLACE FUNCTION invite_filters(user_id uuid, region_id uuid, present_ids uuid[]) RETURNS jsonb
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT pg_catalog.jsonb_build_object(
-        'passed', coalesce(pg_catalog.jsonb_agg(f.name ORDER BY f.place) FILTER (WHERE f.passed), '[]'),
-        'failed', coalesce(pg_catalog.jsonb_agg(f.name ORDER BY f.place) FILTER (WHERE NOT f.passed), '[]'))
-    FROM (VALUES
-        (1, 'active', EXISTS (
-            SELECT FROM @schema@.users u
-            WHERE u.id = invite_filters.user_id AND u.state = 'active' AND u.deleted_at IS NULL)),
-        (2, 'region', EXISTS (
-            SELECT FROM @schema@.region_memberships m
-            WHERE m.user_id = invite_filters.user_id AND m.region_id = invite_filters.region_id
-              AND m.status = 'active' AND m.released_at IS NULL)),
-        (3, 'entitled', EXISTS (
-            SELECT FROM @schema@.entitlements e
-            WHERE e.user_id = invite_filters.user_id AND e.eligible_to_participate
-              AND e.effective_at <= now() AND (e.expires_at IS NULL OR e.expires_at > now()))),
-        (4, 'not_on_hold', NOT @schema@.is_on_hold(invite_filters.user_id)),
-        (5, 'not_blocked', NOT EXISTS (
-            SELECT FROM @schema@.user_blocks b
-            WHERE (b.blocker_user_id = invite_filters.user_id AND b.blocked_user_id = ANY (present_ids))
-               OR (b.blocked_user_id = invite_filters.user_id AND b.blocker_user_id = ANY (present_ids))))
-    ) AS f (place, name, passed)
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN (
+        SELECT pg_catalog.jsonb_build_object(
+            'passed', coalesce(pg_catalog.jsonb_agg(f.name ORDER BY f.place) FILTER (WHERE f.passed), '[]'),
+            'failed', coalesce(pg_catalog.jsonb_agg(f.name ORDER BY f.place) FILTER (WHERE NOT f.passed), '[]'))
+        FROM (VALUES
+            (1, 'active', EXISTS (
+                SELECT FROM @schema@.users u
+                WHERE u.id = invite_filters.user_id AND u.state = 'active' AND u.deleted_at IS NULL)),
+            (2, 'region', EXISTS (
+                SELECT FROM @schema@.region_memberships m
+                WHERE m.user_id = invite_filters.user_id AND m.region_id = invite_filters.region_id
+                  AND m.status = 'active' AND m.released_at IS NULL)),
+            (3, 'entitled', EXISTS (
+                SELECT FROM @schema@.entitlements e
+                WHERE e.user_id = invite_filters.user_id AND e.eligible_to_participate
+                  AND e.effective_at <= now() AND (e.expires_at IS NULL OR e.expires_at > now()))),
+            (4, 'not_on_hold', NOT @schema@.is_on_hold(invite_filters.user_id)),
+            (5, 'not_blocked', NOT EXISTS (
+                SELECT FROM @schema@.user_blocks b
+                WHERE (b.blocker_user_id = invite_filters.user_id AND b.blocked_user_id = ANY (present_ids))
+                   OR (b.blocked_user_id = invite_filters.user_id AND b.blocker_user_id = ANY (present_ids))))
+        ) AS f (place, name, passed));
+END;
 $$;
 COMMENT ON FUNCTION invite_filters(uuid, uuid, uuid[]) IS
     'Returns the filters that a user passes and fails for a LinkUp in a region, with the people who take part already: active, region, entitled, not_on_hold, not_blocked. Returns {"passed": [...], "failed": [...]}. Stable. For the service. Example: SELECT invite_filters(id, region_id, ''{}'') FROM users LIMIT 1';
 GRANT EXECUTE ON FUNCTION invite_filters(uuid, uuid, uuid[]) TO service_role;
 
 CREATE OR REPLACE FUNCTION present_user_ids(linkup_id uuid) RETURNS uuid[]
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    result uuid[];
+BEGIN
     -- There are participants from the lock on.
     SELECT ARRAY(
         SELECT l.initiator_user_id FROM @schema@.linkups l
@@ -37,7 +45,9 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
         UNION SELECT i.invited_user_id FROM @schema@.linkup_invites i JOIN @schema@.linkups l ON l.id = i.linkup_id
               WHERE i.linkup_id = present_user_ids.linkup_id AND i.state = 'accepted' AND l.locked_at IS NULL
         UNION SELECT p.user_id FROM @schema@.linkup_participants p
-              WHERE p.linkup_id = present_user_ids.linkup_id AND p.status <> 'canceled')
+              WHERE p.linkup_id = present_user_ids.linkup_id AND p.status <> 'canceled') INTO result;
+    RETURN result;
+END;
 $$;
 COMMENT ON FUNCTION present_user_ids(uuid) IS
     'Returns who comes to a LinkUp: its initiator and the accepted before the lock, the participants after it. Stable. For the service.';
@@ -92,7 +102,7 @@ BEGIN
     -- with 40001.
     UPDATE @schema@.linkups l SET lock_version = l.lock_version WHERE l.id = linkup.id;
     IF NOT @schema@.takes_answers(linkup) AND linkup.state <> 'draft' THEN
-        RAISE EXCEPTION 'LinkUp % is %', linkup.id, linkup.state
+        RAISE EXCEPTION 'LinkUp % is %', linkup.id, CASE linkup.state WHEN 'broadcasting' THEN 'over' ELSE linkup.state::text END
             USING ERRCODE = 'check_violation', HINT = 'Invite people before it takes place.';
     ELSIF invite.invited_user_id = linkup.initiator_user_id THEN
         RAISE EXCEPTION 'user % initiated LinkUp %', invite.invited_user_id, linkup.id
@@ -114,7 +124,7 @@ BEGIN
         invite.closed_at := now();
     ELSIF linkup.state = 'broadcasting' THEN
         invite.sent_at := now();
-        invite.expires_at := coalesce(invite.expires_at, linkup.acceptance_window_ends_at);
+        invite.expires_at := coalesce(invite.expires_at, nullif(linkup.acceptance_window_ends_at, 'infinity'));
     ELSIF linkup.state = 'locked' THEN
         invite.sent_at := now();
         invite.expires_at := coalesce(invite.expires_at, @schema@.offer_ends_at(linkup));
@@ -157,10 +167,13 @@ DECLARE
     invite @schema@.linkup_invites;
 BEGIN
     SELECT l.* INTO linkup FROM @schema@.linkups l WHERE l.id = renew_invite.linkup_id FOR NO KEY UPDATE;
-    -- Pending and closed invites are treated alike, since a difference would reveal a block.
+    -- The initiator finds unanswered and closed invites treated alike, since a difference would reveal a block.
     SELECT i.* INTO invite FROM @schema@.linkup_invites i
-    WHERE linkup.state = 'locked' AND i.linkup_id = linkup.id AND i.invited_user_id = renew_invite.user_id
-      AND i.state IN ('pending', 'closed', 'expired') AND i.responded_at IS NULL
+    WHERE i.linkup_id = linkup.id AND i.invited_user_id = renew_invite.user_id
+      AND (i.state IN ('pending', 'closed', 'expired') AND i.responded_at IS NULL
+           AND (linkup.state = 'locked' OR NOT @schema@.is_service())
+           OR i.state = 'closed' AND EXISTS (SELECT FROM @schema@.linkup_invite_explanations e
+                                             WHERE e.invite_id = i.id AND e.explainability #> '{filters,failed}' <> '[]'))
       AND i.idempotency_key <> renew_invite.idempotency_key FOR UPDATE;
     IF NOT FOUND THEN
         RETURN;
@@ -174,12 +187,13 @@ BEGIN
     SET state = CASE WHEN i.state = 'expired' AND invite.state = 'closed' THEN i.state ELSE invite.state END,
         idempotency_key = renew_invite.idempotency_key, offered_options = renew_invite.offered_options,
         sent_at = invite.sent_at, expires_at = invite.expires_at, closed_at = invite.closed_at,
+        responded_at = NULL, response_message_sid = NULL, selected_option = NULL, waitlisted_at = NULL, offered_at = NULL,
         explainability = invite.explainability
     WHERE i.id = invite.id;
 END;
 $$;
 COMMENT ON FUNCTION renew_invite(uuid, uuid, text, jsonb, jsonb, timestamptz) IS
-    'Sends a user''s unanswered invite to a locked LinkUp again, under a new key and by the rules for a new invite. Does nothing without such an invite. Volatile. For invite_user.';
+    'Sends an invite again that a filter closed or that is unanswered, under a new key and by the rules for a new invite. Does nothing without such an invite. Volatile. For invite_user.';
 
 CREATE OR REPLACE FUNCTION invite_user(
     linkup_id uuid, user_id uuid, idempotency_key text,
@@ -230,5 +244,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) IS
-    'Invites a user once per idempotency key and once per LinkUp, as its initiator or as the service; sent at once where the LinkUp is broadcasting or locked, else by broadcast. After the lock it takes a free place and an empty waitlist, and a new key sends an unanswered invite again. Returns the row, on a retry the same one. The service reads state closed and explainability.filters.failed where a filter failed; the initiator always reads pending. Volatile. Errors: 22023 no user or key; 42501 not yours; 23505 invited already, or the key is another invite''s; 23514 no free place, the initiator, or over; 40001 under REPEATABLE READ or SERIALIZABLE where the LinkUp has changed. Example: SELECT state FROM invite_user(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''wave1:2'')';
+    'Invites a user once per idempotency key and once per LinkUp, as its initiator or as the service; sent at once where the LinkUp is broadcasting or locked, else by broadcast. After the lock it takes a free place and an empty waitlist, and a new key sends an unanswered invite again. At any time, a new key renews an invite that a filter closed. Returns the row, on a retry the same one. The service reads state closed and explainability.filters.failed where a filter failed; the initiator always reads pending. Volatile. Errors: 22023 no user or key; 42501 not yours; 23505 invited already, or the key is another invite''s; 23514 no free place, the initiator, or over; 40001 under REPEATABLE READ or SERIALIZABLE where the LinkUp has changed. Example: SELECT state FROM invite_user(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''wave1:2'')';
 GRANT EXECUTE ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) TO authenticated, service_role;

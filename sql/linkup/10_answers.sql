@@ -38,7 +38,7 @@ BEGIN
     SELECT l.* INTO linkup FROM @schema@.linkups l WHERE l.id = invite.linkup_id;
     IF invite.state <> 'pending' OR @schema@.is_waiting(invite) THEN
         RETURN invite.state;
-    ELSIF NOT @schema@.takes_answers(linkup) THEN
+    ELSIF linkup.state <> 'broadcasting' AND NOT @schema@.takes_answers(linkup) THEN
         RAISE EXCEPTION 'LinkUp % is %', linkup.id, linkup.state
             USING ERRCODE = 'check_violation', HINT = 'Answer after the broadcast and before it takes place.';
     ELSIF linkup.state = 'locked' THEN
@@ -48,7 +48,8 @@ BEGIN
         ORDER BY u.id FOR SHARE;
     END IF;
     filters := @schema@.invite_filters(invite.invited_user_id, linkup.region_id, @schema@.present_user_ids(linkup.id));
-    IF LEAST(invite.expires_at, CASE linkup.state WHEN 'broadcasting' THEN linkup.acceptance_window_ends_at END) <= now() THEN
+    IF LEAST(invite.expires_at, CASE linkup.state WHEN 'broadcasting' THEN linkup.acceptance_window_ends_at END) <= now()
+       OR @schema@.is_over(linkup) THEN
         answer := 'expired';
     -- A block by one of the group looks like a full LinkUp.
     ELSIF filters -> 'failed' = '["not_blocked"]' OR filters -> 'failed' = '[]' AND @schema@.free_places(linkup, invite.id) < 1 THEN
@@ -64,7 +65,10 @@ BEGIN
         waitlisted_at = CASE answer WHEN 'pending' THEN coalesce(i.waitlisted_at, pg_catalog.clock_timestamp()) ELSE i.waitlisted_at END,
         offered_at = CASE answer WHEN 'pending' THEN NULL ELSE i.offered_at END,
         closed_at = CASE WHEN answer = 'closed' THEN now() END,
-        explainability = pg_catalog.jsonb_build_object('filters', filters)
+        -- Unchanged filters spare the trigger that moves them a second UPDATE.
+        explainability = CASE WHEN filters = (SELECT e.explainability -> 'filters' FROM @schema@.linkup_invite_explanations e
+                                              WHERE e.invite_id = invite.id)
+                              THEN '{}' ELSE pg_catalog.jsonb_build_object('filters', filters) END
     WHERE i.id = invite_id;
     -- Written, not only locked: a session that counts the places in an older snapshot fails with 40001.
     UPDATE @schema@.linkups l SET lock_version = l.lock_version WHERE l.id = linkup.id;
@@ -83,7 +87,7 @@ COMMENT ON FUNCTION accept_invite(uuid, text, text) IS
 
 CREATE OR REPLACE FUNCTION decline_invite(invite_id uuid, response_message_sid text DEFAULT NULL)
 RETURNS invite_state
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_column
 DECLARE
     invite @schema@.linkup_invites := @schema@.invite_for_answer(invite_id);

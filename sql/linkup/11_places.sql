@@ -1,45 +1,60 @@
 -- Free places: the waitlist, replacements, and the removal of people on hold.
 
+CREATE OR REPLACE FUNCTION is_over(linkup linkups, at timestamptz DEFAULT now()) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF linkup.event_time IS NULL OR linkup.event_time > at THEN
+        RETURN false;
+    END IF;
+    -- A LinkUp that was drafted after its time is an import. The service enters its answers within the window.
+    RETURN NOT (linkup.event_time < linkup.created_at AND linkup.locked_at IS NULL
+                AND coalesce(linkup.acceptance_window_ends_at > at, true) AND @schema@.is_service());
+END;
+$$;
+COMMENT ON FUNCTION is_over(linkups, timestamptz) IS
+    'Checks whether the time of a LinkUp has passed, so that it gives no more places. Stable. For other functions.';
+
 CREATE OR REPLACE FUNCTION takes_answers(linkup linkups) RETURNS boolean
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT linkup.state = 'broadcasting'
-        OR linkup.state = 'locked' AND (linkup.event_time IS NULL OR linkup.event_time > now())
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN linkup.state IN ('broadcasting', 'locked') AND NOT @schema@.is_over(linkup);
+END;
 $$;
 COMMENT ON FUNCTION takes_answers(linkups) IS
     'Returns whether people can join or leave a LinkUp: from the broadcast until it takes place. Stable.';
 
 CREATE OR REPLACE FUNCTION is_waiting(invite linkup_invites) RETURNS boolean
-LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT invite.state = 'pending' AND invite.waitlisted_at IS NOT NULL AND invite.offered_at IS NULL
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN invite.state = 'pending' AND invite.waitlisted_at IS NOT NULL AND invite.offered_at IS NULL;
+END;
 $$;
 COMMENT ON FUNCTION is_waiting(linkup_invites) IS 'Returns whether the invited person is on the waitlist. Immutable.';
 
 CREATE OR REPLACE FUNCTION offer_ends_at(linkup linkups) RETURNS timestamptz
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT LEAST(linkup.event_time, now() + pg_catalog.make_interval(hours => community_core.linkup_setting('offer_hours')))
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN LEAST(now() + pg_catalog.make_interval(hours => community_core.linkup_setting('offer_hours')), linkup.event_time,
+                 CASE WHEN linkup.event_time < now() + interval '10 minutes' THEN now() + interval '5 minutes'
+                      WHEN pg_catalog.isfinite(linkup.event_time) THEN now() + (linkup.event_time - now()) / 2 END);
+END;
 $$;
 COMMENT ON FUNCTION offer_ends_at(linkups) IS
-    'Returns until when a place offered now is kept: setting community_core.linkup_offer_hours, at most until the LinkUp takes place. Stable.';
+    'Returns until when a place offered now is kept: setting community_core.linkup_offer_hours, at most half of the time until the LinkUp takes place, which leaves time for the next person. Stable.';
 
 CREATE OR REPLACE FUNCTION free_places(linkup linkups, invite_id uuid DEFAULT NULL) RETURNS bigint
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT linkup.max_size - pg_catalog.cardinality(@schema@.present_user_ids(linkup.id)) - pg_catalog.count(*)
-    FROM @schema@.linkup_invites i
-    WHERE i.linkup_id = linkup.id AND i.state = 'pending' AND i.offered_at IS NOT NULL AND i.expires_at > now()
-      AND i.id IS DISTINCT FROM invite_id
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN (
+        SELECT linkup.max_size - pg_catalog.cardinality(@schema@.present_user_ids(linkup.id)) - pg_catalog.count(*)
+        FROM @schema@.linkup_invites i
+        WHERE i.linkup_id = linkup.id AND i.state = 'pending' AND i.offered_at IS NOT NULL AND i.expires_at > now()
+          AND i.id IS DISTINCT FROM invite_id);
+END;
 $$;
 COMMENT ON FUNCTION free_places(linkups, uuid) IS
     'Returns how many places of a LinkUp are neither taken nor offered to the waitlist. invite_id: an invite whose own offer does not count. Stable. For the functions that give places.';
-
-CREATE OR REPLACE FUNCTION remind(linkup_id uuid, user_id uuid, reminder_type text, about uuid) RETURNS void
-LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    INSERT INTO @schema@.linkup_reminders (linkup_id, user_id, reminder_type, scheduled_for, idempotency_key)
-    VALUES (remind.linkup_id, remind.user_id, remind.reminder_type, now(),
-            pg_catalog.format('%s:%s:%s', remind.reminder_type, remind.about, pg_catalog.pg_current_xact_id()))
-    ON CONFLICT (idempotency_key) DO NOTHING
-$$;
-COMMENT ON FUNCTION remind(uuid, uuid, text, uuid) IS
-    'Adds a message for the service to send now. user_id: the recipient, NULL for the group; about: an invite, a participant or a LinkUp. Volatile. For triggers and functions.';
 
 CREATE OR REPLACE FUNCTION fill_places(linkup_id uuid) RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -82,21 +97,29 @@ COMMENT ON FUNCTION fill_places(uuid) IS
 CREATE OR REPLACE FUNCTION follow_departure() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    initiator uuid;
+    linkup @schema@.linkups;
 BEGIN
-    SELECT l.initiator_user_id INTO initiator FROM @schema@.linkups l
+    SELECT l.* INTO linkup FROM @schema@.linkups l
     WHERE l.id = NEW.linkup_id AND l.state = 'locked' AND @schema@.takes_answers(l);
     IF FOUND THEN
-        UPDATE @schema@.linkup_invites i SET state = 'closed', closed_at = now()
+        UPDATE @schema@.linkup_invites i
+        SET state = 'closed', closed_at = now(),
+            explainability = pg_catalog.jsonb_build_object('filters', @schema@.invite_filters(NEW.user_id, linkup.region_id, '{}'))
         WHERE i.linkup_id = NEW.linkup_id AND i.invited_user_id = NEW.user_id AND i.state = 'accepted';
-        PERFORM @schema@.remind(NEW.linkup_id, initiator, 'participant_left', NEW.id);
+        PERFORM @schema@.drop_reminders(NEW.linkup_id, NEW.user_id);
+        IF NEW.user_id IS DISTINCT FROM @schema@.current_user_id() AND NOT EXISTS (
+            SELECT FROM @schema@.linkup_invites i
+            WHERE i.linkup_id = NEW.linkup_id AND i.invited_user_id = NEW.user_id AND i.state = 'declined') THEN
+            PERFORM @schema@.remind(NEW.linkup_id, NEW.user_id, 'place_canceled', NEW.id);
+        END IF;
+        PERFORM @schema@.remind(NEW.linkup_id, linkup.initiator_user_id, 'participant_left', NEW.id);
         PERFORM @schema@.fill_places(NEW.linkup_id);
     END IF;
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION follow_departure() IS
-    'Trigger: when a participant of a locked LinkUp is canceled, tells the initiator, without a reason, and offers the place to the waitlist.';
+    'Trigger: when a participant of a locked LinkUp is canceled, tells the initiator and a participant who did not ask for it, without a reason, and offers the place to the waitlist.';
 CREATE OR REPLACE TRIGGER linkup_participants_follow_departure AFTER UPDATE OF status ON linkup_participants
     FOR EACH ROW WHEN (OLD.status = 'confirmed' AND NEW.status = 'canceled') EXECUTE FUNCTION follow_departure();
 
@@ -132,6 +155,10 @@ BEGIN
     IF linkup.locked_at IS NULL THEN
         RAISE EXCEPTION 'LinkUp % is not locked', NEW.linkup_id
             USING ERRCODE = 'check_violation', HINT = 'Call lock_linkup: it adds the people who accepted.';
+    -- An earlier event_time marks an import: see is_over.
+    ELSIF NEW.status = 'confirmed' AND (linkup.state = 'canceled' OR linkup.event_time BETWEEN linkup.created_at AND now()) THEN
+        RAISE EXCEPTION 'LinkUp % is over or canceled', linkup.id
+            USING ERRCODE = 'check_violation', HINT = 'Record a person who came with the status attended.';
     ELSIF pg_catalog.cardinality(@schema@.present_user_ids(linkup.id)) >= linkup.max_size THEN
         RAISE EXCEPTION 'LinkUp % is full', linkup.id
             USING ERRCODE = 'check_violation', HINT = 'Cancel a participant first, or raise max_size.';
@@ -152,10 +179,13 @@ CREATE OR REPLACE TRIGGER linkup_participants_readmit BEFORE UPDATE OF status ON
     FOR EACH ROW WHEN (OLD.status = 'canceled' AND NEW.status = 'confirmed') EXECUTE FUNCTION admit_participant();
 
 CREATE OR REPLACE FUNCTION is_removed(user_id uuid) RETURNS boolean
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT EXISTS (SELECT FROM @schema@.users u WHERE u.id = is_removed.user_id AND u.state IN ('suspended', 'deleted'))
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN EXISTS (SELECT FROM @schema@.users u WHERE u.id = is_removed.user_id AND u.state IN ('suspended', 'deleted'))
         OR EXISTS (SELECT FROM @schema@.safety_holds h WHERE h.user_id = is_removed.user_id AND h.state = 'hard_hold')
-           AND @schema@.is_on_hold(is_removed.user_id)
+           AND @schema@.is_on_hold(is_removed.user_id);
+END;
 $$;
 COMMENT ON FUNCTION is_removed(uuid) IS
     'Returns whether a user is suspended, deleted or under a hard hold, and so neither meets people nor exchanges contacts. Stable. For triggers and jobs.';
@@ -169,7 +199,7 @@ DECLARE
 BEGIN
     FOR own IN
         SELECT l.id FROM @schema@.linkups l
-        WHERE l.initiator_user_id = remove_from_linkups.user_id AND l.state = 'locked' AND @schema@.takes_answers(l)
+        WHERE l.initiator_user_id = remove_from_linkups.user_id AND @schema@.takes_answers(l)
         ORDER BY l.id FOR NO KEY UPDATE SKIP LOCKED
     LOOP
         PERFORM @schema@.cancel_without_initiator(own);
@@ -178,11 +208,11 @@ BEGIN
     FROM @schema@.linkups l
     WHERE l.id = p.linkup_id AND p.user_id = remove_from_linkups.user_id AND p.role = 'participant'
       AND p.status = 'confirmed' AND l.state = 'locked' AND @schema@.takes_answers(l);
-    -- An invite holds a place when it is accepted before the lock, or offered after it. SKIP LOCKED: see fill_places.
+    -- An open invite shows the venue, and may hold a place or wait for one. SKIP LOCKED: see fill_places.
     FOR held IN
         SELECT i.id, i.linkup_id, l.region_id FROM @schema@.linkups l JOIN @schema@.linkup_invites i ON i.linkup_id = l.id
         WHERE i.invited_user_id = remove_from_linkups.user_id
-          AND (i.state = 'accepted' AND l.state = 'broadcasting' OR i.state = 'pending' AND i.offered_at IS NOT NULL)
+          AND (i.state = 'accepted' AND l.state = 'broadcasting' OR i.state = 'pending' AND i.sent_at IS NOT NULL)
         ORDER BY l.id FOR NO KEY UPDATE OF l, i SKIP LOCKED
     LOOP
         UPDATE @schema@.linkup_invites i
@@ -191,10 +221,11 @@ BEGIN
         WHERE i.id = held.id;
         PERFORM @schema@.fill_places(held.linkup_id);
     END LOOP;
+    PERFORM @schema@.drop_reminders(NULL, remove_from_linkups.user_id);
 END;
 $$;
 COMMENT ON FUNCTION remove_from_linkups(uuid) IS
-    'Takes a user out of the LinkUps that have not taken place, and cancels the locked ones that the user initiated. Volatile. For safety.';
+    'Takes a user out of the LinkUps that have not taken place and off their waitlists, and cancels those that the user has broadcast. Volatile. For safety.';
 
 CREATE OR REPLACE FUNCTION follow_safety() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -74,6 +74,9 @@ BEGIN
     ELSIF ends IS NULL OR ends <= now() THEN
         RAISE EXCEPTION 'LinkUp % needs an acceptance window that ends in the future', linkup.id
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Give acceptance_window_ends_at.';
+    ELSIF @schema@.is_over(linkup) THEN
+        RAISE EXCEPTION 'the time of LinkUp % has passed', linkup.id
+            USING ERRCODE = 'check_violation', HINT = 'Give it a later event_time.';
     END IF;
     PERFORM @schema@.require_initiator(linkup.initiator_user_id, linkup.region_id);
     UPDATE @schema@.linkups l SET state = 'broadcasting', acceptance_window_ends_at = ends WHERE l.id = linkup.id;
@@ -83,7 +86,7 @@ BEGIN
     FROM (SELECT d.id, @schema@.invite_filters(d.invited_user_id, linkup.region_id, ARRAY[linkup.initiator_user_id]) AS filters
           FROM @schema@.linkup_invites d WHERE d.linkup_id = linkup.id AND d.state = 'pending') f
     WHERE i.id = f.id AND f.filters -> 'failed' <> '[]';
-    UPDATE @schema@.linkup_invites i SET sent_at = now(), expires_at = coalesce(i.expires_at, ends)
+    UPDATE @schema@.linkup_invites i SET sent_at = now(), expires_at = coalesce(i.expires_at, nullif(ends, 'infinity'))
     WHERE i.linkup_id = linkup.id AND i.state = 'pending' AND i.sent_at IS NULL;
     GET DIAGNOSTICS sent = ROW_COUNT;
     IF NOT @schema@.is_service() THEN
@@ -94,7 +97,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION broadcast(uuid, timestamptz) IS
-    'Sends a draft''s invites to those who still pass the filters and opens its acceptance window; of a LinkUp that is broadcasting it changes nothing. Returns the number of sent invites to the service, and the number of all invites to the initiator. Volatile. Errors: 22023 no window; 42501; 23503; 23514 it is neither draft nor broadcasting. Example: SELECT broadcast(id, now() + ''6 hours'') FROM linkups WHERE state = ''draft'' LIMIT 1';
+    'Sends a draft''s invites to those who still pass the filters and opens its acceptance window; of a LinkUp that is broadcasting it changes nothing. Returns the number of sent invites to the service, and the number of all invites to the initiator. Volatile. Errors: 22023 no window; 42501; 23503; 23514 it is neither draft nor broadcasting, or its time has passed. Example: SELECT broadcast(id, now() + ''6 hours'') FROM linkups WHERE state = ''draft'' LIMIT 1';
 
 CREATE OR REPLACE FUNCTION lock_linkup(linkup_id uuid, expected_lock_version int) RETURNS linkups
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -107,9 +110,14 @@ DECLARE
     kept    boolean;
 BEGIN
     IF linkup.state <> 'broadcasting' THEN
+        -- Names the cause if the removal of its initiator has canceled it.
+        PERFORM @schema@.require_initiator(linkup.initiator_user_id, linkup.region_id) WHERE @schema@.is_removed(linkup.initiator_user_id);
         RAISE EXCEPTION 'LinkUp % is %', linkup.id, linkup.state
             USING ERRCODE = 'check_violation',
                   HINT = 'A LinkUp is locked once, while it is broadcasting.';
+    ELSIF @schema@.is_over(linkup) THEN
+        RAISE EXCEPTION 'the time of LinkUp % has passed', linkup.id
+            USING ERRCODE = 'check_violation', HINT = 'Lock a LinkUp before its event_time.';
     ELSIF linkup.lock_version IS DISTINCT FROM expected_lock_version THEN
         RAISE EXCEPTION 'LinkUp % has lock version %, not %', linkup.id, linkup.lock_version, expected_lock_version
             USING ERRCODE = 'check_violation', HINT = 'Read the LinkUp again, then decide again.';
@@ -140,6 +148,8 @@ BEGIN
         WHERE i.id = invite.id;
         IF kept AND invite.state = 'pending' THEN
             PERFORM @schema@.remind(linkup.id, invite.invited_user_id, 'moved_up', invite.id);
+        ELSIF NOT kept AND invite.state = 'accepted' THEN
+            PERFORM @schema@.remind(linkup.id, invite.invited_user_id, 'place_canceled', invite.id);
         END IF;
     END LOOP;
     IF pg_catalog.cardinality(present) < linkup.min_size THEN
@@ -158,17 +168,22 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION lock_linkup(uuid, int) IS
-    'Fixes who takes part: the initiator, then those who accepted in the order of their answers, then the waitlist, as long as they pass the filters and there is a place. The waitlist stays; all other invites are closed. Once only: of concurrent callers one locks. expected_lock_version: as the caller read it. Returns the row. Volatile. Errors: 23514 not broadcasting (locked already), fewer than min_size, or another lock version; 40001 under REPEATABLE READ or SERIALIZABLE something has changed since; 42501; 23503. Example: SELECT locked_at FROM lock_linkup(''0199a7c2-0000-7000-8000-000000000001'', 0)';
+    'Fixes who takes part: the initiator, then those who accepted in the order of their answers, then the waitlist, as long as they pass the filters and there is a place. The waitlist stays; all other invites are closed. Once only: of concurrent callers one locks. expected_lock_version: as the caller read it. Returns the row. Volatile. Errors: 23514 not broadcasting (locked already), its time has passed, fewer than min_size, or another lock version; 40001 under REPEATABLE READ or SERIALIZABLE something has changed since; 42501; 23503. Example: SELECT locked_at FROM lock_linkup(''0199a7c2-0000-7000-8000-000000000001'', 0)';
 
 CREATE OR REPLACE FUNCTION close_linkup(linkup_id uuid, pending_to invite_state) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    UPDATE @schema@.linkup_reminders r SET status = 'failed'
+    WHERE r.linkup_id = close_linkup.linkup_id AND r.status = 'pending';
+    -- The callers tell the group of a cancellation.
+    SELECT @schema@.remind(i.linkup_id, i.invited_user_id, CASE i.state WHEN 'pending' THEN 'waitlist_closed' ELSE 'expired' END, i.id)
+    FROM @schema@.linkup_invites i
+    WHERE i.linkup_id = close_linkup.linkup_id
+      AND (i.state = 'pending' AND i.waitlisted_at IS NOT NULL OR i.state = 'accepted' AND pending_to = 'expired');
     UPDATE @schema@.linkup_invites i
     SET state = CASE i.state WHEN 'pending' THEN pending_to ELSE 'closed' END, closed_at = now()
     WHERE i.linkup_id = close_linkup.linkup_id AND i.state IN ('pending', 'accepted');
     UPDATE @schema@.linkup_participants p SET status = 'canceled', left_at = now()
-    WHERE p.linkup_id = close_linkup.linkup_id AND p.status = 'confirmed';
-    UPDATE @schema@.linkup_reminders r SET status = 'failed'
-    WHERE r.linkup_id = close_linkup.linkup_id AND r.status = 'pending'
+    WHERE p.linkup_id = close_linkup.linkup_id AND p.status = 'confirmed'
 $$;
 COMMENT ON FUNCTION close_linkup(uuid, invite_state) IS
     'Closes the invites, the places and the reminders of a LinkUp that will not take place. Volatile. For the functions that end one.';
@@ -235,6 +250,7 @@ BEGIN
     FOR due IN
         SELECT l.id FROM @schema@.linkups l
         WHERE l.state IN ('draft', 'broadcasting') AND l.acceptance_window_ends_at <= at
+           OR l.state = 'broadcasting' AND l.event_time <= at AND @schema@.is_over(l, at)
         ORDER BY l.id FOR NO KEY UPDATE SKIP LOCKED
     LOOP
         UPDATE @schema@.linkups l SET state = 'expired' WHERE l.id = due;
@@ -252,7 +268,9 @@ BEGIN
           UNION SELECT h.user_id FROM @schema@.safety_holds h WHERE h.state = 'hard_hold') r (user_id)
     WHERE EXISTS (SELECT FROM @schema@.linkup_participants p WHERE p.user_id = r.user_id AND p.status = 'confirmed'
                   UNION ALL
-                  SELECT FROM @schema@.linkup_invites i WHERE i.invited_user_id = r.user_id AND i.state IN ('pending', 'accepted'))
+                  SELECT FROM @schema@.linkup_invites i WHERE i.invited_user_id = r.user_id AND i.state IN ('pending', 'accepted')
+                  UNION ALL
+                  SELECT FROM @schema@.linkups l WHERE l.initiator_user_id = r.user_id AND l.state = 'broadcasting')
       AND @schema@.is_removed(r.user_id);
     PERFORM @schema@.fill_places(w.linkup_id)
     FROM (SELECT DISTINCT i.linkup_id FROM @schema@.linkup_invites i
@@ -261,7 +279,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION expire_due(timestamptz) IS
-    'Expires the LinkUps whose acceptance window is over without a lock, and the invites whose time is over, and offers free places to waitlists; skips rows that another session has locked. at: the time to go by. Returns how many LinkUps. Volatile. For a job. Example: SELECT expire_due()';
+    'Expires the LinkUps whose acceptance window or time is over without a lock, and the invites whose time is over, and offers free places to waitlists; skips rows that another session has locked. at: the time to go by. Returns how many LinkUps. Volatile. For a job. Example: SELECT expire_due()';
 
 GRANT EXECUTE ON FUNCTION create_linkup(uuid, uuid, jsonb, text, timestamptz, timestamptz, jsonb, uuid),
     broadcast(uuid, timestamptz), lock_linkup(uuid, int), cancel(uuid, text) TO authenticated, service_role;

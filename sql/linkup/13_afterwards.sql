@@ -17,6 +17,7 @@ CREATE TABLE linkup_outcomes (
         CHECK (attendance_response IN ('attended', 'no_show', 'unsure'))
 );
 COMMENT ON TABLE linkup_outcomes IS 'Feedback of each participant after the meeting. Nobody else of the group sees it.';
+SELECT community_core.create_value_rules('linkup_outcomes', '{"feedback": "text 10000"}');
 CREATE INDEX linkup_outcomes_linkup_idx ON linkup_outcomes (linkup_id);
 CREATE INDEX linkup_outcomes_user_id_idx ON linkup_outcomes (user_id);
 CREATE POLICY linkup_outcomes_select_own ON linkup_outcomes
@@ -151,10 +152,13 @@ SELECT community_core.protect_columns('contact_exchanges', maintained => '{revea
     immutable => '{linkup_id, user_a_id, user_b_id}');
 
 CREATE OR REPLACE FUNCTION my_exchange_ids() RETURNS SETOF uuid
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN QUERY
     SELECT e.id FROM (SELECT @schema@.current_user_id()) me (id)
     JOIN @schema@.contact_exchanges e ON me.id IN (e.user_a_id, e.user_b_id)
-    WHERE NOT @schema@.is_blocked(e.user_a_id, e.user_b_id)
+    WHERE NOT @schema@.is_blocked(e.user_a_id, e.user_b_id);
+END;
 $$;
 COMMENT ON FUNCTION my_exchange_ids() IS
     'Returns the contact exchanges of the signed-in user, except those with a block between the two. Stable. For policies.';
@@ -216,19 +220,27 @@ $$;
 COMMENT ON FUNCTION shown_user(uuid, text[]) IS
     'Returns a user with the named columns, all others NULL; users themselves and the service get all columns. Stable. For the functions called users.';
 CREATE OR REPLACE FUNCTION users(participant linkup_participants) RETURNS SETOF users
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 1 AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 1 AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT s.* FROM @schema@.linkup_participants p, LATERAL @schema@.shown_user(p.user_id, '{id,first_name}') s
     WHERE p.id = participant.id
-      AND (@schema@.is_service() OR p.linkup_id = ANY (ARRAY(SELECT @schema@.my_shared_linkup_ids())))
+      AND (@schema@.is_service() OR p.linkup_id = ANY (ARRAY(SELECT @schema@.my_shared_linkup_ids())));
+END;
 $$;
 COMMENT ON FUNCTION users(linkup_participants) IS
     'Returns the first name and the id of a participant, to the other participants. Stable. Example: SELECT role, (p.users).first_name FROM linkup_participants p';
 CREATE OR REPLACE FUNCTION users(exchange contact_exchanges) RETURNS SETOF users
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 1 AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 1 AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT s.* FROM @schema@.contact_exchanges e, LATERAL @schema@.shown_user(
         CASE e.user_a_id WHEN @schema@.current_user_id() THEN e.user_b_id ELSE e.user_a_id END,
         '{id,first_name,last_name,phone_e164}') s
-    WHERE e.id = exchange.id AND (@schema@.is_service() OR e.id = ANY (ARRAY(SELECT @schema@.my_exchange_ids())))
+    WHERE e.id = exchange.id AND (@schema@.is_service() OR e.id = ANY (ARRAY(SELECT @schema@.my_exchange_ids())));
+END;
 $$;
 COMMENT ON FUNCTION users(contact_exchanges) IS
     'Returns the name and the phone number of the other person of a contact exchange, to the two people of it. Stable. Example: SELECT (e.users).first_name, (e.users).phone_e164 FROM contact_exchanges e';

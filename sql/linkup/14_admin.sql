@@ -11,6 +11,7 @@ CREATE TABLE admin_users (
     CONSTRAINT admin_users_role_check CHECK (role IN ('support', 'ops', 'engineering'))
 );
 COMMENT ON TABLE admin_users IS 'Administrators. They work through the server, as service_role.';
+SELECT community_core.create_value_rules('admin_users', '{"email": "email"}');
 CREATE OR REPLACE TRIGGER admin_users_lower_email BEFORE INSERT OR UPDATE OF email ON admin_users
     FOR EACH ROW EXECUTE FUNCTION lower_email();
 
@@ -38,7 +39,7 @@ CREATE INDEX admin_audit_log_admin_user_id_idx ON admin_audit_log (admin_user_id
 -- A chunk of a backfill is recorded once.
 CREATE UNIQUE INDEX admin_audit_log_backfill_key ON admin_audit_log
     ((payload ->> 'name'), (payload ->> 'chunk')) WHERE action = 'backfill';
--- As the document has the table, deleting an admin would change entries, and payloads could not be erased.
+-- With an adopted table's constraints, deleting an admin would change entries, and payloads could not be erased.
 ALTER TABLE admin_audit_log DROP CONSTRAINT IF EXISTS admin_audit_log_admin_user_id_fkey, ALTER COLUMN payload DROP NOT NULL;
 -- Reason and payload belong to the user whose row was changed, or who is the target.
 SELECT community_core.create_audit_log('admin_audit_log',
@@ -46,9 +47,13 @@ SELECT community_core.create_audit_log('admin_audit_log',
 SELECT community_core.protect_columns('admin_audit_log', maintained => '{created_at}');
 
 CREATE OR REPLACE FUNCTION current_admin_id() RETURNS uuid
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT a.id FROM @schema@.admin_users a
-    WHERE @schema@.is_service() AND a.email = pg_catalog.lower(auth.jwt() ->> 'email')
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NOT community_core.is_service() THEN
+        RETURN NULL;
+    END IF;
+    RETURN (SELECT a.id FROM @schema@.admin_users a WHERE a.email = pg_catalog.lower(auth.jwt() ->> 'email'));
+END;
 $$;
 COMMENT ON FUNCTION current_admin_id() IS
     'The admin on whose behalf the service acts: the claim email in request.jwt.claims, which the server sets. NULL for users and for the system itself. Stable. Example: SELECT current_admin_id()';

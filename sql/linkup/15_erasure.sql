@@ -89,7 +89,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
         (SELECT pg_catalog.jsonb_object_agg(o.key, o.value) FROM pg_catalog.jsonb_each(
              CASE pg_catalog.jsonb_typeof(payload #> '{data,object}') WHEN 'object' THEN payload #> '{data,object}' END) o
          WHERE o.key IN ('id', 'object', 'customer', 'subscription', 'status', 'currency', 'amount_total', 'amount_paid',
-                         'amount_due', 'amount', 'total', 'current_period_end', 'cancel_at_period_end')
+                         'amount_due', 'amount', 'total', 'current_period_end', 'cancel_at_period_end', 'cancel_at')
            AND pg_catalog.jsonb_typeof(o.value) IN ('string', 'number', 'boolean'))))
 $$;
 COMMENT ON FUNCTION without_person(jsonb) IS
@@ -119,9 +119,6 @@ DECLARE
     gone   CONSTANT text := 'deleted:' || erase_user.user_id;
     open_linkup uuid;
     known_hash  text;
-    words       text[];
-    phones      text[];
-    written     text;
 BEGIN
     -- The LinkUps first, as everywhere: what is being locked or answered waits, and then sees that
     -- the person is gone.
@@ -164,34 +161,7 @@ BEGIN
     WHERE i.invited_user_id = person.id;
     DELETE FROM @schema@.linkup_reminders r WHERE r.user_id = person.id;
 
-    -- The person's messages show former numbers. One that another user has now is that user's.
-    SELECT pg_catalog.array_agg(k.phone) INTO phones
-    FROM (SELECT CASE m.direction WHEN 'in' THEN m.from_e164 ELSE m.to_e164 END
-          FROM @schema@.sms_messages m WHERE m.user_id = person.id
-          UNION SELECT j.to_e164 FROM @schema@.sms_outbound_jobs j WHERE j.user_id = person.id
-          UNION SELECT person.phone_e164) AS k (phone)
-    WHERE NOT EXISTS (SELECT FROM @schema@.users u WHERE u.phone_e164 = k.phone AND u.id <> person.id);
-    -- Reports stay as evidence, without their reporter's name, addresses and numbers.
-    UPDATE @schema@.safety_reports r
-    SET details = @schema@.redacted(r.details, ARRAY[person.first_name, person.last_name, person.email::text] || ARRAY(
-        SELECT pg_catalog.to_jsonb(a) ->> 'email' FROM auth.users a
-        JOIN @schema@.auth_user_map m ON m.auth_user_id = a.id WHERE m.user_id = person.id), phones)
-    WHERE r.reporter_user_id = person.id OR r.reporter_phone_hash = person.phone_hash;
-    -- Words that lead from an event to the person.
-    SELECT pg_catalog.array_agg(pg_catalog.lower(k.word)) INTO words
-    FROM (SELECT c.stripe_customer_id FROM @schema@.stripe_customers c WHERE c.user_id = person.id
-          UNION ALL SELECT pg_catalog.to_jsonb(a) ->> 'email' FROM auth.users a
-                    JOIN @schema@.auth_user_map m ON m.auth_user_id = a.id WHERE m.user_id = person.id
-          UNION ALL SELECT pg_catalog.ltrim(p.phone, '+') FROM pg_catalog.unnest(phones) p (phone) WHERE p.phone ~ '[0-9]{7}'
-          UNION ALL SELECT person.id::text) AS k (word)
-    WHERE k.word <> '';
-    -- People write this address themselves, so it counts as a whole value alone, and in events of nobody else.
-    IF person.email LIKE '%_@_%' THEN
-        written := pg_catalog.to_jsonb(pg_catalog.lower(person.email))::text;
-    END IF;
-
     -- Erase data that concerns only this person.
-    DELETE FROM @schema@.auth_user_map m WHERE m.user_id = person.id;
     DELETE FROM @schema@.otp_sessions o WHERE o.user_id = person.id;
     DELETE FROM @schema@.magic_links m WHERE m.user_id = person.id;
     DELETE FROM @schema@.conversation_sessions c WHERE c.user_id = person.id;
@@ -205,31 +175,6 @@ BEGIN
         active_intent = NULL, last_interview_step = NULL
     WHERE p.user_id = person.id;
     DELETE FROM @schema@.profile_events e WHERE e.user_id = person.id;
-    UPDATE @schema@.domain_events e SET payload = '{}' WHERE e.entity_type = 'users' AND e.entity_id = person.id;
-    UPDATE @schema@.message_events e SET payload = '{}'
-    WHERE e.user_id = person.id OR (e.user_id IS NULL AND pg_catalog.strpos(pg_catalog.lower(e.payload::text), written) > 0)
-       OR EXISTS (
-        SELECT FROM pg_catalog.unnest(words) w (word) WHERE pg_catalog.strpos(pg_catalog.lower(e.payload::text), w.word) > 0);
-    -- Events name people in many places: a search through their text finds them all.
-    UPDATE @schema@.stripe_events e SET payload = @schema@.without_person(e.payload)
-    WHERE EXISTS (
-        SELECT FROM pg_catalog.unnest(words) w (word) WHERE pg_catalog.strpos(pg_catalog.lower(e.payload::text), w.word) > 0)
-       OR (pg_catalog.strpos(pg_catalog.lower(e.payload::text), written) > 0 AND NOT EXISTS (
-        SELECT FROM @schema@.stripe_customers c
-        WHERE c.stripe_customer_id IN (e.payload #>> '{data,object,customer}', e.payload #>> '{data,object,id}')
-          AND c.user_id <> person.id));
-    UPDATE @schema@.sms_messages m
-    SET body_ciphertext = NULL, body_iv = NULL, body_tag = NULL,
-        from_e164 = CASE WHEN m.from_e164 = ANY (phones) OR (m.user_id = person.id AND m.direction = 'in') THEN gone ELSE m.from_e164 END,
-        to_e164 = CASE WHEN m.to_e164 = ANY (phones) OR (m.user_id = person.id AND m.direction = 'out') THEN gone ELSE m.to_e164 END
-    WHERE m.user_id = person.id OR person.phone_e164 IN (m.from_e164, m.to_e164)
-       OR (m.user_id IS NULL AND CASE m.direction WHEN 'in' THEN m.from_e164 ELSE m.to_e164 END = ANY (phones));
-    UPDATE @schema@.sms_outbound_jobs j
-    SET body_ciphertext = NULL, body_iv = NULL, body_tag = NULL, to_e164 = gone,
-        status = CASE j.status WHEN 'pending' THEN 'failed' ELSE j.status END,
-        -- An error of the gateway names the number.
-        last_error = CASE j.status WHEN 'pending' THEN 'the user left' END
-    WHERE j.user_id = person.id OR j.to_e164 = person.phone_e164 OR (j.user_id IS NULL AND j.to_e164 = ANY (phones));
     UPDATE @schema@.entitlements e SET eligible_to_participate = false, eligible_to_initiate = false
     WHERE e.user_id = person.id;
     UPDATE @schema@.region_memberships m SET released_at = GREATEST(now(), m.joined_at)
@@ -248,6 +193,8 @@ BEGIN
         phone_hash = coalesce(known_hash,
             pg_catalog.encode(pg_catalog.sha256(pg_catalog.convert_to(gone, 'UTF8')), 'hex'))
     WHERE u.id = person.id;
+    -- That UPDATE fires erase_copies, which needs the account.
+    DELETE FROM @schema@.auth_user_map m WHERE m.user_id = person.id;
     PERFORM community_core.erase_audit_subject(person.id);
     PERFORM @schema@.log_admin_action('delete_user', 'users', person.id);
     RETURN true;

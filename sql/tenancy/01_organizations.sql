@@ -22,6 +22,9 @@ COMMENT ON COLUMN organizations.admin_count IS
     'The number of its admins. Maintained by the counter engine.';
 COMMENT ON COLUMN organizations.ai_monthly_budget_usd IS
     'The budget for AI in one calendar month (UTC), in US dollars; NULL: no limit. Written by the service role.';
+SELECT community_core.create_value_rules('organizations',
+    '{"name": "name", "slug": "slug", "ai_monthly_budget_usd": "finite"}', quota => 'groups',
+    checks => '{"organizations_slug_check": "slug must consist of letters a to z and digits, with single hyphens between them"}');
 CREATE UNIQUE INDEX idx_organizations_slug ON organizations (slug);
 
 CREATE TABLE profiles (
@@ -46,6 +49,7 @@ COMMENT ON COLUMN profiles.email IS 'The address of the account; follows auth.us
 COMMENT ON COLUMN profiles.organization_id IS
     'The current organization; switch_organization changes it. Set by the server, it makes the person a member.';
 COMMENT ON COLUMN profiles.role IS 'admin or member of the current organization; means nothing while that is NULL.';
+SELECT community_core.create_value_rules('profiles', '{"full_name": "name", "avatar_url": "link"}');
 -- A table that was there before may lack the addresses.
 UPDATE profiles AS p SET email = u.email FROM auth.users AS u WHERE u.id = p.id AND p.email IS NULL;
 CREATE INDEX idx_profiles_user_org ON profiles (organization_id, id);
@@ -67,6 +71,7 @@ CREATE TABLE organization_members (
 );
 COMMENT ON TABLE organization_members IS
     'Members of organizations, as admin or member. Changed by accept_invitation, set_member_role and remove_member.';
+SELECT community_core.create_value_rules('organization_members');
 CREATE INDEX organization_members_user_id_idx ON organization_members (user_id, joined_at);
 
 -- Policies call these two functions instead of reading profiles. A policy of profiles that reads profiles recurses
@@ -100,8 +105,7 @@ CREATE POLICY organization_members_select_people ON organization_members
 CREATE POLICY organizations_select_people ON organizations
     FOR SELECT TO authenticated
     USING (id = (SELECT current_organization_id())
-           OR (SELECT true FROM organization_members m
-               WHERE m.organization_id = organizations.id AND m.user_id = (SELECT auth.uid())));
+           OR id = ANY (ARRAY(SELECT m.organization_id FROM organization_members m WHERE m.user_id = (SELECT auth.uid()))));
 CREATE POLICY organizations_update_admins ON organizations
     FOR UPDATE TO authenticated
     USING (id = (SELECT administered_organization_id()))

@@ -19,10 +19,13 @@ CREATE OR REPLACE TRIGGER profiles_complete
     BEFORE INSERT ON profiles FOR EACH ROW EXECUTE FUNCTION complete_profile();
 
 CREATE OR REPLACE FUNCTION ensure_profile(person uuid) RETURNS void
-LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
     INSERT INTO @schema@.profiles (id)
     SELECT person WHERE NOT EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = person)
     ON CONFLICT (id) DO NOTHING;
+END;
 $$;
 COMMENT ON FUNCTION ensure_profile(uuid) IS 'Creates the profile of a person who has none. Volatile. For other functions.';
 
@@ -33,11 +36,12 @@ BEGIN
     -- An application may write anything over the address of an account that it closes.
     UPDATE @schema@.organization_invitations i
     SET email = CASE WHEN NEW.email ~ '^[^@\s]+@[^@\s]+$' THEN NEW.email ELSE 'unknown@invalid' END
-    WHERE i.accepted_by = NEW.id;
+    WHERE i.accepted_by = NEW.id
+      AND EXISTS (SELECT FROM @schema@.organization_members m WHERE m.organization_id = i.organization_id AND m.user_id = NEW.id);
     RETURN NULL;
 END
 $$;
-COMMENT ON FUNCTION follow_email() IS 'Trigger function of auth.users: profiles and accepted invitations have the address of the account.';
+COMMENT ON FUNCTION follow_email() IS 'Trigger function of auth.users: profiles and accepted invitations have the address of the account, but not in a former organization.';
 CREATE OR REPLACE TRIGGER "@schema:raw@_follow_email"
     AFTER UPDATE OF email ON auth.users
     FOR EACH ROW WHEN (NEW.email IS NOT NULL AND NEW.email IS DISTINCT FROM OLD.email)
@@ -152,11 +156,23 @@ $$;
 COMMENT ON FUNCTION create_organization(text, text) IS
     'Founds an organization. The caller is its first admin and works there from now on. name: not blank; slug: lower-case letters, digits and single hyphens. Returns it. Volatile. Errors: 23505 the slug is taken, 23514 another name or slug, 42501 not signed in. Example: SELECT id FROM create_organization(''Acme'', ''acme'')';
 
+-- An owner's session that carries a person's claims acts as that person.
+CREATE OR REPLACE FUNCTION acts_as_server() RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN community_core.is_service()
+       AND (auth.uid() IS NULL OR 'service_role' IN (current_setting('role'), auth.jwt() ->> 'role')) IS TRUE;
+END
+$$;
+COMMENT ON FUNCTION acts_as_server() IS
+    'Checks whether the caller is the server, which has an admin''s rights in every organization. Stable. For other functions.';
+
 CREATE OR REPLACE FUNCTION close_organization(slug text) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     DELETE FROM @schema@.organizations o
-    WHERE o.id = @schema@.administered_organization_id() AND o.slug = close_organization.slug;
+    WHERE o.slug = coalesce(community_core.clean_value('slug', close_organization.slug), close_organization.slug)
+      AND (o.id = @schema@.administered_organization_id() OR @schema@.acts_as_server());
     IF NOT FOUND THEN
         RAISE EXCEPTION 'you are not working as an admin of organization "%"', close_organization.slug
             USING ERRCODE = 'insufficient_privilege', HINT = 'Switch to the organization, or ask one of its admins.';
@@ -164,5 +180,24 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION close_organization(text) IS
-    'Deletes the caller''s current organization with all its data; the audit log stays. slug: of that organization, so that none is closed by mistake. Volatile. Errors: 42501 not an admin there. Example: SELECT close_organization(''acme'')';
+    'Deletes the caller''s current organization with all its data; the audit log stays. slug: of that organization, so that none is closed by mistake. The server can close any organization. Volatile. Errors: 42501 not an admin there. Example: SELECT close_organization(''acme'')';
 GRANT EXECUTE ON FUNCTION switch_organization(uuid), create_organization(text, text), close_organization(text) TO authenticated;
+GRANT EXECUTE ON FUNCTION close_organization(text) TO service_role;
+
+CREATE OR REPLACE FUNCTION colleagues(organization_id uuid DEFAULT NULL)
+RETURNS TABLE (user_id uuid, full_name text, avatar_url text, role text)
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    organization CONSTANT uuid := coalesce(colleagues.organization_id, @schema@.current_organization_id());
+BEGIN
+    IF organization = @schema@.current_organization_id() OR @schema@.acts_as_server() THEN
+        RETURN QUERY
+        SELECT p.id, p.full_name, p.avatar_url, m.role
+        FROM @schema@.organization_members m JOIN @schema@.profiles p ON p.id = m.user_id
+        WHERE m.organization_id = organization ORDER BY m.joined_at, p.id;
+    END IF;
+END
+$$;
+COMMENT ON FUNCTION colleagues(uuid) IS
+    'Returns name, picture and role of all members of the caller''s current organization, also of those who have switched to another. organization_id: for the server; a person gets no rows of other organizations. Stable. Example: SELECT full_name, role FROM colleagues()';
+GRANT EXECUTE ON FUNCTION colleagues(uuid) TO authenticated, service_role;

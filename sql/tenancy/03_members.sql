@@ -25,6 +25,8 @@ CREATE TABLE organization_invitations (
 COMMENT ON TABLE organization_invitations IS
     'Invitations to organizations, by e-mail address. invite_member creates them. Admins of the organization see them, and delete a row to withdraw it.';
 COMMENT ON COLUMN organization_invitations.expires_at IS 'Seven days after the last time the person was invited.';
+SELECT community_core.create_value_rules('organization_invitations', '{"email": "email"}', quota => 'invitations',
+    checks => '{"organization_invitations_email_check": "email must be one e-mail address, such as ada@example.org"}');
 CREATE UNIQUE INDEX organization_invitations_open_key
     ON organization_invitations (organization_id, lower(email)) WHERE accepted_at IS NULL;
 CREATE INDEX organization_invitations_organization_id_created_at_idx
@@ -38,19 +40,6 @@ CREATE POLICY organization_invitations_select_admins ON organization_invitations
 CREATE POLICY organization_invitations_delete_admins ON organization_invitations
     FOR DELETE TO authenticated
     USING (organization_id = (SELECT administered_organization_id()) AND accepted_at IS NULL);
-
-CREATE OR REPLACE FUNCTION forget_invitations() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    DELETE FROM @schema@.organization_invitations i
-    WHERE lower(i.email) = lower(OLD.email) OR (i.invited_by = OLD.id AND i.accepted_at IS NULL);
-    RETURN OLD;
-END
-$$;
-COMMENT ON FUNCTION forget_invitations() IS
-    'Trigger function of auth.users: deletes the invitations to the account''s address, and the open ones that it sent.';
-CREATE OR REPLACE TRIGGER "@schema:raw@_forget_invitations"
-    BEFORE DELETE ON auth.users FOR EACH ROW EXECUTE FUNCTION forget_invitations();
 
 -- Otherwise a former admin could come back through an invitation to a second address.
 CREATE OR REPLACE FUNCTION withdraw_invitations() RETURNS trigger
@@ -70,28 +59,47 @@ CREATE OR REPLACE TRIGGER organization_members_withdraw_invitations
 -- Two admins who demote each other at the same time must not both succeed. So each action of an admin locks the
 -- organization's row first, and then checks again that the caller is an admin. Under REPEATABLE READ it fails with
 -- 40001 if the admins have changed.
-CREATE OR REPLACE FUNCTION lock_administered_organization() RETURNS uuid
+CREATE OR REPLACE FUNCTION lock_administered_organization(organization_id uuid DEFAULT NULL, member_id uuid DEFAULT NULL)
+RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    administered uuid := @schema@.administered_organization_id();
+    serves       CONSTANT boolean := @schema@.acts_as_server();
+    administered uuid := organization_id;
+    joined       uuid[];
 BEGIN
+    IF NOT serves THEN
+        SELECT m.organization_id INTO administered FROM @schema@.organization_members m
+        WHERE m.user_id = auth.uid() AND m.role = 'admin'
+          AND m.organization_id = coalesce(administered, @schema@.current_organization_id());
+    ELSIF administered IS NULL THEN
+        joined := ARRAY(SELECT m.organization_id FROM @schema@.organization_members m WHERE m.user_id = member_id);
+        IF cardinality(joined) <> 1 THEN
+            RAISE EXCEPTION 'the organization is unknown%',
+                coalesce(': person "' || member_id || '" belongs to ' || cardinality(joined) || ' organizations', '')
+                USING ERRCODE = 'invalid_parameter_value', HINT = 'Pass organization_id.';
+        END IF;
+        administered := joined[1];
+    END IF;
     PERFORM FROM @schema@.organizations o WHERE o.id = administered FOR NO KEY UPDATE;
-    IF NOT EXISTS (SELECT FROM @schema@.organization_members m
-                   WHERE m.user_id = auth.uid() AND m.organization_id = administered AND m.role = 'admin') THEN
+    IF serves AND NOT FOUND THEN
+        RAISE EXCEPTION 'there is no organization "%"', administered
+            USING ERRCODE = 'foreign_key_violation', HINT = 'Read the id from organizations.';
+    ELSIF NOT serves AND NOT EXISTS (SELECT FROM @schema@.organization_members m
+                                     WHERE m.user_id = auth.uid() AND m.organization_id = administered AND m.role = 'admin') THEN
         RAISE EXCEPTION 'only an admin of an organization can do this'
             USING ERRCODE = 'insufficient_privilege', HINT = 'Ask an admin of your organization.';
     END IF;
     RETURN administered;
 END
 $$;
-COMMENT ON FUNCTION lock_administered_organization() IS
-    'Locks the organization of which the caller is an admin until the end of the transaction, and returns it; raises 42501 for everybody else. Called by the other functions only.';
+COMMENT ON FUNCTION lock_administered_organization(uuid, uuid) IS
+    'Locks an organization for one of its admins or the server, and returns it. organization_id: by default the admin''s current one, for the server the only one of member_id. Errors: 42501 not an admin, 22023 the server must name it, 23503 there is none. For other functions.';
 
-CREATE OR REPLACE FUNCTION set_member_role(member_id uuid, role text) RETURNS void
+CREATE OR REPLACE FUNCTION set_member_role(member_id uuid, role text, organization_id uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
-    administered uuid := @schema@.lock_administered_organization();
+    administered uuid := @schema@.lock_administered_organization(organization_id, member_id);
 BEGIN
     UPDATE @schema@.organization_members m SET role = set_member_role.role
     WHERE m.user_id = member_id AND m.organization_id = administered;
@@ -101,19 +109,19 @@ BEGIN
     END IF;
 END
 $$;
-COMMENT ON FUNCTION set_member_role(uuid, text) IS
-    'Makes a member of the caller''s own organization an admin or a member. Volatile. Errors: 42501 not an admin or no such member, 23514 another role or the last admin. Example: SELECT set_member_role(''00000000-0000-4000-8000-000000000002'', ''admin'')';
+COMMENT ON FUNCTION set_member_role(uuid, text, uuid) IS
+    'Makes a member an admin or a member, as an admin or the server. organization_id: by default the caller''s current one; the server passes it if the person has several. Volatile. Errors: 22023 the server must name the organization, 42501 not an admin or no such member, 23514 another role or the last admin. Example: SELECT set_member_role(''00000000-0000-4000-8000-000000000002'', ''admin'')';
 
-CREATE OR REPLACE FUNCTION remove_member(member_id uuid) RETURNS void
+CREATE OR REPLACE FUNCTION remove_member(member_id uuid, organization_id uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     organization uuid;
 BEGIN
     IF member_id = auth.uid() THEN
-        organization := @schema@.current_organization_id();
+        organization := coalesce(organization_id, @schema@.current_organization_id());
         PERFORM FROM @schema@.organizations o WHERE o.id = organization FOR NO KEY UPDATE;
     ELSE
-        organization := @schema@.lock_administered_organization();
+        organization := @schema@.lock_administered_organization(organization_id, member_id);
     END IF;
     DELETE FROM @schema@.organization_members m
     WHERE m.user_id = member_id AND m.organization_id = organization;
@@ -123,19 +131,19 @@ BEGIN
     END IF;
 END
 $$;
-COMMENT ON FUNCTION remove_member(uuid) IS
-    'Takes a member out of the caller''s own organization; everybody may take out himself, which is leaving. Volatile. Errors: 42501 not an admin or no such member, 23514 the last admin. Example: SELECT remove_member(auth.uid())';
+COMMENT ON FUNCTION remove_member(uuid, uuid) IS
+    'Takes a member out of an organization, as an admin or the server. Members pass their own id to leave. organization_id: by default the caller''s current one; the server passes it if the person has several. Volatile. Errors: 22023 the server must name the organization, 42501 not an admin or no such member, 23514 the last admin. Example: SELECT remove_member(auth.uid())';
 
-CREATE OR REPLACE FUNCTION invite_member(email text, role text DEFAULT 'member') RETURNS uuid
+CREATE OR REPLACE FUNCTION invite_member(email text, role text DEFAULT 'member', organization_id uuid DEFAULT NULL) RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 DECLARE
-    administered uuid := @schema@.lock_administered_organization();
-    address text := trim(invite_member.email);
+    administered uuid := @schema@.lock_administered_organization(organization_id);
+    address text := coalesce(community_core.clean_value('email', invite_member.email), invite_member.email);
     invitation uuid;
 BEGIN
     IF EXISTS (SELECT FROM @schema@.organization_members m JOIN auth.users u ON u.id = m.user_id
-               WHERE m.organization_id = administered AND lower(u.email) = lower(address)) THEN
+               WHERE m.organization_id = administered AND lower(address) = ANY (community_core.email_spellings(lower(u.email)))) THEN
         RAISE EXCEPTION '% is a member of your organization already', address
             USING ERRCODE = 'check_violation',
                   HINT = 'Change the role with set_member_role.';
@@ -149,8 +157,8 @@ BEGIN
     RETURN invitation;
 END
 $$;
-COMMENT ON FUNCTION invite_member(text, text) IS
-    'Invites the person with this e-mail address into the caller''s own organization, as member or admin, for seven days; inviting again renews the open invitation. Returns its id, to be sent to the person. Volatile. Errors: 42501 not an admin, 23514 a member already, no e-mail address or another role. Example: SELECT invite_member(''ada@example.com'')';
+COMMENT ON FUNCTION invite_member(text, text, uuid) IS
+    'Invites the person with this e-mail address into an organization, as member or admin, for seven days; inviting again renews the open invitation. Returns its id, to be sent to the person. organization_id: by default the caller''s current one; the server always passes it. Volatile. Errors: 22023 the server must name the organization, 42501 not an admin, 23514 a member already, no e-mail address or another role. Example: SELECT invite_member(''ada@example.com'')';
 
 CREATE OR REPLACE FUNCTION accept_invitation(invitation_id uuid) RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -166,7 +174,7 @@ BEGIN
     WHERE i.id = invitation_id FOR UPDATE;
     -- Another's invitation and none at all look the same. An address counts once it is confirmed,
     -- where auth.users records that, as Supabase's does.
-    IF invitation.id IS NULL OR lower(person.email) IS DISTINCT FROM lower(invitation.email)
+    IF invitation.id IS NULL OR (lower(invitation.email) = ANY (community_core.email_spellings(lower(person.email)))) IS NOT TRUE
        OR to_jsonb(person) -> 'email_confirmed_at' = 'null' THEN
         RAISE EXCEPTION 'there is no invitation "%" for you', invitation_id
             USING ERRCODE = 'insufficient_privilege',
@@ -194,30 +202,43 @@ COMMENT ON FUNCTION accept_invitation(uuid) IS
 
 CREATE OR REPLACE FUNCTION my_invitations()
 RETURNS TABLE (invitation_id uuid, organization_name text, role text, invited_by text, expires_at timestamptz)
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
     SELECT i.id, o.name, i.role, coalesce(p.full_name, p.email), i.expires_at
     FROM auth.users u
-    JOIN @schema@.organization_invitations i ON lower(i.email) = lower(u.email)
+    JOIN @schema@.organization_invitations i ON lower(i.email) = ANY (community_core.email_spellings(lower(u.email)))
     JOIN @schema@.organizations o ON o.id = i.organization_id
     LEFT JOIN @schema@.profiles p ON p.id = i.invited_by
     WHERE u.id = auth.uid() AND pg_catalog.to_jsonb(u) -> 'email_confirmed_at' IS DISTINCT FROM 'null'
       AND i.accepted_at IS NULL AND i.expires_at > pg_catalog.now()
     ORDER BY i.created_at DESC;
+END;
 $$;
 COMMENT ON FUNCTION my_invitations() IS
     'The open invitations to the caller''s confirmed e-mail address: who invites to which organization as what. Stable. Example: SELECT organization_name, role FROM my_invitations()';
 
-CREATE OR REPLACE FUNCTION hand_over_organization(member_id uuid) RETURNS void
+CREATE OR REPLACE FUNCTION hand_over_organization(member_id uuid, organization_id uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    administered CONSTANT uuid := @schema@.lock_administered_organization(organization_id, member_id);
+    replaced     CONSTANT uuid[] := ARRAY(
+        SELECT m.user_id FROM @schema@.organization_members m
+        WHERE m.organization_id = administered AND m.role = 'admin' AND m.user_id <> member_id
+          AND (m.user_id = auth.uid() OR @schema@.acts_as_server()));
 BEGIN
-    PERFORM @schema@.set_member_role(member_id, 'admin');
-    IF member_id <> auth.uid() THEN
-        PERFORM @schema@.set_member_role(auth.uid(), 'member');
+    IF cardinality(replaced) > 1 THEN
+        RAISE EXCEPTION 'organization "%" has % admins whose place the member could take', administered, cardinality(replaced)
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Call set_member_role for each person.';
     END IF;
+    PERFORM @schema@.set_member_role(member_id, 'admin', administered);
+    PERFORM @schema@.set_member_role(admin_id, 'member', administered) FROM unnest(replaced) AS admin_id;
 END
 $$;
-COMMENT ON FUNCTION hand_over_organization(uuid) IS
-    'Makes a member an admin in the caller''s place. Volatile. Errors: 42501 not an admin or no such member. Example: SELECT hand_over_organization(''00000000-0000-4000-8000-000000000002'')';
+COMMENT ON FUNCTION hand_over_organization(uuid, uuid) IS
+    'Makes a member an admin in the caller''s place; for the server, in the place of the only admin. organization_id: by default the caller''s current one; the server passes it if the person has several. Volatile. Errors: 22023 the server must name the organization or finds several admins, 42501 not an admin or no such member. Example: SELECT hand_over_organization(''00000000-0000-4000-8000-000000000002'')';
 
-GRANT EXECUTE ON FUNCTION set_member_role(uuid, text), remove_member(uuid),
-    invite_member(text, text), accept_invitation(uuid), my_invitations(), hand_over_organization(uuid) TO authenticated;
+GRANT EXECUTE ON FUNCTION set_member_role(uuid, text, uuid), remove_member(uuid, uuid),
+    invite_member(text, text, uuid), hand_over_organization(uuid, uuid) TO authenticated, service_role;
+GRANT EXECUTE ON FUNCTION accept_invitation(uuid), my_invitations() TO authenticated;

@@ -27,6 +27,8 @@ COMMENT ON COLUMN customers.last_purchase_date IS
     'Midnight (UTC) of the newest date on which it brought a revenue above zero. Maintained by a trigger of revenue.';
 COMMENT ON COLUMN customers.deleted_at IS
     'From when on only admins see it; NULL for not deleted. Written by admins, or by delete_customer and restore_customer.';
+SELECT community_core.create_value_rules('customers',
+    '{"name": "name", "email": "email", "company": "name", "industry": "name", "deleted_at": "finite"}');
 CREATE INDEX idx_customers_org_id ON customers (organization_id, created_at DESC);
 CREATE INDEX idx_customers_status ON customers (organization_id, status) WHERE deleted_at IS NULL;
 

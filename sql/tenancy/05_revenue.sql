@@ -19,6 +19,8 @@ CREATE TABLE revenue (
 COMMENT ON TABLE revenue IS
     'Revenue of an organization, by one of its own customers or by none. Its people read it; its admins write it.';
 COMMENT ON COLUMN revenue.amount IS 'In the organization''s own currency; below zero for a refund.';
+SELECT community_core.create_value_rules('revenue',
+    '{"amount": "finite", "date": "finite", "category": "name", "description": "text 100000"}');
 CREATE INDEX idx_revenue_org_id ON revenue (organization_id, created_at DESC);
 CREATE INDEX idx_revenue_date ON revenue (organization_id, date DESC);
 CREATE INDEX revenue_customer_id_idx ON revenue (customer_id, organization_id, date);

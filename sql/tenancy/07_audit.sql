@@ -19,7 +19,7 @@ COMMENT ON COLUMN audit_logs.user_id IS 'The person who made the change; NULL if
 COMMENT ON COLUMN audit_logs.role IS 'The database role that did it: authenticated, service_role, …; empty in entries from before an adoption.';
 COMMENT ON COLUMN audit_logs.action IS 'INSERT, UPDATE or DELETE.';
 COMMENT ON COLUMN audit_logs.record_id IS 'The id of the row that was changed.';
--- The document's table deletes entries with their organization and cannot erase a person.
+-- An adopted table's constraints would delete entries with their organization, and prevent an erasure.
 ALTER TABLE audit_logs DROP CONSTRAINT IF EXISTS audit_logs_organization_id_fkey, DROP CONSTRAINT IF EXISTS audit_logs_user_id_fkey,
     ALTER COLUMN user_id DROP NOT NULL;
 CREATE INDEX idx_audit_logs_org_id ON audit_logs (organization_id, created_at DESC);
@@ -49,7 +49,7 @@ CREATE OR REPLACE TRIGGER audit_logs_refuse_direct_entry
 
 SELECT community_core.create_audit_log('@schema@.audit_logs', chain_by => '{organization_id}',
                                        erasable => '{user_id,old_data,new_data}');
-SELECT community_core.audit_changes('@schema@.customers', '@schema@.audit_logs');
+SELECT community_core.audit_changes('@schema@.customers', '@schema@.audit_logs', erasable => true);
 SELECT community_core.audit_changes('@schema@.revenue', '@schema@.audit_logs');
 SELECT community_core.audit_changes('@schema@.activities', '@schema@.audit_logs');
 

@@ -11,6 +11,7 @@ CREATE TABLE user_preferences (
         CHECK (theme_preference IN ('light', 'dark', 'system'))
 );
 COMMENT ON TABLE user_preferences IS 'Settings of one person, seen and written by that person alone.';
+SELECT community_core.create_value_rules('user_preferences');
 
 CREATE POLICY user_preferences_select_own ON user_preferences
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));

@@ -1,24 +1,33 @@
 //! Records a statement's changes to a table in an audit log. One INSERT, run as the table's owner, writes an entry
 //! for each changed row.
 
-use super::entry_sql::{Entries, Rows};
+use super::entry_sql::{Entries, Variant, arguments};
 use super::log::{DATE_SETTINGS, Log, TEXT_SETTINGS};
+use super::note::Event;
+use super::personal::{Erasable, Kind};
+use super::recording::{self, Identity, column_of};
+use super::unfit_json::{self, Probe};
+use super::{mapping, seal};
 use crate::error;
 use crate::pg::catalog;
-use crate::pg::claims;
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role, with_settings};
+use crate::pg::removal;
 use crate::pg::statement::Statement;
+use crate::pg::subtransaction::{attempt, is_about_values};
 use crate::pg::transition_tables::{count_rows, with_transition_tables};
 use crate::pg::trigger_cache::{Registry, Remembered};
 use crate::spec::{self, Recording};
 use pgrx::PgRelation;
-use pgrx::pg_sys::{Oid, UUIDOID};
+use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::cell::RefCell;
 use std::ffi::CStr;
+use std::rc::Rc;
 
 /// Above this number of transition rows (old plus new), one entry covers up to 10,000 rows if the log allows it.
 const MANY: i64 = 100_000;
+/// The bytes of images from which such an entry covers fewer rows.
+const BULK_BYTES: i64 = 16_000_000;
 
 struct Recorder {
     table: Oid,
@@ -27,9 +36,10 @@ struct Recorder {
     settings: Vec<(&'static CStr, &'static str)>,
     insert: Statement,
     insert_one: Statement,
-    insert_many: Option<Statement>,
-    /// The erasable columns and jsonb keys of this table's entries. Overrides the log's own list.
-    erasable: Vec<String>,
+    entries: Entries,
+    probes: Vec<Probe>,
+    /// The erasable parts of this table's entries. Overrides the log's own list.
+    erasable: Rc<Erasable>,
 }
 
 impl Remembered for Recorder {
@@ -41,11 +51,11 @@ impl Remembered for Recorder {
 thread_local! {
     static RECORDERS: &'static Registry<Recorder> = Registry::leak();
     /// The log that a recorder is currently writing to, and that recorder's `erasable` list.
-    static WRITING: RefCell<Option<(Oid, Vec<String>)>> = const { RefCell::new(None) };
+    static WRITING: RefCell<Option<(Oid, Rc<Erasable>)>> = const { RefCell::new(None) };
 }
 
 /// Returns the `erasable` list of the recorder that is currently writing to this log, if there is one.
-pub fn erasable_of(log: Oid) -> Option<Vec<String>> {
+pub fn erasable_of(log: Oid) -> Option<Rc<Erasable>> {
     WRITING.with_borrow(|writing| {
         let (table, erasable) = writing.as_ref()?;
         (*table == log).then(|| erasable.clone())
@@ -53,57 +63,127 @@ pub fn erasable_of(log: Oid) -> Option<Vec<String>> {
 }
 
 /// Writes the entries of the statement that fired the trigger.
-pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: &str) {
+pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: &'static str) {
+    let rows = count_rows(trigger);
+    if rows == 0 && operation != "TRUNCATE" {
+        return;
+    }
     let recorder = RECORDERS.with(|recorders| {
         recorders.get(trigger.trigger().tgoid, || {
             Recorder::new(trigger, table, operation)
         })
     });
-    let user = claims::user();
     let before = WRITING.replace(Some((recorder.log, recorder.erasable.clone())));
-    struct Restore(Option<(Oid, Vec<String>)>);
+    struct Restore(Option<(Oid, Rc<Erasable>)>);
     impl Drop for Restore {
         fn drop(&mut self) {
             WRITING.set(self.0.take());
         }
     }
     let _restore = Restore(before);
-    let rows = count_rows(trigger);
-    let is_one = rows == 1 + i64::from(operation == "UPDATE");
-    let insert_many = recorder.insert_many.as_ref().filter(|_| rows > MANY);
-    as_role(recorder.owner, || {
-        with_settings(&recorder.settings, || {
-            with_transition_tables(trigger, |client| {
-                if !is_one || recorder.insert_one.execute(client, &[user.into()]) == 0 {
-                    let insert = insert_many.unwrap_or(&recorder.insert);
-                    insert.execute(client, &[user.into()]);
-                }
-            });
-        });
-    });
+    let write = || {
+        as_role(recorder.owner, || {
+            with_settings(&recorder.settings, || {
+                recorder.write(trigger, operation, rows)
+            })
+        })
+    };
+    if operation != "TRUNCATE" {
+        return write();
+    }
+    // The entry of a TRUNCATE names no row, which the log's constraints may refuse.
+    match attempt(write) {
+        Ok(()) => (),
+        Err(failure) if is_about_values(&failure) => {
+            seal::note_of(
+                table,
+                &Log::open(recorder.log),
+                Event::TableTruncated {
+                    table: Identity::of(table),
+                },
+            );
+        }
+        Err(failure) => failure.rethrow(),
+    }
 }
 
 impl Recorder {
-    fn new(trigger: &PgTrigger, table: &PgRelation, operation: &str) -> Recorder {
+    fn write(&self, trigger: &PgTrigger, operation: &str, rows: i64) {
+        let probes = self.probes.iter().filter(|_| rows > 0);
+        let unfit = Vec::from_iter(probes.flat_map(|probe| probe.unfit(trigger, rows)));
+        let variant = Variant {
+            is_one_small: false,
+            // Rows that a policy deletes by a cascade are removed, too.
+            is_removal: removal::table().is_some_and(|table| {
+                operation == "DELETE" || operation == "UPDATE" && table == self.table
+            }),
+            has_unfit_json: !unfit.is_empty(),
+        };
+        with_transition_tables(trigger, |client| {
+            let arguments = arguments(
+                self.entries.has_other_actors(),
+                variant.has_unfit_json.then_some(unfit),
+            );
+            let is_usual = variant == Variant::default();
+            let is_one = rows == 1 + i64::from(operation == "UPDATE");
+            if is_usual && is_one && self.insert_one.execute(client, &arguments) == 1 {
+                return;
+            }
+            // The planner expects far too many rows from the join of both transition tables, and would compile it.
+            with_settings(&[(c"jit", "off")], || {
+                if rows > MANY && self.entries.can_combine() {
+                    let mut largest: i64 = 0;
+                    Statement::new(self.entries.largest_image(), &[])
+                        .each(client, &[], |row| largest = row.value(1));
+                    let portion = (BULK_BYTES / largest.max(1)).clamp(1, 10_000);
+                    Statement::like(&self.entries.insert_combined(variant, portion), &arguments)
+                        .execute(client, &arguments);
+                } else if is_usual && rows > 0 {
+                    self.insert.each_sized(client, rows, &arguments, |_| ());
+                } else {
+                    Statement::like(&self.entries.insert(variant), &arguments)
+                        .execute(client, &arguments);
+                }
+            });
+        });
+    }
+
+    fn new(trigger: &PgTrigger, table: &PgRelation, operation: &'static str) -> Recorder {
         let name = catalog::qualified_name(table);
-        let arguments = trigger.extra_args().unwrap_or_default();
-        let recording: Recording = spec::read("audit_record", &name, &arguments);
-        let schema = recording.schema.as_deref().unwrap_or(table.namespace());
-        let log = catalog::find(schema, &recording.log)
+        let texts = trigger.extra_args().unwrap_or_default();
+        let recording: Recording = spec::read("audit_record", &name, &texts);
+        // The column may have been renamed, and its values would be sealed under the new name.
+        if let Some(missing) = recording
+            .exclude
+            .iter()
+            .find(|column| operation != "TRUNCATE" && !catalog::has_column(table, column))
+        {
+            error::raise(error::audit::missing_excluded(&name, missing));
+        }
+        let log = recording::log_of(table, &recording)
             .unwrap_or_else(|| error::raise(error::audit::not_a_log(&recording.log)));
         let log = Log::open(log);
         let people = People::of(table, &recording, &log);
         let entries = Entries::new(table, &recording, &people.owners, &log, operation);
-        let statement = |sql| Statement::new(sql, &[UUIDOID]);
+        let statement = |is_one_small| {
+            Statement::like(
+                &entries.insert(Variant {
+                    is_one_small,
+                    ..Variant::default()
+                }),
+                &arguments(false, None),
+            )
+        };
         Recorder {
             table: table.oid(),
             owner: catalog::owner(table),
             log: log.table,
             settings: settings(table),
-            insert: statement(entries.insert(Rows::Any)),
-            insert_one: statement(entries.insert(Rows::OneSmall)),
-            insert_many: entries.insert_many().map(statement),
-            erasable: personal(&recording, &people, &log),
+            insert: statement(false),
+            insert_one: statement(true),
+            probes: unfit_json::probes(&entries),
+            entries,
+            erasable: erasable(&recording, &people, &log).into(),
         }
     }
 }
@@ -139,7 +219,7 @@ impl People {
         for (column, owns) in columns {
             let column = column.unwrap_or_default();
             match owns {
-                _ if recording.exclude.contains(&column) => (),
+                _ if recording.exclude.contains(&column) || recording.absent.contains(&column) => {}
                 Some(true) => people.owners.push(column),
                 _ => people.others.push(column),
             }
@@ -165,12 +245,35 @@ SELECT a.attname::text, bool_or(p.owns) FROM people p
 JOIN pg_attribute a ON a.attrelid = p.relation AND a.attnum = p.attribute
 WHERE p.relation = $1 GROUP BY a.attname ORDER BY a.attname";
 
+fn erasable(recording: &Recording, people: &People, log: &Log) -> Erasable {
+    let mut erasable = Erasable {
+        personal: personal(recording, people, log),
+        ..Erasable::default()
+    };
+    if !recording.erasable {
+        return erasable;
+    }
+    for field in mapping::fields(log) {
+        let source = recording
+            .mapping
+            .get(&field.name)
+            .map_or("", String::as_str);
+        let is_value = recording::is_image(source) || source.starts_with("row.");
+        if source == "key" || source == "old.key" {
+            erasable.record_keys.push(field.name);
+        } else if is_value && field.is_nullable && !log.spec.chain_by.contains(&field.name) {
+            erasable.record_values.push(field.name);
+        }
+    }
+    erasable
+}
+
 /// Returns the log columns and jsonb keys (`column.key`) that hold personal data in this table's entries.
 /// If a row belongs to a person, its whole jsonb image is personal. Otherwise only the people's ids in it are.
 fn personal(recording: &Recording, people: &People, log: &Log) -> Vec<String> {
     let is_image = |column: &&String| {
         let source = recording.mapping.get(*column);
-        source.is_some_and(|source| source.starts_with("old") || source.starts_with("new"))
+        source.is_some_and(|source| recording::is_image(source))
     };
     let erasable = &log.spec.erasable;
     let mut personal: Vec<String> = erasable
@@ -178,6 +281,11 @@ fn personal(recording: &Recording, people: &People, log: &Log) -> Vec<String> {
         .filter(|column| !is_image(column))
         .cloned()
         .collect();
+    // An actor that is no uuid names a person only at the start of the list.
+    let actor = column_of(recording, &["user"]).filter(|actor| log.kind(actor) != Some(Kind::Uuid));
+    if let Some(place) = personal.iter().position(|column| Some(column) == actor) {
+        personal.rotate_left(place);
+    }
     for image in erasable.iter().filter(is_image) {
         personal.extend(people.owners.iter().map(|key| format!("{image}.{key}")));
         personal.extend((!people.owners.is_empty()).then(|| image.clone()));

@@ -1,139 +1,151 @@
-//! Attaches the triggers that record the changes of a table.
+//! Attaches the triggers that record the changes of a table, and creates the ready-made log.
 
-use super::log::Log;
+use super::entry_sql::{Entries, Variant, arguments};
+use super::log::{Log, table_name};
+use super::note::Event;
+use super::recording::{self, Identity};
+use super::{create, mapping, seal};
 use crate::error;
-use crate::pg::catalog::{self, quote_literal};
-use crate::pg::triggers::create_statement_triggers;
-use crate::spec::{self, Recording};
+use crate::pg::catalog::{self, qualified_name};
+use crate::pg::subtransaction::{attempt, is_about_values, message};
+use crate::pg::unpinned::{self, Write};
+use crate::pg::{keeper, table_lock};
+use crate::spec::Recording;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
+use pgrx::prelude::*;
+use pgrx::spi::quote_qualified_identifier;
 use serde_json::Value;
-use std::collections::BTreeMap;
 
-pub fn attach(table: Oid, log: Oid, mapping: Option<Value>, exclude: Vec<String>) {
-    let table = catalog::open_table(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE);
-    catalog::require_owner(&table);
-    let log = Log::open(log);
-    let name = catalog::qualified_name(&table);
-    if table.oid() == log.table {
-        error::raise(error::audit::log_of_itself(&name));
+pub fn attach(
+    table: Oid,
+    log: Option<Oid>,
+    mapping: Option<Value>,
+    mut exclude: Vec<String>,
+    erasable: Option<bool>,
+) {
+    catalog::require_owner(&catalog::open(table));
+    table_lock::lock_all(&[(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE)]);
+    let relation = catalog::open(table);
+    let before = recording::of(&relation);
+    let log_before = before
+        .as_ref()
+        .and_then(|before| recording::log_of(&relation, before));
+    let mut mapping = mapping::parse(mapping);
+    if let Some(before) = &before {
+        let exists = |name: &&String| catalog::has_column(&relation, name);
+        let excluded = before
+            .exclude
+            .iter()
+            .chain(before.absent.iter().filter(exists));
+        // A call that names no log keeps the settings that it leaves out.
+        if log.is_none() && exclude.is_empty() {
+            exclude.extend(excluded.clone().cloned());
+        }
+        if log.is_none() && log_before.is_some() {
+            mapping.get_or_insert_with(|| before.mapping.clone());
+        }
+        for column in excluded.filter(|name| exists(name) && !exclude.contains(name)) {
+            error::audit::exclusion_ended(&qualified_name(&relation), column)
+                .report(PgLogLevel::WARNING);
+        }
+    }
+    let log = Log::open(
+        log.or(log_before)
+            .unwrap_or_else(|| ready_made_log(&relation)),
+    );
+    if table == log.table {
+        error::raise(error::audit::log_of_itself(&log.name()));
     }
     for column in &exclude {
-        catalog::column(&table, column);
+        catalog::column(&relation, column);
     }
-    let mapping = match mapping {
-        None | Some(Value::Null) => usual_mapping(&table, &log, &exclude),
-        Some(Value::Object(mapping)) if mapping.is_empty() => usual_mapping(&table, &log, &exclude),
-        Some(Value::Object(mapping)) => mapping
-            .into_iter()
-            .map(|(column, source)| {
-                let source = source.as_str().map(str::to_owned);
-                let source = source
-                    .unwrap_or_else(|| invalid(&format!("{column} has no text as its source")));
-                check(&table, &log, &exclude, &column, &source);
-                (column, source)
-            })
-            .collect(),
-        Some(other) => invalid(&format!("{other} is not an object")),
-    };
-    if mapping.is_empty() {
-        invalid("it fills no column of the log");
-    }
-    let recording = Recording {
-        schema: (log.schema != table.namespace()).then(|| log.schema.clone()),
+    let mut recording = Recording {
+        schema: (log.schema != relation.namespace()).then(|| log.schema.clone()),
         log: log.relation.clone(),
-        mapping,
+        mapping: mapping.unwrap_or_else(|| mapping::usual(&relation, &log, &exclude)),
         exclude,
+        absent: Vec::new(),
+        erasable: erasable.unwrap_or(before.as_ref().is_some_and(|before| before.erasable)),
     };
-    let argument = quote_literal(&spec::write(&recording));
-    // A partition is recorded for the statements that name it; the triggers of the table see the others.
-    let tables = match table.is_partitioned_table() {
-        true => catalog::values::<Oid>(PARTITIONS, &[table.oid().into()]),
-        false => Vec::new(),
-    };
-    let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
-    let partitions = tables.into_iter().map(|partition| {
-        let partition = catalog::open_table(partition, lock);
-        catalog::require_owner(&partition);
-        catalog::qualified_name(&partition)
-    });
-    let tables: Vec<String> = std::iter::once(name).chain(partitions).collect();
-    drop(table);
-    for table in tables {
-        create_statement_triggers(&table, "audit_record", &argument);
-    }
-}
-
-/// PostgreSQL gives the triggers of a foreign table no transition tables.
-const PARTITIONS: &str = "
-SELECT c.oid FROM pg_partition_tree($1) p JOIN pg_class c ON c.oid = p.relid
-WHERE p.level > 0 AND c.relkind <> 'f' ORDER BY c.oid";
-
-fn invalid(reason: &str) -> ! {
-    error::raise(error::audit::wrong_mapping(reason))
-}
-
-/// Raises an error unless the column of the log can be filled from the source.
-fn check(table: &PgRelation, log: &Log, exclude: &[String], column: &str, source: &str) {
-    if !log.columns.iter().any(|known| known.name == column) {
-        error::raise(error::undefined_column(&log.name(), column));
-    }
-    match source.strip_prefix("row.") {
-        Some(name) if exclude.iter().any(|excluded| excluded == name) => {
-            invalid(&format!("column {name} is excluded"));
-        }
-        Some(name) => {
-            catalog::column(table, name);
-        }
-        None if SOURCES.contains(&source) => (),
-        None => invalid(&format!("{source:?} is not a source")),
-    }
-}
-
-const SOURCES: [&str; 10] = [
-    "operation",
-    "table",
-    "schema",
-    "old",
-    "new",
-    "old.changed",
-    "new.changed",
-    "user",
-    "role",
-    "key",
-];
-
-/// Fills the columns of the log that have usual names.
-fn usual_mapping(table: &PgRelation, log: &Log, exclude: &[String]) -> BTreeMap<String, String> {
-    let has = |name: &str| {
-        let columns = table.tuple_desc();
-        let mut columns = columns.iter().filter(|column| !column.is_dropped());
-        columns.any(|column| column.name() == name)
-            && !exclude.iter().any(|excluded| excluded == name)
-    };
-    let source = |name: &str| -> Option<String> {
-        let source = match name {
-            _ if name == log.spec.key => return None,
-            "action" | "operation" => "operation",
-            "table_name" => "table",
-            "table_schema" | "schema_name" => "schema",
-            "old_data" | "old_record" | "old_row" => "old",
-            "new_data" | "new_record" | "new_row" => "new",
-            "user_id" | "actor_id" => "user",
-            "actor_role" | "role" => "role",
-            "record_id" | "entity_id" => "key",
-            _ if has(name)
-                && (name.ends_with("_id")
-                    || log.spec.chain_by.iter().any(|column| column == name)) =>
+    if let Some(before) = before {
+        let excluded = before.absent.into_iter().chain(before.exclude);
+        recording.absent = excluded
+            .filter(|name| !catalog::has_column(&relation, name))
+            .collect();
+        for (column, source) in before.mapping {
+            if source.starts_with("default.")
+                && log_before == Some(log.table)
+                && log.place(&column).is_some()
             {
-                return Some(format!("row.{name}"));
+                recording.mapping.entry(column).or_insert(source);
             }
-            _ => return None,
+        }
+    }
+    mapping::check(&relation, &log, &recording);
+    plan_inserts(&relation, &log, &recording).unwrap_or_else(|reason| mapping::invalid(&reason));
+    unpinned::warn(log.table, Write::Insert);
+    if let Some(Ok(left)) = log_before
+        .filter(|before| *before != log.table)
+        .map(Log::look_up)
+    {
+        seal::note_of(
+            &relation,
+            &left,
+            Event::RecordingStopped {
+                table: Identity::of(&relation),
+            },
+        );
+    }
+    drop(relation);
+    // A partition is recorded for the statements that name it; the triggers of the table see the others.
+    for table in recording::with_partitions(table) {
+        let relation = catalog::open(table);
+        catalog::require_owner(&relation);
+        recording.schema = (log.schema != relation.namespace()).then(|| log.schema.clone());
+        drop(relation);
+        recording::store(&table_name(table), &recording);
+    }
+}
+
+/// Plans the INSERTs as the table's owner, so that PostgreSQL reports missing casts and privileges now.
+pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Result<(), String> {
+    let rows = format!("(SELECT * FROM ONLY {})", qualified_name(table));
+    for operation in ["INSERT", "UPDATE", "DELETE"] {
+        let insert = Entries::new(table, recording, &[], log, operation).insert(Variant::default());
+        let sql = format!("EXPLAIN WITH old_rows AS {rows}, new_rows AS {rows} {insert}");
+        let plan = || {
+            Spi::run_with_args(&sql, &arguments(false, None))
+                .unwrap_or_else(|failure| error::spi(failure))
         };
-        Some(source.to_owned())
-    };
-    let columns = log.columns.iter().map(|column| &column.name);
-    columns
-        .filter_map(|name| Some((name.clone(), source(name)?)))
-        .collect()
+        match attempt(|| keeper::as_owner(catalog::owner(table), plan)) {
+            Ok(()) => (),
+            Err(failure) if is_about_values(&failure) => return Err(message(&failure)),
+            Err(failure) => failure.rethrow(),
+        }
+    }
+    Ok(())
+}
+
+/// Returns the log `audit_log` in the table's schema. A new one belongs to the table's owner, who alone may read it.
+fn ready_made_log(table: &PgRelation) -> Oid {
+    const NAME: &str = "audit_log";
+    if let Some(log) = catalog::find(table.namespace(), NAME) {
+        return log;
+    }
+    let name = quote_qualified_identifier(table.namespace(), NAME);
+    catalog::run(&include_str!("ready_made_log.sql").replace("@log@", &name));
+    create::revoke_all(&name);
+    let log = catalog::find(table.namespace(), NAME).unwrap_or(Oid::INVALID);
+    let erasable = ["actor_id", "context", "old_data", "new_data"].map(str::to_owned);
+    create::create(
+        log,
+        Some(vec!["table_name".to_owned()]),
+        Some(erasable.to_vec()),
+    );
+    let owner =
+        catalog::values::<String>("SELECT $1::regrole::text", &[catalog::owner(table).into()]);
+    catalog::run(&format!("ALTER TABLE {name} OWNER TO {}", owner.concat()));
+    Log::open(log).attach_side_tables();
+    log
 }

@@ -75,7 +75,7 @@ impl Chain {
                     seal.sequence,
                     None,
                     "changed",
-                    "the order to erase is not what was sealed",
+                    "the order or note is not what was sealed",
                 );
             }
         }

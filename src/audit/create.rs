@@ -1,24 +1,32 @@
 //! Makes a table an audit log: creates its side tables and triggers, and seals the rows that it has. A second call
 //! repairs what is missing.
 
+use super::entries::without_seal;
 use super::log::{Log, Row};
-use super::verify::without_seal;
-use super::{protection, seal, unsealed};
+use super::note::{self, Event};
+use super::{protection, seal, seal_shape, unsealed, verify};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::statement::Statement;
+use crate::pg::{keeper, latest_snapshot, side_table};
 use crate::spec::AuditLog;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;
+use std::collections::BTreeMap;
 
 pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<String>>) {
     let relation = catalog::open_table(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE);
     let name = catalog::qualified_name(&relation);
     catalog::require_owner(&relation);
     let before = Log::look_up(table).ok();
-    let known = before.as_ref().map(|log| &log.spec);
+    side_table::follow_owner(table);
+    let dropped = before
+        .is_none()
+        .then(|| dropped_definition(&relation))
+        .flatten();
+    let known = before.as_ref().map(|log| &log.spec).or(dropped.as_ref());
     let spec = AuditLog {
         side_tables: match known {
             Some(known) => known.side_tables.clone(),
@@ -40,7 +48,13 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
             |before, given| before.iter().all(|column| given.contains(column)),
         ),
         times: match known {
-            Some(known) => known.times.clone(),
+            Some(known) => Vec::from_iter(
+                known
+                    .times
+                    .iter()
+                    .filter(|time| catalog::has_column(&relation, time))
+                    .cloned(),
+            ),
             None => catalog::values(TIMES, &[table.into()]),
         },
     };
@@ -76,15 +90,59 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     }
     if is_new {
         seal_all(&log);
+        // The transaction's snapshot hides rows that were committed before the lock.
+        if latest_snapshot::is_needed() && latest_snapshot::reading(|| !is_sealed_as_it_is(&log)) {
+            error::raise(error::audit::newer_rows(&name));
+        }
         return;
     }
-    let unsealed = count_unsealed(&log);
+    if dropped.is_some() {
+        seal::note(&log, Event::LogContinued);
+    }
+    seal_shape::seal(&log, BTreeMap::new());
+    let unsealed = count_unsealed(&log) - unsealed::entries(table).len() as i64;
     if unsealed > 0 {
         warning!(
             "{unsealed} entries of audit log {name} have no seal. Look at them with verify_audit, then call seal_audit."
         );
     }
 }
+
+fn is_sealed_as_it_is(log: &Log) -> bool {
+    let faults = verify::verify(&[log.table], true, None, None);
+    faults
+        .iter()
+        .all(|fault| fault.finding.fault == "protection")
+}
+
+/// Returns the definition that `drop_audit_log` has sealed, if the table was a log before.
+fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
+    let name = catalog::qualified_name(table);
+    let candidates = catalog::rows(LEFT_SEALS, &[table.oid().into()], |row| {
+        Ok(row.get::<String>(1)?.zip(row.get::<bool>(2)?))
+    });
+    candidates
+        .into_iter()
+        .flatten()
+        .find_map(|(seal, is_bound)| {
+            let last = keeper::as_owner(catalog::owner(table), || note::in_table(&seal)).pop()?;
+            match last.event {
+                Event::LogDropped { definition } if is_bound || last.log == name => {
+                    Some(definition)
+                }
+                _ => None,
+            }
+        })
+}
+
+/// Finds the tables of seals without triggers that are bound to table $1, or after a restore only lie beside it.
+const LEFT_SEALS: &str = "
+SELECT s.oid::regclass::text, d.refobjid IS NOT NULL FROM pg_class c
+JOIN pg_class s ON s.relowner = c.relowner AND s.relkind = 'r' AND s.relname LIKE '%seal%'
+LEFT JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.deptype) = ('pg_class'::regclass, s.oid, 'pg_class'::regclass, 'i')
+WHERE c.oid = $1 AND coalesce(d.refobjid = c.oid, s.relnamespace = c.relnamespace)
+  AND (SELECT count(*) FROM pg_attribute WHERE attrelid = s.oid AND attname IN ('chain', 'sequence', 'erasure')) = 3
+  AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = s.oid AND tgname = 'audit_protect') ORDER BY 2 DESC";
 
 /// Has people erased from the logs when their accounts are deleted. One trigger does it for every log.
 fn erase_with_account(name: &str) {
@@ -165,6 +223,18 @@ fn check(relation: &PgRelation, name: &str, spec: &AuditLog) {
     }
     if let Some(constraint) = catalog::values::<String>(WRITING_KEYS, &[oid.into()]).first() {
         error::raise(error::audit::wrong_foreign_key(name, constraint));
+    }
+    check_columns(relation, spec);
+}
+
+/// Raises an error unless the columns that the definition names are fit for their purpose.
+pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
+    let name = &catalog::qualified_name(relation);
+    catalog::column(relation, &spec.key);
+    for time in &spec.times {
+        if catalog::column(relation, time).type_oid != pg_sys::TIMESTAMPTZOID {
+            error::raise(error::audit::wrong_time(name, time));
+        }
     }
     for column in &spec.chain_by {
         let column = catalog::column(relation, column);
@@ -257,11 +327,15 @@ fn create_side_tables(log: &Log) {
         ));
     }
     for table in [seal, head] {
-        // Default privileges may have granted it to others.
-        for grantee in catalog::values::<String>(GRANTEES, &[table.as_str().into()]) {
-            catalog::run(&format!("REVOKE ALL ON {table} FROM {grantee}"));
-        }
+        revoke_all(table);
         catalog::run(&format!("ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"));
+    }
+}
+
+/// Revokes what default privileges have granted to others than the owner.
+pub fn revoke_all(table: &str) {
+    for grantee in catalog::values::<String>(GRANTEES, &[table.into()]) {
+        catalog::run(&format!("REVOKE ALL ON {table} FROM {grantee}"));
     }
 }
 
@@ -285,8 +359,8 @@ pub fn seal_all(log: &Log) -> i64 {
         Spi::connect_mut(|client| {
             Statement::new(unsealed, &[]).each(client, &[], |row| {
                 let row = Row::read(log, row, 1);
-                if !waiting.contains(&row.key) {
-                    items.push(seal::item(log, row, &log.spec.erasable).into());
+                if !waiting.contains_key(&row.key) {
+                    items.push(seal::item(log, row, &log.erasable).into());
                     count += 1;
                 }
                 if items.len() == PORTION {

@@ -1,14 +1,14 @@
-//! Erases a person from the logs. The person's values and their salts are deleted. The commitments stay, so every hash
+//! Erases a person or a record from logs. The values and their salts are deleted. The commitments stay, so every hash
 //! still verifies, and without the salts they reveal nothing. A sealed order records what was erased.
 
-use super::chain::{Order, order_digest};
-use super::log::{Log, Row};
-use super::personal::{Secret, Values, digest, erase};
+use super::chain::Order;
+use super::log::{Log, Row, table_name};
+use super::personal::{self, Secret, Values, erase};
 use super::seal;
-use super::unsealed::{self, Item};
-use super::verify::table_name;
+use super::unsealed;
+use super::{note, record};
 use crate::error;
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::latest_snapshot;
 use crate::pg::record::Record;
 use crate::pg::subtransaction::{attempt, message, sql_error_code};
@@ -17,22 +17,21 @@ use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use pgrx::spi::{self, SpiHeapTupleData};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// Erases the person from each of the logs. Returns the logs that had entries about the person, and how many.
 pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
-    seal::note_erased(person);
-    let role = catalog::values::<String>(ROLE, &[]).concat();
     let mut erased = Vec::new();
     for table in logs {
+        seal::note_erased(table, person);
         // A log that cannot be written to must not keep an account from being deleted.
         let result = attempt(|| {
             let log = Log::open(table);
             let entries = match log.spec.erasable.is_empty() {
                 true => 0,
                 false => seal::changing(&log, || {
-                    erase_sealed(&log, person, &role) + erase_unsealed(&log, person)
+                    erase_sealed(&log, person, None) + erase_unsealed(&log, person, None)
                 }),
             };
             (log.name(), entries)
@@ -62,10 +61,34 @@ const PASSING: [PgSqlErrorCode; 5] = [
     PgSqlErrorCode::ERRCODE_OUT_OF_MEMORY,
 ];
 
-const ROLE: &str = "SELECT coalesce(nullif(current_setting('role'), 'none'), session_user::text)";
+/// Erases the values of a record. Returns the number of entries that lost them, and of those that keep them.
+pub fn erase_record(record: &record::Record) -> (i64, i64) {
+    let (log, owner) = (&record.log, personal::record(&record.id));
+    seal::changing(log, || {
+        // Rows of other tables can have the same key.
+        let own = BTreeSet::from_iter(record.changes().into_iter().map(|change| change.entry));
+        let erased =
+            erase_sealed(log, &owner, Some(&own)) + erase_unsealed(log, &owner, Some(&own));
+        let kept = record
+            .changes()
+            .into_iter()
+            .filter(|change| change.old.is_some() || change.new.is_some());
+        (
+            erased,
+            BTreeSet::from_iter(kept.map(|change| change.entry)).len() as i64,
+        )
+    })
+}
+
+/// The keys of the entries to which an erasure is limited, if it is.
+type Only<'a> = Option<&'a BTreeSet<String>>;
+
+fn is_among(entry: &Option<String>, only: Only) -> bool {
+    only.is_none_or(|only| entry.as_ref().is_some_and(|entry| only.contains(entry)))
+}
 
 /// Erases the person from the entries that are sealed, and has the orders sealed.
-fn erase_sealed(log: &Log, person: &str, role: &str) -> i64 {
+fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
     let seal = &log.seal;
     let of_person = format!(
         "FROM {seal} WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? $1"
@@ -83,6 +106,9 @@ fn erase_sealed(log: &Log, person: &str, role: &str) -> i64 {
             row.get::<String>(4)?,
         ))
     });
+    let (found, others): (Vec<_>, Vec<_>) = found
+        .into_iter()
+        .partition(|(_, _, entry, _)| is_among(entry, only));
     let mut orders: BTreeMap<String, Order> = BTreeMap::new();
     let count = found.len() as i64;
     for (chain, sequence, entry, secrets) in found {
@@ -107,46 +133,41 @@ fn erase_sealed(log: &Log, person: &str, role: &str) -> i64 {
             |_| Ok(()),
         );
         let order = orders.entry(chain).or_insert_with(|| Order {
-            by: role.to_owned(),
+            by: note::role(),
             erased: BTreeMap::new(),
         });
         order.erased.insert(sequence, gone);
     }
     // The transaction's snapshot hides entries that were committed after it began.
     let left = || latest_snapshot::execute(&format!("SELECT 1 {of_person}"), &[person.into()]);
-    if latest_snapshot::is_needed() && Spi::connect_mut(|_| left()) > 0 {
+    if latest_snapshot::is_needed() && Spi::connect_mut(|_| left()) > others.len() {
         error::raise(error::audit::conflict(&log.name()));
     }
-    seal::later(orders.into_iter().map(|(chain, order)| {
-        let text = spec::write(&order);
-        Item {
-            log: log.table,
-            chain,
-            entry: None,
-            digest: order_digest(&text),
-            secrets: Vec::new(),
-            order: Some(text),
-        }
-    }));
+    seal::later(
+        orders
+            .into_iter()
+            .map(|(chain, order)| seal::text_item(log, chain, spec::write(&order))),
+    );
     count
 }
 
 /// Erases the person from the entries that this transaction wrote. Nothing of the person was sealed, so they need no
 /// order.
-pub fn erase_unsealed(log: &Log, person: &str) -> i64 {
-    let named = unsealed::of(log.table)
-        .into_iter()
-        .filter(|item| item.names(person));
-    let mut items: Vec<Item> = named.map(Rc::unwrap_or_clone).collect();
-    for item in &mut items {
+pub fn erase_unsealed(log: &Log, person: &str, only: Only) -> i64 {
+    let named = unsealed::portions(log.table, Some(person)).flatten();
+    let mut count = 0;
+    for mut item in named
+        .filter(|item| is_among(&item.entry, only))
+        .map(Rc::unwrap_or_clone)
+    {
         let left = erase_entry(log, item.entry.as_deref(), &mut item.secrets, person);
         item.secrets.retain(|secret| secret.salt.is_some());
         if let Some(values) = left {
-            item.digest = digest(&log.columns, &values, &item.secrets, &[]);
+            item.digest = log.digest(&values, &item.secrets);
         }
+        unsealed::replace(item);
+        count += 1;
     }
-    let count = items.len() as i64;
-    seal::later(items);
     count
 }
 

@@ -1,9 +1,11 @@
 //! Exports a log as JSON Lines, for review outside the database. Each line contains what was hashed.
 
+use super::entries::without_seal;
 use super::hash::from_bytes;
 use super::log::{Log, Row};
-use super::verify::{fills_of, without_seal};
-use super::{protection, unsealed};
+use super::note::{self, CHAIN as NOTES};
+use super::shape::Shape;
+use super::{checkpoint, protection, unsealed};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
@@ -11,7 +13,7 @@ use pgrx::prelude::*;
 use serde_json::{Map, Value, json};
 use std::collections::VecDeque;
 
-/// Reads a log portion by portion, each chain from its beginning or from behind entry `since`.
+/// Reads a log portion by portion, each chain from its beginning or from behind entry `since`. The notes are always whole.
 pub struct Export {
     table: Oid,
     only: Option<String>,
@@ -25,7 +27,7 @@ pub struct Export {
 impl Export {
     pub fn new(table: Oid, only: Option<String>, since: i64) -> Export {
         let log = Log::open(table);
-        let mut lines = VecDeque::from([header(&log)]);
+        let mut lines = VecDeque::from([header(&log, only.as_deref())]);
         log.as_owner(|| {
             lines.extend(heads(&log, only.as_deref(), since));
             lines.extend(unsealed_entries(&log, only.as_deref()));
@@ -47,8 +49,9 @@ impl Export {
         let sql = format!(
             "SELECT s.chain, s.sequence, s.written_at, s.digest, s.hash, s.entry::text, s.personal::text,
                     s.erasure::text, {reader}
-             FROM (SELECT * FROM {seal} WHERE (chain, sequence) > ($1, $2) AND ($3::text IS NULL OR chain = $3)
-                                              AND sequence > $4 ORDER BY chain, sequence LIMIT {PORTION}) s
+             FROM (SELECT * FROM {seal} WHERE (chain, sequence) > ($1, $2)
+                   AND ($3::text IS NULL OR chain IN ($3, '{NOTES}')) AND (sequence > $4 OR chain = '{NOTES}')
+                   ORDER BY chain, sequence LIMIT {PORTION}) s
              LEFT JOIN ONLY {log} l ON {key} = s.entry ORDER BY s.chain, s.sequence",
             reader = log.reader(),
             seal = log.seal,
@@ -101,20 +104,21 @@ impl Iterator for Export {
     }
 }
 
-fn header(log: &Log) -> Value {
-    let types = log
-        .columns
+fn header(log: &Log, only: Option<&str>) -> Value {
+    let shape = Shape::of(log);
+    let fills = shape
+        .latest
         .iter()
-        .map(|column| (column.name.clone(), column.type_name.clone().into()));
-    let fills = log.as_owner(|| fills_of(log));
-    let fills = fills
-        .into_iter()
-        .map(|(place, value)| json!([log.columns[place].name, value.map(hex::encode)]));
+        .map(|place| json!([log.columns[*place].name, shape.fills[*place]]));
+    let mut reused = note::former_names(log);
+    reused.retain(|name| checkpoint::is_taken(name));
     json!({
         "format": "community_core audit export",
-        "version": 1,
+        "version": 2,
         "log": log.name(),
-        "columns": types.collect::<Map<String, Value>>(),
+        "only": only,
+        "reused_names": reused,
+        "columns": log.column_types(),
         "times": log.spec.times,
         "fills": fills.collect::<Vec<_>>(),
         "protection": protection::faults(log),
@@ -124,16 +128,17 @@ fn header(log: &Log) -> Value {
 /// Returns a line for each chain: its head, and the hash of entry `since`, which the first exported one follows.
 fn heads(log: &Log, only: Option<&str>, since: i64) -> Vec<Value> {
     let sql = format!(
-        "SELECT h.chain, h.size, h.hash, p.hash FROM {} h
-         LEFT JOIN {} p ON p.chain = h.chain AND p.sequence = $2
-         WHERE ($1::text IS NULL OR h.chain = $1) ORDER BY h.chain",
+        "SELECT h.chain, h.size, h.hash, p.hash, after FROM {} h
+         CROSS JOIN LATERAL (SELECT CASE h.chain WHEN '{NOTES}' THEN 0 ELSE least($2, h.size) END) start (after)
+         LEFT JOIN {} p ON p.chain = h.chain AND p.sequence = after
+         WHERE ($1::text IS NULL OR h.chain IN ($1, '{NOTES}')) ORDER BY h.chain",
         log.head, log.seal,
     );
     catalog::rows(&sql, &[only.into(), since.into()], |row| {
         Ok(json!({
             "chain": row.get::<String>(1)?,
             "head": [json!(row.get::<i64>(2)?), json!(hex::encode(from_bytes(row.get(3)?)))],
-            "after": since,
+            "after": row.get::<i64>(5)?,
             "hash": hex::encode(from_bytes(row.get(4)?)),
         }))
     })
@@ -152,7 +157,7 @@ fn unsealed_entries(log: &Log, only: Option<&str>) -> Vec<Value> {
     let mut lines = Vec::new();
     each_row(&sql, &[only.into()], |row| {
         let (chain, entry) = (row.get::<String>(1), row.value::<String>(2));
-        if !waiting.contains(&entry) {
+        if !waiting.contains_key(&entry) {
             lines.push(json!({"chain": chain, "unsealed": entry}));
         }
     });

@@ -26,6 +26,14 @@ pub fn hash_of<'a, const PIECES: usize>(
     hasher.finalize().into()
 }
 
+/// Returns the digest of an entry from the hashes of its values and of its columns' types.
+pub fn typed(values: &Hash, types: &Hash) -> Hash {
+    Sha256::new_with_prefix(values)
+        .chain_update(types)
+        .finalize()
+        .into()
+}
+
 /// Returns the hash that links a sealed entry to the one before it. `written_at` is in microseconds since 2000.
 pub fn link(
     previous: &Hash,

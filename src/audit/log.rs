@@ -1,18 +1,21 @@
 //! Reads an audit log's definition from its triggers and the catalog, and builds the SQL that reads its rows.
 
-use super::personal::{Column, Kind, Values};
+use super::hash::{Hash, typed};
+use super::personal::{self, Column, Erasable, Kind, Secret, Values};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
+use crate::pg::latest_snapshot;
 use crate::pg::record::Record;
 use crate::pg::row::Stored;
 use crate::pg::side_table;
 use crate::pg::statement::Statement;
 use crate::pg::trigger_cache::{Known, Registry, Remembered};
 use crate::spec::{self, AuditLog};
-use pgrx::pg_sys::{self, BYTEAOID, INT8OID, Oid, TEXTARRAYOID, TEXTOID, TIMESTAMPTZOID};
+use pgrx::pg_sys::{BYTEAOID, INT8OID, Oid, TEXTARRAYOID, TEXTOID, TIMESTAMPTZOID};
 use pgrx::spi::quote_qualified_identifier;
 use std::cell::{Cell, OnceCell};
+use std::collections::BTreeMap;
 use std::ffi::CStr;
 use std::ops::Deref;
 use std::rc::Rc;
@@ -29,6 +32,11 @@ pub struct Log {
     pub head: String,
     /// In the order of their names, in which they are hashed.
     pub columns: Vec<Column>,
+    types: Hash,
+    /// New digests cover the types. They do once the extension's SQL can seal a change of the shape.
+    pub is_typed: bool,
+    /// The erasable parts of an entry that no recording writes.
+    pub erasable: Erasable,
     /// SQL for the bytes of each column of row `l`.
     pub sent: Vec<String>,
     settings: Vec<(&'static CStr, &'static str)>,
@@ -91,20 +99,6 @@ JOIN pg_class l ON l.relkind = 'r' AND l.oid = CASE WHEN p.proname <> 'audit_pro
 WHERE p.proname IN ('audit_append', 'audit_append_only', 'audit_protect')
   AND p.pronamespace = to_regnamespace('community_core') AND l.oid = coalesce($1, l.oid)
 ORDER BY l.oid, t.tgrelid <> l.oid";
-
-/// Types whose send function depends on OIDs, which differ after a restore, are hashed as text.
-const COLUMNS: &str = "
-SELECT a.attname::text, t.oid, format_type(t.oid, NULL), CASE
-    WHEN p.proname IN ('int2send', 'int4send', 'int8send')
-        THEN format('pg_catalog.int8send(l.%I::pg_catalog.int8)', a.attname)
-    WHEN p.oid IS NULL OR p.proname = 'record_send' OR p.proname LIKE 'reg%send' OR t.typelem >= 10000
-         OR t.typtype = 'd' AND (SELECT typtype FROM pg_type WHERE oid = p.proargtypes[0]) = 'p'
-        THEN format('pg_catalog.textsend(l.%I::pg_catalog.text)', a.attname)
-    ELSE format('%I.%I(l.%I)', n.nspname, p.proname, a.attname) END
-FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
-LEFT JOIN pg_proc p ON p.oid = t.typsend LEFT JOIN pg_namespace n ON n.oid = p.pronamespace
-WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated <> 'v'
-ORDER BY a.attname::text COLLATE \"C\"";
 
 /// Reads the catalog's description of a table.
 const DESCRIPTION: &str = "
@@ -199,31 +193,7 @@ impl Log {
     }
 
     pub fn new(table: Oid, owner: Oid, schema: String, relation: String, spec: AuditLog) -> Log {
-        let columns = catalog::rows(COLUMNS, &[table.into()], |row| {
-            let text = |place| row.get::<String>(place).map(Option::unwrap_or_default);
-            Ok((
-                text(1)?,
-                row.get::<Oid>(2)?.unwrap_or(Oid::INVALID),
-                text(3)?,
-                text(4)?,
-            ))
-        });
-        let (mut names, mut sent) = (Vec::new(), Vec::new());
-        for (name, type_oid, type_name, bytes) in columns {
-            let kind = match type_oid {
-                pg_sys::UUIDOID => Kind::Uuid,
-                pg_sys::TEXTOID | pg_sys::VARCHAROID => Kind::Text,
-                pg_sys::JSONBOID => Kind::Document(1),
-                pg_sys::JSONOID => Kind::Document(0),
-                _ => Kind::Other,
-            };
-            names.push(Column {
-                name,
-                type_name,
-                kind,
-            });
-            sent.push(bytes);
-        }
+        let (names, sent): (Vec<_>, Vec<_>) = super::columns::of(table).into_iter().unzip();
         // Send functions write text in the encoding of the client.
         let mut settings = vec![SAFE_SEARCH_PATH, (c"client_encoding", "UTF8")];
         if sent
@@ -239,7 +209,14 @@ impl Log {
                 |side| side.name,
             )
         });
+        let is_typed = "SELECT true FROM pg_proc WHERE proname = 'seal_audit_shape' AND pronamespace = to_regnamespace('community_core')";
         let mut log = Log {
+            types: personal::types(&names, &[]),
+            is_typed: !catalog::values::<bool>(is_typed, &[]).is_empty(),
+            erasable: Erasable {
+                personal: spec.erasable.clone(),
+                ..Erasable::default()
+            },
             seal,
             head,
             table,
@@ -324,6 +301,45 @@ impl Log {
         quote_qualified_identifier(&self.schema, &self.relation)
     }
 
+    /// Returns the place of a column in `columns`.
+    pub fn place(&self, name: &str) -> Option<usize> {
+        self.columns.iter().position(|column| column.name == name)
+    }
+
+    pub fn kind(&self, name: &str) -> Option<Kind> {
+        Some(self.columns[self.place(name)?].kind)
+    }
+
+    pub fn column_types(&self) -> BTreeMap<String, String> {
+        self.columns
+            .iter()
+            .map(|column| (column.name.clone(), column.type_name.clone()))
+            .collect()
+    }
+
+    /// Returns the digest of an entry that is written now.
+    pub fn digest(&self, values: &Values, secrets: &[Secret]) -> Hash {
+        let plain = personal::digest(&self.columns, values, secrets, &[]);
+        if self.is_typed {
+            typed(&plain, &self.types)
+        } else {
+            plain
+        }
+    }
+
+    /// Checks whether the log has a row, also one that is newer than the transaction's snapshot.
+    pub fn has_entries(&self) -> bool {
+        let sql = format!("SELECT true FROM ONLY {} LIMIT 1", self.name());
+        latest_snapshot::reading(|| {
+            self.as_owner(|| !catalog::values::<bool>(&sql, &[]).is_empty())
+        })
+    }
+
+    /// As [`Log::as_owner`], with settings under which the same value always has the same text.
+    pub fn with_text_settings<T>(&self, work: impl FnOnce() -> T) -> T {
+        self.as_owner(|| with_settings(&[&DATE_SETTINGS[..], &TEXT_SETTINGS].concat(), work))
+    }
+
     /// SQL for the key of row `l`.
     pub fn key(&self) -> String {
         format!("l.{}", quote_ident(&self.spec.key))
@@ -331,11 +347,7 @@ impl Log {
 
     /// The type that a column needs to hold any key of the log.
     pub fn key_type(&self) -> &'static str {
-        let key = self
-            .columns
-            .iter()
-            .find(|column| column.name == self.spec.key);
-        match key.map(|column| column.kind) {
+        match self.kind(&self.spec.key) {
             Some(Kind::Uuid) => "uuid",
             Some(Kind::Text) => "text",
             _ => "bigint",
@@ -402,4 +414,11 @@ impl<'a> Row<'a> {
             values: log.values(row, first + 2),
         }
     }
+}
+
+/// Returns the qualified name of a table, without locking it.
+pub fn table_name(table: Oid) -> String {
+    let name =
+        "SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM pg_class WHERE oid = $1";
+    catalog::values::<String>(name, &[table.into()]).concat()
 }

@@ -2,7 +2,8 @@
 //! So erasing the value and its salt changes no hash, and guessing values does not reveal it.
 //!
 //! A personal value is a whole column, or a person's id inside a document. The list of erasable columns says whose it
-//! is: a uuid column names a person, and the columns after it belong to that person.
+//! is: a uuid column names a person, and the columns after it belong to that person. A text or a number names one at the
+//! start of the list. A record that can be erased owns values as a person does.
 
 use super::hash::{Hash, hash_of};
 use crate::pg::claims::uuid;
@@ -17,15 +18,56 @@ use std::collections::{BTreeMap, HashSet};
 pub enum Kind {
     Uuid,
     Text,
+    Integer,
     /// A document, whose text begins after this many bytes.
     Document(usize),
     Other,
 }
 
+#[derive(Clone, PartialEq)]
 pub struct Column {
     pub name: String,
+    pub number: i16,
+    /// The type as it is sealed. Types whose values have the same bytes and meaning share a name.
     pub type_name: String,
     pub kind: Kind,
+}
+
+impl Column {
+    /// Checks whether both are one column of the table, and are sealed alike.
+    pub fn is_like(&self, other: &Column) -> bool {
+        (self.number, &self.name, &self.type_name) == (other.number, &other.name, &other.type_name)
+    }
+
+    /// Returns the text of a value that can be an id.
+    fn id(&self, value: Option<&[u8]>) -> Option<String> {
+        match self.kind {
+            Kind::Uuid => Some(Uuid::from_bytes(value?.try_into().ok()?).to_string()),
+            Kind::Integer => Some(i64::from_be_bytes(value?.try_into().ok()?).to_string()),
+            Kind::Text => Some(String::from_utf8_lossy(value?).into_owned()),
+            _ => None,
+        }
+    }
+}
+
+/// Returns the name under which secrets belong to the person with this id.
+pub fn person(id: &str) -> String {
+    uuid(id).map_or_else(|| format!("actor:{id}"), |id| id.to_string())
+}
+
+/// Returns the name under which secrets belong to the record with this key.
+pub fn record(key: &str) -> String {
+    format!("record:{key}")
+}
+
+/// The parts of an entry that can be erased.
+#[derive(Default)]
+pub struct Erasable {
+    /// Columns, and `column.key` for the ids under this key of a document.
+    pub personal: Vec<String>,
+    /// The columns that name a record, and those that hold its values.
+    pub record_keys: Vec<String>,
+    pub record_values: Vec<String>,
 }
 
 /// The bytes that the send function of each column's type writes. NULL is None.
@@ -47,7 +89,7 @@ pub struct Secret {
 }
 
 impl Secret {
-    fn new(column: &str, inside: bool, person: Uuid) -> Secret {
+    fn new(column: &str, inside: bool, person: &impl ToString) -> Secret {
         Secret {
             column: column.to_owned(),
             inside,
@@ -86,9 +128,21 @@ impl Secret {
     }
 }
 
-/// Finds the personal values of an entry. An item of `erasable` is a column, or `column.key` for the ids under this key
-/// of a document.
-pub fn secrets(columns: &[Column], values: &Values, erasable: &[String]) -> Vec<Secret> {
+/// Finds the erasable values of an entry. If a column has several secrets as a whole, the first one is hashed.
+pub fn secrets(columns: &[Column], values: &Values, erasable: &Erasable) -> Vec<Secret> {
+    let mut secrets = personal_secrets(columns, values, &erasable.personal);
+    let all = || columns.iter().zip(values);
+    let keys = all().filter(|(column, _)| erasable.record_keys.contains(&column.name));
+    for key in keys.filter_map(|(column, value)| column.id(value.as_deref())) {
+        let own = all().filter(|(column, value)| {
+            value.is_some() && erasable.record_values.contains(&column.name)
+        });
+        secrets.extend(own.map(|(column, _)| Secret::new(&column.name, false, &record(&key))));
+    }
+    secrets
+}
+
+fn personal_secrets(columns: &[Column], values: &Values, erasable: &[String]) -> Vec<Secret> {
     let mut secrets: Vec<Secret> = Vec::new();
     let mut owner = None;
     // The document whose keys tell its owner.
@@ -105,15 +159,11 @@ pub fn secrets(columns: &[Column], values: &Values, erasable: &[String]) -> Vec<
         };
         let Column { name, kind, .. } = &columns[place];
         let value = values[place].as_deref();
-        // A text names a person only where the list begins with it. Elsewhere it is free text.
+        // A text or a number names a person only where the list begins with it.
         match kind {
-            Kind::Uuid => {
-                owner = value
-                    .and_then(|value| value.try_into().ok())
-                    .map(Uuid::from_bytes)
-            }
-            Kind::Text if number == 0 => {
-                owner = value.and_then(|value| uuid(std::str::from_utf8(value).ok()?))
+            Kind::Uuid => owner = columns[place].id(value),
+            Kind::Text | Kind::Integer if number == 0 => {
+                owner = columns[place].id(value).map(|id| person(&id))
             }
             _ => (),
         }
@@ -127,13 +177,13 @@ pub fn secrets(columns: &[Column], values: &Values, erasable: &[String]) -> Vec<
             ids.dedup();
             if key.is_some() {
                 let before = owner.filter(|_| told_by == Some(name));
-                owner = before.or(ids.first().copied());
+                owner = before.or(ids.first().map(Uuid::to_string));
                 told_by = Some(name);
             }
-            let inside = ids.into_iter().map(|id| Secret::new(name, true, id));
+            let inside = ids.iter().map(|id| Secret::new(name, true, id));
             secrets.extend(inside);
         }
-        if let (None, Some(owner)) = (key, owner) {
+        if let (None, Some(owner)) = (key, &owner) {
             secrets.push(Secret::new(name, false, owner));
         }
     }
@@ -146,7 +196,18 @@ pub fn secrets(columns: &[Column], values: &Values, erasable: &[String]) -> Vec<
     secrets
 }
 
-/// Returns the hash of an entry. `absent` are the places of the columns that the log did not have yet.
+/// Returns the hash of the names and types of the columns, without those at the places `absent`.
+pub fn types(columns: &[Column], absent: &[usize]) -> Hash {
+    let present = columns
+        .iter()
+        .enumerate()
+        .filter(|(place, _)| !absent.contains(place));
+    let parts =
+        present.map(|(_, column)| [column.name.as_bytes(), &[0], column.type_name.as_bytes()]);
+    hash_of(Vec::from_iter(parts).into_iter())
+}
+
+/// Returns the hash of an entry's values. `absent` are the places of the columns that the log did not have yet.
 pub fn digest(columns: &[Column], values: &Values, secrets: &[Secret], absent: &[usize]) -> Hash {
     let mut parts: Vec<(&[u8], [u8; 1], Cow<[u8]>)> = Vec::with_capacity(columns.len());
     for place in (0..columns.len()).filter(|place| !absent.contains(place)) {
@@ -183,11 +244,17 @@ pub fn erase(
 ) -> BTreeMap<String, Option<String>> {
     let mut values = values.clone();
     let mut changes = BTreeMap::new();
+    // A column can belong to a person and to records. All of its secrets go when one of them is erased.
+    let own = secrets
+        .iter()
+        .filter(|secret| !secret.inside && secret.is_of(person));
+    let emptied = Vec::from_iter(own.map(|secret| secret.column.clone()));
     // A commitment to a whole document covers it with pseudonyms in the place of ids, so the ids come first.
     for inside in [true, false] {
         for place in 0..secrets.len() {
             let secret = secrets[place].clone();
-            if secret.inside != inside || !secret.is_of(person) {
+            let is_emptied = !inside && secret.salt.is_some() && emptied.contains(&secret.column);
+            if secret.inside != inside || !(secret.is_of(person) || is_emptied) {
                 continue;
             }
             let column = columns

@@ -3,13 +3,18 @@
 //! Sealing is the last work of a transaction. It first locks the heads of its chains in a fixed order. So chains have
 //! no gaps and no forks, and transactions that write to several chains do not deadlock.
 
+use super::chain::order_digest;
 use super::hash::{self, Hash};
 use super::log::{Log, Row};
-use super::personal::{digest, secrets};
+use super::note::{self, Event, Note};
+use super::personal::{Erasable, secrets};
 use super::unsealed::{self, Item};
 use crate::error;
+use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::transaction;
+use crate::spec;
+use pgrx::PgRelation;
 use pgrx::datum::{DatumWithOid, datetime_support};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -47,30 +52,84 @@ pub fn changing<T>(log: &Log, work: impl FnOnce() -> T) -> T {
 }
 
 /// Makes an item of a row of the log.
-pub fn item(log: &Log, row: Row, erasable: &[String]) -> Item {
+pub fn item(log: &Log, row: Row, erasable: &Erasable) -> Item {
     let secrets = secrets(&log.columns, &row.values, erasable);
     Item {
         log: log.table,
         chain: row.chain,
         entry: Some(row.key),
-        digest: digest(&log.columns, &row.values, &secrets, &[]),
+        digest: log.digest(&row.values, &secrets),
         secrets,
         order: None,
     }
 }
 
+/// Makes an item of an order or a note.
+pub fn text_item(log: &Log, chain: String, text: String) -> Item {
+    Item {
+        log: log.table,
+        chain,
+        entry: None,
+        digest: order_digest(&text),
+        secrets: Vec::new(),
+        order: Some(text),
+    }
+}
+
+/// Seals a note now. A logical replica seals none: it receives those of its publisher.
+pub fn note(log: &Log, event: Event) {
+    let subscribed = "SELECT true FROM pg_subscription_rel WHERE srrelid = $1";
+    if catalog::values::<bool>(subscribed, &[log.table.into()]).is_empty() {
+        let item = text_item(
+            log,
+            note::CHAIN.to_owned(),
+            spec::write(&Note::new(log, event)),
+        );
+        seal(log, &[item.into()], Some(datetime_support::now()));
+    }
+}
+
+/// Seals a note about a recorded table, if the table's owner may write to the log.
+pub fn note_of(table: &PgRelation, log: &Log, event: Event) {
+    let arguments = [catalog::owner(table).into(), log.table.into()];
+    if catalog::values::<bool>(
+        "SELECT has_any_column_privilege($1, $2, 'INSERT')",
+        &arguments,
+    ) == [true]
+    {
+        note(log, event);
+    }
+}
+
 /// Has the items sealed right before the transaction commits.
 pub fn later(items: impl IntoIterator<Item = Item>) {
-    if unsealed::note(items, None) {
+    begin();
+    unsealed::add(items);
+}
+
+/// Remembers a person who is erased, for entries that the transaction writes later.
+pub fn note_erased(log: Oid, person: &str) {
+    begin();
+    unsealed::note_erased(log, person);
+}
+
+fn begin() {
+    if unsealed::begin() {
         transaction::before_commit(seal_noted);
     }
 }
 
-/// Remembers a person who is erased, for entries that the transaction writes later.
-pub fn note_erased(person: &str) {
-    if unsealed::note([], Some(person)) {
-        transaction::before_commit(seal_noted);
+/// Seals what the transaction has written to the log so far.
+pub fn seal_waiting(log: &Log) {
+    begin();
+    if let Some(chains) = unsealed::chains_of_portions(log.table) {
+        let chains = Vec::from_iter(chains.iter().map(String::as_str));
+        sealing(log, |client| drop(heads(log, client, &chains)));
     }
+    for items in unsealed::portions(log.table, None) {
+        seal(log, &items, Some(datetime_support::now()));
+    }
+    unsealed::note_sealed(log.table);
 }
 
 fn seal_noted() {
@@ -78,7 +137,7 @@ fn seal_noted() {
         let table = Oid::from(table);
         // A log that the transaction has dropped has nothing to seal.
         if let Ok(log) = Log::look_up(table) {
-            seal(&log, &unsealed::of(table), Some(datetime_support::now()));
+            seal_waiting(&log);
         }
     }
     unsealed::clear();
@@ -86,16 +145,18 @@ fn seal_noted() {
 
 /// Seals the items now. `written_at` is None for entries that no transaction of now wrote.
 pub fn seal(log: &Log, items: &[Rc<Item>], written_at: Option<TimestampWithTimeZone>) {
-    let work = || {
-        Spi::connect_mut(|client| {
-            if let ([item], Some(time)) = (items, written_at)
-                && seal_one(log, client, item, time)
-            {
-                return;
-            }
-            seal_many(log, client, items, written_at);
-        })
-    };
+    sealing(log, |client| {
+        if let ([item], Some(time)) = (items, written_at)
+            && seal_one(log, client, item, time)
+        {
+            return;
+        }
+        seal_many(log, client, items, written_at);
+    });
+}
+
+fn sealing(log: &Log, work: impl FnOnce(&mut SpiClient)) {
+    let work = || Spi::connect_mut(work);
     let name = log.name();
     changing(log, || {
         with_settings(&PLANNING, || {

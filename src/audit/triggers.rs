@@ -4,10 +4,11 @@ use super::log::{Log, Row};
 use super::{capture, erase, seal, unsealed};
 use crate::error;
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::transition_tables::with_transition_tables;
+use crate::pg::transition_tables::{count_rows, with_transition_tables};
 use crate::pg::{row, transaction};
 use pgrx::Uuid;
 use pgrx::prelude::*;
+use std::collections::BTreeSet;
 
 type Outcome<'a> = Result<Option<PgHeapTuple<'a, AllocatedByRust>>, PgHeapTupleError>;
 
@@ -16,22 +17,30 @@ type Outcome<'a> = Result<Option<PgHeapTuple<'a, AllocatedByRust>>, PgHeapTupleE
 fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     let log = Log::open(relation(trigger).oid());
     let recorded = capture::erasable_of(log.table);
-    let erasable = recorded.as_ref().unwrap_or(&log.spec.erasable);
-    let erased = unsealed::erased();
+    let erasable = recorded.as_deref().unwrap_or(&log.erasable);
+    // The transaction may write about a person whom it has erased already.
+    let (erased, mut named) = (unsealed::erased(log.table), BTreeSet::new());
     let mut items = Vec::new();
     with_transition_tables(trigger, |client| {
         log.as_owner(|| {
-            log.inserted.each(client, &[], |row| {
-                items.push(seal::item(&log, Row::read(&log, row, 1), erasable));
-            });
+            log.inserted
+                .each_sized(client, count_rows(trigger), &[], |row| {
+                    let item = seal::item(&log, Row::read(&log, row, 1), erasable);
+                    named.extend(
+                        item.secrets
+                            .iter()
+                            .filter_map(|secret| erased.get(secret.person.as_ref()?)),
+                    );
+                    items.push(item);
+                    if items.len() == unsealed::PORTION {
+                        seal::later(items.drain(..));
+                    }
+                });
         });
     });
-    // The transaction may write about a person whom it has erased already.
-    let is_named = |person: &String| items.iter().any(|item| item.names(person));
-    let named: Vec<String> = erased.into_iter().filter(is_named).collect();
     seal::later(items);
     for person in named {
-        seal::changing(&log, || erase::erase_unsealed(&log, &person));
+        seal::changing(&log, || erase::erase_unsealed(&log, person, None));
     }
     Ok(None)
 }

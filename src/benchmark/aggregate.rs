@@ -1,6 +1,6 @@
 //! The `k_anonymous` aggregates. They compute figures in any query, and return NULL for fewer than k people.
 
-use super::figures::window;
+use super::figures::windows;
 use crate::error::{self, required};
 use crate::pg::aggregate::{state, with_state};
 use crate::settings;
@@ -141,6 +141,10 @@ fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
     let people: &People = state(&people)?;
     let mut values = values(people)?;
     values.sort_unstable();
-    let window = window(values.len() as i64, people.fraction?, people.k as i64)?;
-    Some(mean(&values[window.start as usize..window.end as usize]))
+    let mut windows = windows(values.len() as i64, people.fraction?, people.k as i64)?.to_vec();
+    windows.dedup();
+    let places = windows.into_iter().flatten();
+    Some(mean(&Vec::from_iter(
+        places.map(|place| values[place as usize].clone()),
+    )))
 }

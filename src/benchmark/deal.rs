@@ -1,61 +1,93 @@
-//! Assigns people to blocks at random, and checks whether a block is safe to publish. Makes no calls to PostgreSQL.
+//! Spreads people evenly over blocks, and checks whether a block is safe to publish. Makes no calls to PostgreSQL.
 
-use pgrx::Uuid;
-use rustc_hash::FxHashMap;
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
-use std::ops::Range;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
-/// A candidate for a block, with one observed value.
 #[derive(Clone, Copy)]
-pub struct Person {
-    pub subject: Uuid,
-    pub observed_at: i64,
-    pub value: f64,
+pub struct Value {
+    pub exact: f64,
     /// The value as the histograms round it.
     pub bucket: f64,
-    /// The index of the person's label in the caller's list of labels.
-    pub label: i32,
-    pub block: Option<i32>,
 }
 
-/// Drains `read` into `people`, keeping each person's latest value. If the times are equal, the larger value wins.
-pub fn keep_latest(people: &mut FxHashMap<Uuid, Person>, read: &mut Vec<Person>) {
-    for person in read.drain(..) {
-        let known = people.entry(person.subject).or_insert(person);
-        if (known.observed_at, known.value) < (person.observed_at, person.value) {
-            *known = person;
+/// Returns a sort key that orders items at random.
+pub fn lot(seed: u64, item: impl Hash) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one((seed, item))
+}
+
+/// Returns the most blocks of at least `k` that are all fit, as indexes of `values`. All values enter, or none.
+pub fn evenly(
+    values: &[Value],
+    k: usize,
+    seed: u64,
+    is_fit: impl Fn(&[Value]) -> bool,
+) -> Vec<Vec<usize>> {
+    let mut order = Vec::from_iter(0..values.len());
+    order.sort_by(|a, b| values[*b].exact.total_cmp(&values[*a].exact));
+    let fits = |block: &Vec<usize>| is_fit(&Vec::from_iter(block.iter().map(|i| values[*i])));
+    // Larger blocks are fit more easily, so this bisects. The first attempt usually succeeds.
+    let (mut best, mut count) = (Vec::new(), values.len() / k);
+    let mut too_many = count + 1;
+    while count > best.len() {
+        let blocks = spread(order.clone(), count, seed);
+        if blocks.iter().all(fits) {
+            best = blocks;
+        } else {
+            too_many = count;
         }
+        count = (best.len() + too_many) / 2;
     }
+    best
 }
 
-/// Orders the people by label, and at random within each.
-pub fn shuffle(people: &mut [Person], seed: u64) {
-    let hasher = BuildHasherDefault::<DefaultHasher>::default();
-    people.sort_by_cached_key(|one| (one.label, hasher.hash_one((seed, one.subject))));
+/// Gives each block one of every `count` neighbours in `order`, at random.
+fn spread(mut order: Vec<usize>, count: usize, seed: u64) -> Vec<Vec<usize>> {
+    for neighbours in order.chunks_mut(count) {
+        neighbours.sort_by_cached_key(|index| lot(seed, index));
+    }
+    let block = |first: usize| order[first..].iter().step_by(count).copied().collect();
+    (0..count).map(block).collect()
 }
 
-/// Splits the indexes `0..people` into blocks of at least `size`. With a `limit`, returns at most that many blocks
-/// of exactly `size`, which leaves the remaining people for other labels.
-pub fn split(people: usize, size: usize, limit: Option<i64>) -> impl Iterator<Item = Range<usize>> {
-    let blocks = (people / size).min(limit.unwrap_or(i64::MAX) as usize);
-    let dealt = limit.map_or(people, |_| blocks * size);
-    (0..blocks).map(move |block| dealt * block / blocks..dealt * (block + 1) / blocks)
+/// Returns the bucket of more than half of the values, and the number of values in other buckets.
+pub fn majority(values: &[Value]) -> Option<(f64, usize)> {
+    let mut buckets = Vec::from_iter(values.iter().map(|value| value.bucket));
+    let middle = buckets.len().checked_sub(1)? / 2;
+    let median = *buckets.select_nth_unstable_by(middle, f64::total_cmp).1;
+    let others = buckets.iter().filter(|bucket| **bucket != median).count();
+    (2 * others < buckets.len()).then_some((median, others))
 }
 
-/// Checks that at least two distinct buckets remain after removing any one member.
-/// Otherwise that member could learn the bucket of every other member.
-pub fn is_diverse(buckets: &[f64]) -> bool {
-    let mut buckets = buckets.to_vec();
-    buckets.sort_by(f64::total_cmp);
-    let n = buckets.len();
-    n >= 3 && buckets[0] != buckets[n - 2] && buckets[1] != buckets[n - 1]
+/// Returns the bucket that all members share, or all but one. That one could learn the bucket of every other member.
+pub fn shared_bucket(values: &[Value]) -> Option<f64> {
+    majority(values).and_then(|(bucket, others)| (others <= 1).then_some(bucket))
 }
 
 /// Checks that the two largest absolute values make up at most 85 % of the sum. The rest must add up to at least
 /// a tenth of the largest. Otherwise the two largest contributors could estimate each other's value from the sum.
-pub fn is_balanced(values: &[f64]) -> bool {
-    let mut sizes: Vec<f64> = values.iter().map(|value| value.abs()).collect();
+pub fn is_balanced(values: impl Iterator<Item = f64>) -> bool {
+    let mut sizes: Vec<f64> = values.map(f64::abs).collect();
     sizes.sort_by(f64::total_cmp);
     let sum: f64 = sizes.iter().sum();
     matches!(sizes[..], [.., second, first] if first + second <= (0.85 * sum).min(sum - 0.1 * first))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_people_enter_the_most_blocks_that_are_fit_or_none_do() {
+        for rare in 0..=50 {
+            let answers = (0..100).map(|person| f64::from(person < rare));
+            let values = Vec::from_iter(answers.map(|exact| Value {
+                exact,
+                bucket: exact,
+            }));
+            let blocks = evenly(&values, 5, 7, |block| shared_bucket(block).is_none());
+            assert_eq!(blocks.len(), (rare / 2).min(20), "{rare} rare answers");
+            let mut dealt = blocks.concat();
+            dealt.sort_unstable();
+            assert_eq!(dealt, Vec::from_iter(0..if rare < 2 { 0 } else { 100 }));
+        }
+    }
 }

@@ -52,30 +52,69 @@ impl Histogram {
         self.0.iter().map(|bin| bin.1).sum()
     }
 
-    /// Returns the mean of the values around a quantile, so that it is nobody's own.
-    pub fn quantile(&self, fraction: f64, k: i64) -> Option<f64> {
-        let window = window(self.people(), fraction, k)?;
+    pub fn is_unanimous(&self) -> bool {
+        self.0.iter().filter(|bin| bin.1 > 0).count() == 1
+    }
+
+    /// Returns the mean of the values at these places in the ordered values.
+    pub fn mean(&self, window: Range<i64>) -> f64 {
         let (mut sum, mut before) = (0.0, 0);
         for (value, people) in &self.0 {
             let within = (before + people).min(window.end) - before.max(window.start);
             sum += value * within.max(0) as f64;
             before += people;
         }
-        Some(sum / (window.end - window.start) as f64)
+        sum / (window.end - window.start) as f64
+    }
+
+    /// Returns the mean of the absolute values.
+    pub fn mean_size(&self) -> f64 {
+        let sizes = self
+            .0
+            .iter()
+            .map(|(value, people)| value.abs() * *people as f64);
+        sizes.sum::<f64>() / self.people() as f64
+    }
+
+    /// Returns the mean of the values around a quantile. If these are all values, it is `average`, the mean before rounding.
+    pub fn quantile(&self, fraction: f64, k: i64, average: f64) -> Option<f64> {
+        let [one, other] = windows(self.people(), fraction, k)?;
+        Some(match one == (0..self.people()) {
+            true => average,
+            false if one == other => self.mean(one),
+            false => (self.mean(one) + self.mean(other)) / 2.0,
+        })
     }
 }
 
-/// Returns the places of the k values around a quantile in the ordered values. For the median there is one more if k of
-/// them cannot lie evenly around the middle. Another quantile has none if fewer than k people lie beyond it.
-pub fn window(people: i64, fraction: f64, k: i64) -> Option<Range<i64>> {
-    let is_median = fraction == 0.5;
-    if people < k || !is_median && fraction.min(1.0 - fraction) * (people as f64) < k as f64 {
-        return None;
+/// Returns two ranges of places in the ordered values, whose mean is the quantile. They are the same but in one case:
+/// among 4k people, a median of k + 1 and both quartiles would leave k - 1 over. The median's ends then count half.
+pub fn windows(people: i64, fraction: f64, k: i64) -> Option<[Range<i64>; 2]> {
+    let Range { start, end } = window(people, fraction, k)?;
+    let shift = i64::from(people == 4 * k && end - start > k);
+    Some([start..end - shift, start + shift..end])
+}
+
+/// Returns the places of the k values around a quantile. The median has one more if k cannot lie evenly around the
+/// middle, and all if fewer than k would lie outside. Another quantile has none if fewer than k people lie beyond it.
+/// Its window moves outward until it is clear of the median's.
+fn window(people: i64, fraction: f64, k: i64) -> Option<Range<i64>> {
+    let outside = (people - k) / 2;
+    let median = if 2 * outside < k {
+        0..people
+    } else {
+        outside..people - outside
+    };
+    if fraction == 0.5 {
+        return (people >= k).then_some(median);
     }
-    let length = (k + i64::from(is_median && (people - k) % 2 != 0)).min(people);
-    let middle = (people - 1) as f64 * fraction - (length - 1) as f64 / 2.0;
-    let start = (middle as i64).clamp(0, people - length);
-    Some(start..start + length)
+    let centred = ((people - 1) as f64 * fraction - (k - 1) as f64 / 2.0) as i64;
+    let start = match fraction < 0.5 {
+        true => centred.min(median.start - k),
+        false => centred.max(median.end),
+    };
+    let beyond = fraction.min(1.0 - fraction) * people as f64;
+    (beyond >= k as f64 && start >= 0 && start + k <= people).then_some(start..start + k)
 }
 
 #[cfg(test)]
@@ -101,17 +140,39 @@ mod tests {
     #[test]
     fn a_quantile_is_the_mean_of_k_values_around_it() {
         let histogram = Histogram::new((1..=49).rev().map(|value| (value.into(), 1)).collect());
-        assert_eq!(histogram.quantile(0.5, 5), Some(25.0));
-        assert_eq!(histogram.quantile(0.25, 5), Some(13.0));
+        assert_eq!(histogram.quantile(0.5, 5, 25.0), Some(25.0));
+        assert_eq!(histogram.quantile(0.25, 5, 25.0), Some(13.0));
         assert_eq!(
-            histogram.quantile(0.9, 5),
+            histogram.quantile(0.9, 5, 25.0),
             None,
             "fewer than five are above"
         );
         let fewer = Histogram::new(vec![(7.0, 5), (7.0, -1), (9.0, 2)]);
         assert_eq!(
-            (fewer.people(), fewer.quantile(0.5, 5)),
-            (6, Some(46.0 / 6.0))
+            (fewer.people(), fewer.quantile(0.5, 5, 7.7)),
+            (6, Some(7.7))
         );
+    }
+
+    #[test]
+    fn published_windows_do_not_overlap_and_leave_k_people_or_none() {
+        for (k, people) in (3..12).flat_map(|k| (k..150).map(move |people| (k, people))) {
+            let published = [0.25, 0.5, 0.75, 0.9].map(|at| windows(people, at, k));
+            assert_eq!(
+                published[0].is_some() && published[2].is_some(),
+                people >= 4 * k
+            );
+            let mut halves = vec![0; people as usize];
+            for window in published.into_iter().flatten().flatten() {
+                assert!(window.end - window.start >= k);
+                window.for_each(|place| halves[place as usize] += 1);
+            }
+            assert!(
+                halves.iter().all(|weight| *weight <= 2),
+                "{people} people, k = {k}"
+            );
+            let left = halves.iter().filter(|weight| **weight < 2).count() as i64;
+            assert!(left == 0 || left >= k, "{people} people, k = {k}");
+        }
     }
 }

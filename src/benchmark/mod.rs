@@ -1,38 +1,49 @@
-//! The benchmark engine: no published figure reveals anything about fewer than k consenting people.
+//! The benchmark engine: figures stay near the truth, and each describes at least k consenting people.
 //!
-//! People enter the figures in blocks. A block never changes and consists of at least k people who were in no published
-//! figure during the last 30 days. Every published figure is a sum over whole blocks. So any combination of figures
-//! that were readable within 30 days involves all k people of the youngest block in it.
+//! People enter the figures in blocks. A block's members never change. They are at least k people who were in no
+//! published figure during the last 30 days. Every published count and average is a sum over whole blocks. So no linear
+//! combination of those that were readable within 30 days describes fewer than k people. `docs/benchmarks.md` has the proof.
 //!
 //! [`create`] makes the tables and views of a benchmark, and [`triggers`] its triggers. The triggers run [`report`], which
-//! reports changed people to the next refresh, and hides the blocks of people who withdrew. [`refresh`] retires blocks and
-//! has [`deal`] form new ones. [`read`] adds them up.
+//! reports changed people to the next refresh, and hides the blocks of people who withdrew. [`refresh`] retires blocks,
+//! [`renewal`] publishes changed values, and [`form`] makes new blocks. [`read`] adds them up.
 
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, AnyNumeric, JsonB};
 
+mod accuracy;
 mod aggregate;
+mod anonymous;
+mod blocks;
+mod consent;
 mod create;
 mod deal;
+mod definition;
 mod figures;
+mod form;
+mod hidden;
 mod name;
 mod read;
 mod refresh;
+mod renewal;
 mod report;
 mod statements;
+mod subject;
 mod triggers;
+mod views;
 
-/// Creates a benchmark, or repairs the one of that name.
+/// Creates a benchmark, or repairs or changes the one of that name. With other dimensions, another rounding or category,
+/// or a larger k, its published people rest for 30 days.
 ///
 /// - `name`: `name` or `schema.name`, at most 40 bytes. The schema defaults to that of the consent table.
-/// - `source`: a SELECT that returns `subject uuid`, `value` (a number), `observed_at timestamptz` and a column for each
-///   dimension. The latest value of a subject counts.
+/// - `source`: a SELECT that returns `subject`, `value` (a number), `observed_at timestamptz` and a column for each
+///   dimension. A subject is a uuid, an integer or a text, and its latest value counts.
 /// - `dimensions`: up to 4 columns of the source to group by.
 /// - `consent_category`: the category in the consent table.
 /// - `k`: the fewest people of a figure, at least `community_core.min_k`.
-/// - `consent`: a table with `user_id uuid`, `category text` and `enabled boolean`; by default `consent_preferences` in
+/// - `consent`: a table with `user_id`, `category text` and `enabled boolean`; by default `consent_preferences` in
 ///   the benchmark's schema.
 /// - `watch`: the tables of the source, as `{"table": "column with the person's id"}`. Without it every refresh reads
 ///   the whole source, and only withdrawn consent takes effect before the next refresh.
@@ -40,7 +51,7 @@ mod triggers;
 /// - `band`: contributors are rounded down to a multiple of it, by default of k.
 ///
 /// Volatile. Errors: 22004 NULL, 22023 wrong argument, 42501 not the owner of the tables, 42703, 42804 and 42P01 for a
-/// wrong column, type or table, 42710 a benchmark of that name with another definition.
+/// wrong column, type or table, 42710 and 42P07 the name is taken, 2BP01 other dimensions while a view reads the benchmark.
 ///
 /// ```sql
 /// SELECT community_core.create_benchmark('founders.irs',
@@ -66,7 +77,7 @@ fn create_benchmark(
         let parsed = serde_json::from_value(watch.clone());
         parsed.unwrap_or_else(|_| create::refuse("watch", &watch, wanted))
     });
-    create::create(&create::Definition {
+    create::create(&definition::Definition {
         name: required(name, "name"),
         source: required(source, "source").trim().trim_end_matches(';'),
         dimensions: required(dimensions, "dimensions").0,
@@ -86,7 +97,7 @@ fn drop_benchmark(name: &str) {
     create::drop(name);
 }
 
-/// Brings a benchmark up to date. Returns false, with a notice, while another session does it.
+/// Brings a benchmark up to date. Returns false, with a message, while another session does it or the source is gone.
 #[pg_extern(volatile, parallel_unsafe)]
 fn refresh_benchmark(name: &str, full: default!(bool, false)) -> bool {
     refresh::refresh(name, full)
@@ -109,13 +120,12 @@ fn benchmark(
         name!(released_at, Option<TimestampWithTimeZone>),
     ),
 > {
-    let (benchmark, groups) = read::groups(name);
-    TableIterator::new(groups.into_iter().map(move |group| {
+    TableIterator::new(read::groups(name).into_iter().map(|(dimensions, group)| {
         // As numeric, 0.3 has one digit.
         let values = group.values.map(|value| AnyNumeric::try_from(value?).ok());
         let [average, median, p25, p75, p90] = values;
         (
-            benchmark.object(&group.label),
+            dimensions,
             group.contributors,
             average,
             median,
@@ -167,6 +177,39 @@ fn benchmark_position(
     TableIterator::new(read::position(name))
 }
 
+/// Compares each group's published figures with the true ones. Only the benchmark's owner may call it.
+///
+/// - `name`: `name` or `schema.name`.
+/// - `full`: reads the whole source. If false, the truth is the rounded values at the last refresh, which is much faster.
+///
+/// `people` consent and have a value, and the share `covered` of them is in the figure. The published figures of a hidden
+/// group are NULL. `is_far` marks a large difference of the averages.
+///
+/// Stable. Errors: 42P01 no such benchmark, 42501 not its owner.
+///
+/// ```sql
+/// SELECT * FROM community_core.benchmark_accuracy('founders.irs') WHERE is_far;
+/// ```
+#[pg_extern(stable, parallel_restricted)]
+fn benchmark_accuracy(
+    name: &str,
+    full: default!(bool, true),
+) -> TableIterator<
+    'static,
+    (
+        name!(dimensions, JsonB),
+        name!(people, i64),
+        name!(covered, Option<AnyNumeric>),
+        name!(published_average, Option<AnyNumeric>),
+        name!(true_average, Option<AnyNumeric>),
+        name!(published_median, Option<AnyNumeric>),
+        name!(true_median, Option<AnyNumeric>),
+        name!(is_far, bool),
+    ),
+> {
+    TableIterator::new(accuracy::accuracy(name, full))
+}
+
 /// Trigger of `create_benchmark`: notes the person whose row changed, and hides the person's block where it must.
 #[pg_trigger]
 fn benchmark_changed<'a>(
@@ -181,7 +224,7 @@ extension_sql_file! {
     name = "benchmark_comments",
     requires = [
         create_benchmark, drop_benchmark, refresh_benchmark, benchmark, benchmarks, benchmark_coverage, benchmark_position,
-        benchmark_changed, k_anonymous_count_step, k_anonymous_avg_step, k_anonymous_avg_latest_step, k_anonymous_percentile_step,
+        benchmark_accuracy, benchmark_changed, k_anonymous_count_step, k_anonymous_avg_step, k_anonymous_avg_latest_step, k_anonymous_percentile_step,
         k_anonymous_percentile_latest_step, k_anonymous_count_result, k_anonymous_avg_result, k_anonymous_percentile_result
     ],
 }

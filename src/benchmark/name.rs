@@ -1,5 +1,6 @@
 //! The name of a benchmark, and the names of its tables and view.
 
+use super::subject::IdType;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::{record::Record, statement::each_row};
 use crate::{error, pg};
@@ -27,6 +28,18 @@ const K: &str = "greatest(k, current_setting('community_core.min_k')::bigint)";
 const MEMORY: &str = "interval '30 days'";
 /// The person in the table `memory`.
 const HASH: &str = "md5((SELECT salt FROM <benchmark>)::text || subject::text)::uuid";
+/// Counts all people by their bucket at the last refresh. It corrects the published histograms, and so reads few people.
+const PRESENT: &str = "
+SELECT dimensions, bucket, count FROM <groups> CROSS JOIN unnest(buckets, counts) AS bin (bucket, count)
+UNION ALL SELECT dimensions, bucket, 1 FROM <people> WHERE block IS NULL
+UNION ALL SELECT dimensions, unnest(ARRAY[bucket, released]), unnest(ARRAY[1, -1]) FROM <people> WHERE bucket <> released";
+
+/// The owner of a benchmark's view, which outlasts the tables if the consent table is dropped.
+const VIEW_OWNER: &str = "
+SELECT c.relowner FROM pg_class c JOIN pg_rewrite r ON r.ev_class = c.oid
+JOIN pg_depend d ON (d.classid, d.objid, d.refclassid) = ('pg_rewrite'::regclass, r.oid, 'pg_proc'::regclass)
+JOIN pg_proc f ON f.oid = d.refobjid
+WHERE c.oid = $1 AND f.proname = 'benchmark' AND f.pronamespace = 'community_core'::regnamespace";
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Name {
@@ -55,7 +68,7 @@ impl Name {
             schema,
             table: table.clone(),
         });
-        let mut found = names.filter(|name| name.oid("benchmark").is_some());
+        let mut found = names.filter(|name| name.owner().is_some());
         found
             .next()
             .unwrap_or_else(|| error::raise(error::benchmark::no_such_benchmark(text)))
@@ -70,6 +83,7 @@ impl Name {
     /// `founders.irs_people`, and the other words in angle brackets by their expressions.
     pub fn sql(&self, statement: &str) -> String {
         let schema = quote_ident(&self.schema);
+        let statement = statement.replace("<present>", PRESENT);
         let statement = statement.replace("<changed>", "($1 IS NULL OR subject = ANY ($1))");
         let statement = statement.replace("<k>", K).replace("<hash>", HASH);
         let statement = statement.replace("<memory_of>", MEMORY);
@@ -87,6 +101,20 @@ impl Name {
         rows
     }
 
+    /// As [`Name::rows`], for a statement about few people. The planner believes that nearly all people are outdated.
+    pub fn indexed_rows<T>(
+        &self,
+        sql: &str,
+        with: &[DatumWithOid],
+        read: impl Fn(&Record) -> T,
+    ) -> Vec<T> {
+        let settings = [
+            (c"enable_seqscan", "off"),
+            (c"max_parallel_workers_per_gather", "0"),
+        ];
+        pg::context::with_settings(&settings, || self.rows(sql, with, read))
+    }
+
     /// The OID of a part; "" is the view.
     pub fn oid(&self, part: &str) -> Option<pg_sys::Oid> {
         let underscore = if part.is_empty() { "" } else { "_" };
@@ -97,16 +125,51 @@ impl Name {
         TABLES.iter().filter_map(|part| self.oid(part))
     }
 
-    /// The table with the definition. Its owner is the role that the benchmark acts as.
-    pub fn definition(&self) -> PgRelation {
-        let missing = || error::raise(error::benchmark::no_such_benchmark(&self.view()));
-        let table = self.oid("benchmark").unwrap_or_else(missing);
-        catalog::open_table(table, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
+    /// Checks whether the source and the tables exist. DROP with CASCADE of an application's table removes them.
+    pub fn is_complete(&self) -> bool {
+        self.oid(SOURCE).is_some() && self.oid("benchmark").is_some()
+    }
+
+    /// Checks whether the tables have the columns that release 0.3.0 adds.
+    pub fn is_migrated(&self) -> bool {
+        catalog::has_column(&self.open("withdrawn"), "seen")
+    }
+
+    pub fn id_type(&self) -> IdType {
+        let column = catalog::column(&self.open("queue"), "subject");
+        IdType::of(column.type_oid).unwrap_or_else(|| self.missing())
+    }
+
+    fn open(&self, part: &str) -> PgRelation {
+        catalog::open(self.oid(part).unwrap_or_else(|| self.missing()))
+    }
+
+    fn missing(&self) -> ! {
+        error::raise(error::benchmark::no_such_benchmark(&self.view()))
+    }
+
+    /// Returns the role that the benchmark acts as, if the benchmark exists.
+    pub fn owner(&self) -> Option<pg_sys::Oid> {
+        match self.oid("benchmark") {
+            Some(table) => Some(catalog::owner(&catalog::open(table))),
+            None => catalog::values(VIEW_OWNER, &[self.oid("")?.into()]).pop(),
+        }
+    }
+
+    pub fn is_owned_by(&self, role: pg_sys::Oid) -> bool {
+        self.owner()
+            .is_some_and(|owner| catalog::has_privileges_of(role, owner))
+    }
+
+    pub fn require_owner(&self) {
+        if !self.is_owned_by(catalog::current_user()) {
+            error::raise(error::not_owner(&self.sql("<benchmark>")));
+        }
     }
 
     /// Runs `work` as the owner, in a restricted context.
     pub fn as_owner<T>(&self, work: impl FnOnce() -> T) -> T {
-        let owner = catalog::owner(&self.definition());
+        let owner = self.owner().unwrap_or_else(|| self.missing());
         pg::context::as_role_restricted(owner, || with_settings(work))
     }
 }

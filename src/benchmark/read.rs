@@ -2,21 +2,22 @@
 
 use super::figures::{Histogram, Rules, round};
 use super::name::Name;
-use super::triggers;
-use crate::error;
-use crate::pg::{catalog, claims, record::Record, statement::each_row};
+use super::subject::IdType;
+use super::{definition, hidden, triggers};
+use crate::pg::{catalog, keeper, record::Record, statement::each_row, transaction};
+use crate::{error, settings};
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::{BTreeMap, BTreeSet};
 use std::{cmp::Reverse, iter::zip};
 
 /// The value of each dimension, or None where it can be any.
-type Label = Vec<Option<String>>;
+pub type Label = Vec<Option<String>>;
 
 pub struct Benchmark {
     name: Name,
     dimensions: Vec<String>,
-    rules: Rules,
+    pub rules: Rules,
 }
 
 /// The sums over the blocks of a group.
@@ -25,77 +26,119 @@ struct Sum {
     bins: Vec<(f64, i64)>,
     total: AnyNumeric,
     released_at: Option<TimestampWithTimeZone>,
+    /// The reading transaction has hidden one of the blocks, and could still roll back.
+    is_withheld: bool,
 }
 
 pub struct Figures {
     pub label: Label,
+    pub people: i64,
+    /// The people, rounded down for readers.
     pub contributors: i64,
     /// The average, the median and the quantiles 0.25, 0.75 and 0.9.
     pub values: [Option<f64>; 5],
     pub released_at: Option<TimestampWithTimeZone>,
 }
 
-/// The blocks of people who withdrew since the last refresh.
-const HIDDEN: &str = "
-SELECT DISTINCT block FROM (SELECT DISTINCT subject, kept FROM <withdrawn>) AS withdrawn CROSS JOIN LATERAL (
-    SELECT block FROM <people> AS person WHERE person.subject = withdrawn.subject AND released <> ALL (kept) OFFSET 0) AS person";
+/// The sums of the labels, unless a withdrawal is pending. This takes less time to plan than [`SUMS_LESS_HIDDEN`].
+const SUMS: &str = "
+SELECT dimensions, buckets, counts, total, date_trunc('day', released_at), NULL::bigint[] FROM <groups>
+WHERE buckets <> '{}' AND NOT EXISTS (TABLE <withdrawn>)";
 
-/// One statement, and so one snapshot: a refresh that commits meanwhile changes both parts.
-const BLOCKS: &str = "
-SELECT dimensions, buckets, counts, total, released_at FROM <groups>
-WHERE buckets <> '{}' AND NOT EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL)
+/// The sums of the labels, and the negated sums of the hidden blocks with the transactions that hid them. One statement,
+/// and so one snapshot: a refresh that commits meanwhile changes both parts.
+const SUMS_LESS_HIDDEN: &str = "
+WITH withdrawn AS (SELECT DISTINCT xmin::text::bigint AS writer, * FROM <withdrawn>), <hidden>
+SELECT dimensions, buckets, counts, total, date_trunc('day', released_at), NULL::bigint[] FROM <groups>
+WHERE buckets <> '{}' AND NOT EXISTS (SELECT FROM withdrawn WHERE subject IS NULL)
 UNION ALL
-SELECT hidden.* FROM (<hidden>) AS block CROSS JOIN LATERAL (
+SELECT negated.*, writers FROM hidden
+LEFT JOIN (SELECT block, array_agg(writer) AS writers FROM hit GROUP BY block) AS cause USING (block) CROSS JOIN LATERAL (
     SELECT label, buckets, ARRAY(SELECT -1::bigint FROM unnest(buckets)), -total, NULL::timestamptz
-    FROM <blocks> AS hidden WHERE hidden.block = block.block OFFSET 0) AS hidden";
+    FROM <blocks> WHERE block = hidden.block OFFSET 0) AS negated";
 
 /// Counts the people of each combination of dimensions and, by the day on which they have rested, those who are in no
 /// figure. People whose block is hidden rest from the next refresh on.
 const PEOPLE: &str = "
+WITH withdrawn AS (TABLE <withdrawn>), <hidden>
 SELECT dimensions, people, NULL::date AS day, 0::bigint FROM <groups> WHERE people > 0
 UNION ALL
 SELECT dimensions, 0, CASE WHEN rests_until > now() THEN rests_until::date END AS day, count(*) FROM (
     SELECT dimensions, CASE WHEN block IS NULL THEN rests_until ELSE now() + <memory_of> END AS rests_until
     FROM <people> WHERE block IS NULL OR EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL)
-        OR block IN (<hidden>)) AS person
+        OR block IN (TABLE hidden)) AS person
 GROUP BY dimensions, day ORDER BY day NULLS FIRST";
 
 const PERSON: &str = "
-SELECT dimensions, value FROM <people>
+SELECT dimensions, bucket FROM <people>
 WHERE subject = $1 AND NOT EXISTS (SELECT FROM <withdrawn> AS withdrawn WHERE withdrawn.subject = $1 OR withdrawn.subject IS NULL)";
 
 impl Benchmark {
+    /// Runs `work` as the owner. A benchmark without a source, or with emptied tables, gives no rows.
+    pub fn open<T>(name: &Name, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T> {
+        if !name.is_complete() {
+            return Vec::new();
+        }
+        name.as_owner(|| {
+            let definition = "SELECT dimensions, <k>, band::bigint, step FROM <benchmark>";
+            let mut found = name.rows(definition, &[], |row| Benchmark {
+                name: name.clone(),
+                dimensions: row.value(1),
+                rules: Rules {
+                    k: row.value(2),
+                    band: row.value(3),
+                    step: row.get(4),
+                },
+            });
+            found.pop().map(work).unwrap_or_default()
+        })
+    }
+
     fn sql(&self, statement: &str) -> String {
-        self.name.sql(&statement.replace("<hidden>", HIDDEN))
+        self.name.sql(&hidden::expand(&self.name, statement))
     }
 
     /// Returns what the blocks of each group add up to. Every group is the sum of whole blocks.
-    fn groups(&self) -> BTreeMap<Label, Sum> {
+    fn groups(&self, sums: &str) -> BTreeMap<Label, Sum> {
+        // The owner and the service can read the values themselves, unless they act for a person.
+        let is_member =
+            !keeper::is_service(catalog::current_user()) || IdType::Text.caller().is_some();
         let mut groups: BTreeMap<Label, Sum> = BTreeMap::new();
-        each_row(&self.sql(BLOCKS), &[], |row| {
+        each_row(&self.sql(sums), &[], |row| {
             let bins = Vec::from_iter(zip(row.value::<Vec<f64>>(2), row.value::<Vec<i64>>(3)));
+            let mut writers = row.value::<Vec<i64>>(6).into_iter();
+            let is_own = writers.any(|writer| transaction::is_own((writer as u32).into()));
             for group in groups_of(&row.value(1)) {
                 let sum = groups.entry(group).or_default();
                 sum.bins.extend_from_slice(&bins);
                 sum.total += row.value::<AnyNumeric>(4);
-                sum.released_at = sum.released_at.max(row.get(5));
+                sum.released_at = [sum.released_at, row.get(5)].into_iter().flatten().min();
+                sum.is_withheld |= is_member && is_own;
             }
         });
         groups
     }
 
     /// Returns the published groups, those with the most dimensions first.
-    fn figures(&self) -> Vec<Figures> {
+    pub fn figures(&self) -> Vec<Figures> {
         let Rules { k, band, step } = self.rules;
-        let groups = self.groups().into_iter().filter_map(|(label, sum)| {
+        let mut groups = self.groups(SUMS);
+        if groups.is_empty() {
+            groups = self.groups(SUMS_LESS_HIDDEN);
+        }
+        let groups = groups.into_iter().filter_map(|(label, sum)| {
             let histogram = Histogram::new(sum.bins);
             let people = histogram.people();
-            let average = f64::try_from(sum.total / people.max(1)).ok();
+            if people < k || sum.is_withheld || histogram.is_unanimous() {
+                return None;
+            }
+            let average = f64::try_from(sum.total / people).ok()?;
             let [median, p25, p75, p90] =
-                [0.5, 0.25, 0.75, 0.9].map(|at| histogram.quantile(at, k));
-            let values = [average, median, p25, p75, p90];
-            (people >= k).then(|| Figures {
+                [0.5, 0.25, 0.75, 0.9].map(|at| histogram.quantile(at, k, average));
+            let values = [Some(average), median, p25, p75, p90];
+            Some(Figures {
                 label,
+                people,
                 contributors: people / band * band,
                 values: values.map(|value| Some(round(value?, step))),
                 released_at: sum.released_at,
@@ -115,7 +158,7 @@ impl Benchmark {
 }
 
 /// Returns the groups that a block with this label counts in.
-fn groups_of(label: &Label) -> BTreeSet<Label> {
+pub fn groups_of(label: &Label) -> BTreeSet<Label> {
     let kept = 0..1u32 << label.len();
     let group = |kept: u32| {
         let values = label.iter().enumerate();
@@ -126,31 +169,23 @@ fn groups_of(label: &Label) -> BTreeSet<Label> {
 }
 
 /// Runs `work` as the owner, for a role that may SELECT from the view.
-fn as_reader<T>(name: &str, work: impl FnOnce(Benchmark) -> T) -> T {
+fn as_reader<T>(name: &str, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T> {
     let name = Name::find(name);
     if !name.oid("").is_some_and(catalog::may_select) {
         error::raise(error::benchmark::may_not_read(&name.view()));
     }
-    name.as_owner(|| {
-        let definition = "SELECT dimensions, <k>, band::bigint, step FROM <benchmark>";
-        let benchmark = name.rows(definition, &[], |row| Benchmark {
-            name: name.clone(),
-            dimensions: row.value(1),
-            rules: Rules {
-                k: row.value(2),
-                band: row.value(3),
-                step: row.get(4),
-            },
-        });
-        let missing = || error::raise(error::benchmark::no_such_benchmark(&name.view()));
-        work(benchmark.into_iter().next().unwrap_or_else(missing))
-    })
+    if settings::is_anonymous_guest() {
+        return Vec::new();
+    }
+    Benchmark::open(&name, work)
 }
 
-pub fn groups(name: &str) -> (Benchmark, Vec<Figures>) {
+pub fn groups(name: &str) -> Vec<(JsonB, Figures)> {
     as_reader(name, |benchmark| {
-        let figures = benchmark.figures();
-        (benchmark, figures)
+        let groups = benchmark.figures().into_iter();
+        groups
+            .map(|group| (benchmark.object(&group.label), group))
+            .collect()
     })
 }
 
@@ -159,21 +194,25 @@ pub fn groups(name: &str) -> (Benchmark, Vec<Figures>) {
 pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
     as_reader(name, |benchmark| {
         let read = |row: &Record| (row.get::<Label>(1), row.get::<f64>(2));
-        let person = benchmark.name.rows(PERSON, &[claims::user().into()], read);
+        let id_type = benchmark.name.id_type();
+        let caller = id_type.one(id_type.caller().as_ref());
+        let person = benchmark.name.rows(PERSON, &[caller], read);
         let Some((Some(label), Some(value))) = person.into_iter().next() else {
             return Vec::new();
         };
+        let value = round(value, benchmark.rules.step);
         let own = groups_of(&label);
         let groups = benchmark
             .figures()
             .into_iter()
             .filter(|group| own.contains(&group.label));
         let places = groups.map(|group| {
-            let [_, median, p25, p75, _] = group.values;
+            let [average, median, p25, p75, _] = group.values;
+            // Most of a group can equal a quartile. The average decides the half of those who equal the median.
             let place = match value {
-                _ if p75.is_some_and(|p75| value >= p75) => "top quarter",
-                _ if median.is_some_and(|median| value >= median) => "upper half",
-                _ if p25.is_some_and(|p25| value <= p25) => "bottom quarter",
+                _ if p75.is_some_and(|p75| value > p75) => "top quarter",
+                _ if p25.is_some_and(|p25| value < p25) => "bottom quarter",
+                _ if (Some(value), Some(value)) >= (median, average) => "upper half",
                 _ => "lower half",
             };
             (benchmark.object(&group.label), place)
@@ -192,7 +231,8 @@ pub type Coverage = (
     Option<i64>,
 );
 
-/// Returns which groups are published. Only the owner learns of groups with fewer than k people, and the numbers.
+/// Returns which groups are published. Only the owner gets the numbers, and rows for groups that are neither published
+/// nor resting. Such a row would tell a reader that the group has k people, and so that their values are equal.
 pub fn coverage(name: &str) -> Vec<Coverage> {
     #[derive(Default)]
     struct Group {
@@ -215,24 +255,23 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
                 group.waiting += row.value::<i64>(4);
             }
         });
-        let is_owner = catalog::is_owner(&benchmark.name.definition(), caller);
-        let figures = benchmark.groups();
-        groups.retain(|_, group| is_owner || group.people >= k);
-        let groups = groups.into_iter().map(|(label, group)| {
-            let published = figures
-                .get(&label)
-                .map_or(0, |sum| sum.bins.iter().map(|bin| bin.1).sum());
+        let is_owner = benchmark.name.is_owned_by(caller);
+        let figures = benchmark.figures().into_iter();
+        let figures = BTreeMap::from_iter(figures.map(|group| (group.label, group.people)));
+        let groups = groups.into_iter().filter_map(|(label, group)| {
+            let published = figures.get(&label).copied().unwrap_or(0);
             let back_on = group
                 .back_on
                 .filter(|_| published < k && group.waiting >= k);
             let reason = match back_on {
                 _ if published >= k => None,
                 Some(_) => Some("people rest"),
-                None => Some("too few people"),
+                None if is_owner => Some("too few people"),
+                None => return None,
             };
             let [people, published] =
                 [group.people, published].map(|count| is_owner.then_some(count));
-            (benchmark.object(&label), reason, back_on, people, published)
+            Some((benchmark.object(&label), reason, back_on, people, published))
         });
         groups.collect()
     })
@@ -256,9 +295,19 @@ pub fn benchmarks() -> Vec<Listed> {
         })
         .collect();
     let listed = names.iter().flat_map(|name| {
-        let statement = "SELECT <k>, category, dimensions, refreshed_at FROM <benchmark>";
+        let statement = "SELECT <k>, category, dimensions, refreshed_at";
         let read = |r: &Record| (name.view(), r.value(1), r.value(2), r.value(3), r.get(4));
-        name.as_owner(|| name.rows(statement, &[], read))
+        let from = |relation: &str| {
+            name.rows(&format!("{statement} FROM {relation}"), &[], read)
+                .pop()
+        };
+        let defaults = || {
+            from(&format!(
+                "(SELECT {}) AS defaults",
+                definition::defaults(name)?
+            ))
+        };
+        name.as_owner(|| from("<benchmark>").or_else(defaults))
     });
     listed.collect()
 }

@@ -3,32 +3,42 @@
 //! A block is a fixed set of at least k people who enter and leave the published figures together.
 //! `docs/glossary.md` defines label, bucket, deal, retire and rest.
 
-use super::deal::{self, Person};
+use super::blocks::Blocks;
 use super::name::Name;
-use super::{report, statements as sql};
+use super::subject::Subject;
+use super::{anonymous, definition, form, hidden, renewal, report, statements as sql};
+use crate::error;
 use crate::pg::record::Record;
 use crate::pg::statement::each_row;
-use crate::pg::{catalog, transaction};
-use pgrx::datum::{DatumWithOid, Uuid};
+use crate::pg::transaction;
 use pgrx::prelude::*;
-use rustc_hash::FxHashMap;
-
-/// A label's dimensions as a UTF-8 array literal, and an optional limit on its number of new blocks.
-type Label = (Option<Vec<u8>>, Option<i64>);
+use std::cell::OnceCell;
 
 struct Refresh<'a> {
     name: &'a Name,
-    /// The minimum block size. It is at least 3, because two people could each derive the other's value.
-    k: i64,
+    blocks: Blocks<'a>,
     dimensions: i32,
-    is_watched: bool,
-    is_bounded: bool,
+    /// The queue names all people who changed.
+    is_incremental: bool,
 }
 
-/// Refreshes the benchmark. Returns false, with a notice, if another session is already refreshing it.
+/// The triggers' reports since the last refresh.
+struct Reports {
+    /// None means all people.
+    changed: Option<Vec<Subject>>,
+    hidden: Vec<i32>,
+    /// All figures are hidden, because any value may have been deleted.
+    is_suspended: bool,
+}
+
+/// Refreshes the benchmark. Returns false, with a message, if another session is refreshing it or its source is gone.
 pub fn refresh(name: &str, full: bool) -> bool {
     let name = Name::find(name);
-    catalog::require_owner(&name.definition());
+    name.require_owner();
+    if !name.is_complete() {
+        error::benchmark::no_source(&name.view()).report(PgLogLevel::WARNING);
+        return false;
+    }
     name.as_owner(|| {
         let refresh = Refresh::begin(&name);
         if refresh.is_none() {
@@ -43,174 +53,91 @@ impl Refresh<'_> {
     fn begin(name: &Name) -> Option<Refresh<'_>> {
         // Assigns a transaction id, so that the following statements may write and see each other's changes.
         transaction::current();
+        definition::restore(name);
+        let id_type = name.id_type();
         let read = |row: &Record| Refresh {
             name,
-            k: row.value(1),
+            blocks: Blocks {
+                name,
+                id_type,
+                k: row.value(1),
+                is_bounded: row.value(4),
+                usual: OnceCell::new(),
+            },
             dimensions: row.value(2),
-            is_watched: row.value(3),
-            is_bounded: row.value(4),
+            is_incremental: row.value(3),
         };
         name.rows(sql::LOCK, &[], read).pop()
     }
 
     fn run(self, full: bool) {
+        let (name, blocks) = (self.name, &self.blocks);
         report::enqueue_noted();
-        let lists = |row: &Record| [1, 2].map(|column| row.get::<Vec<Uuid>>(column));
-        let [changed, withdrawn] = self.name.rows(sql::TAKE, &[], lists).remove(0);
-        let changed = changed.filter(|_| self.is_watched && !full);
-        if self.name.rows(sql::IS_EMPTY, &[], |row| row.value(1))[0] && changed.is_none() {
-            self.deal(sql::FROM_SOURCE, self.k);
+        let reports = self.take_reports(full);
+        if anonymous::are_left_out(name) {
+            blocks.execute(
+                anonymous::ENQUEUE,
+                &[blocks.id_type.array(reports.changed.as_ref())],
+            );
+        }
+        if reports.changed.is_none() && name.rows(sql::IS_EMPTY, &[], |row| row.value(1))[0] {
+            form::first(blocks, &anonymous::leave_out(name, sql::FROM_SOURCE));
         } else {
-            self.apply_changes(changed, withdrawn);
+            self.apply(reports);
         }
-        // Deals the people who still have no block. Larger blocks pass `is_fit` more easily, so the size doubles
-        // until no label has enough people left.
-        let mut size = self.k;
-        while self.deal(sql::BY_COMBINATION, size).1 {
-            size *= 2;
+        if form::further(blocks, sql::BY_COMBINATION).has_unfit {
+            renewal::free_members_for_unfit(blocks);
         }
-        while self.dimensions > 1 && self.deal(sql::BY_DIMENSION, self.k).0 {}
-        self.execute(sql::FINISH, &[]);
+        while self.dimensions > 1 && form::further(blocks, sql::BY_DIMENSION).has_formed {}
+        blocks.execute(sql::FINISH, &[]);
+        blocks.execute(
+            if name.is_migrated() {
+                sql::DATE
+            } else {
+                sql::DATE_UNMIGRATED
+            },
+            &[],
+        );
     }
 
-    /// Reads the changed people's values, and retires or renews their blocks. None in either list means all people.
-    fn apply_changes(&self, changed: Option<Vec<Uuid>>, withdrawn: Option<Vec<Uuid>>) {
-        let is_partial = changed.is_some();
-        let changed = || DatumWithOid::from(changed.clone());
-        let lists = |row: &Record| (row.value::<Vec<Uuid>>(1), row.value::<Vec<i32>>(2));
-        let (mut left, blocks) = self.name.rows(sql::READ, &[changed()], lists).remove(0);
-        self.execute(sql::REMEMBER, &[changed()]);
-
-        // Checks only people who left, changed group or withdrew. A changed value alone does not retire a block.
-        left.extend(withdrawn.iter().flatten());
-        let left = || DatumWithOid::from(is_partial.then(|| left.clone()));
-        let broken = self.execute(sql::BROKEN, &[left(), withdrawn.into(), self.k.into()]);
-        self.change(sql::RETIRE, broken);
-        self.execute(sql::FORGET, &[left()]);
-
-        let fit = |row: &Record| {
-            let [buckets, values] = [2, 3].map(|column| row.value::<Vec<f64>>(column));
-            row.get(1).filter(|_| self.is_fit(&buckets, &values))
-        };
-        let outdated = self
-            .name
-            .rows(sql::OUTDATED, &[blocks.into(), self.k.into()], fit);
-        self.change(sql::RENEW, outdated.into_iter().flatten().collect());
-    }
-
-    fn is_fit(&self, buckets: &[f64], values: &[f64]) -> bool {
-        deal::is_diverse(buckets) && (self.is_bounded || deal::is_balanced(values))
-    }
-
-    /// Subtracts the blocks from the histograms, runs the statement on them, and adds back those that still exist.
-    fn change(&self, statement: &str, blocks: Vec<i32>) {
-        if !blocks.is_empty() {
-            self.execute(sql::PUBLISH, &[blocks.clone().into(), (-1_i64).into()]);
-            self.execute(statement, &[blocks.clone().into()]);
-            self.execute(sql::PUBLISH, &[blocks.into(), 1_i64.into()]);
-        }
-    }
-
-    /// Deals the people from the query `candidates` into blocks of at least `size`.
-    /// Returns two flags: a block was formed, and some label had at least `size` candidates.
-    fn deal(&self, candidates: &str, size: i64) -> (bool, bool) {
-        let read = |row: &Record| (row.value::<i32>(1), row.value::<f64>(2).to_bits());
-        let (before, seed) = self.name.rows(sql::LAST_BLOCK, &[], read)[0];
-        let (labels, mut people) = self.candidates(candidates, size);
-        deal::shuffle(&mut people, seed);
-        let (mut last, mut is_enough) = (before, false);
-        for people in people.chunk_by_mut(|a, b| a.label == b.label) {
-            is_enough |= people.len() as i64 >= size;
-            let (label, before) = (&labels[people[0].label as usize], last.into());
-            self.form(label, people, size, &mut last);
-            if candidates == sql::FROM_SOURCE {
-                let dealt = people
-                    .iter()
-                    .filter_map(|one| one.block.map(|_| one.bucket));
-                let (label, count) = (label.0.clone().into(), (people.len() as i64).into());
-                let buckets = Vec::from_iter(dealt).into();
-                self.execute(sql::FIRST_GROUP, &[label, count, buckets, before]);
+    fn take_reports(&self, full: bool) -> Reports {
+        let (mut changed, mut hidden, mut is_suspended) = (Vec::new(), Vec::new(), false);
+        let statement = self.name.sql(&hidden::expand(self.name, sql::TAKE));
+        each_row(&statement, &[], |row| match row.get(2) {
+            Some(block) => hidden.push(block),
+            None => {
+                changed.push(self.blocks.id_type.read(row));
+                is_suspended |= row.value::<bool>(3);
             }
-        }
-        if candidates == sql::FROM_SOURCE {
-            // Sorts by primary key, which speeds up the index inserts.
-            people.sort_unstable_by_key(|one| u128::from_be_bytes(*one.subject));
-            let arguments = [
-                array(&labels, |label| label.0.clone()),
-                array(&people, |one| one.label),
-                array(&people, |one| one.subject),
-                array(&people, |one| one.value),
-                array(&people, |one| one.bucket),
-                array(&people, |one| one.block),
-            ];
-            self.execute(sql::ENTER, &arguments);
-        } else if last > before {
-            let formed = Vec::from_iter(before + 1..=last);
-            self.execute(sql::PLACE, &[formed.clone().into()]);
-            self.execute(sql::PUBLISH, &[formed.into(), 1_i64.into()]);
-        }
-        (last > before, is_enough)
-    }
-
-    /// Splits one label's people into blocks and stores those that pass `is_fit`. Numbers them from `last + 1`.
-    fn form(&self, (label, limit): &Label, people: &mut [Person], size: i64, last: &mut i32) {
-        let buckets = Vec::from_iter(people.iter().map(|one| one.bucket));
-        let values = Vec::from_iter(people.iter().map(|one| one.value));
-        let mut blocks = Vec::from_iter(deal::split(people.len(), size as usize, *limit));
-        blocks.retain(|block| self.is_fit(&buckets[block.clone()], &values[block.clone()]));
-        for block in &blocks {
-            *last += 1;
-            block.clone().for_each(|i| people[i].block = Some(*last));
-        }
-        if !blocks.is_empty() {
-            let arguments = [
-                label.clone().into(),
-                array(people, |one| one.subject),
-                buckets.into(),
-                array(&blocks, |block| people[block.start].block),
-                array(&blocks, |block| values[block.clone()].iter().sum::<f64>()),
-                array(&blocks, |block| block.start as i32 + 1),
-                array(&blocks, |block| block.end as i32),
-            ];
-            self.execute(sql::FORM, &arguments);
-        }
-    }
-
-    /// Returns the labels of the candidates, and the latest value of each candidate.
-    fn candidates(&self, query: &str, size: i64) -> (Vec<Label>, Vec<Person>) {
-        let (mut labels, mut places) = (Vec::new(), FxHashMap::default());
-        let (mut people, mut read) = (FxHashMap::default(), Vec::new());
-        each_row(&self.name.sql(query), &[size.into()], |row| {
-            let label = row.bytes(5).unwrap_or_default();
-            let label = places.get(label).copied().unwrap_or_else(|| {
-                places.insert(label.to_vec(), labels.len() as i32);
-                labels.push((row.text(5).map(String::into_bytes), row.get(6)));
-                labels.len() as i32 - 1
-            });
-            // Updates the hash map in batches, so that the processor can overlap the cache misses.
-            if read.len() == 1_000 {
-                deal::keep_latest(&mut people, &mut read);
-            }
-            let time = row.get(4).map(TimestampWithTimeZone::into_inner);
-            read.extend(row.get(1).map(|subject| Person {
-                subject,
-                observed_at: time.unwrap_or(i64::MIN),
-                value: row.value(2),
-                bucket: row.value(3),
-                label,
-                block: None,
-            }));
         });
-        deal::keep_latest(&mut people, &mut read);
-        (labels, people.into_values().collect())
+        let changed: Option<Vec<Subject>> = changed.into_iter().collect();
+        Reports {
+            changed: changed.filter(|_| self.is_incremental && !full),
+            hidden,
+            is_suspended,
+        }
     }
 
-    /// Runs a statement and returns the block numbers in its first column.
-    fn execute(&self, statement: &str, arguments: &[DatumWithOid]) -> Vec<i32> {
-        self.name.rows(statement, arguments, |row| row.value(1))
-    }
-}
+    /// Reads the changed people's values, and retires or renews blocks.
+    fn apply(&self, reports: Reports) {
+        let (blocks, id_type) = (&self.blocks, self.blocks.id_type);
+        let changed = || id_type.array(reports.changed.as_ref());
+        let (mut left, mut touched) = (Vec::new(), Vec::new());
+        let statement = self.name.sql(&anonymous::leave_out(self.name, sql::READ));
+        each_row(&statement, &[changed()], |row| {
+            left.extend(id_type.read(row));
+            touched.extend(row.get::<i32>(2));
+        });
+        blocks.execute(sql::REMEMBER, &[changed()]);
 
-fn array<T, V: IntoDatum>(items: &[T], value: impl Fn(&T) -> V) -> DatumWithOid<'static> {
-    Vec::from_iter(items.iter().map(value)).into()
+        // Checks only people who left or changed group. A changed value alone does not break a block.
+        let left = || id_type.array(reports.changed.as_ref().map(|_| &left));
+        let broken = blocks.execute(
+            sql::BROKEN,
+            &[left(), reports.is_suspended.into(), blocks.k.into()],
+        );
+        blocks.retire([broken, reports.hidden].concat());
+        blocks.execute(sql::FORGET, &[left()]);
+        renewal::renew(blocks, touched);
+    }
 }

@@ -1,7 +1,9 @@
 //! The trigger function of benchmarks. It reports people whose rows changed to the next refresh, and hides the blocks of
 //! people who withdrew. It only inserts into tables without keys: writers wait neither for each other nor for a refresh.
 
-use super::name::{Name, with_settings};
+use super::name::{Name, SOURCE, with_settings};
+use super::subject::{IdType, Subject};
+use super::{consent, hidden};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::as_role_restricted;
@@ -10,15 +12,23 @@ use crate::pg::statement::Statement;
 use crate::pg::transaction;
 use crate::pg::trigger_cache::{Registry, Remembered};
 use crate::spec::{self, Holds};
-use pgrx::datum::Uuid;
 use pgrx::prelude::*;
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
 
-/// Reports the changes of one table to one benchmark. Each backend keeps one per trigger.
+/// The cache entry of a trigger.
+enum Attachment {
+    Complete(Box<Reporter>),
+    /// The benchmark has lost its source or its tables, or the ids have another type by now.
+    Broken(Name),
+}
+
+/// Reports the changes of one table to one benchmark.
 struct Reporter {
     benchmark: Name,
-    table: pg_sys::Oid,
+    /// The table, and the benchmark's relations that the statements depend on.
+    relations: [pg_sys::Oid; 3],
+    id_type: IdType,
     owner: pg_sys::Oid,
     holds: Holds,
     /// The column with the person's id.
@@ -32,41 +42,63 @@ struct Reporter {
 
 /// Hides the block of person $1 unless it still describes the person, who must be in the source and in the group. After
 /// a deletion, $2, the block must also publish one of the values that are left. The row lists these in `kept`, because a
-/// refresh
-/// may be publishing the deleted value now. A person without a block is hidden, too: a refresh may be forming one.
+/// refresh may be publishing the deleted value now. A person without a block is hidden, too: a refresh may be forming one.
 const HIDE_IF_OUTDATED: &str = "
-INSERT INTO <withdrawn> SELECT * FROM (SELECT $1, coalesce((
-    SELECT ARRAY(SELECT bucket FROM (
+INSERT INTO <withdrawn> SELECT *<seen> FROM (SELECT $1, coalesce((
+    SELECT (SELECT array_agg(source.bucket) FROM (
         SELECT bucket, first_value(dimensions) OVER (ORDER BY observed_at DESC NULLS LAST, value DESC) AS dimensions
         FROM <source> WHERE subject = $1) AS source WHERE NOT EXISTS (
         SELECT FROM unnest(block.label, source.dimensions) AS dimension (wanted, found)
-        WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))
-    FROM <people> AS person JOIN <blocks> AS block USING (block) WHERE person.subject = $1), '{}')) AS person (subject, kept)
+        WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found)
+        HAVING NOT $2 OR bool_or(source.bucket = released))
+    FROM <people> AS person JOIN <blocks> AS block USING (block) WHERE person.subject = $1), '{}') OFFSET 0) AS person (subject, kept)
 WHERE $2 OR kept = '{}'";
 
-impl Remembered for Reporter {
+const HIDE: &str = "INSERT INTO <withdrawn> VALUES ($1, '{}'<seen>)";
+
+/// Hides all figures until a refresh has read the whole source.
+pub const SUSPEND: &str = "
+INSERT INTO <withdrawn> SELECT NULL WHERE NOT EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL)";
+
+impl Remembered for Attachment {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
-        self.table == table
+        match self {
+            Attachment::Complete(reporter) => reporter.relations.contains(&table),
+            Attachment::Broken(_) => true,
+        }
     }
 }
 
 /// A transaction and the people whom it has yet to put into queues, by the owner of the changed table and the benchmark.
 type Noted = (
     Option<pg_sys::TransactionId>,
-    FxHashMap<(pg_sys::Oid, Name), Vec<Uuid>>,
+    FxHashMap<(pg_sys::Oid, Name, IdType), Vec<Subject>>,
 );
 
 thread_local! {
-    static REPORTERS: &'static Registry<Reporter> = Registry::leak();
+    static ATTACHMENTS: &'static Registry<Attachment> = Registry::leak();
     static NOTED: RefCell<Noted> = RefCell::default();
 }
 
 /// Reports the row that fired the trigger.
 pub fn report(trigger: &PgTrigger) {
     let identity = catalog::trigger_identity(trigger);
-    let reporter = REPORTERS.with(|known| known.get(identity.oid, || Reporter::new(trigger)));
+    let attachment = ATTACHMENTS.with(|known| known.get(identity.oid, || Attachment::new(trigger)));
+    match &**attachment {
+        Attachment::Complete(reporter) => report_row(reporter, trigger),
+        Attachment::Broken(benchmark) if benchmark.oid("withdrawn").is_some() => {
+            as_role_restricted(catalog::owner(&identity.relation), || {
+                catalog::run(&benchmark.sql(SUSPEND))
+            });
+        }
+        Attachment::Broken(_) => (),
+    }
+}
+
+fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
     let rows = Row::old_and_new(trigger);
     let [old, new] = [&rows.0, &rows.1].map(|row| reporter.person(row.as_ref()?));
+    let (old, new) = (old.as_ref(), new.as_ref());
     // A WHEN clause would cost more: PostgreSQL parses it for each statement.
     let (mut is_changed, mut is_deletion) = (old != new, old != new);
     if let ((Some(before), Some(after)), None) = (&rows, &reporter.consent) {
@@ -83,7 +115,11 @@ pub fn report(trigger: &PgTrigger) {
         (Ok(PgTriggerOperation::Insert), Holds::Consent | Holds::Value) => {
             people.for_each(|person| reporter.note(person));
         }
-        (_, Holds::Consent) => people.for_each(|person| reporter.hide(Some(person))),
+        (_, Holds::Consent) => {
+            old.into_iter()
+                .for_each(|person| reporter.hide(Some(person)));
+            new.into_iter().for_each(|person| reporter.note(person));
+        }
         _ => {
             // A deleted value must not stay published. A changed one may, until the block is released again.
             for person in people {
@@ -97,11 +133,12 @@ pub fn report(trigger: &PgTrigger) {
 pub fn enqueue_noted() {
     let (noted_by, noted) = NOTED.with_borrow(Clone::clone);
     let noted = noted.into_iter().filter(|_| noted_by == transaction::id());
-    for ((owner, benchmark), people) in noted {
-        // The transaction may have dropped the benchmark.
-        if benchmark.oid("queue").is_some() {
+    for ((owner, benchmark, id_type), people) in noted {
+        // The transaction may have dropped the benchmark, or converted its ids and queued all people.
+        if benchmark.oid("queue").is_some() && benchmark.id_type() == id_type {
+            let people = id_type.array(Some(&people));
             let statement = benchmark.sql("INSERT INTO <queue> SELECT pg_catalog.unnest($1)");
-            as_role_restricted(owner, || Spi::run_with_args(&statement, &[people.into()]))
+            as_role_restricted(owner, || Spi::run_with_args(&statement, &[people]))
                 .unwrap_or_else(|failure| error::spi(failure));
         }
     }
@@ -110,42 +147,70 @@ pub fn enqueue_noted() {
     }
 }
 
-impl Reporter {
-    fn new(trigger: &PgTrigger) -> Reporter {
+impl Attachment {
+    fn new(trigger: &PgTrigger) -> Attachment {
         let table = catalog::trigger_identity(trigger).relation;
         let arguments = trigger.extra_args().unwrap_or_default();
         let trigger = trigger.name().unwrap_or_default();
         let spec: spec::Benchmark = spec::read(trigger, table.name(), &arguments);
         let benchmark = Name {
-            schema: spec.schema.unwrap_or_else(|| table.namespace().to_owned()),
-            table: spec.name,
+            schema: spec
+                .schema
+                .clone()
+                .unwrap_or_else(|| table.namespace().to_owned()),
+            table: spec.name.clone(),
         };
+        match Reporter::new(&benchmark, &table, spec) {
+            Some(reporter) => Attachment::Complete(Box::new(reporter)),
+            None => Attachment::Broken(benchmark),
+        }
+    }
+}
+
+impl Reporter {
+    fn new(benchmark: &Name, table: &pgrx::PgRelation, spec: spec::Benchmark) -> Option<Reporter> {
+        let relations = [
+            table.oid(),
+            benchmark.oid(SOURCE)?,
+            benchmark.oid("withdrawn")?,
+        ];
+        let stored = |name: &str| catalog::stored(&catalog::column(table, name));
+        let subject = stored(&spec.subject);
+        let id_type = IdType::of(subject.type_oid).filter(|found| *found == benchmark.id_type())?;
         let columns = table.tuple_desc();
         let columns = columns.iter().filter(|column| !column.is_dropped());
-        let stored = |name: &str| catalog::stored(&catalog::column(&table, name));
-        let consent = || (["enabled", "category"].map(stored), spec.category);
-        let hide = benchmark.sql("INSERT INTO <withdrawn> VALUES ($1)");
-        let hide_if_outdated = benchmark.sql(HIDE_IF_OUTDATED);
-        Reporter {
-            benchmark,
-            table: table.oid(),
-            owner: catalog::owner(&table),
+        let names = consent::Columns::of(table, Some(&spec));
+        let consent = || {
+            (
+                [stored(&names.enabled), stored(&names.category)],
+                spec.category,
+            )
+        };
+        let sql = |statement| benchmark.sql(&hidden::stamp(benchmark, statement));
+        Some(Reporter {
+            benchmark: benchmark.clone(),
+            relations,
+            id_type,
+            owner: catalog::owner(table),
             holds: spec.holds,
-            subject: stored(&spec.subject),
+            subject,
             consent: (spec.holds == Holds::Consent).then(consent),
             columns: columns.map(|column| stored(column.name())).collect(),
-            hide: Statement::new(hide, &[pg_sys::UUIDOID]),
-            hide_if_outdated: Statement::new(hide_if_outdated, &[pg_sys::UUIDOID, pg_sys::BOOLOID]),
-        }
+            hide: Statement::new(sql(HIDE), &[id_type.oid()]),
+            hide_if_outdated: Statement::new(
+                sql(HIDE_IF_OUTDATED),
+                &[id_type.oid(), pg_sys::BOOLOID],
+            ),
+        })
     }
 
     /// Hides the block of a person, or all blocks.
-    fn hide(&self, person: Option<Uuid>) {
-        Spi::connect_mut(|client| self.hide.execute(client, &[person.into()]));
+    fn hide(&self, person: Option<&Subject>) {
+        Spi::connect_mut(|client| self.hide.execute(client, &[self.id_type.one(person)]));
     }
 
-    fn hide_if_outdated(&self, person: Uuid, is_deletion: bool) {
-        let arguments = [person.into(), is_deletion.into()];
+    fn hide_if_outdated(&self, person: &Subject, is_deletion: bool) {
+        let arguments = [self.id_type.one(Some(person)), is_deletion.into()];
         let run = || Spi::connect_mut(|client| self.hide_if_outdated.execute(client, &arguments));
         if with_settings(run) == 0 {
             self.note(person);
@@ -153,23 +218,25 @@ impl Reporter {
     }
 
     /// Notes a person for the queue. One INSERT before the commit costs less than one per row.
-    fn note(&self, person: Uuid) {
+    fn note(&self, person: &Subject) {
         NOTED.with_borrow_mut(|(noted_by, noted)| {
             if *noted_by != transaction::id() {
                 (*noted_by, *noted) = (transaction::id(), FxHashMap::default());
                 transaction::before_commit(enqueue_noted);
             }
-            let benchmark = (self.owner, self.benchmark.clone());
-            noted.entry(benchmark).or_default().push(person);
+            let benchmark = (self.owner, self.benchmark.clone(), self.id_type);
+            noted.entry(benchmark).or_default().push(person.clone());
         });
     }
 
     /// Returns the person of a row. A row of the consent table has one only while it gives the consent.
-    fn person(&self, row: &Row) -> Option<Uuid> {
+    fn person(&self, row: &Row) -> Option<Subject> {
         let counts = self.consent.iter().all(|([enabled, category], wanted)| {
             let is_wanted = |found: String| found.trim_end() == wanted.trim_end();
             row.get(*enabled) == Some(true) && row.text(*category).is_some_and(is_wanted)
         });
-        row.get(self.subject).filter(|_| counts)
+        self.id_type
+            .read_stored(row, self.subject)
+            .filter(|_| counts)
     }
 }

@@ -1,21 +1,19 @@
 //! The statements of a refresh. Each `<name>` stands for a table of the benchmark, and the other words in angle
-//! brackets for an expression that [`super::name`] knows. [`super::refresh`] runs them.
+//! brackets for an expression that [`super::name`] knows.
 
 /// Reads the definition. A row that another refresh has locked is left out.
 pub const LOCK: &str = "
-SELECT greatest(<k>, 3), cardinality(dimensions), is_watched, step IS NOT NULL
+SELECT greatest(<k>, 3), cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL, step IS NOT NULL
 FROM <benchmark> WHERE one FOR UPDATE SKIP LOCKED";
 
-/// Takes the changes that are known now: everybody who changed, and people whose blocks are hidden. Each list is NULL if
-/// it is about all people. What commits later stays for the next refresh.
+/// Takes the changes that are known now. A row has a changed person or a hidden block. With neither it is about all
+/// people, and the last column says whether all figures are hidden. Later commits stay for the next refresh.
 pub const TAKE: &str = "
 WITH queued AS (DELETE FROM <queue> WHERE true RETURNING subject),
-     withdrawn AS (DELETE FROM <withdrawn> WHERE true RETURNING subject, kept)
-SELECT (SELECT coalesce(array_agg(subject), '{}')
-        FROM (SELECT subject FROM queued UNION SELECT subject FROM withdrawn) AS changed
-        HAVING count(*) = count(subject)),
-       (SELECT coalesce(array_agg(DISTINCT subject), '{}') FROM withdrawn LEFT JOIN <people> USING (subject)
-        WHERE subject IS NULL OR released <> ALL (kept) HAVING count(*) = count(subject))";
+     withdrawn AS (DELETE FROM <withdrawn> WHERE true RETURNING *), <hidden>
+SELECT subject, NULL::integer, false FROM queued
+UNION SELECT subject, NULL, subject IS NULL FROM withdrawn
+UNION ALL SELECT NULL, block, false FROM hidden";
 
 /// Checks whether the benchmark knows no person yet.
 pub const IS_EMPTY: &str = "SELECT NOT EXISTS (TABLE <people>) AND NOT EXISTS (TABLE <memory>)";
@@ -39,8 +37,8 @@ stored AS (
     INSERT INTO <people> AS person (subject, dimensions, value, bucket) SELECT subject, dimensions, value, bucket FROM latest
     ON CONFLICT (subject) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket)
     WHERE (person.dimensions, person.value) IS DISTINCT FROM (excluded.dimensions, excluded.value))
-SELECT ARRAY(SELECT subject FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions COLLATE \"C\" FROM latest) AS moved),
-       ARRAY(SELECT DISTINCT block FROM former WHERE block IS NOT NULL)";
+SELECT subject, NULL::integer FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions COLLATE \"C\" FROM latest) AS moved
+UNION ALL SELECT NULL, block FROM former WHERE block IS NOT NULL GROUP BY block";
 
 /// Lets people who come back rest as long as if they had stayed.
 pub const REMEMBER: &str = "
@@ -48,31 +46,25 @@ UPDATE <people> AS person SET rests_until = memory.rests_until FROM <memory> AS 
 WHERE <changed> AND memory.person = <hash> AND person.rests_until < memory.rests_until";
 
 /// Finds the blocks with a member who is gone or has moved out of the group, and those of fewer than $3 people. Also
-/// finds blocks that publish an outdated bucket of a person who withdrew ($2).
+/// finds all outdated blocks if $2 says that any value may have been deleted.
 pub const BROKEN: &str = "
 SELECT DISTINCT block FROM <people> JOIN <blocks> USING (block)
-WHERE <changed> AND (value IS NULL OR cardinality(members) < $3 OR ($2 IS NULL OR subject = ANY ($2)) AND bucket <> released
+WHERE <changed> AND (value IS NULL OR cardinality(members) < $3 OR $2 AND bucket <> released
         OR dimensions <> label AND EXISTS (
             SELECT FROM unnest(label, dimensions) AS dimension (wanted, found)
             WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))";
 
-/// Adds the blocks $1 to the histograms of their labels ($2 = 1), or subtracts them ($2 = -1).
+/// Adds the blocks $1 to the histograms of their labels ($2 = 1), or subtracts them ($2 = -1). [`DATE`] dates these labels.
 pub const PUBLISH: &str = "
-WITH changed AS (SELECT label, buckets, total FROM <blocks> WHERE block = ANY ($1)),
-bin AS (
-    SELECT label, bucket, sum(people) AS people FROM (
-        SELECT label, bucket, $2 AS people FROM changed CROSS JOIN unnest(buckets) AS bucket
-        UNION ALL
-        SELECT dimensions, bucket, count FROM <groups> CROSS JOIN unnest(buckets, counts) AS bin (bucket, count)
-        WHERE dimensions IN (SELECT label FROM changed)) AS part (label, bucket, people)
-    GROUP BY label, bucket),
-histogram AS (
-    SELECT label, array_agg(bucket ORDER BY bucket) FILTER (WHERE people > 0) AS buckets,
-           array_agg(people ORDER BY bucket) FILTER (WHERE people > 0) AS counts
-    FROM bin GROUP BY label)
 INSERT INTO <groups> AS old (dimensions, buckets, counts, total, released_at)
-SELECT label, coalesce(histogram.buckets, '{}'), coalesce(counts, '{}'), $2 * sum(changed.total), now()
-FROM changed JOIN histogram USING (label) GROUP BY label, histogram.buckets, counts
+SELECT label, coalesce(histogram.buckets, '{}'), coalesce(counts, '{}'), $2 * total, NULL
+FROM (SELECT label, array_agg(block) AS blocks, sum(total) AS total FROM <blocks> WHERE block = ANY ($1) GROUP BY label) AS changed
+CROSS JOIN LATERAL (
+    SELECT array_agg(bucket) AS buckets, array_agg(people) AS counts FROM (
+        SELECT bucket, sum(people) AS people FROM (
+            SELECT unnest(buckets), $2::integer FROM <blocks> WHERE block = ANY (changed.blocks)
+            UNION ALL SELECT unnest(buckets), unnest(counts::integer[]) FROM <groups> WHERE dimensions = changed.label) AS part (bucket, people)
+        GROUP BY bucket HAVING sum(people) > 0 ORDER BY bucket) AS bin) AS histogram
 ON CONFLICT (dimensions) DO UPDATE SET (buckets, counts, total, released_at)
     = (excluded.buckets, excluded.counts, old.total + excluded.total, excluded.released_at)";
 
@@ -89,29 +81,23 @@ gone AS (DELETE FROM <people> WHERE <changed> AND value IS NULL RETURNING subjec
 INSERT INTO <memory> AS old SELECT <hash>, rests_until FROM gone WHERE rests_until > now()
 ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, excluded.rests_until)";
 
-/// Finds those of the blocks $1 in which $2 members have values that the block has not published during `memory`, with
-/// the present buckets and values.
-pub const OUTDATED: &str = "
-WITH changed AS (SELECT block FROM <people> WHERE block = ANY ($1) AND bucket <> released GROUP BY block HAVING count(*) >= $2)
-SELECT block, present.* FROM (
-    SELECT block, members FROM changed JOIN <blocks> AS block USING (block) WHERE $2 <= (
-        SELECT count(*) FROM <people> AS person WHERE person.block = block.block AND bucket <> released
-            AND (released_at <= now() - <memory_of> OR bucket <> ALL (coalesce(former, '{}')))) OFFSET 0) AS outdated,
-    LATERAL (SELECT array_agg(bucket), array_agg(value) FROM <people> WHERE subject = ANY (members)) AS present";
+/// Finds the bucket of more than half of all people.
+pub const USUAL: &str = "
+SELECT bucket FROM (<present>) AS bin GROUP BY bucket HAVING 2 * sum(count) > (SELECT sum(people) FROM <groups>)";
 
 /// Replaces the values that the blocks $1 publish by the present ones. Forgets the former values of a block whose last
 /// release is older than the memory.
 pub const RENEW: &str = "
-WITH member AS (
-    UPDATE <people> SET released = bucket,
-        former = CASE WHEN block.released_at > now() - <memory_of> THEN former END || released
-    FROM <blocks> AS block CROSS JOIN unnest(members) AS member
-    WHERE block.block = ANY ($1) AND subject = member
-    RETURNING block.block, released, value)
-UPDATE <blocks> AS block SET (buckets, total, released_at) = (present.buckets, present.total, now())
-FROM (SELECT block, array_agg(released ORDER BY released) AS buckets, sum(value::numeric) AS total
-      FROM member GROUP BY block) AS present
-WHERE block.block = present.block";
+WITH changed AS (
+    UPDATE <people> AS person SET released = bucket,
+        former = CASE WHEN former IS NULL THEN NULL
+                      WHEN (SELECT released_at FROM <blocks> WHERE block = person.block) > now() - <memory_of> THEN former END
+                 || CASE WHEN bucket <> released THEN ARRAY[released] END
+    WHERE subject = ANY (ARRAY(SELECT unnest(members) FROM <blocks> WHERE block = ANY ($1)))
+      AND (bucket <> released OR former IS NOT NULL))
+UPDATE <blocks> SET (buckets, total, released_at)
+    = (SELECT array_agg(bucket), sum(value)::numeric, now() FROM <people> WHERE subject = ANY (members))
+WHERE block = ANY ($1)";
 
 /// The number of the last block, and a seed for dealing.
 pub const LAST_BLOCK: &str = "SELECT coalesce(max(block), 0), random() FROM <blocks>";
@@ -172,3 +158,20 @@ ORDER BY subject, published / people, place, name";
 pub const FINISH: &str = "
 WITH empty AS (DELETE FROM <groups> WHERE people = 0 AND buckets = '{}')
 UPDATE <benchmark> SET refreshed_at = now() WHERE one";
+
+/// Dates each changed label by its oldest block. A joint renewal confirms all blocks that were settled then, changed or
+/// not. So the date moves only with published blocks, and never with one person's value.
+///
+/// Also records the review of the due labels. A new label gets its time of day from its hash.
+pub const DATE: &str = "
+UPDATE <groups> SET reviewed_at = date_bin('1 day', greatest(now(), reviewed_at),
+                                           coalesce(reviewed_at, now() - abs(hashtext(dimensions::text) % 86400) * interval '1 s')),
+    released_at = least(
+    (SELECT min(released_at) FROM <blocks> WHERE label = dimensions AND released_at >= coalesce(renewed_at - <memory_of>, '-infinity')),
+    CASE WHEN (SELECT min(released_at) FROM <blocks> WHERE label = dimensions) < renewed_at THEN renewed_at END)
+WHERE buckets <> '{}' AND (released_at IS NULL OR reviewed_at IS NULL OR reviewed_at <= now() - interval '1 day')";
+
+/// As [`DATE`], for the tables of release 0.2.0.
+pub const DATE_UNMIGRATED: &str = "
+UPDATE <groups> SET released_at = oldest FROM (SELECT label, min(released_at) AS oldest FROM <blocks> GROUP BY label) AS block
+WHERE label = dimensions AND released_at IS NULL";

@@ -1,5 +1,6 @@
 //! Creates, finds and drops the triggers of a benchmark. They run [`super::report`].
 
+use super::consent;
 use super::name::{Name, TABLES};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal, run};
@@ -37,30 +38,39 @@ pub struct Trigger {
     pub benchmark: Name,
     table: String,
     name: String,
-    subject: String,
+    spec: spec::Benchmark,
     is_enabled: bool,
 }
 
 /// Returns the triggers of all benchmarks.
 pub fn all() -> Vec<Trigger> {
     catalog::rows(
-        "SELECT t.tgargs, t.tgrelid::regclass::text, t.tgname::text, t.tgenabled IN ('O', 'A'), c.relnamespace::regnamespace::text
-         FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
+        "SELECT t.tgargs, t.tgrelid::regclass::text, t.tgname::text, t.tgenabled IN ('O', 'A'), n.nspname::text
+         FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_namespace n ON n.oid = c.relnamespace
          WHERE t.tgparentid = 0 AND t.tgfoid = 'community_core.benchmark_changed()'::regprocedure",
         &[],
         |row| {
             let (table, name): (String, String) = (row.get(2)?.unwrap_or_default(), row.get(3)?.unwrap_or_default());
             let arguments = catalog::trigger_arguments(row.get(1)?.unwrap_or_default());
             let spec: spec::Benchmark = spec::read(&name, &table, &arguments);
-            let schema = spec.schema.or(row.get(5)?).unwrap_or_default();
-            Ok(Trigger { benchmark: Name { schema, table: spec.name }, subject: spec.subject, is_enabled: row.get(4)? == Some(true), table, name })
+            let schema = spec.schema.clone().or(row.get(5)?).unwrap_or_default();
+            Ok(Trigger { benchmark: Name { schema, table: spec.name.clone() }, spec, is_enabled: row.get(4)? == Some(true), table, name })
         },
     )
 }
 
+/// Returns the columns of a consent table, under the names that the triggers of its benchmarks know.
+pub fn consent_columns(table: &PgRelation) -> consent::Columns {
+    let (name, triggers) = (catalog::qualified_name(table), all());
+    let trigger = triggers
+        .iter()
+        .find(|one| one.table == name && one.spec.holds == Holds::Consent);
+    consent::Columns::of(table, trigger.map(|one| &one.spec))
+}
+
 /// Creates the triggers on the tables, and drops those on tables that are watched no longer. Returns true if a trigger
 /// was missing, disabled or about another column.
-pub fn create(category: &str, name: &Name, tables: &[Watched]) -> bool {
+pub fn create(category: &str, consent: &consent::Columns, name: &Name, tables: &[Watched]) -> bool {
     let existing = all();
     let mut missing = false;
     for watched in tables {
@@ -68,6 +78,9 @@ pub fn create(category: &str, name: &Name, tables: &[Watched]) -> bool {
         let is_home = watched.schema == name.schema && watched.tree.is_empty();
         let is_consent_table = watched.table == tables[0].table;
         let side_tables = TABLES.iter().filter(|_| is_home && is_consent_table);
+        let renamed = |column: &str, default: &str| {
+            (is_consent_table && column != default).then(|| column.to_owned())
+        };
         let arguments = quote_literal(&spec::write(&spec::Benchmark {
             schema: (!is_home).then(|| name.schema.clone()),
             name: name.table.clone(),
@@ -77,6 +90,8 @@ pub fn create(category: &str, name: &Name, tables: &[Watched]) -> bool {
             side_tables: side_tables
                 .map(|part| format!("{}_{part}", name.table))
                 .collect(),
+            category_column: renamed(&consent.category, "category"),
+            enabled_column: renamed(&consent.enabled, "enabled"),
         }));
         let own = ["insert", "update", "delete", "truncate"].map(|event| (&watched.table, event));
         // Partitions inherit row triggers only.
@@ -93,7 +108,8 @@ pub fn create(category: &str, name: &Name, tables: &[Watched]) -> bool {
             if old.is_some_and(|old| old.benchmark != *name) {
                 error::raise(error::benchmark::name_is_taken(&name.table, table));
             }
-            missing |= !old.is_some_and(|old| old.is_enabled && old.subject == watched.subject);
+            missing |=
+                !old.is_some_and(|old| old.is_enabled && old.spec.subject == watched.subject);
             run(&format!(
                 "CREATE OR REPLACE TRIGGER {} AFTER {event} ON {table} FOR EACH {level}
                  EXECUTE FUNCTION community_core.benchmark_changed({arguments})",

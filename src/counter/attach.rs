@@ -9,8 +9,9 @@ use crate::pg::catalog::{self, open, qualified_name, quote_ident, quote_literal,
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
 use crate::pg::expression::Expression;
 use crate::pg::triggers::create_statement_triggers;
+use crate::pg::unpinned::{self, Write};
 use crate::pg::upkeep::upkeep;
-use crate::spec::{self, Children, Counter, CounterKind, Counters};
+use crate::spec::{self, COUNTER_COMMENT, Children, Counter, CounterKind, Counters};
 use pgrx::prelude::*;
 use pgrx::{PgRelation, pg_sys};
 
@@ -51,8 +52,10 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, mut counters: Vec<Counter
         .sort_by(|a, b| (&a.parent, &a.column).cmp(&(&b.parent, &b.column)));
     write_triggers(child, parent, spec);
     for counter in &counters {
-        replace_comment(parent, &counter.column, None, Some(COMMENT));
+        replace_comment(parent, &counter.column, None, Some(COUNTER_COMMENT));
     }
+    let columns = Vec::from_iter(counters.iter().map(|counter| counter.column.clone()));
+    unpinned::warn(parent, Write::Update(&columns));
     let owner = catalog::owner(&open(child));
     as_role_restricted(owner, || {
         with_settings(&[SAFE_SEARCH_PATH], || {
@@ -89,11 +92,8 @@ pub fn drop(child: pg_sys::Oid, key: &[String], parent: pg_sys::Oid, column: &st
         error::raise(errors::no_such_counter(column, &parent_name, &child_name));
     }
     write_triggers(child, parent, spec);
-    replace_comment(parent, column, Some(COMMENT), None);
+    replace_comment(parent, column, Some(COUNTER_COMMENT), None);
 }
-
-/// Tells `status()` which columns nothing maintains after DROP EXTENSION … CASCADE, which drops the triggers.
-const COMMENT: &str = "Maintained by community_core.";
 
 /// Changes the comment on a column from `old` to `new`. Another comment stays.
 fn replace_comment(table: pg_sys::Oid, column: &str, old: Option<&str>, new: Option<&str>) {
@@ -226,7 +226,12 @@ fn check_figure(counter: &Counter, child: &PgRelation, parent: &PgRelation) {
     if is_average && column.not_null && default.is_none() {
         error::raise(errors::average_not_null(name, &parent_name));
     }
-    if !is_average && !default.as_deref().is_some_and(is_zero) {
+    // A running counter works without its default, which Django drops.
+    let is_running = || {
+        let is_same = |old: &Counter| old.parent == counter.parent && old.column == *name;
+        counters_of(child).counters.iter().any(is_same)
+    };
+    if !is_average && !default.as_deref().map_or_else(is_running, is_zero) {
         let quoted = quote_ident(name);
         error::raise(errors::counter_default(name, &parent_name, &quoted));
     }

@@ -1,11 +1,12 @@
 //! Compares stored figures with a recount, and reports what keeps a counter from working.
 
 use super::group::Group;
-use super::recount::correct_all;
+use super::recount::{correct_all, require_latest};
 use super::registry::{self, child_triggers, counters_of};
 use super::resolve::{find_table, groups};
 use crate::pg::catalog::{self, open, qualified_name};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
+use crate::pg::unpinned::{self, Write};
 use crate::pg::upkeep::upkeep;
 use crate::spec::{Counter, Counters};
 use pgrx::prelude::*;
@@ -55,7 +56,12 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
     let mut corrected = 0;
     each(parent, |group| {
         let left = at_most.map(|at_most| (at_most - corrected).max(0));
-        corrected += Spi::connect_mut(|client| upkeep(|| correct_all(client, group, left)));
+        Spi::connect_mut(|client| {
+            corrected += upkeep(|| correct_all(client, group, left));
+            if at_most.is_none_or(|at_most| corrected < at_most) {
+                require_latest(group, &group.all_parents(), &[]);
+            }
+        });
     });
     corrected
 }
@@ -132,6 +138,13 @@ fn problem(counter: &Counter, child: &PgRelation) -> Option<String> {
              AND t.tgfoid = (SELECT to_regprocedure('community_core.maintain_counter()')))",
         &[child.oid().into()],
     );
-    let partition = bare.first()?;
-    Some(format!("partition {partition} has no triggers of its own"))
+    match bare.first() {
+        Some(partition) => Some(format!("partition {partition} has no triggers of its own")),
+        None => unpinned::find(
+            parent.oid(),
+            Write::Update(std::slice::from_ref(&counter.column)),
+        )
+        .into_iter()
+        .reduce(|all, one| format!("{all}; {one}")),
+    }
 }

@@ -30,14 +30,62 @@ errors! {
         "Run the transaction again, or use READ COMMITTED, where it waits.";
     wrong_mapping(reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the mapping is invalid: {reason}",
-        "Map columns of the log to operation, table, schema, old, new, old.changed, new.changed, user, role, key or row.<column>.";
+        "Map columns of the log to operation, table, schema, old, new, old.changed, new.changed, user, role, key, old.key, transaction, context or row.<column>.";
     log_of_itself(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {table} cannot record its own changes",
         "Pass the table to record first and the log second.";
+    empty_checkpoint() ERRCODE_INVALID_PARAMETER_VALUE,
+        "the checkpoint is empty, so nothing can be compared with it",
+        "Pass the text that community_core.audit_checkpoint returned.";
+    wrong_time(table: &str, column: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column {column} of {table} holds the time of each entry, and is no timestamptz",
+        "Give it the type timestamptz.";
+    newer_rows(table: &str) ERRCODE_T_R_SERIALIZATION_FAILURE,
+        "could not seal table {table} because another transaction has changed its rows",
+        "Run the transaction again, or use READ COMMITTED.";
+    refused_change(log: &str, reason: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "cannot change audit log {log} in this way: {reason}",
+        "Add a new column instead. The change passes after community_core.drop_audit_log('{log}'), which ends the log.";
+    unfilled_column(log: &str, column: &str, table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "column {column} of audit log {log} would be NOT NULL without a default, and the recording of {table} does not fill it",
+        "Give it a default, or call community_core.stop_audit_changes('{table}') first.";
+    unfit_type(table: &str, reason: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "the changes of table {table} could no longer be recorded: {reason}",
+        "Call community_core.stop_audit_changes('{table}') first.";
+    erasable_key(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "cannot drop or replace the primary key of {table}: erase_audit_record finds its entries by that key",
+        "Erase the records that must go, then call community_core.audit_changes('{table}', erasable => false).";
+    exclusion_ended(table: &str, column: &str) ERRCODE_WARNING,
+        "column \"{column}\" of {table} is no longer excluded: its values now reach the audit log",
+        "To keep it out, call community_core.audit_changes again with the column in exclude.";
+    still_recording(log: &str, table: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
+        "audit log {log} still records table {table}",
+        "Call community_core.stop_audit_changes('{table}') first.";
+    not_recorded(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the changes of table {table} are not recorded",
+        "Start a recording with community_core.audit_changes('{table}').";
+    missing_excluded(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
+        "the recording of {table} excludes column \"{column}\", which no longer exists",
+        "Call community_core.audit_changes again with the present names in exclude.";
+    records_not_erasable(log: &str, reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "records cannot be erased from audit log {log} because {reason}",
+        "Use a table with a primary key, and a log with record_id whose old and new rows are listed in erasable.";
+    no_history(log: &str, what: &str, column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "audit log {log} does not record {what}",
+        "Record the table in a log with the column {column}.";
+    no_key(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "table {table} has no primary key that names its rows",
+        "Add a primary key.";
+    wrong_key(table: &str, key: &str, columns: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "\"{key}\" is not a key of table {table}",
+        "Pass a JSON array with the values of {columns}.";
+    unreadable_spool() ERRCODE_IO_ERROR,
+        "could not read the temporary file of the entries that wait for their seals",
+        "Check the disk that holds the server's temporary files.";
     negative_sequence(since: i64) ERRCODE_INVALID_PARAMETER_VALUE,
         "argument \"since\" must not be negative: {since}",
         "Pass the sequence number of the last entry that you have, or 0 for all.";
-    wrong_checkpoint(line: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "the checkpoint has an invalid line: {line}",
+    wrong_checkpoint(number: usize, line: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "line {number} of the checkpoint is invalid: {line}",
         "Pass the text that community_core.audit_checkpoint returned.";
 }

@@ -6,7 +6,7 @@ errors! {
         "List the benchmarks with SELECT name FROM community_core.benchmarks().";
     no_consent_table(name: &str) ERRCODE_UNDEFINED_TABLE,
         "benchmark {name} has no consent table: its schema has no table consent_preferences",
-        "Name the table: consent => 'schema.table', with columns user_id uuid, category text and enabled boolean.";
+        "Name the table: consent => 'schema.table', with columns user_id, category text and enabled boolean.";
     no_such_table(table: &str) ERRCODE_UNDEFINED_TABLE,
         "table {table} in argument \"watch\" does not exist",
         "Pass watch as {{\"table\": \"column with the person's id\"}}.";
@@ -25,9 +25,24 @@ errors! {
     wrong_type(table: &str, column: &str, found: &str, wanted: &str) ERRCODE_DATATYPE_MISMATCH,
         "column {column} of {table} has type {found}, not {wanted}",
         "Cast it: {column}::{wanted}.";
-    other_definition(name: &str) ERRCODE_DUPLICATE_OBJECT,
-        "benchmark {name} exists with another category, k, range or other dimensions",
-        "Drop it first: SELECT community_core.drop_benchmark('{name}').";
+    wrong_id_type(table: &str, column: &str, found: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column {column} of {table} has type {found}, which a benchmark cannot use for ids",
+        "Use uuid, bigint, integer, text or varchar.";
+    other_ids(name: &str, wanted: &str) ERRCODE_DATATYPE_MISMATCH,
+        "benchmark {name} remembers people by ids that cannot become {wanted}",
+        "Drop the benchmark, and create it again after 30 days.";
+    impossible_category(category: &str, table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "consent table {table} cannot hold the category \"{category}\"",
+        "Pass a consent_category that the column's type and constraints allow.";
+    no_source(name: &str) ERRCODE_UNDEFINED_TABLE,
+        "benchmark {name} has lost its source or its consent table, and publishes nothing",
+        "Call create_benchmark again.";
+    no_definition(name: &str) ERRCODE_UNDEFINED_OBJECT,
+        "benchmark {name} has lost its definition",
+        "Call create_benchmark again.";
+    relation_exists(name: &str) ERRCODE_DUPLICATE_TABLE,
+        "relation {name} exists and is not a benchmark",
+        "Choose another name.";
     name_is_taken(name: &str, table: &str) ERRCODE_DUPLICATE_OBJECT,
         "table {table} already belongs to a benchmark {name} in another schema",
         "Choose another name.";

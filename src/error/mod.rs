@@ -1,5 +1,5 @@
-//! Every error that a user can see: its SQLSTATE, a sentence with the object and the value, and a hint that says what
-//! to do. Each engine has a file. Errors of several engines are in this one.
+//! The errors that Rust code raises: each has a SQLSTATE, a sentence with the object and the value, and a hint that says
+//! what to do. Each engine has a file. Errors of several engines are in this one.
 
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
@@ -17,9 +17,12 @@ macro_rules! errors {
 pub mod audit;
 pub mod benchmark;
 pub mod counter;
+pub mod ddl;
+pub mod input;
 pub mod linkup;
 pub mod module;
 pub mod pair;
+pub mod person;
 pub mod protect;
 pub mod retention;
 pub mod spaces;
@@ -64,6 +67,12 @@ errors! {
     not_an_expression(table: &str, sql: &str) ERRCODE_SYNTAX_ERROR,
         "\"{sql}\" is not a single expression over the columns of {table}",
         "Write it as after WHERE or SELECT, for example 'deleted_at IS NULL'.";
+    forbidden_condition(oid: u32) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "there is no function with OID {oid} that you may call",
+        "Grant EXECUTE on the function and USAGE on its schema.";
+    not_a_condition(oid: u32) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the function with OID {oid} is not a condition on a uuid",
+        "Name a STABLE function that takes one uuid and returns boolean.";
     too_deep() ERRCODE_STATEMENT_TOO_COMPLEX,
         "a JSON document is nested deeper than 127 levels",
         "Pass a flatter document.";

@@ -56,6 +56,18 @@ pub fn still_referenced(schema: &str, by: &[String]) -> ErrorReport {
 }
 
 errors! {
+    former_format() ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "this database has the format of commit 9ff1082, which needs scripts/upgrade-from-9ff1082",
+        "Follow the instructions at the top of scripts/upgrade-from-9ff1082.";
+    foreign_auth(missing: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "schema auth exists, but lacks {missing}, which the modules need",
+        "Rename your schema auth; community_core then creates its own.";
+    unknown_kind(kind: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "community_state.module_object has an object of the unknown kind \"{kind}\"",
+        "Install the release of community_core that wrote this database, or a later one.";
+    later_release(schema: &str, version: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "the module in schema {schema} has version {version}, which is later than this library",
+        "Install community_core {version} or later.";
     unknown_module(name: &str, known: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "there is no module \"{name}\"",
         "The modules are: {known}. The setting also takes all, none, and module:part.";

@@ -10,6 +10,9 @@ errors! {
     keep_nothing(keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "rows cannot be kept for \"{keep}\"",
         "Pass an interval such as '90 days', whose parts are positive.";
+    invalid_name(name: &str, longest: usize) ERRCODE_INVALID_PARAMETER_VALUE,
+        "a retention policy cannot be called \"{name}\"",
+        "Pass a name of 1 to {longest} bytes.";
     not_an_age(table: &str, column: &str, type_name: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{column}\" of table {table} has type {type_name} and says no age",
         "Name a column of type timestamptz, timestamp or date.";

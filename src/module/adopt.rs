@@ -2,6 +2,7 @@
 //! module takes its rules off them. Added columns go only together with the module's data.
 
 use super::describe::{Description, Key};
+use super::kind::Kind;
 use super::registry::{Origin, objects, run};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
@@ -20,6 +21,14 @@ pub struct Former {
 }
 
 impl Former {
+    /// Returns the tables that were adopted so far.
+    pub fn recorded(schema: &str) -> Former {
+        Former {
+            facts: objects(schema, Origin::Before),
+            adopted: Vec::new(),
+        }
+    }
+
     /// Finds the tables to adopt, or raises an error that names everything that is in the way.
     pub fn of(schema: &str, expected: &Description, found: &Description) -> Former {
         let (made, kept) = (
@@ -38,7 +47,7 @@ impl Former {
         }
         let wanted = expected.index();
         let tables = found
-            .of_kind("table")
+            .of_kind(Kind::Table)
             .filter(|(key, _)| wanted.contains_key(key) && !ours.contains(key));
         let adopted: Vec<String> = tables.map(|(key, _)| key.relation.clone()).collect();
         let theirs = found
@@ -52,11 +61,11 @@ impl Former {
     /// Returns `expected` without an adopted table's own triggers and the objects that it defines differently.
     pub fn without_theirs(&self, expected: Description) -> Description {
         let theirs = self.facts.index();
-        let is_theirs = |key: &Key, definition: &str| match key.kind.as_str() {
-            "table" | "default" | "constraint" | "index" => {
+        let is_theirs = |key: &Key, definition: &str| match key.kind {
+            Kind::Table | Kind::Default | Kind::Constraint | Kind::Index => {
                 theirs.get(key).is_some_and(|found| *found != definition)
             }
-            "trigger" => theirs.contains_key(key),
+            Kind::Trigger => theirs.contains_key(key),
             _ => false,
         };
         let facts = expected.facts.into_iter();
@@ -81,7 +90,7 @@ pub fn supersede(module: &str, schema: &str) -> Description {
 
 /// Creates again what [`supersede`] dropped. The application may have dropped what an object needs.
 pub fn restore_superseded(schema: &str) {
-    for (key, definition) in objects(schema, Origin::Before).of_kind("superseded") {
+    for (key, definition) in objects(schema, Origin::Before).of_kind(Kind::Superseded) {
         if let Err(failure) = attempt(|| run(definition, &[])) {
             warning!("{} is not restored: {}", key.name, message(&failure));
         }
@@ -95,13 +104,13 @@ fn obstacles(
     ours: &HashSet<Key>,
 ) -> Vec<(PgSqlErrorCode, String)> {
     let there = found.index();
-    let relation = |kind: &str, name: &str| {
-        let key = Key {
-            kind: kind.into(),
-            relation: name.into(),
-            name: String::new(),
-        };
-        there.get(&key).copied()
+    let relation = |kind: Kind, key: &Key| {
+        there
+            .get(&Key {
+                kind,
+                ..key.clone()
+            })
+            .copied()
     };
     let mut obstacles = Vec::new();
     for (key, wanted) in &expected.facts {
@@ -110,28 +119,28 @@ fn obstacles(
         } else {
             &key.name
         };
-        let obstacle = match (key.kind.as_str(), there.get(key)) {
-            ("table", _) if relation("view", &key.relation).is_some() => (
+        let obstacle = match (key.kind, there.get(key)) {
+            (Kind::Table, _) if relation(Kind::View, key).is_some() => (
                 PgSqlErrorCode::ERRCODE_WRONG_OBJECT_TYPE,
                 format!("{name} is a view, not a table"),
             ),
-            ("table", Some(found)) if found.contains("owned by another") => (
+            (Kind::Table, Some(found)) if found.contains("owned by another") => (
                 PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE,
                 format!("table {name} belongs to another role"),
             ),
-            ("column", Some(found)) if found != wanted => (
+            (Kind::Column, Some(found)) if found != wanted => (
                 PgSqlErrorCode::ERRCODE_DATATYPE_MISMATCH,
                 format!(
                     "column {name} of table {} has type {found}, not {wanted}",
                     key.relation
                 ),
             ),
-            ("view", _) if relation("table", &key.relation).is_some() => (
+            (Kind::View, _) if relation(Kind::Table, key).is_some() => (
                 PgSqlErrorCode::ERRCODE_WRONG_OBJECT_TYPE,
                 format!("{name} is a table, not a view"),
             ),
-            ("trigger", Some(_)) if name.ends_with(UPDATED_AT) => continue,
-            (kind @ ("function" | "view" | "policy" | "trigger"), Some(_))
+            (Kind::Trigger, Some(_)) if name.ends_with(UPDATED_AT) => continue,
+            (kind @ (Kind::Function | Kind::View | Kind::Policy | Kind::Trigger), Some(_))
                 if !ours.contains(key) =>
             {
                 (
@@ -169,15 +178,15 @@ pub fn require_own_schema(schema: &str) {
 /// Gives an adopted table the columns and the keys that later statements need.
 pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
-    for key in missing.clone().filter(|key| key.kind == "column") {
-        let fact = |kind: &str| {
+    for key in missing.clone().filter(|key| key.kind == Kind::Column) {
+        let fact = |kind: Kind| {
             let mut facts = expected.facts.iter();
             let fact = facts.find(|(other, _)| {
                 other.kind == kind && other.relation == table && other.name == key.name
             });
             fact.map_or("", |(_, definition)| definition.as_str())
         };
-        let default = match fact("default") {
+        let default = match fact(Kind::Default) {
             "" => String::new(),
             text if text.starts_with("identity ") => " GENERATED ALWAYS AS IDENTITY".to_owned(),
             text => match text.strip_prefix("stored ") {
@@ -191,18 +200,20 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
                 "ALTER TABLE {} ADD COLUMN IF NOT EXISTS {} {}{default}",
                 quote_ident(table),
                 quote_ident(&key.name),
-                fact("column")
+                fact(Kind::Column)
             ),
             &[],
         );
     }
-    for key in missing.filter(|key| key.kind == "constraint") {
+    for key in missing.filter(|key| key.kind == Kind::Constraint) {
         let definition = expected.facts.iter().find(|(other, _)| other == key);
         let definition = definition.map_or("", |(_, definition)| definition.as_str());
         if definition.starts_with("UNIQUE") || definition.starts_with("PRIMARY KEY") {
             let (table, name) = (quote_ident(table), quote_ident(&key.name));
             run(
-                &format!("ALTER TABLE {table} ADD CONSTRAINT {name} {definition}"),
+                &format!(
+                    "ALTER TABLE {table} DROP CONSTRAINT IF EXISTS {name}, ADD CONSTRAINT {name} {definition}"
+                ),
                 &[],
             );
         }

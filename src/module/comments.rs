@@ -16,12 +16,7 @@ pub fn keep(schema: &str, work: impl FnOnce()) {
         let is_ours = recorded.get(key) == Some(&text.as_str());
         if !is_ours && now.get(key).is_some_and(|now| now != text) {
             run(
-                &format!(
-                    "COMMENT ON {} {} IS {}",
-                    key.kind,
-                    key.relation,
-                    quote_literal(text)
-                ),
+                &format!("COMMENT ON {} IS {}", key.relation, quote_literal(text)),
                 &[],
             );
         }
@@ -31,7 +26,7 @@ pub fn keep(schema: &str, work: impl FnOnce()) {
 /// The comments on the schema's relations, columns, routines and types, keyed by the words of COMMENT ON.
 fn comments(schema: &str) -> Description {
     let facts = catalog::rows(
-        "SELECT CASE WHEN o.type LIKE '% column' THEN 'column' ELSE o.type END, o.identity, '', d.description
+        "SELECT 'comment', CASE WHEN o.type LIKE '% column' THEN 'column' ELSE o.type END || ' ' || o.identity, '', d.description, false
          FROM pg_namespace n JOIN pg_depend m ON m.refclassid = 'pg_namespace'::regclass AND m.refobjid = n.oid
          JOIN pg_description d ON d.classoid = m.classid AND d.objoid = m.objid
          CROSS JOIN LATERAL pg_identify_object(d.classoid, d.objoid, d.objsubid) AS o

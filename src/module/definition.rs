@@ -1,19 +1,16 @@
 //! Lists the modules. Each is a folder of topic files in `sql/`, which run in the order of their names.
 
 use crate::error;
-use include_dir::{Dir, include_dir};
-use std::borrow::Cow;
+use crate::sql_files;
+use sha2::{Digest, Sha256};
 
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
-
-static TOPICS: Dir = include_dir!("$CARGO_MANIFEST_DIR/sql");
 
 pub struct Module {
     /// Also the name of its folder.
     pub name: &'static str,
-    /// Each part's name and the start of its first file's name, in order. A part needs those before it and
-    /// none after it. Empty: the module is one whole.
-    parts: &'static [(&'static str, &'static str)],
+    /// The parts in order, each a folder. A part needs those before it and none after it. Empty: the module is one whole.
+    parts: &'static [&'static str],
 }
 
 const fn whole(name: &'static str) -> Module {
@@ -27,7 +24,7 @@ pub static MODULES: [Module; 5] = [
     whole("linkup"),
     Module {
         name: "spaces",
-        parts: &[("spaces", "01"), ("content", "10"), ("commerce", "60")],
+        parts: &["spaces", "content", "commerce"],
     },
 ];
 
@@ -37,28 +34,27 @@ pub static IDENTITY: Module = whole("identity");
 pub const IDENTITY_SCHEMA: &str = "auth";
 
 impl Module {
-    /// Returns the texts of the topic files of the first `parts` parts.
-    pub fn topics(&self, parts: usize) -> Vec<Cow<'static, str>> {
-        let end = self.parts.get(parts).map(|(_, first)| *first);
-        let folder = TOPICS.get_dir(self.name).into_iter();
-        folder
-            .flat_map(Dir::files)
-            .filter(|file| {
-                end.is_none_or(|end| {
-                    file.path() < TOPICS.path().join(self.name).join(end).as_path()
-                })
-            })
-            .filter_map(|file| {
-                edited(&file.path().display().to_string())
-                    .map(Cow::Owned)
-                    .or_else(|| file.contents_utf8().map(Cow::Borrowed))
-            })
-            .collect()
+    /// Returns the texts of the topic files of the first `parts` parts, after those that all modules have in common.
+    pub fn topics(&self, parts: usize) -> Vec<String> {
+        let folder = self.name;
+        let parts = self.parts.iter().take(parts);
+        let mut scripts = Vec::new();
+        if self.name != IDENTITY.name {
+            scripts.extend(sql_files::directly_in("common"));
+        }
+        scripts.extend(sql_files::directly_in(folder));
+        scripts.extend(parts.flat_map(|part| sql_files::below(&format!("{folder}/{part}"))));
+        scripts
+    }
+
+    /// Returns a hash of the topic files of the first `parts` parts.
+    pub fn fingerprint(&self, parts: usize) -> String {
+        hex::encode(Sha256::digest(self.topics(parts).concat()))
     }
 
     /// Returns how many parts there are up to and including `part`, or raises an error that lists them.
     pub fn parts_through(&self, part: &str) -> usize {
-        let position = self.parts.iter().position(|(name, _)| *name == part);
+        let position = self.parts.iter().position(|name| *name == part);
         position.map_or_else(
             || {
                 error::raise(error::module::unknown_part(
@@ -72,7 +68,7 @@ impl Module {
     }
 
     pub fn part_names(&self) -> Vec<&'static str> {
-        self.parts.iter().map(|(name, _)| *name).collect()
+        self.parts.to_vec()
     }
 
     /// The schema that it is installed in by default.
@@ -83,13 +79,6 @@ impl Module {
             self.name
         }
     }
-}
-
-/// Reads a topic file from the folder that COMMUNITY_CORE_SQL names, in debug builds only, so that an edit
-/// needs no new build.
-fn edited(file: &str) -> Option<String> {
-    let folder = cfg!(debug_assertions).then(|| std::env::var("COMMUNITY_CORE_SQL").ok())??;
-    std::fs::read_to_string(format!("{folder}/{file}")).ok()
 }
 
 /// Returns the module called `name`, or raises an error that lists the modules.

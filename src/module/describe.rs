@@ -1,5 +1,6 @@
 //! Describes the objects of a schema as facts, so that two schemas can be compared.
 
+use super::kind::Kind;
 use super::placeholders::{Names, search_path};
 use crate::error;
 use crate::pg::catalog;
@@ -10,14 +11,17 @@ use std::collections::HashMap;
 /// `relation` is empty for what belongs to no relation; `name` for what a relation has but once.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Key {
-    pub kind: String,
+    pub kind: Kind,
+    /// True if the object lies in the module's private schema.
+    pub is_private: bool,
     pub relation: String,
     pub name: String,
 }
 
 impl std::fmt::Display for Key {
     fn fmt(&self, formatter: &mut std::fmt::Formatter) -> std::fmt::Result {
-        let words = [&self.kind, &self.relation, &self.name].map(String::as_str);
+        let kind = self.kind.to_string();
+        let words = [&kind, &self.relation, &self.name].map(String::as_str);
         let words: Vec<_> = words.into_iter().filter(|word| !word.is_empty()).collect();
         formatter.write_str(&words.join(" "))
     }
@@ -27,17 +31,21 @@ impl Key {
     /// Stands for a schema that was there before its module.
     pub fn schema() -> Key {
         Key {
-            kind: "schema".into(),
+            kind: Kind::Schema,
+            is_private: false,
             relation: String::new(),
             name: String::new(),
         }
     }
 
-    /// Reads a fact from a row of kind, relation, name and definition.
+    /// Reads a fact from a row of kind, relation, name, definition and is_private.
     pub fn read(row: spi::SpiHeapTupleData) -> spi::Result<(Key, String)> {
         let text = |column: usize| row.get::<String>(column).map(Option::unwrap_or_default);
+        let kind = text(1)?;
         let key = Key {
-            kind: text(1)?,
+            kind: Kind::named(&kind)
+                .unwrap_or_else(|| error::raise(error::module::unknown_kind(&kind))),
+            is_private: row.get(5)?.unwrap_or_default(),
             relation: text(2)?,
             name: text(3)?,
         };
@@ -59,7 +67,7 @@ impl Description {
             .collect()
     }
 
-    pub fn of_kind<'a>(&'a self, kind: &'a str) -> impl Iterator<Item = &'a (Key, String)> {
+    pub fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &(Key, String)> {
         self.facts.iter().filter(move |(key, _)| key.kind == kind)
     }
 
@@ -91,6 +99,7 @@ impl Description {
             .map(|(key, text)| {
                 let key = Key {
                     kind: key.kind,
+                    is_private: key.is_private,
                     relation: bare(key.relation),
                     name: bare(key.name),
                 };

@@ -2,6 +2,7 @@
 //! count.
 
 use super::describe::{Description, Key};
+use super::kind::Kind;
 use super::value_list;
 use std::collections::HashSet;
 
@@ -14,34 +15,36 @@ pub struct Difference {
 }
 
 /// Facts of these kinds are about a relation's parts, and go without saying when it is missing.
-const PARTS: &[&str] = &[
-    "column",
-    "default",
-    "not null",
-    "constraint",
-    "index",
-    "trigger",
-    "trigger state",
-    "row security",
-    "policy",
-    "replica identity",
-    "grant",
+const PARTS: &[Kind] = &[
+    Kind::Column,
+    Kind::Default,
+    Kind::NotNull,
+    Kind::Constraint,
+    Kind::Index,
+    Kind::Trigger,
+    Kind::TriggerState,
+    Kind::RowSecurity,
+    Kind::Policy,
+    Kind::ReplicaIdentity,
+    Kind::Grant,
 ];
 
 pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> {
     let there = actual.index();
-    let mut missing: HashSet<(&str, &str, &str)> = HashSet::new();
+    let mut missing: HashSet<(Kind, &str, &str)> = HashSet::new();
     let mut differences = Vec::new();
     for (key, definition) in &expected.facts {
-        let relation_missing = PARTS.contains(&key.kind.as_str())
-            && (missing.contains(&("table", &key.relation, ""))
-                || missing.contains(&("view", &key.relation, "")));
-        let implied = match key.kind.as_str() {
-            "default" | "not null" => missing.contains(&("column", &key.relation, &key.name)),
-            "trigger state" => missing.contains(&("trigger", &key.relation, &key.name)),
-            "function grant" => missing.contains(&("function", "", &key.relation)),
+        let relation_missing = PARTS.contains(&key.kind)
+            && (missing.contains(&(Kind::Table, &key.relation, ""))
+                || missing.contains(&(Kind::View, &key.relation, "")));
+        let implied = match key.kind {
+            Kind::Default | Kind::NotNull => {
+                missing.contains(&(Kind::Column, &key.relation, &key.name))
+            }
+            Kind::TriggerState => missing.contains(&(Kind::Trigger, &key.relation, &key.name)),
+            Kind::FunctionGrant => missing.contains(&(Kind::Function, "", &key.relation)),
             // The owner of a schema decides who may look into it.
-            "schema grant" => true,
+            Kind::SchemaGrant => true,
             _ => false,
         };
         if relation_missing || implied {
@@ -49,11 +52,11 @@ pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> 
         }
         let what = match there.get(key) {
             Some(found) if is_satisfied(key, definition, found) => continue,
-            Some(_) if key.kind == "trigger state" => "not enabled as defined",
+            Some(_) if key.kind == Kind::TriggerState => "not enabled as defined",
             Some(_) => "changed",
             None if is_there_by_another_name(key, definition, actual) => continue,
             None => {
-                missing.insert((&key.kind, &key.relation, &key.name));
+                missing.insert((key.kind, &key.relation, &key.name));
                 "missing"
             }
         };
@@ -69,23 +72,23 @@ pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> 
 }
 
 fn is_satisfied(key: &Key, wanted: &str, found: &str) -> bool {
-    let has_value_list = key.kind == "constraint" || key.kind == "enum type";
+    let has_value_list = key.kind == Kind::Constraint || key.kind == Kind::EnumType;
     found == wanted || (has_value_list && value_list::extends(found, wanted))
 }
 
 /// A user's own `users_pk` does what `users_pkey` would; an adopted table keeps its names.
 fn is_there_by_another_name(key: &Key, definition: &str, actual: &Description) -> bool {
-    if key.kind != "constraint" && key.kind != "index" {
+    if key.kind != Kind::Constraint && key.kind != Kind::Index {
         return false;
     }
     let nameless = |name: &str, definition: &str| match definition.split_once(" ON ") {
-        Some((head, tail)) if key.kind == "index" => {
+        Some((head, tail)) if key.kind == Kind::Index => {
             format!("{} ON {tail}", head.replace(name, ""))
         }
         _ => definition.to_owned(),
     };
     let wanted = nameless(&key.name, definition);
-    actual.of_kind(&key.kind).any(|(other, found)| {
+    actual.of_kind(key.kind).any(|(other, found)| {
         other.relation == key.relation && is_satisfied(key, &wanted, &nameless(&other.name, found))
     })
 }
@@ -95,17 +98,14 @@ fn is_there_by_another_name(key: &Key, definition: &str, actual: &Description) -
 fn extras(expected: &Description, actual: &Description) -> Vec<Difference> {
     let wanted = expected.index();
     let tables: HashSet<&str> = expected
-        .of_kind("table")
+        .of_kind(Kind::Table)
         .map(|(key, _)| key.relation.as_str())
         .collect();
-    let facts = actual
-        .facts
-        .iter()
-        .filter(|(key, _)| match key.kind.as_str() {
-            "rule" => tables.contains(key.relation.as_str()),
-            "schema grant" => key.relation == "private",
-            _ => false,
-        });
+    let facts = actual.facts.iter().filter(|(key, _)| match key.kind {
+        Kind::Rule => tables.contains(key.relation.as_str()),
+        Kind::SchemaGrant => key.is_private,
+        _ => false,
+    });
     facts
         .filter(|(key, _)| !wanted.contains_key(key))
         .map(|(key, definition)| Difference {
@@ -121,12 +121,13 @@ fn extras(expected: &Description, actual: &Description) -> Vec<Difference> {
 mod comparing {
     use super::*;
 
-    fn description(facts: &[(&str, &str, &str, &str)]) -> Description {
+    fn description(facts: &[(Kind, &str, &str, &str)]) -> Description {
         let facts = facts
             .iter()
             .map(|(kind, relation, name, definition)| {
                 let key = Key {
-                    kind: (*kind).into(),
+                    kind: *kind,
+                    is_private: false,
                     relation: (*relation).into(),
                     name: (*name).into(),
                 };
@@ -138,26 +139,29 @@ mod comparing {
 
     #[test]
     fn a_missing_table_is_named_once_and_not_its_columns() {
-        let expected = description(&[("table", "t", "", "ordinary"), ("column", "t", "a", "text")]);
+        let expected = description(&[
+            (Kind::Table, "t", "", "ordinary"),
+            (Kind::Column, "t", "a", "text"),
+        ]);
         let found = compare(&expected, &description(&[]));
         assert_eq!(found.len(), 1);
-        assert_eq!(
-            (found[0].key.kind.as_str(), found[0].what),
-            ("table", "missing")
-        );
+        assert_eq!((found[0].key.kind, found[0].what), (Kind::Table, "missing"));
     }
 
     #[test]
     fn objects_that_the_application_added_are_no_difference_but_a_rewrite_rule_is() {
-        let expected = description(&[("table", "t", "", "ordinary"), ("column", "t", "a", "text")]);
+        let expected = description(&[
+            (Kind::Table, "t", "", "ordinary"),
+            (Kind::Column, "t", "a", "text"),
+        ]);
         let actual = description(&[
-            ("table", "t", "", "ordinary"),
-            ("table", "mine", "", "ordinary"),
-            ("column", "t", "a", "text"),
-            ("column", "t", "extra", "text"),
-            ("policy", "t", "mine", "permissive"),
-            ("grant", "t", "INSERT to anon", ""),
-            ("rule", "t", "swallow", "DO INSTEAD NOTHING"),
+            (Kind::Table, "t", "", "ordinary"),
+            (Kind::Table, "mine", "", "ordinary"),
+            (Kind::Column, "t", "a", "text"),
+            (Kind::Column, "t", "extra", "text"),
+            (Kind::Policy, "t", "mine", "permissive"),
+            (Kind::Grant, "t", "INSERT to anon", ""),
+            (Kind::Rule, "t", "swallow", "DO INSTEAD NOTHING"),
         ]);
         let found: Vec<_> = compare(&expected, &actual)
             .into_iter()
@@ -169,18 +173,18 @@ mod comparing {
     #[test]
     fn an_equal_constraint_or_index_under_another_name_counts() {
         let expected = description(&[
-            ("constraint", "t", "t_pkey", "PRIMARY KEY (id)"),
+            (Kind::Constraint, "t", "t_pkey", "PRIMARY KEY (id)"),
             (
-                "index",
+                Kind::Index,
                 "t",
                 "t_a_idx",
                 "CREATE INDEX t_a_idx ON t USING btree (a)",
             ),
         ]);
         let actual = description(&[
-            ("constraint", "t", "t_pk", "PRIMARY KEY (id)"),
+            (Kind::Constraint, "t", "t_pk", "PRIMARY KEY (id)"),
             (
-                "index",
+                Kind::Index,
                 "t",
                 "other",
                 "CREATE INDEX other ON t USING btree (a)",

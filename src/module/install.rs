@@ -6,13 +6,13 @@ use super::adopt::{self, Former};
 use super::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
 use super::describe::{Description, Key, describe};
 use super::difference::{Difference, compare};
-use super::placeholders::{Names, search_path};
+use super::kind::Kind;
+use super::placeholders::{Names, in_schema};
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::run_scripts::{Existing, Run};
-use super::{comments, statements};
+use super::{comments, defaults, migration, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::context::with_settings;
 use crate::pg::keeper::as_keeper;
 use crate::pg::subtransaction::{attempt, message, rehearse, sql_error_code};
 use pgrx::prelude::*;
@@ -53,9 +53,27 @@ pub fn prepare(module: &Module, schema: &str) -> Option<usize> {
     if schema != IDENTITY_SCHEMA && !schema_exists(IDENTITY_SCHEMA) {
         install(&IDENTITY, IDENTITY_SCHEMA, None);
     }
+    if schema != IDENTITY_SCHEMA && registry::installed(IDENTITY_SCHEMA).is_none() {
+        require_usable_auth();
+    }
     installed
         .filter(|installed| !installed.is_removed)
         .map(|installed| installed.parts)
+}
+
+/// Raises an error if the application's own schema `auth` lacks what all modules need.
+fn require_usable_auth() {
+    let missing = catalog::values::<String>(
+        "SELECT 'table auth.users' FROM pg_namespace n
+         WHERE nspname = 'auth' AND NOT EXISTS (SELECT FROM pg_class WHERE (relnamespace, relname) = (n.oid, 'users'))
+         UNION ALL
+         SELECT 'function auth.uid()' FROM pg_namespace n
+         WHERE nspname = 'auth' AND NOT EXISTS (SELECT FROM pg_proc WHERE (pronamespace, proname) = (n.oid, 'uid'))",
+        &[],
+    );
+    if !missing.is_empty() {
+        error::raise(error::module::foreign_auth(&missing.join(" and ")));
+    }
 }
 
 /// Makes `schema` hold the first `parts` parts of the module.
@@ -79,7 +97,7 @@ pub fn bring_about(
         && found
             .facts
             .iter()
-            .all(|(key, _)| key.kind == "schema grant")
+            .all(|(key, _)| key.kind == Kind::SchemaGrant)
     {
         // Nothing is in the way, and nothing has to be kept: the files tell what the module defines.
         registry::record(module, schema, parts, &[]);
@@ -94,10 +112,12 @@ pub fn bring_about(
         grant_usage(schema);
         record_objects(schema, Origin::Module, &describe(schema));
         record_objects(schema, Origin::Before, &was_there);
+        defaults::apply(module, schema, &found);
         return;
     }
 
-    let expected = expected.unwrap_or_else(|| rehearsed(module, schema, parts));
+    let expected = expected.unwrap_or_else(|| defined(module, schema, parts));
+    let found = migration::migrate(schema, &expected, found);
     let mut former = Former::of(schema, &expected, &found);
     former.facts.facts.extend(was_there.facts);
     let expected = former.without_theirs(expected);
@@ -108,7 +128,13 @@ pub fn bring_about(
     drop_obsolete(
         schema,
         &expected,
-        &["trigger", "policy", "constraint", "index", "grant"],
+        &[
+            Kind::Trigger,
+            Kind::Policy,
+            Kind::Constraint,
+            Kind::Index,
+            Kind::Grant,
+        ],
     );
     let repairs = compare(&expected, &describe(schema))
         .into_iter()
@@ -123,15 +149,31 @@ pub fn bring_about(
             existing: Some(existing),
             is_rehearsal: false,
         }
-        .run(module, parts, schema)
+        .run(module, parts, schema);
+        drop_obsolete(
+            schema,
+            &expected,
+            &[Kind::Default, Kind::View, Kind::Function],
+        );
     });
-    drop_obsolete(schema, &expected, &["default", "view", "function"]);
     if is_new {
         grant_usage(schema);
     }
     repair(schema, &expected);
     record_objects(schema, Origin::Module, &expected);
+    defaults::apply(module, schema, &found);
     record_objects(schema, Origin::Kept, &Description::default());
+}
+
+/// Returns what the first `parts` parts define. An intact schema needs no rehearsal, which would lock `auth.users`.
+pub fn defined(module: &'static Module, schema: &str, parts: usize) -> Description {
+    if registry::is_recorded(module, schema, parts) {
+        let recorded = objects(schema, Origin::Module);
+        if !recorded.facts.is_empty() && compare(&recorded, &describe(schema)).is_empty() {
+            return recorded;
+        }
+    }
+    rehearsed(module, schema, parts)
 }
 
 /// Returns what the first `parts` parts define, found by installing them in a scratch schema and undoing that. Only
@@ -153,7 +195,7 @@ pub fn rehearsed(module: &'static Module, schema: &str, parts: usize) -> Descrip
     // The type of an adopted column may lie in the schema itself, whose name `describe` leaves out.
     let own = format!("{}.", quote_ident(schema));
     for (key, definition) in &mut description.facts {
-        if key.kind == "column" {
+        if key.kind == Kind::Column {
             *definition = definition.replace(&own, "");
         }
     }
@@ -172,7 +214,7 @@ fn grant_usage(schema: &str) {
 
 /// Drops objects of `kinds` that the version before defined and this one does not. Tables and columns hold data and
 /// stay, except generated columns. The application's objects on adopted tables stay, too.
-fn drop_obsolete(schema: &str, expected: &Description, kinds: &[&str]) {
+fn drop_obsolete(schema: &str, expected: &Description, kinds: &[Kind]) {
     let (recorded, former) = (
         objects(schema, Origin::Module),
         objects(schema, Origin::Before),
@@ -180,15 +222,16 @@ fn drop_obsolete(schema: &str, expected: &Description, kinds: &[&str]) {
     let (wanted, former) = (expected.index(), former.index());
     let has_column = |key: &Key| {
         wanted.contains_key(&Key {
-            kind: "column".into(),
+            kind: Kind::Column,
             ..key.clone()
         })
     };
     let obsolete = recorded.facts.iter().filter(|(key, definition)| {
-        kinds.contains(&key.kind.as_str())
+        kinds.contains(&key.kind)
             && !wanted.contains_key(key)
             && !former.contains_key(key)
-            && (key.kind != "default" || (definition.starts_with("stored ") && !has_column(key)))
+            && (key.kind != Kind::Default
+                || (definition.starts_with("stored ") && !has_column(key)))
     });
     let obsolete: Vec<_> = obsolete.collect();
     if obsolete.is_empty() {
@@ -200,8 +243,14 @@ fn drop_obsolete(schema: &str, expected: &Description, kinds: &[&str]) {
         let there = obsolete
             .into_iter()
             .filter(|(key, _)| found.contains_key(key));
-        let statements = there.filter_map(|(key, definition)| statements::undo(key, definition));
-        statements.for_each(|statement| run(&statement, &[]));
+        for (key, definition) in there {
+            if key.kind == Kind::Function {
+                migration::pass_on_grants(schema, key, expected);
+            }
+            if let Some(statement) = statements::undo(key, definition) {
+                run(&statement, &[]);
+            }
+        }
     });
 }
 
@@ -246,18 +295,6 @@ pub fn mend(
             }
         }
     });
-}
-
-/// Runs `work` where the names of the schema's objects need no schema, and in silence.
-pub fn in_schema<T>(schema: &str, work: impl FnOnce() -> T) -> T {
-    let path = search_path(schema);
-    with_settings(
-        &[
-            (c"search_path", path.as_str()),
-            (c"client_min_messages", "warning"),
-        ],
-        work,
-    )
 }
 
 fn check_schema_name(module: &Module, schema: &str) {

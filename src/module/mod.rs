@@ -4,10 +4,13 @@
 
 mod adopt;
 mod comments;
+mod defaults;
 mod definition;
 mod describe;
 mod difference;
 mod install;
+mod kind;
+mod migration;
 mod placeholders;
 mod registry;
 mod remove;
@@ -51,6 +54,9 @@ fn install_module(
 ) -> String {
     let module = definition::find(required(module, "module"));
     let schema = schema.unwrap_or(module.home());
+    if as_keeper(|| migration::is_due(schema)) {
+        migration::migrate_engines();
+    }
     install::install(module, schema, part);
     schema.to_owned()
 }
@@ -168,7 +174,7 @@ fn verify_module(
             let (what, expected, actual) = (found.what.to_owned(), found.expected, found.actual);
             (
                 schema,
-                key.kind,
+                key.kind.to_string(),
                 filled(key.relation),
                 filled(key.name),
                 what,
@@ -201,7 +207,8 @@ fn migrate_modules() -> TableIterator<
         name!(error, Option<String>),
     ),
 > {
-    let rows = as_keeper(|| {
+    let upgrades = as_keeper(|| {
+        registry::create();
         let rehearse = |schema: String| {
             let upgrade = attempt(|| Upgrade::rehearse(&schema));
             (schema, upgrade)
@@ -212,13 +219,20 @@ fn migrate_modules() -> TableIterator<
                 .iter()
                 .filter_map(|(_, upgrade)| upgrade.as_ref().ok()),
         );
-        upgrades.into_iter().map(migrate).collect::<Vec<_>>()
+        upgrades
     });
+    migration::migrate_engines();
+    let rows = as_keeper(|| Vec::from_iter(upgrades.into_iter().map(migrate)));
     TableIterator::new(rows)
 }
 
 /// Runs `work`, and returns the message of an ERROR.
 fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    let work = || {
+        // Until a subtransaction has an id, its queries do not see the earlier changes of this statement.
+        registry::run("SELECT", &[]);
+        work()
+    };
     subtransaction::attempt(work).map_err(|failure| subtransaction::message(&failure))
 }
 
@@ -250,7 +264,11 @@ fn install_chosen_modules() {
 /// transaction. If one fails, nothing is upgraded. Tables on which nothing changes are not locked.
 #[pg_extern]
 fn upgrade_modules() {
-    with_ordinary_objects(|| as_keeper(upgrade::upgrade));
+    with_ordinary_objects(|| {
+        as_keeper(registry::create);
+        migration::pass_on_extension_grants();
+        upgrade::upgrade();
+    });
 }
 
 /// Maintains `updated_at`: a BEFORE UPDATE row trigger on every table of a module that has the column. The update of a

@@ -1,6 +1,7 @@
 //! Replaces the placeholders of topic files.
 
 use crate::pg::catalog::quote_ident;
+use crate::pg::context::with_settings;
 
 /// `text ~ '@visible@'`: a character that can be seen. White space, controls and what Unicode lets a
 /// program leave out (zero-width characters, fillers, marks of direction, tags) are not.
@@ -41,6 +42,18 @@ impl Names {
 pub fn search_path(schema: &str) -> String {
     let names = Names::of(schema);
     format!("{}, {}, pg_temp", names.identifier, names.private)
+}
+
+/// Runs `work` where the names of the schema's objects need no schema, and in silence.
+pub fn in_schema<T>(schema: &str, work: impl FnOnce() -> T) -> T {
+    let path = search_path(schema);
+    with_settings(
+        &[
+            (c"search_path", path.as_str()),
+            (c"client_min_messages", "warning"),
+        ],
+        work,
+    )
 }
 
 const TYPE_OF: &str = "@type_of:";

@@ -32,9 +32,14 @@ fn is_true(query: &'static str) -> bool {
     catalog::values::<bool>(query, &[]) == [true]
 }
 
+/// Creates the registry, or brings it to the present format.
 pub fn create() {
+    let is_current = "SELECT true FROM pg_attribute
+                      WHERE attrelid = to_regclass('community_state.module_object') AND attname = 'is_private'";
     if !exists() {
         run(include_str!("registry.sql"), &[]);
+    } else if !is_true(is_current) {
+        run(include_str!("registry_of_0_2_0.sql"), &[]);
     }
 }
 
@@ -80,12 +85,13 @@ pub fn schemas() -> Vec<String> {
 
 /// Records that the first `parts` parts are installed. `adopted` adds to the tables adopted before.
 pub fn record(module: &Module, schema: &str, parts: usize, adopted: &[String]) {
+    notify_postgrest();
     run(
-        "INSERT INTO community_state.module AS m (schema, module, parts, version, server_version, adopted)
-         VALUES ($1, $2, $3, $4, $5, $6)
+        "INSERT INTO community_state.module AS m (schema, module, parts, version, server_version, adopted, fingerprint)
+         VALUES ($1, $2, $3, $4, $5, $6, $7)
          ON CONFLICT (schema) DO UPDATE
          SET removed_at = NULL, parts = excluded.parts, version = excluded.version, server_version = excluded.server_version,
-             adopted = ARRAY(SELECT DISTINCT unnest(m.adopted || excluded.adopted) ORDER BY 1)",
+             fingerprint = excluded.fingerprint, adopted = ARRAY(SELECT DISTINCT unnest(m.adopted || excluded.adopted) ORDER BY 1)",
         &[
             schema.into(),
             module.name.into(),
@@ -93,12 +99,28 @@ pub fn record(module: &Module, schema: &str, parts: usize, adopted: &[String]) {
             VERSION.into(),
             server_version().into(),
             adopted.to_vec().into(),
+module.fingerprint(parts).into(),
         ],
     );
 }
 
+/// Checks whether this release, on this server version, recorded the schema's objects from the same topic files.
+pub fn is_recorded(module: &Module, schema: &str, parts: usize) -> bool {
+    let query =
+        "SELECT removed_at IS NULL AND (version, server_version, fingerprint) = ($2, $3, $4)
+                 FROM community_state.module WHERE schema = $1";
+    let arguments = [
+        schema.into(),
+        VERSION.into(),
+        server_version().into(),
+        module.fingerprint(parts).into(),
+    ];
+    catalog::values::<bool>(query, &arguments) == [true]
+}
+
 /// Notes that the tables stand without their rules.
 pub fn set_removed(schema: &str) {
+    notify_postgrest();
     run(
         "UPDATE community_state.module SET removed_at = now(), parts = '{}', adopted = '{}' WHERE schema = $1",
         &[schema.into()],
@@ -106,10 +128,16 @@ pub fn set_removed(schema: &str) {
 }
 
 pub fn forget(schema: &str) {
+    notify_postgrest();
     run(
         "DELETE FROM community_state.module WHERE schema = $1",
         &[schema.into()],
     );
+}
+
+/// Makes PostgREST reload its schema cache when the transaction commits.
+fn notify_postgrest() {
+    run("NOTIFY pgrst, 'reload schema'", &[]);
 }
 
 /// Objects that the registry holds of a schema, by their origin: see `registry.sql`.
@@ -137,7 +165,7 @@ pub fn objects(schema: &str, origin: Origin) -> Description {
         return Description::default();
     }
     let facts = catalog::rows(
-        "SELECT kind, relation, name, definition FROM community_state.module_object
+        "SELECT kind, relation, name, definition, is_private FROM community_state.module_object
          WHERE schema = $1 AND origin = $2 ORDER BY ordinal",
         &[schema.into(), origin.name().into()],
         Key::read,
@@ -150,6 +178,7 @@ pub fn record_objects(schema: &str, origin: Origin, objects: &Description) {
         "DELETE FROM community_state.module_object WHERE schema = $1 AND origin = $2",
         &[schema.into(), origin.name().into()],
     );
+    let keys = objects.facts.iter().map(|(key, _)| key);
     let column = |pick: fn(&(Key, String)) -> &String| -> Vec<String> {
         objects
             .facts
@@ -158,17 +187,18 @@ pub fn record_objects(schema: &str, origin: Origin, objects: &Description) {
             .collect()
     };
     run(
-        "INSERT INTO community_state.module_object (schema, origin, ordinal, kind, relation, name, definition)
-         SELECT $1, $2, o.ordinal, o.kind, o.relation, o.name, o.definition
-         FROM unnest($3::text[], $4::text[], $5::text[], $6::text[])
-              WITH ORDINALITY AS o (kind, relation, name, definition, ordinal)",
+        "INSERT INTO community_state.module_object (schema, origin, ordinal, kind, relation, name, definition, is_private)
+         SELECT $1, $2, o.ordinal, o.kind, o.relation, o.name, o.definition, o.is_private
+         FROM unnest($3::text[], $4::text[], $5::text[], $6::text[], $7::boolean[])
+              WITH ORDINALITY AS o (kind, relation, name, definition, is_private, ordinal)",
         &[
             schema.into(),
             origin.name().into(),
-            column(|fact| &fact.0.kind).into(),
+            Vec::from_iter(keys.clone().map(|key| key.kind.to_string())).into(),
             column(|fact| &fact.0.relation).into(),
             column(|fact| &fact.0.name).into(),
             column(|fact| &fact.1).into(),
+Vec::from_iter(keys.map(|key| key.is_private)).into(),
         ],
     );
 }

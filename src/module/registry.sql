@@ -10,7 +10,8 @@ CREATE TABLE community_state.module (
     server_version integer     NOT NULL,
     adopted        text[]      NOT NULL DEFAULT '{}',
     installed_at   timestamptz NOT NULL DEFAULT now(),
-    removed_at     timestamptz
+    removed_at     timestamptz,
+    fingerprint    text
 );
 COMMENT ON TABLE community_state.module IS 'One row for each schema that holds a module.';
 COMMENT ON COLUMN community_state.module.parts IS 'The installed parts of a module that has parts.';
@@ -27,6 +28,7 @@ CREATE TABLE community_state.module_object (
     relation   text    NOT NULL,
     name       text    NOT NULL,
     definition text    NOT NULL,
+    is_private boolean NOT NULL DEFAULT false,
     CONSTRAINT module_object_pkey PRIMARY KEY (schema, origin, ordinal)
 );
 COMMENT ON TABLE community_state.module_object IS 'Objects of each module as PostgreSQL writes them: verify_module compares the catalogue with this.';

@@ -3,9 +3,11 @@
 
 use super::definition::IDENTITY;
 use super::describe::{Description, Key, describe};
-use super::install::{bring_about, in_schema, rehearsed, schema_exists};
+use super::install::{bring_about, rehearsed, schema_exists};
+use super::kind::Kind;
+use super::placeholders::in_schema;
 use super::registry::{self, Origin, objects, record_objects, run};
-use super::{adopt, statements};
+use super::{adopt, defaults, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::as_keeper;
@@ -20,6 +22,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             Some(installed) if !installed.is_removed || drop_data => installed,
             _ => error::raise(error::module::not_installed(schema, &registry::schemas())),
         };
+        registry::create();
         let module = installed.module;
         let others: Vec<_> = registry::schemas()
             .into_iter()
@@ -59,6 +62,8 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
                 ));
             }
         }
+        let set_aside = defaults::in_force(module, schema, &own);
+        own.facts.extend(set_aside.clone());
         drop_objects(schema, &own, drop_data);
         let left = describe(schema);
         adopt::restore_superseded(schema);
@@ -75,6 +80,9 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             .retain(|(key, _)| !adopted.contains(&key.relation) && left.contains_key(key));
         let mut kept = kept.without(&own);
         kept.facts.extend(stands.facts);
+        if !drop_data {
+            kept.facts.extend(set_aside);
+        }
         record_objects(schema, Origin::Module, &made.without(&own));
         if staying == 0 {
             registry::set_removed(schema);
@@ -92,7 +100,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
     let (found, before) = (describe(schema), objects(schema, Origin::Before));
     let (there, former) = (found.index(), before.index());
     let adopted: Vec<&str> = before
-        .of_kind("table")
+        .of_kind(Kind::Table)
         .map(|(key, _)| key.relation.as_str())
         .collect();
     let is_adopted = |key: &Key| adopted.contains(&key.relation.as_str());
@@ -101,7 +109,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         .iter()
         .filter(|(key, _)| there.contains_key(key) && !former.contains_key(key))
         .collect();
-    let of_kinds = |kinds: &[&str]| -> Vec<String> {
+    let of_kinds = |kinds: &[Kind]| -> Vec<String> {
         let facts = kinds
             .iter()
             .flat_map(|kind| ours.iter().filter(move |(key, _)| key.kind == *kind));
@@ -111,12 +119,12 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
     };
     let tables: Vec<_> = ours
         .iter()
-        .filter(|(key, _)| key.kind == "table" && !is_adopted(key))
+        .filter(|(key, _)| key.kind == Kind::Table && !is_adopted(key))
         .copied()
         .collect();
     announce(schema, &ours, &tables, drop_data);
     in_schema(schema, || {
-        of_kinds(&["trigger", "policy"])
+        of_kinds(&[Kind::Trigger, Kind::Policy])
             .iter()
             .for_each(|statement| run(statement, &[]));
         for (table, secrets, statement) in adopt::MOVED_COLUMNS {
@@ -125,11 +133,14 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
             }
         }
         // A function may return rows of a view or a table, and be called by a view or a default.
-        let functions = of_kinds(&["function"]);
+        let functions = of_kinds(&[Kind::Function]);
         functions
             .iter()
             .for_each(|statement| drop_unless_needed(statement));
-        drop_together("VIEW", ours.iter().filter(|(key, _)| key.kind == "view"));
+        drop_together(
+            "VIEW",
+            ours.iter().filter(|(key, _)| key.kind == Kind::View),
+        );
         functions
             .iter()
             .for_each(|statement| drop_unless_needed(statement));
@@ -137,7 +148,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
             // An adopted table may refer to one that goes.
             give_back(
                 &ours,
-                &|key| is_adopted(key) && key.kind == "constraint",
+                &|key| is_adopted(key) && key.kind == Kind::Constraint,
                 false,
             );
             // PostgreSQL drops a side table with its table alone, and an adopted table stays.
@@ -152,7 +163,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
             .iter()
             .for_each(|statement| drop_unless_needed(statement));
         if drop_data {
-            of_kinds(&["enum type"])
+            of_kinds(&[Kind::EnumType])
                 .iter()
                 .for_each(|statement| drop_unless_needed(statement));
         }
@@ -190,16 +201,16 @@ fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (Key, S
 /// Takes from adopted tables what the module added to them. Columns hold data, and go only with it.
 fn give_back(ours: &[&(Key, String)], is_adopted: &dyn Fn(&Key) -> bool, drop_data: bool) {
     let mut kinds = vec![
-        "grant",
-        "row security",
-        "replica identity",
-        "constraint",
-        "index",
-        "not null",
-        "default",
+        Kind::Grant,
+        Kind::RowSecurity,
+        Kind::ReplicaIdentity,
+        Kind::Constraint,
+        Kind::Index,
+        Kind::NotNull,
+        Kind::Default,
     ];
     if drop_data {
-        kinds.push("column");
+        kinds.push(Kind::Column);
     }
     for kind in kinds {
         let facts = ours
@@ -240,13 +251,13 @@ fn announce(schema: &str, ours: &[&(Key, String)], tables: &[&(Key, String)], dr
             tables.len()
         );
     } else {
-        let count = |kind: &str| ours.iter().filter(|(key, _)| key.kind == kind).count();
+        let count = |kind: Kind| ours.iter().filter(|(key, _)| key.kind == kind).count();
         notice!(
             "dropping {} triggers, {} policies, {} views and {} functions in schema {schema_name}; tables and rows stay",
-            count("trigger"),
-            count("policy"),
-            count("view"),
-            count("function")
+            count(Kind::Trigger),
+            count(Kind::Policy),
+            count(Kind::View),
+            count(Kind::Function)
         );
     }
 }

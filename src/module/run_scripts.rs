@@ -4,26 +4,32 @@
 use super::adopt;
 use super::definition::Module;
 use super::describe::{Description, Key};
+use super::kind::Kind;
 use super::placeholders::{self, Names, search_path};
 use super::registry::run;
 use super::statements::qualified;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::with_settings;
-use crate::pg::parser::{Kind, Statement, split};
+use crate::pg::parser::{Kind as Command, Statement, split};
 use crate::pg::subtransaction::{attempt, sql_error_code};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
 const APP_ROLES: &str = "anon, authenticated, service_role";
 /// Functions that attach an engine. They lock the tables that they name.
-const ATTACHING: &[&str] = &["create_", "audit_changes(", "protect_columns("];
+const ATTACHING: &[&str] = &[
+    "create_",
+    "audit_changes(",
+    "protect_columns(",
+    "declare_personal_data(",
+];
 /// Kinds of facts that a table has beside its structure.
-const RULES: &[&str] = &[
-    "policy",
-    "row security",
-    "grant",
-    "trigger",
-    "trigger state",
+const RULES: &[Kind] = &[
+    Kind::Policy,
+    Kind::RowSecurity,
+    Kind::Grant,
+    Kind::Trigger,
+    Kind::TriggerState,
 ];
 
 /// A schema that held something before.
@@ -37,30 +43,31 @@ impl Existing<'_> {
     /// Checks whether a repair concerns the table, named as SQL names it: the whole of it, or `part` of it.
     fn concerns(&self, table: &str, part: impl Fn(&Key) -> bool) -> bool {
         let mut repairs = self.repairs.iter();
-        repairs.any(|key| qualified(&key.relation) == table && (key.kind == "table" || part(key)))
+        repairs
+            .any(|key| qualified(&key.relation) == table && (key.kind == Kind::Table || part(key)))
     }
 
     /// Checks whether a statement has nothing to do.
     fn has(&self, statement: &Statement) -> bool {
         match &statement.kind {
-            Kind::CreateView(view) => !self.concerns(&quote_ident(view), |_| true),
-            Kind::CreateFunction { function, .. } => {
+            Command::CreateView(view) => !self.concerns(&quote_ident(view), |_| true),
+            Command::CreateFunction { function, .. } => {
                 let name = format!("{function}(");
                 !self
                     .repairs
                     .iter()
-                    .any(|key| key.kind == "function" && key.name.starts_with(&name))
+                    .any(|key| key.kind == Kind::Function && key.name.starts_with(&name))
             }
-            Kind::ChangeTable(table) => !self.concerns(&quote_ident(table), |key| {
-                !RULES.contains(&key.kind.as_str())
+            Command::ChangeTable(table) => {
+                !self.concerns(&quote_ident(table), |key| !RULES.contains(&key.kind))
+            }
+            Command::CreatePolicy { policy, table } => !self.concerns(&quote_ident(table), |key| {
+                key.kind == Kind::Policy && key.name == *policy
             }),
-            Kind::CreatePolicy { policy, table } => !self.concerns(&quote_ident(table), |key| {
-                key.kind == "policy" && key.name == *policy
+            Command::CreateTrigger { trigger, table } => !self.concerns(table, |key| {
+                matches!(key.kind, Kind::Trigger | Kind::TriggerState) && key.name == *trigger
             }),
-            Kind::CreateTrigger { trigger, table } => !self.concerns(table, |key| {
-                key.kind.starts_with("trigger") && key.name == *trigger
-            }),
-            Kind::Call => {
+            Command::Call => {
                 let mut repairs = self.repairs.iter();
                 ATTACHING
                     .iter()
@@ -77,8 +84,8 @@ impl Existing<'_> {
 /// the benchmark needs another name.
 fn may_repair(call: &str, key: &Key) -> bool {
     let mut names = call.split(|letter: char| letter != '_' && !letter.is_alphanumeric());
-    match key.kind.as_str() {
-        "table" | "view" | "row security" | "trigger" | "trigger state" => {
+    match key.kind {
+        Kind::Table | Kind::View | Kind::RowSecurity | Kind::Trigger | Kind::TriggerState => {
             // No call names a table outside the schema.
             key.relation.contains('.')
                 || names.any(|name| {
@@ -87,7 +94,7 @@ fn may_repair(call: &str, key: &Key) -> bool {
                         && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
                 })
         }
-        "column" => names.any(|name| name == key.name) && call.contains(&key.relation),
+        Kind::Column => names.any(|name| name == key.name) && call.contains(&key.relation),
         _ => false,
     }
 }
@@ -132,7 +139,7 @@ impl Run<'_> {
                     column_type(home, table, column)
                 });
                 for statement in split(&names.fill(&text)) {
-                    if let Kind::CreateTable { table, schema } = &statement.kind {
+                    if let Command::CreateTable { table, schema } = &statement.kind {
                         let is_private = quote_ident(schema) == names.private;
                         if is_private {
                             &mut private_tables
@@ -147,7 +154,7 @@ impl Run<'_> {
             let is_open = |table: &&String| {
                 let existing = self.existing.as_ref();
                 existing.is_none_or(|existing| {
-                    existing.concerns(&quote_ident(table), |key| key.kind == "row security")
+                    existing.concerns(&quote_ident(table), |key| key.kind == Kind::RowSecurity)
                 })
             };
             for table in private_tables.iter().filter(is_open) {
@@ -162,12 +169,12 @@ impl Run<'_> {
             for table in &tables {
                 let is_done = self.existing.as_ref().is_some_and(|existing| {
                     !existing.concerns(&quote_ident(table), |key| {
-                        RULES.contains(&key.kind.as_str()) || key.kind == "column"
+                        RULES.contains(&key.kind) || key.kind == Kind::Column
                     })
                 });
                 if !is_done {
                     let policies = self.existing.as_ref().map(|existing| {
-                        let policies = existing.expected.of_kind("policy");
+                        let policies = existing.expected.of_kind(Kind::Policy);
                         let policies = policies.filter(|(key, _)| key.relation == *table);
                         policies
                             .map(|(key, _)| key.name.clone())
@@ -192,7 +199,7 @@ impl Run<'_> {
             return;
         }
         match &statement.kind {
-            Kind::CreateTable { table, .. } => match &self.existing {
+            Command::CreateTable { table, .. } => match &self.existing {
                 Some(existing) if is_there(self.schema, table) => {
                     adopt::complete(table, existing.expected, &existing.repairs)
                 }
@@ -201,14 +208,14 @@ impl Run<'_> {
                     close("TABLE", &quote_ident(table));
                 }
             },
-            Kind::CreateView(view) => {
+            Command::CreateView(view) => {
                 let is_new = !is_there(self.schema, view);
                 run(&statement.text, &[]);
                 if is_new {
                     close("TABLE", &quote_ident(view));
                 }
             }
-            Kind::CreateFunction { schema, function } => {
+            Command::CreateFunction { schema, function } => {
                 // The only function of its name needs no arguments to be told from others.
                 let is_only = routines.insert(function.clone());
                 let before = if is_only {
@@ -231,7 +238,7 @@ impl Run<'_> {
                     close("ROUTINE", signature);
                 }
             }
-            Kind::CreatePolicy { policy, table } => {
+            Command::CreatePolicy { policy, table } => {
                 if self.existing.is_some() {
                     let (policy, table) = (quote_ident(policy), quote_ident(table));
                     run(&format!("DROP POLICY IF EXISTS {policy} ON {table}"), &[]);

@@ -2,6 +2,7 @@
 
 use super::describe::Key;
 use super::difference::Difference;
+use super::kind::Kind;
 use super::value_list;
 use crate::pg::catalog::quote_ident;
 
@@ -12,15 +13,15 @@ pub fn mend(difference: &Difference) -> Option<String> {
     let definition = difference.expected.as_deref().unwrap_or_default();
     let actual = difference.actual.as_deref().unwrap_or_default();
     let is_expression = !definition.starts_with("stored ") && !definition.starts_with("identity ");
-    Some(match (key.kind.as_str(), difference.what) {
-        ("constraint", "missing") => {
+    Some(match (key.kind, difference.what) {
+        (Kind::Constraint, "missing") => {
             format!("ALTER TABLE {relation} ADD CONSTRAINT {name} {definition}")
         }
-        ("constraint", _) => format!(
+        (Kind::Constraint, _) => format!(
             "ALTER TABLE {relation} DROP CONSTRAINT {name}, ADD CONSTRAINT {name} {}",
             value_list::merged(actual, definition)
         ),
-        ("enum type", "changed") => {
+        (Kind::EnumType, "changed") => {
             let labels = definition
                 .split(", ")
                 .filter(|label| !actual.contains(label));
@@ -28,13 +29,13 @@ pub fn mend(difference: &Difference) -> Option<String> {
                 .map(|label| format!("ALTER TYPE {name} ADD VALUE {label};"))
                 .collect()
         }
-        ("index", "missing") => definition.to_owned(),
-        ("index", _) => format!("DROP INDEX {name}; {definition}"),
-        ("not null", _) => format!("ALTER TABLE {relation} ALTER {name} SET NOT NULL"),
-        ("default", _) if is_expression => {
+        (Kind::Index, "missing") => definition.to_owned(),
+        (Kind::Index, _) => format!("DROP INDEX {name}; {definition}"),
+        (Kind::NotNull, _) => format!("ALTER TABLE {relation} ALTER {name} SET NOT NULL"),
+        (Kind::Default, _) if is_expression => {
             format!("ALTER TABLE {relation} ALTER {name} SET DEFAULT {definition}")
         }
-        ("trigger state", _) => {
+        (Kind::TriggerState, _) => {
             let state = match definition {
                 "enabled" => "ENABLE",
                 "disabled" => "DISABLE",
@@ -43,17 +44,17 @@ pub fn mend(difference: &Difference) -> Option<String> {
             };
             format!("ALTER TABLE {relation} {state} TRIGGER {name}")
         }
-        ("table", "changed") if actual.contains("forced") => {
+        (Kind::Table, "changed") if actual.contains("forced") => {
             format!("ALTER TABLE {relation} NO FORCE ROW LEVEL SECURITY")
         }
-        ("grant", "missing") => {
+        (Kind::Grant, "missing") => {
             format!(
                 "GRANT {} ON TABLE {relation} TO {}",
                 privilege(&key.name),
                 role(&key.name)
             )
         }
-        ("replica identity", _) => format!("ALTER TABLE {relation} REPLICA IDENTITY FULL"),
+        (Kind::ReplicaIdentity, _) => format!("ALTER TABLE {relation} REPLICA IDENTITY FULL"),
         _ => return None,
     })
 }
@@ -62,9 +63,9 @@ pub fn mend(difference: &Difference) -> Option<String> {
 pub fn undo(key: &Key, definition: &str) -> Option<String> {
     let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
     let change = |change: &str| format!("ALTER TABLE {relation} {change}");
-    Some(match key.kind.as_str() {
+    Some(match key.kind {
         // A trigger on a table of another owner goes with its function.
-        "trigger" if key.relation.contains('.') => {
+        Kind::Trigger if key.relation.contains('.') => {
             let function = definition
                 .rsplit_once("EXECUTE FUNCTION ")?
                 .1
@@ -72,21 +73,23 @@ pub fn undo(key: &Key, definition: &str) -> Option<String> {
                 .next()?;
             format!("DROP FUNCTION IF EXISTS {function}() CASCADE")
         }
-        "trigger" => format!("DROP TRIGGER {name} ON {relation}"),
-        "policy" => format!("DROP POLICY {name} ON {relation}"),
-        "view" => format!("DROP VIEW {relation}"),
-        "function" => format!("DROP ROUTINE IF EXISTS {}", callable(&key.name)),
-        "enum type" => format!("DROP TYPE {name}"),
-        "index" => format!("DROP INDEX {name}"),
-        "constraint" => change(&format!("DROP CONSTRAINT IF EXISTS {name}")),
-        "column" => change(&format!("DROP COLUMN {name}")),
-        "not null" => change(&format!("ALTER {name} DROP NOT NULL")),
-        "default" if definition.starts_with("stored ") => change(&format!("DROP COLUMN {name}")),
-        "default" if definition.starts_with("identity ") => return None,
-        "default" => change(&format!("ALTER {name} DROP DEFAULT")),
-        "row security" => change("DISABLE ROW LEVEL SECURITY"),
-        "replica identity" => change("REPLICA IDENTITY DEFAULT"),
-        "grant" => format!(
+        Kind::Trigger => format!("DROP TRIGGER {name} ON {relation}"),
+        Kind::Policy => format!("DROP POLICY {name} ON {relation}"),
+        Kind::View => format!("DROP VIEW {relation}"),
+        Kind::Function => format!("DROP ROUTINE IF EXISTS {}", callable(&key.name)),
+        Kind::EnumType => format!("DROP TYPE {name}"),
+        Kind::Index => format!("DROP INDEX {name}"),
+        Kind::Constraint => change(&format!("DROP CONSTRAINT IF EXISTS {name}")),
+        Kind::Column => change(&format!("DROP COLUMN {name}")),
+        Kind::NotNull => change(&format!("ALTER {name} DROP NOT NULL")),
+        Kind::Default if definition.starts_with("stored ") => {
+            change(&format!("DROP COLUMN {name}"))
+        }
+        Kind::Default if definition.starts_with("identity ") => return None,
+        Kind::Default => change(&format!("ALTER {name} DROP DEFAULT")),
+        Kind::RowSecurity => change("DISABLE ROW LEVEL SECURITY"),
+        Kind::ReplicaIdentity => change("REPLICA IDENTITY DEFAULT"),
+        Kind::Grant => format!(
             "REVOKE {} ON TABLE {relation} FROM {}",
             privilege(&key.name),
             role(&key.name)
@@ -105,7 +108,7 @@ pub fn qualified(relation: &str) -> String {
 }
 
 /// `f(user_id uuid)` as a description names it, with the name quoted for use in a statement.
-fn callable(signature: &str) -> String {
+pub fn callable(signature: &str) -> String {
     match signature.split_once('(') {
         Some((name, arguments)) => format!("{}({arguments}", quote_ident(name)),
         None => quote_ident(signature),

@@ -19,7 +19,7 @@ WITH relation AS (
     SELECT f.proname, 'FUNCTION ' || f.oid::regprocedure, pg_get_functiondef(f.oid) FROM pg_proc f
     WHERE (f.pronamespace, f.proowner) IN (SELECT relnamespace, relowner FROM relation) AND f.prokind = 'f' AND NOT f.prosecdef
 )
-SELECT 'superseded', '', o.target, o.definition
+SELECT 'superseded', '', o.target, o.definition, false
 FROM object o JOIN (VALUES
     ('founders', '{benchmark_stage_aggregates,benchmark_industry_aggregates}', 'consent_preferences'),
     ('founders', '{refresh_benchmark_aggregates}', 'REFRESH MATERIALIZED VIEW'),

@@ -4,10 +4,14 @@ use super::adopt::Former;
 use super::definition::Module;
 use super::describe::{Description, Key, describe};
 use super::difference::compare;
-use super::install::{bring_about, in_schema, prepare, rehearsed};
+use super::install::{bring_about, defined, prepare};
+use super::kind::Kind;
+use super::migration;
+use super::placeholders::in_schema;
 use super::registry::{self, Origin, objects};
 use super::statements::qualified;
 use crate::error;
+use crate::pg::keeper::as_keeper;
 use crate::pg::table_lock::lock_all;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use pgrx::prelude::*;
@@ -25,7 +29,7 @@ impl Upgrade {
     pub fn rehearse(schema: &str) -> Upgrade {
         let module = registry::require(schema).module;
         let parts = prepare(module, schema).unwrap_or_default();
-        let expected = rehearsed(module, schema, parts);
+        let expected = defined(module, schema, parts);
         Upgrade {
             module,
             schema: schema.to_owned(),
@@ -50,7 +54,7 @@ pub fn lock<'a>(upgrades: impl Iterator<Item = &'a Upgrade>) {
 /// it needs.
 fn locks(schema: &str, expected: &Description) -> Vec<(Oid, LOCKMODE)> {
     let found = describe(schema);
-    let former = Former::of(schema, expected, &found);
+    let former = Former::recorded(schema);
     let expected = former.without_theirs(expected.clone());
     let obsolete = objects(schema, Origin::Module).without(&expected).facts;
     let mut changes: Vec<_> = compare(&expected, &found)
@@ -58,21 +62,29 @@ fn locks(schema: &str, expected: &Description) -> Vec<(Oid, LOCKMODE)> {
         .map(|difference| difference.key)
         .chain(obsolete.into_iter().map(|(key, _)| key))
         .collect();
-    changes.retain(|key| !key.relation.is_empty() && !key.kind.ends_with("grant"));
+    changes.retain(|key| {
+        !key.relation.is_empty()
+            && !matches!(
+                key.kind,
+                Kind::Grant | Kind::FunctionGrant | Kind::SchemaGrant
+            )
+    });
     let is_new = |constraint: &Key| {
         let mut changes = changes.iter();
         changes.any(|key| {
-            key == constraint || key.kind == "table" && key.relation == constraint.relation
+            key == constraint || key.kind == Kind::Table && key.relation == constraint.relation
         })
     };
     let referenced = expected
-        .of_kind("constraint")
+        .of_kind(Kind::Constraint)
         .filter(|(key, _)| is_new(key))
         .filter_map(|(_, definition)| definition.split_once(" REFERENCES ")?.1.split('(').next())
         .map(|table| (table.to_owned(), pg_sys::ShareRowExclusiveLock));
     let changed = changes
         .iter()
-        .map(|key| (qualified(&key.relation), pg_sys::AccessExclusiveLock));
+        .map(|key| key.relation.clone())
+        .chain(migration::tables(schema))
+        .map(|table| (qualified(&table), pg_sys::AccessExclusiveLock));
     in_schema(schema, || {
         let all = changed.chain(referenced);
         all.filter_map(|(name, mode)| Some((find(&name)?, mode as LOCKMODE)))
@@ -88,12 +100,18 @@ fn find(relation: &str) -> Option<Oid> {
     .unwrap_or_else(|failure| error::spi(failure))
 }
 
-/// Brings every installed module to this version.
+/// Brings the engines and every installed module to this version.
 pub fn upgrade() {
-    let upgrades: Vec<_> = registry::schemas()
-        .iter()
-        .map(|schema| Upgrade::rehearse(schema))
-        .collect();
-    lock(upgrades.iter());
-    upgrades.into_iter().for_each(Upgrade::run);
+    let upgrades = as_keeper(|| {
+        let upgrades = Vec::from_iter(
+            registry::schemas()
+                .iter()
+                .map(|schema| Upgrade::rehearse(schema)),
+        );
+        lock(upgrades.iter());
+        upgrades
+    });
+    // Writers lock a table before its side tables, so the engines' steps come after the modules' locks.
+    migration::migrate_engines();
+    as_keeper(|| upgrades.into_iter().for_each(Upgrade::run));
 }

@@ -8,7 +8,7 @@ use crate::pg::context::{SAFE_SEARCH_PATH, as_role, with_settings};
 use crate::pg::statement::Statement;
 use crate::pg::transition_tables::{count_rows, with_transition_tables};
 use crate::pg::trigger_cache::{Registry, Remembered};
-use crate::pg::{operators, side_table};
+use crate::pg::{lookup, operators, side_table};
 use crate::spec::{self, MutualChoice};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -20,8 +20,10 @@ pub struct Names {
     pub state: String,
     matches: String,
     choice: String,
-    /// The columns of a pair in the side table and in the matches: the scope, then the two people.
+    /// The columns of a pair in the side table: the scope, then the two people.
     pub key: Vec<String>,
+    /// The same columns in the matches. They differ after a rename.
+    match_key: Vec<String>,
     /// The columns of the choices that they are made of.
     pub of_choices: Vec<String>,
     /// The operators that compare the key.
@@ -31,12 +33,12 @@ pub struct Names {
 
 impl Names {
     pub fn new(choice: &MutualChoice, choices: &PgRelation, state: String) -> Names {
-        let columns = choice.scope.iter().chain([&choice.chooser, &choice.target]);
+        let columns = choice.choice_key();
         let types: Vec<_> = columns
             .clone()
             .map(|column| catalog::column(choices, column).type_oid)
             .collect();
-        let key = choice.scope.iter().chain([&choice.low, &choice.high]);
+        let key = Vec::from_iter(choice.match_key().map(|column| quote_ident(column)));
         let schema = choice.schema.as_deref().unwrap_or(choices.namespace());
         let equal = types.iter().map(|oid| operators::equal(*oid, *oid));
         Names {
@@ -44,7 +46,8 @@ impl Names {
             state,
             matches: format!("{}.{}", quote_ident(schema), quote_ident(&choice.matches)),
             choice: quote_ident(&choice.choice),
-            key: key.map(|column| quote_ident(column)).collect(),
+            match_key: key.clone(),
+            key,
             of_choices: columns.map(|column| quote_ident(column)).collect(),
             equal: equal.map(|equal| equal.unwrap_or("=".into())).collect(),
             less: types
@@ -54,12 +57,18 @@ impl Names {
         }
     }
 
-    /// The two people of row `c` of the choices, the lower first.
-    fn pair(&self) -> [String; 2] {
-        let [.., chooser, target] = &self.of_choices[..] else {
-            return Default::default();
+    /// Returns the key of the pair of row `c` of the choices: the scope, then the two people, the lower first.
+    pub fn key_of_choice(&self) -> Vec<String> {
+        let [scope @ .., chooser, target] = &self.of_choices[..] else {
+            return Vec::new();
         };
-        ["LEAST", "GREATEST"].map(|function| format!("{function}(c.{chooser}, c.{target})"))
+        let people =
+            ["LEAST", "GREATEST"].map(|function| format!("{function}(c.{chooser}, c.{target})"));
+        scope
+            .iter()
+            .map(|column| format!("c.{column}"))
+            .chain(people)
+            .collect()
     }
 }
 
@@ -75,10 +84,10 @@ pub fn source(names: &Names, rows: &str, yes: &str) -> String {
 /// Sets the flags that `source` says, and writes the matches that result. As this is one statement, the first yes fails
 /// as the second would if a match cannot be written: an error never tells what the other person chose.
 pub fn upsert(names: &Names, source: &str, is_one: bool) -> String {
-    let key = names.key.join(", ");
+    let (key, match_key) = (names.key.join(", "), names.match_key.join(", "));
     format!(
         "WITH told AS ({} RETURNING *)
-         INSERT INTO {} ({key}) SELECT {key} FROM told WHERE low_yes AND high_yes ON CONFLICT ({key}) DO NOTHING",
+         INSERT INTO {} ({match_key}) SELECT {key} FROM told WHERE low_yes AND high_yes ON CONFLICT ({match_key}) DO NOTHING",
         set_flags(names, source, is_one),
         names.matches,
     )
@@ -86,13 +95,9 @@ pub fn upsert(names: &Names, source: &str, is_one: bool) -> String {
 
 /// A flag that `source` says nothing about is NULL there, and stays. One row needs neither groups nor an order.
 /// A person who chooses themself sets both flags, and the CHECK of the matches refuses that pair.
-fn set_flags(names: &Names, source: &str, is_one: bool) -> String {
+pub fn set_flags(names: &Names, source: &str, is_one: bool) -> String {
     let (state, less, key) = (&names.state, &names.less, names.key.join(", "));
-    let scope = names.of_choices.iter().rev().skip(2).rev();
-    let pair: Vec<_> = scope
-        .map(|column| format!("c.{column}"))
-        .chain(names.pair())
-        .collect();
+    let pair = names.key_of_choice();
     let places: Vec<_> = (1..=pair.len()).map(|place| place.to_string()).collect();
     let places = places.join(", ");
     let [.., chooser, target] = &names.of_choices[..] else {
@@ -115,10 +120,7 @@ fn set_flags(names: &Names, source: &str, is_one: bool) -> String {
 
 /// Deletes the rows of pairs in which no one says yes any more.
 fn forget(names: &Names) -> String {
-    let scope = names.of_choices.iter().rev().skip(2).rev();
-    let pair = scope
-        .map(|column| format!("c.{column}"))
-        .chain(names.pair());
+    let pair = names.key_of_choice();
     let same = names.key.iter().zip(&names.equal).zip(pair);
     let same: Vec<_> = same
         .map(|((column, equal), value)| format!("s.{column} {equal} {value}"))
@@ -162,7 +164,19 @@ impl Maintenance {
         tables.extend(found.as_ref().map(|side| side.oid));
         // PostgreSQL itself says that a missing table does not exist.
         let beside = format!("{}.{}", quote_ident(choices.namespace()), quote_ident(side));
-        let names = Names::new(&choice, choices, found.map_or(beside, |side| side.name));
+        let mut names = Names::new(
+            &choice,
+            choices,
+            found.as_ref().map_or(beside, |side| side.name.clone()),
+        );
+        for (column, number) in names.key.iter_mut().zip(1..) {
+            if let Some(name) = found
+                .as_ref()
+                .and_then(|side| lookup::column_name(side.oid, number))
+            {
+                *column = quote_ident(&name);
+            }
+        }
         let data = trigger.trigger_data();
         let (has_old, has_new) = (!data.tg_oldtable.is_null(), !data.tg_newtable.is_null());
         let said = source(&names, "new_rows", "true");
@@ -216,7 +230,7 @@ pub fn maintain(trigger: &PgTrigger) {
         with_settings(&[SAFE_SEARCH_PATH], || {
             with_transition_tables(trigger, |client| {
                 for statement in statements {
-                    statement.execute(client, &[]);
+                    statement.execute_sized(client, rows);
                 }
             });
         });

@@ -71,12 +71,61 @@ fn create_mutual_choice(
     });
 }
 
+/// Undoes `create_canonical_pair`: drops its trigger and the CHECK that it added. Rows and NOT NULL stay.
+///
+/// - `table`: a table of the caller's.
+///
+/// Returns whether it had a canonical pair. Volatile. Errors: 22004 NULL, 42501 not the owner.
+///
+/// ```sql
+/// SELECT community_core.drop_canonical_pair('linkup.contact_exchanges');
+/// ```
+#[pg_extern]
+fn drop_canonical_pair(table: Option<Regclass>) -> bool {
+    canonical::remove(required(table, "table").oid())
+}
+
+/// Undoes `create_mutual_choice`: drops its triggers and its side table. Choices and matches stay.
+///
+/// - `choices`: a table of the caller's.
+///
+/// Returns whether it had a mutual choice. Volatile. Errors: 22004 NULL, 42501 not the owner.
+///
+/// ```sql
+/// SELECT community_core.drop_mutual_choice('linkup.contact_exchange_choices');
+/// ```
+#[pg_extern]
+fn drop_mutual_choice(choices: Option<Regclass>) -> bool {
+    mutual_choice::remove(required(choices, "choices").oid())
+}
+
+/// Builds the side table of a mutual choice anew from the choices. The event triggers call it after a change of types.
+///
+/// - `choices`: a table of the caller's.
+/// - `make_matches`: also inserts the missing matches of pairs in which both say yes.
+///
+/// Returns whether there was a side table. Volatile. Errors: 22004 NULL, 42501 not the owner.
+///
+/// ```sql
+/// SELECT community_core.rebuild_mutual_choice('linkup.contact_exchange_choices');
+/// ```
+#[pg_extern]
+fn rebuild_mutual_choice(
+    choices: Option<Regclass>,
+    make_matches: default!(Option<bool>, "true"),
+) -> bool {
+    mutual_choice::rebuild(
+        required(choices, "choices").oid(),
+        required(make_matches, "make_matches"),
+    )
+}
+
 /// Row trigger of `create_canonical_pair`.
 #[pg_trigger]
 fn canonicalize_pair<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
-    Ok(Some(canonical::swap(trigger)))
+    Ok(canonical::sort(trigger))
 }
 
 /// Statement trigger of `create_mutual_choice`.
@@ -98,8 +147,14 @@ COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 'Keeps the pairs of a table in canonical order: a trigger turns (b,a) into (a,b), and CHECK (a < b) makes sure. Turns the rows that are there. table: of the caller; a, b: two columns of one type that has an order. Calling it again repairs. Volatile. Errors: 22004, 23505, 23514, 42501, 42703, 42804, 42883. Example: SELECT community_core.create_canonical_pair(''contact_exchanges'', ''user_a_id'', ''user_b_id'')';
 COMMENT ON FUNCTION create_mutual_choice(regclass, text[], text, text, text, regclass) IS
 'Makes a row in matches when, and only when, two people said yes to each other in the same scope. choices: a table without partitions or children, unique on (scope, chooser, target); scope: columns of both tables; choice: boolean; matches: unique on (scope, a, b) with a CHECK that keeps a below b. Calling it again repairs, also after tables or columns were renamed. Volatile. Errors: 22004, 42501, 42703, 42804, 42P07, 42P16, 55000. Example: SELECT community_core.create_mutual_choice(''contact_exchange_choices'', ''{linkup_id}'', ''chooser_user_id'', ''target_user_id'', ''choice'', ''contact_exchanges'')';
+COMMENT ON FUNCTION drop_canonical_pair(regclass) IS
+'Undoes create_canonical_pair: drops its trigger and the CHECK that it added. Rows and NOT NULL stay. table: of the caller. Returns whether it had a canonical pair. Volatile. Errors: 22004, 42501. Example: SELECT community_core.drop_canonical_pair(''linkup.contact_exchanges'')';
+COMMENT ON FUNCTION drop_mutual_choice(regclass) IS
+'Undoes create_mutual_choice: drops its triggers and its side table. Choices and matches stay. choices: a table of the caller. Returns whether it had a mutual choice. Volatile. Errors: 22004, 42501. Example: SELECT community_core.drop_mutual_choice(''linkup.contact_exchange_choices'')';
+COMMENT ON FUNCTION rebuild_mutual_choice(regclass, boolean) IS
+'Builds the side table of a mutual choice anew from the choices. The event triggers call it after a change of types. choices: a table of the caller; make_matches: also inserts missing matches. Returns whether there was a side table. Volatile. Errors: 22004, 42501. Example: SELECT community_core.rebuild_mutual_choice(''linkup.contact_exchange_choices'')';
 COMMENT ON FUNCTION canonicalize_pair() IS
-'Row trigger BEFORE INSERT OR UPDATE of create_canonical_pair. Exchanges the values of the two columns that its argument names.';
+'Row trigger BEFORE INSERT OR UPDATE of create_canonical_pair. Puts the values of the two columns that its argument names in order.';
 COMMENT ON FUNCTION maintain_mutual_choice() IS
 'Statement trigger of create_mutual_choice. Error: 40001 under REPEATABLE READ and SERIALIZABLE if the other person chose at the same time.';
 "#,
@@ -107,6 +162,9 @@ COMMENT ON FUNCTION maintain_mutual_choice() IS
     requires = [
         create_canonical_pair,
         create_mutual_choice,
+        drop_canonical_pair,
+        drop_mutual_choice,
+        rebuild_mutual_choice,
         canonicalize_pair,
         maintain_mutual_choice
     ]

@@ -1,15 +1,22 @@
 //! Creates mutual choices. Each call builds the side table anew from the choices, so that a second call repairs it.
 
-use super::choice_rows::{Names, source, upsert};
-use super::setup::{as_owner, is_ordered, open, people, require_one_table, require_same_type};
+use super::choice_rows::{Names, set_flags, source, upsert};
+use super::setup::{
+    as_owner, is_ordered, open, people, require_one_table, require_same_type, spec_of,
+};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run, type_name};
-use crate::pg::triggers::create_statement_triggers;
-use crate::pg::{latest_snapshot, side_table};
+use crate::pg::latest_snapshot;
+use crate::pg::side_table::{self, SideTable};
+use crate::pg::triggers::{create_statement_triggers, drop_triggers};
+use crate::pg::unpinned::{self, Write};
 use crate::spec::{self, MutualChoice};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 use std::collections::BTreeSet;
+
+/// The trigger function. The names of its triggers add the event.
+const FUNCTION: &str = "maintain_mutual_choice";
 
 pub struct Wanted<'a> {
     pub choices: pg_sys::Oid,
@@ -28,6 +35,7 @@ pub fn create(wanted: &Wanted) {
     }
     require_one_table(&choices);
     let (low, high) = check(wanted, &choices, &matches);
+    unpinned::warn(wanted.matches, Write::Insert);
     let former_side = former_side(&choices);
     let schema = choices.namespace();
     let choice = MutualChoice {
@@ -39,6 +47,7 @@ pub fn create(wanted: &Wanted) {
         target: wanted.target.to_owned(),
         choice: wanted.choice.to_owned(),
         scope: wanted.scope.clone(),
+        match_scope: None,
         side_tables: [format!("{}_mutual", choices.name())],
     };
     let state = format!(
@@ -50,19 +59,48 @@ pub fn create(wanted: &Wanted) {
     // PostgreSQL refuses to alter a table that is open.
     drop((choices, matches));
     as_owner(owner, &[wanted.choices, wanted.matches], || {
-        if let Some(side) = former_side.and_then(|name| side_table::find(wanted.choices, &name)) {
-            side_table::release(side.oid);
-            run(&format!("DROP TABLE {}", side.name));
-        }
+        former_side.inspect(SideTable::drop_table);
         create_side_table(wanted.choices, &choice, &names);
         let argument = quote_literal(&spec::write(&choice));
-        create_statement_triggers(&names.choices, "maintain_mutual_choice", &argument);
+        create_statement_triggers(&names.choices, FUNCTION, &argument);
         latest_snapshot::run(&upsert(
             &names,
             &source(&names, &names.choices, "true"),
             false,
         ));
     });
+}
+
+/// Builds the side table anew for the present types and values of the choices. Returns false if there is none.
+pub fn rebuild(table: pg_sys::Oid, makes_matches: bool) -> bool {
+    let choices = open(table);
+    let (Some(choice), Some(side)) = (spec_of(&choices, FUNCTION), former_side(&choices)) else {
+        return false;
+    };
+    let (names, owner) = (
+        Names::new(&choice, &choices, side.name.clone()),
+        catalog::owner(&choices),
+    );
+    drop(choices);
+    crate::pg::keeper::as_owner(owner, || {
+        side.drop_table();
+        create_side_table(table, &choice, &names);
+        let statement = if makes_matches { upsert } else { set_flags };
+        latest_snapshot::run(&statement(
+            &names,
+            &source(&names, &names.choices, "true"),
+            false,
+        ));
+    });
+    true
+}
+
+/// Drops the triggers and the side table, and returns whether there were triggers.
+pub fn remove(choices: pg_sys::Oid) -> bool {
+    let side = former_side(&open(choices));
+    let existed = drop_triggers(choices, FUNCTION);
+    side.inspect(SideTable::drop_table);
+    existed
 }
 
 /// Checks that the tables fit, and returns the columns of a pair in the matches, the lower first.
@@ -124,17 +162,10 @@ fn unique_keys(table: &PgRelation) -> Vec<BTreeSet<String>> {
     keys.into_iter().map(BTreeSet::from_iter).collect()
 }
 
-/// The name of the side table that the triggers on the choices use, if there are any.
-fn former_side(choices: &PgRelation) -> Option<String> {
-    let triggers = catalog::values::<Vec<u8>>(
-        "SELECT tgargs FROM pg_trigger
-         WHERE tgrelid = $1 AND tgfoid = to_regprocedure('community_core.maintain_mutual_choice()')",
-        &[choices.oid().into()],
-    );
-    let arguments = catalog::trigger_arguments(triggers.first()?);
-    let choice: MutualChoice = serde_json::from_str(arguments.first()?).ok()?;
-    let [side] = choice.side_tables;
-    Some(side)
+/// Returns the side table that the triggers on the choices use, if there are any.
+fn former_side(choices: &PgRelation) -> Option<SideTable> {
+    let [side] = spec_of::<MutualChoice>(choices, FUNCTION)?.side_tables;
+    side_table::find(choices.oid(), &side)
 }
 
 /// Only its owner may read the side table: it says who chose whom.
@@ -142,16 +173,15 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Names)
     let [side] = &choice.side_tables;
     // It may have outlived its triggers, which go with the extension.
     if let Some(former) = side_table::find(choices, side).filter(|side| side.is_bound) {
-        side_table::release(former.oid);
-        run(&format!("DROP TABLE {}", former.name));
+        former.drop_table();
     }
     let state = &names.state;
-    let columns = names.of_choices.iter().zip(&names.key);
+    let columns = names.key_of_choice().into_iter().zip(&names.key);
     let columns: Vec<_> = columns
         .map(|(from, to)| format!("{from} AS {to}"))
         .collect();
     run(&format!(
-        "CREATE TABLE {state} AS SELECT {}, true AS low_yes, true AS high_yes FROM {} WITH NO DATA;
+        "CREATE TABLE {state} AS SELECT {}, true AS low_yes, true AS high_yes FROM {} AS c WITH NO DATA;
          ALTER TABLE {state} ADD PRIMARY KEY ({}), ENABLE ROW LEVEL SECURITY;
          REVOKE ALL ON {state} FROM PUBLIC, anon, authenticated, service_role;
          COMMENT ON TABLE {state} IS 'The choices of each pair, while one of the two says yes. Maintained by community_core.create_mutual_choice.'",

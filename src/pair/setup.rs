@@ -4,6 +4,7 @@ use crate::error::{self, pair as errors};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident, run, type_name};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
 use crate::pg::operators;
+use crate::pg::triggers::triggers;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -13,6 +14,14 @@ pub fn open(table: pg_sys::Oid) -> PgRelation {
     let relation = catalog::open_table(table, lock);
     catalog::require_owner(&relation);
     relation
+}
+
+/// Reads the argument of a table's trigger, if the table has it.
+pub fn spec_of<T: serde::de::DeserializeOwned>(table: &PgRelation, trigger: &str) -> Option<T> {
+    let found = triggers(table)
+        .into_iter()
+        .find(|one| one.name.starts_with(trigger))?;
+    serde_json::from_str(found.arguments.first()?).ok()
 }
 
 /// Runs `work` as the owner of the tables. PostgreSQL refuses to alter a table with deferred triggers that have yet to

@@ -116,3 +116,34 @@ macro_rules! argument {
 argument!(Regclass, "regclass");
 argument!(Texts, "text[]");
 argument!(Document, "jsonb");
+
+/// An optional argument that a release appended, at this place from 0. It is `None` under the earlier declaration, too,
+/// which stands until ALTER EXTENSION UPDATE.
+pub struct Appended<T, const PLACE: usize>(pub Option<T>);
+
+// SAFETY: reads the argument only if the call has it, and then it has the SQL type of T.
+unsafe impl<'fcx, T: FromDatum, const PLACE: usize> ArgAbi<'fcx> for Appended<T, PLACE> {
+    unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> Self {
+        // SAFETY: as above.
+        unsafe {
+            let call = pg_sys::FunctionCallInfo::unbox_arg_unchecked(arg);
+            Appended(
+                ((*call).nargs as usize > PLACE)
+                    .then(|| pgrx::pg_getarg(call, PLACE))
+                    .flatten(),
+            )
+        }
+    }
+
+    fn is_virtual_arg() -> bool {
+        true
+    }
+}
+
+// SAFETY: the SQL type is that of T.
+unsafe impl<T: SqlTranslatable, const PLACE: usize> SqlTranslatable for Appended<T, PLACE> {
+    const TYPE_IDENT: &'static str = T::TYPE_IDENT;
+    const TYPE_ORIGIN: TypeOrigin = T::TYPE_ORIGIN;
+    const ARGUMENT_SQL: Result<SqlMappingRef, ArgumentError> = T::ARGUMENT_SQL;
+    const RETURN_SQL: Result<ReturnsRef, ReturnsError> = T::RETURN_SQL;
+}

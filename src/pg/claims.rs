@@ -22,6 +22,15 @@ pub fn user() -> Option<Uuid> {
     })
 }
 
+/// Returns the claim `sub` as text, if it is a number or a text that is not empty.
+pub fn subject() -> Option<String> {
+    match claims()?.remove("sub")? {
+        Value::String(text) if !text.is_empty() => Some(text),
+        Value::Number(number) => Some(number.to_string()),
+        _ => None,
+    }
+}
+
 /// Returns the claims as an object, if they are one that jsonb can hold.
 pub fn claims() -> Option<Map<String, Value>> {
     parse(claims_text()?)

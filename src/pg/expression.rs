@@ -7,6 +7,7 @@ use pgrx::{PgRelation, pg_sys};
 use std::ffi::{CStr, CString};
 use std::ptr;
 
+#[derive(Clone)]
 pub struct Expression {
     /// SQL that means the same under every search path. Columns are those of `t`.
     pub sql: String,
@@ -17,6 +18,8 @@ pub struct Expression {
     pub columns: Vec<i16>,
     /// The value changes only if one of the columns does.
     pub is_immutable: bool,
+    /// The parse tree, which refers to objects by their numbers.
+    tree: CString,
 }
 
 impl Expression {
@@ -45,10 +48,7 @@ impl Expression {
                 .ptr_value
                 .cast::<pg_sys::TargetEntry>();
             let node = (*target).expr.cast::<pg_sys::Node>();
-            let context = pg_sys::deparse_context_for(c"t".as_ptr(), table.oid());
-            let resolved = with_settings(&[SAFE_SEARCH_PATH], || {
-                pg_sys::deparse_expression(node, context, true, false)
-            });
+
             let columns = columns(node);
             let reads_more = query.hasSubLinks
                 || query.hasAggs
@@ -56,7 +56,8 @@ impl Expression {
                 || query.hasTargetSRFs
                 || columns.iter().any(|number| *number <= 0);
             Expression {
-                sql: CStr::from_ptr(resolved).to_string_lossy().into_owned(),
+                sql: deparse(node, table.oid()),
+                tree: CStr::from_ptr(pg_sys::nodeToString(node.cast())).to_owned(),
                 aggregate: aggregate(node),
                 type_oid: pg_sys::exprType(node),
                 is_immutable: !reads_more && !pg_sys::contain_mutable_functions(node),
@@ -64,6 +65,24 @@ impl Expression {
             }
         }
     }
+
+    /// Writes the expression with the names that its objects have now. Raises an error for most dropped objects.
+    pub fn with_present_names(&self, table: pg_sys::Oid) -> String {
+        // SAFETY: nodeToString wrote the tree of an analyzed expression.
+        unsafe { deparse(pg_sys::stringToNode(self.tree.as_ptr()).cast(), table) }
+    }
+}
+
+/// # Safety
+/// `node` is an analyzed expression over the table.
+unsafe fn deparse(node: *mut pg_sys::Node, table: pg_sys::Oid) -> String {
+    // SAFETY: as the caller says. The result is NUL-terminated.
+    with_settings(&[SAFE_SEARCH_PATH], || unsafe {
+        let context = pg_sys::deparse_context_for(c"t".as_ptr(), table);
+        CStr::from_ptr(pg_sys::deparse_expression(node, context, true, false))
+            .to_string_lossy()
+            .into_owned()
+    })
 }
 
 /// The numbers of the columns, with 0 for the whole row and less for system columns.

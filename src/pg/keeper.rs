@@ -19,6 +19,10 @@ pub fn as_keeper<T>(work: impl FnOnce() -> T) -> T {
         let name = catalog::values::<String>(name, &[keeper.into()]).concat();
         error::raise(error::module::not_keeper(&name));
     }
+    // Only the registry of the format before release 0.2.0 has this table.
+    if catalog::find_named(c"community_state", c"module_part").is_some() {
+        error::raise(error::module::former_format());
+    }
     as_owner(keeper, work)
 }
 
@@ -26,4 +30,22 @@ pub fn as_keeper<T>(work: impl FnOnce() -> T) -> T {
 /// nothing that `work` sets off outlasts it.
 pub fn as_owner<T>(owner: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
     as_role_restricted(owner, || with_settings(&[SAFE_SEARCH_PATH], work))
+}
+
+/// Returns the roles whose tables have an engine, if the caller has their privileges and they may call the engines.
+pub fn engine_owners() -> Vec<pg_sys::Oid> {
+    let owners = "SELECT DISTINCT c.relowner
+    FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid JOIN pg_class c ON c.oid = t.tgrelid
+    WHERE f.pronamespace = 'community_core'::regnamespace AND pg_has_role(c.relowner, 'USAGE')
+      AND has_schema_privilege(c.relowner, 'community_core', 'USAGE')";
+    catalog::values(owners, &[])
+}
+
+/// Checks whether the caller has the privileges of `service_role` or of `owner`. The caller is the role of SET ROLE,
+/// or else the session's user, also within a SECURITY DEFINER function.
+pub fn is_service(owner: pg_sys::Oid) -> bool {
+    // SAFETY: reads a variable that is set before the session's first statement.
+    let caller = unsafe { pg_sys::GetOuterUserId() };
+    let has = |role| catalog::has_privileges_of(caller, role);
+    has(owner) || catalog::role(c"service_role").is_some_and(has)
 }

@@ -16,10 +16,10 @@ pub fn equal(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<String> {
     operator(left, right, pg_sys::BTEqualStrategyNumber)
 }
 
-/// Returns the operator bare if it is PostgreSQL's own, and `None` if no index compares the types.
-fn operator(left: pg_sys::Oid, right: pg_sys::Oid, strategy: u32) -> Option<String> {
+/// Returns `None` if no index compares the types.
+pub(super) fn find(left: pg_sys::Oid, right: pg_sys::Oid, strategy: u32) -> Option<pg_sys::Oid> {
     // SAFETY: look-ups in the catalog, which give InvalidOid for what is missing. The type cache's entries live
-    // as long as the backend. format_operator_parts returns a list of two strings, the schema and the operator.
+    // as long as the backend.
     unsafe {
         let wanted = pg_sys::TYPECACHE_BTREE_OPFAMILY as i32;
         let entry = |oid| &*pg_sys::lookup_type_cache(pg_sys::getBaseType(oid), wanted);
@@ -30,9 +30,15 @@ fn operator(left: pg_sys::Oid, right: pg_sys::Oid, strategy: u32) -> Option<Stri
             right.btree_opintype,
             strategy as i16,
         );
-        if operator == pg_sys::InvalidOid {
-            return None;
-        }
+        (operator != pg_sys::InvalidOid).then_some(operator)
+    }
+}
+
+/// Returns the operator as SQL, bare if it is PostgreSQL's own.
+fn operator(left: pg_sys::Oid, right: pg_sys::Oid, strategy: u32) -> Option<String> {
+    let operator = find(left, right, strategy)?;
+    // SAFETY: format_operator_parts returns a list of two strings, the schema and the operator.
+    unsafe {
         let (mut names, mut types) = (ptr::null_mut::<pg_sys::List>(), ptr::null_mut());
         pg_sys::format_operator_parts(operator, &mut names, &mut types, false);
         let name = |i: usize| {

@@ -58,6 +58,13 @@ impl<'a> Row<'a> {
         Some(unsafe { crate::pg::record::output(self.value(column)?, column.type_oid) })
     }
 
+    /// Returns the stored bytes of a value of variable length.
+    pub fn bytes(&self, column: Stored) -> Option<Vec<u8>> {
+        let value = self.value(column).filter(|_| column.length == -1)?;
+        // SAFETY: every value of variable length is stored as a bytea is.
+        unsafe { Vec::<u8>::from_datum(value, false) }
+    }
+
     /// The values of some columns as arguments of a statement, or `None` if one is NULL.
     pub fn arguments(&self, columns: &[Stored]) -> Option<Vec<DatumWithOid<'_>>> {
         let argument = |column: &Stored| {

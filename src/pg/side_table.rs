@@ -5,7 +5,7 @@
 //! triggers on the table: `{"side_tables": ["choices_mutual"], …}`. A dump carries the trigger but not the
 //! dependency, so [`all`] finds the side tables that have to be bound again.
 
-use crate::pg::catalog;
+use crate::pg::{alter, catalog};
 use pgrx::pg_sys;
 use pgrx::spi::quote_qualified_identifier;
 use serde::Deserialize;
@@ -40,15 +40,9 @@ pub fn follow_owner(table: pg_sys::Oid) {
     let others = catalog::rows(OF_OTHERS, &[table.into()], |row| {
         Ok((row.get::<pg_sys::Oid>(1)?, row.get::<pg_sys::Oid>(2)?))
     });
-    let lock = pg_sys::AccessExclusiveLock as pg_sys::LOCKMODE;
     for (side, owner) in others {
         if let (Some(side), Some(owner)) = (side, owner) {
-            // SAFETY: opens the table itself; one that was dropped meanwhile is an ordinary ERROR. `true` says that
-            // the table is part of another one, as its indexes are, so the caller's rights do not matter.
-            unsafe {
-                pg_sys::ATExecChangeOwner(side, owner, true, lock);
-                pg_sys::CommandCounterIncrement();
-            }
+            alter::set_owner(side, owner);
         }
     }
 }
@@ -72,6 +66,13 @@ pub struct SideTable {
     /// Qualified and quoted as in SQL.
     pub name: String,
     pub is_bound: bool,
+}
+
+impl SideTable {
+    pub fn drop_table(&self) {
+        release(self.oid);
+        catalog::run(&format!("DROP TABLE {}", self.name));
+    }
 }
 
 /// Returns the side table of that name: one that is bound to the table, also if either has moved to another

@@ -1,19 +1,21 @@
-//! Prepared statements. Each keeps a generic plan from its first use, except those of [`Statement::once`].
+//! Prepared statements. Each keeps a generic plan, except those of [`Statement::once`]. A statement over transition
+//! tables keeps one for each order of magnitude of their rows.
 
 use crate::error;
+use crate::pg::plan::Plan;
 use crate::pg::record::{Receiver, Record};
 use crate::pg::{latest_snapshot, transaction};
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use pgrx::spi::{self, SpiClient, SpiHeapTupleData};
 use std::cell::OnceCell;
-use std::ffi::CString;
 
 pub struct Statement {
     sql: String,
     parameters: Vec<pg_sys::Oid>,
     planner_options: u32,
-    plan: OnceCell<pg_sys::SPIPlanPtr>,
+    /// For transition tables of less than 10, 100 and 1,000 rows.
+    plans: [OnceCell<Plan>; 3],
 }
 
 impl Statement {
@@ -23,7 +25,7 @@ impl Statement {
             sql,
             parameters: parameters.to_vec(),
             planner_options: pg_sys::CURSOR_OPT_GENERIC_PLAN,
-            plan: OnceCell::new(),
+            plans: Default::default(),
         }
     }
 
@@ -44,13 +46,22 @@ impl Statement {
         &self.sql
     }
 
-    /// Runs a statement over transition tables of `rows` rows, and returns how many rows it processed. It is planned anew
-    /// for many rows, since the kept plan is for few.
+    /// Runs a statement over transition tables of `rows` rows, and returns how many rows it processed.
     pub fn execute_sized(&self, client: &mut SpiClient, rows: i64) -> usize {
-        match rows {
-            ..=10 => self.execute(client, &[]),
-            _ => Statement::new(self.sql.clone(), &[]).execute(client, &[]),
-        }
+        transaction::current();
+        self.each_sized(client, rows, &[], |_| ())
+    }
+
+    /// As [`Statement::execute_sized`], and passes each row to `read`. Takes no transaction id: a trigger has one. In a
+    /// subtransaction without one, the statement can only read.
+    pub fn each_sized(
+        &self,
+        client: &mut SpiClient,
+        rows: i64,
+        arguments: &[DatumWithOid],
+        mut read: impl FnMut(&Record),
+    ) -> usize {
+        self.run(client, rows, arguments, Some(&mut Receiver::new(&mut read)))
     }
 
     /// Runs a statement that writes or locks, and returns how many rows it processed.
@@ -67,7 +78,7 @@ impl Statement {
     ) -> usize {
         // With a transaction id, this statement and later queries see what the caller has written.
         transaction::current();
-        self.run(client, arguments, Some(&mut Receiver::new(&mut read)))
+        self.run(client, 0, arguments, Some(&mut Receiver::new(&mut read)))
     }
 
     /// Runs a query and returns what `read` makes of each row. Takes no transaction id.
@@ -77,7 +88,7 @@ impl Statement {
         mut read: impl FnMut(SpiHeapTupleData) -> spi::Result<T>,
     ) -> Vec<T> {
         Spi::connect(|client| -> spi::Result<Vec<T>> {
-            let rows = self.run(client, arguments, None);
+            let rows = self.run(client, 0, arguments, None);
             // SAFETY: the query has just left `rows` tuples in this table, which lives as long as the connection.
             let table = unsafe { pg_sys::SPI_tuptable.as_ref() }.ok_or(spi::Error::NoTupleTable)?;
             // SAFETY: as above.
@@ -92,9 +103,14 @@ impl Statement {
     fn run(
         &self,
         _connected: &SpiClient,
+        transition_rows: i64,
         arguments: &[DatumWithOid],
         receiver: Option<&mut Receiver>,
     ) -> usize {
+        let for_many = OnceCell::new();
+        let kept = self.plans.get(transition_rows.max(1).ilog10() as usize);
+        let prepare = || Plan::prepare(&self.sql, &self.parameters, self.planner_options);
+        let plan = kept.unwrap_or(&for_many).get_or_init(prepare);
         // SAFETY: SPI is connected. The list has room for each argument, and the executor compares their types with the
         // plan's. The receiver outlives the call.
         let (status, rows) = unsafe {
@@ -116,34 +132,11 @@ impl Statement {
                 dest: receiver.map_or(std::ptr::null_mut(), Receiver::as_ptr),
                 ..Default::default()
             };
-            let status = pg_sys::SPI_execute_plan_extended(self.plan(), &options);
+            let status = plan.run(|plan| pg_sys::SPI_execute_plan_extended(plan, &options));
             (status, pg_sys::SPI_processed as usize)
         };
         Spi::check_status(status).unwrap_or_else(|failure| error::spi(failure));
         rows
-    }
-
-    fn plan(&self) -> pg_sys::SPIPlanPtr {
-        *self.plan.get_or_init(|| {
-            let sql = CString::new(self.sql.as_str()).unwrap_or_default();
-            let (types, options) = (&self.parameters, self.planner_options as i32);
-            // SAFETY: SPI is connected, and copies the text and the types. `drop` frees the kept plan.
-            unsafe {
-                let (count, types) = (types.len() as i32, types.as_ptr().cast_mut());
-                let plan = pg_sys::SPI_prepare_cursor(sql.as_ptr(), count, types, options);
-                pg_sys::SPI_keepplan(plan);
-                plan
-            }
-        })
-    }
-}
-
-impl Drop for Statement {
-    fn drop(&mut self) {
-        if let Some(plan) = self.plan.take() {
-            // SAFETY: the plan is this statement's alone, and no longer runs.
-            unsafe { pg_sys::SPI_freeplan(plan) };
-        }
     }
 }
 
@@ -151,5 +144,5 @@ impl Drop for Statement {
 /// row at a time, and takes no transaction id.
 pub fn each_row(sql: &str, arguments: &[DatumWithOid], mut read: impl FnMut(&Record)) {
     let statement = Statement::once(sql, arguments);
-    Spi::connect(|client| statement.run(client, arguments, Some(&mut Receiver::new(&mut read))));
+    Spi::connect(|client| statement.run(client, 0, arguments, Some(&mut Receiver::new(&mut read))));
 }

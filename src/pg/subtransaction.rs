@@ -79,3 +79,18 @@ pub fn sql_error_code(error: &CaughtError) -> PgSqlErrorCode {
         RustPanic { ereport, .. } => ereport.sql_error_code(),
     }
 }
+
+/// Checks whether an ERROR says that a value does not fit its type, its column or a limit.
+pub fn is_about_values(error: &CaughtError) -> bool {
+    use PgSqlErrorCode::*;
+    let code = sql_error_code(error);
+    let classes = [
+        ERRCODE_DATA_EXCEPTION,
+        ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION,
+        ERRCODE_PROGRAM_LIMIT_EXCEEDED,
+    ];
+    classes
+        .map(|class| class as i32)
+        .contains(&(code as i32 & 0xfff))
+        || [ERRCODE_CANNOT_COERCE, ERRCODE_GENERATED_ALWAYS].contains(&code)
+}

@@ -24,3 +24,17 @@ pub fn lock_all(relations: &[(Oid, LOCKMODE)]) {
         }
     }
 }
+
+/// Runs `work` under a lock, if that is free. Keeps the lock only if `work` returns a value.
+pub fn try_with_lock<T>(
+    (relation, mode): (Oid, LOCKMODE),
+    work: impl FnOnce() -> Option<T>,
+) -> Option<T> {
+    // SAFETY: the lock manager accepts any OID.
+    let result = unsafe { pg_sys::ConditionalLockRelationOid(relation, mode) }.then(work)?;
+    if result.is_none() {
+        // SAFETY: the lock was taken above.
+        unsafe { pg_sys::UnlockRelationOid(relation, mode) };
+    }
+    result
+}

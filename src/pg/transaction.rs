@@ -2,6 +2,8 @@
 
 use pgrx::pg_sys::{self, TransactionId};
 use pgrx::{PgMemoryContexts, PgXactCallbackEvent, register_xact_callback};
+use std::cell::RefCell;
+use std::collections::VecDeque;
 
 /// Returns the subtransaction that is writing: the one of the innermost savepoint.
 pub fn current() -> TransactionId {
@@ -22,15 +24,39 @@ pub fn id() -> Option<TransactionId> {
     (id != pg_sys::InvalidTransactionId).then_some(id)
 }
 
+/// Checks whether an id belongs to the running transaction, or to a subtransaction that it has not rolled back.
+pub fn is_own(id: TransactionId) -> bool {
+    // SAFETY: reads the state of the transaction; any id is acceptable.
+    unsafe { pg_sys::TransactionIdIsCurrentTransactionId(id) }
+}
+
 /// Returns `now()`.
 pub fn start() -> pg_sys::TimestampTz {
     // SAFETY: reads the state of the transaction.
     unsafe { pg_sys::GetCurrentTransactionStartTimestamp() }
 }
 
-/// Runs `work` right before the running transaction commits or is prepared, after every deferred trigger.
+thread_local! {
+    /// The work that is left before the commit; `None` while no callback is registered.
+    static WAITING: RefCell<Option<VecDeque<fn()>>> = const { RefCell::new(None) };
+}
+
+/// Runs `work` right before the running transaction commits or is prepared, after every deferred trigger. `work` may call
+/// this function again, as a recount does that writes an audit log.
 pub fn before_commit(work: fn()) {
-    let run = move || {
+    if WAITING.with_borrow(Option::is_none) {
+        register_xact_callback(PgXactCallbackEvent::PreCommit, run_waiting);
+        register_xact_callback(PgXactCallbackEvent::PrePrepare, run_waiting);
+        register_xact_callback(PgXactCallbackEvent::Abort, || {
+            // At the process's exit, thread-local values may be gone.
+            let _ = WAITING.try_with(RefCell::take);
+        });
+    }
+    WAITING.with_borrow_mut(|waiting| waiting.get_or_insert_default().push_back(work));
+}
+
+fn run_waiting() {
+    while let Some(work) = WAITING.with_borrow_mut(|waiting| waiting.as_mut()?.pop_front()) {
         // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives the call. Memory that
         // was current before may belong to a procedure that commits many times.
         unsafe {
@@ -38,7 +64,6 @@ pub fn before_commit(work: fn()) {
             PgMemoryContexts::TopTransactionContext.switch_to(|_| work());
             pg_sys::PopActiveSnapshot();
         }
-    };
-    register_xact_callback(PgXactCallbackEvent::PreCommit, run);
-    register_xact_callback(PgXactCallbackEvent::PrePrepare, run);
+    }
+    WAITING.take();
 }

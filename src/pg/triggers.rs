@@ -1,7 +1,7 @@
 //! Reads and creates the triggers of a table. It reads them from the relation cache, which also has triggers that were
 //! committed after the snapshot of a REPEATABLE READ transaction.
 
-use crate::pg::catalog::run;
+use crate::pg::catalog::{self, run};
 use pgrx::{PgRelation, pg_sys};
 use std::ffi::{CStr, c_char};
 
@@ -53,4 +53,14 @@ pub fn create_statement_triggers(table: &str, function: &str, argument: &str) {
              FOR EACH STATEMENT EXECUTE FUNCTION community_core.{function}({argument})"
         ));
     }
+}
+
+/// Drops the triggers with this function of the extension from a table of the caller's. Returns whether there were any.
+pub fn drop_triggers(table: pg_sys::Oid, function: &str) -> bool {
+    catalog::require_owner(&catalog::open(table));
+    let drops = "SELECT format('DROP TRIGGER %I ON %s', t.tgname, t.tgrelid::regclass) FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid
+                 WHERE t.tgrelid = $1 AND f.proname = $2 AND f.pronamespace = to_regnamespace('community_core')";
+    let drops = catalog::values::<String>(drops, &[table.into(), function.into()]);
+    drops.iter().for_each(|statement| run(statement));
+    !drops.is_empty()
 }

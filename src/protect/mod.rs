@@ -8,6 +8,7 @@ mod columns;
 
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
+use crate::pg::triggers::drop_triggers;
 use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
 
@@ -55,6 +56,20 @@ fn protect_columns(
     );
 }
 
+/// Undoes `protect_columns`: clients can write every column that their grants allow. Rows stay.
+///
+/// - `table`: a table of the caller.
+///
+/// Returns whether it was protected. Volatile. Errors: 22004 NULL, 42501 not the owner.
+///
+/// ```sql
+/// SELECT community_core.unprotect_columns('posts');
+/// ```
+#[pg_extern]
+fn unprotect_columns(table: Option<Regclass>) -> bool {
+    drop_triggers(required(table, "table").oid(), "protect_row")
+}
+
 /// Row trigger of `protect_columns`.
 #[pg_trigger]
 fn protect_row<'a>(
@@ -67,9 +82,11 @@ extension_sql!(
     r#"
 COMMENT ON FUNCTION protect_columns(regclass, text[], text[], text[], text[], jsonb) IS
 'Protects columns of a table from its clients, who may send whole rows. table: of the caller; maintained: only the owner writes them (INSERT gets the default, UPDATE keeps the value, no error); immutable: a change is an error; server: only service_role writes them; initial: they start at their default; functions: object from columns to the calls that change them. Without lists: removes the protection. Volatile. Errors: 22004, 22023, 42501, 42703. Example: SELECT community_core.protect_columns(''posts'', maintained => ''{like_count}'', immutable => ''{author_id}'')';
+COMMENT ON FUNCTION unprotect_columns(regclass) IS
+'Undoes protect_columns; rows stay. table: of the caller. Returns whether it was protected. Volatile. Errors: 22004, 42501. Example: SELECT community_core.unprotect_columns(''posts'')';
 COMMENT ON FUNCTION protect_row() IS
 'Row trigger of protect_columns. Errors: 42501 for a column that cannot be changed, 23514 for a new row that does not start at a default.';
 "#,
     name = "protect_comments",
-    requires = [protect_columns, protect_row]
+    requires = [protect_columns, unprotect_columns, protect_row]
 );

@@ -6,6 +6,7 @@ use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
 use crate::pg::context::as_role_restricted;
 use crate::pg::expression::Expression;
+use crate::pg::removal::removing;
 use crate::pg::subtransaction::{attempt, message, sql_error_code};
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
@@ -155,8 +156,23 @@ fn treatment(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
         );
         return (sql, None);
     }
+    // A column may have got another type since the policy was created.
+    let value = |name: &str, sql: &str| {
+        let column = catalog::column(table, name);
+        let sql = if policy.spec.action == "null" {
+            "NULL"
+        } else {
+            sql
+        };
+        format!(
+            "CAST(({sql}) AS {})",
+            catalog::type_name(column.type_oid, column.type_mod)
+        )
+    };
     let list = |of: &dyn Fn(String, &String) -> String| {
-        let columns = columns.iter().map(|(name, sql)| of(quote_ident(name), sql));
+        let columns = columns
+            .iter()
+            .map(|(name, sql)| of(quote_ident(name), &value(name, sql)));
         columns.collect::<Vec<_>>().join(", ")
     };
     // Compares the stored bytes: not every type has an operator for equality.
@@ -233,7 +249,8 @@ pub fn apply(
         // Deferred triggers of the owner fire now and as the owner, not at the end with the rights of the caller.
         run("SET CONSTRAINTS ALL IMMEDIATE");
         let cutoff = policy.cutoff(now);
-        let outcome = attempt(|| Batch::of(&table, policy, cutoff).apply(size, after));
+        let apply = || Batch::of(&table, policy, cutoff).apply(size, after);
+        let outcome = attempt(|| removing(table.oid(), apply));
         let mut outcome = outcome.unwrap_or_else(|error| Outcome {
             failure: Some(message(&error)),
             ..Outcome::default()
@@ -245,9 +262,16 @@ pub fn apply(
             let failure = format!("{} rows that are due stayed{reason}", outcome.stayed);
             outcome.failure = Some(failure);
         }
-        let log = [table.namespace(), &policy.spec.log]
-            .map(quote_ident)
-            .join(".");
+        let log = [
+            policy
+                .spec
+                .log_schema
+                .as_deref()
+                .unwrap_or(table.namespace()),
+            &policy.spec.log,
+        ]
+        .map(quote_ident)
+        .join(".");
         let sql = format!(
             "INSERT INTO {log} (run_id, table_name, policy, cutoff, rows, failure) VALUES ($1, $2, $3, $4, $5, $6)"
         );

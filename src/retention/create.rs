@@ -7,6 +7,8 @@ use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
 use crate::pg::context::as_role_restricted;
 use crate::pg::expression::Expression;
+use crate::pg::lookup::Name;
+use crate::pg::unpinned::{self, Write};
 use crate::spec::{self, Retention};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
@@ -15,7 +17,12 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// Creates or changes a policy, and returns its name. `columns` are those of the spec as the caller wrote them.
-pub fn create(table: pg_sys::Oid, mut spec: Retention, columns: Option<Value>) -> String {
+pub fn create(
+    table: pg_sys::Oid,
+    mut spec: Retention,
+    columns: Option<Value>,
+    name: Option<&str>,
+) -> String {
     let relation = open(table, pg_sys::ShareRowExclusiveLock);
     let (table_name, owner) = (qualified_name(&relation), catalog::owner(&relation));
     let age = catalog::column(&relation, &spec.age_column);
@@ -26,9 +33,16 @@ pub fn create(table: pg_sys::Oid, mut spec: Retention, columns: Option<Value>) -
     spec.columns = expressions(&relation, &spec, columns);
     let condition = spec.condition.filter(|text| !text.trim().is_empty());
     spec.condition = condition.map(|text| Expression::resolve(&text, &relation).sql);
-    let mut name = format!("{}_{}", spec.action, age.name);
-    // PostgreSQL cuts the trigger's name there.
-    name.truncate(name.floor_char_boundary(63 - TRIGGER.len()));
+    let name = policy_name(name, &spec);
+    let mut replaced = all(Some(table));
+    // A policy keeps its name when its age column is renamed. The same call with the new column still replaces it.
+    let is_same = |old: &Retention| {
+        !old.is_named
+            && !spec.is_named
+            && (&old.action, &old.age_column) == (&spec.action, &spec.age_column)
+    };
+    replaced.retain(|old| old.name == name || is_same(&old.spec));
+    warn(table, &spec, &replaced);
     let policy = Policy {
         table,
         name,
@@ -41,6 +55,9 @@ pub fn create(table: pg_sys::Oid, mut spec: Retention, columns: Option<Value>) -
         Batch::of(&relation, &policy, policy.cutoff(now)).rehearse();
         // PostgreSQL refuses to alter a table that is open.
         drop(relation);
+        for old in replaced.iter().filter(|old| old.name != policy.name) {
+            remove(table, &old.name);
+        }
         run(&format!(
             "CREATE OR REPLACE TRIGGER {} BEFORE TRUNCATE ON {}
              FOR EACH STATEMENT EXECUTE FUNCTION community_core.retention_policy({})",
@@ -51,6 +68,56 @@ pub fn create(table: pg_sys::Oid, mut spec: Retention, columns: Option<Value>) -
     };
     safely(|| as_role_restricted(owner, work));
     policy.name
+}
+
+fn policy_name(given: Option<&str>, spec: &Retention) -> String {
+    // PostgreSQL cuts the trigger's name there.
+    const LONGEST: usize = 63 - TRIGGER.len();
+    match given {
+        Some(name) if (1..=LONGEST).contains(&name.len()) => name.to_owned(),
+        Some(name) => error::raise(errors::invalid_name(name, LONGEST)),
+        None => {
+            let name = format!("{}_{}", spec.action, spec.age_column);
+            name[..name.floor_char_boundary(LONGEST)].to_owned()
+        }
+    }
+}
+
+/// Warns of replaced policies that treated other data, and of triggers that will fail.
+fn warn(table: pg_sys::Oid, new: &Retention, replaced: &[Policy]) {
+    for Policy {
+        name,
+        table_name,
+        spec: old,
+        ..
+    } in replaced
+    {
+        if (&old.condition, &old.action, &old.age_column)
+            != (&new.condition, &new.action, &new.age_column)
+            || !old.columns.keys().eq(new.columns.keys())
+        {
+            warning!(
+                "this replaces retention policy \"{name}\" of {table_name}, which had another condition or other columns: give each policy its own name to keep both"
+            );
+        }
+    }
+    let columns = Vec::from_iter(new.columns.keys().cloned());
+    let deletes = columns.is_empty() || new.summary.is_some();
+    unpinned::warn(
+        table,
+        if deletes {
+            Write::Delete
+        } else {
+            Write::Update(&columns)
+        },
+    );
+    if let Some(summary) = new
+        .summary
+        .as_deref()
+        .and_then(|name| Name::parse(name)?.find())
+    {
+        unpinned::warn(summary, Write::Insert);
+    }
 }
 
 /// Drops a policy, and returns whether there was one.

@@ -8,7 +8,7 @@ mod create;
 mod policy;
 
 use crate::error::{self, required, retention as errors};
-use crate::pg::arguments::{Document, Regclass};
+use crate::pg::arguments::{Appended, Document, Regclass};
 use crate::pg::catalog;
 use crate::pg::context::as_role_restricted;
 use crate::spec::Retention;
@@ -20,8 +20,11 @@ use policy::safely;
 use serde_json::json;
 use std::collections::BTreeMap;
 
-/// Deletes or empties the rows of a table once they are old enough. The policy is called `<action>_<age_column>`; calling
-/// this again changes it.
+/// In microseconds.
+const HOUR: i64 = 3_600_000_000;
+
+/// Deletes or empties the rows of a table once they are old enough. Calling this again with the same name changes the policy.
+/// Warns if that replaces another condition or other columns, and if `keep` is under an hour.
 ///
 /// - `target`: an ordinary or partitioned table of the caller's, but no audit log.
 /// - `age_column`: timestamptz, timestamp (read as UTC) or date. A row without an age stays.
@@ -31,6 +34,7 @@ use std::collections::BTreeMap;
 ///   others are the unique key.
 /// - `condition`: an SQL condition that a row must also meet. Names in expressions resolve now, as in any SQL.
 /// - `log`: the audit log, in the schema of the table, that records each batch. Created if it does not exist.
+/// - `name`: the policy's name among those of the table, of 1 to 53 bytes. NULL is `<action>_<age_column>`.
 ///
 /// Returns the policy's name. Volatile. Errors: 22004 NULL, 22023 arguments that do not fit together, 42501 not the owner,
 /// 42703 no such column, 42809 not a table, 55000 an audit log, and PostgreSQL's own for an expression.
@@ -49,12 +53,18 @@ fn create_retention_policy(
     summary: default!(Option<Regclass>, "NULL"),
     condition: default!(Option<&str>, "NULL"),
     log: default!(Option<&str>, "'retention_log'"),
+    name: default!(Appended<String, 8>, "NULL"),
 ) -> String {
     let keep = required(keep, "keep");
     let (months, days, micros) = (keep.months(), keep.days(), keep.micros());
     let keep = safely(|| keep.to_string());
     if months.min(days) < 0 || micros < 0 || (months, days, micros) == (0, 0, 0) {
         error::raise(errors::keep_nothing(&keep));
+    }
+    if (months, days) == (0, 0) && micros < HOUR {
+        warning!(
+            "rows are kept for only {keep}: a number without a unit means seconds, so write days as '30 days'"
+        );
     }
     let spec = Retention {
         age_column: required(age_column, "age_column").to_owned(),
@@ -64,9 +74,16 @@ fn create_retention_policy(
         summary: summary.map(|summary| catalog::qualified_name(&summary.open())),
         condition: condition.map(str::to_owned),
         log: required(log, "log").to_owned(),
+        log_schema: None,
+        is_named: name.0.is_some(),
     };
     let columns = columns.map(|columns| columns.0);
-    create::create(required(target, "target").oid(), spec, columns)
+    create::create(
+        required(target, "target").oid(),
+        spec,
+        columns,
+        name.0.as_deref(),
+    )
 }
 
 /// Drops a policy. Its log stays.

@@ -1,9 +1,11 @@
 //! Checks the configuration of automatic rules, and applies the rules to a new text.
 
 use crate::spec::{checked, parse};
+use crate::text::{fold, link, words};
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;
 use serde_json::Value;
+use unicode_normalization::UnicodeNormalization;
 
 #[derive(Clone, Copy, Debug, PartialEq, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -90,7 +92,7 @@ checked! {
     f64 => Points, |value| value.abs() <= 1e9, "{value} is not a number from -1000000000 to 1000000000", Points(value);
     String => Message, |value| !value.trim().is_empty() && value.chars().count() <= 500, "a message has 1 to 500 characters", Message(value);
     String => Content, |value| ["post", "answer", "comment"].contains(&value.as_str()), "\"{value:.60}\" is not post, answer or comment", Content(value);
-    String => Domain, |value| is_domain(&value), "\"{value:.60}\" is not a domain in lower case, such as spam.example", Domain(value);
+    String => Domain, |value| is_domain(&value), "\"{value:.60}\" is not a domain in lower case, such as spam.example", Domain(link::domain(&value));
     Vec<Domain> => Domains, |value| (1..=1000).contains(&value.len()), "a rule has 1 to 1000 domains", Domains(value);
 }
 
@@ -160,7 +162,7 @@ fn is_domain(name: &str) -> bool {
 
 /// Checks whether a character can be part of a host's name, dots included.
 fn of_a_host(c: char) -> bool {
-    c.is_alphanumeric() || matches!(c, '-' | '_' | '.')
+    words::is_word_character(c) || matches!(c, '-' | '_' | '.')
 }
 
 /// Checks whether the text contains one of the domains, or a host in it.
@@ -187,6 +189,7 @@ fn plainly_names(text: &str, domains: &[Domain]) -> bool {
     text.split(|c| !of_a_host(c))
         .map(|host| host.trim_matches('.'))
         .filter(|host| host.contains('.'))
+        .map(link::domain)
         .any(|host| {
             domains.iter().any(|Domain(domain)| {
                 host.strip_suffix(domain.as_str())
@@ -195,25 +198,22 @@ fn plainly_names(text: &str, domains: &[Domain]) -> bool {
         })
 }
 
-/// The text as a browser would follow it: in lower case, percent-encoding undone, the full stops of
-/// other scripts as dots, and without what nobody sees.
+/// Returns the text as a browser would follow it: percent-encoding undone, without invisible characters, and with
+/// the full stops of other scripts as dots.
 fn readable(text: &str) -> String {
-    percent_decode_str(text)
-        .decode_utf8_lossy()
-        .chars()
-        .filter(|c| {
-            !matches!(
-                c,
-                '\u{AD}' | '\u{200B}'..='\u{200F}' | '\u{2060}' | '\u{FEFF}'
-            )
-        })
-        .map(|c| match c {
-            '\u{3002}' | '\u{FF0E}' | '\u{FF61}' => '.',
-            // The full-width forms of ASCII.
-            '\u{FF01}'..='\u{FF5E}' => char::from_u32(c as u32 - 0xFF01 + 0x21).unwrap_or(c),
-            other => other,
-        })
-        .flat_map(char::to_lowercase)
+    let text = percent_decode_str(text).decode_utf8_lossy();
+    if text.is_ascii() {
+        return text.into_owned();
+    }
+    let plain = |c| match c {
+        '\u{3002}' | '\u{FF0E}' | '\u{FF61}' => '.',
+        '\u{FF0D}' => '-',
+        other => other,
+    };
+    text.chars()
+        .filter(|c| !fold::is_invisible(*c))
+        .map(plain)
+        .nfc()
         .collect()
 }
 

@@ -1,54 +1,95 @@
-//! Finds text that looks like the number of a payment card. That is 13 to 19 digits, together or in groups, that pass
-//! the Luhn check of ISO/IEC 7812-1, annex B.
+//! Finds text that looks like the number of a payment card. Such a number has the start and the length of a card
+//! network, is grouped as cards print it, and passes the Luhn check of ISO/IEC 7812-1, annex B. One in ten of all
+//! numbers passes that check, so it cannot decide alone.
 
+use crate::text::clean;
 use uuid::Uuid;
 
-const LENGTHS: std::ops::RangeInclusive<usize> = 13..=19;
+/// The lengths of the groups in which people write a card number.
+const LAYOUTS: [&[usize]; 12] = [
+    &[4, 4, 4, 4],
+    &[4, 4, 4, 4, 3],
+    &[4, 4, 4, 3],
+    &[4, 4, 4, 2],
+    &[4, 4, 4, 1],
+    &[4, 6, 5],
+    &[4, 6, 4],
+    &[4, 5, 6],
+    &[4, 4, 5],
+    &[4, 3, 3, 3],
+    &[2; 8],
+    &[1; 16],
+];
 
 /// Checks whether consecutive groups of digits, with only spaces and hyphens between them, form a card number.
 /// A group counts as a whole, so a longer number that contains the digits of a card number does not match.
 pub fn is_in(text: &str) -> bool {
-    let text = without_uuids(text);
-    let mut groups: Vec<Vec<u8>> = Vec::new();
-    let mut in_group = false;
-    for character in text.chars() {
-        match digit(character) {
-            Some(digit) if in_group => groups.last_mut().into_iter().for_each(|g| g.push(digit)),
-            Some(digit) => groups.push(vec![digit]),
-            None if is_separator(character) => {}
-            None => {
-                if some_make_up_a_number(&groups) {
-                    return true;
-                }
-                groups.clear();
-            }
-        }
-        in_group = digit(character).is_some();
-    }
-    some_make_up_a_number(&groups)
-}
-
-/// A digit of ASCII, or a full-width one as East Asian keyboards write it.
-fn digit(character: char) -> Option<u8> {
-    match character {
-        '0'..='9' => Some(character as u8 - b'0'),
-        '０'..='９' => Some((character as u32 - '０' as u32) as u8),
-        _ => None,
-    }
-}
-
-fn is_separator(character: char) -> bool {
-    character.is_whitespace() || matches!(character, '-' | '\u{2010}'..='\u{2015}' | '\u{2212}')
-}
-
-fn some_make_up_a_number(groups: &[Vec<u8>]) -> bool {
-    (0..groups.len()).any(|first| {
-        let mut digits = Vec::new();
-        groups[first..].iter().any(|group| {
-            digits.extend_from_slice(group);
-            LENGTHS.contains(&digits.len()) && passes_luhn(&digits)
+    let text = without_hashes(&without_uuids(&clean::code(text)));
+    let is_separator = |c: char| c.is_whitespace() || c == '-';
+    text.split(|c: char| !c.is_ascii_digit() && !is_separator(c))
+        .any(|run| {
+            let groups: Vec<_> = run
+                .split(is_separator)
+                .filter(|group| !group.is_empty())
+                .collect();
+            let has_number = |layout: &&[usize]| {
+                let fits = |groups: &&[&str]| {
+                    groups
+                        .iter()
+                        .map(|group| group.len())
+                        .eq(layout.iter().copied())
+                };
+                groups
+                    .windows(layout.len())
+                    .filter(fits)
+                    .any(|groups| is_number(&groups.concat()))
+            };
+            groups
+                .iter()
+                .any(|group| is_number(group) && !begins_with_date(group))
+                || LAYOUTS.iter().any(has_number)
         })
-    })
+}
+
+fn is_number(digits: &str) -> bool {
+    let start = digits.get(..4).and_then(|start| start.parse::<u16>().ok());
+    let is_issued = matches!(
+        (start.unwrap_or_default(), digits.len()),
+        (1000..=1499 | 3400..=3499 | 3700..=3799, 15) // UATP, American Express
+            | (2200..=2205 | 2221..=2720 | 5100..=5599, 16) // Mir, Mastercard
+            | (3000..=3099 | 3600..=3699 | 3800..=3999, 14 | 16) // Diners Club
+            | (3100..=3399 | 3500..=3599 | 8100..=8299 | 8600 | 9792 | 9860, 16 | 19) // JCB, national networks
+            | (4000..=4999, 13 | 16 | 19) // Visa
+            | (5000..=5099 | 5600..=6999, 16..=19) // Maestro, Discover, UnionPay
+    );
+    is_issued && passes_luhn(&digits.bytes().map(|digit| digit - b'0').collect::<Vec<_>>())
+}
+
+/// Checks whether at least eight digits begin like `261225`, `25122026` or `12252026`.
+fn begins_with_date(digits: &str) -> bool {
+    let pair = |place: usize| digits[place..place + 2].parse::<u8>().unwrap_or_default();
+    matches!(
+        [0, 2, 4, 6].map(pair),
+        [23..=33, 1..=12, 1..=31, _]
+            | [1..=31, 1..=12, 20, 20..=49]
+            | [1..=12, 1..=31, 20, 20..=49]
+    )
+}
+
+/// Returns the text with a letter in the place of each hexadecimal hash.
+fn without_hashes(text: &str) -> String {
+    let ends_word = |c: char| !c.is_ascii_alphanumeric();
+    let mut kept = String::with_capacity(text.len());
+    for piece in text.split_inclusive(ends_word) {
+        let word = piece.trim_end_matches(ends_word);
+        let digits = word.trim_start_matches("0x");
+        // The lengths leave out a card number with a few letters, such as "cc", before it.
+        let is_hash = matches!(digits.len(), 16 | 24..)
+            && digits.bytes().all(|byte| byte.is_ascii_hexdigit())
+            && word.contains(char::is_alphabetic);
+        kept.extend([if is_hash { "h" } else { word }, &piece[word.len()..]]);
+    }
+    kept
 }
 
 /// From the right every second digit is doubled and its digits are added up; the whole sum is a
@@ -72,11 +113,8 @@ fn without_uuids(text: &str) -> String {
     let mut kept = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(next) = rest.chars().next() {
-        let stands_alone = !kept.ends_with(|last: char| last.is_ascii_hexdigit() || last == '-');
         match rest.get(..36) {
-            Some(start)
-                if stands_alone && Uuid::try_parse(start).is_ok() && !continues(&rest[36..]) =>
-            {
+            Some(start) if Uuid::try_parse(start).is_ok() => {
                 kept.push('u');
                 rest = &rest[36..];
             }
@@ -87,10 +125,6 @@ fn without_uuids(text: &str) -> String {
         }
     }
     kept
-}
-
-fn continues(rest: &str) -> bool {
-    rest.starts_with(|next: char| next.is_ascii_hexdigit() || next == '-')
 }
 
 #[cfg(test)]
@@ -109,6 +143,11 @@ mod numbers {
 
     fn digits(length: std::ops::RangeInclusive<usize>) -> impl Strategy<Value = Vec<u8>> {
         proptest::collection::vec(0..10u8, length)
+    }
+
+    /// Returns the digits of a Visa card, without the check digit.
+    fn visa() -> impl Strategy<Value = Vec<u8>> {
+        digits(14..=14).prop_map(|rest| [vec![4], rest].concat())
     }
 
     #[test]
@@ -148,23 +187,17 @@ mod numbers {
 
     proptest! {
         #[test]
-        fn a_number_is_found_however_it_is_grouped_and_whatever_stands_around(
-            digits in digits(12..=18), breaks in any::<u32>(), separator in "[ -]{1,3}",
-            before in "[a-z:\"(]{1,9}", after in "[a-z:\")]{1,9}"
+        fn a_number_is_found_as_cards_group_it_and_whatever_stands_around(
+            digits in visa(), separator in "[ -]{0,3}", before in "[a-z:\"(]{1,3}", after in "[a-z:\")]{1,3}"
         ) {
-            let mut written = before;
-            for (place, digit) in completed(digits).chars().enumerate() {
-                if place > 0 && breaks >> place & 1 == 1 {
-                    written.push_str(&separator);
-                }
-                written.push(digit);
-            }
-            written.push_str(&after);
+            let number = completed(digits);
+            let groups = [0, 4, 8, 12].map(|place| &number[place..place + 4]);
+            let written = format!("{before}{}{after}", groups.join(&separator));
             prop_assert!(is_in(&written), "{}", written);
         }
 
         #[test]
-        fn one_wrong_digit_is_no_number(digits in digits(12..=18), place in any::<prop::sample::Index>(), by in 1..10u8) {
+        fn one_wrong_digit_is_no_number(digits in visa(), place in any::<prop::sample::Index>(), by in 1..10u8) {
             let mut number = completed(digits).into_bytes();
             let place = place.index(number.len());
             number[place] = b'0' + (number[place] - b'0' + by) % 10;
@@ -173,10 +206,10 @@ mod numbers {
 
         #[test]
         fn two_neighbours_exchanged_are_no_number_unless_they_are_0_and_9(
-            digits in digits(12..=18), place in any::<prop::sample::Index>()
+            digits in visa(), place in any::<prop::sample::Index>()
         ) {
             let mut number = completed(digits).into_bytes();
-            let place = place.index(number.len() - 1);
+            let place = 1 + place.index(number.len() - 2);
             let (a, b) = (number[place], number[place + 1]);
             number.swap(place, place + 1);
             let same = a == b || (a.min(b), a.max(b)) == (b'0', b'9');

@@ -111,8 +111,8 @@ fn webhook_signature(secret: &str, timestamp: i64, body: &str) -> String {
     signature::signature(secret.as_bytes(), timestamp, body.as_bytes())
 }
 
-/// Checks whether a text contains a number that looks like that of a payment card: 13 to 19 digits that pass the Luhn
-/// check, together or in groups with spaces and hyphens between them. A UUID does not match.
+/// Checks whether a text contains a number that looks like that of a payment card: the start and length of a card
+/// network and the Luhn check, together or grouped as on a card. Times, dated references, hashes and UUIDs do not match.
 /// NULL gives NULL. Immutable, parallel safe.
 ///
 /// ```sql
@@ -126,7 +126,7 @@ fn looks_like_card_number(text: &str) -> bool {
 extension_sql!(
     r#"
 COMMENT ON FUNCTION looks_like_card_number(text) IS
-'Returns true if a text contains a number that looks like that of a payment card: 13 to 19 digits that pass the Luhn check (ISO/IEC 7812-1), together or in groups with spaces and hyphens between them. A UUID does not match. NULL gives NULL. Immutable, parallel safe. Example: SELECT community_core.looks_like_card_number(''paid with 4111 1111 1111 1111'')';
+'Returns true if a text contains a number that looks like that of a payment card: the start and length of a card network and the Luhn check (ISO/IEC 7812-1), together or grouped as on a card. Times, dated references, hashes and UUIDs do not match. NULL gives NULL. Immutable, parallel safe. Example: SELECT community_core.looks_like_card_number(''paid with 4111 1111 1111 1111'')';
 COMMENT ON FUNCTION uuid_v7() IS
 'Returns a new time-ordered id (RFC 9562, version 7). Ids of one session rise strictly. Volatile, parallel safe. Example: SELECT community_core.uuid_v7()';
 COMMENT ON FUNCTION automod_config_fault(text, text) IS

@@ -24,3 +24,14 @@ SELECT 'backup_role', m.rolname::text, 'warn', 1::numeric, 'roles', 'row securit
 FROM pg_roles m
 WHERE NOT m.rolbypassrls AND NOT m.rolsuper AND m.rolname NOT LIKE 'pg\_%' AND pg_has_role(m.oid, 'pg_read_all_data', 'MEMBER')
   AND EXISTS (SELECT FROM pg_namespace WHERE nspname = 'community_state');
+
+SELECT 'attachment', concat_ws(' ', a.table_name, a.engine, a.name), 'error', 1::numeric, 'engines', a.problem,
+       coalesce(substring(a.problem FROM 'ALTER FUNCTION [^;]*'), 'Call its create function again, or remove it: ' || a.undo)
+FROM community_core.attachments() a WHERE a.problem IS NOT NULL;
+
+SELECT 'follow_ddl', off.name, 'warn', 1::numeric, 'settings', 'engines do not follow migrations', off.hint
+FROM (SELECT evtname::text, format('ALTER EVENT TRIGGER %I ENABLE ALWAYS', evtname) FROM pg_event_trigger
+      WHERE evtname IN ('community_core_before_ddl', 'community_core_after_ddl') AND evtenabled IN ('D', 'R')
+      UNION ALL
+      SELECT name, format('SET %s = on', name) FROM unnest('{community_core.follow_ddl, event_triggers}'::text[]) name
+      WHERE current_setting(name, true) = 'off') AS off (name, hint);

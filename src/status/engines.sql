@@ -8,7 +8,7 @@ FROM community_core.audit_logs() a ORDER BY a.log;
 -- A partition that came later has no triggers: rows written into it by its own name are not recorded.
 SELECT 'audit_unrecorded', t.tgrelid::regclass::text, CASE count(c.oid) WHEN 0 THEN 'ok' ELSE 'error' END, count(c.oid)::numeric, 'partitions',
        coalesce('not recorded by its own name: ' || string_agg(c.oid::regclass::text, ', ' ORDER BY c.oid), 'every partition is recorded'),
-       CASE WHEN count(c.oid) > 0 THEN format('SELECT community_core.audit_changes(%L, …) again, with the same log and mapping.', t.tgrelid::regclass) END
+       CASE WHEN count(c.oid) > 0 THEN format('SELECT community_core.audit_changes(%L) again. It keeps the log, the mapping and exclude.', t.tgrelid::regclass) END
 FROM pg_trigger t JOIN pg_class r ON r.oid = t.tgrelid AND r.relkind = 'p'
 CROSS JOIN LATERAL pg_partition_tree(t.tgrelid) p
 LEFT JOIN pg_class c ON c.oid = p.relid AND c.relkind <> 'f'
@@ -41,7 +41,7 @@ SELECT 'counter_drift', d.parent || '.' || d.counter, CASE d.wrong WHEN 0 THEN '
 FROM community_core.counter_drift() d ORDER BY d.parent, d.counter;
 
 SELECT 'counter_problem', c.parent || '.' || c.counter, 'error', 1::numeric, 'counters', c.problem,
-       'Call its create_counter, create_sum or create_average again: it repairs.'
+       coalesce(substring(c.problem FROM 'ALTER FUNCTION [^;]*'), 'Call its create_counter, create_sum or create_average again: it repairs.')
 FROM community_core.counters() c WHERE c.problem IS NOT NULL ORDER BY c.parent, c.counter;
 
 SELECT 'side_table', s.side_table, CASE s.problem WHEN 'missing' THEN 'error' ELSE 'warn' END, 1::numeric, 'tables',

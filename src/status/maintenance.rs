@@ -1,8 +1,8 @@
 //! Runs the tasks of `maintain`. Each task is a statement. `community_state.maintenance` records when it last ran and
 //! what it found.
 
+use super::recurring;
 use crate::error::required;
-use crate::pg::catalog;
 use crate::pg::keeper::as_keeper;
 use crate::pg::subtransaction::{attempt, message};
 use pgrx::prelude::*;
@@ -15,9 +15,7 @@ use pgrx::prelude::*;
 /// ```
 #[pg_extern(stable)]
 fn maintenance_tasks() -> SetOfIterator<'static, String> {
-    SetOfIterator::new(as_keeper(|| {
-        catalog::values::<String>(include_str!("tasks.sql"), &[])
-    }))
+    SetOfIterator::new(as_keeper(recurring::tasks))
 }
 
 /// Runs one of `maintenance_tasks` as the role that the modules belong to, and records when it ended and what it found.
@@ -32,12 +30,32 @@ fn maintenance_tasks() -> SetOfIterator<'static, String> {
 /// ```
 #[pg_extern]
 fn run_maintenance_task(task: Option<&str>) -> bool {
+    run(required(task, "task")).is_some()
+}
+
+/// Runs and records a task as `run_maintenance_task` does. A task that works in batches does one batch.
+///
+/// - `task`: the statement; NULL is an error (22004).
+///
+/// Returns whether to commit and call again. Volatile. Errors: 42501 the caller lacks the privileges of the modules' owner.
+///
+/// ```sql
+/// SELECT community_core.run_maintenance_batch(task) FROM community_core.maintenance_tasks() AS task LIMIT 1;
+/// ```
+#[pg_extern]
+fn run_maintenance_batch(task: Option<&str>) -> bool {
     let task = required(task, "task");
+    run(task).is_some_and(|rows| rows > 0 && task.ends_with(" WHERE has_more"))
+}
+
+/// Runs and records a task. Returns the number of its rows if all was well.
+fn run(task: &str) -> Option<usize> {
     as_keeper(|| {
         let rows = attempt(|| {
             Spi::connect_mut(|client| client.update(task, None, &[]).map(|rows| rows.len()))
                 .unwrap_or_else(|failure| crate::error::spi(failure))
         });
+        let count = rows.as_ref().ok().copied();
         let problem = match rows {
             // A verifier returns one row for each fault.
             Ok(rows) if task.starts_with("SELECT * FROM community_core.verify_") && rows > 0 => {
@@ -55,7 +73,7 @@ fn run_maintenance_task(task: Option<&str>) -> bool {
                 .map(|_| ())
         })
         .unwrap_or_else(|failure| crate::error::spi(failure));
-        is_well
+        count.filter(|_| is_well)
     })
 }
 
@@ -65,7 +83,13 @@ COMMENT ON FUNCTION maintenance_tasks() IS
 'Returns the tasks of maintain() in their order, as statements. Stable. Example: SELECT * FROM community_core.maintenance_tasks()';
 COMMENT ON FUNCTION run_maintenance_task(text) IS
 'Runs one of maintenance_tasks() and records when it ended and what it found, a failure included. For maintain(). Returns whether all was well. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_task(''SELECT * FROM community_core.verify_audit()'')';
+COMMENT ON FUNCTION run_maintenance_batch(text) IS
+'As run_maintenance_task, but returns whether the task works in batches and has more to do. For maintain(), which then commits and calls again. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_batch(''SELECT * FROM community_core.verify_audit()'')';
 "#,
     name = "maintenance_comments",
-    requires = [maintenance_tasks, run_maintenance_task]
+    requires = [
+        maintenance_tasks,
+        run_maintenance_task,
+        run_maintenance_batch
+    ]
 );

@@ -2,11 +2,12 @@
 //! (`maintain`). Each check is a query. It runs as the owner of the objects that it reads, and never waits for a lock.
 
 mod maintenance;
+mod recurring;
 mod side_tables;
 
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
-use crate::pg::keeper::{as_keeper, as_owner};
+use crate::pg::keeper::{as_keeper, as_owner, engine_owners};
 use crate::pg::{parser, subtransaction};
 use pgrx::AnyNumeric;
 use pgrx::prelude::*;
@@ -57,12 +58,16 @@ fn status() -> TableIterator<
         if catalog::values::<bool>(IS_KEEPER, &[]) == [true] {
             as_keeper(|| {
                 rows.extend(run_all(include_str!("modules.sql")));
-                let queues = catalog::values::<String>(include_str!("queues.sql"), &[]);
-                rows.extend(queues.iter().flat_map(run));
+                rows.extend(run_all(include_str!("grants.sql")));
+                rows.extend(recurring::queue_checks().iter().flat_map(run));
+                rows.extend(recurring::module_checks().iter().flat_map(run));
             });
         }
-        for owner in catalog::values::<pg_sys::Oid>(OWNERS, &[]) {
+        for owner in engine_owners() {
             rows.extend(as_owner(owner, || run_all(include_str!("engines.sql"))));
+            if catalog::values::<bool>(MAY_COMPARE, &[owner.into()]) == [true] {
+                rows.extend(as_owner(owner, || run_all(include_str!("benchmarks.sql"))));
+            }
         }
     });
     // Members of an owner's role see its objects, too.
@@ -75,11 +80,9 @@ fn status() -> TableIterator<
 const IS_KEEPER: &str = "SELECT pg_has_role(nspowner, 'USAGE') FROM pg_namespace
     WHERE nspname = 'community_state' AND to_regclass('community_state.module_object') IS NOT NULL";
 
-/// The roles whose tables have an engine, if the caller has their privileges and they may call the engines.
-const OWNERS: &str = "SELECT DISTINCT c.relowner
-    FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid JOIN pg_class c ON c.oid = t.tgrelid
-    WHERE f.pronamespace = 'community_core'::regnamespace AND pg_has_role(c.relowner, 'USAGE')
-      AND has_schema_privilege(c.relowner, 'community_core', 'USAGE')";
+/// The function is missing before ALTER EXTENSION UPDATE, and an owner may have no grant for it afterwards.
+const MAY_COMPARE: &str =
+    "SELECT has_function_privilege($1, to_regproc('community_core.benchmark_accuracy'), 'EXECUTE')";
 
 fn run_all(checks: &str) -> Vec<Row> {
     let checks = parser::split(checks).into_iter();

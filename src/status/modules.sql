@@ -56,7 +56,7 @@ SELECT 'triggers_lost', c.oid::regclass::text, 'error', 1::numeric, 'tables', 'n
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 'p')
   AND (EXISTS (SELECT FROM pg_description d WHERE d.classoid = 'pg_class'::regclass AND d.objoid = c.oid AND d.description = 'Maintained by community_core.')
-       OR EXISTS (SELECT FROM pg_depend d JOIN pg_class side ON side.oid = d.objid AND side.relkind IN ('r', 'p')
+       OR EXISTS (SELECT FROM pg_depend d JOIN pg_class side ON side.oid = d.objid AND side.relkind IN ('r', 'p') AND side.oid <> c.oid
                   WHERE d.refclassid = 'pg_class'::regclass AND d.refobjid = c.oid AND d.refobjsubid = 0
                     AND d.classid = 'pg_class'::regclass AND d.deptype = 'i'))
   AND NOT EXISTS (SELECT FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid WHERE t.tgrelid = c.oid AND f.pronamespace = 'community_core'::regnamespace)

@@ -3,18 +3,19 @@
 SELECT format(
     $check$SELECT 'queue', %1$L, CASE WHEN age > 86400 THEN 'error' WHEN age > 900 OR failed > 0 THEN 'warn' ELSE 'ok' END, waiting::numeric, 'rows',
         format('%%s wait, the oldest for %%s seconds; %%s were given up', waiting, age, failed),
-        CASE WHEN age > 900 THEN 'Restart the worker that reads %1$s.' WHEN failed > 0 THEN 'SELECT * FROM %1$s WHERE ' || %4$L END
+        CASE WHEN age > 900 THEN 'Restart the worker that reads %1$s.' WHEN failed > 0 THEN 'SELECT * FROM %1$s WHERE ' || %3$L END
     FROM (SELECT count(*), coalesce(greatest(extract(epoch FROM now() - min(since)), 0), 0)::bigint
-          FROM (SELECT %3$s FROM %1$s WHERE %2$s LIMIT 10000) AS w (since)) AS w (waiting, age),
-         (SELECT count(*) FROM (SELECT FROM %1$s WHERE %4$s LIMIT 10000) AS f) AS f (failed)$check$,
-    format('%I.%I', m.schema, q.name), q.waiting, q.since, q.failed)
-FROM community_state.module m JOIN (VALUES
-    ('linkup', 'sms_outbound_jobs', 'status = ''pending'' AND available_at <= now()', 'available_at', 'status = ''failed'''),
-    ('linkup', 'stripe_events', 'processed_at IS NULL', 'received_at', 'processing_error IS NOT NULL'),
-    ('spaces', 'payout_jobs', 'status IN (''queued'', ''processing'') AND scheduled_for <= now()', 'scheduled_for', 'status = ''dead'''),
-    ('spaces', 'webhook_deliveries', 'status = ''pending'' AND available_at <= now()', 'available_at', 'status = ''dead'''),
-    ('spaces', 'notifications', 'delivery_status = ''pending'' AND channel <> ''in_app''', 'created_at', 'delivery_status = ''failed'''),
-    ('spaces', 'pledges', 'status = ''active'' AND next_charge_at <= now()', 'next_charge_at', 'false')
-) AS q (module, name, waiting, since, failed) ON q.module = m.module
-WHERE m.removed_at IS NULL AND to_regclass(format('%I.%I', m.schema, q.name)) IS NOT NULL
+          FROM (SELECT due_at FROM %2$s WHERE due_at <= now() LIMIT 10000) AS w (since)) AS w (waiting, age),
+         (SELECT count(*) FROM (SELECT FROM %1$s WHERE %3$s LIMIT 10000) AS f) AS f (failed)$check$,
+    t.name, w.view, q.failed)
+FROM community_state.module m JOIN (@declared@) AS q (module, name, waiting, failed) ON q.module = m.module
+-- A part that was removed leaves its tables, but no views.
+CROSS JOIN LATERAL (
+    SELECT format('%I.%I', m.schema || CASE WHEN o.is_private THEN '_private' ELSE '' END, o.relation)
+    FROM (SELECT relation, (to_jsonb(o) -> 'is_private')::boolean AS is_private -- 0.2.0's registry lacks the column
+          FROM community_state.module_object o
+          WHERE (o.schema, o.origin, o.kind, o.relation) = (m.schema, 'module', 'view', q.waiting)) AS o
+) AS w (view)
+CROSS JOIN LATERAL (VALUES (format('%I.%I', m.schema, q.name)), (format('%I.%I', m.schema || '_private', q.name))) AS t (name)
+WHERE m.removed_at IS NULL AND to_regclass(t.name) IS NOT NULL
 ORDER BY m.schema, q.name

@@ -3,6 +3,7 @@
 //!
 //! usage: community-app "host=/tmp user=postgres dbname=app" [127.0.0.1:8000]
 
+mod account;
 mod founders;
 mod linkup;
 mod operations;
@@ -40,6 +41,9 @@ async fn main() -> Result<(), Box<dyn Error>> {
         .route("/linkup/contact", post(linkup::choose))
         .route("/tenancy", get(tenancy::show).post(tenancy::add_revenue))
         .route("/tenancy/tamper", post(tenancy::tamper))
+        .route("/account", get(account::show))
+        .route("/account/data", get(account::download))
+        .route("/account/delete", post(account::delete))
         .route("/status", get(operations::status));
     let style = [(CONTENT_TYPE, "text/css")];
     let script = [(CONTENT_TYPE, "text/javascript")];

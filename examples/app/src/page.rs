@@ -80,5 +80,5 @@ struct PeoplePage {
 }
 
 pub async fn choose_person(State(app): State<App>) -> Page {
-    html(PeoplePage { people: app.people.to_vec() })
+    html(PeoplePage { people: app.present_people().await? })
 }

@@ -41,6 +41,15 @@ impl App {
         Ok(App { pool, people: Arc::new(rows.iter().map(person).collect()), actions: Arc::default() })
     }
 
+    /// Returns the people who have not deleted their account.
+    pub async fn present_people(&self) -> Result<Vec<Person>, Failure> {
+        let client = self.pool.get().await.map_err(|error| Failure::Unavailable(error.to_string()))?;
+        let ids: Vec<Uuid> = self.people.iter().map(|person| person.id).collect();
+        let rows = client.query("SELECT id FROM auth.users WHERE id = ANY ($1)", &[&ids]).await?;
+        let present: Vec<Uuid> = rows.iter().map(|row| row.get(0)).collect();
+        Ok(self.people.iter().filter(|person| present.contains(&person.id)).cloned().collect())
+    }
+
     /// Runs a statement outside a transaction, as procedures that commit need it.
     pub async fn run_alone(&self, sql: &str) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
         Ok(self.pool.get().await?.batch_execute(sql).await?)
@@ -130,8 +139,9 @@ impl FromRequestParts<App> for Session {
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Session, Failure> {
         let parameters = RawPathParams::from_request_parts(parts, app).await.map_err(|_| Failure::NotFound)?;
+        let people = app.present_people().await?;
         let slug = parameters.iter().find(|(name, _)| *name == "person").map(|(_, value)| value);
-        let person = app.people.iter().find(|person| Some(person.slug.as_str()) == slug);
+        let person = people.iter().find(|person| Some(person.slug.as_str()) == slug);
         app.person(person.ok_or(Failure::NotFound)?).await
     }
 }

@@ -59,7 +59,7 @@ struct ReportsPage {
 
 /// The columns that `question_of` reads.
 const QUESTIONS: &str = "SELECT p.id, p.title, coalesce(p.body, ''), coalesce(a.display_name, 'A former member'), q.answer_count,
-       q.accepted_answer_id IS NOT NULL, p.author_id = auth.uid()
+       q.accepted_answer_id IS NOT NULL, (p.author_id = auth.uid()) IS TRUE
 FROM spaces.posts p
 JOIN spaces.questions q ON q.post_id = p.id
 LEFT JOIN spaces.profiles a ON a.id = p.author_id";

@@ -22,8 +22,7 @@ console.log(`Ada is in the directory: ${consent.data.enabled}`);
 
 const newest = await founders.from("social_feed_posts").select("content, author(display_name)")
   .order("created_at", { ascending: false }).limit(1).single().throwOnError();
-const author = newest.data.author as unknown as { display_name: string };
-console.log(`Newest in the feed: "${newest.data.content}" by ${author.display_name}`);
+console.log(`Newest in the feed: "${newest.data.content}" by ${newest.data.author?.display_name}`);
 
 const refusal = await founders.from("social_feed_posts").insert({ author_id: ben, content: "I am Ben" });
 console.log(`Ada posts as Ben: refused with ${refusal.error?.code}`);

@@ -1,0 +1,14 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE p (id int PRIMARY KEY, password text, pin text);
+CREATE TABLE log (id serial PRIMARY KEY, operation text, image jsonb);
+SELECT create_audit_log('log'), audit_changes('p', 'log', '{"image": "new"}', '{password,pin}');
+ALTER TABLE p DROP pin;
+SELECT audit_changes('p');
+ALTER TABLE p ADD pin text;
+SELECT audit_changes('p');
+INSERT INTO p VALUES (1, 'x', 'x');
+SELECT test.equal((SELECT image FROM log), '{"id": 1}');
+SELECT audit_changes('p', 'log', '{"image": "new"}');
+INSERT INTO p VALUES (2, 'x', 'x');
+SELECT test.equal(count(*), 1) FROM log WHERE image ? 'password';

@@ -1,0 +1,12 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE r (id int PRIMARY KEY, v text);
+SELECT audit_changes('r', erasable => true);
+INSERT INTO r VALUES (1, 'before');
+ALTER TABLE r RENAME TO r_old;
+CREATE TABLE r (LIKE r_old INCLUDING ALL);
+SELECT audit_changes('r', erasable => true);
+UPDATE r_old SET v = 'after';
+SELECT test.equal(audit_row_at('r', '1', now()) ->> 'v', 'before');
+SELECT test.equal(erased, 1) FROM erase_audit_record('r', '1');
+SELECT test.equal(audit_row_at('r_old', '1', now()) ->> 'v', 'after');

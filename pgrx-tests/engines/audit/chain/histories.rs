@@ -1,0 +1,124 @@
+//! Random transactions of several sessions. Every committed entry is sealed, and no honest entry is reported.
+
+use super::{count, faults, run};
+use crate::claims::support::cluster::{Database, sqlstate};
+
+pub const TABLES: &str = "CREATE TABLE log (id uuid PRIMARY KEY DEFAULT gen_random_uuid(), org integer, person uuid, data jsonb,
+                           created_at timestamptz NOT NULL DEFAULT now());
+         CREATE TABLE history (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, user_id uuid, operation text,
+                               old_data jsonb, new_data jsonb);
+         CREATE TABLE goods (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, org integer, person uuid, name text);
+         SELECT community_core.create_audit_log('log', '{org}', '{person,data.owner,data}');
+         SELECT community_core.create_audit_log('history', '{}', '{user_id,old_data.person,old_data,new_data.person}');
+         SELECT community_core.audit_changes('goods', 'history');
+         INSERT INTO goods (org, name) SELECT i % 3, 'old' FROM generate_series(1, 9) i";
+
+/// A generator that gives the same numbers for the same seed.
+pub struct Dice(pub u64);
+
+impl Dice {
+    pub fn throw(&mut self, sides: u64) -> u64 {
+        self.0 ^= self.0 << 13;
+        self.0 ^= self.0 >> 7;
+        self.0 ^= self.0 << 17;
+        self.0 % sides
+    }
+}
+
+/// Returns the statements of a random transaction, which ends with COMMIT or ROLLBACK.
+pub fn transaction(dice: &mut Dice) -> Vec<String> {
+    let mut statements = vec!["BEGIN".to_owned()];
+    let mut depth = 0;
+    for _ in 0..dice.throw(8) + 1 {
+        let (org, person) = (dice.throw(3), format!("md5('{}')::uuid", dice.throw(5)));
+        let entry = |rows: u64| {
+            format!(
+                "INSERT INTO log (org, person, data) SELECT {org}, {person},
+                     jsonb_build_object('owner', md5((i % 5)::text)::uuid, 'editor', {person}, 'n', i)
+                 FROM generate_series(1, {rows}) i"
+            )
+        };
+        match dice.throw(9) {
+            0 | 1 => statements.push(entry(1)),
+            2 => statements.push(entry(dice.throw(20))),
+            3 => statements.push(format!(
+                "UPDATE goods SET name = name || 'x', person = {person} WHERE org = {org}"
+            )),
+            4 => statements.push(format!(
+                "INSERT INTO goods (org, person, name) VALUES ({org}, {person}, 'new')"
+            )),
+            5 => statements.push(format!(
+                "SELECT FROM community_core.erase_audit_subject({person})"
+            )),
+            6 if depth > 0 => {
+                statements.push(["ROLLBACK TO s", "RELEASE s"][dice.throw(2) as usize].to_owned());
+                depth -= u64::from(statements.ends_with(&["RELEASE s".to_owned()]));
+            }
+            7 => statements.extend([
+                "SAVEPOINT failing".to_owned(),
+                entry(2),
+                "INSERT INTO log (id) VALUES (NULL)".to_owned(),
+                "ROLLBACK TO failing".to_owned(),
+            ]),
+            _ => {
+                statements.push("SAVEPOINT s".to_owned());
+                depth += 1;
+            }
+        }
+    }
+    statements.push(
+        if dice.throw(5) == 0 {
+            "ROLLBACK"
+        } else {
+            "COMMIT"
+        }
+        .to_owned(),
+    );
+    statements
+}
+
+#[test]
+fn random_transactions_leave_every_entry_sealed_and_none_reported() {
+    let database = Database::engines();
+    let mut client = database.connect();
+    run(&mut client, TABLES);
+    let sessions: Vec<u64> = (1..=5).collect();
+    std::thread::scope(|scope| {
+        let writers = sessions.iter().map(|seed| {
+            let database = &database;
+            scope.spawn(move || {
+                let mut dice = Dice(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15));
+                let mut session = database.connect();
+                for _ in 0..60 {
+                    for statement in transaction(&mut dice) {
+                        let state = sqlstate(session.batch_execute(&statement));
+                        match state.as_str() {
+                            "" | "00000" | "23502" => continue,
+                            "40P01" | "40001" => {
+                                run(&mut session, "ROLLBACK");
+                                break;
+                            }
+                            _ => panic!("{statement}: {state}"),
+                        }
+                    }
+                }
+            })
+        });
+        let writers: Vec<_> = writers.collect();
+        while !writers.iter().all(|writer| writer.is_finished()) {
+            assert_eq!(
+                count(
+                    &mut client,
+                    "SELECT count(*) FROM community_core.verify_audit()"
+                ),
+                0
+            );
+        }
+    });
+    assert_eq!(faults(&mut client), Vec::<String>::new());
+    for log in ["log", "history"] {
+        let unsealed =
+            format!("SELECT (SELECT count(*) FROM {log}) - (SELECT count(entry) FROM {log}_seal)");
+        assert_eq!(count(&mut client, &unsealed), 0, "{log}");
+    }
+}

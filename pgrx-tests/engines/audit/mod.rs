@@ -1,0 +1,5 @@
+//! Tests of audit logs.
+
+#[cfg(test)]
+mod chain;
+mod one_session;

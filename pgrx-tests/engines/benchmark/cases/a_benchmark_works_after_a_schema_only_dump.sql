@@ -1,0 +1,10 @@
+-- modules: none
+\ir ../clock.sql
+\ir ../community.sql
+CALL form_block(1);
+\! schema=$(pg_dump --schema-only --no-comments -n public) && psql -qX -c 'DROP SCHEMA public CASCADE' && printf '%s\n' "$schema" | psql -qX -o /dev/null
+SELECT test.equal(count(*), 0) FROM figures_benchmark;
+SELECT test.equal(count(*), 0) FROM figures;
+SELECT test.equal(min(b::text), '(public.figures,5,benchmarks,{stage},)') FROM community_core.benchmarks() AS b;
+CALL form_block(1);
+SELECT test.equal(shown(), '5 at 30');

@@ -1,0 +1,12 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE p (id int PRIMARY KEY, n int DEFAULT 0);
+CREATE TABLE c (p_id int REFERENCES p);
+SELECT create_counter('c', 'p_id', 'p', 'n');
+ALTER TABLE p ALTER n DROP DEFAULT;
+SELECT create_counter('c', 'p_id', 'p', 'n');
+INSERT INTO p VALUES (1), (2);
+INSERT INTO c VALUES (1);
+SELECT test.equal(array_agg(n ORDER BY id), '{1,0}') FROM p;
+ALTER TABLE p ALTER n SET DEFAULT 1;
+SELECT test.fails($$SELECT create_counter('c', 'p_id', 'p', 'n')$$, '22023', 'start at 0');

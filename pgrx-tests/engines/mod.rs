@@ -1,0 +1,9 @@
+//! Tests of the engines, a folder each.
+
+pub mod audit;
+pub mod benchmark;
+pub mod counter;
+pub mod module;
+pub mod pair;
+pub mod protect;
+pub mod retention;

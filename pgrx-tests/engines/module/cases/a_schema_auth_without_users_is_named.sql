@@ -1,0 +1,7 @@
+CREATE SCHEMA auth;
+SET community_core.modules = 'forum';
+SELECT test.fails('CREATE EXTENSION community_core', '55000', 'lacks table auth.users.*Rename');
+SET community_core.modules = 'none';
+CREATE EXTENSION community_core;
+ALTER SCHEMA auth RENAME TO login;
+SELECT test.equal(community_core.install_module('forum'), 'forum');

@@ -1,0 +1,17 @@
+-- release: 0.2.0
+SELECT id AS sanction FROM spaces.sanction(test.id(7), 'site_ban', 'Spam') \gset
+SELECT test.be(8);
+SELECT spaces.send_message(test.id(7), 'Still here');
+SELECT test.be(7);
+SELECT spaces.appeal_sanction(:'sanction', 'I was in hospital');
+SELECT test.be('none');
+SELECT count(*) AS policies FROM community_core.retention_policies() \gset
+ALTER EXTENSION community_core UPDATE;
+SELECT test.equal(count(*), :policies) FROM community_core.retention_policies();
+SELECT test.equal(count(*), 0) FROM community_core.verify_module();
+
+SELECT test.equal(count(*), 1) FROM spaces.audit_logs WHERE metadata::text ~ 'hospital';
+DELETE FROM auth.users WHERE id = test.id(7);
+SELECT test.equal(count(*), 0) FROM spaces.audit_logs WHERE metadata::text ~ 'hospital';
+SELECT test.equal(count(*), 1) FROM spaces.direct_message_messages WHERE body = 'Still here';
+SELECT test.equal(count(*), 0) FROM community_core.verify_audit();

@@ -1,0 +1,3 @@
+//! Tests of protected columns.
+
+mod columns;

@@ -1,0 +1,5 @@
+//! Tests of retention policies.
+
+#[cfg(test)]
+mod batches;
+mod policies;

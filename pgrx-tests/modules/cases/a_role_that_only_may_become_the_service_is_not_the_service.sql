@@ -1,0 +1,10 @@
+-- modules: all
+BEGIN;
+CREATE ROLE case_authenticator NOINHERIT IN ROLE service_role;
+GRANT USAGE ON SCHEMA community_core, linkup TO case_authenticator;
+GRANT EXECUTE ON FUNCTION community_core.is_service, linkup.is_service TO case_authenticator;
+SET ROLE case_authenticator;
+SELECT test.equal(linkup.is_service(), false);
+SET ROLE service_role;
+SELECT test.holds(linkup.is_service() AND forum.is_staff() AND spaces.is_staff());
+ROLLBACK;

@@ -1,0 +1,68 @@
+-- modules: linkup
+\ir ../../../support/consequences/table.sql
+SET search_path = linkup;
+INSERT INTO regions (id, slug, display_name, state, geometry) VALUES (test.id(9), 'town', 'Town', 'open', '{"zips": ["0150"]}');
+INSERT INTO users (id, phone_e164, phone_hash, first_name, last_name, birthday, sms_consent, age_consent, terms_consent, privacy_consent)
+SELECT test.id(n), '+1202555010' || n, phone_hash('+1202555010' || n, 'pepper'), 'P' || n, 'Example', '1990-01-01', true, true, true, true
+FROM generate_series(1, 6) AS n;
+INSERT INTO auth_user_map (user_id, auth_user_id) SELECT id, id FROM users;
+UPDATE users SET state = 'verified';
+UPDATE users SET state = 'interviewing';
+UPDATE users SET state = 'active';
+INSERT INTO region_memberships (user_id, region_id, status) SELECT id, test.id(9), 'active' FROM users;
+INSERT INTO entitlements (user_id, eligible_to_participate, eligible_to_initiate, source) SELECT id, id <> test.id(5), true, 'gift' FROM users;
+-- Person 1 initiates, 2 has accepted, 3 waits, 4 has not answered, and 5 has not paid.
+SELECT create_linkup(test.id(1), test.id(9), '{"activity_key": "coffee", "time_window": "SAT", "group_size": {"min": 2, "max": 2}}',
+                     'coffee', now() + interval '8 hours', now() + interval '1 day');
+CREATE FUNCTION test.linkup() RETURNS uuid SECURITY DEFINER RETURN (SELECT id FROM linkups);
+CREATE FUNCTION test.invite(n integer) RETURNS uuid RETURN (SELECT id FROM linkup_invites WHERE invited_user_id = test.id(n));
+SELECT invite_user(test.linkup(), test.id(n), 'first' || n) FROM generate_series(2, 5) AS n;
+SELECT broadcast(test.linkup());
+SELECT accept_invite(test.invite(n)) FROM generate_series(2, 3) AS n;
+INSERT INTO linkup_reminders (linkup_id, user_id, reminder_type, scheduled_for, idempotency_key)
+VALUES (test.linkup(), test.id(2), 'soon', now() + interval '7 hours', 'soon');
+
+INSERT INTO test.things VALUES
+    ('accepted', $$SELECT test.number(invited_user_id) FROM linkup_invites WHERE state = 'accepted'$$),
+    ('pending', $$SELECT test.number(invited_user_id) FROM linkup_invites WHERE state = 'pending'$$),
+    ('told', $$SELECT concat(reminder_type, test.number(user_id)) FROM linkup_reminders WHERE status = 'pending' AND reminder_type <> 'soon'$$),
+    ('hours to the reminder', $$SELECT (extract(epoch FROM scheduled_for - now()) / 3600)::int FROM linkup_reminders
+                                WHERE status = 'pending' AND reminder_type = 'soon'$$),
+    ('hours of the offer', $$SELECT (extract(epoch FROM expires_at - now()) / 3600)::int FROM linkup_invites WHERE offered_at IS NOT NULL$$);
+\set lock 'SELECT lock_linkup(test.linkup(), 0); '
+\set pass 'UPDATE linkups SET event_time = now() - interval ''1 hour''; '
+\set pay 'UPDATE entitlements SET eligible_to_participate = true; '
+INSERT INTO test.causes VALUES
+    -- Changes are announced.
+    ($$UPDATE linkups SET venue = venue$$, '2 | 3 4 | - | 7 | -'),
+    ($$UPDATE linkups SET venue = '{"name": "Park"}'$$, '2 | 3 4 | moved1 moved2 moved3 | 7 | -'),
+    (:'lock' || $$UPDATE linkups SET event_time = event_time + '1 day'$$, '2 | 3 | moved1 moved2 moved3 | 31 | -'),
+    (:'lock' || $$SELECT cancel(test.linkup())$$, '- | - | canceled waitlist_closed3 | - | -'),
+    (:'lock' || $$UPDATE linkup_participants SET status = 'canceled' WHERE user_id = test.id(2)$$,
+        '- | 3 | participant_left1 place_canceled2 place_offered3 | - | 4'),
+    ($$UPDATE entitlements SET eligible_to_participate = false WHERE user_id = test.id(2); $$ || :'lock',
+        '3 | - | moved_up3 place_canceled2 | - | -'),
+    -- Closed is closed.
+    (:'lock' || $$SELECT decline_invite(test.invite(2)); UPDATE linkups SET event_time = now() + '2 hours'$$,
+        '- | 3 | moved1 moved3 participant_left1 place_offered3 | - | 1'),
+    (:'pass' || $$UPDATE linkups SET max_size = 6; SELECT accept_invite(test.invite(4))$$, '2 | 3 | - | -2 | -'),
+    (:'pass' || :'lock', '23514'),
+    (:'pass' || $$SELECT invite_user(test.linkup(), test.id(6), 'late')$$, '23514'),
+    (:'lock' || $$UPDATE linkups SET event_time = now(), max_size = 6; SELECT test.be('service_role');
+        INSERT INTO linkup_participants (linkup_id, user_id, role) VALUES (test.linkup(), test.id(6), 'participant')$$, '23514'),
+    ($$SELECT expire_due(now() + '9 hours')$$, '- | - | expired2 waitlist_closed3 | - | -'),
+    -- A person who has become eligible is invited again.
+    (:'pay' || $$SELECT invite_user(test.linkup(), test.id(5), 'again')$$, '2 | 3 4 5 | - | 7 | -'),
+    ($$SELECT test.be(1); SELECT invite_user(test.linkup(), test.id(n), 'again' || n) FROM generate_series(4, 5) n$$, '2 | 3 4 | - | 7 | -'),
+    ($$UPDATE entitlements SET eligible_to_participate = false; SELECT accept_invite(test.invite(4)); $$ || :'pay'
+        || $$UPDATE linkups SET max_size = 4; SELECT accept_invite((invite_user(test.linkup(), test.id(4), 'again')).id)$$,
+        '2 3 4 | - | moved_up3 | 7 | -'),
+    ($$SELECT decline_invite(test.invite(4)); SELECT invite_user(test.linkup(), test.id(4), 'again')$$, '23505');
+-- Losing access ends everything that came with it.
+INSERT INTO test.causes
+SELECT format(removal, person) || $$; UPDATE linkups SET venue = '{"name": "Park"}'$$, expected
+FROM (VALUES ($$UPDATE users SET state = 'suspended' WHERE id = test.id(%s)$$), ($$SELECT delete_user(test.id(%s))$$),
+             ($$INSERT INTO safety_holds (user_id, state) VALUES (test.id(%s), 'hard_hold')$$)) AS removals (removal),
+     (VALUES (1, '- | - | canceled waitlist_closed3 | - | -'), (2, '3 | 4 | moved1 moved3 moved_up3 | - | -'),
+             (3, '2 | 4 | moved1 moved2 | 7 | -'), (4, '2 | 3 | moved1 moved2 moved3 | 7 | -')) AS people (person, expected);
+CALL test.check_causes();

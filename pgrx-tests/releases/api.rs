@@ -1,0 +1,45 @@
+//! Programs keep working: everything that a stored release offered is still there.
+
+use crate::claims::support::cluster::{Cluster, Database};
+use std::collections::HashSet;
+use std::path::Path;
+
+/// Returns the lines of all pinned lists that the database and this checkout no longer offer.
+fn lost(database: &Database) -> Vec<String> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let offered = database.cluster.script("list-api", &database.name, &[]);
+    let offered: HashSet<_> = offered.lines().collect();
+    let lists = std::fs::read_dir(root.join("pgrx-tests/releases/api")).expect("the pinned lists");
+    let pinned: String = lists
+        .map(|list| std::fs::read_to_string(list.expect("a list").path()).expect("its text"))
+        .collect();
+    let is_offered = |line: &&str| match line.strip_prefix("file ") {
+        Some(path) => root.join(path).exists(),
+        None => offered.contains(line),
+    };
+    pinned
+        .lines()
+        .filter(|line| !is_offered(line))
+        .map(str::to_owned)
+        .collect()
+}
+
+#[test]
+fn everything_that_a_release_offered_is_still_offered() {
+    let database = Database::with_modules(Cluster::shared(), "all");
+    assert_eq!(lost(&database), [""; 0]);
+}
+
+#[test]
+fn a_renamed_column_and_an_ambiguous_call_are_noticed() {
+    let database = Database::with_modules(Cluster::shared(), "all");
+    let changes = "ALTER TABLE founders.cohorts RENAME max_members TO most;
+                   CREATE FUNCTION forum.is_staff(other int DEFAULT 0) RETURNS boolean RETURN true";
+    database.connect().batch_execute(changes).expect(changes);
+    let lost = lost(&database).join("\n");
+    assert!(
+        lost.contains("column founders.cohorts.max_members"),
+        "{lost}"
+    );
+    assert!(lost.contains("call forum.is_staff()"), "{lost}");
+}

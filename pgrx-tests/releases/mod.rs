@@ -1,0 +1,6 @@
+//! Tests of the two promises of a release: programs keep working, and data opens whole.
+
+mod api;
+mod former;
+mod stored;
+pub mod upgrade;

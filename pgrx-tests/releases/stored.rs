@@ -1,0 +1,155 @@
+//! Data opens whole: the database of each stored release reaches this version, by an update and by a restore.
+
+use super::upgrade::{definitions, queries_of_rows, rows};
+use crate::claims::support::cluster::{Cluster, Database, extension_directory};
+use crate::claims::support::populated::{ADDITIONS, assert_same, faults, live_on, texts};
+use std::process::Command;
+
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/pgrx-tests/releases");
+
+/// Only a new installation gets these policies.
+const WITHOUT_DEFAULTS: &str = "
+    SELECT community_core.drop_retention_policy(target, policy) FROM community_core.retention_policies()
+    WHERE table_name ~ '[.](notifications|organization_invitations|resource_downloads)$'";
+
+fn versions() -> Vec<String> {
+    let files = std::fs::read_dir(FOLDER)
+        .expect("the stored releases")
+        .flatten();
+    let version = |file: std::fs::DirEntry| {
+        Some(
+            file.file_name()
+                .to_str()?
+                .strip_suffix(".tar.gz")?
+                .to_owned(),
+        )
+    };
+    let versions: Vec<_> = files.filter_map(version).collect();
+    assert!(!versions.is_empty());
+    versions
+}
+
+fn unpacked(version: &str, file: &str) -> String {
+    let archive = format!("{FOLDER}/{version}.tar.gz");
+    let output = Command::new("tar")
+        .args(["-xzOf", &archive, file])
+        .output()
+        .expect("run tar");
+    assert!(output.status.success());
+    String::from_utf8(output.stdout).expect("text")
+}
+
+/// Returns the release's database with the release's own extension, on this library.
+fn not_updated(version: &str) -> Database<'static> {
+    if version != env!("CARGO_PKG_VERSION") {
+        let script = extension_directory().join(format!("community_core--{version}.sql"));
+        std::fs::write(script, unpacked(version, "./install.sql")).expect("its script");
+    }
+    loaded(&unpacked(version, "./database.sql"))
+}
+
+/// Runs a script in a new database, from a file that the server's user can read.
+fn loaded(script: &str) -> Database<'static> {
+    let database = Database::bare(Cluster::shared());
+    let file = database
+        .cluster
+        .directory
+        .join(format!("{}.sql", database.name));
+    std::fs::write(&file, script).expect("write");
+    let quietly = ["-qX", "-o", "/dev/null", "-v", "ON_ERROR_STOP=1"];
+    let file = file.display().to_string();
+    database
+        .cluster
+        .run("psql", &quietly, &["-d", &database.name, "-f", &file]);
+    database
+}
+
+/// `upgrade` is a statement that returns its errors.
+fn assert_opens_whole(database: &Database, upgrade: &str) {
+    let mut client = database.connect();
+    live_on(&mut client);
+    let queries = queries_of_rows(&mut client);
+    let before = rows(&mut client, &queries);
+    assert!(before.len() > 100, "the modules are there: {before:?}");
+    assert_eq!(texts(&mut client, upgrade), [""; 0]);
+    assert_same(&before, &rows(&mut client, &queries));
+
+    let fresh = Database::with_modules(database.cluster, "all");
+    let additions = format!(
+        "SELECT community_core.install_module('forum', 'second'); {ADDITIONS}; {WITHOUT_DEFAULTS}"
+    );
+    fresh
+        .connect()
+        .batch_execute(&additions)
+        .expect("the application's additions");
+    assert_same(
+        &definitions(&mut fresh.connect()),
+        &definitions(&mut database.connect()),
+    );
+
+    let old_checkpoint = "SELECT f::text FROM public.kept_checkpoint k, community_core.verify_audit(checkpoint => k.checkpoint) f";
+    for _ in 0..2 {
+        assert_eq!(faults(&mut client), [""; 0]);
+        assert_eq!(texts(&mut client, old_checkpoint), [""; 0]);
+        live_on(&mut client);
+    }
+}
+
+#[test]
+fn an_update_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation() {
+    for version in versions() {
+        assert_opens_whole(
+            &not_updated(&version),
+            "ALTER EXTENSION community_core UPDATE",
+        );
+    }
+}
+
+#[test]
+fn a_restored_dump_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation() {
+    for version in versions() {
+        let dump = unpacked(&version, "./database.sql");
+        let database = loaded(&dump.replacen(&format!(" VERSION '{version}'"), "", 1));
+        let migrate = "SELECT error FROM community_core.migrate_modules() WHERE error IS NOT NULL";
+        assert_opens_whole(&database, migrate);
+    }
+}
+
+/// The earlier release called the column `size`, and stored it as text.
+#[test]
+fn a_step_renames_retypes_and_fills_a_column_once() {
+    let cluster = Cluster::private(&["fsync = off"]);
+    let database = Database::with_modules(&cluster, "founders");
+    let folder = cluster.directory.join(concat!(
+        "sql/founders/migrations/",
+        env!("CARGO_PKG_VERSION")
+    ));
+    std::fs::create_dir_all(&folder).expect("a folder");
+    let step = "-- Table: cohorts
+                ALTER TABLE cohorts RENAME size TO max_members;
+                ALTER TABLE cohorts ALTER max_members TYPE integer USING max_members::integer + 1";
+    std::fs::write(folder.join("00_size.sql"), step).expect("a step");
+    std::fs::write(
+        folder.join("00_other_part.sql"),
+        "-- Table: absent\nTABLE absent",
+    )
+    .expect("a step");
+    let mut client = database.connect();
+    let earlier = "ALTER TABLE founders.cohorts DROP max_members CASCADE, ADD size text;
+                   INSERT INTO founders.cohorts (name, size) VALUES ('Spring', '7');
+                   UPDATE community_state.module SET version = '0.2.0'";
+    client.batch_execute(earlier).expect(earlier);
+    for _ in 0..2 {
+        client
+            .batch_execute("SELECT community_core.upgrade_modules()")
+            .expect("upgrade");
+        assert_eq!(
+            texts(
+                &mut client,
+                "SELECT max_members::text FROM founders.cohorts"
+            ),
+            ["8"]
+        );
+        assert_eq!(faults(&mut client), [""; 0]);
+    }
+}

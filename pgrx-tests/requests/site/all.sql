@@ -1,0 +1,9 @@
+\ir people.sql
+\ir founders.sql
+\ir forum.sql
+\ir linkup.sql
+\ir spaces.sql
+\ir tenancy.sql
+RESET session_replication_role;
+RESET search_path;
+VACUUM ANALYZE;

@@ -1,0 +1,12 @@
+//! Helpers that the tests share.
+
+#[cfg(test)]
+pub mod client;
+#[cfg(test)]
+pub mod cluster;
+pub mod matrix;
+#[cfg(test)]
+pub mod populated;
+pub mod request;
+#[cfg(test)]
+mod scripts;

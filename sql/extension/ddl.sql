@@ -1,0 +1,24 @@
+-- The event triggers by which engines follow migrations. Tools set session_replication_role to skip foreign keys, so
+-- they fire under it, too.
+
+CREATE EVENT TRIGGER community_core_before_ddl ON ddl_command_start
+    WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO', 'ALTER TABLE', 'DROP TABLE', 'DROP INDEX',
+                 'ALTER VIEW', 'DROP VIEW', 'ALTER MATERIALIZED VIEW', 'DROP MATERIALIZED VIEW',
+                 'ALTER SCHEMA', 'DROP SCHEMA', 'DROP OWNED', 'ALTER TYPE', 'DROP TYPE', 'ALTER DOMAIN', 'DROP DOMAIN',
+                 'ALTER FUNCTION', 'DROP FUNCTION', 'ALTER ROUTINE', 'DROP ROUTINE')
+    EXECUTE FUNCTION @extschema@.before_ddl();
+CREATE EVENT TRIGGER community_core_after_ddl ON ddl_command_end
+    WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO', 'ALTER TABLE', 'DROP TABLE', 'DROP INDEX',
+                 'ALTER VIEW', 'DROP VIEW', 'ALTER MATERIALIZED VIEW', 'DROP MATERIALIZED VIEW',
+                 'ALTER SCHEMA', 'DROP SCHEMA', 'DROP OWNED', 'ALTER TYPE', 'DROP TYPE', 'ALTER DOMAIN', 'DROP DOMAIN',
+                 'ALTER FUNCTION', 'DROP FUNCTION', 'ALTER ROUTINE', 'DROP ROUTINE')
+    EXECUTE FUNCTION @extschema@.after_ddl();
+ALTER EVENT TRIGGER community_core_before_ddl ENABLE ALWAYS;
+ALTER EVENT TRIGGER community_core_after_ddl ENABLE ALWAYS;
+
+COMMENT ON FUNCTION before_ddl() IS
+'Event trigger function. Notes the objects that the engines of the affected tables name. Errors: 0A000 DETACH PARTITION CONCURRENTLY, 2BP01 the statement breaks an engine.';
+COMMENT ON FUNCTION after_ddl() IS
+'Event trigger function. Gives engines the present names, equips partitions and corrects figures. Error at the commit: 2BP01 the transaction leaves an engine broken.';
+COMMENT ON FUNCTION attachments(regclass) IS
+'Lists the engines that use a table, or those on all tables of the caller if table is NULL. table_name: the table with the triggers; engine; name: the counter''s column, the log, the table of matches, the policy or the benchmark; undo: the statement that removes the engine and leaves the rows; problem: NULL, or the reason why it cannot work. Stable. Example: SELECT * FROM community_core.attachments() WHERE problem IS NOT NULL';

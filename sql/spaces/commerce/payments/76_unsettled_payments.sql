@@ -1,0 +1,42 @@
+-- Payments without a result after 24 hours. Workers no longer get them, so an operator asks the provider.
+
+-- Leaves out one-time donations that were never submitted: most are abandoned checkouts.
+CREATE INDEX donations_unsettled_idx ON donations (created_at)
+    WHERE status = 'pending' AND (pledge_id IS NOT NULL OR refund_of IS NOT NULL OR first_sent_at IS NOT NULL);
+
+CREATE OR REPLACE FUNCTION unsettled_payments(at timestamptz DEFAULT now())
+RETURNS TABLE (table_name text, id uuid, provider_key text, external_id text, since timestamptz, if_paid text, if_failed text)
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT p.* FROM (
+        SELECT 'donations', d.id, d.provider_key, d.external_id, coalesce(d.first_sent_at, d.created_at) AS since,
+               format('SELECT %s(%L, %L)', $name$@schema@.complete_donation$name$, d.id, coalesce(d.external_id, '<external_id>')),
+               format('SELECT %s(%L, ''not paid'', definite => true)', $name$@schema@.fail_donation$name$, d.id)
+        FROM @schema@.donations d
+        WHERE d.status = 'pending' AND (d.pledge_id IS NOT NULL OR d.refund_of IS NOT NULL OR d.first_sent_at IS NOT NULL)
+        UNION ALL
+        SELECT 'payout_jobs', j.id, j.provider_key, j.external_id, j.first_sent_at,
+               format('SELECT %s(%L, %s, %L)', $name$@schema@.finish_payout_job$name$, j.id, j.attempts, coalesce(j.external_id, '<external_id>')),
+               format('SELECT %s(%L, %s, failure => ''not paid'', definite => true)', $name$@schema@.finish_payout_job$name$, j.id, j.attempts)
+        FROM @schema@.payout_jobs j
+        WHERE j.status IN ('queued', 'processing', 'dead') AND j.first_sent_at IS NOT NULL) AS p
+    WHERE @schema@.provider_key_expiry(p.since) <= at
+    ORDER BY p.since, p.id;
+$$;
+COMMENT ON FUNCTION unsettled_payments(timestamptz) IS
+    'Returns the charges, refunds and payouts that have no definite result after 24 hours, the oldest first. external_id: set if the provider has accepted the payment; if_paid, if_failed: the statement that settles it. at: the time to go by. Stable. Example: SELECT provider_key, if_paid, if_failed FROM unsettled_payments()';
+GRANT EXECUTE ON FUNCTION unsettled_payments(timestamptz) TO service_role;
+
+CREATE OR REPLACE FUNCTION check_unsettled_payments()
+RETURNS TABLE (object text, level text, value numeric, unit text, detail text, hint text)
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+    SELECT $name$@schema@.$name$ || p.table_name, CASE WHEN bool_or(o.is_overdue) THEN 'warn' ELSE 'ok' END, count(*)::numeric, 'rows',
+           format('%s have an unknown outcome after 24 hours, %s of them with the provider; see %s',
+                  count(*), count(p.external_id), $name$@schema@.unsettled_payments()$name$),
+           min(format('Look up the key %s at the provider. If paid: %s. If not: %s', p.provider_key, p.if_paid, p.if_failed))
+               FILTER (WHERE o.is_overdue)
+    FROM @schema@.unsettled_payments() p
+    -- A direct debit normally stays with the provider for days.
+    CROSS JOIN LATERAL (SELECT p.external_id IS NULL OR p.since < now() - interval '14 days') AS o (is_overdue)
+    GROUP BY p.table_name ORDER BY p.table_name;
+$$;
+COMMENT ON FUNCTION check_unsettled_payments() IS 'Summarizes unsettled_payments by table. Stable. For community_core.status().';

@@ -1,0 +1,181 @@
+-- Functions for workers that pay people. Each payout happens once, in the order of its account, even if a worker dies.
+
+CREATE OR REPLACE FUNCTION enqueue_payout(
+    idempotency_key text, payout_account_id uuid, amount numeric, currency text, scheduled_for timestamptz DEFAULT NULL)
+RETURNS payout_jobs
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    job @schema@.payout_jobs;
+BEGIN
+    INSERT INTO @schema@.payout_jobs AS j (idempotency_key, payout_account_id, amount, currency, scheduled_for)
+    VALUES (enqueue_payout.idempotency_key, enqueue_payout.payout_account_id, enqueue_payout.amount,
+            enqueue_payout.currency, coalesce(enqueue_payout.scheduled_for, now()))
+    ON CONFLICT (idempotency_key) DO NOTHING RETURNING j.* INTO job;
+    IF FOUND THEN
+        RETURN job;
+    END IF;
+    SELECT j.* INTO job FROM @schema@.payout_jobs j WHERE j.idempotency_key = enqueue_payout.idempotency_key;
+    IF (job.payout_account_id, job.amount, job.currency) IS DISTINCT FROM
+           (enqueue_payout.payout_account_id, enqueue_payout.amount, community_core.clean_value('currency', enqueue_payout.currency))
+       OR job.scheduled_for <> enqueue_payout.scheduled_for THEN
+        RAISE EXCEPTION 'payout % exists already with other content', enqueue_payout.idempotency_key
+            USING ERRCODE = 'unique_violation', HINT = 'A retry is for the same account, amount and currency.';
+    END IF;
+    RETURN job;
+END;
+$$;
+COMMENT ON FUNCTION enqueue_payout(text, uuid, numeric, text, timestamptz) IS
+    'Queues a payout once per idempotency key and returns its job, on a retry the same one. amount: more than 0, with the decimals of its currency; scheduled_for: not to be paid before, NULL is now. Volatile. Errors: 23503 no such account, 23505 the key exists with other content, 23514 not an amount. Example: SELECT id FROM enqueue_payout(''bounty:7'', ''018f0000-0000-7000-8000-000000000001'', 50, ''EUR'')';
+
+CREATE OR REPLACE FUNCTION may_send_payout(first_sent_at timestamptz, external_id text, at timestamptz) RETURNS boolean
+LANGUAGE plpgsql STABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN first_sent_at IS NULL OR (external_id IS NULL AND at < @schema@.provider_key_expiry(first_sent_at));
+END;
+$$;
+COMMENT ON FUNCTION may_send_payout(timestamptz, text, timestamptz) IS
+    'Checks whether a payout''s provider_key is unused, or still protects a request that the provider has not confirmed. Stable. For the queue of payouts.';
+
+CREATE OR REPLACE VIEW @private@.waiting_payout_jobs WITH (security_invoker) AS
+    SELECT j.id, j.payout_account_id, j.status, j.scheduled_for,
+           CASE WHEN j.payout_account_id NOT IN (
+                    SELECT o.payout_account_id FROM payout_jobs o
+                    WHERE o.status IN ('queued', 'processing') AND o.attempts > 0
+                      AND NOT may_send_payout(o.first_sent_at, o.external_id, now()))
+                THEN greatest(j.scheduled_for, j.available_at) END AS due_at,
+           greatest(j.scheduled_for, j.available_at) AS ready_at, j.first_sent_at, j.external_id
+    FROM payout_jobs j JOIN payout_accounts a ON a.id = j.payout_account_id
+    WHERE j.status IN ('queued', 'processing') AND a.kyc_status = 'verified' AND a.status = 'active';
+COMMENT ON VIEW @private@.waiting_payout_jobs IS
+    'Open payouts, claimed one of each account at a time. due_at is ready_at, or NULL while the account waits for the provider''s result.';
+
+CREATE OR REPLACE FUNCTION claim_payout_jobs(how_many int, at timestamptz DEFAULT now())
+RETURNS SETOF payout_jobs
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    limit_of CONSTANT int := community_core.spaces_setting('payout_attempts');
+    lease    CONSTANT interval := pg_catalog.make_interval(secs => community_core.spaces_setting('payout_lease'));
+    account  uuid;
+    due      uuid;
+BEGIN
+    -- A worker died with the last attempt.
+    UPDATE @schema@.payout_jobs j
+    SET status = 'dead', processed_at = at, last_error = coalesce(j.last_error, 'no worker came back with an answer')
+    WHERE j.id IN (
+        SELECT d.id FROM @schema@.payout_jobs d
+        WHERE d.status = 'processing' AND d.available_at <= at AND d.attempts - d.earlier_attempts >= limit_of
+          AND d.external_id IS NULL
+        FOR UPDATE SKIP LOCKED);
+    FOR account IN
+        SELECT a.id FROM @schema@.payout_accounts a
+        CROSS JOIN LATERAL (
+            SELECT o.scheduled_for, o.ready_at, o.first_sent_at, o.external_id
+            FROM @private@.waiting_payout_jobs o WHERE o.payout_account_id = a.id
+            ORDER BY o.status = 'queued', o.scheduled_for, o.id LIMIT 1) AS head
+        WHERE head.ready_at <= at AND @schema@.may_send_payout(head.first_sent_at, head.external_id, at)
+        ORDER BY head.scheduled_for, a.id LIMIT how_many
+        FOR NO KEY UPDATE OF a SKIP LOCKED
+    LOOP
+        -- Looked at again: since this statement began, another worker may have had the account.
+        SELECT o.id INTO due FROM @private@.waiting_payout_jobs o WHERE o.payout_account_id = account
+        ORDER BY o.status = 'queued', o.scheduled_for, o.id LIMIT 1;
+        RETURN QUERY
+        UPDATE @schema@.payout_jobs j
+        SET status = 'processing', attempts = j.attempts + 1, available_at = at + lease, external_id = NULL,
+            first_sent_at = coalesce(j.first_sent_at, at)
+        WHERE j.id = due AND j.status IN ('queued', 'processing') AND greatest(j.scheduled_for, j.available_at) <= at
+          AND @schema@.may_send_payout(j.first_sent_at, j.external_id, at)
+        RETURNING j.*;
+    END LOOP;
+END;
+$$;
+COMMENT ON FUNCTION claim_payout_jobs(int, timestamptz) IS
+    'Gives a worker at most how_many jobs that no other worker has: of each verified and active account its oldest, and none while one of the account is under way or waits to be tried again. A job not finished within setting community_core.spaces_payout_lease (seconds) can be claimed again, unless it is submitted or its provider_key is 24 hours old; after community_core.spaces_payout_attempts it is dead. Pay with provider_key as the idempotency key. at: the time to go by. Volatile. Example: SELECT id, attempts FROM claim_payout_jobs(10)';
+
+CREATE OR REPLACE FUNCTION submit_payout_job(job_id uuid, attempt int, external_id text) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF external_id IS NULL THEN
+        RAISE EXCEPTION 'payout % is submitted without an external_id', job_id
+            USING ERRCODE = 'null_value_not_allowed', HINT = 'Give the provider''s id of the payment.';
+    END IF;
+    UPDATE @schema@.payout_jobs j SET external_id = submit_payout_job.external_id
+    WHERE j.id = job_id AND j.attempts = attempt AND j.status <> 'paid' AND j.first_sent_at IS NOT NULL
+      AND coalesce(j.external_id = submit_payout_job.external_id, true);
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION submit_payout_job(uuid, int, text) IS
+    'Records that the provider has accepted a payout and decides later. The job is not claimed again; end it with finish_payout_job. attempt: as claim_payout_jobs gave it; external_id: the provider''s id. Returns false if the claim has passed on, the result is known, or the job has another external_id. Volatile. Errors: 22004, 23505 another payout has that external_id. Example: SELECT submit_payout_job(id, attempts, ''po_1'') FROM claim_payout_jobs(1)';
+
+CREATE OR REPLACE FUNCTION finish_payout_job(
+    job_id uuid, attempt int, external_id text DEFAULT NULL, failure text DEFAULT NULL, at timestamptz DEFAULT now(),
+    definite boolean DEFAULT false)
+RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    needs_key CONSTANT boolean := failure IS NOT NULL AND definite IS TRUE;
+    job       @schema@.payout_jobs;
+    outcome   text;
+BEGIN
+    IF pg_catalog.num_nonnulls(external_id, failure) <> 1 THEN
+        RAISE EXCEPTION 'payout % ends with an external_id or with a failure', job_id
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Give exactly one of the two.';
+    END IF;
+    -- The number of the attempt identifies the claim. A worker whose lease has expired has an older number and changes
+    -- nothing.
+    SELECT j.* INTO job FROM @schema@.payout_jobs j
+    WHERE j.id = job_id AND j.attempts = attempt AND (attempt > 0 OR j.status = 'processing') FOR NO KEY UPDATE;
+    outcome := CASE
+        WHEN NOT FOUND THEN NULL
+        -- This payment has failed definitely, so the report of its success is the older one.
+        WHEN job.first_sent_at IS NULL AND job.external_id = external_id THEN NULL
+        WHEN failure IS NULL THEN nullif('paid', job.status)
+        -- The bank sent the money back, and would do so again.
+        WHEN job.status = 'paid' THEN 'dead'
+        WHEN job.status = 'processing' THEN CASE
+            WHEN job.attempts - job.earlier_attempts >= community_core.spaces_setting('payout_attempts') THEN 'dead' ELSE 'queued' END
+        WHEN needs_key AND job.first_sent_at IS NOT NULL THEN job.status END;
+    IF outcome IS NULL THEN
+        RETURN false;
+    END IF;
+    UPDATE @schema@.payout_jobs j
+    SET status = outcome, revision = j.revision + (j.status <> 'processing')::int,
+        external_id = coalesce(finish_payout_job.external_id, j.external_id), last_error = coalesce(failure, j.last_error),
+        provider_key = CASE WHEN needs_key THEN gen_random_uuid()::text ELSE j.provider_key END,
+        first_sent_at = CASE WHEN NOT needs_key THEN coalesce(j.first_sent_at, at) END,
+        processed_at = CASE WHEN outcome <> 'queued' THEN at END,
+        available_at = at + pg_catalog.make_interval(
+            secs => community_core.spaces_setting('payout_backoff') * pg_catalog.power(2, LEAST(j.attempts - j.earlier_attempts, 16) - 1))
+    WHERE j.id = job_id;
+    RETURN true;
+END;
+$$;
+COMMENT ON FUNCTION finish_payout_job(uuid, int, text, text, timestamptz, boolean) IS
+    'Records the result of the latest claim: paid, with the provider''s external_id, or failed with the reason, to be tried again after setting community_core.spaces_payout_backoff seconds, doubled with each attempt. Call it again if the result changes; a paid job that fails is dead. attempt: as claim_payout_jobs gave it; definite: the provider says that the money did not arrive, so the job gets a new provider_key. Returns false if the claim has passed to another worker or the result is not new. Volatile. Errors: 22023, 23505 another payout has that external_id. Example: SELECT finish_payout_job(id, attempts, external_id => ''po_1'') FROM claim_payout_jobs(1)';
+
+CREATE OR REPLACE FUNCTION retry_payout_job(job_id uuid) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    job @schema@.payout_jobs;
+BEGIN
+    SELECT j.* INTO job FROM @schema@.payout_jobs j WHERE j.id = job_id AND j.status = 'dead' FOR NO KEY UPDATE;
+    IF NOT FOUND THEN
+        RETURN false;
+    ELSIF NOT @schema@.may_send_payout(job.first_sent_at, job.external_id, now()) THEN
+        RAISE WARNING 'payout % may have been paid, and stays dead', job_id
+            USING HINT = 'Report the provider''s result with finish_payout_job, a failure with definite => true.';
+        RETURN false;
+    END IF;
+    UPDATE @schema@.payout_jobs j
+    SET status = 'queued', earlier_attempts = j.attempts, processed_at = NULL, available_at = '-infinity'
+    WHERE j.id = job_id;
+    RETURN true;
+END;
+$$;
+COMMENT ON FUNCTION retry_payout_job(uuid) IS
+    'Queues a dead payout again, with as many attempts as at first and the same keys. Returns false if it is not dead, or, with a warning, if another request could pay it twice. Volatile. Example: SELECT retry_payout_job(id) FROM payout_jobs WHERE status = ''dead''';
+GRANT EXECUTE ON FUNCTION enqueue_payout(text, uuid, numeric, text, timestamptz), claim_payout_jobs(int, timestamptz),
+    submit_payout_job(uuid, int, text), finish_payout_job(uuid, int, text, text, timestamptz, boolean), retry_payout_job(uuid)
+    TO service_role;

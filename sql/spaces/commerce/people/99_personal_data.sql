@@ -1,0 +1,30 @@
+-- The map of personal data: money and events.
+-- A foreign key to a person needs no entry if its rows are exported whole and the key alone does the erasure.
+
+SELECT community_core.declare_personal_data('payment_methods', 'profile_id',
+    exclude => '{external_id,pii_ciphertext,pii_iv,pii_tag}');
+SELECT community_core.declare_personal_data('pledges', 'profile_id',
+    erasure => 'The pledge is cancelled, and stays without the id.');
+SELECT community_core.declare_personal_data('pledges', 'target_id', exported => false, stays => true,
+    erasure => 'The id of the recipient stays for accounting. It leads to no account.');
+SELECT community_core.declare_personal_data('donations', 'target_id', exported => false, stays => true,
+    erasure => 'The id of the recipient stays for accounting. It leads to no account.');
+SELECT community_core.declare_personal_data('donations', 'receipt_url', holds => 'copy', covers => '{external_id}',
+    stays => true,
+    erasure => 'The provider''s references stay for accounting.');
+SELECT community_core.declare_personal_data('payout_accounts', 'profile_id',
+    exclude => '{kyc_metadata,pii_ciphertext,pii_iv,pii_tag}', covers => '{kyc_metadata,pii_ciphertext}',
+    erasure => 'The account is closed, and stays without these values.');
+SELECT community_core.declare_personal_data('payout_accounts', 'external_account_id', holds => 'copy', stays => true,
+    erasure => 'The provider''s reference stays for accounting.');
+SELECT community_core.declare_personal_data('payout_account_checks', 'kyc_metadata', holds => 'copy',
+    erasure => 'The row is deleted.');
+SELECT community_core.declare_personal_data('payout_jobs', 'payout_account_id', holds => 'parent',
+    erasure => 'The payout stays with the closed account.');
+SELECT community_core.declare_personal_data('bounty_transactions', 'bounty_id', holds => 'parent',
+    covers => '{recipient_id,reason}', stays => true,
+    erasure => 'The ledger stays as it is, for accounting.');
+SELECT community_core.declare_personal_data('event_tickets', 'profile_id', exclude => '{qr_code}');
+SELECT community_core.declare_personal_data('events', 'description', holds => 'copy',
+    covers => '{title,venue,location,accessibility_notes}',
+    erasure => 'The texts that the person wrote are redacted. So are their copies in notifications and webhook payloads.');

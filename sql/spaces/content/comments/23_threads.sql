@@ -1,0 +1,237 @@
+-- Threads of comments: the path of each comment, moving a comment with its replies, and reading in order.
+
+-- Inserting a comment locks the post's key, moving one locks the post. So no answer is added below a comment that is
+-- being moved. The lock on the parent makes a REPEATABLE READ transaction fail if the parent has moved. The function
+-- runs with the caller's rights, so comments that the caller cannot read count as missing.
+CREATE OR REPLACE FUNCTION admit_comment() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    author uuid;
+BEGIN
+    SELECT p.space_id, p.author_id INTO NEW.space_id, author FROM @schema@.posts p WHERE p.id = NEW.post_id;
+    IF NOT FOUND THEN
+        RAISE EXCEPTION 'there is no post % that you can read', NEW.post_id
+            USING ERRCODE = 'foreign_key_violation', HINT = 'Give the id of the post that the comment is on.';
+    END IF;
+    PERFORM @schema@.require_writer(NEW.space_id, NEW.author_id);
+    PERFORM @schema@.require_open_thread(NEW.post_id, author);
+    IF NEW.answer_id IS NOT NULL THEN
+        SELECT a.author_id INTO author FROM @schema@.answers a WHERE a.id = NEW.answer_id;
+        IF NOT FOUND THEN
+            RAISE EXCEPTION 'there is no answer % that you can read', NEW.answer_id
+                USING ERRCODE = 'foreign_key_violation', HINT = 'Leave answer_id out for a comment on the post itself.';
+        END IF;
+        PERFORM @schema@.require_open_thread(NEW.post_id, author);
+    END IF;
+    IF NEW.parent_id IS NOT NULL THEN
+        SELECT c.author_id INTO author FROM @schema@.comments c WHERE c.id = NEW.parent_id AND c.post_id = NEW.post_id;
+        IF NOT FOUND THEN
+            RAISE EXCEPTION 'there is no comment % on post % that you can read', NEW.parent_id, NEW.post_id
+                USING ERRCODE = 'foreign_key_violation', HINT = 'A comment answers a comment on the same post.';
+        END IF;
+        PERFORM @schema@.require_open_thread(NEW.post_id, author);
+    END IF;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION admit_comment() IS
+    'Trigger: refuses a comment on what the caller cannot read (23503), by a caller who may not write there, below a locked post, or to a person who has blocked the caller (42501).';
+CREATE OR REPLACE TRIGGER comments_admit
+    BEFORE INSERT ON comments FOR EACH ROW EXECUTE FUNCTION admit_comment();
+
+CREATE OR REPLACE FUNCTION refuse_blocked_author() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    IF NEW.author_id IS DISTINCT FROM auth.uid() THEN
+        RETURN NULL;
+    ELSIF TG_TABLE_NAME = 'answers' THEN
+        PERFORM @schema@.require_open_thread(NULL, p.author_id) FROM @schema@.posts p WHERE p.id = NEW.question_id;
+    ELSE
+        PERFORM @schema@.require_open_thread(NULL, p.author_id) FROM @schema@.posts p WHERE p.id = NEW.post_id;
+        PERFORM @schema@.require_open_thread(NULL, a.author_id) FROM @schema@.answers a WHERE a.id = NEW.answer_id;
+        PERFORM @schema@.require_open_thread(NULL, c.author_id) FROM @schema@.comments c WHERE c.id = NEW.parent_id;
+    END IF;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION refuse_blocked_author() IS
+    'Trigger: refuses (42501) an author who replies, edits or restores below the text of a person who has blocked that author.';
+-- A reply inherits answer_id after admit_comment has run.
+CREATE OR REPLACE TRIGGER comments_refuse_blocked_reply
+    AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.parent_id IS NOT NULL AND NEW.answer_id IS NOT NULL)
+    EXECUTE FUNCTION refuse_blocked_author();
+CREATE OR REPLACE TRIGGER comments_refuse_blocked_change
+    AFTER UPDATE OF body, state ON comments FOR EACH ROW
+    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')) EXECUTE FUNCTION refuse_blocked_author();
+CREATE OR REPLACE TRIGGER answers_refuse_blocked_change
+    AFTER UPDATE OF body, state ON answers FOR EACH ROW
+    WHEN (OLD.body <> NEW.body OR (OLD.state = 'deleted' AND NEW.state <> 'deleted')) EXECUTE FUNCTION refuse_blocked_author();
+
+CREATE OR REPLACE FUNCTION place_comment() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    parent @schema@.comments;
+BEGIN
+    NEW.path := replace(NEW.id::text, '-', '');
+    NEW.thread_root_id := NEW.id;
+    IF NEW.parent_id IS NULL THEN
+        RETURN NEW;
+    END IF;
+    PERFORM FROM @schema@.posts p WHERE p.id = NEW.post_id FOR KEY SHARE;
+    SELECT c.* INTO parent FROM @schema@.comments c
+    WHERE c.id = NEW.parent_id AND c.post_id = NEW.post_id FOR SHARE;
+    IF NOT FOUND THEN
+        RAISE EXCEPTION 'there is no comment % on post %', NEW.parent_id, NEW.post_id
+            USING ERRCODE = 'foreign_key_violation', HINT = 'A comment answers a comment on the same post.';
+    ELSIF parent.state <> 'published'
+          AND (parent.state IN ('quarantined', 'removed') AND parent.hidden_until <= now()) IS NOT TRUE THEN
+        RAISE EXCEPTION 'comment % is %', NEW.parent_id, parent.state
+            USING ERRCODE = 'check_violation', HINT = 'Only a published comment can be answered.';
+    ELSIF NEW.answer_id IS NOT NULL AND NEW.answer_id IS DISTINCT FROM parent.answer_id THEN
+        RAISE EXCEPTION 'comment % is not on answer %', NEW.parent_id, NEW.answer_id
+            USING ERRCODE = 'check_violation', HINT = 'Leave answer_id out: it is the parent''s.';
+    END IF;
+    PERFORM @schema@.require_depth(length(parent.path) / 32 + 1);
+    NEW.answer_id := parent.answer_id;
+    NEW.thread_root_id := parent.thread_root_id;
+    NEW.path := parent.path || NEW.path;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION place_comment() IS
+    'Trigger: sets a new comment''s thread and path. Refuses an answer to a comment that is on another post, not published, or nested too deep.';
+
+CREATE OR REPLACE FUNCTION require_depth(depth integer) RETURNS void
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF depth > community_core.spaces_setting('comment_depth') THEN
+        RAISE EXCEPTION 'the comments would be nested % deep, more than %', depth,
+                        community_core.spaces_setting('comment_depth')
+            USING ERRCODE = 'check_violation',
+                  HINT = 'Answer a comment further up; the limit is the setting community_core.spaces_comment_depth.';
+    END IF;
+END;
+$$;
+COMMENT ON FUNCTION require_depth(integer) IS
+    'Refuses threads deeper than the setting community_core.spaces_comment_depth; for other functions. Stable. Errors: 23514. Example: SELECT require_depth(3)';
+CREATE OR REPLACE TRIGGER comments_place
+    BEFORE INSERT ON comments FOR EACH ROW EXECUTE FUNCTION place_comment();
+
+CREATE OR REPLACE FUNCTION replace_comment() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    parent  @schema@.comments;
+    deepest integer;
+BEGIN
+    PERFORM FROM @schema@.posts p WHERE p.id = NEW.post_id FOR UPDATE;
+    SELECT c.* INTO parent FROM @schema@.comments c WHERE c.id = NEW.parent_id AND c.post_id = NEW.post_id;
+    IF NEW.parent_id IS NOT NULL AND NOT FOUND THEN
+        RAISE EXCEPTION 'there is no comment % on post %', NEW.parent_id, NEW.post_id
+            USING ERRCODE = 'foreign_key_violation', HINT = 'A comment answers a comment on the same post.';
+    ELSIF starts_with(parent.path, OLD.path) THEN
+        RAISE EXCEPTION 'comment % cannot move below itself', NEW.id
+            USING ERRCODE = 'check_violation', HINT = 'Move it below a comment that is not below this one.';
+    END IF;
+    SELECT max(length(c.path)) INTO deepest FROM @schema@.comments c
+    WHERE c.post_id = NEW.post_id AND c.path >= OLD.path AND c.path < OLD.path || 'g';
+    PERFORM @schema@.require_depth((coalesce(length(parent.path), 0) + deepest - length(OLD.path)) / 32 + 1);
+    NEW.path := coalesce(parent.path, '') || right(OLD.path, 32);
+    NEW.thread_root_id := coalesce(parent.thread_root_id, NEW.id);
+    NEW.answer_id := CASE WHEN parent.id IS NULL THEN OLD.answer_id ELSE parent.answer_id END;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION replace_comment() IS
+    'Trigger: a comment that gets another parent stands below it, and not below itself; it is on the answer that its parent is on.';
+CREATE OR REPLACE TRIGGER comments_replace
+    BEFORE UPDATE OF parent_id ON comments FOR EACH ROW
+    WHEN (OLD.parent_id IS DISTINCT FROM NEW.parent_id) EXECUTE FUNCTION replace_comment();
+
+-- No digit of a path is after f.
+CREATE OR REPLACE FUNCTION take_answers_along() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    UPDATE @schema@.comments c
+    SET path = NEW.path || substr(c.path, length(OLD.path) + 1), thread_root_id = NEW.thread_root_id,
+        answer_id = NEW.answer_id
+    WHERE c.post_id = NEW.post_id AND c.path > OLD.path AND c.path < OLD.path || 'g';
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION take_answers_along() IS 'Trigger: the answers below a comment move with it.';
+CREATE OR REPLACE TRIGGER comments_take_answers_along
+    AFTER UPDATE OF parent_id ON comments FOR EACH ROW
+    WHEN (OLD.path <> NEW.path) EXECUTE FUNCTION take_answers_along();
+
+CREATE OR REPLACE FUNCTION move_comment(comment_id uuid, parent_id uuid) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- To who does not moderate it, a comment that is there is as one that is not.
+    IF NOT EXISTS (SELECT FROM @schema@.comments c
+                   WHERE c.id = move_comment.comment_id AND @schema@.may_moderate(c.space_id)) THEN
+        RAISE EXCEPTION 'there is no comment % that you may move', move_comment.comment_id
+            USING ERRCODE = 'insufficient_privilege', HINT = 'A moderator of its space moves a comment.';
+    END IF;
+    PERFORM FROM @schema@.posts p
+    WHERE p.id = (SELECT c.post_id FROM @schema@.comments c WHERE c.id = move_comment.comment_id) FOR UPDATE;
+    UPDATE @schema@.comments c SET parent_id = move_comment.parent_id
+    WHERE c.id = move_comment.comment_id AND c.parent_id IS DISTINCT FROM move_comment.parent_id;
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION move_comment(uuid, uuid) IS
+    'Moves a comment with its answers below another comment on the same post, or to begin a thread of its own; by moderators. parent_id: NULL for a thread of its own. Returns whether it moved. Volatile. Errors: 23503 another post''s comment, 23514 below itself or too deep, 42501 not a moderator of its space, or no such comment. Example: SELECT move_comment(''0199a7c2-0000-7000-8000-000000000001'', NULL)';
+GRANT EXECUTE ON FUNCTION move_comment(uuid, uuid) TO authenticated, service_role;
+
+-- Tells of comments that the caller does not see no more than the visible answers' paths do.
+CREATE OR REPLACE FUNCTION answered_comments(post_id uuid)
+RETURNS TABLE (id uuid, parent_id uuid, thread_root_id uuid, path text, answer_id uuid)
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 10 AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
+    SELECT c.id, c.parent_id, c.thread_root_id, c.path, c.answer_id FROM @schema@.comments c
+    WHERE c.post_id = answered_comments.post_id
+      AND EXISTS (SELECT FROM @schema@.posts p WHERE p.id = answered_comments.post_id
+                    AND (p.state = 'published' OR (p.state IN ('quarantined', 'removed') AND p.hidden_until <= now()))
+                    AND NOT @private@.is_hidden(p.author_id, p.space_id) AND @schema@.may_read_space(p.space_id))
+      AND (c.state <> 'published' OR (c.author_id = ANY (ARRAY(SELECT b.author_id FROM @private@.shadow_bans b))
+                                       AND @private@.is_hidden(c.author_id, c.space_id)))
+      AND EXISTS (SELECT FROM @schema@.comments r
+                  WHERE r.post_id = c.post_id AND r.path > c.path AND r.path < c.path || 'g'
+                    AND ((r.author_id = auth.uid() AND r.state <> 'deleted')
+                         OR ((r.state = 'published' OR (r.state IN ('quarantined', 'removed') AND r.hidden_until <= now()))
+                             AND NOT @private@.is_hidden(r.author_id, r.space_id)
+                             AND (r.answer_id IS NULL OR EXISTS (
+                                 SELECT FROM @schema@.answers a
+                                 WHERE a.id = r.answer_id AND NOT @private@.is_hidden(a.author_id, a.space_id)
+                                   AND ((a.author_id = auth.uid() AND a.state <> 'deleted') OR a.state = 'published'
+                                        OR (a.state IN ('quarantined', 'removed') AND a.hidden_until <= now())))))));
+END;
+$$;
+COMMENT ON FUNCTION answered_comments(uuid) IS
+    'Returns the positions of hidden comments that have a visible reply below them; for comment_thread. Stable. Example: SELECT count(*) FROM answered_comments(''0199a7c2-0000-7000-8000-000000000001'')';
+GRANT EXECUTE ON FUNCTION answered_comments(uuid) TO anon, authenticated, service_role;
+
+CREATE OR REPLACE FUNCTION comment_thread(post_id uuid)
+RETURNS TABLE (id uuid, answer_id uuid, parent_id uuid, thread_root_id uuid, depth integer,
+               author_id uuid, body text, state text, created_at timestamptz)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
+    WITH seen AS MATERIALIZED (SELECT c.* FROM @schema@.comments c WHERE c.post_id = comment_thread.post_id)
+    SELECT t.id, t.answer_id, t.parent_id, t.thread_root_id, pg_catalog.length(t.path) / 32, t.author_id, t.body, t.state, t.created_at
+    FROM (SELECT s.id, s.answer_id, s.parent_id, s.thread_root_id, s.path, s.author_id, s.body, s.state, s.created_at
+          FROM seen s
+          UNION ALL
+          SELECT a.id, a.answer_id, a.parent_id, a.thread_root_id, a.path, NULL, NULL, NULL, NULL
+          FROM @schema@.answered_comments(comment_thread.post_id) a
+          WHERE NOT EXISTS (SELECT FROM seen s WHERE s.id = a.id)
+            AND EXISTS (SELECT FROM seen s WHERE s.path > a.path AND s.path < a.path || 'g')) AS t
+    ORDER BY t.path;
+END;
+$$;
+COMMENT ON FUNCTION comment_thread(uuid) IS
+    'The comments on a post and on its answers that the caller sees, each thread in order; above an answer to a comment that the caller does not see stands a tombstone without author, body, state and time. depth: 1 for what begins a thread. Stable. Example: SELECT depth, body FROM comment_thread(''0199a7c2-0000-7000-8000-000000000001'')';
+GRANT EXECUTE ON FUNCTION comment_thread(uuid) TO anon, authenticated, service_role;

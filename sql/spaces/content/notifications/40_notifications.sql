@@ -1,0 +1,211 @@
+-- Notifications for each person and channel, and each person's preferences.
+
+CREATE TABLE notification_preferences (
+    id           uuid        NOT NULL DEFAULT gen_random_uuid(),
+    profile_id   uuid        NOT NULL DEFAULT auth.uid(),
+    space_id     uuid,
+    content_type text        NOT NULL,
+    channel      text        NOT NULL,
+    preference   text        NOT NULL,
+    updated_at   timestamptz NOT NULL DEFAULT now(),
+    CONSTRAINT notification_preferences_pkey PRIMARY KEY (id),
+    CONSTRAINT notification_preferences_matrix_key
+        UNIQUE NULLS NOT DISTINCT (profile_id, space_id, content_type, channel),
+    CONSTRAINT notification_preferences_profile_id_fkey
+        FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT notification_preferences_space_id_fkey
+        FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT notification_preferences_content_type_check CHECK (content_type ~ '^[a-z_]+(\.[a-z_]+)*$'),
+    CONSTRAINT notification_preferences_channel_check CHECK (channel IN ('in_app', 'email', 'push')),
+    CONSTRAINT notification_preferences_preference_check CHECK (preference IN ('on', 'off'))
+);
+COMMENT ON TABLE notification_preferences IS
+    'Preferences of each person per type of notification and channel. Without a row, notifications are on. A row for a space overrides the row for all spaces.';
+COMMENT ON COLUMN notification_preferences.space_id IS 'NULL: everywhere.';
+COMMENT ON COLUMN notification_preferences.content_type IS 'The type of the notifications, such as comment.reply.';
+SELECT community_core.create_value_rules('notification_preferences', '{"content_type": "text 200"}',
+    checks => '{"notification_preferences_content_type_check": "content_type must be lower-case words with dots between them, such as answer.created"}');
+CREATE INDEX notification_preferences_space_id_idx ON notification_preferences (space_id);
+
+CREATE POLICY notification_preferences_select_own ON notification_preferences
+    FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
+CREATE POLICY notification_preferences_insert_own ON notification_preferences
+    FOR INSERT TO authenticated
+    WITH CHECK ((profile_id = (SELECT auth.uid()) OR community_core.refuse_other_person(tableoid, 'profile_id'))
+                AND (space_id IS NULL OR may_see_space(space_id)));
+CREATE POLICY notification_preferences_update_own ON notification_preferences
+    FOR UPDATE TO authenticated
+    USING (profile_id = (SELECT auth.uid())) WITH CHECK (profile_id = (SELECT auth.uid()));
+CREATE POLICY notification_preferences_delete_own ON notification_preferences
+    FOR DELETE TO authenticated USING (profile_id = (SELECT auth.uid()));
+SELECT community_core.protect_columns('notification_preferences', maintained => '{updated_at}',
+    immutable => '{profile_id,space_id,content_type,channel}');
+CREATE OR REPLACE TRIGGER _provide_profile
+    BEFORE INSERT ON notification_preferences FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
+
+CREATE TABLE notifications (
+    id              uuid        NOT NULL DEFAULT uuid_v7(),
+    profile_id      uuid        NOT NULL,
+    space_id        uuid,
+    type            text        NOT NULL,
+    payload         jsonb       NOT NULL DEFAULT '{}',
+    channel         text        NOT NULL DEFAULT 'in_app',
+    delivery_status text        NOT NULL DEFAULT 'pending',
+    created_at      timestamptz NOT NULL DEFAULT now(),
+    read_at         timestamptz,
+    digested_at     timestamptz,
+    CONSTRAINT notifications_pkey PRIMARY KEY (id),
+    CONSTRAINT notifications_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
+    CONSTRAINT notifications_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT notifications_type_check CHECK (type ~ '^[a-z_]+(\.[a-z_]+)*$'),
+    CONSTRAINT notifications_payload_check CHECK (jsonb_typeof(payload) = 'object'),
+    CONSTRAINT notifications_channel_check CHECK (channel IN ('in_app', 'email', 'push')),
+    CONSTRAINT notifications_delivery_status_check CHECK (delivery_status IN ('pending', 'delivered', 'failed'))
+);
+COMMENT ON TABLE notifications IS
+    'Notifications: one row for each channel that the person has not switched off. The person reads them and writes read_at. notify creates them.';
+SELECT community_core.create_value_rules('notifications', '{"read_at": "finite"}');
+COMMENT ON COLUMN notifications.payload IS
+    'The ids of the rows that it concerns. Their content is not copied, so only people who may still read them can.';
+COMMENT ON COLUMN notifications.delivery_status IS
+    'Of email and push: pending until a worker of the service has sent it. The application shows in_app whatever it says.';
+
+CREATE OR REPLACE FUNCTION @private@.provide_recipient() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM FROM @schema@.profiles p WHERE p.id = NEW.profile_id;
+    IF NOT FOUND THEN
+        PERFORM @schema@.provide_profile(NEW.profile_id, false);
+    END IF;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.provide_recipient() IS
+    'Trigger: creates the profile of a recipient who has none. It runs for each channel, so the usual case is one lookup.';
+CREATE OR REPLACE TRIGGER _provide_profile
+    BEFORE INSERT ON notifications FOR EACH ROW EXECUTE FUNCTION @private@.provide_recipient();
+COMMENT ON COLUMN notifications.digested_at IS 'The time at which it was included in a digest.';
+CREATE INDEX notifications_profile_id_idx ON notifications (profile_id, id DESC);
+CREATE INDEX notifications_unread_idx ON notifications (profile_id, type) WHERE read_at IS NULL AND channel = 'in_app';
+CREATE INDEX notifications_pending_idx ON notifications (channel, id)
+    WHERE delivery_status = 'pending' AND channel <> 'in_app';
+CREATE INDEX notifications_space_id_idx ON notifications (space_id);
+CREATE INDEX notifications_payload_idx ON notifications USING gin (payload);
+CREATE INDEX notifications_post_idx ON notifications ((payload ->> 'post_id'), profile_id) WHERE type IN ('space.post', 'tag.post');
+CREATE INDEX notifications_failed_idx ON notifications (created_at) WHERE delivery_status = 'failed';
+
+CREATE POLICY notifications_select_own ON notifications
+    FOR SELECT TO authenticated USING (profile_id = (SELECT auth.uid()));
+CREATE POLICY notifications_update_own ON notifications
+    FOR UPDATE TO authenticated USING (profile_id = (SELECT auth.uid())) WITH CHECK (profile_id = (SELECT auth.uid()));
+CREATE POLICY notifications_delete_own ON notifications
+    FOR DELETE TO authenticated USING (profile_id = (SELECT auth.uid()));
+SELECT community_core.protect_columns('notifications',
+    server => '{profile_id,space_id,type,payload,channel,delivery_status,created_at,digested_at}');
+
+CREATE OR REPLACE VIEW @private@.waiting_notifications WITH (security_invoker) AS
+    SELECT n.id, n.created_at AS due_at FROM notifications n WHERE n.delivery_status = 'pending' AND n.channel <> 'in_app';
+COMMENT ON VIEW @private@.waiting_notifications IS 'E-mail and push notifications that a worker has yet to send.';
+
+CREATE OR REPLACE FUNCTION @private@.write_notifications(people uuid[], type text, payload jsonb, space_id uuid) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+#variable_conflict use_column
+DECLARE
+    is_for_all CONSTANT boolean := NOT @private@.needs_access(type, space_id);
+BEGIN
+    INSERT INTO @schema@.notifications (id, profile_id, space_id, type, payload, channel, delivery_status)
+    SELECT community_core.uuid_v7(), p.id, write_notifications.space_id, write_notifications.type, write_notifications.payload,
+           c.channel, CASE c.channel WHEN 'in_app' THEN 'delivered' ELSE 'pending' END
+    FROM (SELECT DISTINCT id FROM unnest(people) AS id
+          WHERE is_for_all OR @private@.has_access(id, write_notifications.space_id)) AS p
+    CROSS JOIN unnest('{in_app,email,push}'::text[]) AS c (channel)
+    WHERE p.id IS NOT NULL
+      AND 'off' IS DISTINCT FROM (
+          SELECT n.preference FROM @schema@.notification_preferences n
+          WHERE n.profile_id = p.id AND n.content_type = write_notifications.type AND n.channel = c.channel
+            AND (n.space_id IS NULL OR n.space_id = write_notifications.space_id)
+          ORDER BY n.space_id NULLS LAST LIMIT 1);
+END;
+$$;
+COMMENT ON FUNCTION @private@.write_notifications(uuid[], text, jsonb, uuid) IS
+    'Inserts the notifications of several people, each once, except news of a space to people without access. Volatile. For notify_people and send_announcements.';
+
+CREATE OR REPLACE FUNCTION notify_people(people uuid[], type text, payload jsonb, space_id uuid) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF @private@.is_large_audience(cardinality(people)) THEN
+        INSERT INTO @private@.announcements (space_id, type, payload, recipient_ids)
+        SELECT space_id, type, payload, array_agg(p.id)
+        FROM (SELECT id, row_number() OVER () - 1 AS place FROM unnest(people) AS id WHERE id IS NOT NULL GROUP BY id) AS p
+        GROUP BY p.place / 500;
+    ELSIF cardinality(people) > 0 THEN
+        PERFORM @private@.write_notifications(people, type, payload, space_id);
+    END IF;
+END;
+$$;
+COMMENT ON FUNCTION notify_people(uuid[], text, jsonb, uuid) IS
+    'As notify, for several people, each once. Leaves a large audience to send_announcements. Volatile. For triggers of the module.';
+
+CREATE OR REPLACE FUNCTION notify(profile_id uuid, type text, payload jsonb DEFAULT '{}', space_id uuid DEFAULT NULL)
+RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @schema@.notify_people(ARRAY[notify.profile_id], notify.type, notify.payload, notify.space_id);
+END;
+$$;
+COMMENT ON FUNCTION notify(uuid, text, jsonb, uuid) IS
+    'Notifies a person on each channel (in_app, email, push) that the person''s preferences for the type, in that space or everywhere, leave on. payload: the ids of the rows that it concerns; space_id: NULL if it concerns no space. Does nothing if profile_id is NULL. Volatile. Errors: 23503 no such person or space, 23514 a type that is not words joined by dots. Example: SELECT notify(id, ''badge.awarded'', ''{"badge": "teacher"}'') FROM profiles LIMIT 1';
+GRANT EXECUTE ON FUNCTION notify(uuid, text, jsonb, uuid) TO service_role;
+
+CREATE OR REPLACE FUNCTION mark_read(notification_id uuid) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    UPDATE @schema@.notifications n SET read_at = pg_catalog.now()
+    WHERE n.id = notification_id AND n.profile_id = auth.uid() AND n.read_at IS NULL;
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION mark_read(uuid) IS
+    'Marks one of the caller''s notifications as read. Returns false if there is no such unread one. Volatile. Example: SELECT mark_read(id) FROM notifications WHERE read_at IS NULL LIMIT 1';
+GRANT EXECUTE ON FUNCTION mark_read(uuid) TO authenticated;
+
+CREATE OR REPLACE FUNCTION mark_all_read(space_id uuid DEFAULT NULL) RETURNS bigint
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+DECLARE
+    result bigint;
+BEGIN
+    WITH marked AS (
+        UPDATE @schema@.notifications seen SET read_at = pg_catalog.now() WHERE seen.id = ANY (ARRAY(
+            SELECT n.id FROM @schema@.notifications n
+            WHERE n.profile_id = auth.uid() AND n.read_at IS NULL AND n.channel = 'in_app'
+              AND (mark_all_read.space_id IS NULL OR n.space_id = mark_all_read.space_id)
+            ORDER BY n.id FOR NO KEY UPDATE))
+        RETURNING 1)
+    SELECT pg_catalog.count(*) FROM marked INTO result;
+    RETURN result;
+END;
+$$;
+COMMENT ON FUNCTION mark_all_read(uuid) IS
+    'Marks all of the caller''s notifications as read, or those of one space; returns how many. Volatile. Example: SELECT mark_all_read()';
+GRANT EXECUTE ON FUNCTION mark_all_read(uuid) TO authenticated;
+
+-- Rows are marked, not times compared: what commits late is in the next digest, and nothing is in two.
+CREATE OR REPLACE FUNCTION take_digest(profile_id uuid)
+RETURNS TABLE (space_id uuid, type text, unread bigint, first_at timestamptz, last_at timestamptz)
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_column
+BEGIN
+    RETURN QUERY
+    WITH taken AS (
+        UPDATE @schema@.notifications n SET digested_at = pg_catalog.now()
+        WHERE n.profile_id = take_digest.profile_id AND n.read_at IS NULL AND n.channel = 'in_app'
+          AND n.digested_at IS NULL
+        RETURNING n.space_id, n.type, n.created_at)
+    SELECT t.space_id, t.type, pg_catalog.count(*), pg_catalog.min(t.created_at), pg_catalog.max(t.created_at)
+    FROM taken t GROUP BY t.space_id, t.type ORDER BY 5 DESC, t.type;
+END;
+$$;
+COMMENT ON FUNCTION take_digest(uuid) IS
+    'Returns a digest of unread notifications that were in no digest before: their number per space and type, and the time, newest first. The next call returns only newer ones. For the service, which sends it. Volatile. Example: SELECT d.* FROM profiles p, LATERAL take_digest(p.id) d';
+GRANT EXECUTE ON FUNCTION take_digest(uuid) TO service_role;

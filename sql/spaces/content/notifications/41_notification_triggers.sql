@@ -1,0 +1,129 @@
+-- Triggers that notify people of comments, answers, sanctions and reports.
+
+CREATE OR REPLACE FUNCTION tell(people uuid[], type text, payload jsonb, space_id uuid, by uuid) RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+#variable_conflict use_column
+BEGIN
+    IF @schema@.is_shadow_banned(tell.by, tell.space_id) THEN
+        RETURN;
+    END IF;
+    PERFORM @private@.write_notifications(array_agg(p.id), tell.type, tell.payload, tell.space_id)
+    FROM unnest(tell.people) AS p (id)
+    WHERE p.id IS DISTINCT FROM tell.by
+      -- Scalar subqueries look up each person, where EXISTS may read all members.
+      AND ((SELECT s.visibility = 'public' FROM @schema@.spaces s WHERE s.id = tell.space_id)
+           OR (SELECT m.status = 'active' OR m.banned_until <= now() FROM @schema@.space_members m
+               WHERE m.space_id = tell.space_id AND m.profile_id = p.id))
+      AND (SELECT true FROM @schema@.blocks b WHERE b.blocker_id = p.id AND b.blocked_id = tell.by) IS NULL
+    HAVING count(p.id) > 0;
+END;
+$$;
+COMMENT ON FUNCTION tell(uuid[], text, jsonb, uuid, uuid) IS
+    'Notifies people of what a person did in a space that they read, unless they blocked that person. Does nothing for a shadow-banned person. by: the person who acted. Volatile. For triggers.';
+
+CREATE OR REPLACE FUNCTION tell_of_comment() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    payload  CONSTANT jsonb := jsonb_build_object(
+        'comment_id', NEW.id, 'post_id', NEW.post_id, 'answer_id', NEW.answer_id, 'author_id', NEW.author_id);
+    is_new   CONSTANT boolean := TG_OP = 'INSERT' OR OLD.state = 'held';
+    answered uuid;
+BEGIN
+    IF is_new AND NEW.parent_id IS NOT NULL THEN
+        SELECT c.author_id INTO answered FROM @schema@.comments c WHERE c.id = NEW.parent_id;
+        PERFORM @schema@.tell(ARRAY[answered], 'comment.reply', payload, NEW.space_id, NEW.author_id);
+    ELSIF is_new AND NEW.answer_id IS NOT NULL THEN
+        SELECT a.author_id INTO answered FROM @schema@.answers a WHERE a.id = NEW.answer_id;
+        PERFORM @schema@.tell(ARRAY[answered], 'answer.comment', payload, NEW.space_id, NEW.author_id);
+    ELSIF is_new THEN
+        SELECT p.author_id INTO answered FROM @schema@.posts p WHERE p.id = NEW.post_id;
+        PERFORM @schema@.tell(ARRAY[answered], 'post.comment', payload, NEW.space_id, NEW.author_id);
+    END IF;
+    -- One notification for one comment.
+    IF NEW.mentions <> '{}' THEN
+        PERFORM @schema@.tell(array_agg(mentioned), 'comment.mention', payload, NEW.space_id, NEW.author_id)
+        FROM unnest(NEW.mentions) AS mentioned
+        WHERE mentioned IS DISTINCT FROM answered AND (is_new OR mentioned <> ALL (OLD.mentions));
+    END IF;
+    PERFORM FROM @schema@.follows f WHERE f.post_id = NEW.post_id LIMIT 1;
+    IF is_new AND FOUND THEN
+        PERFORM @private@.tell_followers('post.comment', payload, NEW.space_id, NEW.mentions || answered);
+    END IF;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION tell_of_comment() IS
+    'Trigger: notifies people of a published comment: the author of the answered text (comment.reply, answer.comment or post.comment), the people it mentions (comment.mention) and the followers of the post (post.comment).';
+CREATE OR REPLACE TRIGGER comments_tell
+    AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.state = 'published')
+    EXECUTE FUNCTION tell_of_comment();
+CREATE OR REPLACE TRIGGER comments_tell_again
+    AFTER UPDATE OF state, body, mentions ON comments FOR EACH ROW
+    WHEN (NEW.state = 'published' AND (OLD.state = 'held' OR OLD.mentions <> NEW.mentions))
+    EXECUTE FUNCTION tell_of_comment();
+
+CREATE OR REPLACE FUNCTION tell_of_answer() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    payload CONSTANT jsonb := pg_catalog.jsonb_build_object(
+        'answer_id', NEW.id, 'post_id', NEW.question_id, 'author_id', NEW.author_id);
+    asker   uuid;
+BEGIN
+    IF TG_ARGV[0] = 'answer.accepted' THEN
+        PERFORM @schema@.tell(ARRAY[NEW.author_id], 'answer.accepted', payload, NEW.space_id, auth.uid());
+    ELSE
+        SELECT p.author_id INTO asker FROM @schema@.posts p WHERE p.id = NEW.question_id;
+        PERFORM @schema@.tell(ARRAY[asker], 'question.answer', payload, NEW.space_id, NEW.author_id);
+        PERFORM @private@.tell_followers('question.answer', payload, NEW.space_id, ARRAY[asker]);
+    END IF;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION tell_of_answer() IS
+    'Trigger: notifies of a published answer the person who asked and the followers of the question (question.answer), and of its acceptance its author (answer.accepted). Argument: which of the two.';
+CREATE OR REPLACE TRIGGER answers_tell
+    AFTER INSERT ON answers FOR EACH ROW WHEN (NEW.state = 'published')
+    EXECUTE FUNCTION tell_of_answer('question.answer');
+CREATE OR REPLACE TRIGGER answers_tell_approved
+    AFTER UPDATE OF state ON answers FOR EACH ROW WHEN (OLD.state = 'held' AND NEW.state = 'published')
+    EXECUTE FUNCTION tell_of_answer('question.answer');
+CREATE OR REPLACE TRIGGER answers_tell_accepted
+    AFTER UPDATE OF is_accepted ON answers FOR EACH ROW WHEN (NEW.is_accepted AND NOT OLD.is_accepted)
+    EXECUTE FUNCTION tell_of_answer('answer.accepted');
+
+CREATE OR REPLACE FUNCTION tell_of_sanction() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @schema@.notify(NEW.profile_id, TG_ARGV[0],
+        pg_catalog.jsonb_build_object('sanction_id', NEW.id, 'type', NEW.type,
+                                      'target_type', NEW.target_type, 'target_id', NEW.target_id),
+        NEW.space_id);
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION tell_of_sanction() IS
+    'Trigger: a person learns of a sanction and of what became of an appeal, but not of a shadow_ban. Argument: the type of the notification.';
+CREATE OR REPLACE TRIGGER sanctions_tell_imposed
+    AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type <> 'shadow_ban')
+    EXECUTE FUNCTION tell_of_sanction('sanction.imposed');
+CREATE OR REPLACE TRIGGER sanctions_tell_reversed
+    AFTER UPDATE OF status ON sanctions FOR EACH ROW
+    WHEN (NEW.type <> 'shadow_ban' AND NEW.status = 'reversed' AND OLD.status <> 'reversed')
+    EXECUTE FUNCTION tell_of_sanction('sanction.reversed');
+CREATE OR REPLACE TRIGGER sanctions_tell_upheld
+    AFTER UPDATE OF status ON sanctions FOR EACH ROW
+    WHEN (NEW.type <> 'shadow_ban' AND OLD.status = 'appealed' AND NEW.status = 'active')
+    EXECUTE FUNCTION tell_of_sanction('sanction.upheld');
+
+CREATE OR REPLACE FUNCTION tell_of_report() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @schema@.notify(NEW.reporter_id, 'report.resolved',
+        pg_catalog.jsonb_build_object('report_id', NEW.id, 'status', NEW.status), NEW.space_id);
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION tell_of_report() IS 'Trigger: notifies reporters of the decision (report.resolved).';
+CREATE OR REPLACE TRIGGER reports_tell_resolved
+    AFTER UPDATE OF status ON reports FOR EACH ROW
+    WHEN (OLD.status IS DISTINCT FROM NEW.status AND NEW.status IN ('upheld', 'dismissed')) EXECUTE FUNCTION tell_of_report();

@@ -1,0 +1,177 @@
+-- Posts of a space.
+
+CREATE TABLE posts (
+    id            uuid        NOT NULL DEFAULT uuid_v7(),
+    space_id      uuid        NOT NULL,
+    author_id     uuid                 DEFAULT auth.uid(),
+    post_type     text        NOT NULL DEFAULT 'post',
+    template_id   uuid,
+    title         text        NOT NULL,
+    body          text        NOT NULL DEFAULT '',
+    content       jsonb       NOT NULL DEFAULT '{}',
+    state         text        NOT NULL DEFAULT 'published',
+    hidden_until  timestamptz,
+    deleted_at    timestamptz,
+    pinned_at     timestamptz,
+    locked_at     timestamptz,
+    score         integer     NOT NULL DEFAULT 0,
+    comment_count integer     NOT NULL DEFAULT 0,
+    created_at    timestamptz NOT NULL DEFAULT now(),
+    updated_at    timestamptz NOT NULL DEFAULT now(),
+    CONSTRAINT posts_pkey PRIMARY KEY (id),
+    -- For foreign keys: rows of a post are in the post's space, and the post of a question has the type question.
+    CONSTRAINT posts_id_space_id_key UNIQUE (id, space_id),
+    CONSTRAINT posts_id_space_id_post_type_key UNIQUE (id, space_id, post_type),
+    CONSTRAINT posts_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
+    CONSTRAINT posts_author_id_fkey FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
+    CONSTRAINT posts_template_id_space_id_fkey FOREIGN KEY (template_id, space_id)
+        REFERENCES post_templates (id, space_id) ON UPDATE CASCADE ON DELETE SET NULL (template_id),
+    CONSTRAINT posts_post_type_check CHECK (post_type IN ('post', 'question')),
+    CONSTRAINT posts_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 300),
+    CONSTRAINT posts_body_check CHECK (char_length(body) <= 100000),
+    CONSTRAINT posts_content_check CHECK (jsonb_typeof(content) = 'object'),
+    CONSTRAINT posts_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted'))
+);
+COMMENT ON TABLE posts IS 'Posts of a space, questions included. People who read the space read them.';
+COMMENT ON COLUMN posts.author_id IS 'The author; NULL after the account is deleted.';
+COMMENT ON COLUMN posts.template_id IS 'The template it was written by, whose required sections content has; NULL: none.';
+COMMENT ON COLUMN posts.body IS 'The text, at most 100,000 characters.';
+COMMENT ON COLUMN posts.content IS 'The editor''s structure, an object; the sections of a template are its keys.';
+COMMENT ON COLUMN posts.state IS
+    'published; held, quarantined or removed by moderation: for the author and moderators; deleted by its author: for moderators. Written by functions.';
+COMMENT ON COLUMN posts.hidden_until IS
+    'The time at which a quarantine or removal ends; NULL: no end. Follows the sanctions.';
+COMMENT ON COLUMN posts.deleted_at IS 'The time at which the author deleted it. restore_content can undo that for a day.';
+COMMENT ON COLUMN posts.pinned_at IS 'The time at which it was pinned above the other posts of its space; see pin_post.';
+COMMENT ON COLUMN posts.locked_at IS 'The time from which only moderators can answer and comment; see lock_thread.';
+COMMENT ON COLUMN posts.score IS 'Up-votes minus down-votes, by the counter engine.';
+COMMENT ON COLUMN posts.comment_count IS 'Published comments on the post itself, by the counter engine.';
+SELECT community_core.create_value_rules('posts',
+    '{"title": "text 300", "body": "text 100000", "content": "json 2000000"}', quota => 'posts');
+-- The feed of a space, read backwards; id makes the order total.
+CREATE INDEX posts_space_id_created_at_idx ON posts (space_id, created_at, id);
+CREATE INDEX posts_space_id_state_idx ON posts (space_id, state) WHERE state <> 'published';
+CREATE INDEX posts_author_id_idx ON posts (author_id, created_at);
+CREATE INDEX posts_template_id_space_id_idx ON posts (template_id, space_id) WHERE template_id IS NOT NULL;
+
+CREATE POLICY posts_select_anon ON posts
+    FOR SELECT TO anon
+    USING ((state = 'published' OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
+           AND community_core.memoized('may_read_space(uuid)', space_id)
+           AND (author_id = ANY (ARRAY(SELECT b.author_id FROM @private@.shadow_bans b))
+                AND @private@.is_hidden(author_id, space_id)) IS NOT TRUE);
+CREATE POLICY posts_select_authenticated ON posts
+    FOR SELECT TO authenticated
+    USING (((state = 'published' OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
+            AND community_core.memoized('may_read_space(uuid)', space_id)
+            AND (author_id = ANY (ARRAY(SELECT b.author_id FROM @private@.shadow_bans b))
+                 AND @private@.is_hidden(author_id, space_id)) IS NOT TRUE
+            AND (author_id = ANY (ARRAY(SELECT b.blocked_id FROM blocks b))) IS NOT TRUE)
+           OR (author_id = (SELECT auth.uid()) AND state <> 'deleted')
+           OR community_core.memoized('may_moderate(uuid)', space_id));
+CREATE POLICY posts_insert_own ON posts
+    FOR INSERT TO authenticated
+    WITH CHECK (author_id = (SELECT auth.uid()) AND may_write_in(space_id));
+CREATE POLICY posts_update_author_or_editor ON posts
+    FOR UPDATE TO authenticated
+    USING ((author_id = (SELECT auth.uid())
+            AND (state IN ('published', 'held') OR (state IN ('quarantined', 'removed') AND hidden_until <= now()))
+            AND community_core.memoized('may_write_in(uuid)', space_id))
+           OR (state = 'published' AND @private@.is_privileged(space_id, 'edit')))
+    -- An edit may be held for review by a trigger.
+    WITH CHECK (may_read_space(space_id));
+SELECT community_core.protect_columns('posts', maintained => '{score,comment_count,updated_at}',
+    immutable => '{space_id,author_id,post_type}',
+    server => '{state,hidden_until,deleted_at,pinned_at,locked_at,created_at}',
+    functions => '{"state": "delete_post(post_id), or sanction_content as a moderator",
+                   "pinned_at": "pin_post(post_id)", "locked_at": "lock_thread(post_id)"}');
+CREATE OR REPLACE TRIGGER _provide_profile
+    BEFORE INSERT ON posts FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('author_id');
+
+CREATE OR REPLACE FUNCTION may_read_post(post_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM @schema@.posts p WHERE p.id = may_read_post.post_id);
+END;
+$$;
+COMMENT ON FUNCTION may_read_post(uuid) IS
+    'Checks whether the policies of posts show the post to the caller. NULL gives NULL. Stable. Example: SELECT may_read_post(id) FROM posts';
+GRANT EXECUTE ON FUNCTION may_read_post(uuid) TO anon, authenticated, service_role;
+
+CREATE OR REPLACE FUNCTION require_writer_of_row() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF TG_NARGS > 0 THEN
+        PERFORM @schema@.require_writer(NEW.space_id, NEW.sponsor_id);
+    ELSE
+        PERFORM @schema@.require_writer(NEW.space_id, NEW.author_id);
+    END IF;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION require_writer_of_row() IS
+    'Trigger: refuses (42501) a post by a caller who may not write in its space, and says why. Argument: sponsor_id for a bounty.';
+CREATE OR REPLACE TRIGGER _require_writer
+    BEFORE INSERT ON posts FOR EACH ROW EXECUTE FUNCTION require_writer_of_row();
+
+CREATE OR REPLACE FUNCTION check_required_sections() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    template @schema@.post_templates;
+    section  text;
+BEGIN
+    -- A template of another space is refused by the foreign key, which says nothing about it.
+    SELECT t.* INTO template FROM @schema@.post_templates t WHERE t.id = NEW.template_id AND t.space_id = NEW.space_id;
+    IF template.content_type <> NEW.post_type THEN
+        RAISE EXCEPTION 'template % is for a %, not for a %', NEW.template_id, template.content_type, NEW.post_type
+            USING ERRCODE = 'check_violation', HINT = 'Choose a template of this kind of post, or none.';
+    END IF;
+    FOR section IN SELECT jsonb_array_elements_text(template.config -> 'required') LOOP
+        IF NOT coalesce(CASE jsonb_typeof(NEW.content -> section)
+                             WHEN 'string' THEN NEW.content ->> section ~ '@visible@'
+                             WHEN 'array'  THEN NEW.content -> section <> '[]'
+                             WHEN 'object' THEN NEW.content -> section <> '{}'
+                             ELSE NEW.content -> section <> 'null' END, false) THEN
+            RAISE EXCEPTION 'the section "%" that template % requires is empty', section, NEW.template_id
+                USING ERRCODE = 'check_violation',
+                      HINT = format('Fill it in: content has a key %s that is not blank.', section);
+        END IF;
+    END LOOP;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION check_required_sections() IS
+    'Trigger: a post written by a template is of its content_type and fills in every section in config.required. An older post must meet new requirements at its next edit.';
+CREATE OR REPLACE TRIGGER posts_check_required_sections
+    BEFORE INSERT ON posts FOR EACH ROW
+    WHEN (NEW.template_id IS NOT NULL) EXECUTE FUNCTION check_required_sections();
+-- Not for the trigger that erases a person.
+CREATE OR REPLACE TRIGGER posts_check_required_sections_again
+    BEFORE UPDATE OF template_id, content ON posts FOR EACH ROW
+    WHEN (NEW.template_id IS NOT NULL AND pg_trigger_depth() = 0) EXECUTE FUNCTION check_required_sections();
+
+-- Every five minutes at most: who writes much does not write this row as often.
+CREATE OR REPLACE FUNCTION record_activity() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    UPDATE @schema@.space_members m SET last_active_at = now()
+    WHERE m.space_id = NEW.space_id AND m.profile_id = NEW.author_id
+      AND (m.last_active_at IS NULL OR m.last_active_at < now() - interval '5 minutes');
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION record_activity() IS 'Trigger: notes when a member was last active, to within five minutes.';
+CREATE OR REPLACE TRIGGER posts_record_activity
+    AFTER INSERT ON posts FOR EACH ROW EXECUTE FUNCTION record_activity();
+
+CREATE OR REPLACE FUNCTION delete_post(post_id uuid) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    UPDATE @schema@.posts p SET state = 'deleted', deleted_at = now()
+    WHERE p.id = delete_post.post_id AND p.author_id = @schema@.require_signed_in() AND p.state <> 'deleted';
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION delete_post(uuid) IS
+    'Takes one''s own post, with what stands under it, out of everybody''s sight but the moderators''. restore_content undoes it for a day. Returns whether there was one. Volatile. Errors: 42501 not signed in or banned. Example: SELECT delete_post(''0199a7c2-0000-7000-8000-000000000001'')';
+GRANT EXECUTE ON FUNCTION delete_post(uuid) TO authenticated;

@@ -1,0 +1,51 @@
+-- Checks for the policies and triggers of answers, comments and votes.
+
+CREATE OR REPLACE FUNCTION may_read_answer(answer_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM @schema@.answers a WHERE a.id = may_read_answer.answer_id);
+END;
+$$;
+COMMENT ON FUNCTION may_read_answer(uuid) IS
+    'Checks whether the policies of answers show the answer to the caller. NULL gives NULL. Stable. Example: SELECT may_read_answer(id) FROM answers';
+GRANT EXECUTE ON FUNCTION may_read_answer(uuid) TO anon, authenticated, service_role;
+
+-- The triggers of a new row refuse a parent that the caller cannot read, so the policy reads it with the owner's rights.
+CREATE OR REPLACE FUNCTION @private@.may_respond(space_id uuid, post_id uuid, answer_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF post_id IS NOT NULL THEN
+        PERFORM FROM @schema@.posts p
+        WHERE p.id = post_id AND (p.state = 'published' OR (p.state IN ('quarantined', 'removed') AND p.hidden_until <= now()));
+    END IF;
+    IF answer_id IS NOT NULL AND (FOUND OR post_id IS NULL) THEN
+        PERFORM FROM @schema@.answers a
+        WHERE a.id = answer_id AND (a.state = 'published' OR (a.state IN ('quarantined', 'removed') AND a.hidden_until <= now()));
+    END IF;
+    RETURN FOUND AND @schema@.may_write_in(space_id);
+END;
+$$;
+COMMENT ON FUNCTION @private@.may_respond(uuid, uuid, uuid) IS
+    'Checks whether the caller may write in the space, and the given post and answer are published. Stable. For policies.';
+GRANT EXECUTE ON FUNCTION @private@.may_respond(uuid, uuid, uuid) TO authenticated;
+
+CREATE OR REPLACE FUNCTION require_open_thread(post_id uuid, author_id uuid) RETURNS void
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+DECLARE
+    place uuid;
+BEGIN
+    IF @schema@.has_blocked(author_id, auth.uid()) THEN
+        RAISE EXCEPTION 'the author does not accept answers, comments and votes from you'
+            USING ERRCODE = 'insufficient_privilege', HINT = 'Write a post of your own.';
+    END IF;
+    SELECT p.space_id INTO place FROM @schema@.posts p WHERE p.id = require_open_thread.post_id AND p.locked_at IS NOT NULL;
+    IF @schema@.may_read_space(place)
+       AND NOT @schema@.may_moderate(place) THEN
+        RAISE EXCEPTION 'post % is locked', require_open_thread.post_id
+            USING ERRCODE = 'insufficient_privilege', HINT = 'Moderators of the space can unlock it.';
+    END IF;
+END;
+$$;
+COMMENT ON FUNCTION require_open_thread(uuid, uuid) IS
+    'Refuses (42501) a caller whom the author has blocked, and below a locked post everybody but moderators. author_id: of what is answered. Stable. For triggers of the module.';
+GRANT EXECUTE ON FUNCTION require_open_thread(uuid, uuid) TO authenticated, service_role;

@@ -1,0 +1,74 @@
+-- Checks of the caller's rights in one space. Each reads a few rows by key, whatever the size of the site. A policy that
+-- judges many rows calls them through community_core.memoized. They are in PL/pgSQL, which keeps plans: an SQL function
+-- with SET or SECURITY DEFINER is planned again in each query.
+
+CREATE OR REPLACE FUNCTION may_see_space(space_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM @schema@.spaces s WHERE s.id = may_see_space.space_id
+        AND (s.visibility <> 'private' OR EXISTS (SELECT FROM @private@.known_spaces k WHERE k.space_id = may_see_space.space_id)
+             OR @schema@.is_staff()));
+END;
+$$;
+COMMENT ON FUNCTION may_see_space(uuid) IS
+    'Checks whether the caller may know of the space: it is not private, or the caller belongs to it or is staff of the site. NULL gives NULL. Stable. Example: SELECT may_see_space(id) FROM spaces';
+GRANT EXECUTE ON FUNCTION may_see_space(uuid) TO anon, authenticated, service_role;
+
+CREATE OR REPLACE FUNCTION may_read_space(space_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF auth.uid() IS NOT NULL THEN
+        PERFORM FROM @schema@.own_memberships m WHERE m.space_id = may_read_space.space_id;
+    END IF;
+    IF NOT FOUND THEN
+        PERFORM FROM @schema@.spaces s WHERE s.id = space_id AND (s.visibility = 'public' OR @schema@.is_staff());
+    END IF;
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION may_read_space(uuid) IS
+    'Checks whether the caller may read the content of the space: it is public, or the caller is an active member or staff of the site. NULL gives NULL. Stable. Example: SELECT may_read_space(id) FROM spaces';
+GRANT EXECUTE ON FUNCTION may_read_space(uuid) TO anon, authenticated, service_role;
+
+CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM FROM @schema@.own_memberships m WHERE m.space_id = may_write_in.space_id
+        AND NOT EXISTS (SELECT FROM @schema@.active_sanctions s
+                        WHERE s.profile_id = auth.uid() AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = may_write_in.space_id)));
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION may_write_in(uuid) IS
+    'Checks whether the caller is an active member of the space, and not banned there or everywhere. NULL gives NULL. Stable. Example: SELECT may_write_in(id) FROM spaces';
+GRANT EXECUTE ON FUNCTION may_write_in(uuid) TO authenticated, service_role;
+
+CREATE OR REPLACE FUNCTION may_take_part(space_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN auth.uid() IS NOT NULL AND @schema@.may_read_space(space_id)
+        AND NOT EXISTS (SELECT FROM @schema@.active_sanctions s
+                        WHERE s.profile_id = auth.uid() AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = may_take_part.space_id)))
+        AND NOT EXISTS (SELECT FROM @schema@.space_members m
+                        WHERE m.profile_id = auth.uid() AND m.space_id = may_take_part.space_id AND m.status = 'banned');
+END;
+$$;
+COMMENT ON FUNCTION may_take_part(uuid) IS
+    'Checks whether the caller may take part in workshops and events of the space: signed in, reads the space, and is not banned. NULL gives NULL. Stable. Example: SELECT may_take_part(id) FROM spaces';
+GRANT EXECUTE ON FUNCTION may_take_part(uuid) TO authenticated, service_role;
+
+CREATE OR REPLACE FUNCTION may_moderate(space_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF @schema@.is_staff() THEN
+        RETURN EXISTS (SELECT FROM @schema@.spaces s WHERE s.id = space_id);
+    END IF;
+    PERFORM FROM @schema@.space_members m
+    WHERE m.space_id = may_moderate.space_id AND m.profile_id = auth.uid() AND m.role IN ('owner', 'moderator');
+    RETURN FOUND AND NOT @schema@.is_site_banned();
+END;
+$$;
+COMMENT ON FUNCTION may_moderate(uuid) IS
+    'Checks whether the caller moderates the space: as its owner or moderator, or as staff of the site. NULL gives NULL. Stable. Example: SELECT may_moderate(id) FROM spaces';
+GRANT EXECUTE ON FUNCTION may_moderate(uuid) TO authenticated, service_role;

@@ -1,0 +1,241 @@
+//! Reads and checks a mapping, which says what fills each column of a log.
+
+use super::log::Log;
+use super::personal::Kind;
+use super::recording::{Identity, column_of, is_image};
+use crate::error;
+use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::spec::Recording;
+use pgrx::PgRelation;
+use pgrx::pg_sys::{self, Oid};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// A column of the log, as an INSERT sees it.
+#[derive(Clone)]
+pub struct Field {
+    pub name: String,
+    pub type_name: String,
+    pub base_type: Oid,
+    pub is_text: bool,
+    pub is_nullable: bool,
+    pub has_default: bool,
+    /// A trigger may fill the column.
+    may_be_set: bool,
+}
+
+impl Field {
+    pub fn is_required(&self) -> bool {
+        !self.is_nullable && !self.has_default && !self.may_be_set
+    }
+
+    pub fn is_json(&self) -> bool {
+        [pg_sys::JSONOID, pg_sys::JSONBOID].contains(&self.base_type)
+    }
+
+    /// Returns the greatest actor that a column of numbers can hold.
+    pub fn greatest_number(&self) -> Option<i64> {
+        match self.base_type {
+            pg_sys::INT2OID => Some(i16::MAX.into()),
+            pg_sys::INT4OID => Some(i32::MAX.into()),
+            pg_sys::INT8OID => Some(i64::MAX),
+            _ => None,
+        }
+    }
+}
+
+pub fn fields(log: &Log) -> Vec<Field> {
+    catalog::rows(FIELDS, &[log.table.into()], |row| {
+        let name: String = row.get(1)?.unwrap_or_default();
+        Ok(Field {
+            type_name: row.get(2)?.unwrap_or_default(),
+            base_type: row.get(3)?.map_or(Oid::INVALID, catalog::base_type),
+            is_text: row.get(4)?.unwrap_or_default(),
+            is_nullable: row.get(5)?.unwrap_or_default(),
+            has_default: row.get(6)?.unwrap_or_default(),
+            may_be_set: row.get(7)? == Some(true) || log.spec.times.contains(&name),
+            name,
+        })
+    })
+}
+
+const FIELDS: &str = "
+SELECT a.attname::text, format_type(a.atttypid, a.atttypmod), a.atttypid, t.typcategory = 'S', NOT (a.attnotnull OR t.typnotnull),
+       a.atthasdef OR a.attidentity <> '' OR t.typdefault IS NOT NULL,
+       EXISTS (SELECT FROM pg_trigger g JOIN pg_proc p ON p.oid = g.tgfoid
+               WHERE g.tgrelid = $1 AND g.tgtype & 7 = 7 AND p.pronamespace <> to_regnamespace('community_core'))
+FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid WHERE a.attrelid = $1 AND a.attnum > 0 ORDER BY a.attnum";
+
+pub fn invalid(reason: &str) -> ! {
+    error::raise(error::audit::wrong_mapping(reason))
+}
+
+/// Reads the argument `mapping`. Returns None if the usual names count.
+pub fn parse(mapping: Option<Value>) -> Option<BTreeMap<String, String>> {
+    let pair = |(column, source)| match source {
+        Value::String(source) => (column, source),
+        _ => invalid(&format!("{column} has no text as its source")),
+    };
+    match mapping? {
+        Value::Null => None,
+        Value::Object(mapping) if mapping.is_empty() => None,
+        Value::Object(mapping) => Some(mapping.into_iter().map(pair).collect()),
+        other => invalid(&format!("{other} is not an object")),
+    }
+}
+
+/// Fills the columns of the log that have usual names.
+pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> BTreeMap<String, String> {
+    let source = |field: Field| {
+        let name = &field.name;
+        let is_recorded = catalog::has_column(table, name) && !exclude.contains(name);
+        let source = match name.as_str() {
+            _ if *name == log.spec.key => return None,
+            "action" | "operation" => "operation",
+            "table_name" => "table",
+            "table_schema" | "schema_name" => "schema",
+            "old_data" | "old_record" | "old_row" => "old",
+            "new_data" | "new_record" | "new_row" => "new",
+            "user_id" | "actor_id" => "user",
+            "actor_role" | "role" => "role",
+            "record_id" | "entity_id" => "key",
+            "transaction_id" if field.base_type == pg_sys::XID8OID => "transaction",
+            "old_record_id" if field.is_nullable => "old.key",
+            _ if is_recorded && (name.ends_with("_id") || log.spec.chain_by.contains(name)) => {
+                &format!("row.{name}")
+            }
+            "context" if field.is_text && field.is_nullable && !field.has_default => "context",
+            _ => return None,
+        };
+        Some((name.clone(), source.to_owned()))
+    };
+    fields(log).into_iter().filter_map(source).collect()
+}
+
+/// Raises 22023 or 42703 for a mapping whose INSERT could be planned, but would fail for ordinary rows.
+pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
+    if recording.mapping.is_empty() {
+        invalid("it fills no column of the log");
+    }
+    let (fields, mut key) = (fields(log), Identity::of(table).key);
+    if key.iter().any(|column| recording.exclude.contains(column)) {
+        key.clear();
+    }
+    for (column, source) in &recording.mapping {
+        let Some(field) = fields.iter().find(|field| field.name == *column) else {
+            error::raise(error::undefined_column(&log.name(), column))
+        };
+        check_source(table, recording, &key, field, source);
+        match source.as_str() {
+            "operation" => ["INSERT", "UPDATE", "DELETE"]
+                .iter()
+                .for_each(|value| check_constant(log, field, value)),
+            "table" => check_constant(log, field, table.name()),
+            _ => (),
+        }
+    }
+    if let Some(field) = fields
+        .iter()
+        .find(|field| field.is_required() && !recording.mapping.contains_key(&field.name))
+    {
+        invalid(&format!(
+            "nothing fills column {}, which is NOT NULL",
+            field.name
+        ));
+    }
+    if recording.erasable {
+        check_erasable(log, recording, &key);
+    }
+}
+
+fn check_source(
+    table: &PgRelation,
+    recording: &Recording,
+    key: &[String],
+    field: &Field,
+    source: &str,
+) {
+    // A cast from text can be planned for any type, and fails with the first value of another form.
+    let takes = |column: &str| {
+        let source = catalog::base_type(catalog::column(table, column).type_oid);
+        field.is_text || ![pg_sys::TEXTOID, pg_sys::VARCHAROID, pg_sys::BPCHAROID].contains(&source)
+    };
+    let takes_json = field.is_text || field.is_json();
+    let (fits, is_null_at_times) = match (source, source.split_once('.')) {
+        (_, Some(("row", name))) if recording.exclude.iter().any(|excluded| excluded == name) => {
+            invalid(&format!("column {name} is excluded"))
+        }
+        (_, Some(("row", name))) => (takes(name), false),
+        (_, Some(("default", _))) | ("operation" | "table" | "schema", _) => (true, false),
+        ("key" | "old.key", _) => match key {
+            [] => (true, true),
+            [column] => (field.is_json() || takes(column), source == "old.key"),
+            _ => (takes_json, source == "old.key"),
+        },
+        ("user", _) => (
+            field.is_text
+                || field.base_type == pg_sys::UUIDOID
+                || field.greatest_number().is_some(),
+            false,
+        ),
+        ("role", _) => (
+            field.is_text
+                || field.base_type.to_u32() >= pg_sys::FirstNormalObjectId
+                || field.base_type == pg_sys::REGROLEOID,
+            false,
+        ),
+        ("context", _) => (field.is_text, false),
+        ("transaction", _) => (
+            field.is_text
+                || [pg_sys::XID8OID, pg_sys::INT8OID, pg_sys::NUMERICOID]
+                    .contains(&field.base_type),
+            false,
+        ),
+        _ if is_image(source) => (takes_json, true),
+        _ => invalid(&format!("{source:?} is not a source")),
+    };
+    let Field {
+        name, type_name, ..
+    } = field;
+    if !fits {
+        invalid(&format!(
+            "column {name} of type {type_name} cannot hold every value of {source}"
+        ));
+    }
+    if is_null_at_times && !field.is_nullable && !field.may_be_set {
+        invalid(&format!(
+            "column {name} is NOT NULL, and some entries have no {source}"
+        ));
+    }
+}
+
+/// Tries a value that every entry of an operation has against the CHECK constraints of its column.
+fn check_constant(log: &Log, field: &Field, value: &str) {
+    let checks = "SELECT pg_get_expr(c.conbin, c.conrelid) FROM pg_constraint c JOIN pg_attribute a ON a.attrelid = c.conrelid
+                  WHERE c.conrelid = $1 AND c.contype = 'c' AND a.attname = $2 AND c.conkey = ARRAY[a.attnum]";
+    let (name, value) = (quote_ident(&field.name), quote_literal(value));
+    for check in catalog::values::<String>(checks, &[log.table.into(), field.name.as_str().into()])
+    {
+        let sql = format!(
+            "SELECT {check} FROM (SELECT {value}::{} AS {name}) l",
+            field.type_name
+        );
+        if log.as_owner(|| catalog::values::<bool>(&sql, &[])) == [false] {
+            invalid(&format!("a constraint of column {name} refuses {value}"));
+        }
+    }
+}
+
+fn check_erasable(log: &Log, recording: &Recording, key: &[String]) {
+    let refuse =
+        |reason: &str| error::raise(error::audit::records_not_erasable(&log.name(), reason));
+    let kind = column_of(recording, &["key"]).and_then(|column| log.kind(column));
+    if key.is_empty() || !matches!(kind, Some(Kind::Uuid | Kind::Text | Kind::Integer)) {
+        refuse("no column records the primary key of the row");
+    }
+    for (column, source) in &recording.mapping {
+        if is_image(source) && !log.spec.erasable.contains(column) {
+            refuse(&format!("column {column} is not erasable"));
+        }
+    }
+}

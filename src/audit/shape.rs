@@ -1,0 +1,187 @@
+//! The shape of a log: its columns, their types, and the values with which columns were added.
+//!
+//! An entry's digest covers the columns and types of its time. In each later column it must hold that column's fill.
+//! Notes seal the fills, and the types for entries of release 0.2.0, whose digests cover none.
+
+use super::hash::{Hash, from_bytes, typed};
+use super::log::Log;
+use super::note::{self, Event, Fill};
+use super::personal::{Secret, Values, digest, types};
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::statement::each_row;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+#[derive(Clone, Default)]
+pub struct Shape {
+    /// The places of the columns, the latest first.
+    pub latest: Vec<usize>,
+    /// The fill of each column, by its place.
+    pub fills: Vec<Option<Fill>>,
+    /// The columns and types that notes have sealed.
+    pub sealed: BTreeMap<String, String>,
+    /// Columns that no note covers although the oldest entries lack them, with the value in these entries.
+    pub unsealed: BTreeMap<usize, Option<Fill>>,
+    /// The log began under release 0.2.0.
+    pub has_untyped_entries: bool,
+    /// Differences between the table and its notes, in words.
+    pub faults: Vec<String>,
+    /// The hash of the types without the latest 0, 1, 2 … columns.
+    types: Vec<Hash>,
+}
+
+impl Shape {
+    pub fn of(log: &Log) -> Shape {
+        let mut latest = Vec::from_iter(0..log.columns.len());
+        latest.sort_by_key(|place| Reverse(log.columns[*place].number));
+        let mut shape = Shape {
+            types: Vec::from_iter(
+                (0..=latest.len()).map(|count| types(&log.columns, &latest[..count])),
+            ),
+            fills: vec![None; latest.len()],
+            latest,
+            ..Shape::default()
+        };
+        shape.read_notes(log);
+        log.as_owner(|| shape.read_oldest_entries(log));
+        shape
+    }
+
+    fn read_notes(&mut self, log: &Log) {
+        for note in note::all(log) {
+            let Event::Shape { columns, mut fills } = note.event else {
+                continue;
+            };
+            for (name, type_name) in columns {
+                if self.sealed.contains_key(&name) {
+                    continue;
+                }
+                match log
+                    .place(&name)
+                    .filter(|place| log.columns[*place].type_name == type_name)
+                {
+                    Some(place) => self.fills[place] = fills.remove(&name),
+                    None => self.faults.push(format!(
+                        "the sealed column {name} of type {type_name} is gone"
+                    )),
+                }
+                self.sealed.insert(name, type_name);
+            }
+        }
+    }
+
+    /// Finds columns that were added without a note: under release 0.2.0, or while the event triggers were off. A value
+    /// counts as their fill if the catalog agrees with the oldest entries.
+    fn read_oldest_entries(&mut self, log: &Log) {
+        let sql = format!(
+            "SELECT s.digest, s.personal::text, {values} FROM (
+                 SELECT s.* FROM {head} h, LATERAL (SELECT * FROM {seal} WHERE chain = h.chain ORDER BY sequence LIMIT 4) s
+                 ORDER BY s.written_at NULLS FIRST, s.sequence LIMIT 100) s
+             JOIN ONLY {name} l ON {key} = s.entry",
+            values = log.sent.join(", "), head = log.head, seal = log.seal, name = log.name(), key = log.key(),
+        );
+        let mut lacking_in_typed = 0;
+        each_row(&sql, &[], |row| {
+            let (values, secrets) = (log.values(row, 3), Secret::list(row.get(2)));
+            let sealed = from_bytes(row.bytes(1));
+            let Some((count, is_typed)) = self.find(log, &values, &secrets, &sealed, |_| true)
+            else {
+                return;
+            };
+            match is_typed {
+                true => lacking_in_typed = lacking_in_typed.max(count),
+                false => self.has_untyped_entries = true,
+            }
+            for &place in &self.latest[..count] {
+                let value = values[place]
+                    .as_ref()
+                    .map(|value| Fill::Same(hex::encode(value)));
+                let is_first = !self.unsealed.contains_key(&place);
+                if !self.sealed.contains_key(&log.columns[place].name)
+                    && (is_first || value.is_none())
+                {
+                    self.unsealed.insert(place, value);
+                }
+            }
+        });
+        for (&place, value) in &self.unsealed {
+            if value.is_none() || *value != fill_in_catalog(log, place) {
+                continue;
+            }
+            self.fills[place] = value.clone();
+            if !self.sealed.is_empty() || self.latest[..lacking_in_typed].contains(&place) {
+                let name = &log.columns[place].name;
+                self.faults.push(format!(
+                    "no note seals the value with which column {name} was added"
+                ));
+            }
+        }
+    }
+
+    /// Returns the places of the columns that are younger than the entry, or None if the entry is not what was sealed.
+    pub fn younger_columns(
+        &self,
+        log: &Log,
+        values: &Values,
+        secrets: &[Secret],
+        sealed: &Hash,
+    ) -> Option<&[usize]> {
+        let has_fill = |place: usize| match (&self.fills[place], &values[place]) {
+            (None, None) | (Some(Fill::Each(_)), _) => true,
+            (Some(Fill::Same(fill)), Some(value)) => *fill == hex::encode(value),
+            _ => false,
+        };
+        let (count, _) = self.find(log, values, secrets, sealed, has_fill)?;
+        Some(&self.latest[..count])
+    }
+
+    /// Returns how many of the latest columns the digest lacks, and whether it covers types.
+    fn find(
+        &self,
+        log: &Log,
+        values: &Values,
+        secrets: &[Secret],
+        sealed: &Hash,
+        may_lack: impl Fn(usize) -> bool,
+    ) -> Option<(usize, bool)> {
+        let mut counts = (0..self.latest.len())
+            .take_while(|count| *count == 0 || may_lack(self.latest[count - 1]));
+        counts.find_map(|count| {
+            let plain = digest(&log.columns, values, secrets, &self.latest[..count]);
+            (plain == *sealed || typed(&plain, &self.types[count]) == *sealed)
+                .then_some((count, plain != *sealed))
+        })
+    }
+}
+
+/// PostgreSQL knows with which value a column was added until it rewrites the table. Afterwards the default tells.
+fn fill_in_catalog(log: &Log, place: usize) -> Option<Fill> {
+    let name = &log.columns[place].name;
+    let missing =
+        "SELECT format('(%L::text[])[1]::%s', attmissingval, format_type(atttypid, atttypmod))
+                   FROM pg_attribute WHERE attrelid = $1 AND attname = $2 AND atthasmissing";
+    let missing =
+        catalog::values::<String>(missing, &[log.table.into(), name.as_str().into()]).pop();
+    let value = missing.or_else(|| constant_defaults(log).remove(name))?;
+    let sql = format!(
+        "SELECT {} FROM (SELECT {value} AS {}) l",
+        log.sent[place],
+        quote_ident(name)
+    );
+    Some(Fill::Same(hex::encode(
+        catalog::values::<Vec<u8>>(&sql, &[]).pop()?,
+    )))
+}
+
+/// Returns the defaults that are constants, as SQL by the name of the column.
+pub fn constant_defaults(log: &Log) -> BTreeMap<String, String> {
+    let defaults = catalog::rows(CONSTANTS, &[log.table.into()], |row| {
+        Ok(row.get(1)?.zip(row.get(2)?))
+    });
+    defaults.into_iter().flatten().collect()
+}
+
+const CONSTANTS: &str = "
+SELECT a.attname::text, format('(%s)::%s', expression, format_type(a.atttypid, a.atttypmod))
+FROM pg_attribute a JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum, pg_get_expr(d.adbin, d.adrelid) expression
+WHERE a.attrelid = $1 AND expression ~ '^(''([^'']|'''')*''::[^()]*([(][0-9, ]*[)])?|-?[0-9.]+|true|false)$'";

@@ -1,0 +1,62 @@
+//! Orders steps between states so that each begins where the one before has ended: an Eulerian trail, found by
+//! Hierholzer's algorithm. Contains no calls to PostgreSQL.
+
+use std::collections::{BTreeMap, VecDeque};
+
+/// Returns the places of the steps in such an order, if there is one. Prefers the given order, and begins a round trip
+/// at `start`.
+pub fn trail<S: Ord + Copy>(steps: &[[S; 2]], start: Option<S>) -> Option<Vec<usize>> {
+    let mut leaving = BTreeMap::<S, VecDeque<usize>>::new();
+    let mut surplus = BTreeMap::<S, i64>::new();
+    for (place, [from, to]) in steps.iter().enumerate() {
+        leaving.entry(*from).or_default().push_back(place);
+        *surplus.entry(*from).or_default() += 1;
+        *surplus.entry(*to).or_default() -= 1;
+    }
+    let forced = surplus
+        .iter()
+        .find(|(_, more)| **more > 0)
+        .map(|(state, _)| *state);
+    let start = forced
+        .or(start.filter(|state| leaving.contains_key(state)))
+        .unwrap_or(steps.first()?[0]);
+    let (mut path, mut order) = (Vec::<usize>::new(), Vec::new());
+    loop {
+        let state = path.last().map_or(start, |last| steps[*last][1]);
+        match leaving.get_mut(&state).and_then(VecDeque::pop_front) {
+            Some(next) => path.push(next),
+            None if path.is_empty() => break,
+            None => order.extend(path.pop()),
+        }
+    }
+    order.reverse();
+    let is_linked = order
+        .windows(2)
+        .all(|pair| steps[pair[0]][1] == steps[pair[1]][0]);
+    (is_linked && order.len() == steps.len()).then_some(order)
+}
+
+#[cfg(test)]
+mod trails {
+    use super::trail;
+
+    #[test]
+    fn a_detour_comes_before_the_last_step() {
+        assert_eq!(
+            trail(&[[1, 3], [2, 1], [1, 2], [0, 1]], None),
+            Some(vec![3, 2, 1, 0])
+        );
+    }
+
+    #[test]
+    fn a_round_trip_begins_at_the_known_state_or_else_keeps_its_order() {
+        assert_eq!(trail(&[[2, 1], [1, 2]], Some(1)), Some(vec![1, 0]));
+        assert_eq!(trail(&[[2, 1], [1, 2]], None), Some(vec![0, 1]));
+    }
+
+    #[test]
+    fn steps_with_a_gap_or_a_fork_have_no_order() {
+        assert_eq!(trail(&[[0, 1], [2, 3]], None), None);
+        assert_eq!(trail(&[[0, 1], [0, 2]], None), None);
+    }
+}

@@ -1,0 +1,70 @@
+//! Finds the `json` values of a statement that `jsonb` cannot hold, such as those with `\u0000` or half an emoji.
+
+use super::entry_sql::Entries;
+use crate::pg::statement::Statement;
+use crate::pg::subtransaction::{attempt, is_about_values};
+use crate::pg::transition_tables::with_transition_tables;
+use pgrx::prelude::*;
+
+/// The statements for one column. They only read, so their subtransactions take no transaction ids.
+pub struct Probe {
+    convert_all: Statement,
+    texts: Statement,
+    convert_one: Statement,
+}
+
+/// Returns a probe for each recorded column whose type contains `json`.
+pub fn probes(entries: &Entries) -> Vec<Probe> {
+    let probes = entries.columns.iter().filter_map(|column| {
+        let (name, type_name) = (&column.quoted, column.json_type.as_ref()?);
+        let rows = format!(
+            "FROM {} WHERE NOT {}",
+            entries.all_rows(),
+            column.is_large()
+        );
+        Some(Probe {
+            convert_all: Statement::new(format!("SELECT count(to_jsonb(r.{name})) {rows}"), &[]),
+            texts: Statement::new(format!("SELECT r.{name}::text {rows}"), &[]),
+            convert_one: Statement::new(
+                format!("SELECT to_jsonb($1::{type_name})"),
+                &[pg_sys::TEXTOID],
+            ),
+        })
+    });
+    probes.collect()
+}
+
+impl Probe {
+    /// Returns the texts of the values that cannot be converted.
+    pub fn unfit(&self, trigger: &PgTrigger, rows: i64) -> Vec<String> {
+        let mut unfit = Vec::new();
+        if fails(|| {
+            with_transition_tables(trigger, |client| {
+                self.convert_all.each_sized(client, rows, &[], |_| ())
+            })
+        }) {
+            with_transition_tables(trigger, |client| {
+                self.texts.each_sized(client, rows, &[], |row| {
+                    let text: String = row.value(1);
+                    // The outer connection frees the argument.
+                    if fails(|| {
+                        Spi::connect(|_| {
+                            self.convert_one.select(&[text.as_str().into()], |_| Ok(()))
+                        })
+                    }) {
+                        unfit.push(text);
+                    }
+                })
+            });
+        }
+        unfit
+    }
+}
+
+fn fails<T>(work: impl FnOnce() -> T) -> bool {
+    match attempt(work) {
+        Ok(_) => false,
+        Err(failure) if is_about_values(&failure) => true,
+        Err(failure) => failure.rethrow(),
+    }
+}

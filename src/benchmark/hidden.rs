@@ -1,0 +1,33 @@
+//! Finds the blocks that withdrawals hide. Readers subtract them, and the next refresh retires the same ones.
+
+use super::name::Name;
+
+/// The withdrawals that concern a block, each with this block.
+const HIT: &str = "
+hit AS (
+    SELECT withdrawn.*, block FROM withdrawn CROSS JOIN LATERAL (
+        SELECT block FROM <people> AS person
+        WHERE person.subject = withdrawn.subject AND block IS NOT NULL AND released <> ALL (kept) OFFSET 0) AS person)";
+
+/// A withdrawal that began before the last refresh committed may have shown readers the old sum of its block. Then that
+/// block's changes no longer cover the other blocks of a joint renewal. These are hidden too, unless they have k changes
+/// of their own. Without a range one of these changes could dominate, so they are hidden in any case.
+const UNCOVERED: &str = "
+UNION
+SELECT unnest(renewed) FROM <benchmark> JOIN <groups> ON renewed_at = refreshed_at,
+    (SELECT array_agg(block) FROM hit WHERE seen IS DISTINCT FROM (SELECT refreshed_at FROM <benchmark>)) AS early (blocks)
+WHERE renewed && early.blocks
+  AND (step IS NULL OR (SELECT count(*) FROM unnest(renewed) AS block WHERE block <> ALL (early.blocks)) < greatest(<k>, 3))";
+
+/// Replaces `<hidden>` by the WITH queries `hit` and `hidden`. They read the statement's WITH query `withdrawn`.
+pub fn expand(name: &Name, statement: &str) -> String {
+    let uncovered = if name.is_migrated() { UNCOVERED } else { "" };
+    let queries = format!("{HIT}, hidden AS (SELECT DISTINCT block FROM hit {uncovered})");
+    statement.replace("<hidden>", &queries)
+}
+
+/// Replaces `<seen>` by the last column of a new withdrawal, with its comma.
+pub fn stamp(name: &Name, statement: &str) -> String {
+    let seen = ", (SELECT refreshed_at FROM <benchmark>)";
+    statement.replace("<seen>", if name.is_migrated() { seen } else { "" })
+}

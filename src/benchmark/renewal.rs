@@ -1,0 +1,168 @@
+//! Keeps published values near the present ones: renews outdated blocks alone or jointly, and retires those that stay
+//! outdated.
+//!
+//! A block is settled if its last release is more than 30 days old. A refresh reviews a label's settled blocks once a
+//! day, at a time that follows from the label.
+
+use super::blocks::{Blocks, values};
+use super::deal::{self, Value};
+use crate::pg::record::Record;
+use std::iter::repeat_n;
+
+/// The labels whose time of day has passed since their last review.
+const DUE: &str = "
+SELECT dimensions AS label, reviewed_at FROM <groups>
+WHERE buckets <> '{}' AND (reviewed_at <= now() - interval '1 day' OR reviewed_at IS NULL)";
+
+/// Tables of release 0.2.0 cannot record a joint renewal.
+const NONE_DUE: &str =
+    "SELECT '{}'::text[] COLLATE \"C\" AS label, now() AS reviewed_at WHERE false";
+
+/// Finds the outdated, settled blocks of due labels, and those of the blocks $1 in which $2 members are outdated. A label
+/// with a NULL has its members in several combinations.
+const OUTDATED: &str = "
+WITH due AS MATERIALIZED (<due>),
+combination AS (
+    SELECT label FROM due
+    UNION SELECT dimensions FROM due JOIN <groups> ON dimensions @> array_remove(label, NULL) WHERE num_nulls(VARIADIC label) > 0),
+found AS (
+    SELECT block, true AS is_touched FROM <people> WHERE block = ANY ($1) AND bucket <> released GROUP BY block HAVING count(*) >= $2
+    UNION ALL
+    SELECT block, false FROM combination CROSS JOIN LATERAL (
+        SELECT block FROM <people> WHERE dimensions = label AND bucket <> released OFFSET 0) AS person),
+outdated AS MATERIALIZED (
+    SELECT * FROM (
+        SELECT block.*, is_touched, reviewed_at, due.label IS NOT NULL AND released_at < now() - <memory_of> AS is_reviewed
+        FROM (SELECT block, bool_or(is_touched) AS is_touched FROM found GROUP BY block) AS one
+        CROSS JOIN LATERAL (SELECT block, label, members, released_at FROM <blocks> WHERE block = one.block OFFSET 0) AS block
+        LEFT JOIN due USING (label)) AS block
+    WHERE is_touched OR is_reviewed)
+SELECT block, dense_rank() OVER (ORDER BY label), is_reviewed, present.*,
+       CASE WHEN is_reviewed AND released_at + periods * interval '90 days' > coalesce(reviewed_at, '-infinity')
+            THEN periods::integer END
+FROM outdated, floor(date_part('epoch', now() - released_at) / (90 * 86400)) AS periods, LATERAL (
+    SELECT array_agg(value), array_agg(bucket), array_agg(bucket - released) FILTER (WHERE bucket <> released),
+           count(*) FILTER (WHERE bucket <> released AND (released_at <= now() - <memory_of> OR bucket <> ALL (coalesce(former, '{}'))))
+    FROM <people> WHERE subject = ANY (members)) AS present
+ORDER BY label, block";
+
+/// Records joint renewals for [`super::hidden`]. $1 has each block once per changed member.
+const RECORD: &str = "
+UPDATE <groups> SET (renewed_at, renewed) = (now(), joint.blocks)
+FROM (SELECT (SELECT label FROM <blocks> WHERE block = one), array_agg(one) AS blocks FROM unnest($1) AS one GROUP BY 1) AS joint
+WHERE dimensions = label";
+
+/// Returns the block $1 if the total, and the group of each of its dimensions, has another block.
+const SPARE: &str = "
+SELECT block FROM <blocks> WHERE block = $1 AND NOT EXISTS (
+    SELECT FROM generate_series(0, cardinality(label)) AS place
+    WHERE (place = 0 OR label[place] IS NOT NULL) AND cardinality(members) >= (
+        SELECT sum(count) FROM <groups> CROSS JOIN unnest(counts) AS count WHERE place = 0 OR dimensions[place] = label[place]))";
+
+/// Finds due labels in which $1 people, and 5 % of all, wait although none of them rests. Returns their values, and the
+/// values and blocks of the members of the label's settled blocks.
+const LEFT_OUT: &str = "
+WITH waiting AS MATERIALIZED (
+    SELECT label, array_agg(value) AS values, array_agg(bucket) AS buckets
+    FROM (<due>) AS due JOIN <people> ON dimensions = label AND block IS NULL GROUP BY label
+    HAVING count(*) >= greatest($1, (SELECT people / 20 FROM <groups> WHERE dimensions = label)) AND max(rests_until) <= now())
+SELECT waiting.values, waiting.buckets, member.* FROM waiting CROSS JOIN LATERAL (
+    SELECT array_agg(value), array_agg(bucket), array_agg(block) FROM (
+        SELECT value, bucket, block.block FROM <blocks> AS block JOIN <people> ON subject = ANY (members)
+        WHERE block.label = waiting.label AND released_at < now() - <memory_of> ORDER BY block.block) AS member) AS member";
+
+struct Outdated {
+    block: i32,
+    label: i64,
+    /// The block is settled, and its label is due.
+    is_reviewed: bool,
+    values: Vec<Value>,
+    /// The present bucket less the published one, where they differ.
+    differences: Vec<f64>,
+    /// The members with a bucket that the block did not show for them in the last 30 days.
+    changed: i64,
+    /// The block's age in periods of 90 days if one has just ended, or else 0.
+    periods: i32,
+}
+
+fn with_due(blocks: &Blocks, statement: &str) -> String {
+    statement.replace(
+        "<due>",
+        if blocks.name.is_migrated() {
+            DUE
+        } else {
+            NONE_DUE
+        },
+    )
+}
+
+/// Renews or retires outdated blocks. `touched` are the blocks of the people whom this refresh has read.
+pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
+    let read = |row: &Record| Outdated {
+        block: row.value(1),
+        label: row.value(2),
+        is_reviewed: row.value(3),
+        values: values(row, 4),
+        differences: row.value(6),
+        changed: row.value(7),
+        periods: row.value(8),
+    };
+    let arguments = [touched.into(), blocks.k.into()];
+    let outdated = blocks
+        .name
+        .indexed_rows(&with_due(blocks, OUTDATED), &arguments, read);
+    let (fit, unfit): (Vec<_>, Vec<_>) =
+        outdated.iter().partition(|one| blocks.is_fit(&one.values));
+    let (mut renewed, mut joint, mut aged) = (Vec::new(), Vec::new(), Vec::new());
+    for label in fit.chunk_by(|a, b| a.label == b.label) {
+        let settled = Vec::from_iter(label.iter().copied().filter(|one| one.is_reviewed));
+        let is_joint = may_renew(blocks, &settled);
+        for one in label {
+            if is_joint && one.is_reviewed {
+                renewed.push(one.block);
+                joint.extend(repeat_n(one.block, one.changed as usize));
+            } else if may_renew(blocks, &[one]) {
+                renewed.push(one.block);
+            } else if one.periods > 0 && one.changed >= 2 {
+                aged.push(one);
+            }
+        }
+    }
+    blocks.retire(unfit.iter().map(|one| one.block).collect());
+    blocks.renew(renewed);
+    blocks.change(RECORD, &joint);
+    let (first_time, again): (Vec<&Outdated>, Vec<_>) =
+        aged.into_iter().partition(|one| one.periods == 1);
+    blocks.retire(again.iter().map(|one| one.block).collect());
+    for one in first_time {
+        blocks.retire(blocks.execute(SPARE, &[one.block.into()]));
+    }
+}
+
+/// Checks whether the difference between the old and the new sum of these blocks may be published.
+fn may_renew(blocks: &Blocks, together: &[&Outdated]) -> bool {
+    let differences = together.iter().flat_map(|one| &one.differences);
+    together.iter().map(|one| one.changed).sum::<i64>() >= blocks.k
+        && (blocks.is_bounded || deal::is_balanced(differences.copied()))
+}
+
+/// Retires blocks whose members make their label's unfit candidates fit. All of them enter together after the rest.
+/// Otherwise the label's figure would leave the candidates out for their values.
+pub fn free_members_for_unfit(blocks: &Blocks) {
+    let read = |row: &Record| (values(row, 1), values(row, 3), row.value::<Vec<i32>>(5));
+    let labels = blocks
+        .name
+        .indexed_rows(&with_due(blocks, LEFT_OUT), &[blocks.k.into()], read);
+    for (waiting, members, numbers) in labels {
+        let mut count = 0;
+        while count < members.len() {
+            // Doubles the number of members, up to the end of a block.
+            let last = numbers[(2 * count).clamp(1, members.len()) - 1];
+            count = numbers.partition_point(|block| *block <= last);
+            if blocks.is_fit(&[&waiting[..], &members[..count]].concat()) {
+                blocks.retire(numbers[..count].to_vec());
+                break;
+            }
+        }
+    }
+}

@@ -1,0 +1,143 @@
+//! The id of a person: a uuid, an integer or a text.
+
+use crate::pg::record::Record;
+use crate::pg::row::{Row, Stored};
+use crate::pg::{catalog, claims};
+use pgrx::datum::{DatumWithOid, Uuid};
+use pgrx::prelude::*;
+use serde_json::Value;
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Subject {
+    Uuid(Uuid),
+    Integer(i64),
+    /// In the database's encoding.
+    Text(Box<[u8]>),
+}
+
+/// The type in which a benchmark stores ids. All integers are `bigint`, so that a key can be widened.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub enum IdType {
+    Uuid,
+    Integer,
+    Text,
+}
+
+impl IdType {
+    pub fn of(type_oid: pg_sys::Oid) -> Option<IdType> {
+        match catalog::base_type(type_oid) {
+            pg_sys::UUIDOID => Some(IdType::Uuid),
+            pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => Some(IdType::Integer),
+            pg_sys::TEXTOID | pg_sys::VARCHAROID => Some(IdType::Text),
+            _ => None,
+        }
+    }
+
+    pub fn oid(self) -> pg_sys::Oid {
+        match self {
+            IdType::Uuid => pg_sys::UUIDOID,
+            IdType::Integer => pg_sys::INT8OID,
+            IdType::Text => pg_sys::TEXTOID,
+        }
+    }
+
+    pub fn name(self) -> String {
+        catalog::type_name(self.oid(), -1)
+    }
+
+    /// Reads the first column of a query's row.
+    pub fn read(self, row: &Record) -> Option<Subject> {
+        match self {
+            IdType::Uuid => row.get(1).map(Subject::Uuid),
+            IdType::Integer => row.text(1)?.parse().ok().map(Subject::Integer),
+            IdType::Text => Some(Subject::Text(row.bytes(1)?.into())),
+        }
+    }
+
+    /// Reads a column of a trigger's row.
+    pub fn read_stored(self, row: &Row, column: Stored) -> Option<Subject> {
+        match self {
+            IdType::Uuid => row.get(column).map(Subject::Uuid),
+            IdType::Integer => row.text(column)?.parse().ok().map(Subject::Integer),
+            IdType::Text => Some(Subject::Text(row.bytes(column)?.into())),
+        }
+    }
+
+    /// Returns the claim `sub` of the request, if it is an id of this type.
+    pub fn caller(self) -> Option<Subject> {
+        let claim = match claims::claims()?.remove("sub")? {
+            Value::String(text) => text,
+            Value::Number(number) => number.to_string(),
+            _ => return None,
+        };
+        match self {
+            IdType::Uuid => claims::uuid(&claim).map(Subject::Uuid),
+            IdType::Integer => claim.parse().ok().map(Subject::Integer),
+            IdType::Text => Some(Subject::Text(claim.as_bytes().into())),
+        }
+    }
+
+    /// Returns a statement's argument for a person, or NULL.
+    pub fn one(self, person: Option<&Subject>) -> DatumWithOid<'static> {
+        match self {
+            IdType::Uuid => person.and_then(Subject::uuid).into(),
+            IdType::Integer => person.and_then(Subject::integer).into(),
+            IdType::Text => person.and_then(Subject::text).into(),
+        }
+    }
+
+    /// Returns a statement's argument for an array of people, or NULL.
+    pub fn array<'a>(
+        self,
+        people: Option<impl IntoIterator<Item = &'a Subject>>,
+    ) -> DatumWithOid<'static> {
+        let people = people.map(IntoIterator::into_iter);
+        match self {
+            IdType::Uuid => people
+                .map(|all| Vec::from_iter(all.map(Subject::uuid)))
+                .into(),
+            IdType::Integer => people
+                .map(|all| Vec::from_iter(all.map(Subject::integer)))
+                .into(),
+            IdType::Text => people
+                .map(|all| Vec::from_iter(all.map(Subject::text)))
+                .into(),
+        }
+    }
+}
+
+impl Subject {
+    fn uuid(&self) -> Option<Uuid> {
+        match self {
+            Subject::Uuid(id) => Some(*id),
+            _ => None,
+        }
+    }
+
+    fn integer(&self) -> Option<i64> {
+        match self {
+            Subject::Integer(id) => Some(*id),
+            _ => None,
+        }
+    }
+
+    fn text(&self) -> Option<StoredText> {
+        match self {
+            Subject::Text(id) => Some(StoredText(id.to_vec())),
+            _ => None,
+        }
+    }
+}
+
+/// A `text` that need not be UTF-8.
+struct StoredText(Vec<u8>);
+
+impl IntoDatum for StoredText {
+    fn into_datum(self) -> Option<pg_sys::Datum> {
+        self.0.into_datum()
+    }
+
+    fn type_oid() -> pg_sys::Oid {
+        pg_sys::TEXTOID
+    }
+}

@@ -1,0 +1,299 @@
+//! The work of the event triggers at the start and the end of a statement, and before the commit.
+
+use super::attachment::{Attachment, Engine, latest};
+use super::scope::Scope;
+use super::watch::{Unseen, Watch, refuse};
+use super::{check, detach, names};
+use crate::error::{self, ddl as errors};
+use crate::pg::context::{SAFE_SEARCH_PATH, with_ordinary_objects, with_settings};
+use crate::pg::ddl_command::{Action, Command, Event, Target};
+use crate::pg::keeper::as_owner;
+use crate::pg::lookup::{self, Name};
+use crate::pg::table_lock::{lock_all, try_with_lock};
+use crate::pg::{call, catalog, transaction};
+use crate::settings;
+use pgrx::pg_sys::{self, LOCKMODE, Oid, TransactionId};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, HashMap};
+
+/// The state of one transaction.
+#[derive(Default)]
+struct Migration {
+    transaction: Option<TransactionId>,
+    /// The states of each attachment's watch, the latest last, with the subtransactions that made them.
+    watches: BTreeMap<u32, Vec<(TransactionId, Watch)>>,
+    /// Statements that have started. One can run inside another.
+    running: HashMap<usize, (Command, Scope)>,
+    /// The targets of RENAME and SET SCHEMA, with their names before.
+    former_names: Vec<(Oid, Option<Name>)>,
+}
+
+thread_local! {
+    static MIGRATION: RefCell<Migration> = RefCell::default();
+}
+
+/// Runs `work` unless the event triggers are off. The DDL of `work` itself finds the state borrowed, and is ignored.
+fn with_migration(work: impl FnOnce(&mut Migration)) {
+    MIGRATION.with(|migration| {
+        if settings::follows_ddl()
+            && let Ok(mut migration) = migration.try_borrow_mut()
+        {
+            if migration.transaction != transaction::id() {
+                *migration = Migration::default();
+            }
+            for states in migration.watches.values_mut() {
+                while states
+                    .pop_if(|(by, _)| transaction::is_rolled_back(*by))
+                    .is_some()
+                {}
+            }
+            with_settings(&[(c"jit", "off")], || {
+                with_ordinary_objects(|| work(&mut migration))
+            });
+        }
+    });
+}
+
+pub fn start(event: &Event) {
+    with_migration(|migration| {
+        migration.running.remove(&event.id());
+        let Some(command) = event.command() else {
+            return;
+        };
+        if let (Action::DropTable, [Target::Relation(table)]) =
+            (&command.action, &command.targets[..])
+        {
+            detach::release_if_unused(*table);
+        }
+        let mut scope = with_settings(&[SAFE_SEARCH_PATH], || locked_scope(&command));
+        scope
+            .attachments
+            .iter()
+            .for_each(|attachment| refuse_at_start(&command, attachment));
+        if matches!(
+            command.action,
+            Action::DetachConcurrently | Action::DropIndexConcurrently(_)
+        ) {
+            return;
+        }
+        if matches!(command.action, Action::Rename | Action::CreateTable) {
+            let is_new = |watch: &&Watch| {
+                !scope
+                    .attachments
+                    .iter()
+                    .any(|one| one.id() == watch.last.id())
+            };
+            let waiting = migration
+                .all()
+                .filter(|watch| watch.has_vacant_names())
+                .filter(is_new);
+            scope.attachments.extend(Vec::from_iter(
+                waiting.filter_map(|watch| watch.last.reload()),
+            ));
+        }
+        for attachment in &scope.attachments {
+            let mut watch = migration
+                .watch(attachment)
+                .unwrap_or_else(|| Watch::new(attachment.clone()));
+            watch.resume(attachment.clone());
+            tell_audit("audit_before_ddl", attachment, &scope.relations);
+            migration.keep(watch);
+        }
+        if migration.transaction.is_some() {
+            if let (Action::Rename, [Target::Relation(table)]) =
+                (&command.action, &command.targets[..])
+            {
+                migration.former_names.push((*table, Name::of(*table)));
+            }
+            migration.running.insert(event.id(), (command, scope));
+        }
+    });
+}
+
+pub fn end(event: &Event) {
+    with_migration(|migration| {
+        let Some((command, scope)) = migration.running.remove(&event.id()) else {
+            return;
+        };
+        for attachment in &scope.attachments {
+            if let Some(mut watch) = migration.watch(attachment) {
+                watch.follow(&command, &scope.relations);
+                migration.keep(watch);
+            }
+        }
+        // This comes after all names are written, because the audit engine may replace the triggers of recordings.
+        for attachment in &scope.attachments {
+            tell_audit("audit_after_ddl", attachment, &scope.relations);
+        }
+        // Later statements of the transaction see correct figures, unless an engine waits for one of them.
+        if migration.is_behind() && migration.all().all(|watch| watch.new_problem().is_none()) {
+            migration.catch_up();
+        }
+    });
+}
+
+/// Calls a function by which the audit engine seals the shape and the names of a changed table, or refuses the change.
+fn tell_audit(function: &str, on: &Attachment, changed: &[Oid]) {
+    if matches!(on.engine, Engine::Log | Engine::Recording)
+        && changed.contains(&on.table)
+        && let Some(now) = on.reload()
+    {
+        as_owner(now.owner, || {
+            call::extension_function(function, &[now.table.into()])
+        });
+    }
+}
+
+fn commit() {
+    with_migration(|migration| {
+        let renamed = migration
+            .former_names
+            .iter()
+            .filter(|(table, name)| Name::of(*table) != *name);
+        let renamed = Vec::from_iter(renamed.map(|(table, _)| *table));
+        for watch in migration.all() {
+            watch.refuse_swap(&renamed);
+            if let Some((part, problem)) = watch.new_problem() {
+                refuse(&part, &problem);
+            }
+        }
+        if migration.is_behind() {
+            // The time for deferred triggers is over.
+            catalog::run("SET CONSTRAINTS ALL IMMEDIATE");
+            migration.catch_up();
+        }
+        *migration = Migration::default();
+    });
+}
+
+impl Migration {
+    fn all(&self) -> impl Iterator<Item = &Watch> {
+        self.watches
+            .values()
+            .filter_map(|states| Some(&states.last()?.1))
+    }
+
+    fn watch(&self, attachment: &Attachment) -> Option<Watch> {
+        Some(
+            self.watches
+                .get(&attachment.id().to_u32())?
+                .last()?
+                .1
+                .clone(),
+        )
+    }
+
+    fn keep(&mut self, watch: Watch) {
+        let by = transaction::current();
+        if self.transaction.is_none() {
+            self.transaction = transaction::id();
+            transaction::before_commit(commit);
+        }
+        let states = self.watches.entry(watch.last.id().to_u32()).or_default();
+        states.pop_if(|(other, _)| *other == by);
+        states.push((by, watch));
+    }
+
+    fn is_behind(&self) -> bool {
+        self.all().any(|watch| watch.unseen != Unseen::Nothing)
+    }
+
+    fn catch_up(&mut self) {
+        let mut done = Vec::new();
+        for mut watch in Vec::from_iter(
+            self.all()
+                .filter(|watch| watch.unseen != Unseen::Nothing)
+                .cloned(),
+        ) {
+            watch.catch_up(&mut done);
+            self.keep(watch);
+        }
+    }
+}
+
+/// Takes the statement's first lock before it reads the scope, so that it sees an engine that is being attached.
+/// Tables whose triggers may change are locked in the same step: their writers wait for the target, and would deadlock.
+fn locked_scope(command: &Command) -> Scope {
+    let is_callers = |table| {
+        lookup::is_table(table)
+            && lookup::owner(table)
+                .is_some_and(|owner| catalog::has_privileges_of(catalog::current_user(), owner))
+    };
+    let mut locks = Vec::new();
+    match (command.targets.first(), command.lock) {
+        (Some(Target::Relation(table)), Some(mode)) if is_callers(*table) => {
+            locks.push((*table, mode))
+        }
+        (Some(Target::Schema(_)), Some(_)) => (),
+        _ => return Scope::of(command),
+    }
+    if matches!(command.action, Action::Rename | Action::Attach) {
+        let without_engines =
+            || Some(Scope::of(command)).filter(|scope| scope.attachments.is_empty());
+        if let Some(scope) = locks
+            .first()
+            .and_then(|lock| try_with_lock(*lock, without_engines))
+        {
+            return scope;
+        }
+        let is_written = |one: &Attachment| {
+            command.action == Action::Rename
+                || matches!(one.engine, Engine::Counter | Engine::CounterParent)
+        };
+        let tables = Scope::of(command)
+            .attachments
+            .into_iter()
+            .filter(is_written)
+            .map(|one| one.table);
+        locks.extend(
+            tables
+                .filter(|table| is_callers(*table))
+                .map(|table| (table, pg_sys::ShareRowExclusiveLock as LOCKMODE)),
+        );
+    }
+    lock_all(&locks);
+    Scope::of(command)
+}
+
+/// Returns the casts to text of the columns of table $1 with type $2, as expressions spell them.
+const AS_TEXT: &str = "SELECT format('(t.%I)::text', attname) FROM pg_attribute WHERE attrelid = $1 AND atttypid = $2";
+
+/// Refuses statements that commit by themselves, and those whose damage no later check can see.
+fn refuse_at_start(command: &Command, attachment: &Attachment) {
+    match (&command.action, command.targets.first()) {
+        (Action::DetachConcurrently, Some(Target::Relation(table))) => {
+            let is_above =
+                attachment.table == *table || lookup::partitions(attachment.table).contains(table);
+            if attachment.engine.is_copied() && is_above {
+                error::raise(errors::detach_concurrently(&attachment.title()));
+            }
+        }
+        (Action::DropIndexConcurrently(index), _) => {
+            for part in attachment.parts() {
+                let old = check::problems(&part, None);
+                if let Some(problem) = check::problems(&part, Some(*index))
+                    .iter()
+                    .find(|problem| !old.contains(problem))
+                {
+                    refuse(&part, problem);
+                }
+            }
+        }
+        (Action::RenameLabel(label), Some(Target::Type(enum_type))) => {
+            let casts = latest::<String>(AS_TEXT, &[attachment.table.into(), (*enum_type).into()]);
+            let literal = format!("{}::text", catalog::quote_literal(label));
+            let compares = |sql: &&String| {
+                sql.contains(&literal) && casts.iter().any(|cast| sql.contains(cast))
+            };
+            for part in attachment.parts() {
+                if let Some(sql) = names::uses(&part).expressions.iter().find(compares) {
+                    refuse(
+                        &part,
+                        &format!("expression {sql} compares the label as text"),
+                    );
+                }
+            }
+        }
+        _ => (),
+    }
+}

@@ -1,0 +1,96 @@
+//! The event triggers: a migration either works and the engines follow, or it is refused before it commits.
+//!
+//! Engines store names in the arguments of their triggers. Before a statement, [`scope`] finds the engines that it can
+//! affect, and [`resolver`] notes the objects of their names. After the statement, [`watch`] writes the present names,
+//! equips partitions and has figures corrected. Before the commit, [`check`] finds what is still broken.
+
+mod attachment;
+mod benchmark;
+mod check;
+mod detach;
+mod migration;
+mod names;
+mod partitions;
+mod resolver;
+mod scope;
+mod table;
+mod watch;
+
+use crate::pg::arguments::Regclass;
+use crate::pg::catalog;
+use crate::pg::ddl_command::Event;
+use attachment::{Attachment, latest};
+use pgrx::prelude::*;
+use scope::Scope;
+
+#[pg_extern(
+    sql = "CREATE FUNCTION before_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
+)]
+fn before_ddl(call: pg_sys::FunctionCallInfo) {
+    Event::of(&call).inspect(migration::start);
+}
+
+#[pg_extern(
+    sql = "CREATE FUNCTION after_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
+)]
+fn after_ddl(call: pg_sys::FunctionCallInfo) {
+    Event::of(&call).inspect(migration::end);
+}
+
+const TABLES: &str = "
+SELECT DISTINCT c.oid FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
+WHERE t.tgnargs = 1 AND NOT pg_is_other_temp_schema(c.relnamespace)";
+
+/// Lists the engines that use a table, or those on all tables of the caller if `table` is NULL.
+///
+/// - `table_name`: the table with the engine's triggers. `engine`: such as `counter` or `recording`.
+/// - `name`: the counter's column, the recording's log, the table of matches, the policy or the benchmark.
+/// - `undo`: the statement that removes the engine and leaves the rows.
+/// - `problem`: NULL, or the reason why the engine cannot work.
+///
+/// Engines on tables of other roles are left out. Stable; takes no transaction id.
+///
+/// ```sql
+/// SELECT * FROM community_core.attachments() WHERE problem IS NOT NULL;
+/// ```
+#[pg_extern(stable, parallel_unsafe)]
+fn attachments(
+    table: default!(Option<Regclass>, "NULL"),
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(engine, &'static str),
+        name!(name, Option<String>),
+        name!(undo, String),
+        name!(problem, Option<String>),
+    ),
+> {
+    let mut parts = match table {
+        None => Attachment::on(&latest(TABLES, &[]))
+            .iter()
+            .flat_map(Attachment::parts)
+            .collect(),
+        Some(table) => Scope::around(vec![table.oid()], Vec::new()).parts(),
+    };
+    parts.retain(|part| catalog::has_privileges_of(catalog::current_user(), part.owner));
+    let mut rows = Vec::from_iter(parts.iter().map(|part| {
+        let problems = [check::problems(part, None), check::unpinned_triggers(part)].concat();
+        let problem = (!problems.is_empty()).then(|| problems.join("; "));
+        (
+            part.name.to_string(),
+            part.engine.name(),
+            part.label(),
+            part.undo(),
+            problem,
+        )
+    }));
+    rows.sort();
+    TableIterator::new(rows)
+}
+
+extension_sql_file!(
+    "../../sql/extension/ddl.sql",
+    name = "event_triggers",
+    requires = [before_ddl, after_ddl, attachments]
+);

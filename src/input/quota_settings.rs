@@ -1,0 +1,74 @@
+//! The daily quotas and their settings. Only superusers change them, because the limits are against members.
+
+use crate::error;
+use pgrx::guc::{GucContext, GucFlags, GucRegistry, GucSetting};
+use std::ffi::CStr;
+
+const PREFIX: &str = "community_core.quota_";
+const LIFTED: i32 = -1;
+
+static IS_ENFORCED: GucSetting<bool> = GucSetting::<bool>::new(true);
+
+struct Quota {
+    setting: &'static CStr,
+    limit: GucSetting<i32>,
+}
+
+const fn quota(setting: &'static CStr, limit: i32) -> Quota {
+    Quota {
+        setting,
+        limit: GucSetting::<i32>::new(limit),
+    }
+}
+
+static QUOTAS: [Quota; 8] = [
+    quota(c"community_core.quota_posts", 500),
+    quota(c"community_core.quota_replies", 2000),
+    quota(c"community_core.quota_messages", 2000),
+    quota(c"community_core.quota_reports", 200),
+    quota(c"community_core.quota_invitations", 500),
+    quota(c"community_core.quota_groups", 50),
+    quota(c"community_core.quota_listings", 500),
+    quota(c"community_core.quota_payments", 200),
+];
+
+impl Quota {
+    fn name(&self) -> &'static str {
+        self.setting
+            .to_str()
+            .unwrap_or_default()
+            .trim_start_matches(PREFIX)
+    }
+}
+
+pub fn register() {
+    GucRegistry::define_bool_guc(
+        c"community_core.quotas",
+        c"Enforces the daily quotas of members.",
+        c"Superusers only. Each quota also has a setting of its own.",
+        &IS_ENFORCED,
+        GucContext::Suset,
+        GucFlags::default(),
+    );
+    for quota in &QUOTAS {
+        GucRegistry::define_int_guc(
+            quota.setting,
+            c"Rows of this kind that one member may add to a module in a day.",
+            c"Superusers only. -1 lifts the quota.",
+            &quota.limit,
+            LIFTED,
+            i32::MAX,
+            GucContext::Suset,
+            GucFlags::default(),
+        );
+    }
+}
+
+/// Returns the rows that a member may add in a day, unless the quota is lifted. Raises 22023 for an unknown quota.
+pub fn limit(name: &str) -> Option<i32> {
+    let Some(quota) = QUOTAS.iter().find(|quota| quota.name() == name) else {
+        let known: Vec<_> = QUOTAS.iter().map(Quota::name).collect();
+        error::raise(error::unknown_setting(name, &known.join(", ")));
+    };
+    Some(quota.limit.get()).filter(|limit| *limit != LIFTED && IS_ENFORCED.get())
+}

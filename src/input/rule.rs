@@ -1,0 +1,161 @@
+//! The kinds of values, their limits, and the judgement of one value.
+
+use crate::error;
+use crate::pg::row::Row;
+use crate::pg::value::{self, Family, Field};
+use crate::text::{clean, link};
+
+const JSON_LEVELS: usize = 32;
+const BYTES_PER_ENTRY: usize = 1000;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Kind {
+    Text,
+    Name,
+    Code,
+    Slug,
+    Tag,
+    Currency,
+    Zone,
+    Email,
+    Phone,
+    Link,
+    List,
+    Json,
+    Finite,
+}
+
+/// Each kind with its name and its default limit.
+const KINDS: [(&str, Kind, usize); 13] = [
+    ("text", Kind::Text, 10_000),
+    ("name", Kind::Name, 500),
+    ("code", Kind::Code, 200),
+    ("slug", Kind::Slug, 200),
+    ("tag", Kind::Tag, 60),
+    ("currency", Kind::Currency, 100),
+    ("zone", Kind::Zone, 100),
+    ("email", Kind::Email, 254),
+    ("phone", Kind::Phone, 100),
+    ("link", Kind::Link, 8000),
+    ("list", Kind::List, 100),
+    ("json", Kind::Json, 100_000),
+    ("finite", Kind::Finite, 0),
+];
+
+#[derive(Clone, Copy)]
+pub struct Rule {
+    pub name: &'static str,
+    kind: Kind,
+    limit: usize,
+}
+
+impl Rule {
+    /// Reads a kind and perhaps a limit, such as `text 300`, or raises 22023.
+    pub fn parse(text: &str) -> Rule {
+        let read = |&(name, kind, default): &(&'static str, Kind, usize)| {
+            let limit = match text.strip_prefix(name)? {
+                "" => default,
+                _ if kind == Kind::Finite => return None,
+                rest => rest.strip_prefix(' ')?.parse::<u32>().ok()? as usize,
+            };
+            Some(Rule { name, kind, limit })
+        };
+        KINDS.iter().find_map(read).unwrap_or_else(|| {
+            error::raise(error::input::unknown_rule(
+                text,
+                &KINDS.map(|kind| kind.0).join(", "),
+            ))
+        })
+    }
+
+    pub fn fits(self, family: Family) -> bool {
+        match self.kind {
+            Kind::List => family == Family::Array,
+            Kind::Json => family == Family::Jsonb,
+            Kind::Finite => matches!(family, Family::Number | Family::Time),
+            _ => family == Family::Text,
+        }
+    }
+
+    /// Returns the limit as the end of a sentence about the column.
+    pub fn bound(self) -> String {
+        let limit = self.limit;
+        match self.kind {
+            Kind::List => format!(
+                "must have at most {limit} entries and {} bytes",
+                limit * BYTES_PER_ENTRY
+            ),
+            Kind::Json => format!("must have at most {limit} bytes and {JSON_LEVELS} levels"),
+            Kind::Finite => "must be finite, not NaN or infinity".to_owned(),
+            _ => format!("must have at most {limit} characters"),
+        }
+    }
+
+    /// Returns the size above which a text is refused unread: four bytes a character, and room for what cleaning removes.
+    fn most_bytes(self) -> usize {
+        4 * self.limit + 4000
+    }
+
+    /// Returns the clean form of a text, or the requirement that it misses.
+    pub fn clean(self, text: &str) -> Result<String, String> {
+        if text.len() > self.most_bytes() {
+            return Err(self.bound());
+        }
+        let cleaned = match self.kind {
+            Kind::Text | Kind::List | Kind::Json | Kind::Finite => text.to_owned(),
+            Kind::Name => clean::name(text),
+            Kind::Code => clean::code(text),
+            Kind::Slug => clean::slug(text),
+            Kind::Tag => clean::tag(text),
+            Kind::Currency => clean::currency(text),
+            Kind::Zone => value::time_zone(&clean::code(text)).unwrap_or_else(|| text.to_owned()),
+            // Forms send an empty text for a field that was left out.
+            Kind::Email if clean::trim(text).is_empty() => String::new(),
+            Kind::Email => {
+                clean::email(text).ok_or("must be one e-mail address, such as ada@example.org")?
+            }
+            Kind::Phone => clean::phone(text)
+                .ok_or("must be a phone number with its country, such as +14155550100")?,
+            Kind::Link if link::runs_code(text) => {
+                return Err(
+                    "must be a link that runs no code, such as https://example.org".to_owned(),
+                );
+            }
+            Kind::Link => clean::trim(text).to_owned(),
+        };
+        if cleaned.chars().count() > self.limit {
+            return Err(self.bound());
+        }
+        Ok(cleaned)
+    }
+
+    /// Checks whether prose or a document that was beyond its limit already has not grown.
+    pub fn is_shortened(self, field: Field, old: &Row, new: &Row) -> bool {
+        matches!(self.kind, Kind::Text | Kind::Json)
+            && field.size(new) <= field.size(old)
+            && self.judge(field, old).is_err()
+    }
+
+    /// Returns the text that replaces a row's value, if any, or the requirement that the value misses.
+    pub fn judge(self, field: Field, row: &Row) -> Result<Option<String>, String> {
+        let (size, limit) = (field.size(row), self.limit);
+        let is_within = match self.kind {
+            Kind::Finite => field.is_finite(row),
+            Kind::List => size <= limit * BYTES_PER_ENTRY && field.cardinality(row) <= limit,
+            Kind::Json => size <= limit && field.is_document_within(row, JSON_LEVELS, limit),
+            Kind::Text if size <= limit => true,
+            _ if size > self.most_bytes() => false,
+            _ => match field.text(row) {
+                Some(text) => {
+                    return Ok(Some(self.clean(&text)?).filter(|cleaned| *cleaned != text));
+                }
+                None => true,
+            },
+        };
+        if is_within {
+            Ok(None)
+        } else {
+            Err(self.bound())
+        }
+    }
+}

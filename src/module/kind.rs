@@ -1,0 +1,51 @@
+//! The kinds of facts in a description, with the names that `describe.sql` and the registry give them.
+
+macro_rules! kinds {
+    ($($kind:ident = $name:literal,)*) => {
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+        pub enum Kind {
+            $($kind),*
+        }
+
+        impl Kind {
+            pub fn named(name: &str) -> Option<Kind> {
+                match name {
+                    $($name => Some(Kind::$kind),)*
+                    _ => None,
+                }
+            }
+        }
+
+        impl std::fmt::Display for Kind {
+            fn fmt(&self, formatter: &mut std::fmt::Formatter) -> std::fmt::Result {
+                formatter.write_str(match self {
+                    $(Kind::$kind => $name),*
+                })
+            }
+        }
+    };
+}
+
+kinds! {
+    EnumType = "enum type",
+    Table = "table",
+    Column = "column",
+    Default = "default",
+    NotNull = "not null",
+    Constraint = "constraint",
+    Index = "index",
+    Function = "function",
+    View = "view",
+    Trigger = "trigger",
+    TriggerState = "trigger state",
+    RowSecurity = "row security",
+    Policy = "policy",
+    ReplicaIdentity = "replica identity",
+    Rule = "rule",
+    SchemaGrant = "schema grant",
+    Grant = "grant",
+    FunctionGrant = "function grant",
+    Schema = "schema",
+    Superseded = "superseded",
+    Comment = "comment",
+}

@@ -1,0 +1,185 @@
+//! Makes the changes of a release that a comparison cannot find: renames, other types, filled columns.
+//!
+//! A module's steps are the files of `sql/<module>/migrations/<release>/`. They run once, before the comparison, in a
+//! schema of an earlier release. A step names each table that it changes in a line `-- Table: <name>`. These tables
+//! are locked beforehand. The step is skipped if one is missing, because its part is not installed.
+//!
+//! The engines' steps are the files below `sql/extension/migrations/`. They run before the modules' steps, as each
+//! owner of tables with an engine. A table can arrive with any restore, so each step itself selects the tables of
+//! `current_user` that still have the earlier format.
+
+use super::definition::VERSION;
+use super::describe::{Description, Key, describe};
+use super::kind::Kind;
+use super::placeholders::{Names, in_schema};
+use super::registry::{self, Origin, objects, record_objects, run};
+use super::statements::callable;
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::keeper::{as_owner, engine_owners};
+use crate::pg::parser::split;
+use crate::{error, sql_files};
+
+/// Runs the engines' steps on all tables whose owner's privileges the caller has.
+pub fn migrate_engines() {
+    // This is no step, because an owner of logs may lack EXECUTE on a function of a later release.
+    let may_seal = "SELECT has_function_privilege(to_regprocedure('community_core.seal_audit_shape(regclass)'), 'EXECUTE')";
+    if catalog::values::<bool>(may_seal, &[]) == [true] {
+        catalog::run("SELECT community_core.seal_audit_shape()");
+    }
+    for step in steps("extension", "0") {
+        for owner in engine_owners() {
+            as_owner(owner, || run_step(&step));
+        }
+    }
+}
+
+/// Checks whether `schema` holds a module of another release.
+pub fn is_due(schema: &str) -> bool {
+    registry::installed(schema).is_some_and(|installed| installed.version != VERSION)
+}
+
+/// Returns the tables that the due steps change.
+pub fn tables(schema: &str) -> Vec<String> {
+    let steps = due_steps(schema);
+    steps
+        .iter()
+        .flat_map(|step| named_tables(step))
+        .map(str::to_owned)
+        .collect()
+}
+
+/// Runs the due steps, and moves objects that lie in the wrong one of the module's two schemas. `found` describes the
+/// schema before; the result describes it afterwards.
+pub fn migrate(schema: &str, expected: &Description, found: Description) -> Description {
+    let mut recorded = objects(schema, Origin::Module);
+    let names = Names::of(schema);
+    let (moves, steps) = (
+        moves(&names, expected, &recorded, &found),
+        due_steps(schema),
+    );
+    if moves.is_empty() && steps.is_empty() {
+        return found;
+    }
+    let private = format!("{schema}_private");
+    let exists = |table: &str| {
+        catalog::find(schema, table)
+            .or(catalog::find(&private, table))
+            .is_some()
+    };
+    in_schema(schema, || {
+        if expected.facts.iter().any(|(key, _)| key.is_private) {
+            run(
+                &format!("CREATE SCHEMA IF NOT EXISTS {}", names.private),
+                &[],
+            );
+        }
+        moves.iter().for_each(|statements| run_step(statements));
+        for step in steps.iter().filter(|step| named_tables(step).all(exists)) {
+            run_step(&names.fill(step));
+        }
+    });
+    // Objects that got their present name just now are the module's, and no obstacles.
+    let (now, wanted) = (describe(schema), expected.index());
+    let new = now.clone().without(&found).without(&recorded).facts;
+    recorded
+        .facts
+        .extend(new.into_iter().filter(|(key, _)| wanted.contains_key(key)));
+    record_objects(schema, Origin::Module, &recorded);
+    now
+}
+
+fn moves(
+    names: &Names,
+    expected: &Description,
+    recorded: &Description,
+    found: &Description,
+) -> Vec<String> {
+    let (wanted, ours, there) = (expected.index(), recorded.index(), found.index());
+    let schema = |key: &Key| {
+        if key.is_private {
+            &names.private
+        } else {
+            &names.identifier
+        }
+    };
+    let statements = |key: &Key| {
+        let (kind, name) = match key.kind {
+            Kind::Table | Kind::View => ("TABLE", quote_ident(&key.relation)),
+            Kind::Function => ("ROUTINE", callable(&key.name)),
+            Kind::EnumType => ("TYPE", quote_ident(&key.name)),
+            _ => return None,
+        };
+        let twin = Key {
+            is_private: !key.is_private,
+            ..key.clone()
+        };
+        let is_misplaced = there.contains_key(&twin)
+            && !wanted.contains_key(&twin)
+            && (ours.contains_key(key) || ours.contains_key(&twin));
+        let (from, to) = (schema(&twin), schema(key));
+        is_misplaced.then(|| format!("ALTER {kind} {from}.{name} SET SCHEMA {to}"))
+    };
+    let keys = expected.facts.iter().map(|(key, _)| key);
+    keys.filter(|key| !there.contains_key(key))
+        .filter_map(statements)
+        .collect()
+}
+
+fn due_steps(schema: &str) -> Vec<String> {
+    let Some(installed) = registry::installed(schema) else {
+        return Vec::new();
+    };
+    if numbers(&installed.version) > numbers(VERSION) {
+        error::raise(error::module::later_release(schema, &installed.version));
+    }
+    steps(installed.module.name, &installed.version)
+}
+
+/// Returns the steps of the releases after `version`, in order.
+fn steps(folder: &str, version: &str) -> Vec<String> {
+    let folder = format!("{folder}/migrations");
+    let mut releases = Vec::from_iter(sql_files::subfolders(&folder));
+    releases.retain(|release| numbers(release) > numbers(version));
+    releases.sort_by_key(|release| numbers(release));
+    let files = |release: &String| sql_files::below(&format!("{folder}/{release}"));
+    releases.iter().flat_map(files).collect()
+}
+
+fn numbers(version: &str) -> Vec<u32> {
+    version
+        .split('.')
+        .map_while(|number| number.parse().ok())
+        .collect()
+}
+
+fn named_tables(step: &str) -> impl Iterator<Item = &str> {
+    step.lines()
+        .filter_map(|line| line.strip_prefix("-- Table: "))
+}
+
+fn run_step(step: &str) {
+    split(step)
+        .iter()
+        .for_each(|statement| run(&statement.text, &[]));
+}
+
+/// Copies the grants of a module's obsolete function to the function of that name with further arguments.
+pub fn pass_on_grants(schema: &str, obsolete: &Key, expected: &Description) {
+    let start = obsolete.name.trim_end_matches(')');
+    let mut functions = expected.of_kind(Kind::Function);
+    if !obsolete.is_private && functions.any(|(key, _)| key.name.starts_with(start)) {
+        grant_to_successors(schema, start.split('(').next());
+    }
+}
+
+/// Copies the grants of each function that the upgrade script has renamed to `"<name> replaced"`.
+pub fn pass_on_extension_grants() {
+    grant_to_successors("community_core", None);
+}
+
+fn grant_to_successors(schema: &str, function: Option<&str>) {
+    let grants = include_str!("successor_grants.sql");
+    for grant in catalog::values::<String>(grants, &[schema.into(), function.into()]) {
+        run(&grant, &[]);
+    }
+}

@@ -1,0 +1,48 @@
+-- The map of personal data: the declared entries, and for the modules' tables those that foreign keys imply.
+WITH RECURSIVE declared AS (
+    SELECT t.tgrelid AS relation, k.key AS name, spec
+    FROM pg_depend d JOIN pg_trigger t ON t.oid = d.objid
+    CROSS JOIN LATERAL (
+        SELECT convert_from(substr(t.tgargs, 1, length(t.tgargs) - 1), getdatabaseencoding())::jsonb
+        WHERE t.tgfoid = d.refobjid OFFSET 0) AS a (spec)
+    CROSS JOIN LATERAL jsonb_each(spec -> 'columns') k
+    WHERE d.classid = 'pg_trigger'::regclass AND d.refclassid = 'pg_proc'::regclass
+      AND d.refobjid = (SELECT to_regprocedure('community_core.personal_data_entry()')) AND k.value ? 'key'
+), own AS MATERIALIZED (
+    SELECT c.oid AS relation, o.is_private, o.columns
+    FROM (SELECT schema, relation, is_private, array_agg(name) AS columns FROM community_state.module_object
+          WHERE origin = 'module' AND kind = 'column' AND schema <> 'auth' GROUP BY 1, 2, 3) o
+    JOIN pg_namespace n ON n.nspname = (o.schema || CASE WHEN o.is_private THEN '_private' ELSE '' END)::name
+    JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = o.relation::name
+), person (relation, number, action) AS (
+    SELECT a.attrelid, a.attnum, 'c'::"char" FROM pg_attribute a
+    WHERE a.attname = 'id' AND a.attrelid = ANY (to_regclass('auth.users')::oid || ARRAY(
+        SELECT to_regclass(format('%I.users', m.schema))::oid FROM community_state.module m WHERE m.module = 'linkup'))
+    UNION
+    SELECT k.conrelid, k.conkey[array_position(k.confkey, p.number)], k.confdeltype
+    FROM person p JOIN pg_constraint k ON k.confrelid = p.relation AND p.number = ANY (k.confkey)
+), reference AS (
+    SELECT p.relation, a.attname::text AS name,
+           min(CASE p.action WHEN 'c' THEN 'The row is deleted.' WHEN 'n' THEN 'The row stays without the id.'
+                             WHEN 'd' THEN 'The row stays without the id.' ELSE 'The foreign key refuses the deletion.' END) AS erasure
+    FROM person p JOIN pg_attribute a ON a.attrelid = p.relation AND a.attnum = p.number GROUP BY 1, 2
+), implied AS (
+    SELECT o.relation, a.attname::text AS name, jsonb_build_object(
+        'holds', 'person', 'exported', NOT o.is_private, 'stays', false,
+        'columns', jsonb_build_object(a.attname, '["key"]'::jsonb)) AS spec
+    FROM own o JOIN pg_attribute a ON a.attrelid = o.relation AND a.attname::text = ANY (o.columns)
+    JOIN reference r ON r.relation = o.relation AND r.name = a.attname
+    WHERE (o.relation, a.attname::text) NOT IN (SELECT relation, name FROM declared)
+), hidden AS MATERIALIZED (
+    -- A column that the application added to a module's table and hides from members may be a secret.
+    SELECT o.relation, jsonb_object_agg(a.attname, '["excluded"]'::jsonb) AS columns
+    FROM own o JOIN pg_attribute a ON a.attrelid = o.relation AND a.attnum > 0 AND NOT a.attisdropped
+    WHERE a.attname::text <> ALL (o.columns) AND NOT has_column_privilege('authenticated', o.relation, a.attnum, 'SELECT')
+    GROUP BY o.relation
+)
+SELECT e.relation, (e.spec || jsonb_build_object('erasure', coalesce(e.spec ->> 'erasure', r.erasure),
+                                                 'columns', coalesce(h.columns, '{}') || (e.spec -> 'columns')))::text
+FROM (TABLE declared UNION ALL TABLE implied) e LEFT JOIN reference r ON r.relation = e.relation AND r.name = e.name COLLATE "C"
+LEFT JOIN hidden h ON h.relation = e.relation
+JOIN pg_class c ON c.oid = e.relation AND c.relpersistence <> 't'
+ORDER BY e.relation::regclass::text COLLATE "C", e.name COLLATE "C"

@@ -1,0 +1,106 @@
+//! A kept plan that is made again when one of its tables has grown.
+//!
+//! PostgreSQL keeps a generic plan until the next ANALYZE. A plan for a small table reads all of it, also after a load.
+
+use pgrx::{PgList, pg_sys};
+use std::cell::Cell;
+use std::ffi::CString;
+use std::time::{Duration, Instant};
+
+pub struct Plan {
+    prepared: pg_sys::SPIPlanPtr,
+    /// The plan's small tables, with their pages after its first run.
+    small_tables: Cell<Option<Vec<(pg_sys::Oid, u32)>>>,
+}
+
+/// A faster run has read no large table, and is not worth a look at the tables.
+const FAST: Duration = Duration::from_micros(200);
+/// A table of more pages already has the plan of a large one.
+const SMALL: u32 = 4096;
+
+impl Plan {
+    /// Parses a statement. SPI must be connected.
+    pub fn prepare(sql: &str, types: &[pg_sys::Oid], options: u32) -> Plan {
+        let sql = CString::new(sql).unwrap_or_default();
+        // SAFETY: SPI copies the text and the types. `drop` frees the kept plan.
+        let prepared = unsafe {
+            let (count, types) = (types.len() as i32, types.as_ptr().cast_mut());
+            let plan = pg_sys::SPI_prepare_cursor(sql.as_ptr(), count, types, options as i32);
+            pg_sys::SPI_keepplan(plan);
+            plan
+        };
+        Plan {
+            prepared,
+            small_tables: Cell::new(None),
+        }
+    }
+
+    /// Passes the plan to `execute`. Invalidates it afterwards if a table has doubled.
+    pub fn run<T>(&self, execute: impl FnOnce(pg_sys::SPIPlanPtr) -> T) -> T {
+        let start = Instant::now();
+        let result = execute(self.prepared);
+        let has_grown = |(table, before): &(pg_sys::Oid, u32)| {
+            pages(*table).is_some_and(|now| now > 2 * before + 4)
+        };
+        match self.small_tables.take() {
+            None => self.small_tables.set(Some(self.measure())),
+            Some(tables) if start.elapsed() > FAST && tables.iter().any(has_grown) => {
+                for plan in self.generic_plans() {
+                    // SAFETY: an invalidation message does the same, also to a plan that is running.
+                    unsafe { (*plan).is_valid = false };
+                }
+            }
+            tables => self.small_tables.set(tables),
+        }
+        result
+    }
+
+    fn measure(&self) -> Vec<(pg_sys::Oid, u32)> {
+        let mut tables = Vec::new();
+        for plan in self.generic_plans() {
+            // SAFETY: a cached plan has a list of planned statements, each with a list of OIDs.
+            unsafe {
+                let statements = PgList::<pg_sys::PlannedStmt>::from_pg((*plan).stmt_list);
+                for statement in statements.iter_ptr() {
+                    tables.extend(PgList::<()>::from_pg((*statement).relationOids).iter_oid());
+                }
+            }
+        }
+        tables.retain(|table| table.to_u32() >= pg_sys::FirstNormalObjectId);
+        tables.sort_unstable_by_key(|table| table.to_u32());
+        tables.dedup();
+        let small = |table| Some((table, pages(table).filter(|pages| *pages < SMALL)?));
+        tables.into_iter().filter_map(small).collect()
+    }
+
+    fn generic_plans(&self) -> Vec<*mut pg_sys::CachedPlan> {
+        // SAFETY: a prepared statement has a list of plan sources, each of which holds its generic plan, if any.
+        unsafe {
+            let sources = pg_sys::SPI_plan_get_plan_sources(self.prepared);
+            let sources = PgList::<pg_sys::CachedPlanSource>::from_pg(sources);
+            let plans = sources.iter_ptr().map(|source| (*source).gplan);
+            plans.filter(|plan| !plan.is_null()).collect()
+        }
+    }
+}
+
+impl Drop for Plan {
+    fn drop(&mut self) {
+        // SAFETY: the plan is this value's alone, and no longer runs.
+        unsafe { pg_sys::SPI_freeplan(self.prepared) };
+    }
+}
+
+/// Returns the size of an ordinary table, unless it was dropped.
+fn pages(table: pg_sys::Oid) -> Option<u32> {
+    let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
+    // SAFETY: the relation is open and locked while it is measured, and an ordinary table has storage.
+    unsafe {
+        let relation = pg_sys::try_relation_open(table, lock);
+        let is_table = (*relation.as_ref()?.rd_rel).relkind as u8 == pg_sys::RELKIND_RELATION;
+        let fork = pg_sys::ForkNumber::MAIN_FORKNUM;
+        let pages = is_table.then(|| pg_sys::RelationGetNumberOfBlocksInFork(relation, fork));
+        pg_sys::relation_close(relation, lock);
+        pages
+    }
+}

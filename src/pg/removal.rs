@@ -1,0 +1,25 @@
+//! Marks the statements of a retention policy, so that triggers do not copy the values that they remove.
+
+use pgrx::pg_sys::Oid;
+use std::cell::Cell;
+
+thread_local! {
+    static TABLE: Cell<Option<Oid>> = const { Cell::new(None) };
+}
+
+/// Runs `work`, which removes values from `table`.
+pub fn removing<T>(table: Oid, work: impl FnOnce() -> T) -> T {
+    struct Restore(Option<Oid>);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            TABLE.set(self.0);
+        }
+    }
+    let _restore = Restore(TABLE.replace(Some(table)));
+    work()
+}
+
+/// Returns the table from which the running statement, or one that fired it, removes values.
+pub fn table() -> Option<Oid> {
+    TABLE.get()
+}

@@ -1,0 +1,110 @@
+//! Passes text between Rust and a database of any encoding. pgrx's own strings need a database in UTF-8.
+
+use pgrx::callconv::{Arg, ArgAbi};
+use pgrx::pg_sys::{self, AsPgCStr, pg_enc};
+use pgrx::{FromDatum, IntoDatum};
+use std::ffi::{CStr, c_char};
+
+/// A `text` value.
+pub struct Utf8(pub String);
+
+/// Checks whether the database has an encoding that lacks characters. SQL_ASCII stores any bytes.
+pub fn needs_conversion() -> bool {
+    // SAFETY: reads backend state.
+    let encoding = unsafe { pg_sys::GetDatabaseEncoding() } as pg_enc::Type;
+    !matches!(encoding, pg_enc::PG_UTF8 | pg_enc::PG_SQL_ASCII)
+}
+
+/// Returns a C string in the database's encoding and the current memory context.
+pub fn to_server(text: &str) -> *mut c_char {
+    // SAFETY: the copy has this length and ends with NUL. The result is the copy, or another C string.
+    unsafe {
+        pg_sys::pg_any_to_server(text.as_pg_cstr(), text.len() as i32, pg_enc::PG_UTF8 as i32)
+    }
+}
+
+/// Reads bytes in the encoding of the database.
+pub fn from_server(mut bytes: &[u8]) -> String {
+    if !bytes.is_ascii() && needs_conversion() {
+        // SAFETY: the encodings differ and the text is not empty, so the result is a new C string.
+        bytes = unsafe {
+            let (start, length) = (bytes.as_ptr().cast(), bytes.len() as i32);
+            CStr::from_ptr(pg_sys::pg_server_to_any(
+                start,
+                length,
+                pg_enc::PG_UTF8 as i32,
+            ))
+            .to_bytes()
+        };
+    }
+    String::from_utf8_lossy(bytes).into_owned()
+}
+
+impl FromDatum for Utf8 {
+    unsafe fn from_polymorphic_datum(
+        datum: pg_sys::Datum,
+        is_null: bool,
+        _type: pg_sys::Oid,
+    ) -> Option<Utf8> {
+        // SAFETY: text is stored as bytea is.
+        unsafe { <&[u8]>::from_datum(datum, is_null) }.map(|bytes| Utf8(from_server(bytes)))
+    }
+}
+
+impl IntoDatum for Utf8 {
+    fn into_datum(self) -> Option<pg_sys::Datum> {
+        // SAFETY: `to_server` returns a C string.
+        Some(unsafe { pg_sys::cstring_to_text(to_server(&self.0)) }.into())
+    }
+
+    fn type_oid() -> pg_sys::Oid {
+        pg_sys::TEXTOID
+    }
+}
+
+// SAFETY: the argument's SQL type is text, which `from_polymorphic_datum` reads.
+unsafe impl<'fcx> ArgAbi<'fcx> for Utf8 {
+    unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> Utf8 {
+        // SAFETY: as the trait promises.
+        crate::error::required(unsafe { arg.unbox_arg_using_from_datum() }, "text")
+    }
+}
+
+/// Lets SQL functions return a type. `$datum` makes a datum of the SQL type from a value.
+macro_rules! result_type {
+    ($type:ident, $sql:literal, $datum:expr) => {
+        const _: () = {
+            use pgrx::callconv::{BoxRet, FcInfo};
+            use pgrx::pgrx_sql_entity_graph::metadata::*;
+
+            // SAFETY: the datum has the declared SQL type.
+            unsafe impl BoxRet for $type {
+                unsafe fn box_into<'fcx>(
+                    self,
+                    call: &mut FcInfo<'fcx>,
+                ) -> pgrx::datum::Datum<'fcx> {
+                    let datum: fn($type) -> Option<pg_sys::Datum> = $datum;
+                    match datum(self) {
+                        // SAFETY: as above.
+                        Some(datum) => unsafe { call.return_raw_datum(datum) },
+                        None => call.return_null(),
+                    }
+                }
+            }
+
+            // SAFETY: as above.
+            unsafe impl SqlTranslatable for $type {
+                const TYPE_IDENT: &'static str =
+                    concat!("community_core::result::", stringify!($type));
+                const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;
+                const ARGUMENT_SQL: Result<SqlMappingRef, ArgumentError> =
+                    Ok(SqlMappingRef::literal($sql));
+                const RETURN_SQL: Result<ReturnsRef, ReturnsError> =
+                    Ok(ReturnsRef::One(SqlMappingRef::literal($sql)));
+            }
+        };
+    };
+}
+pub(crate) use result_type;
+
+result_type!(Utf8, "text", Utf8::into_datum);

@@ -1,0 +1,82 @@
+//! Reads the files of `sql/`, which are part of the library. A debug build prefers files in the folders that
+//! COMMUNITY_CORE_SQL lists, so that a new or edited file needs no new build.
+
+use include_dir::{Dir, DirEntry, include_dir};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+static BUILT: Dir = include_dir!("$CARGO_MANIFEST_DIR/sql");
+
+/// Texts by their paths below `sql/`.
+type Files = BTreeMap<PathBuf, String>;
+
+/// Returns the texts of the files in `folder` itself, ordered by name.
+pub fn directly_in(folder: &str) -> Vec<String> {
+    let mut files = read(folder);
+    files.retain(|path, _| path.parent() == Some(Path::new(folder)));
+    files.into_values().collect()
+}
+
+/// Returns the texts of the files in `folder` and its subfolders, ordered by file name alone.
+pub fn below(folder: &str) -> Vec<String> {
+    let mut files: Vec<_> = read(folder).into_iter().collect();
+    files.sort_by(|(one, _), (other, _)| one.file_name().cmp(&other.file_name()));
+    files.into_iter().map(|(_, text)| text).collect()
+}
+
+/// Returns the text of the file `name` in `folder`, if it exists.
+pub fn text(folder: &str, name: &str) -> Option<String> {
+    read(folder).remove(&Path::new(folder).join(name))
+}
+
+/// Returns the names of the subfolders of `folder`.
+pub fn subfolders(folder: &str) -> BTreeSet<String> {
+    let name = |path: PathBuf| {
+        let inner = path.strip_prefix(folder).ok()?.parent()?.iter().next()?;
+        Some(inner.to_string_lossy().into_owned())
+    };
+    read(folder).into_keys().filter_map(name).collect()
+}
+
+fn read(folder: &str) -> Files {
+    let mut files = Files::new();
+    let roots = std::env::var_os("COMMUNITY_CORE_SQL").filter(|_| cfg!(debug_assertions));
+    let roots: Vec<_> = roots.iter().flat_map(std::env::split_paths).collect();
+    // A checkout replaces the built files, so that a file can be deleted.
+    let has_checkout = roots.iter().any(|root| root.join("extension").is_dir());
+    let built = if folder.is_empty() {
+        Some(&BUILT)
+    } else {
+        BUILT.get_dir(folder)
+    };
+    if let Some(built) = built.filter(|_| !has_checkout) {
+        add_built(built, &mut files);
+    }
+    for root in roots.iter().rev() {
+        add_edited(root, Path::new(folder), &mut files);
+    }
+    files.retain(|path, _| path.extension().is_some_and(|suffix| suffix == "sql"));
+    files
+}
+
+fn add_built(folder: &Dir, files: &mut Files) {
+    for entry in folder.entries() {
+        match entry {
+            DirEntry::Dir(inner) => add_built(inner, files),
+            DirEntry::File(file) => {
+                let text = String::from_utf8_lossy(file.contents());
+                files.insert(file.path().to_owned(), text.into_owned());
+            }
+        }
+    }
+}
+
+fn add_edited(root: &Path, path: &Path, files: &mut Files) {
+    if let Ok(entries) = std::fs::read_dir(root.join(path)) {
+        for entry in entries.flatten() {
+            add_edited(root, &path.join(entry.file_name()), files);
+        }
+    } else if let Ok(text) = std::fs::read_to_string(root.join(path)) {
+        files.insert(path.to_owned(), text);
+    }
+}

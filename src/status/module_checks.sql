@@ -1,0 +1,5 @@
+-- One check for each function that an installed module declares. A part that is not installed has no function.
+SELECT format('SELECT %L, * FROM %I.%I()', c.name, m.schema, c.function)
+FROM community_state.module m JOIN (@declared@) AS c (module, name, function) ON c.module = m.module
+WHERE m.removed_at IS NULL AND to_regproc(format('%I.%I', m.schema, c.function)) IS NOT NULL
+ORDER BY m.schema, c.name

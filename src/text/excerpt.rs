@@ -1,0 +1,123 @@
+//! Cuts the passage with the most matches out of a text, in its author's spelling, and marks the matches.
+
+use super::query::{self, Stemmer};
+use super::terms::{readings, start};
+use super::words::{is_unspaced, words};
+use std::collections::{HashMap, HashSet};
+use std::ops::Range;
+
+const SEARCHED_CHARACTERS: usize = 20_000;
+const WORDS: usize = 30;
+const WORDS_BEFORE: usize = 5;
+
+/// Returns the passage as escaped HTML with `<b>` around the matches, or else as plain text with white brackets.
+pub fn excerpt(text: &str, query: &str, stem: Stemmer, is_html: bool) -> String {
+    let text = start(text, SEARCHED_CHARACTERS);
+    let words = words(text);
+    let matches = matches(text, &words, query, stem);
+    let count = |first: &usize| {
+        matches[*first..]
+            .iter()
+            .take(WORDS - WORDS_BEFORE)
+            .filter(|is| **is)
+            .count()
+    };
+    let best = (0..words.len())
+        .rev()
+        .filter(|word| matches[*word])
+        .max_by_key(count);
+    let first = best
+        .unwrap_or(0)
+        .saturating_sub(WORDS_BEFORE)
+        .min(words.len().saturating_sub(WORDS));
+    let end = words.len().min(first + WORDS);
+
+    let (open, close) = if is_html {
+        ("<b>", "</b>")
+    } else {
+        ("⟦", "⟧")
+    };
+    let escaped = |part: &str| {
+        if is_html {
+            escape(part)
+        } else {
+            part.to_owned()
+        }
+    };
+    // Punctuation that touches the first or the last word belongs to the passage.
+    let is_punctuation = |c: char| c.is_ascii_punctuation();
+    let mut done = match first {
+        0 => 0,
+        _ => text[..words[first].start]
+            .trim_end_matches(is_punctuation)
+            .len(),
+    };
+    let stop = words.get(end).map_or(text.len(), |next| next.start);
+    let mut passage = String::new();
+    for word in (first..end)
+        .filter(|word| matches[*word])
+        .map(|word| words[word].clone())
+    {
+        if done == word.start && !passage.is_empty() {
+            passage.truncate(passage.len() - close.len());
+        } else {
+            passage += &(escaped(&text[done..word.start]) + open);
+        }
+        done = word.end;
+        passage += &(escaped(&text[word]) + close);
+    }
+    (passage + &escaped(&text[done..stop])).trim().to_owned()
+}
+
+fn escape(text: &str) -> String {
+    text.replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
+        .replace('\'', "&#39;")
+}
+
+/// Returns for each word whether the query wants it. In a script without spaces, a word of the query matches as a whole.
+fn matches(text: &str, found: &[Range<usize>], query: &str, stem: Stemmer) -> Vec<bool> {
+    let lexemes = |word: &str| {
+        stem(&readings(word).concat())
+            .into_iter()
+            .map(|(lexeme, _)| lexeme)
+    };
+    let terms = query::parse(query)
+        .into_iter()
+        .flatten()
+        .filter(|term| !term.is_excluded);
+    let (mut wanted, mut runs) = (HashSet::new(), HashSet::new());
+    for term in terms {
+        wanted.extend(lexemes(&term.text.replace(is_unspaced, " ")));
+        for run in term.text.split(|c| !is_unspaced(c)) {
+            runs.insert(
+                words(run)
+                    .into_iter()
+                    .map(|word| readings(&run[word]))
+                    .collect::<Vec<_>>(),
+            );
+        }
+    }
+    runs.retain(|run| !run.is_empty());
+    let found = found.iter().map(|word| &text[word.clone()]);
+    let mut known = HashMap::new();
+    let mut matches: Vec<_> = found
+        .clone()
+        .map(|word| {
+            *known
+                .entry(word)
+                .or_insert_with(|| lexemes(word).any(|lexeme| wanted.contains(&lexeme)))
+        })
+        .collect();
+    if !runs.is_empty() {
+        let found: Vec<_> = found.map(readings).collect();
+        for run in &runs {
+            for first in (0..found.len()).filter(|first| found[*first..].starts_with(run)) {
+                matches[first..first + run.len()].fill(true);
+            }
+        }
+    }
+    matches
+}

@@ -1,0 +1,69 @@
+//! Folds text into the form in which it is compared: without case, accents, invisible characters or width.
+
+use unicode_normalization::UnicodeNormalization;
+
+/// Returns the form in which two spellings of a text are equal: `José`, `JOSE` and `ｊｏｓｅ` give `jose`.
+pub fn fold(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_ascii_lowercase();
+    }
+    let mut folded = String::with_capacity(text.len());
+    for character in text.nfkd().flat_map(char::to_lowercase) {
+        match plain_letters(character) {
+            Some(letters) => folded.push_str(letters),
+            None if is_accent(character) || is_invisible(character) => {}
+            None => folded.push(character),
+        }
+    }
+    folded.nfc().collect()
+}
+
+/// Writes a digit of Arabic, Persian or Devanagari in ASCII. Other characters stay.
+pub fn ascii_digit(character: char) -> char {
+    match character {
+        '\u{660}'..='\u{669}' | '\u{6F0}'..='\u{6F9}' => {
+            char::from(b'0' + (character as u32 % 16) as u8)
+        }
+        '\u{966}'..='\u{96F}' => char::from(b'0' + (character as u32 - 0x966) as u8),
+        _ => character,
+    }
+}
+
+/// Checks whether a character has no shape: soft hyphens, joiners, direction marks, variation selectors and fillers.
+pub fn is_invisible(character: char) -> bool {
+    matches!(
+        character,
+        '\u{AD}' | '\u{34F}' | '\u{61C}' | '\u{115F}' | '\u{1160}' | '\u{180B}'..='\u{180F}'
+            | '\u{200B}'..='\u{200F}' | '\u{202A}'..='\u{202E}' | '\u{2060}'..='\u{206F}' | '\u{3164}'
+            | '\u{FE00}'..='\u{FE0F}' | '\u{FEFF}' | '\u{FFA0}' | '\u{E0000}'..='\u{E0FFF}'
+    )
+}
+
+/// Checks whether writers may omit this mark. Indic vowel signs and Japanese voicing marks make other words, and stay.
+fn is_accent(character: char) -> bool {
+    matches!(
+        character,
+        '\u{300}'..='\u{36F}' | '\u{1AB0}'..='\u{1AFF}' | '\u{1DC0}'..='\u{1DFF}' | '\u{FE20}'..='\u{FE2F}'
+            // Hebrew and Arabic vowel points.
+            | '\u{591}'..='\u{5BD}' | '\u{5BF}' | '\u{5C1}' | '\u{5C2}' | '\u{5C7}'
+            | '\u{640}' | '\u{64B}'..='\u{65F}' | '\u{670}'
+    )
+}
+
+/// Returns the plain spelling of a character that Unicode does not decompose.
+fn plain_letters(character: char) -> Option<&'static str> {
+    Some(match character {
+        'ß' => "ss",
+        'æ' => "ae",
+        'œ' => "oe",
+        'þ' => "th",
+        'ø' => "o",
+        'ł' => "l",
+        'đ' | 'ð' => "d",
+        'ħ' => "h",
+        'ı' => "i",
+        'ς' => "σ",
+        '‘' | '’' | 'ʼ' => "'",
+        _ => return None,
+    })
+}

@@ -1,0 +1,13 @@
+//! Pure text functions, free of PostgreSQL.
+
+pub mod clean;
+pub mod excerpt;
+pub mod fold;
+pub mod link;
+pub mod query;
+pub mod redact;
+pub mod terms;
+pub mod words;
+
+#[cfg(test)]
+mod properties;

@@ -1,0 +1,182 @@
+//! Finds e-mail addresses and phone numbers. Results are ranges of tokens.
+
+use super::tokens::{Token, is_link, joined, occurrences};
+use std::ops::Range;
+
+/// Endings of files, units and local hosts, as in `logo@2x.png`. None is a public top-level domain.
+const NO_DOMAINS: &[&str] = &[
+    "avif",
+    "css",
+    "gif",
+    "jpeg",
+    "jpg",
+    "js",
+    "json",
+    "local",
+    "localdomain",
+    "png",
+    "service",
+    "socket",
+    "svg",
+    "timer",
+    "ts",
+    "webp",
+];
+const SHORTEST_NUMBER: usize = 7;
+/// E.164 allows 15 digits.
+const LONGEST_NUMBER: usize = 15;
+
+pub fn addresses(tokens: &[Token]) -> Vec<Range<usize>> {
+    let signs = (0..tokens.len()).filter(|at| tokens[*at].is_one_of("@"));
+    signs.filter_map(|at| address_around(tokens, at)).collect()
+}
+
+fn address_around(tokens: &[Token], at: usize) -> Option<Range<usize>> {
+    let fits =
+        |place: usize, signs| tokens[place].is_spaced_word() || tokens[place].is_one_of(signs);
+    let is_word = |place: &usize| tokens[*place].is_word;
+    let before = (0..at)
+        .rev()
+        .take_while(|place| tokens[place + 1].is_joined && fits(*place, "._%+-"));
+    let start = before.filter(is_word).last()?;
+    let is_pause = |place: usize| tokens[place].is_one_of(".") && !tokens[place - 1].is_word;
+    let after = (at + 1..tokens.len())
+        .take_while(|place| tokens[*place].is_joined && fits(*place, ".-") && !is_pause(*place));
+    let end = after.filter(is_word).last()? + 1;
+
+    let domain = joined(&tokens[at + 1..end]);
+    let (_, ending) = domain.rsplit_once('.')?;
+    let is_domain = ending.starts_with("xn--")
+        || (ending.len() > 1
+            && !ending.contains(|c: char| c.is_numeric() || c == '-')
+            && !NO_DOMAINS.contains(&ending));
+    let mut labels = domain.trim_start_matches('v').split('.').take(2);
+    let is_version = labels.all(|label| label.starts_with(char::is_numeric));
+    let is_repository = joined(&tokens[start..at]) == "git";
+    (is_domain && !is_version && !is_repository && !ends_login(tokens, at)).then_some(start..end)
+}
+
+/// Checks whether the `@` ends the user and password of a URL, as in `postgres://u:p@example.org`.
+fn ends_login(tokens: &[Token], at: usize) -> bool {
+    let fits = |token: &Token| token.is_spaced_word() || token.is_one_of("._%+-:!$*~");
+    let login = tokens[..at]
+        .iter()
+        .rev()
+        .take_while(|token| token.is_joined && fits(token));
+    let start = at - login.count();
+    joined(&tokens[start.saturating_sub(3)..start]) == "://"
+}
+
+/// Finds an address as URLs write it, `jo%40example.org`, unless it is a part of a longer one.
+pub fn encoded(tokens: &[Token], address: &[Token]) -> Vec<Range<usize>> {
+    let mut found = occurrences(tokens, address);
+    found.retain(|run| {
+        !is_link(tokens, run.start.saturating_sub(1), "._-") && !is_link(tokens, run.end, ".-")
+    });
+    found
+}
+
+/// Returns the digits by which people write a number: with and without its country code and the trunk prefix.
+/// Returns None for a contact that is no number.
+pub fn spellings(number: &[Token]) -> Option<Vec<String>> {
+    let digits = joined(number).replace(['+', '(', ')', '.', '/', '-'], "");
+    if digits.len() > LONGEST_NUMBER || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        return None;
+    }
+    let lengths = (0..=3).filter(|code| code + SHORTEST_NUMBER <= digits.len());
+    let forms = |(code, rest): (&str, &str)| {
+        [
+            rest.to_owned(),
+            format!("0{rest}"),
+            format!("{code}0{rest}"),
+            format!("00{digits}"),
+        ]
+    };
+    Some(
+        lengths
+            .map(|code| digits.split_at(code))
+            .flat_map(forms)
+            .collect(),
+    )
+}
+
+/// Finds the numbers in `known`, and with `any` every number in international form.
+pub fn numbers(tokens: &[Token], known: &[String], any: bool) -> Vec<Range<usize>> {
+    let mut found = Vec::new();
+    for first in (0..tokens.len()).filter(|place| tokens[*place].is_digits()) {
+        let has_sign = tokens[first].is_joined && tokens[first - 1].is_one_of("+(");
+        let start = first - usize::from(has_sign);
+        let readings = readings(tokens, first);
+        let mut longest_first = readings.iter().rev();
+        let number = longest_first
+            .clone()
+            .find(|(_, digits)| known.contains(digits));
+        let number = number.or_else(|| {
+            longest_first.find(|(end, digits)| any && is_international(tokens, start..*end, digits))
+        });
+        if let Some((end, _)) = number {
+            found.push(with_paired_brackets(tokens, start..*end));
+        }
+    }
+    found
+}
+
+/// Moves the start of a number so that it takes both brackets of a pair or neither.
+fn with_paired_brackets(tokens: &[Token], run: Range<usize>) -> Range<usize> {
+    let (first, written) = (&tokens[run.start], joined(&tokens[run.clone()]));
+    let lacks_opening = written.matches(')').count() > written.matches('(').count();
+    if first.is_one_of("(") && !written.contains(')') {
+        run.start + 1..run.end
+    } else if lacks_opening && first.is_joined && tokens[run.start - 1].is_one_of("(") {
+        run.start - 1..run.end
+    } else {
+        run
+    }
+}
+
+/// Returns the end and the digits of each number that can begin at `first`.
+fn readings(tokens: &[Token], first: usize) -> Vec<(usize, String)> {
+    let (mut readings, mut digits, mut signs) = (Vec::new(), String::new(), 0);
+    for (place, token) in tokens.iter().enumerate().skip(first) {
+        if digits.len() > LONGEST_NUMBER + 1 {
+            break;
+        } else if token.is_digits() && !token.folded.is_empty() {
+            digits.push_str(&token.folded);
+            readings.push((place + 1, digits.clone()));
+            signs = 0;
+        } else if token.is_one_of("()./-") && signs < 2 {
+            signs += 1;
+        } else {
+            break;
+        }
+    }
+    readings
+}
+
+fn is_international(tokens: &[Token], run: Range<usize>, digits: &str) -> bool {
+    let (plus, rest) = (&tokens[run.start], &tokens[run.start + 1..run.end]);
+    if !plus.is_one_of("+")
+        || !(9..=LONGEST_NUMBER).contains(&digits.len())
+        || digits.starts_with('0')
+    {
+        return false;
+    }
+    let is_sum = plus.is_joined && tokens[run.start - 1].is_spaced_word();
+    let is_decimal = matches!(rest, [_, point, _] if point.is_one_of("."));
+    let is_date = matches!(rest, [year, dash, month, ..] if year.folded.len() == 4 && dash.is_one_of("-") && month.folded.len() == 2);
+    let has_break = rest
+        .windows(2)
+        .any(|pair| pair[1].begins_line || (pair[0].is_one_of(".") && !pair[1].is_joined));
+    !(is_sum || is_decimal || is_date || has_break || is_amount(rest))
+}
+
+/// Checks for groups of thousands that are no phone number: ten digits follow a country code of one digit.
+fn is_amount(number: &[Token]) -> bool {
+    let groups: Vec<_> = number
+        .iter()
+        .filter(|token| !token.is_one_of("."))
+        .map(|token| token.folded.as_str())
+        .collect();
+    matches!(groups[..], [first, second, ..] if first.len() == 1 || second == "000")
+        && groups[1..].iter().all(|group| group.len() == 3)
+}

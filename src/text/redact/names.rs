@@ -1,0 +1,130 @@
+//! Finds a person's names. Results are ranges of tokens.
+
+use super::tokens::{Token, is_link, joined, span, tokens};
+use crate::text::fold::is_invisible;
+use std::collections::BTreeSet;
+use std::ops::Range;
+use unicode_normalization::UnicodeNormalization;
+
+/// Korean joins these particles, titles and forms of the copula to a name.
+const KOREAN_ENDINGS: &[&str] = &[
+    "은", "는", "이", "가", "을", "를", "의", "에", "와", "과", "도", "만", "랑", "님", "씨", "입",
+    "예", "야", "아", "라", "한테", "께", "로", "으로", "였",
+];
+
+pub struct Name {
+    tokens: Vec<Token>,
+    written: String,
+    /// The number of words. The characters of a script without spaces count singly.
+    words: usize,
+}
+
+impl Name {
+    /// Returns None for a single character, and for a name without a letter.
+    pub fn new(name: &str) -> Option<Name> {
+        let (tokens, written) = (tokens(name), spelling(name));
+        let words = word_count(&tokens);
+        let is_name = written.chars().count() > 1 && written.contains(char::is_alphabetic);
+        is_name.then_some(Name {
+            tokens,
+            written,
+            words,
+        })
+    }
+
+    /// Finds the name. One of a single word needs its case and accents, unless `any_case`: Rust is a name, rust is not.
+    pub fn find(&self, text: &str, tokens: &[Token], any_case: bool) -> Vec<Range<usize>> {
+        let mut found: Vec<_> = (0..tokens.len())
+            .filter_map(|start| self.run_from(tokens, start))
+            .collect();
+        found.retain(|run| {
+            (any_case
+                || self.words > 1
+                || spelling(&text[span(&tokens[run.clone()])]) == self.written)
+                && !is_inside_korean_word(tokens, run)
+        });
+        found
+    }
+
+    /// Returns the run that spells the name from `start`. A hyphen between two words counts as a space.
+    fn run_from(&self, tokens: &[Token], start: usize) -> Option<Range<usize>> {
+        let mut end = start;
+        for (place, wanted) in self.tokens.iter().enumerate() {
+            if place > 0 && wanted.is_word && is_link(tokens, end, "-") {
+                end += 1;
+            }
+            if tokens.get(end)?.folded == wanted.folded {
+                end += 1;
+            } else if !is_link(&self.tokens, place, "-") {
+                return None;
+            }
+        }
+        (start < end).then_some(start..end)
+    }
+
+    fn reads_like_a_sentence(&self) -> bool {
+        let spaced = self.tokens.iter().filter(|token| !token.is_joined).count();
+        self.written.chars().count() > 40
+            || self.words > 6
+            || spaced > 4
+            || (spaced > 2 && self.written.starts_with(char::is_lowercase))
+    }
+}
+
+/// Finds the names that evidence can lose. An author can choose the words of a threat as names, so in doubt they stay.
+pub fn in_evidence(names: &[Name], text: &str, tokens: &[Token]) -> Vec<Range<usize>> {
+    let all = word_count(tokens);
+    let (mut found, mut gone, mut taken) = (Vec::new(), BTreeSet::new(), 0);
+    for name in names.iter().filter(|name| !name.reads_like_a_sentence()) {
+        let runs = name.find(text, tokens, false);
+        let mut after = gone.clone();
+        after.extend(
+            runs.iter()
+                .cloned()
+                .flatten()
+                .filter(|place| tokens[*place].is_word),
+        );
+        let has_lower_case = |run: &Range<usize>| {
+            let mut ends = [run.start, run.end - 1].into_iter();
+            ends.any(|place| text[tokens[place].bytes.clone()].starts_with(char::is_lowercase))
+        };
+        let can_go = if runs.iter().any(has_lower_case) {
+            taken == 0 && 2 * after.len() < all
+        } else {
+            taken < 3 && after.len() < all
+        };
+        if can_go && after.len() > gone.len() {
+            found.extend(runs);
+            (gone, taken) = (after, taken + 1);
+        }
+    }
+    found
+}
+
+fn word_count(tokens: &[Token]) -> usize {
+    tokens.iter().filter(|token| token.is_word).count()
+}
+
+fn spelling(text: &str) -> String {
+    text.chars()
+        .filter(|c| !c.is_whitespace() && !is_invisible(*c))
+        .nfkc()
+        .collect()
+}
+
+/// Korean has spaces, though each of its syllables is a token.
+fn is_inside_korean_word(tokens: &[Token], run: &Range<usize>) -> bool {
+    let is_korean = |token: &Token| {
+        token
+            .folded
+            .starts_with(|c| ('\u{AC00}'..='\u{D7A3}').contains(&c))
+    };
+    let continues = |place: usize| {
+        tokens.get(place).is_some_and(|token| {
+            token.is_joined && is_korean(token) && is_korean(&tokens[place - 1])
+        })
+    };
+    let rest = joined(&tokens[run.end..tokens.len().min(run.end + 2)]);
+    continues(run.start)
+        || (continues(run.end) && !KOREAN_ENDINGS.iter().any(|ending| rest.starts_with(ending)))
+}
