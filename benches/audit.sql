@@ -1,6 +1,6 @@
 -- Rows to insert, and three tables whose changes are recorded.
 --   chained  by the audit engine
---   plain    by a row trigger in PL/pgSQL that writes the same entry without a chain. As in document 004, it records
+--   plain    by a row trigger in PL/pgSQL that writes the same entry without a chain. It records
 --            auth.uid() and has the owner's rights, since clients must not write the log themselves.
 --   bare     by a row trigger that records no actor and has the client's rights: the least that any trigger costs
 

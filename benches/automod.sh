@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.."
 bin=$("${PG_CONFIG:?}" --bindir)
 members=${MEMBERS:-2000} rounds=${ROUNDS:-9} posts=${POSTS:-2000}
 trap stop_cluster EXIT
-start_cluster "$bin" max_wal_size=8GB checkpoint_timeout=1h shared_buffers=512MB autovacuum=off jit=off \
+start_cluster "$bin" max_wal_size=8GB checkpoint_timeout=1h shared_buffers=512MB autovacuum=off \
     synchronous_commit=off
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -qXAt -v ON_ERROR_STOP=1 "$@"; }

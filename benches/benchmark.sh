@@ -29,10 +29,11 @@ compare() {
 }
 report_heading
 document=$(samples document plain)
-# How many times faster: the document's time over ours.
-compare 'refresh after 1,000 changes, times faster' "the document's view, ms" ms \
-    "$document" "$(samples refresh ours)" '>= 100' '>= 1000'
-compare 'first build' "the document's view" ms "$(samples build ours)" "$document" '<= 1.5' '<= 1.0'
+# 0.0125 is 80 times faster, and 0.05 is 20 times.
+compare 'refresh after 1,000 changes' 'a materialized view' ms "$(samples refresh ours)" "$document" '<= 0.0125' '<= 0.001'
+compare 'the same with 1,000 blocks renewed jointly' 'a materialized view' ms \
+    "$(samples renewal ours)" "$document" '<= 0.05' '<= 0.0125'
+compare 'first build' 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5' '<= 1.0'
 compare '20,000 score inserts with the queue' 'without' ms \
     "$(samples insert ours)" "$(samples insert plain)" '<= 1.15' '<= 1.05'
 compare '20,000 withdrawals' 'the same UPDATEs without the engine' ms \

@@ -72,6 +72,26 @@ SELECT 'CALL change_scores(1000)',
        $$CALL measure('refresh', 'ours', 'SELECT community_core.refresh_benchmark(''irs_by_stage'')')$$
 FROM generate_series(1, :rounds) \gexec
 
+-- Makes ten blocks of each of 100 labels settled and outdated in one member, and all labels due.
+CREATE PROCEDURE outdate_blocks() LANGUAGE plpgsql AS $$
+DECLARE
+    chosen integer[] := ARRAY(
+        SELECT block FROM (SELECT block, label, row_number() OVER (PARTITION BY label ORDER BY random()) AS place FROM irs_by_stage_blocks) AS numbered
+        WHERE place <= 10 ORDER BY label LIMIT 1000);
+BEGIN
+    INSERT INTO investor_readiness_scores (user_id, overall_score)
+    SELECT subject, (released::integer + 7) % 100 FROM irs_by_stage_blocks AS b JOIN irs_by_stage_people ON subject = members[1]
+    WHERE b.block = ANY (chosen);
+    PERFORM community_core.refresh_benchmark('irs_by_stage');
+    UPDATE irs_by_stage_blocks SET released_at = now() - interval '31 days' WHERE block = ANY (chosen);
+    UPDATE irs_by_stage_groups SET reviewed_at = now() - interval '24 hours';
+END $$;
+-- The random changes can make a few of the blocks current again.
+SELECT 'CALL outdate_blocks()', 'CALL change_scores(1000)',
+       $$CALL measure('renewal', 'ours', 'SELECT community_core.refresh_benchmark(''irs_by_stage'')')$$,
+       'DO $$ BEGIN ASSERT (SELECT count(*) FROM irs_by_stage_blocks JOIN irs_by_stage_benchmark ON released_at = refreshed_at) >= 990; END $$'
+FROM generate_series(1, :rounds) \gexec
+
 SELECT $$CALL measure('reading', 'ours', 'SELECT * FROM irs_by_stage')$$,
        $$CALL measure('reading', 'plain', 'SELECT * FROM benchmark_stage_aggregates')$$
 FROM generate_series(0, 4 * :rounds) \gexec

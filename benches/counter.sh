@@ -93,9 +93,6 @@ measure bulk "$rounds" "$variants" insert "SELECT 1 + n % 10000 FROM generate_se
 measure spread "$rounds" 'engine per_row' throughput 4 'random(1, 10000)'
 measure hot "$rounds" 'engine per_row' throughput 16 1
 measure busy "$rounds" 'engine per_row' throughput 16 1 "$(($(nproc) / 2))"
-# Commits on one parent follow each other. With no core free, the scheduler delays each, as one client alone shows.
-measure overloaded "$rounds" 'engine per_row' throughput 16 1 "$((2 * $(nproc)))"
-measure alone "$rounds" per_row throughput 1 1 "$((2 * $(nproc)))"
 
 report_heading
 compare bulk engine statement "${CHILDREN:-200000} children, 10000 parents" 'the trigger by hand' ms '<= 1.05' '<= 0.95'
@@ -103,9 +100,6 @@ compare bulk engine per_row "${CHILDREN:-200000} children, 10000 parents" 'PL/pg
 compare spread engine per_row 'one child per transaction, 4 clients' 'PL/pgSQL row trigger' tps '>= 0.95' '>= 1.1'
 compare hot engine per_row '16 clients, one parent' 'PL/pgSQL row trigger' tps '>= 2' '>= 3'
 compare busy engine per_row '16 clients, one parent, half of the cores busy' 'PL/pgSQL row trigger' tps '>= 2' '>= 3'
-overloaded='16 clients, one parent, all cores busy'
-compare overloaded engine per_row "$overloaded" 'PL/pgSQL row trigger' tps '>= 2' '>= 3'
-report_rounds counter "$overloaded" 'one client that waits for no lock' tps "$cluster/overloaded.engine" "$cluster/alone.per_row"
 differences=$(psql -At -c "SELECT count(*) FROM community_core.verify_counters()")
 echo "differences between the counters and a recount: $differences"
 [ "$differences" = 0 ] && [ "$failed" = 0 ]

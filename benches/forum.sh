@@ -14,7 +14,7 @@ bin=$("${PG_CONFIG:?}" --bindir)
 posts=${POSTS:-1000000} members=${MEMBERS:-100000} samples=${SAMPLES:-5}
 trap stop_cluster EXIT
 start_cluster "$bin" fsync=off full_page_writes=off max_wal_size=8GB checkpoint_timeout=1h \
-    shared_buffers=512MB autovacuum=off jit=off maintenance_work_mem=256MB
+    shared_buffers=512MB autovacuum=off
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -qXAt -v ON_ERROR_STOP=1 "$@"; }
 "$bin/createdb" bench
@@ -22,6 +22,7 @@ psql -c "SET community_core.modules = 'forum'; CREATE EXTENSION community_core"
 # Each post has words of its own, one of a thousand words, and "template", which half of them have.
 psql -v posts="$posts" -v members="$members" <<'SQL'
 SET session_replication_role = replica;
+\i benches/load/drop_indexes.sql
 INSERT INTO auth.users (id)
 SELECT ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid FROM generate_series(1, :members) n;
 INSERT INTO forum.community_posts (author_id, title, content, created_at)
@@ -30,13 +31,14 @@ SELECT ('00000000-0000-4000-8000-' || lpad((1 + n % :members)::text, 12, '0'))::
        now() - (:posts - n) * interval '10 seconds'
 FROM generate_series(1, :posts) n;
 INSERT INTO forum.last_visits (user_id, visited_at) SELECT id, now() - interval '1 day' FROM auth.users;
+\i benches/load/create_indexes.sql
 VACUUM ANALYZE;
 SQL
 
-request() { member_request "$members" "$1"; }
+request() { member_request "$members" "$@"; }
 request 'SELECT * FROM forum.feed()' >"$cluster/feed.sql"
-request 'SELECT * FROM forum.community_posts ORDER BY created_at DESC LIMIT 50' >"$cluster/newest.sql"
-request 'SELECT * FROM forum.community_posts WHERE deleted_at IS NULL ORDER BY created_at DESC LIMIT 50' >"$cluster/plain.sql"
+request 'SELECT * FROM forum.community_posts ORDER BY created_at DESC LIMIT 50' authenticated >"$cluster/newest.sql"
+request 'SELECT * FROM forum.community_posts WHERE deleted_at IS NULL ORDER BY created_at DESC LIMIT 50' postgres >"$cluster/plain.sql"
 request 'SELECT * FROM forum.unread_posts()' >"$cluster/unread.sql"
 request "SELECT * FROM forum.search_forum('word' || :n % 1000)" >"$cluster/rare.sql"
 request "SELECT * FROM forum.search_forum('template')" >"$cluster/frequent.sql"
@@ -46,11 +48,7 @@ failed=0
 report_heading
 within() { report_request forum "$1" "$2" 20 "$3" || failed=1; }
 within 'the first page of the feed' feed 5000
-for _ in $(seq "$samples"); do
-    request_time newest authenticated 500 >>"$cluster/with"
-    request_time plain postgres 500 >>"$cluster/without"
-done
-report_best forum 'the newest 50 posts' 'the same without policies' "$cluster/with" "$cluster/without" '<= 1.2' || failed=1
+compare_requests forum 'the newest 50 posts' 'the same without policies' newest plain 1000 '<= 1.2' || failed=1
 within 'what is unread since yesterday' unread 50000
 within 'a search for a word in 1 of 1,000 posts' rare 50000
 within 'a search for a word in half of the posts' frequent 50000

@@ -13,7 +13,7 @@ bin=$("${PG_CONFIG:?}" --bindir)
 members=${MEMBERS:-100000} samples=${SAMPLES:-5}
 trap stop_cluster EXIT
 start_cluster "$bin" fsync=off full_page_writes=off max_wal_size=8GB checkpoint_timeout=1h \
-    shared_buffers=512MB autovacuum=off jit=off
+    shared_buffers=512MB autovacuum=off
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -qXAt -v ON_ERROR_STOP=1 "$@"; }
 "$bin/createdb" bench

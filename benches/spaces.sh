@@ -16,7 +16,7 @@ bin=$("${PG_CONFIG:?}" --bindir)
 posts=${POSTS:-1000000} spaces=${SPACES:-20} samples=${SAMPLES:-10}
 trap stop_cluster EXIT
 start_cluster "$bin" fsync=off full_page_writes=off max_wal_size=8GB checkpoint_timeout=1h \
-    shared_buffers=512MB autovacuum=off jit=off
+    shared_buffers=512MB autovacuum=off
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -qXAt -v ON_ERROR_STOP=1 "$@"; }
 "$bin/createdb" bench
@@ -24,6 +24,7 @@ psql -c "SET community_core.modules = 'spaces'; CREATE EXTENSION community_core"
 # The rows are there when the measurement starts, so nothing that fires on writing matters here.
 psql -v posts="$posts" -v spaces="$spaces" <<'SQL'
 SET session_replication_role = replica;
+\i benches/load/drop_indexes.sql
 INSERT INTO auth.users (id)
 SELECT ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid FROM generate_series(1, 1000) n;
 INSERT INTO spaces.profiles (id) SELECT id FROM auth.users;
@@ -40,6 +41,7 @@ SELECT lpad(n::text, 32, '0')::uuid, ('00000000-0000-4000-9000-' || lpad((1 + n 
 FROM generate_series(1, :posts) n;
 INSERT INTO spaces_private.search_words
 SELECT id, 'post', space_id, created_at, to_tsvector('english', split_part(body, '.', 1)) FROM spaces.posts;
+\i benches/load/create_indexes.sql
 SET session_replication_role = origin;
 INSERT INTO spaces.posts (id, space_id, post_type, title)
 SELECT '00000000-0000-7000-8000-000000000001', id, 'question', 'Why?' FROM spaces.spaces WHERE slug = 's1';
@@ -115,7 +117,7 @@ for _ in $(seq "$samples"); do
     request_time path postgres 20 >>"$cluster/path.owner"
     request_time walk authenticated 20 >>"$cluster/walk"
 done
-compare() { report_best spaces "$1" "$2" "$cluster/$3" "$cluster/$4" "${5:-}"; }
+compare() { report_rounds spaces "$1" "$2" us "$cluster/$3" "$cluster/$4" "${5:-}"; }
 report_heading
 question='a question with 5,000 comments, by path'
 compare "$question" 'without policies' path path.owner

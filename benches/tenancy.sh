@@ -14,7 +14,7 @@ bin=$("${PG_CONFIG:?}" --bindir)
 rows=${ROWS:-5000000} organizations=${ORGANIZATIONS:-10000} samples=${SAMPLES:-20}
 trap stop_cluster EXIT
 start_cluster "$bin" fsync=off full_page_writes=off max_wal_size=8GB checkpoint_timeout=1h \
-    shared_buffers=512MB autovacuum=off jit=off
+    shared_buffers=512MB autovacuum=off
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -qXAt -v ON_ERROR_STOP=1 "$@"; }
 "$bin/createdb" bench
@@ -22,6 +22,7 @@ psql -c "SET community_core.modules = 'tenancy'; CREATE EXTENSION community_core
 # The rows are there when the measurement starts, so nothing that fires on writing matters here.
 psql -v rows="$rows" -v organizations="$organizations" <<'SQL'
 SET session_replication_role = replica;
+\i benches/load/drop_indexes.sql
 INSERT INTO auth.users (id, email)
 SELECT ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, n || '@x.test'
 FROM generate_series(1, :organizations) n;
@@ -35,6 +36,7 @@ INSERT INTO tenancy.customers (organization_id, name, status, created_at)
 SELECT ('00000000-0000-4000-9000-' || lpad((1 + n % :organizations)::text, 12, '0'))::uuid,
        'Customer ' || n, 'active', timestamptz '2026-01-01' + n * interval '1 second'
 FROM generate_series(1, :rows) n;
+\i benches/load/create_indexes.sql
 VACUUM ANALYZE;
 SQL
 
@@ -55,7 +57,7 @@ for mode in prepared simple; do
         request_time with authenticated 500 "$mode" >>"$cluster/$mode.with"
         request_time without postgres 500 "$mode" >>"$cluster/$mode.without"
     done
-    report_best tenancy "a request for the newest 50 rows, $mode statements" 'the same without policies' \
+    report_rounds tenancy "a request for the newest 50 rows, $mode statements" 'the same without policies' us \
         "$cluster/$mode.with" "$cluster/$mode.without" '<= 1.2' || failed=1
 done
 exit "$failed"

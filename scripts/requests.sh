@@ -15,18 +15,9 @@ share_a_core() {
 request_time() {
     (cd "$cluster" && rm -f request.* &&
         PGOPTIONS="$PGOPTIONS -c role=$2" "$bin/pgbench" -n -c 1 -t $(($3 + 10)) -M "${4:-prepared}" \
-            -l --log-prefix=request -f "$1.sql" >/dev/null 2>&1 &&
+            -D turn="$RANDOM" -l --log-prefix=request -f "$1.sql" >/dev/null &&
         awk '$2 >= 10 && $3 > 0 { print $3 }' request.* | sort -n |
         awk '{ v[NR] = $1 } END { print v[int((NR + 1) / 2)] }')
-}
-
-# report_best BENCH WORK AGAINST OURS_FILE OTHER_FILE [MUST]
-# The best time of each beside the other, so that it does not matter with what else the machine is busy.
-report_best() {
-    local ours other
-    ours=$(sort -n "$4" | sed -n 1p) other=$(sort -n "$5" | sed -n 1p)
-    report_row "$1" "$2" "$3" us "$ours" "$other" "$(awk -v a="$ours" -v b="$other" 'BEGIN { print a / b }')" \
-        "$(spread "$4" "$5")" "${6:-}"
 }
 
 # member_request MEMBERS STATEMENT [ROLE]
@@ -41,24 +32,24 @@ member_request() {
 }
 
 # report_request BENCH WORK FILE REQUESTS MICROSECONDS
-# Compares the best of $samples medians with a limit.
+# Compares the median of $samples rounds with a limit.
 report_request() {
-    local best
-    best=$(for _ in $(seq "$samples"); do request_time "$3" authenticated "$4"; done | sort -n | sed -n 1p)
-    report_limit "$1" "$2" us "$best" "$5"
+    local time
+    time=$(for _ in $(seq "$samples"); do request_time "$3" authenticated "$4"; done | median)
+    report_limit "$1" "$2" us "$time" "$5"
 }
 
 # compare_requests BENCH WORK AGAINST OURS_FILE OTHER_FILE REQUESTS MUST [AIM]
 # Mixes both requests at random on one connection, so that a machine whose speed changes is as fast for one as for the other.
+# Each round has about REQUESTS requests. A script can count them in :turn.
 compare_requests() {
-    local side files=("$cluster/$4.times" "$cluster/$5.times")
-    for _ in $(seq "${SAMPLES:-10}"); do
-        rm -f "$cluster"/request.*
-        PGOPTIONS="$PGOPTIONS -c role=authenticated" "$bin/pgbench" -n -t "$6" -M prepared -l --log-prefix="$cluster/request" \
-            -f "$cluster/$4.sql" -f "$cluster/$5.sql" >/dev/null
-        for side in 0 1; do
-            awk -v side=$side '$4 == side { print $3 }' "$cluster"/request.* | median >>"${files[side]}"
-        done
+    local side round rounds=${SAMPLES:-10} files=("$cluster/$4.times" "$cluster/$5.times")
+    rm -f "$cluster"/request.*
+    PGOPTIONS="$PGOPTIONS -c role=authenticated" "$bin/pgbench" -n -t $(($6 * rounds)) -M prepared -D turn=0 \
+        -l --log-prefix="$cluster/request" -f "$cluster/$4.sql" -f "$cluster/$5.sql" >/dev/null || exit 2
+    for side in 0 1; do
+        awk -v side=$side '$4 == side { print $3 }' "$cluster"/request.* >"$cluster/side"
+        for round in $(seq "$rounds"); do split -n "l/$round/$rounds" "$cluster/side" | median; done >"${files[side]}"
     done
     report_rounds "$1" "$2" "$3" us "${files[@]}" "${@:7}"
 }
