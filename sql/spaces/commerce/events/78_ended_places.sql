@@ -34,12 +34,30 @@ $$;
 COMMENT ON FUNCTION @private@.end_event_places(uuid, uuid) IS
     'Cancels the unused tickets and closes the waitlist entries of people without access, at coming events. Arguments as for end_access. Volatile.';
 
+CREATE OR REPLACE FUNCTION @private@.announce_deleted_event(event events) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @schema@.emit_event(event.space_id, 'event.cancelled', jsonb_build_object('event_id', event.id, 'title', event.title));
+    -- The receiver of the webhook can no longer read the tickets.
+    PERFORM @schema@.emit_event(event.space_id, 'ticket.cancelled', jsonb_build_object('event_id', event.id, 'ticket_id', t.id))
+    FROM @schema@.event_tickets t WHERE t.event_id = event.id AND t.status <> 'cancelled';
+    -- A notification outlives a deleted space only without its id.
+    event.space_id := (SELECT s.id FROM @schema@.spaces s WHERE s.id = event.space_id);
+    PERFORM @private@.tell_event_people(event, 'event.cancelled');
+END;
+$$;
+COMMENT ON FUNCTION @private@.announce_deleted_event(events) IS
+    'Tells the people of an event and the webhooks that it is cancelled, before its tickets are deleted. Volatile. For call_event_off.';
+
 CREATE OR REPLACE FUNCTION call_event_off() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM @private@.withdraw_news('{event.reminder, event.place_offered, event.moved, event.link_changed}',
-                                    jsonb_build_object('event_id', NEW.id), NULL, '{email, push}');
-    IF NEW.status = 'cancelled' THEN
+                                    jsonb_build_object('event_id', OLD.id), NULL, '{email, push}');
+    IF TG_OP = 'DELETE' THEN
+        PERFORM @private@.announce_deleted_event(OLD);
+        RETURN OLD;
+    ELSIF NEW.status = 'cancelled' THEN
         PERFORM @private@.tell_event_people(NEW, 'event.cancelled');
     END IF;
     UPDATE @schema@.event_waitlist w SET status = 'closed'
@@ -50,7 +68,9 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION call_event_off() IS
-    'Trigger: a completed or cancelled event closes its waitlist and releases offered and unpaid places. A cancelled one cancels all tickets and tells its people.';
+    'Trigger: a completed or cancelled event closes its waitlist and releases offered and unpaid places. A cancelled one cancels all tickets and tells its people. Deleting a coming event tells them too.';
 CREATE OR REPLACE TRIGGER events_call_off
     AFTER UPDATE OF status ON events FOR EACH ROW WHEN (OLD.status <> NEW.status AND NEW.status IN ('completed', 'cancelled'))
     EXECUTE FUNCTION call_event_off();
+CREATE OR REPLACE TRIGGER events_call_off_on_delete
+    BEFORE DELETE ON events FOR EACH ROW WHEN (OLD.status = 'published' AND OLD.end_at > now()) EXECUTE FUNCTION call_event_off();

@@ -79,15 +79,24 @@ CREATE OR REPLACE TRIGGER workshop_session_links_tell
 
 CREATE OR REPLACE FUNCTION @private@.tell_of_cancelled_workshop() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    workshop @schema@.workshops := CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;
 BEGIN
+    IF TG_OP = 'DELETE' AND (SELECT max(s.end_at) FROM @schema@.workshop_sessions s WHERE s.workshop_id = OLD.id) <= now() THEN
+        RETURN OLD;
+    END IF;
     PERFORM @private@.withdraw_news('{workshop.moved, workshop.link_changed, workshop.session_added}',
-                                    jsonb_build_object('workshop_id', NEW.id), NULL, '{email, push}');
-    PERFORM @private@.tell_enrolled(NEW, 'workshop.cancelled');
-    RETURN NULL;
+                                    jsonb_build_object('workshop_id', workshop.id), NULL, '{email, push}');
+    -- A notification outlives a deleted space only without its id.
+    workshop.space_id := (SELECT s.id FROM @schema@.spaces s WHERE s.id = workshop.space_id);
+    PERFORM @private@.tell_enrolled(workshop, 'workshop.cancelled');
+    RETURN OLD;
 END;
 $$;
 COMMENT ON FUNCTION @private@.tell_of_cancelled_workshop() IS
-    'Trigger: notifies the enrolled people of the cancellation (workshop.cancelled), in place of unsent news of its sessions.';
+    'Trigger: notifies the enrolled people of a cancellation, or of a deletion before the end (workshop.cancelled), in place of unsent news of its sessions.';
 CREATE OR REPLACE TRIGGER workshops_tell_cancelled
     AFTER UPDATE OF status ON workshops FOR EACH ROW WHEN (OLD.status = 'published' AND NEW.status = 'cancelled')
     EXECUTE FUNCTION @private@.tell_of_cancelled_workshop();
+CREATE OR REPLACE TRIGGER workshops_tell_deleted
+    BEFORE DELETE ON workshops FOR EACH ROW WHEN (OLD.status = 'published') EXECUTE FUNCTION @private@.tell_of_cancelled_workshop();
