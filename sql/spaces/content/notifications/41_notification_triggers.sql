@@ -21,6 +21,20 @@ $$;
 COMMENT ON FUNCTION tell(uuid[], text, jsonb, uuid, uuid) IS
     'Notifies people of what a person did in a space that they read, unless they blocked that person. Does nothing for a shadow-banned person. by: the person who acted. Volatile. For triggers.';
 
+-- Policies refuse a new text on a hidden one, so only the triggers of updates ask.
+CREATE OR REPLACE FUNCTION @private@.is_hidden_text(post_id uuid, answer_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM (SELECT p.state, p.hidden_until FROM @schema@.posts p WHERE p.id = post_id
+                     UNION ALL
+                     SELECT a.state, a.hidden_until FROM @schema@.answers a WHERE a.id = answer_id) AS t
+        WHERE (t.state = 'published' OR (t.state IN ('quarantined', 'removed') AND t.hidden_until <= now())) IS NOT TRUE);
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_hidden_text(uuid, uuid) IS
+    'Checks whether the post or the answer is deleted, removed, quarantined or held, so that texts on it are not announced. Stable. For triggers.';
+
 CREATE OR REPLACE FUNCTION tell_of_comment() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -29,7 +43,9 @@ DECLARE
     is_new   CONSTANT boolean := TG_OP = 'INSERT' OR OLD.state = 'held';
     answered uuid;
 BEGIN
-    IF is_new AND NEW.parent_id IS NOT NULL THEN
+    IF TG_OP = 'UPDATE' AND @private@.is_hidden_text(NEW.post_id, NEW.answer_id) THEN
+        RETURN NULL;
+    ELSIF is_new AND NEW.parent_id IS NOT NULL THEN
         SELECT c.author_id INTO answered FROM @schema@.comments c WHERE c.id = NEW.parent_id;
         PERFORM @schema@.tell(ARRAY[answered], 'comment.reply', payload, NEW.space_id, NEW.author_id);
     ELSIF is_new AND NEW.answer_id IS NOT NULL THEN
@@ -69,7 +85,9 @@ DECLARE
         'answer_id', NEW.id, 'post_id', NEW.question_id, 'author_id', NEW.author_id);
     asker   uuid;
 BEGIN
-    IF TG_ARGV[0] = 'answer.accepted' THEN
+    IF TG_OP = 'UPDATE' AND @private@.is_hidden_text(NEW.question_id, NULL) THEN
+        RETURN NULL;
+    ELSIF TG_ARGV[0] = 'answer.accepted' THEN
         PERFORM @schema@.tell(ARRAY[NEW.author_id], 'answer.accepted', payload, NEW.space_id, auth.uid());
     ELSE
         SELECT p.author_id INTO asker FROM @schema@.posts p WHERE p.id = NEW.question_id;

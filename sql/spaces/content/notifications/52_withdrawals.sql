@@ -71,6 +71,11 @@ BEGIN
             PERFORM @private@.withdraw_content('comment_id', OLD.id, NULL) FROM @schema@.posts p WHERE p.id = OLD.post_id;
         WHEN 'sanctions' THEN
             PERFORM @private@.withdraw_content('author_id', s.profile_id, s.space_id) FROM @schema@.active_sanctions s WHERE s.id = NEW.id;
+            -- A shadow ban on the whole site also hides the person's direct messages.
+            DELETE FROM @private@.open_notifications n USING @schema@.active_sanctions s, @schema@.direct_messages d
+            WHERE s.id = NEW.id AND s.space_id IS NULL AND NEW.profile_id IN (d.initiator_id, d.recipient_id)
+              AND n.profile_id = CASE NEW.profile_id WHEN d.initiator_id THEN d.recipient_id ELSE d.initiator_id END
+              AND n.type = 'message.received' AND n.payload @> jsonb_build_object('thread_id', d.id);
         WHEN 'direct_message_messages' THEN
             PERFORM @private@.withdraw_news('{message.received}', jsonb_build_object('message_id', OLD.id), NULL)
             WHERE TG_OP = 'DELETE' OR NEW.deleted_at IS NOT NULL;

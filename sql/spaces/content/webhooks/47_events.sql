@@ -3,6 +3,15 @@
 CREATE OR REPLACE FUNCTION emit_content_event() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    IF TG_OP = 'UPDATE' AND TG_TABLE_NAME = 'answers' THEN
+        IF @private@.is_hidden_text(NEW.question_id, NULL) THEN
+            RETURN NULL;
+        END IF;
+    ELSIF TG_OP = 'UPDATE' AND TG_TABLE_NAME = 'comments' THEN
+        IF @private@.is_hidden_text(NEW.post_id, NEW.answer_id) THEN
+            RETURN NULL;
+        END IF;
+    END IF;
     PERFORM FROM @schema@.webhooks w WHERE w.space_id IS NULL OR w.space_id = NEW.space_id LIMIT 1;
     IF FOUND AND NOT @schema@.is_shadow_banned(NEW.author_id, NEW.space_id) THEN
         PERFORM @schema@.emit_event(NEW.space_id, TG_ARGV[0],
