@@ -61,7 +61,8 @@ impl<'a> Redactor<'a> {
         let names = names
             .iter()
             .filter(is_short)
-            .filter_map(|name| Name::new(name))
+            .flat_map(|name| [Name::new(name), Name::undecorated(name)])
+            .flatten()
             .collect();
         Redactor {
             names,

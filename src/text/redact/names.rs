@@ -32,6 +32,15 @@ impl Name {
         })
     }
 
+    /// Returns the name without the emoji and other symbols around it, if it has any. People sign without them.
+    pub fn undecorated(name: &str) -> Option<Name> {
+        let tokens = tokens(name);
+        let is_part = |token: &Token| token.is_word || token.folded.is_ascii();
+        let first = tokens.iter().position(is_part)?;
+        let bare = &tokens[first..=tokens.iter().rposition(is_part)?];
+        (bare.len() < tokens.len()).then(|| Name::new(&name[span(bare)]))?
+    }
+
     /// Finds the name. One of a single word needs its case and accents, unless `any_case`: Rust is a name, rust is not.
     pub fn find(&self, text: &str, tokens: &[Token], any_case: bool) -> Vec<Range<usize>> {
         let mut found: Vec<_> = (0..tokens.len())
@@ -42,6 +51,7 @@ impl Name {
                 || self.words > 1
                 || spelling(&text[span(&tokens[run.clone()])]) == self.written)
                 && !is_inside_korean_word(tokens, run)
+                && !begins_negation(tokens, run)
         });
         found
     }
@@ -110,6 +120,14 @@ fn spelling(text: &str) -> String {
         .filter(|c| !c.is_whitespace() && !is_invisible(*c))
         .nfkc()
         .collect()
+}
+
+/// Don't and Can't are words of their own, while Don's has the name.
+fn begins_negation(tokens: &[Token], run: &Range<usize>) -> bool {
+    run.len() == 1
+        && tokens[run.start].folded.ends_with('n')
+        && is_link(tokens, run.end, "'’")
+        && tokens[run.end + 1].folded == "t"
 }
 
 /// Korean has spaces, though each of its syllables is a token.
