@@ -175,11 +175,12 @@ fn condition(table: &PgRelation, entry: &Entry, map: &[(Oid, Entry)], person: &P
             let date = date.map_or("'infinity'".to_owned(), |date| {
                 format!("t.{}", quote_ident(&date))
             });
+            // A row without a time belongs to the present address.
             any_of(person.addresses.iter().map(|(address, until)| {
                 format!(
-                    "lower({key}) = {} AND {date} <= {}::timestamptz",
+                    "lower({key}) = {} AND coalesce({date} <= {until}::timestamptz, {until} = 'infinity')",
                     quote_literal(address),
-                    quote_literal(until)
+                    until = quote_literal(until)
                 )
             }))
         }
