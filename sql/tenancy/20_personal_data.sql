@@ -20,3 +20,7 @@ SELECT community_core.declare_personal_data('customers', 'email', holds => 'copy
     erasure => 'A customer is the organization''s own record, tied to no account. It stays until the organization erases it.');
 SELECT community_core.declare_personal_data('activities', 'metadata', holds => 'copy', stays => true,
     erasure => 'An activity is the organization''s own record, tied to no account. It stays.');
+SELECT community_core.declare_personal_data('revenue', 'description', holds => 'copy', stays => true,
+    erasure => 'Revenue is the organization''s own record, tied to no account. It stays.');
+SELECT community_core.declare_personal_data('organizations', 'name', holds => 'copy', covers => '{slug}', stays => true,
+    erasure => 'The organization stays with its name, even if the person was its only member.');

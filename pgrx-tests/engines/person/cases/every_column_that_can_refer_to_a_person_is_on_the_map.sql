@@ -7,7 +7,10 @@ JOIN pg_namespace n ON n.nspname IN (m.schema, m.schema || '_private') AND m.mod
 JOIN pg_class c ON c.relnamespace = n.oid AND c.relkind IN ('r', 'p')
 JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped,
 LATERAL (SELECT a.atttypid IN ('uuid'::regtype, 'uuid[]'::regtype)) AS k (is_id)
-WHERE (k.is_id OR a.atttypid = ANY ('{inet,json,jsonb,tsvector}'::regtype[]) OR a.attname ~ 'email|phone|e164|ip_address|(first|last|full)_name')
+WHERE (k.is_id OR a.atttypid = ANY ('{inet,json,jsonb,tsvector}'::regtype[]) OR a.attname ~ 'email|phone|e164|ip_address|(first|last|full)_name'
+       -- Members can write their names into these texts.
+       OR (a.atttypid = 'text'::regtype AND has_any_column_privilege('authenticated', c.oid, 'INSERT, UPDATE')
+           AND a.attname ~ '(^|_)(name|slug|title|description|body|content|notes|reason|feedback|location|url)$'))
   AND NOT EXISTS (SELECT FROM map WHERE relation = c.oid AND a.attname = ANY (column_name || covers || exclude))
   -- The value leaves with its person's row.
   AND (k.is_id OR NOT EXISTS (SELECT FROM map WHERE relation = c.oid AND erasure ~ '^The \w+ is deleted'))
@@ -17,8 +20,8 @@ WHERE (k.is_id OR a.atttypid = ANY ('{inet,json,jsonb,tsvector}'::regtype[]) OR 
   AND a.attname !~ '^((space|organization|workshop|thread_root|run|query|record|correlation|action_type|track|current_track)_)?id$'
   AND c.relname || '.' || a.attname <> ALL ('{
       removed_content.target_id, reports.target_id, bounties.target_id, materials.owner_id, key_rotations.resume_token,
-      cohorts.match_criteria, regions.geometry, regions.rules, automod_rules.config, post_templates.config, space_rules.value,
-      topic_pages.layout}')
+      cohorts.match_criteria, regions.geometry, regions.rules, post_templates.config, topic_pages.layout,
+      events.recording_url}')
   -- The page of the map lists the engines' side tables apart.
   AND c.oid NOT IN (SELECT side_table::regclass FROM community_core.side_tables());
 

@@ -28,3 +28,7 @@ SELECT community_core.declare_personal_data('event_tickets', 'profile_id', exclu
 SELECT community_core.declare_personal_data('events', 'description', holds => 'copy',
     covers => '{title,venue,location,accessibility_notes}',
     erasure => 'The texts that the person wrote are redacted. So are their copies in notifications and webhook payloads.');
+SELECT community_core.declare_personal_data('event_ticket_types', 'description', holds => 'copy', covers => '{name}', stays => true,
+    erasure => 'The text belongs to the space and has no recorded author. It stays.');
+SELECT community_core.declare_personal_data('event_access', 'meeting_link', holds => 'copy', covers => '{recording_url}', stays => true,
+    erasure => 'The links stay, because ticket holders depend on them.');

@@ -6,22 +6,22 @@ CREATE OR REPLACE FUNCTION erase_from_descriptions(person uuid, names text[], co
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     written record;
-    changed bigint;
-    events  uuid[] := '{}';
+    copied  uuid[] := '{}';
+    places  uuid[] := '{}';
 BEGIN
     FOR written IN
         SELECT DISTINCT l.entity_type, l.entity_id, c.name, l.space_id,
-               CASE c.name WHEN 'curriculum' THEN 'redact_document' ELSE 'redact' END AS redactor
+               CASE WHEN c.name IN ('curriculum', 'value') THEN 'redact_document' ELSE 'redact' END AS redactor
         FROM @schema@.audit_logs l,
-             unnest('{name,title,body,description,rules,prerequisites,curriculum,venue,location,accessibility_notes}'::text[]) AS c (name)
+             unnest('{name,title,body,description,rules,prerequisites,curriculum,venue,location,accessibility_notes,value}'::text[]) AS c (name)
         WHERE (l.actor_id = person
                OR (l.action = 'insert' AND l.entity_id = ANY (ARRAY(SELECT s.id FROM @schema@.spaces s WHERE s.created_by = person))))
-          AND l.entity_type IN ('space', 'post_template', 'workshop', 'event')
+          AND l.entity_type IN ('space', 'space_rule', 'post_template', 'workshop', 'event')
           AND l.metadata -> 'new' -> c.name <> community_core.redact_document(l.metadata -> 'new' -> c.name, names, contacts, 'shared')
           -- log_staff_action accepts any column and id, so the column must exist and the row must be in the entry's space.
           AND EXISTS (SELECT FROM pg_attribute a
                       WHERE a.attrelid = to_regclass(format('@schema@.%I', l.entity_type || 's')) AND a.attname = c.name
-                        AND a.atttypid = CASE c.name WHEN 'curriculum' THEN 'jsonb'::regtype ELSE 'text' END)
+                        AND a.atttypid = CASE WHEN c.name IN ('curriculum', 'value') THEN 'jsonb'::regtype ELSE 'text' END)
         ORDER BY 1, 2, 3
     LOOP
         BEGIN
@@ -30,19 +30,21 @@ BEGIN
                            written.entity_type || 's', written.name,
                            CASE written.entity_type WHEN 'space' THEN 'id' ELSE 'space_id' END, written.redactor)
                 USING names, contacts, written.entity_id, written.space_id;
-            GET DIAGNOSTICS changed = ROW_COUNT;
-            IF changed > 0 AND written.entity_type = 'event' THEN
-                events := events || written.entity_id;
-            END IF;
         EXCEPTION WHEN unique_violation THEN
             RAISE WARNING '% of % % still names a person who was erased: %', written.name, written.entity_type, written.entity_id, SQLERRM;
         END;
+        -- Copies outlive a change of the text and the deletion of its row.
+        IF written.entity_type IN ('event', 'workshop') AND written.entity_id IS NOT NULL AND written.space_id IS NOT NULL THEN
+            copied := copied || written.entity_id;
+            places := places || written.space_id;
+        END IF;
     END LOOP;
-    PERFORM @schema@.erase_from_payloads(e.id, names, contacts) FROM (SELECT DISTINCT unnest(events)) AS e (id);
+    PERFORM @schema@.erase_from_payloads(c.id, names, contacts, c.space_id)
+    FROM (SELECT DISTINCT * FROM unnest(copied, places)) AS c (id, space_id);
 END;
 $$;
 COMMENT ON FUNCTION erase_from_descriptions(uuid, text[], text[]) IS
-    'Redacts the texts of spaces, templates, workshops and events into which a person wrote their name. Volatile. For erase_from_content.';
+    'Redacts the texts of spaces, rules, templates, workshops and events into which a person wrote their name. Volatile. For erase_from_content.';
 
 CREATE OR REPLACE FUNCTION erase_from_posts(person uuid, names text[], contacts text[]) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

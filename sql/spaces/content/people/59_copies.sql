@@ -4,24 +4,24 @@
 CREATE INDEX notifications_created_at_idx ON notifications (created_at);
 
 -- The indexes on the payloads find a value at any depth, if the plan knows the value.
-CREATE OR REPLACE FUNCTION erase_from_payloads(about uuid, names text[], contacts text[]) RETURNS void
+CREATE OR REPLACE FUNCTION erase_from_payloads(about uuid, names text[], contacts text[], space uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
     has_id CONSTANT jsonpath := format('$.** ? (@ == "%s")', about);
 BEGIN
     UPDATE @schema@.notifications n SET payload = community_core.redact_document(n.payload, names, contacts, 'shared')
-    WHERE n.payload @? has_id;
+    WHERE n.payload @? has_id AND (space IS NULL OR n.space_id = space);
     UPDATE @private@.announcements a SET payload = community_core.redact_document(a.payload, names, contacts, 'shared')
-    WHERE a.payload @? has_id;
+    WHERE a.payload @? has_id AND (space IS NULL OR a.space_id = space);
     -- A member may be called post, and receivers dispatch on the type post.created.
     UPDATE @schema@.webhook_deliveries d
     SET payload = jsonb_set_lax(community_core.redact_document(d.payload, names, contacts, 'shared'), '{type}',
                                 d.payload -> 'type', false, 'return_target')
-    WHERE d.payload @? has_id;
+    WHERE d.payload @? has_id AND (space IS NULL OR d.payload ->> 'space_id' = space::text);
 END;
 $$;
-COMMENT ON FUNCTION erase_from_payloads(uuid, text[], text[]) IS
-    'Redacts the notifications and webhook payloads that have an id. Volatile. For triggers of the module.';
+COMMENT ON FUNCTION erase_from_payloads(uuid, text[], text[], uuid) IS
+    'Redacts the notifications and webhook payloads that have an id. space: only those of this space. Volatile. For triggers of the module.';
 
 CREATE OR REPLACE FUNCTION forget_member() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

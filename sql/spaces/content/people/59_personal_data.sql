@@ -17,7 +17,7 @@ SELECT community_core.declare_personal_data('questions', 'closed_by', covers => 
     erasure => 'The row stays without the id. Its texts are redacted.');
 SELECT community_core.declare_personal_data('search_words', 'words', holds => 'copy',
     erasure => 'The words follow the redacted texts.');
-SELECT community_core.declare_personal_data('tags', 'description', holds => 'copy', stays => true,
+SELECT community_core.declare_personal_data('tags', 'description', holds => 'copy', covers => '{name}', stays => true,
     erasure => 'The text belongs to the space and has no recorded author. It stays.');
 
 -- Moderation
@@ -33,6 +33,10 @@ SELECT community_core.declare_personal_data('reports', 'target_id', exported => 
     erasure => 'The id of a reported profile stays, because it holds the case together. It leads to no account.');
 SELECT community_core.declare_personal_data('report_evidence', 'content', holds => 'copy', stays => true,
     erasure => 'Evidence stays for 12 months under a pseudonym. It is redacted at the report, but keeps a name that carries its substance.');
+SELECT community_core.declare_personal_data('space_rules', 'value', holds => 'copy',
+    erasure => 'The texts that the person wrote are redacted.');
+SELECT community_core.declare_personal_data('automod_rules', 'config', holds => 'copy', stays => true,
+    erasure => 'The rule stays with its message, because a redaction could change its effect.');
 
 -- Messages
 SELECT community_core.declare_personal_data('direct_messages', 'initiator_id',
@@ -50,15 +54,25 @@ SELECT community_core.declare_personal_data('announcements', 'payload', holds =>
     erasure => 'A payload with the id is redacted.');
 SELECT community_core.declare_personal_data('webhook_deliveries', 'payload', holds => 'copy',
     erasure => 'A payload with the id is redacted.');
+SELECT community_core.declare_personal_data('webhooks', 'target_url', holds => 'copy', stays => true,
+    erasure => 'The webhook belongs to the space, and stays with its address.');
 
 -- Workshops
 SELECT community_core.declare_personal_data('workshops', 'description', holds => 'copy',
     covers => '{title,prerequisites,curriculum}',
-    erasure => 'The texts that the person wrote are redacted.');
+    erasure => 'The texts that the person wrote are redacted. So are their copies in notifications and webhook payloads.');
+SELECT community_core.declare_personal_data('workshops', 'materials_url', holds => 'copy', stays => true,
+    erasure => 'The link stays, because participants depend on it.');
+SELECT community_core.declare_personal_data('workshop_sessions', 'location', holds => 'copy', stays => true,
+    erasure => 'The text belongs to the space and has no recorded author. It stays, also in notifications.');
+SELECT community_core.declare_personal_data('workshop_session_links', 'meeting_link', holds => 'copy', stays => true,
+    erasure => 'The link stays, because participants depend on it.');
+SELECT community_core.declare_personal_data('assignment_submissions', 'feedback', holds => 'copy', stays => true,
+    erasure => 'Feedback that the person gave belongs to the student and has no recorded author. It stays.');
 SELECT community_core.declare_personal_data('assignments', 'description', holds => 'copy', covers => '{title,rubric}',
     stays => true,
-    erasure => 'The text belongs to the space and has no recorded author. It stays.');
-SELECT community_core.declare_personal_data('materials', 'description', holds => 'copy', covers => '{title}', stays => true,
+    erasure => 'The text belongs to the space and has no recorded author. It stays, the title also in notifications.');
+SELECT community_core.declare_personal_data('materials', 'description', holds => 'copy', covers => '{title,storage_path}', stays => true,
     erasure => 'The text belongs to the space and has no recorded author. It stays.');
 SELECT community_core.declare_personal_data('post_templates', 'body', holds => 'copy', covers => '{title}',
     erasure => 'The texts that the person wrote are redacted.');

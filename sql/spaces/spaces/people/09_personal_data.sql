@@ -22,7 +22,7 @@ SELECT community_core.declare_personal_data('feature_flag_audit', 'actor_id', co
     erasure => 'The row stays without the id.');
 -- These entries hold the texts that the person wrote into tables without an author. The others are about other people.
 SELECT community_core.declare_personal_data('audit_logs', 'actor_id',
-    condition => $$entity_type IN ('space', 'space_rule', 'post_template', 'topic_page', 'workshop', 'event')$$,
+    condition => $$entity_type IN ('space', 'space_rule', 'automod_rule', 'post_template', 'topic_page', 'workshop', 'event')$$,
     erasure => 'The entry stays without the id, and its seal still verifies.');
 SELECT community_core.declare_personal_data('audit_logs', 'entity_id', exported => false, covers => '{metadata}',
     erasure => 'The entry stays without these values, and its seal still verifies.');

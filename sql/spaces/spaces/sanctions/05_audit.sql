@@ -105,7 +105,7 @@ BEGIN
             RETURN NULL;
         END IF;
         -- The old texts name the person whom erase_person is removing. A client's own UPDATE has depth 1.
-        IF pg_trigger_depth() > 1 AND TG_ARGV[0] IN ('space', 'post_template', 'workshop', 'event')
+        IF pg_trigger_depth() > 1 AND TG_ARGV[0] IN ('space', 'space_rule', 'post_template', 'workshop', 'event')
            AND current_setting('request.jwt.claims', true) = '{"erasure": true}' THEN
             kept_back := ARRAY(SELECT jsonb_object_keys(before));
         END IF;
