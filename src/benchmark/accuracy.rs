@@ -12,7 +12,8 @@ use std::collections::BTreeMap;
 const NOW: &str = "
 SELECT dimensions, array_agg(value), array_agg(count) FROM (
     SELECT dimensions, value, count(*)
-    FROM (SELECT DISTINCT ON (subject) * FROM <source> ORDER BY subject, observed_at DESC NULLS LAST, value DESC) AS latest
+    FROM (SELECT DISTINCT ON (subject) dimensions COLLATE \"C\", value FROM <source>
+          ORDER BY subject, observed_at DESC NULLS LAST, value DESC) AS latest
     GROUP BY dimensions, value) AS bin
 GROUP BY dimensions";
 

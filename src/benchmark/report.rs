@@ -46,7 +46,7 @@ struct Reporter {
 const HIDE_IF_OUTDATED: &str = "
 INSERT INTO <withdrawn> SELECT *<seen> FROM (SELECT $1, coalesce((
     SELECT (SELECT array_agg(source.bucket) FROM (
-        SELECT bucket, first_value(dimensions) OVER (ORDER BY observed_at DESC NULLS LAST, value DESC) AS dimensions
+        SELECT bucket, first_value(dimensions COLLATE \"C\") OVER (ORDER BY observed_at DESC NULLS LAST, value DESC) AS dimensions
         FROM <source> WHERE subject = $1) AS source WHERE NOT EXISTS (
         SELECT FROM unnest(block.label, source.dimensions) AS dimension (wanted, found)
         WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found)

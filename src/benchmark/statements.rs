@@ -22,7 +22,8 @@ pub const IS_EMPTY: &str = "SELECT NOT EXISTS (TABLE <people>) AND NOT EXISTS (T
 /// becomes NULL. Returns the people who are gone or have moved, and the blocks of all changed people.
 pub const READ: &str = "
 WITH latest AS MATERIALIZED (
-    SELECT DISTINCT ON (subject) * FROM <source> WHERE <changed> ORDER BY subject, observed_at DESC NULLS LAST, value DESC),
+    SELECT DISTINCT ON (subject) subject, value, bucket, dimensions COLLATE \"C\" FROM <source>
+    WHERE <changed> ORDER BY subject, observed_at DESC NULLS LAST, value DESC),
 former AS MATERIALIZED (SELECT subject, dimensions, block FROM <people> WHERE <changed>),
 counted AS (
     INSERT INTO <groups> AS old (dimensions, people)
@@ -37,7 +38,7 @@ stored AS (
     INSERT INTO <people> AS person (subject, dimensions, value, bucket) SELECT subject, dimensions, value, bucket FROM latest
     ON CONFLICT (subject) DO UPDATE SET (dimensions, value, bucket) = (excluded.dimensions, excluded.value, excluded.bucket)
     WHERE (person.dimensions, person.value) IS DISTINCT FROM (excluded.dimensions, excluded.value))
-SELECT subject, NULL::integer FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions COLLATE \"C\" FROM latest) AS moved
+SELECT subject, NULL::integer FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions FROM latest) AS moved
 UNION ALL SELECT NULL, block FROM former WHERE block IS NOT NULL GROUP BY block";
 
 /// Lets people who come back rest as long as if they had stayed.
