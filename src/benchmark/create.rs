@@ -30,6 +30,7 @@ pub fn create(definition: &Definition) {
     catalog::require_owner(&consent);
     let columns = triggers::consent_columns(&consent);
     let id_type = id_type(&consent, &columns.subject);
+    require_one_spelling(consent.oid(), &columns.subject);
     let mut tables = vec![Watched::new(&consent, &columns.subject, Holds::Consent)];
     tables.extend(watched(definition, &consent, id_type));
     let home = &tables[0].schema;
@@ -60,6 +61,9 @@ pub fn create(definition: &Definition) {
         });
         // The author's search path applies to the source and to nothing else.
         let is_new = views::create_source(definition, &name, (&tables[0].table, &columns), &types);
+        if let Some(source) = name.oid(SOURCE) {
+            require_one_spelling(source, "subject");
+        }
         with_settings(|| {
             views::keep_private(name.tables().chain(name.oid(SOURCE)).collect());
             if is_new {
@@ -123,6 +127,15 @@ fn id_type(consent: &PgRelation, column: &str) -> IdType {
         );
         error::raise(error::benchmark::wrong_id_type(&table, column, &found))
     })
+}
+
+/// Refuses ids that are equal in several spellings. A withdrawal finds the person's block by the id's bytes.
+fn require_one_spelling(relation: pg_sys::Oid, column: &str) {
+    let find = "SELECT attrelid::regclass::text FROM pg_attribute JOIN pg_collation c ON c.oid = attcollation
+                WHERE attrelid = $1 AND attname = $2 AND NOT collisdeterministic";
+    if let Some(table) = catalog::values::<String>(find, &[relation.into(), column.into()]).pop() {
+        error::raise(error::benchmark::nondeterministic_ids(&table, column));
+    }
 }
 
 /// Returns the tables that `watch` names.

@@ -28,6 +28,9 @@ errors! {
     wrong_id_type(table: &str, column: &str, found: &str) ERRCODE_DATATYPE_MISMATCH,
         "column {column} of {table} has type {found}, which a benchmark cannot use for ids",
         "Use uuid, bigint, integer, text or varchar.";
+    nondeterministic_ids(table: &str, column: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column {column} of {table} has a nondeterministic collation, which a benchmark cannot use for ids",
+        "Use a column in which each person's id has one spelling, with a deterministic collation.";
     other_ids(name: &str, wanted: &str) ERRCODE_DATATYPE_MISMATCH,
         "benchmark {name} remembers people by ids that cannot become {wanted}",
         "Drop the benchmark, and create it again after 30 days.";
