@@ -46,14 +46,16 @@ pub const REMEMBER: &str = "
 UPDATE <people> AS person SET rests_until = memory.rests_until FROM <memory> AS memory
 WHERE <changed> AND memory.person = <hash> AND person.rests_until < memory.rests_until";
 
-/// Finds the blocks with a member who is gone or has moved out of the group, and those of fewer than $3 people. Also
-/// finds all outdated blocks if $2 says that any value may have been deleted.
+/// Finds the blocks with a member who is gone or has moved out of the group, and all outdated blocks if $2 says that any
+/// value may have been deleted. Also finds blocks of fewer than $3 people, in a full refresh or while `min_k` exceeds k.
 pub const BROKEN: &str = "
 SELECT DISTINCT block FROM <people> JOIN <blocks> USING (block)
-WHERE <changed> AND (value IS NULL OR cardinality(members) < $3 OR $2 AND bucket <> released
+WHERE <changed> AND (value IS NULL OR $2 AND bucket <> released
         OR dimensions <> label AND EXISTS (
             SELECT FROM unnest(label, dimensions) AS dimension (wanted, found)
-            WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))";
+            WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))
+UNION ALL
+SELECT block FROM <blocks> WHERE cardinality(members) < $3 AND ($1 IS NULL OR (SELECT <k> > k FROM <benchmark>))";
 
 /// Adds the blocks $1 to the histograms of their labels ($2 = 1), or subtracts them ($2 = -1). [`DATE`] dates these labels.
 pub const PUBLISH: &str = "
