@@ -58,15 +58,18 @@ LEFT JOIN (SELECT block, array_agg(writer) AS writers FROM hit GROUP BY block) A
     FROM <blocks> WHERE block = hidden.block OFFSET 0) AS negated";
 
 /// Counts the people of each combination of dimensions and, by the day on which they have rested, those who are in no
-/// figure. People whose block is hidden rest from the next refresh on.
+/// figure. People whose block is hidden rest from the next refresh on. The members of a unanimous block count only for the
+/// owner, $1: their rest would show readers that a group without a figure had blocks, and so equal values.
 const PEOPLE: &str = "
 WITH withdrawn AS (TABLE <withdrawn>), <hidden>
 SELECT dimensions, people, NULL::date AS day, 0::bigint FROM <groups> WHERE people > 0
 UNION ALL
 SELECT dimensions, 0, CASE WHEN rests_until > now() THEN rests_until::date END AS day, count(*) FROM (
     SELECT dimensions, CASE WHEN block IS NULL THEN rests_until ELSE now() + <memory_of> END AS rests_until
-    FROM <people> WHERE block IS NULL OR EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL)
-        OR block IN (TABLE hidden)) AS person
+    FROM <people> AS one
+    WHERE (block IS NULL OR EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL) OR block IN (TABLE hidden))
+      AND ($1 OR CASE WHEN block IS NULL THEN former IS NULL
+                      ELSE (SELECT buckets[1] <> ANY (buckets) FROM <blocks> WHERE block = one.block) END)) AS person
 GROUP BY dimensions, day ORDER BY day NULLS FIRST";
 
 const PERSON: &str = "
@@ -244,8 +247,9 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
     let caller = catalog::current_user();
     as_reader(name, |benchmark| {
         let k = benchmark.rules.k;
+        let is_owner = benchmark.name.is_owned_by(caller);
         let mut groups: BTreeMap<Label, Group> = BTreeMap::new();
-        each_row(&benchmark.sql(PEOPLE), &[], |row| {
+        each_row(&benchmark.sql(PEOPLE), &[is_owner.into()], |row| {
             for group in groups_of(&row.value(1)) {
                 let group = groups.entry(group).or_default();
                 group.people += row.value::<i64>(2);
@@ -255,7 +259,6 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
                 group.waiting += row.value::<i64>(4);
             }
         });
-        let is_owner = benchmark.name.is_owned_by(caller);
         let figures = benchmark.figures().into_iter();
         let figures = BTreeMap::from_iter(figures.map(|group| (group.label, group.people)));
         let groups = groups.into_iter().filter_map(|(label, group)| {

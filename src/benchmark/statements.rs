@@ -71,10 +71,12 @@ CROSS JOIN LATERAL (
 ON CONFLICT (dimensions) DO UPDATE SET (buckets, counts, total, released_at)
     = (excluded.buckets, excluded.counts, old.total + excluded.total, excluded.released_at)";
 
-/// Deletes the blocks $1 and starts their members' rest.
+/// Deletes the blocks $1 and starts their members' rest. An empty `former` marks the members of a unanimous block, whom
+/// [`super::read::coverage`] does not count for readers.
 pub const RETIRE: &str = "
-WITH retired AS (DELETE FROM <blocks> WHERE block = ANY ($1) RETURNING members)
-UPDATE <people> SET (block, released, former, rests_until) = (NULL, NULL, NULL, now() + <memory_of>)
+WITH retired AS (DELETE FROM <blocks> WHERE block = ANY ($1) RETURNING members, buckets[1] = ALL (buckets) AS is_unanimous)
+UPDATE <people> SET (block, released, former, rests_until)
+    = (NULL, NULL, CASE WHEN is_unanimous THEN '{}'::float8[] END, now() + <memory_of>)
 FROM retired CROSS JOIN unnest(members) AS member WHERE subject = member";
 
 /// Deletes people who left the source. Keeps a salted hash of each until the rest ends.
