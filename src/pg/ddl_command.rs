@@ -1,5 +1,6 @@
 //! Reads the statement that fired an event trigger from its parse tree.
 
+use super::catalog;
 use super::lookup::text;
 use pgrx::pg_sys::{self, AlterTableType as Alter, Node, NodeTag, ObjectType as Object, Oid};
 use pgrx::{PgList, is_a};
@@ -87,22 +88,23 @@ impl Event {
                 }
                 NodeTag::T_AlterObjectSchemaStmt => {
                     let moved = &*node.cast::<pg_sys::AlterObjectSchemaStmt>();
-                    renaming(
-                        relation(moved.relation)
-                            .or_else(|| object(moved.objectType, moved.object))?,
-                    )
+                    renaming(match moved.objectType {
+                        Object::OBJECT_EXTENSION => {
+                            schema_of(&text((*moved.object.cast::<pg_sys::String>()).sval)?)?
+                        }
+                        kind => relation(moved.relation).or_else(|| object(kind, moved.object))?,
+                    })
                 }
                 NodeTag::T_AlterEnumStmt => {
                     let alter = &*node.cast::<pg_sys::AlterEnumStmt>();
                     let action = Action::RenameLabel(text(alter.oldVal)?);
                     command(action, object(Object::OBJECT_TYPE, alter.typeName.cast()))
                 }
-                NodeTag::T_CreateStmt => {
-                    let parents = items((*node.cast::<pg_sys::CreateStmt>()).inhRelations);
-                    command(
-                        Action::CreateTable,
-                        parents.filter_map(|parent| relation(parent)),
-                    )
+                NodeTag::T_CreateStmt => command(Action::CreateTable, parents(node)),
+                // The statements inside it fire no event trigger.
+                NodeTag::T_CreateSchemaStmt => {
+                    let parts = items((*node.cast::<pg_sys::CreateSchemaStmt>()).schemaElts);
+                    command(Action::CreateTable, parts.flat_map(|part| parents(part)))
                 }
                 NodeTag::T_CreateTableAsStmt => command(Action::CreateTable, None),
                 NodeTag::T_DropStmt => dropping(&*node.cast())?,
@@ -127,10 +129,34 @@ fn command(action: Action, targets: impl IntoIterator<Item = Target>) -> Command
     }
 }
 
+/// Returns the schema that holds an extension's types, functions and operators.
+fn schema_of(extension: &str) -> Option<Target> {
+    let sql = "SELECT nspname::text FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace WHERE extname = $1::name";
+    catalog::values(sql, &[extension.into()])
+        .pop()
+        .map(Target::Schema)
+}
+
 fn renaming(target: Target) -> Command {
     Command {
         lock: Some(pg_sys::AccessExclusiveLock as pg_sys::LOCKMODE),
         ..command(Action::Rename, [target])
+    }
+}
+
+/// Returns the tables of which a CREATE TABLE makes a partition or an heir.
+///
+/// # Safety
+/// `statement` is part of a raw parse tree.
+unsafe fn parents(statement: *mut Node) -> Vec<Target> {
+    // SAFETY: the tag of a node tells its struct.
+    unsafe {
+        if !is_a(statement, NodeTag::T_CreateStmt) {
+            return Vec::new();
+        }
+        items((*statement.cast::<pg_sys::CreateStmt>()).inhRelations)
+            .filter_map(|parent| relation(parent))
+            .collect()
     }
 }
 
