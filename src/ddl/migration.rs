@@ -258,6 +258,19 @@ fn locked_scope(command: &Command) -> Scope {
 /// Returns the casts to text of the columns of table $1 with type $2, as expressions spell them.
 const AS_TEXT: &str = "SELECT format('(t.%I)::text', attname) FROM pg_attribute WHERE attrelid = $1 AND atttypid = $2";
 
+/// Checks whether an expression has the label as a constant of a text type, or in a constant array.
+fn has_text(sql: &str, label: &str) -> bool {
+    let literal = catalog::quote_literal(label);
+    let arrays = sql.split("'{").skip(1);
+    ["text", "character varying"]
+        .iter()
+        .any(|kind| sql.contains(&format!("{literal}::{kind}")))
+        || arrays
+            .filter_map(|rest| rest.split_once("}'"))
+            .flat_map(|(items, _)| items.split(','))
+            .any(|item| item.trim_matches('"') == label)
+}
+
 /// Refuses statements that commit by themselves, and those whose damage no later check can see.
 fn refuse_at_start(command: &Command, attachment: &Attachment) {
     match (&command.action, command.targets.first()) {
@@ -281,10 +294,8 @@ fn refuse_at_start(command: &Command, attachment: &Attachment) {
         }
         (Action::RenameLabel(label), Some(Target::Type(enum_type))) => {
             let casts = latest::<String>(AS_TEXT, &[attachment.table.into(), (*enum_type).into()]);
-            let literal = format!("{}::text", catalog::quote_literal(label));
-            let compares = |sql: &&String| {
-                sql.contains(&literal) && casts.iter().any(|cast| sql.contains(cast))
-            };
+            let compares =
+                |sql: &&String| has_text(sql, label) && casts.iter().any(|cast| sql.contains(cast));
             for part in attachment.parts() {
                 if let Some(sql) = names::uses(&part).expressions.iter().find(compares) {
                     refuse(

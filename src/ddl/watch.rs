@@ -193,11 +193,15 @@ impl Watch {
                 .is_some_and(|number| uses.columns.contains(&(*table, number))),
             _ => false,
         };
-        // Benchmarks store labels as text. In a filter, a vacant label may have passed to another value.
+        // Benchmarks store labels as text. In a filter, a vacant label may have passed to another value,
+        // and a cast to text sees the new label.
         let is_relabelled = matches!(command.action, Action::RenameLabel(_))
             && match self.last.engine {
                 Engine::Benchmark => uses.relations.iter().any(|used| relations.contains(used)),
-                Engine::Counter => self.has_vacant_names(),
+                Engine::Counter => {
+                    self.has_vacant_names()
+                        || uses.expressions.iter().any(|sql| sql.contains(")::text"))
+                }
                 _ => false,
             };
         if uses.columns != self.uses.columns
