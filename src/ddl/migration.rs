@@ -157,10 +157,11 @@ fn commit() {
                 refuse(&part, &problem);
             }
         }
-        if migration.is_behind() {
+        if migration.is_behind() || migration.all().any(|watch| watch.replaced_pair().is_some()) {
             // The time for deferred triggers is over.
             catalog::run("SET CONSTRAINTS ALL IMMEDIATE");
             migration.catch_up();
+            migration.all().for_each(Watch::order_pair);
         }
         *migration = Migration::default();
     });

@@ -10,6 +10,7 @@ mod check;
 mod detach;
 mod migration;
 mod names;
+mod pair;
 mod partitions;
 mod resolver;
 mod scope;

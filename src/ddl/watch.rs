@@ -3,7 +3,7 @@
 use super::attachment::{Attachment, Engine, items, text};
 use super::detach::{clean_up, detach};
 use super::resolver::{Memory, Uses};
-use super::{benchmark, check, names, partitions};
+use super::{benchmark, check, names, pair, partitions};
 use crate::error::{self, ddl as errors};
 use crate::pg::catalog::{quote_ident, run};
 use crate::pg::ddl_command::{Action, Command, Target};
@@ -31,6 +31,8 @@ pub struct Watch {
     memory: Memory,
     pub last: Attachment,
     uses: Uses,
+    /// The columns that `base` used.
+    base_columns: Vec<(Oid, i16)>,
     partitions: Vec<Oid>,
     source: Vec<benchmark::SourceColumn>,
     source_partitions: Vec<Oid>,
@@ -72,11 +74,13 @@ impl Watch {
     pub fn new(now: Attachment) -> Watch {
         let mut memory = Memory::default();
         let source = benchmark::source_columns(&now);
+        let uses = names::follow(&now, &now, &mut memory).1;
         Watch {
             tolerated: problems(&now).0,
             source_partitions: benchmark::source_partitions(&source),
             source,
-            uses: names::follow(&now, &now, &mut memory).1,
+            base_columns: uses.columns.clone(),
+            uses,
             memory,
             partitions: lookup::partitions(now.table),
             first: now.clone(),
@@ -310,6 +314,21 @@ impl Watch {
                 part,
                 &format!("another table took the name {}", self.first.name),
             );
+        }
+    }
+
+    /// Returns the attachment if it is a pair whose names now stand for other columns.
+    pub fn replaced_pair(&self) -> Option<Attachment> {
+        (self.last.engine == Engine::Pair && self.uses.columns != self.base_columns)
+            .then(|| self.last.reload())?
+    }
+
+    /// Gives replaced columns of a pair their order and constraints. Only at the commit are they sure to be filled.
+    pub fn order_pair(&self) {
+        if let Some(now) = self.replaced_pair()
+            && let Err(problem) = pair::order(&now, &self.base_columns)
+        {
+            refuse(&self.first, &problem);
         }
     }
 

@@ -9,7 +9,7 @@ const FUNCTION: &str = "
 SELECT oid FROM pg_proc WHERE proname = $1::name AND pronamespace = to_regnamespace('community_core') AND NOT proretset
    AND array_replace(ARRAY(SELECT unnest(proargtypes)), 'regclass'::regtype::oid, 'oid'::regtype::oid) = $2";
 
-/// Calls a function with one or two arguments. Returns `None` if one is NULL, or the installed release lacks the function.
+/// Calls a function with one to three arguments. Returns `None` if one is NULL, or the installed release lacks the function.
 pub fn extension_function(name: &str, arguments: &[DatumWithOid]) -> Option<pg_sys::Datum> {
     let types = Vec::from_iter(arguments.iter().map(DatumWithOid::oid));
     let function = catalog::values::<Oid>(FUNCTION, &[name.into(), types.into()]).pop()?;
@@ -21,6 +21,9 @@ pub fn extension_function(name: &str, arguments: &[DatumWithOid]) -> Option<pg_s
         let result = match values.collect::<Option<Vec<_>>>()?[..] {
             [one] => pg_sys::OidFunctionCall1Coll(function, Oid::INVALID, one),
             [first, second] => pg_sys::OidFunctionCall2Coll(function, Oid::INVALID, first, second),
+            [first, second, third] => {
+                pg_sys::OidFunctionCall3Coll(function, Oid::INVALID, first, second, third)
+            }
             _ => return None,
         };
         pg_sys::CommandCounterIncrement();
