@@ -227,10 +227,11 @@ mod tests {
                 "auth.email()",
                 // Their bodies were parsed when they were created.
                 "spaces.hot_rank(integer,timestamp with time zone)",
+                "forum.with_name(forum.member_names)",
+                // Requests embed these, with conditions of their own.
                 "forum.author(forum.community_posts)",
                 "forum.author(forum.community_post_replies)",
                 "forum.author(forum.resource_ratings)",
-                // Requests embed these, with conditions of their own.
                 "spaces.profiles(spaces.space_members)",
                 "spaces.answers(spaces.questions)",
                 "spaces.answers(spaces.posts)",

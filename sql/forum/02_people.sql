@@ -61,12 +61,22 @@ CROSS JOIN LATERAL (SELECT to_jsonb(u) -> 'raw_user_meta_data' OFFSET 0) AS sign
 COMMENT ON VIEW member_names IS
     'Name and picture of each user: those chosen for this community, or else those of the sign-up. For the functions that embed a person.';
 
--- App roles cannot name this view, so they cannot list it. The functions named author can: their bodies are parsed when they
--- are created. They have no settings, so PostgreSQL plans them as part of the request. Their LIMIT keeps each a lookup by key.
+-- App roles cannot name this view, so they cannot list it. with_name can, because its body is parsed when it is created.
 CREATE OR REPLACE VIEW @private@.authors AS
 SELECT n.user_id, n.display_name, n.avatar_url FROM member_names n WHERE (SELECT is_member());
-COMMENT ON VIEW @private@.authors IS 'The rows of member_names, if the caller is a member. For the functions named author.';
+COMMENT ON VIEW @private@.authors IS 'The rows of member_names, if the caller is a member. For with_name.';
 GRANT SELECT ON @private@.authors TO authenticated, service_role;
+
+-- The functions named author call this one. With parsed bodies of their own, PostgreSQL would refuse a new column with a
+-- default in their tables. None has settings, so they are planned as part of the request. LIMIT keeps each a lookup by key.
+CREATE OR REPLACE FUNCTION with_name(member_names) RETURNS SETOF member_names
+LANGUAGE sql STABLE ROWS 1
+BEGIN ATOMIC
+    SELECT n.* FROM @private@.authors n WHERE n.user_id = $1.user_id LIMIT 1;
+END;
+COMMENT ON FUNCTION with_name(member_names) IS
+    'Returns name and picture for the row''s user_id, if the caller is a member. Stable. For other functions.';
+GRANT EXECUTE ON FUNCTION with_name(member_names) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION change_name(display_name text, avatar_url text DEFAULT NULL) RETURNS SETOF member_names
 LANGUAGE plpgsql ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

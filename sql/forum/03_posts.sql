@@ -59,10 +59,9 @@ SELECT community_core.protect_columns('community_posts', maintained => '{likes_c
     immutable => '{author_id}', server => '{created_at, deleted_by_author}',
     functions => '{"is_pinned": "pin_post(post_id)", "deleted_at": "delete_post(post_id)"}');
 CREATE OR REPLACE FUNCTION author(community_posts) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1
-BEGIN ATOMIC
-    SELECT n.* FROM @private@.authors n WHERE n.user_id = $1.author_id LIMIT 1;
-END;
+LANGUAGE sql STABLE ROWS 1 AS $$
+    SELECT n.* FROM @schema@.with_name(ROW($1.author_id, NULL, NULL)::@schema@.member_names) n
+$$;
 COMMENT ON FUNCTION author(community_posts) IS 'The author of the post, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM community_posts r';
 GRANT EXECUTE ON FUNCTION author(community_posts) TO authenticated, service_role;
 

@@ -80,10 +80,9 @@ SELECT community_core.protect_columns('community_post_replies', maintained => '{
     immutable => '{post_id, author_id}', server => '{created_at, deleted_by_author}',
     functions => '{"deleted_at": "delete_reply(reply_id)"}');
 CREATE OR REPLACE FUNCTION author(community_post_replies) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1
-BEGIN ATOMIC
-    SELECT n.* FROM @private@.authors n WHERE n.user_id = $1.author_id LIMIT 1;
-END;
+LANGUAGE sql STABLE ROWS 1 AS $$
+    SELECT n.* FROM @schema@.with_name(ROW($1.author_id, NULL, NULL)::@schema@.member_names) n
+$$;
 COMMENT ON FUNCTION author(community_post_replies) IS 'The author of the reply, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM community_post_replies r';
 GRANT EXECUTE ON FUNCTION author(community_post_replies) TO authenticated, service_role;
 -- For search.

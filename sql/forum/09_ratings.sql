@@ -44,10 +44,9 @@ CREATE POLICY resource_ratings_delete_own ON resource_ratings
 SELECT community_core.protect_columns('resource_ratings', maintained => '{updated_at}',
     immutable => '{resource_id, user_id}', server => '{created_at}');
 CREATE OR REPLACE FUNCTION author(resource_ratings) RETURNS SETOF member_names
-LANGUAGE sql STABLE ROWS 1
-BEGIN ATOMIC
-    SELECT n.* FROM @private@.authors n WHERE n.user_id = $1.user_id LIMIT 1;
-END;
+LANGUAGE sql STABLE ROWS 1 AS $$
+    SELECT n.* FROM @schema@.with_name(ROW($1.user_id, NULL, NULL)::@schema@.member_names) n
+$$;
 COMMENT ON FUNCTION author(resource_ratings) IS 'The person who rated the resource, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM resource_ratings r';
 GRANT EXECUTE ON FUNCTION author(resource_ratings) TO authenticated, service_role;
 

@@ -92,7 +92,7 @@ mod tests {
         );
         let for_everybody_signed_in = "author author author claim_report complete_goal delete_post delete_reply delete_resource \
              download_resource feed is_member is_staff may_read_post pause_goal pin_post resolve_report restore_content resume_goal \
-             search_forum search_posts search_resources start_goal";
+             search_forum search_posts search_resources start_goal with_name";
         let and = |more: &str| {
             let mut names: Vec<_> = for_everybody_signed_in
                 .split(' ')
