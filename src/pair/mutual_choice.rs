@@ -168,11 +168,17 @@ fn former_side(choices: &PgRelation) -> Option<SideTable> {
     side_table::find(choices.oid(), &side)
 }
 
+const SIDE_COMMENT: &str = "The choices of each pair, while one of the two says yes. Maintained by community_core.create_mutual_choice.";
+
 /// Only its owner may read the side table: it says who chose whom.
 fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Names) {
     let [side] = &choice.side_tables;
-    // It may have outlived its triggers, which go with the extension.
-    if let Some(former) = side_table::find(choices, side).filter(|side| side.is_bound) {
+    // It may have outlived its triggers, which go with the extension. After a restore, only its comment identifies it.
+    let is_ours = |side: &SideTable| {
+        let comment = "SELECT obj_description($1, 'pg_class')";
+        side.is_bound || catalog::values::<String>(comment, &[side.oid.into()]) == [SIDE_COMMENT]
+    };
+    if let Some(former) = side_table::find(choices, side).filter(is_ours) {
         former.drop_table();
     }
     let state = &names.state;
@@ -184,7 +190,7 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Names)
         "CREATE TABLE {state} AS SELECT {}, true AS low_yes, true AS high_yes FROM {} AS c WITH NO DATA;
          ALTER TABLE {state} ADD PRIMARY KEY ({}), ENABLE ROW LEVEL SECURITY;
          REVOKE ALL ON {state} FROM PUBLIC, anon, authenticated, service_role;
-         COMMENT ON TABLE {state} IS 'The choices of each pair, while one of the two says yes. Maintained by community_core.create_mutual_choice.'",
+         COMMENT ON TABLE {state} IS '{SIDE_COMMENT}'",
         columns.join(", "),
         names.choices,
         names.key.join(", "),
