@@ -23,11 +23,8 @@ SELECT 'backup_role', m.rolname::text, 'warn', 1::numeric, 'roles', 'row securit
        format('ALTER ROLE %I BYPASSRLS', m.rolname)
 FROM pg_roles m
 WHERE NOT m.rolbypassrls AND NOT m.rolsuper AND m.rolname NOT LIKE 'pg\_%' AND pg_has_role(m.oid, 'pg_read_all_data', 'MEMBER')
+  AND m.rolname NOT IN ('anon', 'authenticated') -- the check grant names these
   AND EXISTS (SELECT FROM pg_namespace WHERE nspname = 'community_state');
-
-SELECT 'attachment', concat_ws(' ', a.table_name, a.engine, a.name), 'error', 1::numeric, 'engines', a.problem,
-       coalesce(substring(a.problem FROM 'ALTER FUNCTION [^;]*'), 'Call its create function again, or remove it: ' || a.undo)
-FROM community_core.attachments() a WHERE a.problem IS NOT NULL;
 
 SELECT 'follow_ddl', off.name, 'warn', 1::numeric, 'settings', 'engines do not follow migrations', off.hint
 FROM (SELECT evtname::text, format('ALTER EVENT TRIGGER %I ENABLE ALWAYS', evtname) FROM pg_event_trigger

@@ -55,6 +55,9 @@ fn status() -> TableIterator<
     with_settings(&[(c"lock_timeout", LOCK_TIMEOUT), (c"jit", "off")], || {
         // These read PostgreSQL's catalog alone.
         rows.extend(run_all(include_str!("database.sql")));
+        if catalog::values::<bool>(MAY_LIST, &[]) == [true] {
+            rows.extend(run_all(include_str!("attachments.sql")));
+        }
         if catalog::values::<bool>(IS_KEEPER, &[]) == [true] {
             as_keeper(|| {
                 rows.extend(run_all(include_str!("modules.sql")));
@@ -77,12 +80,16 @@ fn status() -> TableIterator<
 }
 
 /// Checks whether there are modules, and the caller has the privileges of the role that they belong to.
-const IS_KEEPER: &str = "SELECT pg_has_role(nspowner, 'USAGE') FROM pg_namespace
-    WHERE nspname = 'community_state' AND to_regclass('community_state.module_object') IS NOT NULL";
+const IS_KEEPER: &str = "SELECT pg_has_role(nspowner, 'USAGE') FROM pg_namespace n
+    JOIN pg_class c ON c.relnamespace = n.oid WHERE nspname = 'community_state' AND relname = 'module_object'";
 
 /// The function is missing before ALTER EXTENSION UPDATE, and an owner may have no grant for it afterwards.
 const MAY_COMPARE: &str =
     "SELECT has_function_privilege($1, to_regproc('community_core.benchmark_accuracy'), 'EXECUTE')";
+
+/// The same holds for this function and the caller.
+const MAY_LIST: &str =
+    "SELECT has_function_privilege(to_regproc('community_core.attachments'), 'EXECUTE')";
 
 fn run_all(checks: &str) -> Vec<Row> {
     let checks = parser::split(checks).into_iter();

@@ -47,8 +47,9 @@ SELECT 'maintenance', 'all', CASE WHEN max(m.finished_at) > now() - interval '26
        CASE WHEN max(m.finished_at) > now() - interval '26 hours' THEN NULL ELSE 'CALL community_core.maintain()' END
 FROM community_state.maintenance m;
 
+-- A task goes with its table, and never runs again to clear its problem.
 SELECT 'maintenance', m.task, 'error', 1::numeric, 'tasks', m.problem, m.task
-FROM community_state.maintenance m WHERE m.problem IS NOT NULL ORDER BY m.task;
+FROM community_state.maintenance m WHERE m.problem IS NOT NULL AND m.task = ANY (ARRAY(SELECT community_core.maintenance_tasks())) ORDER BY m.task;
 
 -- DROP EXTENSION … CASCADE leaves tables of the application's without their triggers. Side tables, and comments on counters, tell.
 SELECT 'triggers_lost', c.oid::regclass::text, 'error', 1::numeric, 'tables', 'nothing is counted, logged or matched here since the extension was dropped',

@@ -12,7 +12,9 @@ FROM (
     UNION ALL
     SELECT 3, 1, 'CALL community_core.apply_retention()'
     UNION ALL
-    SELECT 4, 1, format('SELECT * FROM community_core.verify_counters(%L)', c.parent) FROM (SELECT DISTINCT parent FROM community_core.counters()) c
+    SELECT 4, 1, format('SELECT * FROM community_core.verify_counters(%L)', c.parent)
+    FROM (SELECT DISTINCT parent FROM community_core.counters()) c, parse_ident(c.parent) AS part, pg_tables p
+    WHERE (p.schemaname, p.tablename) = (part[1]::name, part[2]::name) AND pg_has_role(p.tableowner, 'USAGE')
     UNION ALL
     SELECT 4, 1, format('SELECT * FROM community_core.verify_audit(%L)', a.log) FROM community_core.audit_logs() a
 ) AS t (phase, step, task)
