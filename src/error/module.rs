@@ -68,6 +68,9 @@ errors! {
     later_release(schema: &str, version: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "the module in schema {schema} has version {version}, which is later than this library",
         "Install community_core {version} or later.";
+    update_first(version: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "the extension has version {version}, which is earlier than this library's modules",
+        "Run ALTER EXTENSION community_core UPDATE as a superuser.";
     unknown_module(name: &str, known: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "there is no module \"{name}\"",
         "The modules are: {known}. The setting also takes all, none, and module:part.";

@@ -33,6 +33,18 @@ pub fn migrate_engines() {
     }
 }
 
+/// Raises an error before ALTER EXTENSION UPDATE, because this library's modules need the extension's new functions.
+pub fn require_updated_extension() {
+    let installed =
+        "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'community_core'";
+    for version in catalog::values::<String>(installed, &[]) {
+        let release = numbers(&version);
+        if !release.is_empty() && release < numbers(VERSION) {
+            error::raise(error::module::update_first(&version));
+        }
+    }
+}
+
 /// Checks whether `schema` holds a module of another release.
 pub fn is_due(schema: &str) -> bool {
     registry::installed(schema).is_some_and(|installed| installed.version != VERSION)

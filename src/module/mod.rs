@@ -54,7 +54,9 @@ fn install_module(
 ) -> String {
     let module = definition::find(required(module, "module"));
     let schema = schema.unwrap_or(module.home());
-    if as_keeper(|| migration::is_due(schema)) {
+    let is_due = as_keeper(|| migration::is_due(schema));
+    migration::require_updated_extension();
+    if is_due {
         migration::migrate_engines();
     }
     install::install(module, schema, part);
@@ -209,6 +211,7 @@ fn migrate_modules() -> TableIterator<
 > {
     let upgrades = as_keeper(|| {
         registry::create();
+        migration::require_updated_extension();
         let rehearse = |schema: String| {
             let upgrade = attempt(|| Upgrade::rehearse(&schema));
             (schema, upgrade)

@@ -7,7 +7,7 @@ use super::install::{bring_about, rehearsed, schema_exists};
 use super::kind::Kind;
 use super::placeholders::in_schema;
 use super::registry::{self, Origin, objects, record_objects, run};
-use super::{adopt, defaults, statements};
+use super::{adopt, defaults, migration, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::as_keeper;
@@ -48,6 +48,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         let mut own = made.clone();
         own.facts.extend(kept.clone().facts);
         if staying > 0 {
+            migration::require_updated_extension();
             own = own.without(&rehearsed(module, schema, staying));
             if !kept.facts.is_empty() {
                 // Tables of a later part that was removed without its data are not this part's.
