@@ -149,7 +149,7 @@ pub fn register() {
         GucRegistry::define_int_guc(
             setting.guc,
             setting.what,
-            c"Of a module. Superusers only: the limits are against its users.",
+            c"Applies to every copy of its module.",
             &setting.value,
             setting.least,
             1_000_000,
