@@ -187,6 +187,7 @@ fn names_in(value: &Value, domains: &[Domain]) -> bool {
 fn plainly_names(text: &str, domains: &[Domain]) -> bool {
     let text = readable(text);
     text.split(|c| !of_a_host(c))
+        .flat_map(hosts)
         .map(|host| host.trim_matches('.'))
         .filter(|host| host.contains('.'))
         .map(link::domain)
@@ -196,6 +197,15 @@ fn plainly_names(text: &str, domains: &[Domain]) -> bool {
                     .is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
             })
         })
+}
+
+/// Returns the hosts that a run of letters and dots may name. In a script without spaces, the sentence touches the host.
+fn hosts(run: &str) -> impl Iterator<Item = &str> {
+    let parts = run.contains(words::is_unspaced).then(|| {
+        let start = run.trim_end_matches(|c| c == '.' || words::is_unspaced(c));
+        run.split(words::is_unspaced).chain([start])
+    });
+    parts.into_iter().flatten().chain([run])
 }
 
 /// Returns the text as a browser would follow it: percent-encoding undone, without invisible characters, and with
