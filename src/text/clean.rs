@@ -59,21 +59,35 @@ pub fn tag(text: &str) -> String {
     tag.nfc().collect()
 }
 
+/// Removes a leading scheme such as `tel:`, in any case and as often as it was pasted.
+fn without_scheme<'a>(mut text: &'a str, scheme: &str) -> &'a str {
+    while let Some((start, rest)) = text.split_at_checked(scheme.len())
+        && start.eq_ignore_ascii_case(scheme)
+    {
+        text = rest;
+    }
+    text
+}
+
 /// Returns the address in `Ada <ada@example.org>`, `mailto:ada@example.org` or `ada @ example.org`, in its own case.
 pub fn email(text: &str) -> Option<String> {
     let text = code(text);
+    // An address that was copied from a list keeps its separator.
+    let text = text.trim_end_matches([',', ';']).trim_end();
     let address = match text.strip_suffix('>').and_then(|rest| rest.split_once('<')) {
         // An address before the bracket may be another recipient.
         Some((name, address)) if !name.contains('@') => address.trim(),
-        _ => &text,
+        _ => text,
     };
-    let (local, domain) = address.trim_start_matches("mailto:").split_once('@')?;
+    let mailbox = without_scheme(address, "mailto:");
+    let (local, domain) = mailbox.split_once('@')?;
     let domain = match domain.split_once('?') {
         // A link's fields may name another recipient.
-        Some((domain, fields)) if address.starts_with("mailto:") && !fields.contains('@') => domain,
+        Some((domain, fields)) if mailbox != address && !fields.contains('@') => domain,
         _ => domain,
     };
-    let (local, domain) = (local.trim(), domain.trim().trim_end_matches(['.', '。']));
+    let domain = domain.replace(['。', '｡'], ".");
+    let (local, domain) = (local.trim(), domain.trim().trim_end_matches('.'));
     let is_foreign = |c: char| c.is_whitespace() || c.is_control() || "@<>,;:".contains(c);
     let is_part = |part: &str| !part.is_empty() && !part.contains(is_foreign);
     let is_label =
@@ -99,7 +113,7 @@ pub fn email_spellings(address: &str) -> Vec<String> {
 /// A longer number without its country has no clean form.
 pub fn phone(text: &str) -> Option<String> {
     let written = code(text);
-    let written = written.trim_start_matches("tel:");
+    let written = without_scheme(&written, "tel:");
     if !written.contains(char::is_alphabetic) {
         return number(written);
     }
