@@ -47,7 +47,7 @@ COMMENT ON COLUMN ai_usage_log.query_id IS 'The application''s name for the quer
 COMMENT ON COLUMN ai_usage_log.date IS 'The day of the query in UTC.';
 COMMENT ON COLUMN ai_usage_log.month_id IS
     'The month whose budget it is counted against. Set by a trigger, whatever is given.';
-SELECT community_core.create_value_rules('ai_usage_log', '{"cost_usd": "finite", "model": "text 500"}');
+SELECT community_core.create_value_rules('ai_usage_log', '{"cost_usd": "finite", "date": "finite", "model": "text 500"}');
 CREATE INDEX idx_ai_usage_org_id ON ai_usage_log (organization_id, created_at DESC);
 CREATE INDEX idx_ai_usage_date ON ai_usage_log (organization_id, date DESC);
 CREATE INDEX ai_usage_log_month_id_idx ON ai_usage_log (month_id);
