@@ -71,7 +71,7 @@ COMMENT ON COLUMN workshop_sessions.session_number IS 'Given by the database, wh
 COMMENT ON COLUMN workshop_sessions.meeting_link IS
     'Write it here; a trigger moves it to workshop_session_links, for the enrolled and the moderators. NULL keeps it.';
 SELECT community_core.create_value_rules('workshop_sessions',
-    '{"location": "text 2000", "meeting_link": "link", "start_at": "finite", "end_at": "finite"}',
+    '{"location": "text 2000", "meeting_link": "link", "start_at": "finite", "end_at": "finite"}', quota => 'listings',
     checks => '{"workshop_sessions_end_at_check": "end_at must be after start_at"}');
 
 -- The workshop's row is locked first, so that sessions planned side by side are numbered one after
