@@ -13,7 +13,11 @@ const OF_SCHEMA: &str = "
 SELECT objid FROM pg_depend WHERE refclassid = 'pg_namespace'::regclass AND classid = $2::regclass
    AND refobjid = (SELECT oid FROM pg_namespace WHERE nspname = $1::name)";
 
-const COMPOSITE: &str = "SELECT reltype FROM pg_class WHERE oid = $1 AND relkind = 'c'";
+/// Finds the row type of relation $1 if it is a composite type, or if another object uses it as one.
+const COMPOSITE: &str = "
+SELECT t.oid FROM pg_class c JOIN pg_type t ON t.oid = c.reltype
+WHERE c.oid = $1 AND (c.relkind = 'c' OR EXISTS (
+    SELECT FROM pg_depend WHERE refclassid = 'pg_type'::regclass AND refobjid IN (t.oid, t.typarray) AND deptype = 'n'))";
 
 const OF_ROLE: &str = "SELECT oid FROM pg_class WHERE relowner = $1 AND relkind IN ('r', 'p', 'v')";
 
