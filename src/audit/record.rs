@@ -256,7 +256,16 @@ impl Record {
     }
 }
 
-/// Reads the caller's text with the types of the primary key, so that any spelling of a value finds the row.
+/// Types whose length or precision can cut or round a value to the key of another row.
+const LIMITED: [Oid; 5] = [
+    pg_sys::VARCHAROID,
+    pg_sys::BPCHAROID,
+    pg_sys::NUMERICOID,
+    pg_sys::TIMESTAMPOID,
+    pg_sys::TIMESTAMPTZOID,
+];
+
+/// Reads the caller's text with the types of the primary key, and returns the key as entries spell it.
 fn read_key(table: &PgRelation, text: &str) -> (String, Vec<Value>) {
     let (name, columns) = (table_name(table.oid()), Identity::of(table).key);
     let texts = match (&columns[..], serde_json::from_str::<Vec<Value>>(text)) {
@@ -274,17 +283,13 @@ fn read_key(table: &PgRelation, text: &str) -> (String, Vec<Value>) {
     }
     let values = Vec::from_iter(columns.iter().zip(&texts).map(|(column, text)| {
         let column = catalog::column(table, column);
-        // A cast to varchar(n) would cut a longer text to another row's key.
-        let type_mod = if column.type_oid == pg_sys::VARCHAROID {
-            -1
-        } else {
-            column.type_mod
-        };
-        format!(
-            "{}::{}",
-            quote_literal(text),
-            catalog::type_name(column.type_oid, type_mod)
-        )
+        let (text, base) = (quote_literal(text), catalog::base_type(column.type_oid));
+        let stored = format!("{text}::{}", catalog::type_name(column.type_oid, column.type_mod));
+        if !LIMITED.contains(&base) {
+            return stored;
+        }
+        let base = catalog::type_name(base, -1);
+        format!("CASE {text}::{base} WHEN {stored}::{base} THEN {stored}::{base} ELSE {text}::{base} END")
     }));
     let array = format!("jsonb_build_array({})", values.join(", "));
     let id = if let [value] = &values[..] {
