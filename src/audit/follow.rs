@@ -96,7 +96,16 @@ fn follow_recording(relation: &PgRelation, before: Before) {
     };
     let (table, key) =
         latest_snapshot::reading(|| (Identity::of(relation), key_numbers(relation.oid())));
-    let is_key_lost = !before.key.is_empty() && key != before.key;
+    let types = types(relation);
+    let is_converted = |number: &i16| {
+        let place = usize::from(number.unsigned_abs()) - 1;
+        before
+            .types
+            .get(place)
+            .zip(types.get(place))
+            .is_some_and(|(former, now)| former != now && !keeps_text(*former, *now))
+    };
+    let is_key_lost = !before.key.is_empty() && (key != before.key || key.iter().any(is_converted));
     if found.erasable && is_key_lost && (key.is_empty() || used_log().is_some()) {
         error::raise(error::audit::erasable_key(&catalog::qualified_name(
             relation,
@@ -133,6 +142,12 @@ fn follow_recording(relation: &PgRelation, before: Before) {
             seal::note_of(relation, &log, event);
         }
     }
+}
+
+/// Checks whether a value can have the same text in its new type, as a wider number or a string has.
+fn keeps_text(former: Oid, now: Oid) -> bool {
+    let sql = "SELECT true FROM pg_type f, pg_type n WHERE (f.oid, n.oid) = ($1, $2) AND n.typcategory IN (f.typcategory, 'S')";
+    !catalog::values::<bool>(sql, &[former.into(), now.into()]).is_empty()
 }
 
 fn key_numbers(table: Oid) -> Vec<i16> {
@@ -225,6 +240,16 @@ fn follow_log(log: &Log, before: &Description) {
     }
     if (may_differ || now.columns != before.columns) && log.has_entries() {
         follow_columns(log, &before.columns, may_differ);
+    }
+    // A recording writes its operations and kept defaults as text, which can be a label.
+    if before
+        .storage
+        .difference(&now.storage)
+        .any(|fact| fact.starts_with("label "))
+    {
+        for (recorded, _) in recording::tables_of(log.table) {
+            require_casts(&catalog::open(recorded));
+        }
     }
     for column in now
         .required
