@@ -111,7 +111,7 @@ def read_lines(path, take):
         raise Unreadable("%s: invalid JSON in column %d" % (place, error.colno)) from error
     except KeyError as error:
         raise Unreadable("%s: %s is missing" % (place, error)) from error
-    except (OSError, ValueError, TypeError, AttributeError, RecursionError, struct.error) as error:
+    except (OSError, ValueError, TypeError, AttributeError, OverflowError, RecursionError, struct.error) as error:
         raise Unreadable("%s: %s" % (place, error)) from error
     if not count:
         raise Unreadable("%s: the file is empty" % path)

@@ -126,6 +126,12 @@ fn files_verify_in_each_encoding_and_an_error_names_file_and_line() {
         2,
         ", line 7: invalid JSON",
     );
+    assert_says(
+        whole.replace(r#""after":0"#, r#""after":1e999"#),
+        &file,
+        2,
+        ", line 2: ",
+    );
     for (text, words) in [
         ("\n", ": the file is empty"),
         ("\n{}", ", line 2: 'log' is missing"),
