@@ -25,6 +25,7 @@ mod figures;
 mod form;
 mod hidden;
 mod name;
+mod position;
 mod read;
 mod refresh;
 mod renewal;
@@ -174,7 +175,7 @@ fn benchmark_coverage(
 fn benchmark_position(
     name: &str,
 ) -> TableIterator<'static, (name!(dimensions, JsonB), name!(position, &'static str))> {
-    TableIterator::new(read::position(name))
+    TableIterator::new(position::position(name))
 }
 
 /// Compares each group's published figures with the true ones. Only the benchmark's owner may call it.

@@ -15,7 +15,7 @@ use std::{cmp::Reverse, iter::zip};
 pub type Label = Vec<Option<String>>;
 
 pub struct Benchmark {
-    name: Name,
+    pub name: Name,
     dimensions: Vec<String>,
     pub rules: Rules,
 }
@@ -71,10 +71,6 @@ SELECT dimensions, 0, CASE WHEN rests_until > now() THEN rests_until::date END A
       AND ($1 OR CASE WHEN block IS NULL THEN former IS NULL
                       ELSE (SELECT buckets[1] <> ANY (buckets) FROM <blocks> WHERE block = one.block) END)) AS person
 GROUP BY dimensions, day ORDER BY day NULLS FIRST";
-
-const PERSON: &str = "
-SELECT dimensions, bucket FROM <people>
-WHERE subject = $1 AND NOT EXISTS (SELECT FROM <withdrawn> AS withdrawn WHERE withdrawn.subject = $1 OR withdrawn.subject IS NULL)";
 
 impl Benchmark {
     /// Runs `work` as the owner. A benchmark without a source, or with emptied tables, gives no rows.
@@ -172,7 +168,7 @@ pub fn groups_of(label: &Label) -> BTreeSet<Label> {
 }
 
 /// Runs `work` as the owner, for a role that may SELECT from the view.
-fn as_reader<T>(name: &str, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T> {
+pub fn as_reader<T>(name: &str, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T> {
     let name = Name::find(name);
     if !name.oid("").is_some_and(catalog::may_select) {
         error::raise(error::benchmark::may_not_read(&name.view()));
@@ -189,38 +185,6 @@ pub fn groups(name: &str) -> Vec<(JsonB, Figures)> {
         groups
             .map(|group| (benchmark.object(&group.label), group))
             .collect()
-    })
-}
-
-/// Returns the caller's place in each published group. It follows from the published figures and the caller's own
-/// value, so that trying out values tells nothing more.
-pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
-    as_reader(name, |benchmark| {
-        let read = |row: &Record| (row.get::<Label>(1), row.get::<f64>(2));
-        let id_type = benchmark.name.id_type();
-        let caller = id_type.one(id_type.caller().as_ref());
-        let person = benchmark.name.rows(PERSON, &[caller], read);
-        let Some((Some(label), Some(value))) = person.into_iter().next() else {
-            return Vec::new();
-        };
-        let value = round(value, benchmark.rules.step);
-        let own = groups_of(&label);
-        let groups = benchmark
-            .figures()
-            .into_iter()
-            .filter(|group| own.contains(&group.label));
-        let places = groups.map(|group| {
-            let [average, median, p25, p75, _] = group.values;
-            // Most of a group can equal a quartile. The average decides the half of those who equal the median.
-            let place = match value {
-                _ if p75.is_some_and(|p75| value > p75) => "top quarter",
-                _ if p25.is_some_and(|p25| value < p25) => "bottom quarter",
-                _ if (Some(value), Some(value)) >= (median, average) => "upper half",
-                _ => "lower half",
-            };
-            (benchmark.object(&group.label), place)
-        });
-        places.collect()
     })
 }
 
