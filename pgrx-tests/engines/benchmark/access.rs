@@ -18,6 +18,26 @@ mod tests {
         ));
     }
 
+    /// A withdrawal by "Ada" would not find the block of "ada".
+    #[pg_test]
+    #[cfg_attr(not(has = "icu"), ignore = "needs icu")]
+    fn ids_that_ignore_case_are_refused() {
+        run("CREATE SCHEMA spelling;
+             SET LOCAL search_path = spelling;
+             CREATE COLLATION any_case (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+             CREATE TABLE exact (user_id text, category text, enabled boolean);
+             CREATE TABLE loose (user_id text COLLATE any_case, category text, enabled boolean)");
+        let define = |source: &str, consent: &str| {
+            format!(
+                "SELECT community_core.create_benchmark('figures',
+                    'SELECT user_id AS subject, 1 AS value, now() AS observed_at FROM {source}', consent => '{consent}')"
+            )
+        };
+        refused(&define("exact", "loose"), "42804");
+        refused(&define("loose", "exact"), "42804");
+        run(&define("exact", "exact"));
+    }
+
     #[pg_test]
     fn no_role_but_the_owner_reads_anything_but_the_view_whatever_the_default_privileges() {
         run("DO $$ BEGIN CREATE ROLE benchmark_reader; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
