@@ -7,7 +7,7 @@ use std::process::Command;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/pgrx-tests/releases");
 
-/// Only a new installation gets these policies.
+/// Only a new installation gets these policies, and only since 0.3.0.
 const WITHOUT_DEFAULTS: &str = "
     SELECT community_core.drop_retention_policy(target, policy) FROM community_core.retention_policies()
     WHERE table_name ~ '[.](notifications|organization_invitations|resource_downloads)$'";
@@ -65,7 +65,7 @@ fn loaded(script: &str) -> Database<'static> {
 }
 
 /// `upgrade` is a statement that returns its errors.
-fn assert_opens_whole(database: &Database, upgrade: &str) {
+fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
     let mut client = database.connect();
     live_on(&mut client);
     let queries = queries_of_rows(&mut client);
@@ -75,9 +75,11 @@ fn assert_opens_whole(database: &Database, upgrade: &str) {
     assert_same(&before, &rows(&mut client, &queries));
 
     let fresh = Database::with_modules(database.cluster, "all");
-    let additions = format!(
-        "SELECT community_core.install_module('forum', 'second'); {ADDITIONS}; {WITHOUT_DEFAULTS}"
-    );
+    let mut additions =
+        format!("SELECT community_core.install_module('forum', 'second'); {ADDITIONS};");
+    if version == "0.2.0" {
+        additions += WITHOUT_DEFAULTS;
+    }
     fresh
         .connect()
         .batch_execute(&additions)
@@ -99,6 +101,7 @@ fn assert_opens_whole(database: &Database, upgrade: &str) {
 fn an_update_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation() {
     for version in versions() {
         assert_opens_whole(
+            &version,
             &not_updated(&version),
             "ALTER EXTENSION community_core UPDATE",
         );
@@ -111,7 +114,7 @@ fn a_restored_dump_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_install
         let dump = unpacked(&version, "./database.sql");
         let database = loaded(&dump.replacen(&format!(" VERSION '{version}'"), "", 1));
         let migrate = "SELECT error FROM community_core.migrate_modules() WHERE error IS NOT NULL";
-        assert_opens_whole(&database, migrate);
+        assert_opens_whole(&version, &database, migrate);
     }
 }
 
