@@ -605,6 +605,7 @@ export type Database = {
       search_resources: { Args: { query: string | null; page_size?: number | null }; Returns: Database["forum"]["Views"]["resource_catalog"]["Row"][]; SetofOptions: { from: "*"; to: "resource_catalog"; isOneToOne: false; isSetofReturn: true } };
       start_goal: { Args: { goal_id: string | null }; Returns: Database["forum"]["Tables"]["user_goal_history"]["Row"]; SetofOptions: { from: "*"; to: "user_goal_history"; isOneToOne: true; isSetofReturn: false } };
       unread_posts: { Args: { page_size?: number | null }; Returns: Database["forum"]["Tables"]["community_posts"]["Row"][]; SetofOptions: { from: "*"; to: "community_posts"; isOneToOne: false; isSetofReturn: true } };
+      with_name: { Args: { "": Database["forum"]["Views"]["member_names"]["Row"] }; Returns: Database["forum"]["Views"]["member_names"]["Row"]; SetofOptions: { from: "member_names"; to: "member_names"; isOneToOne: true; isSetofReturn: true } };
     };
     Enums: Record<never, never>;
     CompositeTypes: Record<never, never>;
