@@ -29,13 +29,19 @@ END;
 $$;
 COMMENT ON FUNCTION ensure_profile(uuid) IS 'Creates the profile of a person who has none. Volatile. For other functions.';
 
+-- Neither the trigger nor a cached plan may depend on the column email, so that its type can change.
 CREATE OR REPLACE FUNCTION follow_email() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    address CONSTANT text := to_jsonb(NEW) ->> 'email';
 BEGIN
-    UPDATE @schema@.profiles p SET email = NEW.email WHERE p.id = NEW.id;
+    IF address IS NULL OR address = to_jsonb(OLD) ->> 'email' THEN
+        RETURN NULL;
+    END IF;
+    UPDATE @schema@.profiles p SET email = address WHERE p.id = NEW.id;
     -- An application may write anything over the address of an account that it closes.
     UPDATE @schema@.organization_invitations i
-    SET email = CASE WHEN NEW.email ~ '^[^@\s]+@[^@\s]+$' THEN NEW.email ELSE 'unknown@invalid' END
+    SET email = CASE WHEN address ~ '^[^@\s]+@[^@\s]+$' THEN address ELSE 'unknown@invalid' END
     WHERE i.accepted_by = NEW.id
       AND EXISTS (SELECT FROM @schema@.organization_members m WHERE m.organization_id = i.organization_id AND m.user_id = NEW.id);
     RETURN NULL;
@@ -43,9 +49,7 @@ END
 $$;
 COMMENT ON FUNCTION follow_email() IS 'Trigger function of auth.users: profiles and accepted invitations have the address of the account, but not in a former organization.';
 CREATE OR REPLACE TRIGGER "@schema:raw@_follow_email"
-    AFTER UPDATE OF email ON auth.users
-    FOR EACH ROW WHEN (NEW.email IS NOT NULL AND NEW.email IS DISTINCT FROM OLD.email)
-    EXECUTE FUNCTION follow_email();
+    AFTER UPDATE ON auth.users FOR EACH ROW EXECUTE FUNCTION follow_email();
 
 -- The server writes organization_id and role of a profile, as in a schema where a person has one organization. A new
 -- organization replaces the old one, unless the person belongs to both: that is a switch.

@@ -174,7 +174,8 @@ BEGIN
     WHERE i.id = invitation_id FOR UPDATE;
     -- Another's invitation and none at all look the same. An address counts once it is confirmed,
     -- where auth.users records that, as Supabase's does.
-    IF invitation.id IS NULL OR (lower(invitation.email) = ANY (community_core.email_spellings(lower(person.email)))) IS NOT TRUE
+    IF invitation.id IS NULL
+       OR (lower(invitation.email) = ANY (community_core.email_spellings(lower(to_jsonb(person) ->> 'email')))) IS NOT TRUE
        OR to_jsonb(person) -> 'email_confirmed_at' = 'null' THEN
         RAISE EXCEPTION 'there is no invitation "%" for you', invitation_id
             USING ERRCODE = 'insufficient_privilege',
