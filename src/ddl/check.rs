@@ -17,11 +17,21 @@ const TIMES: [Oid; 3] = [
     pg_sys::DATEOID,
 ];
 
+const PERSON_IDS: [Oid; 4] = [
+    pg_sys::UUIDOID,
+    pg_sys::UUIDARRAYOID,
+    pg_sys::TEXTOID,
+    pg_sys::VARCHAROID,
+];
+
 const HAS_PARENT: &str = "SELECT true FROM pg_inherits WHERE inhrelid = $1";
 const HAS_HEIRS: &str = "SELECT true FROM pg_inherits JOIN pg_class c ON c.oid = inhparent WHERE c.oid = $1 AND relkind = 'r'";
 const IS_LOG: &str = "SELECT true FROM pg_trigger WHERE tgrelid = $1 AND tgname = 'audit_append'";
 const IS_PARENT: &str =
     "SELECT true FROM pg_trigger WHERE tgrelid = $1 AND tgname = 'maintain_new_parent'";
+const REFERENCED: &str = "
+SELECT k.confrelid FROM pg_constraint k JOIN pg_attribute a ON a.attrelid = k.conrelid AND k.conkey = ARRAY[a.attnum]
+WHERE k.conrelid = $1 AND a.attname = $2::name AND k.contype = 'f' AND k.conparentid = 0";
 const MAY_INSERT: &str = "
 SELECT has_any_column_privilege($2, oid, 'INSERT') AND has_schema_privilege($2, relnamespace, 'USAGE')
        AND (NOT relrowsecurity OR pg_has_role($2, relowner, 'USAGE') OR (SELECT rolbypassrls FROM pg_roles r WHERE r.oid = $2)
@@ -75,6 +85,30 @@ pub fn unpinned_triggers(part: &Attachment) -> Vec<String> {
     }
 }
 
+/// Returns the reason why an exported entry of the map cannot reach its parent.
+/// It refuses no migration, because `pg_restore --clean` drops foreign keys before triggers.
+pub fn lost_parent(part: &Attachment) -> Option<String> {
+    let key = exported_key(part, "parent")?;
+    let Some(parent) = latest::<Oid>(REFERENCED, &[part.table.into(), key.as_str().into()]).pop()
+    else {
+        return Some(format!(
+            "column \"{key}\" of {} has no foreign key",
+            part.name
+        ));
+    };
+    let name = Name::of(parent)?;
+    (lookup::owner(parent)? != part.owner)
+        .then(|| format!("{} and {name} have different owners", part.name))
+}
+
+/// Returns the key column of an entry of the map, if the export reads it as `holds`.
+fn exported_key(part: &Attachment, holds: &str) -> Option<String> {
+    let is_read = part.engine == Engine::PersonalData
+        && part.spec["exported"] == true
+        && part.spec["holds"] == holds;
+    part.label().filter(|_| is_read)
+}
+
 /// The checks of a part whose names all resolve. A check returns `None` if another session drops an object meanwhile.
 struct Check<'a> {
     part: &'a Attachment,
@@ -116,6 +150,10 @@ impl Check<'_> {
             Engine::Choice => self.choice(&own, part.typed()?),
             Engine::Retention => self.retention(&own, part.typed()?),
             Engine::Benchmark => self.benchmark(&own),
+            Engine::PersonalData => {
+                self.typed(&own.column(&exported_key(part, "person")?)?, &PERSON_IDS);
+                Some(())
+            }
             _ => Some(()),
         }
     }

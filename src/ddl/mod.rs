@@ -76,7 +76,8 @@ fn attachments(
     };
     parts.retain(|part| catalog::has_privileges_of(catalog::current_user(), part.owner));
     let mut rows = Vec::from_iter(parts.iter().map(|part| {
-        let problems = [check::problems(part, None), check::unpinned_triggers(part)].concat();
+        let mut problems = [check::problems(part, None), check::unpinned_triggers(part)].concat();
+        problems.extend(check::lost_parent(part));
         let problem = (!problems.is_empty()).then(|| problems.join("; "));
         (
             part.name.to_string(),
