@@ -12,6 +12,8 @@ use pgrx::{PgRelation, pg_sys};
 
 /// Size limit in bytes. An entry stores only the hash and length of a larger value.
 const LARGE: usize = 1_000_000;
+/// The bytes of a key that fit into a B-tree entry beside a table's name. An indexed column gets the hash of a longer one.
+const LONG_KEY: usize = 2_500;
 const NULL: &str = "NULL";
 
 pub struct Entries {
@@ -219,13 +221,19 @@ impl Entries {
             .iter()
             .map(|name| self.column(row, name))
             .collect();
-        match &columns.unwrap_or_default()[..] {
+        let key = match &columns.unwrap_or_default()[..] {
             [column] if field.is_json() => format!("to_jsonb({column})"),
             [column] => column.clone(),
             columns @ [_, ..] if field.is_text || field.is_json() => {
                 format!("jsonb_build_array({})", columns.join(", "))
             }
-            _ => NULL.to_owned(),
+            _ => return NULL.to_owned(),
+        };
+        let may_be_long =
+            |column: &Column| column.is_variable && self.table.key.contains(&column.name);
+        match field.is_text && field.is_indexed && self.columns.iter().any(may_be_long) {
+            true => indexable(&key),
+            false => key,
         }
     }
 
@@ -287,6 +295,14 @@ impl Entries {
             Vec::from_iter(values).join(", ")
         )
     }
+}
+
+/// Returns SQL for a key as text, or for its hash if it is too long for an index.
+pub fn indexable(key: &str) -> String {
+    format!(
+        "CASE WHEN octet_length(({key})::text) > {LONG_KEY}
+              THEN 'sha256:' || encode(sha256(convert_to(({key})::text, 'UTF8')), 'hex') ELSE ({key})::text END"
+    )
 }
 
 /// Returns SQL for the pairs `e` of a row's image that meet the condition.

@@ -63,12 +63,17 @@ const PASSING: [PgSqlErrorCode; 5] = [
 
 /// Erases the values of a record. Returns the number of entries that lost them, and of those that keep them.
 pub fn erase_record(record: &record::Record) -> (i64, i64) {
-    let (log, owner) = (&record.log, personal::record(&record.id));
+    let log = &record.log;
     seal::changing(log, || {
         // Rows of other tables can have the same key.
         let own = BTreeSet::from_iter(record.changes().into_iter().map(|change| change.entry));
-        let erased =
-            erase_sealed(log, &owner, Some(&own)) + erase_unsealed(log, &owner, Some(&own));
+        let erased = record
+            .ids()
+            .map(|id| personal::record(id))
+            .map(|owner| {
+                erase_sealed(log, &owner, Some(&own)) + erase_unsealed(log, &owner, Some(&own))
+            })
+            .sum();
         let kept = record
             .changes()
             .into_iter()

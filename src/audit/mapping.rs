@@ -20,6 +20,7 @@ pub struct Field {
     pub is_text: bool,
     pub is_nullable: bool,
     pub has_default: bool,
+    pub is_indexed: bool,
     /// A trigger may fill the column.
     may_be_set: bool,
 }
@@ -53,6 +54,7 @@ pub fn fields(log: &Log) -> Vec<Field> {
             is_text: row.get(4)?.unwrap_or_default(),
             is_nullable: row.get(5)?.unwrap_or_default(),
             has_default: row.get(6)?.unwrap_or_default(),
+            is_indexed: row.get(8)?.unwrap_or_default(),
             may_be_set: row.get(7)? == Some(true) || log.spec.times.contains(&name),
             name,
         })
@@ -63,7 +65,8 @@ const FIELDS: &str = "
 SELECT a.attname::text, format_type(a.atttypid, a.atttypmod), a.atttypid, t.typcategory = 'S', NOT (a.attnotnull OR t.typnotnull),
        a.atthasdef OR a.attidentity <> '' OR t.typdefault IS NOT NULL,
        EXISTS (SELECT FROM pg_trigger g JOIN pg_proc p ON p.oid = g.tgfoid
-               WHERE g.tgrelid = $1 AND g.tgtype & 7 = 7 AND p.pronamespace <> to_regnamespace('community_core'))
+               WHERE g.tgrelid = $1 AND g.tgtype & 7 = 7 AND p.pronamespace <> to_regnamespace('community_core')),
+       EXISTS (SELECT FROM pg_index i WHERE i.indrelid = $1 AND a.attnum = ANY (i.indkey))
 FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid WHERE a.attrelid = $1 AND a.attnum > 0 ORDER BY a.attnum";
 
 pub fn invalid(reason: &str) -> ! {

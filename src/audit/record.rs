@@ -1,5 +1,6 @@
 //! Finds the entries about one row of a recorded table.
 
+use super::entry_sql::indexable;
 use super::log::{DATE_SETTINGS, Log, OpenLog, TEXT_SETTINGS, table_name};
 use super::mapping;
 use super::note::{self, Event};
@@ -54,6 +55,10 @@ pub struct Record {
     /// The key as the source `key` writes it, and its values as images have them.
     pub id: String,
     key: Vec<Value>,
+    /// The hash that an indexed column has in place of a long key.
+    hashed_id: Option<String>,
+    /// The caller's text for each column of the key.
+    pub texts: Vec<String>,
     aliases: Vec<Alias>,
 }
 
@@ -92,7 +97,8 @@ impl Record {
                 "table_name text",
             ));
         }
-        let (id, key) = read_key(&table, key);
+        let texts = split_key(&table, key);
+        let (id, hashed_id, key) = read_key(&table, &texts);
         let aliases = aliases(&log, &tables);
         Record {
             table,
@@ -100,8 +106,15 @@ impl Record {
             recording,
             id,
             key,
+            hashed_id,
+            texts,
             aliases,
         }
+    }
+
+    /// Returns the texts by which entries can name the row.
+    pub fn ids(&self) -> impl Iterator<Item = &String> {
+        std::iter::once(&self.id).chain(&self.hashed_id)
     }
 
     /// Returns the log's column with the time of an entry.
@@ -218,18 +231,22 @@ impl Record {
             format!("(SELECT pg_catalog.json_object_agg(e.key, e.value::pg_catalog.text) FROM pg_catalog.jsonb_each({}) e)", only("object", image))
         });
         let [had_key, has_key] = ["r.before", "r.after"].map(|image| self.has_key(image, false));
+        let is_wanted = self.ids().map(|wanted| {
+            let wanted = quote_literal(wanted);
+            format!("{id} {IS} {wanted} OR {old_id} {IS} {wanted}")
+        });
+        let is_wanted = Vec::from_iter(is_wanted).join(" OR ");
         let is_about_row = format!("{id} IS NOT NULL OR {had_key} OR {has_key}");
         format!(
             "SELECT {entry}, {time}::pg_catalog.timestamptz, {facts}, {old_texts}, {new_texts}, {is_about_row}, {had_key}, {has_key}
              FROM ONLY {log} l LEFT JOIN LATERAL ROWS FROM ({old_rows}, {new_rows}) bulk (before, after) ON true,
                   LATERAL (SELECT coalesce(bulk.before, {old}), coalesce(bulk.after, {new})) r (before, after)
-             WHERE ({id} {IS} {wanted} OR {old_id} {IS} {wanted} OR {id} IS NULL) AND {is_of_table}
+             WHERE ({is_wanted} OR {id} IS NULL) AND {is_of_table}
                AND ({is_about_row} OR {old} IS NULL AND {new} IS NULL)",
             entry = self.log.key(),
             time = self.time_column().map_or("NULL".to_owned(), of_log),
             facts = ["user", "operation", "transaction", "context", "table", "schema"].map(|source| column(&[source])).join(", "),
             log = self.log.name(),
-            wanted = quote_literal(&self.id),
         )
     }
 
@@ -265,8 +282,8 @@ const LIMITED: [Oid; 5] = [
     pg_sys::TIMESTAMPTZOID,
 ];
 
-/// Reads the caller's text with the types of the primary key, and returns the key as entries spell it.
-fn read_key(table: &PgRelation, text: &str) -> (String, Vec<Value>) {
+/// Returns the caller's text for each column of the primary key.
+fn split_key(table: &PgRelation, text: &str) -> Vec<String> {
     let (name, columns) = (table_name(table.oid()), Identity::of(table).key);
     let texts = match (&columns[..], serde_json::from_str::<Vec<Value>>(text)) {
         ([], _) => error::raise(error::audit::no_key(&name)),
@@ -281,7 +298,13 @@ fn read_key(table: &PgRelation, text: &str) -> (String, Vec<Value>) {
     if texts.iter().any(|text| text.contains('\0')) {
         error::raise(error::audit::wrong_key(&name, text, &columns.join(", ")));
     }
-    let values = Vec::from_iter(columns.iter().zip(&texts).map(|(column, text)| {
+    texts
+}
+
+/// Reads the texts with the types of the primary key. Returns the key as entries spell it, its hash if it is long, and its values.
+fn read_key(table: &PgRelation, texts: &[String]) -> (String, Option<String>, Vec<Value>) {
+    let columns = Identity::of(table).key;
+    let values = Vec::from_iter(columns.iter().zip(texts).map(|(column, text)| {
         let column = catalog::column(table, column);
         let (text, base) = (quote_literal(text), catalog::base_type(column.type_oid));
         let stored = format!("{text}::{}", catalog::type_name(column.type_oid, column.type_mod));
@@ -297,17 +320,22 @@ fn read_key(table: &PgRelation, text: &str) -> (String, Vec<Value>) {
     } else {
         &array
     };
-    let sql = format!("SELECT ({id})::text, {array}::text");
+    let sql = format!("SELECT ({id})::text, {array}::text, {}", indexable(id));
     let read = || {
         catalog::rows(&sql, &[], |row| {
-            Ok(row.get::<String>(1)?.zip(row.get::<String>(2)?))
+            Ok(row
+                .get::<String>(1)?
+                .zip(row.get::<String>(2)?)
+                .zip(row.get::<String>(3)?))
         })
     };
     let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
     let mut found = keeper::as_owner(catalog::owner(table), || with_settings(&settings, read));
-    let (id, array) = found.pop().flatten().unwrap_or_default();
+    let ((id, array), indexed) = found.pop().flatten().unwrap_or_default();
+    let hashed = (indexed != id).then_some(indexed);
     (
         id,
+        hashed,
         serde_json::from_str(&array).unwrap_or_else(|_| error::raise(error::too_deep())),
     )
 }
