@@ -68,6 +68,10 @@ pub fn attach(
         absent: Vec::new(),
         erasable: erasable.unwrap_or(before.as_ref().is_some_and(|before| before.erasable)),
     };
+    let kept = before
+        .as_ref()
+        .filter(|_| log_before == Some(log.table))
+        .map(|before| before.mapping.clone());
     if let Some(before) = before {
         let excluded = before.absent.into_iter().chain(before.exclude);
         recording.absent = excluded
@@ -83,6 +87,7 @@ pub fn attach(
         }
     }
     mapping::check(&relation, &log, &recording);
+    mapping::check_lengths(&relation, &log, &recording, &kept.unwrap_or_default());
     plan_inserts(&relation, &log, &recording).unwrap_or_else(|reason| mapping::invalid(&reason));
     unpinned::warn(log.table, Write::Insert);
     if let Some(Ok(left)) = log_before

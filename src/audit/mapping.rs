@@ -212,6 +212,54 @@ fn check_source(
     }
 }
 
+/// Raises 22023 for a column that is known to cut a key, a uuid or the table's name. What the recording has `kept` passes.
+pub fn check_lengths(
+    table: &PgRelation,
+    log: &Log,
+    recording: &Recording,
+    kept: &BTreeMap<String, String>,
+) {
+    let key = Identity::of(table).key;
+    let uuid = |column: &str| {
+        (catalog::base_type(catalog::column(table, column).type_oid) == pg_sys::UUIDOID)
+            .then_some(36)
+    };
+    for (column, source) in &recording.mapping {
+        let needed = match (source.as_str(), &key[..]) {
+            _ if kept.get(column) == Some(source) => None,
+            ("table", _) => Some(table.name().chars().count()),
+            ("schema", _) => Some(table.namespace().chars().count()),
+            ("key" | "old.key", [one]) => uuid(one).or_else(|| length(table.oid(), one)),
+            // A JSON array adds two characters to each value, and quotes to a uuid.
+            ("key" | "old.key", _) => Some(
+                key.iter()
+                    .map(|part| uuid(part).map_or(3, |length| length + 4))
+                    .sum(),
+            ),
+            _ => source.strip_prefix("row.").and_then(uuid),
+        };
+        if let Some((needed, length)) = needed.zip(length(log.table, column))
+            && length < needed
+        {
+            invalid(&format!(
+                "column {column} is too short for {source}, which needs {needed} characters"
+            ));
+        }
+    }
+}
+
+/// Returns the n of a column of type varchar(n) or char(n), or of a domain over these.
+fn length(table: Oid, column: &str) -> Option<usize> {
+    let length = catalog::values::<i32>(LENGTH, &[table.into(), column.into()]).pop()?;
+    usize::try_from(length).ok()
+}
+
+const LENGTH: &str = "
+WITH RECURSIVE types (type, modifier) AS (
+    SELECT atttypid, atttypmod FROM pg_attribute WHERE attrelid = $1 AND attname = $2
+    UNION ALL SELECT typbasetype, typtypmod FROM types JOIN pg_type t ON t.oid = type AND t.typtype = 'd')
+SELECT modifier - 4 FROM types WHERE type IN ('varchar'::regtype, 'bpchar'::regtype)";
+
 /// Tries a value that every entry of an operation has against the CHECK constraints of its column.
 fn check_constant(log: &Log, field: &Field, value: &str) {
     let checks = "SELECT pg_get_expr(c.conbin, c.conrelid) FROM pg_constraint c JOIN pg_attribute a ON a.attrelid = c.conrelid
