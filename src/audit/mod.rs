@@ -42,6 +42,7 @@ mod recording;
 mod seal;
 mod seal_shape;
 mod shape;
+mod spelling;
 mod trail;
 mod triggers;
 mod undo;

@@ -1,7 +1,7 @@
 //! The SQL functions about one row of a recorded table.
 
 use super::record::{Image, Record};
-use super::{erase, history};
+use super::{erase, history, spelling};
 use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog;
@@ -89,15 +89,17 @@ fn erase_audit_record(
 ) -> TableIterator<'static, (name!(erased, i64), name!(kept, i64))> {
     let record = find(target, key, log);
     catalog::require_owner(&catalog::open(record.log.table));
-    TableIterator::once(erase::erase_record(&record))
+    let records = spelling::as_in_log(record);
+    let counts = records.iter().map(erase::erase_record);
+    TableIterator::once(counts.fold((0, 0), |sum, (erased, kept)| (sum.0 + erased, sum.1 + kept)))
 }
 
 fn find(target: Option<Regclass>, key: Option<&str>, log: Option<Regclass>) -> Record {
-    Record::find(
+    spelling::as_in_table(Record::find(
         required(target, "target").oid(),
         required(key, "key"),
         log.map(Regclass::oid),
-    )
+    ))
 }
 
 fn jsonb(image: Image) -> JsonbText {
