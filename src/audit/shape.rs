@@ -181,9 +181,10 @@ pub fn constant_defaults(log: &Log) -> BTreeMap<String, String> {
     defaults.into_iter().flatten().collect()
 }
 
+/// A constant is a literal, or a tree of literals, arrays and built-in cast functions.
 const CONSTANTS: &str = "
 SELECT a.attname::text, format('(%s)::%s', expression, format_type(a.atttypid, a.atttypmod))
 FROM pg_attribute a JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum, pg_get_expr(d.adbin, d.adrelid) expression
 WHERE a.attrelid = $1
   AND (expression ~ '^(''([^'']|'''')*''::[^()]*([(][0-9, ]*[)])?|-?[0-9.]+|true|false)$'
-       OR expression LIKE 'ARRAY[%' AND d.adbin::text !~ '[{](?!CONST |ARRAY)')";
+       OR d.adbin::text !~ '[{](?!CONST |ARRAY|RELABELTYPE |CASETESTEXPR |FUNCEXPR )|:funcformat [^12]|:funcid [0-9]{5}')";
