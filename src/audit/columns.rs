@@ -4,12 +4,13 @@ use super::personal::{Column, Kind};
 use crate::pg::catalog;
 use pgrx::pg_sys::{self, Oid};
 
-/// Types whose send function depends on OIDs, which differ after a restore, are hashed as text.
+/// Types whose send function depends on OIDs, which differ after a restore, are hashed as text. So are those without one.
 const COLUMNS: &str = "
 SELECT a.attname::text, t.oid, a.attnum, CASE
     WHEN p.proname IN ('int2send', 'int4send', 'int8send')
         THEN format('pg_catalog.int8send(l.%I::pg_catalog.int8)', a.attname)
     WHEN p.oid IS NULL OR p.proname = 'record_send' OR p.proname LIKE 'reg%send' OR t.typelem >= 10000
+         OR p.proname = 'array_send' AND (SELECT typsend::oid FROM pg_type WHERE oid = t.typelem) = 0
          OR t.typtype = 'd' AND (SELECT typtype FROM pg_type WHERE oid = p.proargtypes[0]) = 'p'
         THEN format('pg_catalog.textsend(l.%I::pg_catalog.text)', a.attname)
     ELSE format('%I.%I(l.%I)', n.nspname, p.proname, a.attname) END
