@@ -63,6 +63,8 @@ BEGIN
         WHERE l.id = NEW.id AND l.state = 'broadcasting' AND l.event_time <= now() AND l.acceptance_window_ends_at > now();
     END IF;
     IF NEW.state <> 'draft' AND coalesce(NEW.event_time > now(), true) THEN
+        UPDATE @schema@.linkup_reminders r SET status = 'failed'
+        WHERE r.linkup_id = NEW.id AND r.status = 'pending' AND r.reminder_type = 'moved';
         PERFORM @schema@.remind(NEW.id, told.user_id, 'moved', NEW.id)
         FROM (SELECT unnest(@schema@.present_user_ids(NEW.id))
               UNION SELECT i.invited_user_id FROM @schema@.linkup_invites i
@@ -72,7 +74,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION follow_move() IS
-    'Trigger: tells the people who come or wait of another time or venue (moved). Pending reminders and offers follow the new time.';
+    'Trigger: tells the people who come or wait of another time or venue (moved), in place of an unsent such message. Pending reminders and offers follow the new time.';
 CREATE OR REPLACE TRIGGER linkups_follow_move AFTER UPDATE OF event_time, venue ON linkups
     FOR EACH ROW WHEN (NEW.state IN ('draft', 'broadcasting', 'locked')
                        AND (OLD.event_time, OLD.venue) IS DISTINCT FROM (NEW.event_time, NEW.venue))

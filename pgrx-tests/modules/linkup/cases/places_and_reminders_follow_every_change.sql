@@ -66,3 +66,9 @@ FROM (VALUES ($$UPDATE users SET state = 'suspended' WHERE id = test.id(%s)$$), 
      (VALUES (1, '- | - | canceled waitlist_closed3 | - | -'), (2, '3 | 4 | moved1 moved3 moved_up3 | - | -'),
              (3, '2 | 4 | moved1 moved2 | 7 | -'), (4, '2 | 3 | moved1 moved2 moved3 | 7 | -')) AS people (person, expected);
 CALL test.check_causes();
+
+-- A move replaces the unsent messages of an earlier transaction's move.
+UPDATE linkups SET venue = '{"name": "Park"}';
+UPDATE linkups SET venue = '{"name": "Pier"}';
+SELECT test.equal(array_agg(test.number(user_id) ORDER BY user_id), '{1,2,3}')
+FROM linkup_reminders WHERE status = 'pending' AND reminder_type = 'moved';

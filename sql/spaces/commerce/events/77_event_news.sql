@@ -9,13 +9,14 @@ COMMENT ON VIEW @private@.event_people IS 'People who hold a place at an event o
 CREATE OR REPLACE FUNCTION @private@.tell_event_people(event events, type text, details jsonb DEFAULT '{}') RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    PERFORM @private@.withdraw_news(ARRAY[type], jsonb_build_object('event_id', event.id), event.space_id);
     PERFORM @schema@.notify_people(array_agg(p.profile_id), type,
                                    jsonb_build_object('event_id', event.id, 'title', event.title) || details, event.space_id)
     FROM @private@.event_people p WHERE p.event_id = event.id;
 END;
 $$;
 COMMENT ON FUNCTION @private@.tell_event_people(events, text, jsonb) IS
-    'Notifies the people who hold a place at an event or wait for one. details: further keys of the payload. Volatile. For triggers.';
+    'Notifies the people who hold a place at an event or wait for one, in place of unread and unsent news of the same type. details: further keys of the payload. Volatile. For triggers.';
 
 CREATE OR REPLACE FUNCTION tell_of_move() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
@@ -25,7 +26,7 @@ BEGIN
         UPDATE @schema@.event_tickets t SET reserved_until = @private@.offer_ends_at(NEW)
         WHERE t.event_id = NEW.id AND t.status = 'reserved' AND t.reserved_until > @private@.offer_ends_at(NEW);
     END IF;
-    PERFORM @private@.withdraw_news('{event.reminder, event.moved}', jsonb_build_object('event_id', NEW.id), NULL, '{email, push}');
+    PERFORM @private@.withdraw_news('{event.reminder}', jsonb_build_object('event_id', NEW.id), NULL, '{email, push}');
     PERFORM @private@.tell_event_people(NEW, 'event.moved',
         jsonb_build_object('start_at', NEW.start_at, 'end_at', NEW.end_at, 'venue', NEW.venue, 'location', NEW.location));
     RETURN NULL;
@@ -62,9 +63,8 @@ BEGIN
     IF NOT FOUND THEN
         RETURN NULL;
     END IF;
-    DELETE FROM @private@.open_notifications n
-    WHERE n.profile_id = NEW.profile_id AND n.type IN ('event.reminder', 'event.place_offered') AND n.channel <> 'in_app'
-      AND n.payload @> jsonb_build_object('event_id', NEW.event_id);
+    PERFORM @private@.withdraw_news_to(OLD.profile_id, '{ticket.booked, event.reminder, event.place_offered, event.moved, event.link_changed}',
+                                       jsonb_build_object('event_id', OLD.event_id), '{email, push}');
     -- Holders who cancel need no news of it. Holders who leave the space do.
     IF OLD.reserved_until <= now() OR NEW.profile_id IS DISTINCT FROM auth.uid() OR pg_trigger_depth() > 1 THEN
         PERFORM @schema@.notify(NEW.profile_id, CASE WHEN OLD.reserved_until <= now() THEN 'ticket.released' ELSE 'ticket.cancelled' END,

@@ -54,6 +54,8 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM @private@.withdraw_news('{event.reminder, event.place_offered, event.moved, event.link_changed}',
                                     jsonb_build_object('event_id', OLD.id), NULL, '{email, push}');
+    PERFORM @private@.withdraw_news('{ticket.booked}', jsonb_build_object('event_id', OLD.id), NULL, '{email, push}')
+    WHERE TG_OP = 'DELETE' OR NEW.status = 'cancelled';
     IF TG_OP = 'DELETE' THEN
         PERFORM @private@.announce_deleted_event(OLD);
         RETURN OLD;

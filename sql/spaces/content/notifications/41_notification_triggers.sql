@@ -35,6 +35,15 @@ $$;
 COMMENT ON FUNCTION @private@.is_hidden_text(uuid, uuid) IS
     'Checks whether the post or the answer is deleted, removed, quarantined or held, so that texts on it are not announced. Stable. For triggers.';
 
+CREATE OR REPLACE FUNCTION @private@.has_heard(person_id uuid, types text[], about jsonb) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM @schema@.notifications n WHERE n.profile_id = person_id AND n.payload @> about AND n.type = ANY (types));
+END;
+$$;
+COMMENT ON FUNCTION @private@.has_heard(uuid, text[], jsonb) IS
+    'Checks whether a person has a notification of these types, read or not, whose payload contains about. Stable. For triggers.';
+
 CREATE OR REPLACE FUNCTION tell_of_comment() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -59,7 +68,9 @@ BEGIN
     IF NEW.mentions <> '{}' THEN
         PERFORM @schema@.tell(array_agg(mentioned), 'comment.mention', payload, NEW.space_id, NEW.author_id)
         FROM unnest(NEW.mentions) AS mentioned
-        WHERE mentioned IS DISTINCT FROM answered AND (is_new OR mentioned <> ALL (OLD.mentions));
+        WHERE mentioned IS DISTINCT FROM answered AND (is_new OR mentioned <> ALL (OLD.mentions))
+          AND (TG_OP = 'INSERT'
+               OR NOT @private@.has_heard(mentioned, @private@.content_news_types(), jsonb_build_object('comment_id', NEW.id)));
     END IF;
     PERFORM FROM @schema@.follows f WHERE f.post_id = NEW.post_id LIMIT 1;
     IF is_new AND FOUND THEN
@@ -88,7 +99,8 @@ BEGIN
     IF TG_OP = 'UPDATE' AND @private@.is_hidden_text(NEW.question_id, NULL) THEN
         RETURN NULL;
     ELSIF TG_ARGV[0] = 'answer.accepted' THEN
-        PERFORM @schema@.tell(ARRAY[NEW.author_id], 'answer.accepted', payload, NEW.space_id, auth.uid());
+        PERFORM @schema@.tell(ARRAY[NEW.author_id], 'answer.accepted', payload, NEW.space_id, auth.uid())
+        WHERE NOT @private@.has_heard(NEW.author_id, '{answer.accepted}', jsonb_build_object('answer_id', NEW.id));
     ELSE
         SELECT p.author_id INTO asker FROM @schema@.posts p WHERE p.id = NEW.question_id;
         PERFORM @schema@.tell(ARRAY[asker], 'question.answer', payload, NEW.space_id, NEW.author_id);
