@@ -162,8 +162,6 @@ BEGIN
             USING ERRCODE = 'check_violation', HINT = 'Cancel it, or complete it once it has taken place.';
     END IF;
     UPDATE @schema@.events e SET status = move_event.status WHERE e.id = event.id;
-    PERFORM @schema@.emit_event(event.space_id, 'event.' || move_event.status,
-                                pg_catalog.jsonb_build_object('event_id', event.id, 'title', event.title));
 END;
 $$;
 COMMENT ON FUNCTION move_event(uuid, text) IS 'Gives an event a status, as a moderator of its space. For publish_event, complete_event, cancel_event.';

@@ -258,8 +258,6 @@ BEGIN
             USING ERRCODE = 'check_violation', HINT = 'Cancel tickets before the event ends.';
     END IF;
     UPDATE @schema@.event_tickets t SET status = 'cancelled', reserved_until = NULL WHERE t.id = ticket.id;
-    PERFORM @schema@.emit_event(event.space_id, 'ticket.cancelled',
-                                pg_catalog.jsonb_build_object('event_id', event.id, 'ticket_id', ticket.id));
 END;
 $$;
 COMMENT ON FUNCTION cancel_ticket(uuid) IS

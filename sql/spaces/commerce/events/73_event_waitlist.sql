@@ -115,29 +115,23 @@ COMMENT ON FUNCTION settle_offer() IS 'Trigger: with a reserved ticket its entry
 CREATE OR REPLACE TRIGGER event_tickets_settle_offer
     AFTER UPDATE OF status ON event_tickets FOR EACH ROW WHEN (OLD.status = 'reserved' AND NEW.status <> 'reserved')
     EXECUTE FUNCTION settle_offer();
+CREATE OR REPLACE TRIGGER event_tickets_settle_offer_on_delete
+    AFTER DELETE ON event_tickets FOR EACH ROW WHEN (OLD.status = 'reserved') EXECUTE FUNCTION settle_offer();
 
 -- The events first, in order, as everywhere.
 CREATE OR REPLACE FUNCTION give_places_back() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    ticket record;
 BEGIN
     PERFORM FROM @schema@.events e
     WHERE e.end_at > now() AND e.id IN (SELECT t.event_id FROM @schema@.event_tickets t
                                         WHERE t.profile_id = OLD.id AND t.status <> 'cancelled')
     ORDER BY e.id FOR NO KEY UPDATE;
-    FOR ticket IN
-        UPDATE @schema@.event_tickets t SET status = 'cancelled', reserved_until = NULL
-        WHERE t.profile_id = OLD.id AND t.status <> 'cancelled' AND NOT t.attended AND t.event_end_at > now()
-        RETURNING t.id, t.event_id
-    LOOP
-        PERFORM @schema@.emit_event(e.space_id, 'ticket.cancelled', jsonb_build_object('event_id', e.id, 'ticket_id', ticket.id))
-        FROM @schema@.events e WHERE e.id = ticket.event_id;
-    END LOOP;
+    UPDATE @schema@.event_tickets t SET status = 'cancelled', reserved_until = NULL
+    WHERE t.profile_id = OLD.id AND t.status <> 'cancelled' AND NOT t.attended AND t.event_end_at > now();
     RETURN OLD;
 END;
 $$;
-COMMENT ON FUNCTION give_places_back() IS 'Trigger: cancels the places of a deleted person at coming events, and tells the webhooks (ticket.cancelled).';
+COMMENT ON FUNCTION give_places_back() IS 'Trigger: cancels the places of a deleted person at coming events.';
 CREATE OR REPLACE TRIGGER profiles_give_places_back
     BEFORE DELETE ON profiles FOR EACH ROW EXECUTE FUNCTION give_places_back();
 

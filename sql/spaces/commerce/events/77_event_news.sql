@@ -54,29 +54,52 @@ COMMENT ON FUNCTION @private@.tell_of_event_link() IS
 CREATE OR REPLACE TRIGGER event_access_tell
     AFTER INSERT OR UPDATE OF meeting_link ON event_access FOR EACH ROW EXECUTE FUNCTION @private@.tell_of_event_link();
 
+CREATE OR REPLACE FUNCTION @private@.emit_event_status() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @schema@.emit_event(NEW.space_id, 'event.' || NEW.status, jsonb_build_object('event_id', NEW.id, 'title', NEW.title));
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.emit_event_status() IS
+    'Trigger: tells the webhooks of the new status of an event (event.published, event.completed, event.cancelled).';
+-- Its name sorts before events_call_off, which cancels the tickets.
+CREATE OR REPLACE TRIGGER events_announce_status
+    AFTER UPDATE OF status ON events FOR EACH ROW WHEN (OLD.status <> NEW.status) EXECUTE FUNCTION @private@.emit_event_status();
+
 CREATE OR REPLACE FUNCTION tell_of_release() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    event record;
+    has_lapsed CONSTANT boolean := coalesce(OLD.reserved_until <= now(), false);
+    event      record;
 BEGIN
-    SELECT e.title, e.space_id INTO event FROM @schema@.events e WHERE e.id = NEW.event_id AND e.status <> 'cancelled';
-    IF NOT FOUND THEN
+    -- call_event_off announces the tickets of a deleted event, and notifies the people of a cancelled one.
+    SELECT e.title, e.space_id, e.status INTO event FROM @schema@.events e WHERE e.id = OLD.event_id;
+    IF NOT FOUND OR (TG_OP = 'DELETE' AND event.status = 'completed') THEN
+        RETURN NULL;
+    ELSIF NOT has_lapsed THEN
+        PERFORM @schema@.emit_event(event.space_id, 'ticket.cancelled', jsonb_build_object('event_id', OLD.event_id, 'ticket_id', OLD.id));
+    END IF;
+    IF event.status = 'cancelled' THEN
         RETURN NULL;
     END IF;
     PERFORM @private@.withdraw_news_to(OLD.profile_id, '{ticket.booked, event.reminder, event.place_offered, event.moved, event.link_changed}',
                                        jsonb_build_object('event_id', OLD.event_id), '{email, push}');
     -- Holders who cancel need no news of it. Holders who leave the space do.
-    IF OLD.reserved_until <= now() OR NEW.profile_id IS DISTINCT FROM auth.uid() OR pg_trigger_depth() > 1 THEN
-        PERFORM @schema@.notify(NEW.profile_id, CASE WHEN OLD.reserved_until <= now() THEN 'ticket.released' ELSE 'ticket.cancelled' END,
-                                jsonb_build_object('event_id', NEW.event_id, 'title', event.title), event.space_id);
+    IF has_lapsed OR OLD.profile_id IS DISTINCT FROM auth.uid() OR pg_trigger_depth() > 1 THEN
+        PERFORM @schema@.notify(OLD.profile_id, CASE WHEN has_lapsed THEN 'ticket.released' ELSE 'ticket.cancelled' END,
+                                jsonb_build_object('event_id', OLD.event_id, 'title', event.title), event.space_id);
     END IF;
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION tell_of_release() IS
-    'Trigger: notifies the holder that a place was not paid or taken in time (ticket.released) or was taken away (ticket.cancelled).';
+    'Trigger: notifies the holder that a place was not paid or taken in time (ticket.released) or was taken away (ticket.cancelled). Tells the webhooks of every cancellation, but of no lapse.';
 CREATE OR REPLACE TRIGGER event_tickets_tell_released
     AFTER UPDATE OF status ON event_tickets FOR EACH ROW WHEN (OLD.status <> 'cancelled' AND NEW.status = 'cancelled')
+    EXECUTE FUNCTION tell_of_release();
+CREATE OR REPLACE TRIGGER event_tickets_tell_deleted
+    AFTER DELETE ON event_tickets FOR EACH ROW WHEN (OLD.status <> 'cancelled' AND NOT OLD.attended AND OLD.event_end_at > now())
     EXECUTE FUNCTION tell_of_release();
 
 CREATE OR REPLACE FUNCTION remind_ticket_holders() RETURNS bigint

@@ -8,8 +8,7 @@ CREATE OR REPLACE TRIGGER event_waitlist_note_guest
 CREATE OR REPLACE FUNCTION @private@.end_event_places(person_id uuid, space uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    event  @schema@.events;
-    ticket uuid;
+    event @schema@.events;
 BEGIN
     FOR event IN
         SELECT e.* FROM @schema@.events e
@@ -20,14 +19,9 @@ BEGIN
         UPDATE @schema@.event_waitlist w SET status = 'closed'
         WHERE w.event_id = event.id AND w.status IN ('waiting', 'offered') AND w.profile_id = coalesce(person_id, w.profile_id)
           AND NOT @private@.has_access(w.profile_id, event.space_id);
-        FOR ticket IN
-            UPDATE @schema@.event_tickets t SET status = 'cancelled', reserved_until = NULL
-            WHERE t.event_id = event.id AND t.status <> 'cancelled' AND NOT t.attended AND t.profile_id = coalesce(person_id, t.profile_id)
-              AND NOT @private@.has_access(t.profile_id, event.space_id)
-            RETURNING t.id
-        LOOP
-            PERFORM @schema@.emit_event(event.space_id, 'ticket.cancelled', jsonb_build_object('event_id', event.id, 'ticket_id', ticket));
-        END LOOP;
+        UPDATE @schema@.event_tickets t SET status = 'cancelled', reserved_until = NULL
+        WHERE t.event_id = event.id AND t.status <> 'cancelled' AND NOT t.attended AND t.profile_id = coalesce(person_id, t.profile_id)
+          AND NOT @private@.has_access(t.profile_id, event.space_id);
     END LOOP;
 END;
 $$;
@@ -38,7 +32,7 @@ CREATE OR REPLACE FUNCTION @private@.announce_deleted_event(event events) RETURN
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM @schema@.emit_event(event.space_id, 'event.cancelled', jsonb_build_object('event_id', event.id, 'title', event.title));
-    -- The receiver of the webhook can no longer read the tickets.
+    -- The trigger of the tickets runs when their event is gone, and then lacks the space.
     PERFORM @schema@.emit_event(event.space_id, 'ticket.cancelled', jsonb_build_object('event_id', event.id, 'ticket_id', t.id))
     FROM @schema@.event_tickets t WHERE t.event_id = event.id AND t.status <> 'cancelled';
     -- A notification outlives a deleted space only without its id.
