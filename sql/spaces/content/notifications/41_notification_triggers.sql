@@ -36,7 +36,7 @@ COMMENT ON FUNCTION @private@.is_hidden_text(uuid, uuid) IS
     'Checks whether the post or the answer is deleted, removed, quarantined or held, so that texts on it are not announced. Stable. For triggers.';
 
 CREATE OR REPLACE FUNCTION @private@.has_heard(person_id uuid, types text[], about jsonb) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     RETURN EXISTS (SELECT FROM @schema@.notifications n WHERE n.profile_id = person_id AND n.payload @> about AND n.type = ANY (types));
 END;
