@@ -20,7 +20,7 @@ FROM (VALUES
     ($$UPDATE workshop_sessions SET location = 'Barn'; DELETE FROM workshops$$, 'workshop.cancelled2 | -'),
     ($$SELECT test.be('none'); DELETE FROM auth.users WHERE id = test.id(2)$$, 'event.place_offered4 | ticket.cancelled ticket.cancelled'),
     -- Nothing is announced twice, or after it is over.
-    ($$SELECT cancel_event(test.id(21)); DELETE FROM events WHERE id = test.id(21)$$, 'event.cancelled2 event.cancelled4 | event.cancelled ticket.cancelled'),
+    ($$SELECT cancel_event(test.id(21)); DELETE FROM events WHERE id = test.id(21)$$, 'event.cancelled2 event.cancelled4 | event.cancelled'),
     ($$UPDATE events SET start_at = now() - interval '1 hour', end_at = now();
        UPDATE workshop_sessions SET start_at = now() - interval '1 hour', end_at = now(); DELETE FROM spaces$$, '- | -')
 ) AS deletions (deletion, expected), (VALUES (''), ('SET LOCAL community_core.spaces_notify_at_once = 0; ')) AS ways (way);

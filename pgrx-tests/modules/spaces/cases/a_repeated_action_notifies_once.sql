@@ -20,9 +20,10 @@ INSERT INTO test.causes VALUES
     ($$DELETE FROM follows; SELECT test.be(4); INSERT INTO comments (post_id, body) VALUES (test.id(41), 'Hm');
        UPDATE comments SET body = '<@' || test.id(5) || '>' WHERE body = 'Hm'$$, 'post.comment5 | post.comment5');
 
--- News of a change replaces the unread and unsent news of the same kind.
+-- News of a change replaces the unsent mails of the same kind. The application shows each change.
 INSERT INTO test.causes
-SELECT way || repeat('SELECT test.be(1); ' || action || '; ' || :'send', 3), told || ' | ' || told
+SELECT way || repeat('SELECT test.be(1); ' || action || '; ' || :'send', 3),
+       (SELECT string_agg(one, ' ' ORDER BY one) FROM string_to_table(told, ' ') AS one, generate_series(1, 3)) || ' | ' || told
 FROM (VALUES
     ($$UPDATE events SET venue = gen_random_uuid() WHERE id = test.id(21)$$, 'event.moved2 event.moved4'),
     ($$UPDATE events SET meeting_link = 'https://example.org/' || gen_random_uuid() WHERE id = test.id(21)$$, 'event.link_changed2 event.link_changed4'),
@@ -31,10 +32,6 @@ FROM (VALUES
     ($$UPDATE workshop_enrollments SET status = 'enrolled'; UPDATE workshop_enrollments SET status = 'dropped'$$, 'enrollment.dropped2')
 ) AS actions (action, told), (VALUES (''), ('SET LOCAL community_core.spaces_notify_at_once = 0; ')) AS ways (way);
 INSERT INTO test.causes VALUES
-    ($$INSERT INTO assignments (id, workshop_id, title) VALUES (test.id(31), test.id(30), 'Essay');
-       INSERT INTO assignment_submissions (assignment_id, profile_id, submission_url) VALUES (test.id(31), test.id(2), 'https://example.org/');
-       SELECT test.be(1); SELECT grade_submission(id, n) FROM assignment_submissions, generate_series(1, 3) AS n$$,
-        'assignment.graded2 | assignment.graded2'),
     (repeat($$UPDATE workshop_sessions SET location = gen_random_uuid(); $$ || :'read', 2),
         'workshop.moved2 workshop.moved2 | workshop.moved2 workshop.moved2');
 CALL test.check_causes();

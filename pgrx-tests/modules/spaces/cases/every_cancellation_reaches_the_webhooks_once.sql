@@ -17,8 +17,8 @@ FROM (VALUES
     ($$DELETE FROM event_tickets WHERE event_id = test.id(24);
        SELECT test.equal(max(status), 'left') FROM event_waitlist WHERE event_id = test.id(24) AND profile_id = test.id(2)$$,
         'ticket.cancelled | ticket.cancelled'),
-    ($$SELECT cancel_event(test.id(21)) FROM generate_series(1, 2)$$, 'event.cancelled ticket.cancelled | event.cancelled'),
-    ($$UPDATE events SET status = 'cancelled' WHERE id = test.id(21)$$, 'event.cancelled ticket.cancelled | event.cancelled'),
+    ($$SELECT cancel_event(test.id(21)) FROM generate_series(1, 2)$$, 'event.cancelled | event.cancelled'),
+    ($$UPDATE events SET status = 'cancelled' WHERE id = test.id(21)$$, 'event.cancelled | event.cancelled'),
     ($$DELETE FROM events WHERE id = test.id(21)$$, 'event.cancelled ticket.cancelled | event.cancelled'),
     -- A lapse is no cancellation, and neither is the deletion of an old ticket.
     ($$UPDATE event_tickets SET reserved_until = now() WHERE event_id = test.id(23); SELECT release_places()$$, '- | ticket.released'),

@@ -139,13 +139,16 @@ mod tests {
             [remind; 2].map(|remind| text_as(As::Service, remind)),
             ["1", "0"]
         );
-        assert_eq!(told(&holder), "event.moved event.reminder");
-        run("UPDATE spaces.notifications SET read_at = now()");
+        assert_eq!(told(&holder), "event.moved event.moved event.reminder");
         run_as(
             As::Person(&moderator),
             &format!("UPDATE spaces.events SET description = 'Bring tea' WHERE id = '{event}'"),
         );
-        assert_eq!(told(&holder), "event.moved event.reminder", "nothing moved");
+        assert_eq!(
+            told(&holder),
+            "event.moved event.moved event.reminder",
+            "nothing moved"
+        );
     }
 
     #[pg_test]

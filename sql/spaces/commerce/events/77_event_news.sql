@@ -9,14 +9,14 @@ COMMENT ON VIEW @private@.event_people IS 'People who hold a place at an event o
 CREATE OR REPLACE FUNCTION @private@.tell_event_people(event events, type text, details jsonb DEFAULT '{}') RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM @private@.withdraw_news(ARRAY[type], jsonb_build_object('event_id', event.id), event.space_id);
+    PERFORM @private@.withdraw_news(ARRAY[type], jsonb_build_object('event_id', event.id), event.space_id, '{email, push}');
     PERFORM @schema@.notify_people(array_agg(p.profile_id), type,
                                    jsonb_build_object('event_id', event.id, 'title', event.title) || details, event.space_id)
     FROM @private@.event_people p WHERE p.event_id = event.id;
 END;
 $$;
 COMMENT ON FUNCTION @private@.tell_event_people(events, text, jsonb) IS
-    'Notifies the people who hold a place at an event or wait for one, in place of unread and unsent news of the same type. details: further keys of the payload. Volatile. For triggers.';
+    'Notifies the people who hold a place at an event or wait for one, in place of unsent news of the same type. details: further keys of the payload. Volatile. For triggers.';
 
 CREATE OR REPLACE FUNCTION tell_of_move() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
@@ -63,7 +63,6 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.emit_event_status() IS
     'Trigger: tells the webhooks of the new status of an event (event.published, event.completed, event.cancelled).';
--- Its name sorts before events_call_off, which cancels the tickets.
 CREATE OR REPLACE TRIGGER events_announce_status
     AFTER UPDATE OF status ON events FOR EACH ROW WHEN (OLD.status <> NEW.status) EXECUTE FUNCTION @private@.emit_event_status();
 
@@ -73,18 +72,15 @@ DECLARE
     has_lapsed CONSTANT boolean := coalesce(OLD.reserved_until <= now(), false);
     event      record;
 BEGIN
-    -- call_event_off announces the tickets of a deleted event, and notifies the people of a cancelled one.
+    -- event.cancelled stands for all tickets of its event. call_event_off announces those of a deleted one.
     SELECT e.title, e.space_id, e.status INTO event FROM @schema@.events e WHERE e.id = OLD.event_id;
-    IF NOT FOUND OR (TG_OP = 'DELETE' AND event.status = 'completed') THEN
+    IF NOT FOUND OR event.status = 'cancelled' OR (TG_OP = 'DELETE' AND event.status = 'completed') THEN
         RETURN NULL;
     ELSIF NOT has_lapsed THEN
         PERFORM @schema@.emit_event(event.space_id, 'ticket.cancelled', jsonb_build_object('event_id', OLD.event_id, 'ticket_id', OLD.id));
     END IF;
-    IF event.status = 'cancelled' THEN
-        RETURN NULL;
-    END IF;
     PERFORM @private@.withdraw_news_to(OLD.profile_id, '{ticket.booked, event.reminder, event.place_offered, event.moved, event.link_changed}',
-                                       jsonb_build_object('event_id', OLD.event_id), '{email, push}');
+                                       jsonb_build_object('event_id', OLD.event_id));
     -- Holders who cancel need no news of it. Holders who leave the space do.
     IF has_lapsed OR OLD.profile_id IS DISTINCT FROM auth.uid() OR pg_trigger_depth() > 1 THEN
         PERFORM @schema@.notify(OLD.profile_id, CASE WHEN has_lapsed THEN 'ticket.released' ELSE 'ticket.cancelled' END,
@@ -94,7 +90,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION tell_of_release() IS
-    'Trigger: notifies the holder that a place was not paid or taken in time (ticket.released) or was taken away (ticket.cancelled). Tells the webhooks of every cancellation, but of no lapse.';
+    'Trigger: notifies the holder that a place was not paid or taken in time (ticket.released) or was taken away (ticket.cancelled). Tells the webhooks of a single cancellation, but of no lapse.';
 CREATE OR REPLACE TRIGGER event_tickets_tell_released
     AFTER UPDATE OF status ON event_tickets FOR EACH ROW WHEN (OLD.status <> 'cancelled' AND NEW.status = 'cancelled')
     EXECUTE FUNCTION tell_of_release();

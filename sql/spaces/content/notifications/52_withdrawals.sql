@@ -42,7 +42,7 @@ $$;
 COMMENT ON FUNCTION @private@.withdraw_news(text[], jsonb, uuid, text[]) IS
     'Deletes the queued, unread and unsent notifications of these types whose payload contains about. space, channels: NULL for all. Volatile. For triggers.';
 
-CREATE OR REPLACE FUNCTION @private@.withdraw_news_to(person_id uuid, types text[], about jsonb, channels text[] DEFAULT NULL) RETURNS void
+CREATE OR REPLACE FUNCTION @private@.withdraw_news_to(person_id uuid, types text[], about jsonb) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- A job that is sending the announcement may wait for the person's row, which the caller can have locked.
@@ -51,11 +51,11 @@ BEGIN
         SELECT a.id FROM @private@.announcements a
         WHERE a.type = ANY (types) AND a.payload @> about AND person_id = ANY (a.recipient_ids) FOR UPDATE SKIP LOCKED));
     DELETE FROM @private@.open_notifications n
-    WHERE n.profile_id = person_id AND n.type = ANY (types) AND n.payload @> about AND (channels IS NULL OR n.channel = ANY (channels));
+    WHERE n.profile_id = person_id AND n.type = ANY (types) AND n.payload @> about AND n.channel <> 'in_app';
 END;
 $$;
-COMMENT ON FUNCTION @private@.withdraw_news_to(uuid, text[], jsonb, text[]) IS
-    'As withdraw_news, for one recipient. Volatile. For triggers and other functions.';
+COMMENT ON FUNCTION @private@.withdraw_news_to(uuid, text[], jsonb) IS
+    'As withdraw_news, for the e-mails and pushes of one recipient. Volatile. For triggers and other functions.';
 
 CREATE OR REPLACE FUNCTION @private@.withdraw_content(key text, id uuid, space uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

@@ -10,10 +10,9 @@ DECLARE
     workshop CONSTANT @schema@.workshops := (SELECT w FROM @schema@.workshops w WHERE w.id = NEW.workshop_id);
 BEGIN
     IF NEW.status = 'dropped' THEN
-        PERFORM @private@.withdraw_news_to(NEW.profile_id, '{workshop.moved, workshop.link_changed, workshop.session_added}',
-                                           jsonb_build_object('workshop_id', workshop.id), '{email, push}');
+        PERFORM @private@.withdraw_news_to(NEW.profile_id, '{workshop.moved, workshop.link_changed, workshop.session_added, enrollment.dropped}',
+                                           jsonb_build_object('workshop_id', workshop.id));
         IF NEW.profile_id IS DISTINCT FROM auth.uid() OR pg_trigger_depth() > 1 THEN
-            PERFORM @private@.withdraw_news_to(NEW.profile_id, '{enrollment.dropped}', jsonb_build_object('workshop_id', workshop.id));
             PERFORM @schema@.notify(NEW.profile_id, 'enrollment.dropped', jsonb_build_object('workshop_id', workshop.id), workshop.space_id);
         END IF;
     -- The service imports past enrolments.
@@ -67,19 +66,17 @@ BEGIN
         RETURN NULL;
     END IF;
     about := jsonb_build_object('session_id', session.id);
-    PERFORM @private@.withdraw_news(ARRAY[TG_ARGV[0]], about, workshop.space_id);
-    IF TG_ARGV[0] = 'workshop.moved' THEN
-        PERFORM @private@.withdraw_news('{workshop.session_added}', about, workshop.space_id, '{email, push}');
-    ELSIF TG_ARGV[0] = 'workshop.session_cancelled' THEN
-        PERFORM @private@.withdraw_news('{workshop.moved, workshop.link_changed, workshop.session_added}', about, workshop.space_id, '{email, push}');
-    END IF;
+    PERFORM @private@.withdraw_news(CASE TG_ARGV[0]
+        WHEN 'workshop.moved' THEN '{workshop.moved, workshop.session_added}'
+        WHEN 'workshop.session_cancelled' THEN '{workshop.moved, workshop.link_changed, workshop.session_added}'
+        ELSE ARRAY[TG_ARGV[0]] END, about, workshop.space_id, '{email, push}');
     PERFORM @private@.tell_enrolled(workshop, TG_ARGV[0],
         about || jsonb_build_object('start_at', session.start_at, 'end_at', session.end_at, 'location', session.location));
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION @private@.tell_of_session() IS
-    'Trigger: notifies the enrolled people of a change to a coming session, in place of the news that it overrides. The payload has no link. Argument: the type of the notification.';
+    'Trigger: notifies the enrolled people of a change to a coming session, in place of the unsent news that it overrides. The payload has no link. Argument: the type of the notification.';
 CREATE OR REPLACE TRIGGER workshop_sessions_tell_added
     AFTER INSERT ON workshop_sessions FOR EACH ROW EXECUTE FUNCTION @private@.tell_of_session('workshop.session_added');
 CREATE OR REPLACE TRIGGER workshop_sessions_tell_moved
