@@ -743,30 +743,6 @@ CREATE OR REPLACE FUNCTION "request_user"() RETURNS uuid
 STRICT STABLE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'request_user_wrapper';
-CREATE OR REPLACE FUNCTION refuse(table_id oid, rule text, hint text) RETURNS boolean
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    -- A policy that the application has added may still accept the row.
-    IF (SELECT count(*) FROM pg_policy p
-        WHERE p.polrelid = table_id AND p.polpermissive AND p.polcmd IN ('a', '*')
-          AND EXISTS (SELECT FROM unnest(p.polroles) AS role
-                      WHERE CASE role WHEN 0 THEN true ELSE pg_has_role(current_user, role, 'USAGE') END)) > 1 THEN
-        RETURN false;
-    END IF;
-    RAISE EXCEPTION '%', coalesce(rule, 'refused') USING ERRCODE = 'insufficient_privilege', HINT = coalesce(hint, '');
-END;
-$$;
-COMMENT ON FUNCTION refuse(oid, text, text) IS
-'Raises 42501 in place of a policy''s own error. Write WITH CHECK (… OR community_core.refuse(tableoid, …)). table_id: where another policy for INSERT exists, returns false; rule: the rule that the row breaks, without information about other people; hint: one thing to do. Volatile. Example: SELECT community_core.refuse(0, ''only admins add customers'', ''Ask an admin.'')';
-CREATE OR REPLACE FUNCTION refuse_other_person(table_id oid, column_name text) RETURNS boolean
-LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
-    SELECT CASE WHEN @extschema@.request_user() IS NULL
-                THEN @extschema@.refuse(table_id, 'nobody is signed in', 'Sign in first.')
-                ELSE @extschema@.refuse(table_id, format('column "%s" must be the id of the person who is signed in', column_name),
-                                        'Leave the column out: the database fills it in.') END;
-$$;
-COMMENT ON FUNCTION refuse_other_person(oid, text) IS
-'As refuse, for a row that names another person than the caller. column_name: the column that does. Volatile. Errors: 42501. Example: SELECT community_core.refuse_other_person(0, ''author_id'')';
 CREATE OR REPLACE FUNCTION signup_field(metadata jsonb, key text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN CASE WHEN jsonb_typeof(metadata -> key) = 'string' THEN nullif(btrim(metadata ->> key, E' \t\n\r'), '') END;
@@ -798,6 +774,30 @@ COMMENT ON FUNCTION request_claims() IS
 'The claims of the request (setting request.jwt.claims) as an object; an empty one where there are none or they are malformed. Stable, parallel safe, never an error. Example: SELECT community_core.request_claims() ->> ''email''';
 COMMENT ON FUNCTION request_user() IS
 'The person who is asking: the claim sub where it is a uuid (RFC 9562 spelling), else NULL. Stable, parallel safe, never an error. Example: SELECT community_core.request_user()';
+CREATE OR REPLACE FUNCTION refuse(table_id oid, rule text, hint text) RETURNS boolean
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- A policy that the application has added may still accept the row.
+    IF (SELECT count(*) FROM pg_policy p
+        WHERE p.polrelid = table_id AND p.polpermissive AND p.polcmd IN ('a', '*')
+          AND EXISTS (SELECT FROM unnest(p.polroles) AS role
+                      WHERE CASE role WHEN 0 THEN true ELSE pg_has_role(current_user, role, 'USAGE') END)) > 1 THEN
+        RETURN false;
+    END IF;
+    RAISE EXCEPTION '%', coalesce(rule, 'refused') USING ERRCODE = 'insufficient_privilege', HINT = coalesce(hint, '');
+END;
+$$;
+COMMENT ON FUNCTION refuse(oid, text, text) IS
+'Raises 42501 in place of a policy''s own error. Write WITH CHECK (… OR community_core.refuse(tableoid, …)). table_id: where another policy for INSERT exists, returns false; rule: the rule that the row breaks, without information about other people; hint: one thing to do. Volatile. Example: SELECT community_core.refuse(0, ''only admins add customers'', ''Ask an admin.'')';
+CREATE OR REPLACE FUNCTION refuse_other_person(table_id oid, column_name text) RETURNS boolean
+LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
+    SELECT CASE WHEN @extschema@.request_user() IS NULL
+                THEN @extschema@.refuse(table_id, 'nobody is signed in', 'Sign in first.')
+                ELSE @extschema@.refuse(table_id, format('column "%s" must be the id of the person who is signed in', column_name),
+                                        'Leave the column out: the database fills it in.') END;
+$$;
+COMMENT ON FUNCTION refuse_other_person(oid, text) IS
+'As refuse, for a row that names another person than the caller. column_name: the column that does. Volatile. Errors: 42501. Example: SELECT community_core.refuse_other_person(0, ''author_id'')';
 CREATE OR REPLACE FUNCTION "retention_due"(
 	"now" timestamp with time zone DEFAULT now(),
 	"at_most" bigint DEFAULT NULL
