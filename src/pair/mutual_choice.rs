@@ -176,7 +176,12 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Names)
     // It may have outlived its triggers, which go with the extension. After a restore, only its comment identifies it.
     let is_ours = |side: &SideTable| {
         let comment = "SELECT obj_description($1, 'pg_class')";
-        side.is_bound || catalog::values::<String>(comment, &[side.oid.into()]) == [SIDE_COMMENT]
+        let is_used_by = |other: &side_table::Named| {
+            other.table != choices && other.found.as_ref().is_some_and(|its| its.oid == side.oid)
+        };
+        side.is_bound
+            || catalog::values::<String>(comment, &[side.oid.into()]) == [SIDE_COMMENT]
+                && !side_table::all().iter().any(is_used_by)
     };
     if let Some(former) = side_table::find(choices, side).filter(is_ours) {
         former.drop_table();
