@@ -260,5 +260,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean) IS
-    'Ends a claim: sent with Twilio''s message_sid, or failed with the reason, to be tried again after setting community_core.linkup_sms_backoff seconds, doubled with each attempt. attempt: as claim_sms_jobs gave it; definite: the failure is final, and the job is not tried again. Returns false where the claim has passed to another worker. Volatile. Errors: 22023. Example: SELECT finish_sms_job(id, attempts, message_sid => ''SM2'') FROM claim_sms_jobs(1)';
+    'Ends a claim: sent with Twilio''s message_sid, or failed with the reason, to be tried again after setting community_core.linkup_sms_backoff seconds, doubled with each attempt. attempt: as claim_sms_jobs gave it; definite: the failure is final, so no attempt follows. Returns false where the claim has passed to another worker. Volatile. Errors: 22023. Example: SELECT finish_sms_job(id, attempts, message_sid => ''SM2'') FROM claim_sms_jobs(1)';
 GRANT EXECUTE ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean) TO service_role;
