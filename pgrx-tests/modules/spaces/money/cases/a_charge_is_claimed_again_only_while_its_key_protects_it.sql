@@ -24,3 +24,11 @@ SELECT test.equal(count(*), 0, 'it is with the provider') FROM claim_due_pledges
 SELECT test.be('none');
 SELECT test.equal(max(level), 'ok') FROM check_unsettled_payments();
 SELECT test.equal(provider_key, :'id', 'the failure is not definite') FROM fail_donation(:'id', 'timeout');
+
+-- The check stops counting, but finds the one unknown outcome behind many direct debits.
+SELECT test.be('service_role');
+SELECT test.pledge() FROM generate_series(1, 1002);
+SELECT count(*) FROM generate_series(1, 11) AS round, claim_due_pledges(100 + 0 * round, now() - interval '2 days');
+SELECT submit_donation(id, 'pi_' || id) FROM (SELECT id FROM donations WHERE status = 'pending' ORDER BY id LIMIT 1001) AS debits;
+SELECT test.be('none');
+SELECT test.equal(max(level || ' ' || value), 'warn 1000') FROM check_unsettled_payments();
