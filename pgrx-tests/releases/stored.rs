@@ -41,10 +41,8 @@ fn unpacked(version: &str, file: &str) -> String {
 
 /// Returns the release's database with the release's own extension, on this library.
 fn not_updated(version: &str) -> Database<'static> {
-    if version != env!("CARGO_PKG_VERSION") {
-        let script = extension_directory().join(format!("community_core--{version}.sql"));
-        std::fs::write(script, unpacked(version, "./install.sql")).expect("its script");
-    }
+    let script = extension_directory().join(format!("community_core--{version}.sql"));
+    std::fs::write(script, unpacked(version, "./install.sql")).expect("its script");
     loaded(&unpacked(version, "./database.sql"))
 }
 
@@ -99,7 +97,9 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
 
 #[test]
 fn an_update_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation() {
-    for version in versions() {
+    // There is no update from this version to itself.
+    let is_earlier = |version: &String| version != env!("CARGO_PKG_VERSION");
+    for version in versions().into_iter().filter(is_earlier) {
         assert_opens_whole(
             &version,
             &not_updated(&version),
