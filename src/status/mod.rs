@@ -52,7 +52,7 @@ fn status() -> TableIterator<
     ),
 > {
     let mut rows = Vec::new();
-    with_settings(&[(c"lock_timeout", LOCK_TIMEOUT), (c"jit", "off")], || {
+    with_settings(&[(c"jit", "off")], || {
         // These read PostgreSQL's catalog alone.
         rows.extend(run_all(include_str!("database.sql")));
         if catalog::values::<bool>(MAY_LIST, &[]) == [true] {
@@ -62,8 +62,8 @@ fn status() -> TableIterator<
             as_keeper(|| {
                 rows.extend(run_all(include_str!("modules.sql")));
                 rows.extend(run_all(include_str!("grants.sql")));
-                rows.extend(recurring::queue_checks().iter().flat_map(run));
-                rows.extend(recurring::module_checks().iter().flat_map(run));
+                rows.extend(run_declared("queue", recurring::queue_checks));
+                rows.extend(run_declared("module", recurring::module_checks));
             });
         }
         for owner in engine_owners() {
@@ -96,9 +96,14 @@ fn run_all(checks: &str) -> Vec<Row> {
     checks.flat_map(|check| run(&check.text)).collect()
 }
 
-/// Returns the rows of a check, or one row with the error that it ended with.
+/// Runs the checks that `list` reads from the registry, which another session may have locked.
+fn run_declared(name: &str, list: fn() -> Vec<String>) -> Vec<Row> {
+    guarded(name, || list().iter().flat_map(run).collect())
+}
+
 fn run(check: &String) -> Vec<Row> {
-    let rows = subtransaction::attempt(|| {
+    // Names of checks are their first literals.
+    guarded(check.split('\'').nth(1).unwrap_or_default(), || {
         catalog::rows(check, &[], |row| {
             let text = |column: usize| row.get::<String>(column);
             let (name, level) = (text(1)?.unwrap_or_default(), text(3)?.unwrap_or_default());
@@ -112,11 +117,14 @@ fn run(check: &String) -> Vec<Row> {
                 text(7)?,
             ))
         })
-    });
+    })
+}
+
+/// Returns the rows of a check, or one row with the error that it ended with.
+fn guarded(name: &str, check: impl FnOnce() -> Vec<Row>) -> Vec<Row> {
+    let rows = subtransaction::attempt(|| with_settings(&[(c"lock_timeout", LOCK_TIMEOUT)], check));
     rows.unwrap_or_else(|failure| {
         let code = subtransaction::sql_error_code(&failure);
-        // Names of checks are their first literals.
-        let name = check.split('\'').nth(1).unwrap_or_default();
         let (level, detail, hint) = if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
             (
                 "ok",
