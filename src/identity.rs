@@ -11,7 +11,8 @@ extension_sql_file!("../sql/extension/realtime.sql", name = "realtime");
 extension_sql_file!(
     "../sql/extension/refusals.sql",
     name = "refusals",
-    requires = [request_user]
+    // Two blocks that require one function would come in any order, and so change the package.
+    requires = ["identity_comments"]
 );
 
 /// The claims of the request as an object; an empty one where there are none, or they are not a
