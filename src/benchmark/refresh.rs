@@ -20,6 +20,8 @@ struct Refresh<'a> {
     dimensions: i32,
     /// The queue names all people who changed.
     is_incremental: bool,
+    /// `min_k` exceeds the benchmark's own k.
+    is_k_raised: bool,
 }
 
 /// The triggers' reports since the last refresh.
@@ -66,6 +68,7 @@ impl Refresh<'_> {
             },
             dimensions: row.value(2),
             is_incremental: row.value(3),
+            is_k_raised: row.value(5),
         };
         name.rows(sql::LOCK, &[], read).pop()
     }
@@ -132,10 +135,10 @@ impl Refresh<'_> {
 
         // Checks only people who left or changed group. A changed value alone does not break a block.
         let left = || id_type.array(reports.changed.as_ref().map(|_| &left));
-        let broken = blocks.execute(
-            sql::BROKEN,
-            &[left(), reports.is_suspended.into(), blocks.k.into()],
-        );
+        let mut broken = blocks.execute(sql::BROKEN, &[left(), reports.is_suspended.into()]);
+        if reports.changed.is_none() || self.is_k_raised {
+            broken.extend(blocks.execute(sql::TOO_SMALL, &[blocks.k.into()]));
+        }
         blocks.retire([broken, reports.hidden].concat());
         blocks.execute(sql::FORGET, &[left()]);
         renewal::renew(blocks, touched);

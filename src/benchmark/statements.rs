@@ -3,7 +3,7 @@
 
 /// Reads the definition. A row that another refresh has locked is left out.
 pub const LOCK: &str = "
-SELECT greatest(<k>, 3), cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL, step IS NOT NULL
+SELECT greatest(<k>, 3), cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL, step IS NOT NULL, <k> > k
 FROM <benchmark> WHERE one FOR UPDATE SKIP LOCKED";
 
 /// Takes the changes that are known now. A row has a changed person or a hidden block. With neither it is about all
@@ -47,15 +47,16 @@ UPDATE <people> AS person SET rests_until = memory.rests_until FROM <memory> AS 
 WHERE <changed> AND memory.person = <hash> AND person.rests_until < memory.rests_until";
 
 /// Finds the blocks with a member who is gone or has moved out of the group, and all outdated blocks if $2 says that any
-/// value may have been deleted. Also finds blocks of fewer than $3 people, in a full refresh or while `min_k` exceeds k.
+/// value may have been deleted.
 pub const BROKEN: &str = "
 SELECT DISTINCT block FROM <people> JOIN <blocks> USING (block)
 WHERE <changed> AND (value IS NULL OR $2 AND bucket <> released
         OR dimensions <> label AND EXISTS (
             SELECT FROM unnest(label, dimensions) AS dimension (wanted, found)
-            WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))
-UNION ALL
-SELECT block FROM <blocks> WHERE cardinality(members) < $3 AND ($1 IS NULL OR (SELECT <k> > k FROM <benchmark>))";
+            WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found))";
+
+/// Finds the blocks of fewer than $1 people. Reads all blocks.
+pub const TOO_SMALL: &str = "SELECT block FROM <blocks> WHERE cardinality(members) < $1";
 
 /// Adds the blocks $1 to the histograms of their labels ($2 = 1), or subtracts them ($2 = -1). [`DATE`] dates these labels.
 pub const PUBLISH: &str = "
