@@ -79,10 +79,16 @@ BEGIN
           AND n.organization_id IS DISTINCT FROM o.organization_id
           AND NOT EXISTS (SELECT FROM @schema@.organization_members b
                           WHERE b.organization_id = n.organization_id AND b.user_id = n.id);
+        -- Leaves out unchanged memberships: admins lock them before the profile.
+        INSERT INTO @schema@.organization_members AS m (organization_id, user_id, role)
+        SELECT n.organization_id, n.id, n.role FROM new_rows n WHERE n.organization_id IS NOT NULL
+        EXCEPT SELECT o.organization_id, o.id, o.role FROM old_rows o ORDER BY 1, 2
+        ON CONFLICT (organization_id, user_id) DO UPDATE SET role = excluded.role WHERE m.role <> excluded.role;
+    ELSE
+        INSERT INTO @schema@.organization_members AS m (organization_id, user_id, role)
+        SELECT n.organization_id, n.id, n.role FROM new_rows n WHERE n.organization_id IS NOT NULL
+        ON CONFLICT (organization_id, user_id) DO UPDATE SET role = excluded.role WHERE m.role <> excluded.role;
     END IF;
-    INSERT INTO @schema@.organization_members AS m (organization_id, user_id, role)
-    SELECT n.organization_id, n.id, n.role FROM new_rows n WHERE n.organization_id IS NOT NULL
-    ON CONFLICT (organization_id, user_id) DO UPDATE SET role = excluded.role WHERE m.role <> excluded.role;
     RETURN NULL;
 END
 $$;
