@@ -32,6 +32,8 @@ const IS_PARENT: &str =
 const REFERENCED: &str = "
 SELECT k.confrelid FROM pg_constraint k JOIN pg_attribute a ON a.attrelid = k.conrelid AND k.conkey = ARRAY[a.attnum]
 WHERE k.conrelid = $1 AND a.attname = $2::name AND k.contype = 'f' AND k.conparentid = 0";
+const HAS_CHECK: &str = "
+SELECT true FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND conkey @> $2";
 const MAY_INSERT: &str = "
 SELECT has_any_column_privilege($2, oid, 'INSERT') AND has_schema_privilege($2, relnamespace, 'USAGE')
        AND (NOT relrowsecurity OR pg_has_role($2, relowner, 'USAGE') OR (SELECT rolbypassrls FROM pg_roles r WHERE r.oid = $2)
@@ -99,6 +101,25 @@ pub fn lost_parent(part: &Attachment) -> Option<String> {
     let name = Name::of(parent)?;
     (lookup::owner(parent)? != part.owner)
         .then(|| format!("{} and {name} have different owners", part.name))
+}
+
+/// Returns a problem if no CHECK reads the pair in a table of matches, so that other writers can add a match twice.
+/// It refuses no migration, because the engine orders its own rows.
+pub fn lost_order(part: &Attachment) -> Option<String> {
+    if part.engine != Engine::Choice {
+        return None;
+    }
+    let matches = part.other("schema", "matches");
+    let table = matches.find()?;
+    let [low, high] = ["low", "high"].map(|key| text(&part.spec[key]));
+    let columns = vec![
+        lookup::column_number(table, low)?,
+        lookup::column_number(table, high)?,
+    ];
+    let [low, high] = [low, high].map(catalog::quote_ident);
+    latest::<bool>(HAS_CHECK, &[table.into(), columns.into()])
+        .is_empty()
+        .then(|| format!("{matches} has no CHECK ({low} < {high})"))
 }
 
 /// Returns the key column of an entry of the map, if the export reads it as `holds`.

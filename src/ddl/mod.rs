@@ -78,6 +78,7 @@ fn attachments(
     let mut rows = Vec::from_iter(parts.iter().map(|part| {
         let mut problems = [check::problems(part, None), check::unpinned_triggers(part)].concat();
         problems.extend(check::lost_parent(part));
+        problems.extend(check::lost_order(part));
         let problem = (!problems.is_empty()).then(|| problems.join("; "));
         (
             part.name.to_string(),
