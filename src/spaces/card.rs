@@ -46,7 +46,7 @@ pub fn is_in(text: &str) -> bool {
             };
             groups
                 .iter()
-                .any(|group| is_number(group) && !begins_with_date(group))
+                .any(|group| is_number(group) && !begins_with_date(group) && !is_timestamp(group))
                 || LAYOUTS.iter().any(has_number)
         })
 }
@@ -74,6 +74,17 @@ fn begins_with_date(digits: &str) -> bool {
             | [1..=31, 1..=12, 20, 20..=49]
             | [1..=12, 1..=31, 20, 20..=49]
     )
+}
+
+/// Checks for `YYMMDDHH24MISSMS`, which begins like American Express in 2034 and 2037. Other lengths would include
+/// published test numbers.
+fn is_timestamp(digits: &str) -> bool {
+    let pair = |place: usize| digits[place..place + 2].parse::<u8>().unwrap_or_default();
+    digits.len() == 15
+        && matches!(
+            [0, 2, 4, 6, 8, 10].map(pair),
+            [34 | 37, 1..=12, 1..=31, 0..=23, 0..=59, 0..=59]
+        )
 }
 
 /// Returns the text with a letter in the place of each hexadecimal hash.
