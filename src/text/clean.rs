@@ -110,12 +110,17 @@ pub fn email_spellings(address: &str) -> Vec<String> {
 }
 
 /// Returns an international number as `+` and digits, a short code as digits, and a sender with letters as it is.
-/// A longer number without its country has no clean form.
+/// A longer number without its country has no clean form. Neither has an international number with words after it.
 pub fn phone(text: &str) -> Option<String> {
     let written = code(text);
     let written = without_scheme(&written, "tel:");
-    if !written.contains(char::is_alphabetic) {
+    let Some((start, _)) = written.split_once(char::is_alphabetic) else {
         return number(written);
+    };
+    let digits = start.chars().filter(|c| c.is_numeric()).count();
+    // Gateways for e-mail put their domain after the number.
+    if start.trim_start().starts_with('+') && digits >= 7 && !start.ends_with('@') {
+        return None;
     }
     // Providers put the channel before the number: `whatsapp:+14155550100`.
     let channel = written.split_once(':').filter(|(channel, rest)| {
