@@ -1,5 +1,6 @@
 -- The queues that status() watches: the table, the view of waiting rows, and the condition of rows that were given up.
+-- The last value is true if the application's worker drains the queue, and false if maintain() does.
 -- Workers read the same view. A row is due from its due_at on.
 VALUES
-    ('sms_outbound_jobs', 'waiting_sms_jobs', $$status = 'failed' AND last_error IS DISTINCT FROM 'no sms_consent'$$),
-    ('stripe_events', 'waiting_stripe_events', $$processing_error IS NOT NULL$$)
+    ('sms_outbound_jobs', 'waiting_sms_jobs', $$status = 'failed' AND last_error IS DISTINCT FROM 'no sms_consent'$$, true),
+    ('stripe_events', 'waiting_stripe_events', $$processing_error IS NOT NULL$$, false)
