@@ -168,7 +168,7 @@ DECLARE
     new_id   uuid;
 BEGIN
     IF jsonb_typeof(fixed_fees) = 'object' THEN
-        -- Of two spellings of a currency, the exact one comes last and counts.
+        -- Prefers the exact spelling of a currency: it sorts last, and jsonb keeps the last value of a key.
         SELECT jsonb_object_agg(coalesce(code, f.key), f.value ORDER BY f.key = code) INTO fixed_fees
         FROM jsonb_each(fixed_fees) f, community_core.clean_value('currency', f.key) AS code;
     END IF;
