@@ -181,6 +181,7 @@ impl Entries {
             ("context", _) => {
                 "nullif(current_setting('community_core.audit_context'), '')".to_owned()
             }
+            (_, Some(("default", call))) if field.evaluates(call) => call.to_owned(),
             (_, Some(("default", text))) => quote_literal(text),
             _ if self.operation == "TRUNCATE" => NULL.to_owned(),
             ("old" | "old.changed", _) => self.old_image(source == "old", variant),

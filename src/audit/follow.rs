@@ -28,6 +28,7 @@ struct Description {
     /// The columns that each INSERT must fill, and those that take no NULL.
     required: Vec<String>,
     not_null: Vec<String>,
+    /// SQL for the text of each default that a recording can take over.
     defaults: BTreeMap<String, String>,
 }
 
@@ -194,6 +195,12 @@ fn describe(log: &Log) -> Description {
             .map(|field| field.name.clone())
             .collect()
     };
+    let mut defaults = log.as_owner(|| constant_defaults(log));
+    for field in &fields {
+        if let Some(call) = field.default.as_ref().filter(|text| field.evaluates(text)) {
+            defaults.insert(field.name.clone(), catalog::quote_literal(call));
+        }
+    }
     Description {
         name: log.name(),
         key: log.spec.key.clone(),
@@ -202,7 +209,7 @@ fn describe(log: &Log) -> Description {
         storage: BTreeSet::from_iter(catalog::values(STORAGE, &[log.table.into()])),
         required: names(|field| field.is_required()),
         not_null: names(|field| !field.is_nullable),
-        defaults: log.as_owner(|| constant_defaults(log)),
+        defaults,
     }
 }
 

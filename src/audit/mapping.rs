@@ -21,6 +21,10 @@ pub struct Field {
     pub is_nullable: bool,
     pub has_default: bool,
     pub is_indexed: bool,
+    /// The n of `varchar(n)`.
+    pub length: Option<i32>,
+    /// The default as SQL.
+    pub default: Option<String>,
     /// A trigger may fill the column.
     may_be_set: bool,
 }
@@ -34,14 +38,41 @@ impl Field {
         [pg_sys::JSONOID, pg_sys::JSONBOID].contains(&self.base_type)
     }
 
-    /// Returns the greatest actor that a column of numbers can hold.
+    /// Checks whether the text of a source `default.<text>` is a call that each entry evaluates.
+    pub fn evaluates(&self, text: &str) -> bool {
+        let types = [
+            pg_sys::TIMESTAMPTZOID,
+            pg_sys::TIMESTAMPOID,
+            pg_sys::DATEOID,
+            pg_sys::UUIDOID,
+        ];
+        types.contains(&self.base_type) && CALLS.contains(&text)
+    }
+
     pub fn greatest_number(&self) -> Option<i64> {
-        match self.base_type {
-            pg_sys::INT2OID => Some(i16::MAX.into()),
-            pg_sys::INT4OID => Some(i32::MAX.into()),
-            pg_sys::INT8OID => Some(i64::MAX),
-            _ => None,
-        }
+        greatest_number(self.base_type)
+    }
+}
+
+/// Defaults that a recording can take over, because they depend on no object that could be dropped.
+pub const CALLS: [&str; 8] = [
+    "now()",
+    "transaction_timestamp()",
+    "statement_timestamp()",
+    "clock_timestamp()",
+    "CURRENT_TIMESTAMP",
+    "LOCALTIMESTAMP",
+    "CURRENT_DATE",
+    "gen_random_uuid()",
+];
+
+/// Returns the greatest value of an integer type.
+pub fn greatest_number(base_type: Oid) -> Option<i64> {
+    match base_type {
+        pg_sys::INT2OID => Some(i16::MAX.into()),
+        pg_sys::INT4OID => Some(i32::MAX.into()),
+        pg_sys::INT8OID => Some(i64::MAX),
+        _ => None,
     }
 }
 
@@ -55,6 +86,8 @@ pub fn fields(log: &Log) -> Vec<Field> {
             is_nullable: row.get(5)?.unwrap_or_default(),
             has_default: row.get(6)?.unwrap_or_default(),
             is_indexed: row.get(8)?.unwrap_or_default(),
+            length: row.get(9)?,
+            default: row.get(10)?,
             may_be_set: row.get(7)? == Some(true) || log.spec.times.contains(&name),
             name,
         })
@@ -66,7 +99,9 @@ SELECT a.attname::text, format_type(a.atttypid, a.atttypmod), a.atttypid, t.typc
        a.atthasdef OR a.attidentity <> '' OR t.typdefault IS NOT NULL,
        EXISTS (SELECT FROM pg_trigger g JOIN pg_proc p ON p.oid = g.tgfoid
                WHERE g.tgrelid = $1 AND g.tgtype & 7 = 7 AND p.pronamespace <> to_regnamespace('community_core')),
-       EXISTS (SELECT FROM pg_index i WHERE i.indrelid = $1 AND a.attnum = ANY (i.indkey))
+       EXISTS (SELECT FROM pg_index i WHERE i.indrelid = $1 AND a.attnum = ANY (i.indkey)),
+       CASE WHEN a.atttypid = 'varchar'::regtype AND a.atttypmod > 0 THEN a.atttypmod - 4 END,
+       (SELECT pg_get_expr(d.adbin, 0) FROM pg_attrdef d WHERE (d.adrelid, d.adnum) = ($1, a.attnum) AND a.attgenerated = '')
 FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid WHERE a.attrelid = $1 AND a.attnum > 0 ORDER BY a.attnum";
 
 pub fn invalid(reason: &str) -> ! {

@@ -119,10 +119,15 @@ impl Record {
 
     /// Returns the log's column with the time of an entry.
     pub fn time_column(&self) -> Option<&String> {
+        let is_call = |source: &String| {
+            source
+                .strip_prefix("default.")
+                .is_some_and(|text| mapping::CALLS.contains(&text))
+        };
         let times = self.log.columns.iter().filter(|column| {
             column.type_name.starts_with("timestamp")
                 && column.type_name.ends_with("zone")
-                && !self.recording.mapping.contains_key(&column.name)
+                && self.recording.mapping.get(&column.name).is_none_or(is_call)
         });
         let first =
             times.min_by_key(|column| (!self.log.spec.times.contains(&column.name), column.number));
