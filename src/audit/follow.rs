@@ -79,6 +79,7 @@ pub fn after(table: Oid) {
         .any(is_retyped)
     {
         require_casts(&relation);
+        require_room_for_strings(&relation, &before.types);
         for (recorded, _) in recording::tables_of(table) {
             require_casts(&catalog::open(recorded));
         }
@@ -183,6 +184,34 @@ fn require_casts(table: &PgRelation) {
             &catalog::qualified_name(table),
             &reason,
         ));
+    }
+}
+
+/// Refuses to make a column a string if the log copies it into another type.
+fn require_room_for_strings(table: &PgRelation, former_types: &[Oid]) {
+    let Some(found) = recording::of(table) else {
+        return;
+    };
+    let Some(Ok(log)) = recording::log_of(table, &found).map(Log::look_up) else {
+        return;
+    };
+    for (column, &former) in table.tuple_desc().iter().zip(former_types) {
+        if !column.attisdropped
+            && mapping::is_string(column.atttypid)
+            && !mapping::is_string(former)
+            && let Some(field) = mapping::unfit_for_string(table, &log, &found, column.name())
+        {
+            let reason = format!(
+                "column {} of type {} cannot hold every value of {}",
+                field.name,
+                field.type_name,
+                column.name()
+            );
+            error::raise(error::audit::unfit_type(
+                &catalog::qualified_name(table),
+                &reason,
+            ));
+        }
     }
 }
 

@@ -186,6 +186,28 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
     }
 }
 
+/// A cast from a string can be planned for any type, and fails with the first value of another form.
+pub fn is_string(type_oid: Oid) -> bool {
+    [pg_sys::TEXTOID, pg_sys::VARCHAROID, pg_sys::BPCHAROID].contains(&catalog::base_type(type_oid))
+}
+
+/// Returns a column of the log that copies the table's `column` and cannot hold every string.
+pub fn unfit_for_string(
+    table: &PgRelation,
+    log: &Log,
+    recording: &Recording,
+    column: &str,
+) -> Option<Field> {
+    let is_key = Identity::of(table).key == [column];
+    fields(log).into_iter().find(|field| {
+        let copies = |source: &String| match source.as_str() {
+            "key" | "old.key" => is_key && !field.is_json(),
+            _ => source.strip_prefix("row.") == Some(column),
+        };
+        !field.is_text && recording.mapping.get(&field.name).is_some_and(copies)
+    })
+}
+
 fn check_source(
     table: &PgRelation,
     recording: &Recording,
@@ -193,11 +215,7 @@ fn check_source(
     field: &Field,
     source: &str,
 ) {
-    // A cast from text can be planned for any type, and fails with the first value of another form.
-    let takes = |column: &str| {
-        let source = catalog::base_type(catalog::column(table, column).type_oid);
-        field.is_text || ![pg_sys::TEXTOID, pg_sys::VARCHAROID, pg_sys::BPCHAROID].contains(&source)
-    };
+    let takes = |column: &str| field.is_text || !is_string(catalog::column(table, column).type_oid);
     let takes_json = field.is_text || field.is_json();
     let (fits, is_null_at_times) = match (source, source.split_once('.')) {
         (_, Some(("row", name))) if recording.exclude.iter().any(|excluded| excluded == name) => {
