@@ -14,6 +14,8 @@ use pgrx::{PgRelation, pg_sys};
 const LARGE: usize = 1_000_000;
 /// The bytes of a key that fit into a B-tree entry beside a table's name. An indexed column gets the hash of a longer one.
 const LONG_KEY: usize = 2_500;
+/// The characters of a hashed key. A `varchar(n)` that holds them gets the hash of a key that it would cut.
+pub const HASH_LENGTH: i32 = 71;
 const NULL: &str = "NULL";
 
 pub struct Entries {
@@ -204,14 +206,25 @@ impl Entries {
             {
                 NULL.to_owned()
             }
-            (_, Some(("row", name))) => self.column(row, name).unwrap_or(NULL.to_owned()),
+            (_, Some(("row", name))) => self.column(row, name, field).unwrap_or(NULL.to_owned()),
             _ => NULL.to_owned(),
         }
     }
 
-    fn column(&self, row: &str, name: &str) -> Option<String> {
+    /// Returns SQL for a column of a row. An integer that is too large for the nullable field `into` is NULL.
+    fn column(&self, row: &str, name: &str, into: &Field) -> Option<String> {
         let column = self.columns.iter().find(|column| column.name == name)?;
-        Some(format!("{row}.{}", column.quoted))
+        let value = format!("{row}.{}", column.quoted);
+        let most = into.greatest_number().filter(|_| into.is_nullable);
+        Some(
+            match most.filter(|most| Some(*most) < column.greatest_number) {
+                Some(most) => format!(
+                    "CASE WHEN {value} BETWEEN {} AND {most} THEN {value} END",
+                    -most - 1
+                ),
+                None => value,
+            },
+        )
     }
 
     /// Returns SQL for the primary key of a row. A key of several columns is a JSON array.
@@ -220,7 +233,7 @@ impl Entries {
             .table
             .key
             .iter()
-            .map(|name| self.column(row, name))
+            .map(|name| self.column(row, name, field))
             .collect();
         let key = match &columns.unwrap_or_default()[..] {
             [column] if field.is_json() => format!("to_jsonb({column})"),
@@ -232,8 +245,15 @@ impl Entries {
         };
         let may_be_long =
             |column: &Column| column.is_variable && self.table.key.contains(&column.name);
-        match field.is_text && field.is_indexed && self.columns.iter().any(may_be_long) {
-            true => indexable(&key),
+        let mut limits = Vec::new();
+        if field.is_text && field.is_indexed {
+            limits.push(format!("octet_length(({key})::text) > {LONG_KEY}"));
+        }
+        if let Some(length) = field.length.filter(|length| *length >= HASH_LENGTH) {
+            limits.push(format!("length(({key})::text) > {length}"));
+        }
+        match !limits.is_empty() && self.columns.iter().any(may_be_long) {
+            true => hashed_if(&limits.join(" OR "), &key),
             false => key,
         }
     }
@@ -298,10 +318,10 @@ impl Entries {
     }
 }
 
-/// Returns SQL for a key as text, or for its hash if it is too long for an index.
-pub fn indexable(key: &str) -> String {
+/// Returns SQL for a key as text, or for its hash if the condition holds.
+pub fn hashed_if(is_long: &str, key: &str) -> String {
     format!(
-        "CASE WHEN octet_length(({key})::text) > {LONG_KEY}
+        "CASE WHEN {is_long}
               THEN 'sha256:' || encode(sha256(convert_to(({key})::text, 'UTF8')), 'hex') ELSE ({key})::text END"
     )
 }
@@ -332,7 +352,8 @@ SELECT a.attname::text, CASE
          SELECT part FROM parts, unnest((
              SELECT ARRAY[p.typelem, p.typbasetype] || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = p.typrelid)
              FROM pg_type p WHERE p.oid = parts.type)) part)
-     SELECT format_type(t.oid, NULL) FROM parts WHERE type = 'json'::regtype)
+     SELECT format_type(t.oid, NULL) FROM parts WHERE type = 'json'::regtype),
+    t.oid
 FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
 WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY octet_length(a.attname), a.attname";
 
@@ -343,6 +364,7 @@ pub struct Column {
     size: Option<String>,
     bytes: String,
     is_variable: bool,
+    greatest_number: Option<i64>,
     /// The column's type, if it is or contains `json`.
     pub json_type: Option<String>,
 }
@@ -365,6 +387,10 @@ fn columns(table: &PgRelation, recording: &Recording) -> Vec<Column> {
             bytes: row.get(3)?.unwrap_or_default(),
             is_variable: row.get(4)?.unwrap_or_default(),
             json_type: row.get(5)?,
+            greatest_number: row
+                .get(6)?
+                .map(catalog::base_type)
+                .and_then(mapping::greatest_number),
         })
     });
     columns.retain(|column| {

@@ -1,6 +1,6 @@
 //! Finds the entries about one row of a recorded table.
 
-use super::entry_sql::indexable;
+use super::entry_sql::{HASH_LENGTH, hashed_if};
 use super::log::{DATE_SETTINGS, Log, OpenLog, TEXT_SETTINGS, table_name};
 use super::mapping;
 use super::note::{self, Event};
@@ -55,7 +55,7 @@ pub struct Record {
     /// The key as the source `key` writes it, and its values as images have them.
     pub id: String,
     key: Vec<Value>,
-    /// The hash that an indexed column has in place of a long key.
+    /// The hash that an indexed or short column has in place of a long key.
     hashed_id: Option<String>,
     /// The caller's text for each column of the key.
     pub texts: Vec<String>,
@@ -236,9 +236,15 @@ impl Record {
             format!("(SELECT pg_catalog.json_object_agg(e.key, e.value::pg_catalog.text) FROM pg_catalog.jsonb_each({}) e)", only("object", image))
         });
         let [had_key, has_key] = ["r.before", "r.after"].map(|image| self.has_key(image, false));
+        // The key can be too large for the log's column.
+        let [cast, old_cast] = ["key", "old.key"].map(|source| {
+            comparable(source, &[Kind::Integer])
+                .filter(|_| self.key.len() == 1)
+                .map_or("", |_| "::pg_catalog.int8")
+        });
         let is_wanted = self.ids().map(|wanted| {
             let wanted = quote_literal(wanted);
-            format!("{id} {IS} {wanted} OR {old_id} {IS} {wanted}")
+            format!("{id} {IS} {wanted}{cast} OR {old_id} {IS} {wanted}{old_cast}")
         });
         let is_wanted = Vec::from_iter(is_wanted).join(" OR ");
         let is_about_row = format!("{id} IS NOT NULL OR {had_key} OR {has_key}");
@@ -325,7 +331,8 @@ fn read_key(table: &PgRelation, texts: &[String]) -> (String, Option<String>, Ve
     } else {
         &array
     };
-    let sql = format!("SELECT ({id})::text, {array}::text, {}", indexable(id));
+    let hashed = hashed_if(&format!("length(({id})::text) > {HASH_LENGTH}"), id);
+    let sql = format!("SELECT ({id})::text, {array}::text, {hashed}");
     let read = || {
         catalog::rows(&sql, &[], |row| {
             Ok(row
