@@ -3,7 +3,7 @@
 
 use super::describe::{Description, Key};
 use super::kind::Kind;
-use super::value_list;
+use super::{counter_list, value_list};
 use std::collections::HashSet;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -72,8 +72,12 @@ pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> 
 }
 
 fn is_satisfied(key: &Key, wanted: &str, found: &str) -> bool {
-    let has_value_list = key.kind == Kind::Constraint || key.kind == Kind::EnumType;
-    found == wanted || (has_value_list && value_list::extends(found, wanted))
+    found == wanted
+        || match key.kind {
+            Kind::Constraint | Kind::EnumType => value_list::extends(found, wanted),
+            Kind::Trigger => counter_list::extends(found, wanted),
+            _ => false,
+        }
 }
 
 /// A user's own `users_pk` does what `users_pkey` would; an adopted table keeps its names.

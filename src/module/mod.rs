@@ -4,6 +4,7 @@
 
 mod adopt;
 mod comments;
+mod counter_list;
 mod defaults;
 mod definition;
 mod describe;
