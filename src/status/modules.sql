@@ -3,6 +3,8 @@
 SELECT 'module', m.schema, CASE WHEN n.oid IS NULL THEN 'error' WHEN m.version <> l.version THEN 'warn' ELSE 'ok' END, 1::numeric, 'version',
        CASE WHEN n.oid IS NULL THEN format('schema %I does not exist', m.schema) ELSE format('%s %s', m.module, m.version) END,
        CASE WHEN n.oid IS NULL THEN format('SELECT community_core.remove_module(%L, true), or restore the schema.', m.schema)
+            WHEN l.version <> (SELECT extversion FROM pg_extension WHERE extname = 'community_core')
+                THEN 'ALTER EXTENSION community_core UPDATE, then reconnect all sessions.'
             WHEN m.version <> l.version THEN 'SELECT * FROM community_core.migrate_modules()' END
 FROM community_state.module m LEFT JOIN pg_namespace n ON n.nspname = m.schema, community_core.library_version() AS l (version)
 WHERE m.removed_at IS NULL ORDER BY m.schema;

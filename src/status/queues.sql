@@ -1,5 +1,5 @@
 -- One check for each queue of an installed module: rows that wait for a worker now, and rows that it has given up. Counting
--- ends at 10,000.
+-- ends at 10,000. A time before 1970 counts as 1970, because '-infinity' has no age.
 SELECT format(
     $check$SELECT 'queue', %1$L, CASE WHEN age > 86400 THEN 'error' WHEN age > 900 OR failed > 0 THEN 'warn' ELSE 'ok' END, waiting::numeric, 'rows',
         format('%%s wait, the oldest for %%s seconds; %%s were given up', waiting, age, failed),
@@ -7,7 +7,7 @@ SELECT format(
              WHEN failed > 0 THEN 'SELECT * FROM %1$s WHERE ' || %3$L
              WHEN age > 900 THEN 'CALL community_core.maintain()' END
     FROM (SELECT count(*), coalesce(greatest(extract(epoch FROM now() - min(since)), 0), 0)::bigint
-          FROM (SELECT due_at FROM %2$s WHERE due_at <= now() LIMIT 10000) AS w (since)) AS w (waiting, age),
+          FROM (SELECT greatest(due_at, 'epoch') FROM %2$s WHERE due_at <= now() LIMIT 10000) AS w (since)) AS w (waiting, age),
          (SELECT count(*) FROM (SELECT FROM %1$s WHERE %3$s LIMIT 10000) AS f) AS f (failed)$check$,
     t.name, w.view, q.failed, q.has_worker)
 FROM community_state.module m JOIN (@declared@) AS q (module, name, waiting, failed, has_worker) ON q.module = m.module
