@@ -47,15 +47,13 @@ pub struct StoredValue {
 
 impl StoredValue {
     pub fn of(table: &PgRelation, column: &str) -> StoredValue {
-        let keys = with_settings(&[SAFE_SEARCH_PATH], || {
-            catalog::rows(UNIQUE_KEYS, &[table.oid().into()], |row| {
-                let names = |place| row.get::<Vec<String>>(place).map(Option::unwrap_or_default);
-                Ok(Key {
-                    plain: names(1)?,
-                    in_expressions: names(2)?,
-                    in_predicate: names(3)?,
-                    predicate: row.get(4)?,
-                })
+        let keys = catalog::rows(UNIQUE_KEYS, &[table.oid().into()], |row| {
+            let names = |place| row.get::<Vec<String>>(place).map(Option::unwrap_or_default);
+            Ok(Key {
+                plain: names(1)?,
+                in_expressions: names(2)?,
+                in_predicate: names(3)?,
+                predicate: row.get(4)?,
             })
         });
         StoredValue {

@@ -32,7 +32,7 @@ SELECT 'retention_due', d.table_name || ' ' || d.policy,
        CASE WHEN d.rows = 0 THEN 'ok' WHEN o.late > interval '7 days' THEN 'error'
             WHEN o.late > interval '36 hours' THEN 'warn' ELSE 'ok' END, d.rows::numeric, 'rows',
        format('%s rows should have left%s', CASE d.rows WHEN 1000 THEN 'at least 1000' ELSE d.rows::text END, ', the oldest by ' || date_trunc('minute', o.late)),
-       CASE WHEN d.rows > 0 AND o.late > interval '36 hours' THEN 'CALL community_core.apply_retention()' END
+       CASE WHEN o.late > interval '36 hours' THEN 'CALL community_core.apply_retention()' END
 FROM community_core.retention_due(at_most => 1000) d,
      -- '-infinity' has no age.
      LATERAL (SELECT CASE WHEN d.rows > 0 THEN d.cutoff - greatest(d.oldest, least(d.cutoff, 'epoch')) END) AS o (late)
