@@ -2,5 +2,6 @@
 
 mod api;
 mod former;
+mod frozen;
 mod stored;
 pub mod upgrade;

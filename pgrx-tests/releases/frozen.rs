@@ -1,0 +1,32 @@
+//! The files of a stored release never change. `scripts/keep-release` adds a release's files to `frozen.sha256`.
+
+use sha2::{Digest, Sha256};
+use std::path::Path;
+
+const FROZEN: &str = include_str!("frozen.sha256");
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+#[test]
+fn the_files_of_stored_releases_are_unchanged() {
+    for line in FROZEN.lines() {
+        let (hash, path) = line.split_once("  ").expect("a hash and a path");
+        let bytes = std::fs::read(root().join(path)).expect(path);
+        assert_eq!(hex::encode(Sha256::digest(bytes)), hash, "{path}");
+    }
+}
+
+#[test]
+fn every_stored_release_is_frozen() {
+    let lists = std::fs::read_dir(root().join("pgrx-tests/releases/api")).expect("the lists");
+    for list in lists {
+        let name = list.expect("a list").file_name();
+        let version = name.to_str().and_then(|name| name.strip_suffix(".txt"));
+        let version = version.expect("a version");
+        for file in [format!("api/{version}.txt"), format!("{version}.tar.gz")] {
+            assert!(FROZEN.contains(&format!("releases/{file}\n")), "{file}");
+        }
+    }
+}
