@@ -1,33 +1,26 @@
 //! community_core: the data layer of a community, with rules that the database itself enforces.
 //!
 //! The extension's members are functions, aggregates and types in schema `community_core`, and event triggers.
-//! [`module`] creates the tables from the files in `sql/`. They are ordinary tables of the database's owner, so they
+//! [`installer`] creates the tables from the files in `sql/`. They are ordinary tables of the database's owner, so they
 //! are dumped, restored, moved and dropped like any table.
 //!
-//! Each engine has a folder. Its `mod.rs` states the engine's promise and defines its SQL functions. The other files
-//! contain the logic, without calls to PostgreSQL where possible.
+//! - [`engines`]: the rules that attach to tables. [`attachment`] has what they share.
+//! - [`ddl`]: the event triggers by which engines follow migrations.
+//! - [`installer`]: installs, compares, migrates and removes modules.
+//! - [`status`]: `status()`, `maintain()` and `metrics()`.
+//! - [`functions`]: native functions without state. [`text`] has their pure logic.
+//! - [`pg`]: calls to PostgreSQL's C functions. [`error`]: SQLSTATE, sentence and hint of each error.
 
 use pgrx::prelude::*;
 
-mod audit;
-mod benchmark;
-mod counter;
+mod attachment;
 mod ddl;
+mod engines;
 mod error;
-mod identity;
-mod input;
-mod linkup;
-mod module;
-mod pair;
-mod person;
+mod functions;
+mod installer;
 mod pg;
-mod policy;
-mod protect;
-mod retention;
-mod search;
 mod settings;
-mod spaces;
-mod spec;
 mod sql_files;
 mod status;
 mod text;
@@ -40,7 +33,7 @@ extension_sql_file!("../sql/extension/finalize.sql", name = "finalize", finalize
 pub extern "C-unwind" fn _PG_init() {
     pg::backtrace::disable();
     settings::register();
-    input::quota_settings::register();
+    engines::input::quota_settings::register();
 }
 
 #[cfg(any(test, feature = "pg_test"))]

@@ -58,6 +58,6 @@ fn texts_below(folder: &'static Dir) -> Vec<&'static str> {
 fn each_update_and_delete_of_a_refresh_and_of_the_modules_has_a_where() {
     static SQL: Dir = include_dir!("$CARGO_MANIFEST_DIR/sql");
     let files = SQL.dirs().flat_map(texts_below);
-    let texts = files.chain([include_str!("../../src/benchmark/statements.rs")]);
+    let texts = files.chain([include_str!("../../src/engines/benchmark/statements.rs")]);
     assert_eq!(Vec::from_iter(texts.flat_map(without_where)), [""; 0]);
 }

@@ -3,10 +3,13 @@
 use super::attachment::{Attachment, Engine, latest, text};
 use super::table::{Column, Table};
 use super::{benchmark, names, resolver};
+use crate::engines::audit::spec::Recording;
+use crate::engines::counter::spec::{CounterKind, Counters};
+use crate::engines::pair::spec::{CanonicalPair, MutualChoice};
+use crate::engines::retention::spec::Retention;
 use crate::pg::lookup::{self, Name};
 use crate::pg::unpinned::{self, Write};
 use crate::pg::{catalog, operators};
-use crate::spec::{CanonicalPair, CounterKind, Counters, MutualChoice, Recording, Retention};
 use pgrx::pg_sys::{self, INT2OID, INT4OID, INT8OID, NUMERICOID, Oid};
 use std::collections::BTreeSet;
 

@@ -51,7 +51,7 @@ pub fn clean_up(part: &Attachment) {
             let arguments = [
                 parent.into(),
                 text(&counter["column"]).into(),
-                crate::spec::COUNTER_COMMENT.into(),
+                crate::engines::counter::spec::COUNTER_COMMENT.into(),
             ];
             for statement in latest::<String>(UNCOMMENT, &arguments) {
                 as_owner(part.owner, || run(&statement));

@@ -3,6 +3,7 @@
 pub mod clean;
 pub mod excerpt;
 pub mod fold;
+pub mod json;
 pub mod link;
 pub mod query;
 pub mod redact;

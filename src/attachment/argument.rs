@@ -1,0 +1,18 @@
+//! Reads and writes a trigger's one argument, a JSON text. With it a trigger describes itself, also in a dump.
+
+use crate::error;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+/// The text of a trigger's argument.
+pub fn write(spec: &impl Serialize) -> String {
+    serde_json::to_string(spec).expect("a spec consists of strings, numbers and lists")
+}
+
+/// Reads a trigger's arguments, or raises 39P01 with the name of the trigger.
+pub fn read<T: DeserializeOwned>(trigger: &str, table: &str, arguments: &[String]) -> T {
+    let text = arguments.first().map_or("", String::as_str);
+    serde_json::from_str(text).unwrap_or_else(|failure| {
+        error::raise(error::invalid_trigger(trigger, table, &failure.to_string()))
+    })
+}

@@ -1,0 +1,229 @@
+//! Erases a person or a record from logs. The values and their salts are deleted. The commitments stay, so every hash
+//! still verifies, and without the salts they reveal nothing. A sealed order records what was erased.
+
+use super::chain::Order;
+use super::log::{Log, Row, table_name};
+use super::personal::{self, Secret, Values, erase};
+use super::seal;
+use super::unsealed;
+use super::{note, record};
+use crate::attachment::argument;
+use crate::error;
+use crate::pg::catalog::{quote_ident, quote_literal};
+use crate::pg::latest_snapshot;
+use crate::pg::record::Record;
+use crate::pg::subtransaction::{attempt, message, sql_error_code};
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use pgrx::spi::{self, SpiHeapTupleData};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+/// Erases the person from each of the logs. Returns the logs that had entries about the person, and how many.
+pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
+    let mut erased = Vec::new();
+    for table in logs {
+        seal::note_erased(table, person);
+        // A log that cannot be written to must not keep an account from being deleted.
+        let result = attempt(|| {
+            let log = Log::open(table);
+            let entries = match log.spec.erasable.is_empty() {
+                true => 0,
+                false => seal::changing(&log, || {
+                    erase_sealed(&log, person, None) + erase_unsealed(&log, person, None)
+                }),
+            };
+            (log.name(), entries)
+        });
+        match result {
+            Ok((_, 0)) => (),
+            Ok(log) => erased.push(log),
+            Err(failure) if PASSING.contains(&sql_error_code(&failure)) => failure.rethrow(),
+            Err(failure) => {
+                let name = table_name(table);
+                warning!(
+                    "audit log {name} still names a person who was erased: {}",
+                    message(&failure)
+                );
+            }
+        }
+    }
+    erased
+}
+
+/// Errors that the next attempt may not meet. The deletion fails with them, or the person would stay in a sound log.
+const PASSING: [PgSqlErrorCode; 5] = [
+    PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE,
+    PgSqlErrorCode::ERRCODE_T_R_DEADLOCK_DETECTED,
+    PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE,
+    PgSqlErrorCode::ERRCODE_DISK_FULL,
+    PgSqlErrorCode::ERRCODE_OUT_OF_MEMORY,
+];
+
+/// Erases the values of a record. Returns the number of entries that lost them, and of those that keep them.
+pub fn erase_record(record: &record::Record) -> (i64, i64) {
+    let log = &record.log;
+    seal::changing(log, || {
+        // Rows of other tables can have the same key.
+        let own = BTreeSet::from_iter(record.changes().into_iter().map(|change| change.entry));
+        let erased = record
+            .ids()
+            .map(|id| personal::record(id))
+            .map(|owner| {
+                erase_sealed(log, &owner, Some(&own)) + erase_unsealed(log, &owner, Some(&own))
+            })
+            .sum();
+        let kept = record
+            .changes()
+            .into_iter()
+            .filter(|change| change.old.is_some() || change.new.is_some());
+        (
+            erased,
+            BTreeSet::from_iter(kept.map(|change| change.entry)).len() as i64,
+        )
+    })
+}
+
+/// The keys of the entries to which an erasure is limited, if it is.
+type Only<'a> = Option<&'a BTreeSet<String>>;
+
+fn is_among(entry: &Option<String>, only: Only) -> bool {
+    only.is_none_or(|only| entry.as_ref().is_some_and(|entry| only.contains(entry)))
+}
+
+/// Erases the person from the entries that are sealed, and has the orders sealed.
+fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
+    let seal = &log.seal;
+    let of_person = format!(
+        "FROM {seal} WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? $1"
+    );
+    let find = format!(
+        "SELECT chain, sequence, entry::text, personal::text {of_person} ORDER BY chain, sequence FOR NO KEY UPDATE"
+    );
+    let store =
+        format!("UPDATE {seal} SET personal = $3::jsonb WHERE chain = $1 AND sequence = $2");
+    let found = write(&find, &[person.into()], |row| {
+        Ok((
+            row.get::<String>(1)?,
+            row.get::<i64>(2)?,
+            row.get::<String>(3)?,
+            row.get::<String>(4)?,
+        ))
+    });
+    let (found, others): (Vec<_>, Vec<_>) = found
+        .into_iter()
+        .partition(|(_, _, entry, _)| is_among(entry, only));
+    let mut orders: BTreeMap<String, Order> = BTreeMap::new();
+    let count = found.len() as i64;
+    for (chain, sequence, entry, secrets) in found {
+        let (chain, sequence) = (chain.unwrap_or_default(), sequence.unwrap_or_default());
+        let mut secrets = Secret::list(secrets);
+        let before = secrets.clone();
+        erase_entry(log, entry.as_deref(), &mut secrets, person);
+        let gone = secrets
+            .iter()
+            .zip(&before)
+            .filter(|(after, before)| after != before);
+        let gone = gone
+            .filter_map(|(after, _)| after.commitment.clone())
+            .collect();
+        write(
+            &store,
+            &[
+                chain.as_str().into(),
+                sequence.into(),
+                argument::write(&secrets).into(),
+            ],
+            |_| Ok(()),
+        );
+        let order = orders.entry(chain).or_insert_with(|| Order {
+            by: note::role(),
+            erased: BTreeMap::new(),
+        });
+        order.erased.insert(sequence, gone);
+    }
+    // The transaction's snapshot hides entries that were committed after it began.
+    let left = || latest_snapshot::execute(&format!("SELECT 1 {of_person}"), &[person.into()]);
+    if latest_snapshot::is_needed() && Spi::connect_mut(|_| left()) > others.len() {
+        error::raise(error::audit::conflict(&log.name()));
+    }
+    seal::later(
+        orders
+            .into_iter()
+            .map(|(chain, order)| seal::text_item(log, chain, argument::write(&order))),
+    );
+    count
+}
+
+/// Erases the person from the entries that this transaction wrote. Nothing of the person was sealed, so they need no
+/// order.
+pub fn erase_unsealed(log: &Log, person: &str, only: Only) -> i64 {
+    let named = unsealed::portions(log.table, Some(person)).flatten();
+    let mut count = 0;
+    for mut item in named
+        .filter(|item| is_among(&item.entry, only))
+        .map(Rc::unwrap_or_clone)
+    {
+        let left = erase_entry(log, item.entry.as_deref(), &mut item.secrets, person);
+        item.secrets.retain(|secret| secret.salt.is_some());
+        if let Some(values) = left {
+            item.digest = log.digest(&values, &item.secrets);
+        }
+        unsealed::replace(item);
+        count += 1;
+    }
+    count
+}
+
+/// Takes the person's values out of an entry. Returns what is left of it.
+fn erase_entry(
+    log: &Log,
+    entry: Option<&str>,
+    secrets: &mut [Secret],
+    person: &str,
+) -> Option<Values<'static>> {
+    let read = || {
+        let keys: Vec<&str> = entry.into_iter().collect();
+        let mut found = None;
+        let read = |row: &Record| {
+            let values = Row::read(log, row, 1).values.into_iter();
+            found = Some(
+                values
+                    .map(|value| Some(value?.into_owned().into()))
+                    .collect(),
+            );
+        };
+        Spi::connect_mut(|client| log.by_key.each(client, &[keys.into()], read));
+        found
+    };
+    let values = read().unwrap_or_default();
+    let changes = erase(&log.columns, &values, secrets, person);
+    if changes.is_empty() {
+        return None;
+    }
+    let set = changes.iter().map(|(column, value)| {
+        let value = value.as_deref().map_or("NULL".to_owned(), quote_literal);
+        format!("{} = {value}", quote_ident(column))
+    });
+    let update = format!(
+        "UPDATE ONLY {} l SET {} WHERE {} = $1::{}",
+        log.name(),
+        set.collect::<Vec<_>>().join(", "),
+        log.key(),
+        log.key_type(),
+    );
+    write(&update, &[entry.into()], |_| Ok(()));
+    read()
+}
+
+fn write<T>(
+    sql: &str,
+    arguments: &[DatumWithOid],
+    read: impl FnMut(SpiHeapTupleData) -> spi::Result<T>,
+) -> Vec<T> {
+    let rows = Spi::connect_mut(|client| -> spi::Result<Vec<T>> {
+        client.update(sql, None, arguments)?.map(read).collect()
+    });
+    rows.unwrap_or_else(|failure| error::spi(failure))
+}

@@ -1,0 +1,345 @@
+//! Reads and checks a mapping, which says what fills each column of a log.
+
+use super::log::Log;
+use super::personal::Kind;
+use super::recording::{Identity, column_of, is_image};
+use super::spec::Recording;
+use crate::error;
+use crate::pg::catalog::{self, quote_ident, quote_literal};
+use pgrx::PgRelation;
+use pgrx::pg_sys::{self, Oid};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// A column of the log, as an INSERT sees it.
+#[derive(Clone)]
+pub struct Field {
+    pub name: String,
+    pub type_name: String,
+    pub base_type: Oid,
+    pub is_text: bool,
+    pub is_nullable: bool,
+    pub has_default: bool,
+    pub is_indexed: bool,
+    /// The n of `varchar(n)`.
+    pub length: Option<i32>,
+    /// The default as SQL.
+    pub default: Option<String>,
+    /// A trigger may fill the column.
+    may_be_set: bool,
+}
+
+impl Field {
+    pub fn is_required(&self) -> bool {
+        !self.is_nullable && !self.has_default && !self.may_be_set
+    }
+
+    pub fn is_json(&self) -> bool {
+        [pg_sys::JSONOID, pg_sys::JSONBOID].contains(&self.base_type)
+    }
+
+    /// Checks whether the text of a source `default.<text>` is a call that each entry evaluates.
+    pub fn evaluates(&self, text: &str) -> bool {
+        let types = [
+            pg_sys::TIMESTAMPTZOID,
+            pg_sys::TIMESTAMPOID,
+            pg_sys::DATEOID,
+            pg_sys::UUIDOID,
+        ];
+        types.contains(&self.base_type) && CALLS.contains(&text)
+    }
+
+    pub fn greatest_number(&self) -> Option<i64> {
+        greatest_number(self.base_type)
+    }
+}
+
+/// Defaults that a recording can take over, because they depend on no object that could be dropped.
+pub const CALLS: [&str; 8] = [
+    "now()",
+    "transaction_timestamp()",
+    "statement_timestamp()",
+    "clock_timestamp()",
+    "CURRENT_TIMESTAMP",
+    "LOCALTIMESTAMP",
+    "CURRENT_DATE",
+    "gen_random_uuid()",
+];
+
+/// Returns the greatest value of an integer type.
+pub fn greatest_number(base_type: Oid) -> Option<i64> {
+    match base_type {
+        pg_sys::INT2OID => Some(i16::MAX.into()),
+        pg_sys::INT4OID => Some(i32::MAX.into()),
+        pg_sys::INT8OID => Some(i64::MAX),
+        _ => None,
+    }
+}
+
+pub fn fields(log: &Log) -> Vec<Field> {
+    catalog::rows(FIELDS, &[log.table.into()], |row| {
+        let name: String = row.get(1)?.unwrap_or_default();
+        Ok(Field {
+            type_name: row.get(2)?.unwrap_or_default(),
+            base_type: row.get(3)?.map_or(Oid::INVALID, catalog::base_type),
+            is_text: row.get(4)?.unwrap_or_default(),
+            is_nullable: row.get(5)?.unwrap_or_default(),
+            has_default: row.get(6)?.unwrap_or_default(),
+            is_indexed: row.get(8)?.unwrap_or_default(),
+            length: row.get(9)?,
+            default: row.get(10)?,
+            may_be_set: row.get(7)? == Some(true) || log.spec.times.contains(&name),
+            name,
+        })
+    })
+}
+
+const FIELDS: &str = "
+SELECT a.attname::text, format_type(a.atttypid, a.atttypmod), a.atttypid, t.typcategory = 'S', NOT (a.attnotnull OR t.typnotnull),
+       a.atthasdef OR a.attidentity <> '' OR t.typdefault IS NOT NULL,
+       EXISTS (SELECT FROM pg_trigger g JOIN pg_proc p ON p.oid = g.tgfoid
+               WHERE g.tgrelid = $1 AND g.tgtype & 7 = 7 AND p.pronamespace <> to_regnamespace('community_core')),
+       EXISTS (SELECT FROM pg_index i WHERE i.indrelid = $1 AND a.attnum = ANY (i.indkey)),
+       CASE WHEN a.atttypid = 'varchar'::regtype AND a.atttypmod > 0 THEN a.atttypmod - 4 END,
+       (SELECT pg_get_expr(d.adbin, 0) FROM pg_attrdef d WHERE (d.adrelid, d.adnum) = ($1, a.attnum) AND a.attgenerated = '')
+FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid WHERE a.attrelid = $1 AND a.attnum > 0 ORDER BY a.attnum";
+
+pub fn invalid(reason: &str) -> ! {
+    error::raise(error::audit::wrong_mapping(reason))
+}
+
+/// Reads the argument `mapping`. Returns None if the usual names count.
+pub fn parse(mapping: Option<Value>) -> Option<BTreeMap<String, String>> {
+    let pair = |(column, source)| match source {
+        Value::String(source) => (column, source),
+        _ => invalid(&format!("{column} has no text as its source")),
+    };
+    match mapping? {
+        Value::Null => None,
+        Value::Object(mapping) if mapping.is_empty() => None,
+        Value::Object(mapping) => Some(mapping.into_iter().map(pair).collect()),
+        other => invalid(&format!("{other} is not an object")),
+    }
+}
+
+/// Fills the columns of the log that have usual names.
+pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> BTreeMap<String, String> {
+    let source = |field: Field| {
+        let name = &field.name;
+        let is_recorded = catalog::has_column(table, name) && !exclude.contains(name);
+        let source = match name.as_str() {
+            _ if *name == log.spec.key => return None,
+            "action" | "operation" => "operation",
+            "table_name" => "table",
+            "table_schema" | "schema_name" => "schema",
+            "old_data" | "old_record" | "old_row" => "old",
+            "new_data" | "new_record" | "new_row" => "new",
+            "user_id" | "actor_id" => "user",
+            "actor_role" | "role" => "role",
+            "record_id" | "entity_id" => "key",
+            "transaction_id" if field.base_type == pg_sys::XID8OID => "transaction",
+            "old_record_id" if field.is_nullable => "old.key",
+            _ if is_recorded && (name.ends_with("_id") || log.spec.chain_by.contains(name)) => {
+                &format!("row.{name}")
+            }
+            "context" if field.is_text && field.is_nullable && !field.has_default => "context",
+            _ => return None,
+        };
+        Some((name.clone(), source.to_owned()))
+    };
+    fields(log).into_iter().filter_map(source).collect()
+}
+
+/// Raises 22023 or 42703 for a mapping whose INSERT could be planned, but would fail for ordinary rows.
+pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
+    if recording.mapping.is_empty() {
+        invalid("it fills no column of the log");
+    }
+    let (fields, mut key) = (fields(log), Identity::of(table).key);
+    if key.iter().any(|column| recording.exclude.contains(column)) {
+        key.clear();
+    }
+    for (column, source) in &recording.mapping {
+        let Some(field) = fields.iter().find(|field| field.name == *column) else {
+            error::raise(error::undefined_column(&log.name(), column))
+        };
+        check_source(table, recording, &key, field, source);
+        match source.as_str() {
+            "operation" => ["INSERT", "UPDATE", "DELETE"]
+                .iter()
+                .for_each(|value| check_constant(log, field, value)),
+            "table" => check_constant(log, field, table.name()),
+            _ => (),
+        }
+    }
+    if let Some(field) = fields
+        .iter()
+        .find(|field| field.is_required() && !recording.mapping.contains_key(&field.name))
+    {
+        invalid(&format!(
+            "nothing fills column {}, which is NOT NULL",
+            field.name
+        ));
+    }
+    if recording.erasable {
+        check_erasable(log, recording, &key);
+    }
+}
+
+/// A cast from a string can be planned for any type, and fails with the first value of another form.
+pub fn is_string(type_oid: Oid) -> bool {
+    [pg_sys::TEXTOID, pg_sys::VARCHAROID, pg_sys::BPCHAROID].contains(&catalog::base_type(type_oid))
+}
+
+/// Returns a column of the log that copies the table's `column` and cannot hold every string.
+pub fn unfit_for_string(
+    table: &PgRelation,
+    log: &Log,
+    recording: &Recording,
+    column: &str,
+) -> Option<Field> {
+    let is_key = Identity::of(table).key == [column];
+    fields(log).into_iter().find(|field| {
+        let copies = |source: &String| match source.as_str() {
+            "key" | "old.key" => is_key && !field.is_json(),
+            _ => source.strip_prefix("row.") == Some(column),
+        };
+        !field.is_text && recording.mapping.get(&field.name).is_some_and(copies)
+    })
+}
+
+fn check_source(
+    table: &PgRelation,
+    recording: &Recording,
+    key: &[String],
+    field: &Field,
+    source: &str,
+) {
+    let takes = |column: &str| field.is_text || !is_string(catalog::column(table, column).type_oid);
+    let takes_json = field.is_text || field.is_json();
+    let (fits, is_null_at_times) = match (source, source.split_once('.')) {
+        (_, Some(("row", name))) if recording.exclude.iter().any(|excluded| excluded == name) => {
+            invalid(&format!("column {name} is excluded"))
+        }
+        (_, Some(("row", name))) => (takes(name), false),
+        (_, Some(("default", _))) | ("operation" | "table" | "schema", _) => (true, false),
+        ("key" | "old.key", _) => match key {
+            [] => (true, true),
+            [column] => (field.is_json() || takes(column), source == "old.key"),
+            _ => (takes_json, source == "old.key"),
+        },
+        ("user", _) => (
+            field.is_text
+                || field.base_type == pg_sys::UUIDOID
+                || field.greatest_number().is_some(),
+            false,
+        ),
+        ("role", _) => (
+            field.is_text
+                || field.base_type.to_u32() >= pg_sys::FirstNormalObjectId
+                || field.base_type == pg_sys::REGROLEOID,
+            false,
+        ),
+        ("context", _) => (field.is_text, false),
+        ("transaction", _) => (
+            field.is_text
+                || [pg_sys::XID8OID, pg_sys::INT8OID, pg_sys::NUMERICOID]
+                    .contains(&field.base_type),
+            false,
+        ),
+        _ if is_image(source) => (takes_json, true),
+        _ => invalid(&format!("{source:?} is not a source")),
+    };
+    let Field {
+        name, type_name, ..
+    } = field;
+    if !fits {
+        invalid(&format!(
+            "column {name} of type {type_name} cannot hold every value of {source}"
+        ));
+    }
+    if is_null_at_times && !field.is_nullable && !field.may_be_set {
+        invalid(&format!(
+            "column {name} is NOT NULL, and some entries have no {source}"
+        ));
+    }
+}
+
+/// Raises 22023 for a column that is known to cut a key, a uuid or the table's name. What the recording has `kept` passes.
+pub fn check_lengths(
+    table: &PgRelation,
+    log: &Log,
+    recording: &Recording,
+    kept: &BTreeMap<String, String>,
+) {
+    let key = Identity::of(table).key;
+    let uuid = |column: &str| {
+        (catalog::base_type(catalog::column(table, column).type_oid) == pg_sys::UUIDOID)
+            .then_some(36)
+    };
+    for (column, source) in &recording.mapping {
+        let needed = match (source.as_str(), &key[..]) {
+            _ if kept.get(column) == Some(source) => None,
+            ("table", _) => Some(table.name().chars().count()),
+            ("schema", _) => Some(table.namespace().chars().count()),
+            ("key" | "old.key", [one]) => uuid(one).or_else(|| length(table.oid(), one)),
+            // A JSON array adds two characters to each value, and quotes to a uuid.
+            ("key" | "old.key", _) => Some(
+                key.iter()
+                    .map(|part| uuid(part).map_or(3, |length| length + 4))
+                    .sum(),
+            ),
+            _ => source.strip_prefix("row.").and_then(uuid),
+        };
+        if let Some((needed, length)) = needed.zip(length(log.table, column))
+            && length < needed
+        {
+            invalid(&format!(
+                "column {column} is too short for {source}, which needs {needed} characters"
+            ));
+        }
+    }
+}
+
+/// Returns the n of a column of type varchar(n) or char(n), or of a domain over these.
+fn length(table: Oid, column: &str) -> Option<usize> {
+    let length = catalog::values::<i32>(LENGTH, &[table.into(), column.into()]).pop()?;
+    usize::try_from(length).ok()
+}
+
+const LENGTH: &str = "
+WITH RECURSIVE types (type, modifier) AS (
+    SELECT atttypid, atttypmod FROM pg_attribute WHERE attrelid = $1 AND attname = $2
+    UNION ALL SELECT typbasetype, typtypmod FROM types JOIN pg_type t ON t.oid = type AND t.typtype = 'd')
+SELECT modifier - 4 FROM types WHERE type IN ('varchar'::regtype, 'bpchar'::regtype)";
+
+/// Tries a value that every entry of an operation has against the CHECK constraints of its column.
+fn check_constant(log: &Log, field: &Field, value: &str) {
+    let checks = "SELECT pg_get_expr(c.conbin, c.conrelid) FROM pg_constraint c JOIN pg_attribute a ON a.attrelid = c.conrelid
+                  WHERE c.conrelid = $1 AND c.contype = 'c' AND a.attname = $2 AND c.conkey = ARRAY[a.attnum]";
+    let (name, value) = (quote_ident(&field.name), quote_literal(value));
+    for check in catalog::values::<String>(checks, &[log.table.into(), field.name.as_str().into()])
+    {
+        let sql = format!(
+            "SELECT {check} FROM (SELECT {value}::{} AS {name}) l",
+            field.type_name
+        );
+        if log.as_owner(|| catalog::values::<bool>(&sql, &[])) == [false] {
+            invalid(&format!("a constraint of column {name} refuses {value}"));
+        }
+    }
+}
+
+fn check_erasable(log: &Log, recording: &Recording, key: &[String]) {
+    let refuse =
+        |reason: &str| error::raise(error::audit::records_not_erasable(&log.name(), reason));
+    let kind = column_of(recording, &["key"]).and_then(|column| log.kind(column));
+    if key.is_empty() || !matches!(kind, Some(Kind::Uuid | Kind::Text | Kind::Integer)) {
+        refuse("no column records the primary key of the row");
+    }
+    for (column, source) in &recording.mapping {
+        if is_image(source) && !log.spec.erasable.contains(column) {
+            refuse(&format!("column {column} is not erasable"));
+        }
+    }
+}

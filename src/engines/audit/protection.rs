@@ -1,0 +1,106 @@
+//! Defines the triggers that protect a log and its seals, and reports what weakens this protection. The triggers
+//! refuse changes, and have each entry sealed.
+
+use super::log::Log;
+use crate::attachment::argument;
+use crate::pg::catalog::{self, quote_literal};
+use pgrx::pg_sys::Oid;
+
+/// A trigger, as `pg_get_triggerdef` shows it.
+pub struct Guard {
+    pub name: &'static str,
+    pub table: String,
+    pub definition: String,
+    /// Fires also where session_replication_role is replica.
+    pub always: bool,
+}
+
+/// Returns the triggers that the log must have.
+pub fn guards(log: &Log) -> Vec<Guard> {
+    let argument = quote_literal(&argument::write(&log.spec));
+    let guard = |name: &'static str, event: &str, table: String, level: &str, always| Guard {
+        definition: format!(
+            "CREATE TRIGGER {name} {event} ON {table} {level} EXECUTE FUNCTION community_core.{name}({argument})"
+        ),
+        name,
+        table,
+        always,
+    };
+    let changes = "BEFORE DELETE OR UPDATE OR TRUNCATE";
+    let refuse = |name, table| guard(name, changes, table, "FOR EACH STATEMENT", true);
+    let entries = "REFERENCING NEW TABLE AS entries FOR EACH STATEMENT";
+    let mut guards = vec![
+        guard("audit_append", "AFTER INSERT", log.name(), entries, false),
+        refuse("audit_append_only", log.name()),
+        refuse("audit_protect", log.seal.clone()),
+        refuse("audit_protect", log.head.clone()),
+    ];
+    if !log.spec.times.is_empty() {
+        let each = "FOR EACH ROW";
+        guards.push(guard(
+            "audit_time",
+            "BEFORE INSERT",
+            log.name(),
+            each,
+            false,
+        ));
+    }
+    guards
+}
+
+/// Returns what weakens the protection of the log, in words.
+pub fn faults(log: &Log) -> Vec<String> {
+    let found =
+        |table: &str| catalog::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).pop();
+    let tables = [
+        (log.name(), Some(log.table)),
+        (log.seal.clone(), found(&log.seal)),
+        (log.head.clone(), found(&log.head)),
+    ];
+    let mut faults = Vec::new();
+    for (table, oid) in &tables {
+        let Some(oid) = oid else {
+            faults.push(format!("table {table} is missing"));
+            continue;
+        };
+        for guard in guards(log).iter().filter(|guard| guard.table == *table) {
+            let found = catalog::rows(TRIGGER, &[(*oid).into(), guard.name.into()], |row| {
+                Ok((
+                    row.get::<String>(1)?,
+                    row.get::<bool>(2)?,
+                    row.get::<bool>(3)?,
+                ))
+            });
+            let problem = match found.first() {
+                None => "is missing",
+                Some((_, _, Some(false))) => "calls a function that is not the extension's",
+                Some((_, Some(false), _)) => "is disabled",
+                Some((definition, ..)) if definition.as_ref() != Some(&guard.definition) => {
+                    "was changed"
+                }
+                Some(_) => continue,
+            };
+            faults.push(format!("trigger {} on {table} {problem}", guard.name));
+        }
+        faults.extend(catalog::values::<String>(MEDDLERS, &[(*oid).into()]));
+    }
+    faults
+}
+
+const TRIGGER: &str = "
+SELECT pg_get_triggerdef(t.oid), t.tgenabled IN ('O', 'A'),
+       l.lanname = 'c' AND p.prosrc = p.proname || '_wrapper' AND n.nspname = 'community_core'
+FROM pg_trigger t JOIN pg_proc p ON p.oid = t.tgfoid JOIN pg_language l ON l.oid = p.prolang
+JOIN pg_namespace n ON n.oid = p.pronamespace
+WHERE t.tgrelid = $1 AND t.tgname = $2";
+
+/// Finds triggers and rules that can change entries before they are stored, and tables whose rows appear among them.
+const MEDDLERS: &str = "
+SELECT format('trigger %I on %s can change entries', t.tgname, t.tgrelid::regclass)
+FROM pg_trigger t JOIN pg_proc p ON p.oid = t.tgfoid JOIN pg_namespace n ON n.oid = p.pronamespace
+WHERE t.tgrelid = $1 AND t.tgtype & 3 = 3 AND n.nspname <> 'community_core' AND t.tgenabled <> 'D'
+UNION ALL
+SELECT format('rule %I on %s can change entries', rulename, ev_class::regclass) FROM pg_rewrite WHERE ev_class = $1
+UNION ALL
+SELECT format('table %s inherits from %s', inhrelid::regclass, inhparent::regclass)
+FROM pg_inherits WHERE $1 IN (inhrelid, inhparent)";

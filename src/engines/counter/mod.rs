@@ -1,0 +1,295 @@
+//! The counter engine: a count, sum or average stored in a parent equals what a recount of its children would give, after
+//! every commit.
+//!
+//! Statement triggers on the child see the rows that a statement wrote. They lock the parents in the order of their keys,
+//! and bring all figures of each parent up to date with one UPDATE. The triggers' argument lists the counters; nothing
+//! else records them.
+
+mod attach;
+mod group;
+mod inspect;
+mod maintain;
+mod new_parent;
+mod recount;
+mod registry;
+mod resolve;
+pub mod spec;
+
+use self::spec::{Counter, CounterKind};
+use crate::error::{self, counter as errors, required};
+use crate::pg::arguments::{Regclass, Texts};
+use crate::pg::catalog;
+use pgrx::prelude::*;
+
+type TriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError>;
+
+#[pg_trigger]
+fn maintain_counter<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
+    maintain::child_changed(trigger, &trigger.relation()?);
+    Ok(None)
+}
+
+#[pg_trigger]
+fn maintain_new_parent<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
+    new_parent::parent_changed(trigger);
+    Ok(None)
+}
+
+/// An ordinary or partitioned table.
+fn table(argument: Option<Regclass>, name: &str) -> pg_sys::Oid {
+    let table = required(argument, name).oid();
+    catalog::open(table);
+    table
+}
+
+/// A column of a parent that `create` completes with the key and the parent's name.
+fn figure(
+    kind: CounterKind,
+    column: String,
+    value: Option<String>,
+    filter: Option<String>,
+) -> Counter {
+    Counter {
+        parent: String::new(),
+        column,
+        kind,
+        key: Vec::new(),
+        value,
+        filter,
+    }
+}
+
+fn counts(counter: Option<String>, filter: Option<String>) -> Vec<Counter> {
+    let counter = required(counter, "counter");
+    vec![figure(CounterKind::Count, counter, None, filter)]
+}
+
+fn sums(value: Option<String>, sum: Option<String>, filter: Option<String>) -> Vec<Counter> {
+    let (value, sum) = (required(value, "value"), required(sum, "sum"));
+    vec![figure(CounterKind::Sum, sum, Some(value), filter)]
+}
+
+fn averages(
+    value: Option<String>,
+    average: Option<String>,
+    count: Option<String>,
+    filter: Option<String>,
+) -> Vec<Counter> {
+    let value = Some(required(value, "value"));
+    let average = required(average, "average");
+    let count = count.map(|count| figure(CounterKind::Count, count, value.clone(), filter.clone()));
+    let average = figure(CounterKind::Average, average, value, filter);
+    [average].into_iter().chain(count).collect()
+}
+
+fn create(
+    child: Option<Regclass>,
+    child_key: Option<Texts>,
+    parent: Option<Regclass>,
+    parent_key: Option<Texts>,
+    mut counters: Vec<Counter>,
+) {
+    let (child, parent) = (table(child, "child"), table(parent, "parent"));
+    let Texts(child_key) = required(child_key, "child_key");
+    let Texts(parent_key) = required(parent_key, "parent_key");
+    if child_key.len() != parent_key.len() || child_key.is_empty() {
+        error::raise(errors::key_lengths(child_key.len(), parent_key.len()));
+    }
+    let parent_name = attach::name_of(parent);
+    let key: Vec<_> = child_key.into_iter().zip(parent_key).collect();
+    for counter in &mut counters {
+        counter.parent.clone_from(&parent_name);
+        counter.key.clone_from(&key);
+    }
+    attach::create(child, parent, counters);
+}
+
+/// Keeps column `counter` of a parent equal to the number of its children.
+#[pg_extern(volatile, parallel_unsafe)]
+fn create_counter(
+    child: Option<Regclass>,
+    child_keys: Option<Texts>,
+    parent: Option<Regclass>,
+    counter: Option<String>,
+    parent_keys: Option<Texts>,
+    filter: default!(Option<String>, "NULL"),
+) {
+    create(
+        child,
+        child_keys,
+        parent,
+        parent_keys,
+        counts(counter, filter),
+    );
+}
+
+/// Keeps column `sum` of a parent equal to the sum of `value` over its children.
+#[pg_extern(volatile, parallel_unsafe)]
+fn create_sum(
+    child: Option<Regclass>,
+    child_keys: Option<Texts>,
+    value: Option<String>,
+    parent: Option<Regclass>,
+    sum: Option<String>,
+    parent_keys: Option<Texts>,
+    filter: default!(Option<String>, "NULL"),
+) {
+    let counters = sums(value, sum, filter);
+    create(child, child_keys, parent, parent_keys, counters);
+}
+
+/// Keeps column `average` of a parent equal to the average of `value` over its children, and column `count`, if given,
+/// to the number of values.
+#[pg_extern(volatile, parallel_unsafe)]
+#[allow(clippy::too_many_arguments)]
+fn create_average(
+    child: Option<Regclass>,
+    child_keys: Option<Texts>,
+    value: Option<String>,
+    parent: Option<Regclass>,
+    average: Option<String>,
+    parent_keys: Option<Texts>,
+    count: default!(Option<String>, "NULL"),
+    filter: default!(Option<String>, "NULL"),
+) {
+    let counters = averages(value, average, count, filter);
+    create(child, child_keys, parent, parent_keys, counters);
+}
+
+/// Stops keeping a column of a parent.
+#[pg_extern(volatile, parallel_unsafe)]
+fn drop_counter(child: Regclass, child_keys: Texts, parent: Regclass, counter: String) {
+    attach::drop(child.oid(), &child_keys.0, parent.oid(), &counter);
+}
+
+/// The counters, as the triggers of the children list them.
+#[pg_extern(stable, parallel_unsafe)]
+#[allow(clippy::type_complexity)]
+fn counters(
+    parent: default!(Option<Regclass>, "NULL"),
+) -> TableIterator<
+    'static,
+    (
+        name!(child, String),
+        name!(child_key, String),
+        name!(parent, String),
+        name!(parent_key, String),
+        name!(counter, String),
+        name!(kind, String),
+        name!(value, Option<String>),
+        name!(filter, Option<String>),
+        name!(problem, Option<String>),
+    ),
+> {
+    let attached = inspect::attached(parent.map(Regclass::oid)).into_iter();
+    TableIterator::new(attached.map(|one| {
+        let (child_key, parent_key): (Vec<_>, Vec<_>) = one.counter.key.into_iter().unzip();
+        let kind = match one.counter.kind {
+            CounterKind::Count => "count",
+            CounterKind::Sum => "sum",
+            CounterKind::Average => "average",
+        };
+        (
+            one.child,
+            child_key.join(", "),
+            one.counter.parent,
+            parent_key.join(", "),
+            one.counter.column,
+            kind.to_owned(),
+            one.counter.value,
+            one.counter.filter,
+            one.problem,
+        )
+    }))
+}
+
+/// Returns a row for each figure that differs from a recount.
+#[pg_extern(stable, parallel_unsafe)]
+#[allow(clippy::type_complexity)]
+fn verify_counters(
+    parent: default!(Option<Regclass>, "NULL"),
+) -> TableIterator<
+    'static,
+    (
+        name!(parent, String),
+        name!(key, String),
+        name!(counter, String),
+        name!(stored, Option<AnyNumeric>),
+        name!(actual, Option<AnyNumeric>),
+    ),
+> {
+    let mut all = Vec::new();
+    inspect::each(parent.map(Regclass::oid), |group| {
+        all.extend(catalog::rows(&group.differences(), &[], |row| {
+            let key = row.get::<String>(1)?.unwrap_or_default();
+            let counter = row.get::<String>(2)?.unwrap_or_default();
+            Ok((group.parent.clone(), key, counter, row.get(3)?, row.get(4)?))
+        }));
+    });
+    TableIterator::new(all)
+}
+
+/// Returns the number of parents with a wrong figure in a sample.
+#[pg_extern(stable, parallel_unsafe)]
+#[allow(clippy::type_complexity)]
+fn counter_drift(
+    parents: default!(Option<i32>, "100"),
+) -> TableIterator<
+    'static,
+    (
+        name!(parent, String),
+        name!(counter, String),
+        name!(looked_at, i64),
+        name!(wrong, i64),
+    ),
+> {
+    let parents = required(parents, "parents");
+    if parents < 1 {
+        error::raise(errors::bad_sample(parents));
+    }
+    let mut all = Vec::new();
+    inspect::each(None, |group| {
+        // As a constant, the share tells the planner how small the sample is.
+        // It has about 100 children for each of the parents at most.
+        let share = "SELECT 100::float8 * $3 / greatest(p.reltuples::float8, c.reltuples / 100, $3)
+                     FROM pg_class p, pg_class c WHERE p.oid = $1 AND c.oid = $2";
+        let (parent, child) = (group.parent_oid.into(), group.child_oid.into());
+        let percent = catalog::values(share, &[parent, child, parents.into()]).pop();
+        catalog::rows(&group.drift(percent.unwrap_or(100.0)), &[], |row| {
+            let looked_at = row.get::<i64>(1)?.unwrap_or_default();
+            for (i, figure) in group.figures.iter().enumerate() {
+                let wrong = row.get::<i64>(i + 2)?.unwrap_or_default();
+                all.push((group.parent.clone(), figure.name.clone(), looked_at, wrong));
+            }
+            Ok(())
+        });
+    });
+    TableIterator::new(all)
+}
+
+/// Corrects wrong figures while other sessions write, and returns the number of corrected parents.
+#[pg_extern(volatile, parallel_unsafe)]
+fn recount_counters(
+    parent: default!(Option<Regclass>, "NULL"),
+    at_most: default!(Option<i64>, "NULL"),
+) -> i64 {
+    inspect::recount(parent.map(Regclass::oid), at_most)
+}
+
+// The same functions for keys of one column, and what `\df+` says of each function.
+extension_sql_file!(
+    "../../../sql/extension/counters.sql",
+    name = "counters",
+    requires = [
+        maintain_counter,
+        maintain_new_parent,
+        create_counter,
+        create_sum,
+        create_average,
+        drop_counter,
+        counters,
+        verify_counters,
+        counter_drift,
+        recount_counters
+    ]
+);

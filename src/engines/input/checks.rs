@@ -1,0 +1,159 @@
+//! The last BEFORE trigger of a table: it refuses in a sentence what a CHECK constraint is about to refuse.
+//! The constraints stay the rules, so a value list that the application has extended is respected.
+
+use super::clause::{self, Clause};
+use crate::attachment::argument;
+use crate::error;
+use crate::pg::check::Check;
+use crate::pg::refusal::{Refusal, Verdict};
+use crate::pg::row::Row;
+use crate::pg::trigger_cache::{Registry, Remembered};
+use crate::pg::utf8::Utf8;
+use crate::pg::value::Field;
+use crate::pg::{catalog, triggers};
+use pgrx::PgRelation;
+use pgrx::prelude::*;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Sorts after the triggers that complete a row.
+pub const TRIGGER: &str = "zz_explain_checks";
+
+/// Constraints on one column come first: an unknown currency also fails the constraint on amount and currency.
+const CONSTRAINTS: &str = "
+SELECT k.conname::text, d.definition, k.conbin::text, a.names
+FROM pg_constraint k, pg_get_constraintdef(k.oid, true) AS d (definition),
+     LATERAL (SELECT array_agg(attname::text), bool_and(attgenerated = '' AND attnum > 0) FROM pg_attribute
+              WHERE attrelid = k.conrelid AND attnum = ANY (k.conkey)) AS a (names, are_plain)
+WHERE k.conrelid = $1 AND k.contype = 'c' AND a.are_plain AND d.definition NOT LIKE '% NOT ENFORCED'
+ORDER BY cardinality(k.conkey), k.conname";
+
+/// The trigger's argument: for each column, its constraints and the ends of their sentences.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Spec {
+    pub columns: BTreeMap<String, BTreeMap<String, String>>,
+}
+
+pub struct Constraint {
+    pub name: String,
+    pub column: String,
+    pub requirement: String,
+    fields: Vec<Field>,
+    clauses: Option<Vec<Clause>>,
+    check: Check,
+}
+
+struct Table(pg_sys::Oid, Vec<Constraint>);
+
+impl Remembered for Table {
+    fn depends_on(&self, table: pg_sys::Oid) -> bool {
+        table == self.0
+    }
+}
+
+thread_local! {
+    static CACHE: &'static Registry<Table> = Registry::leak();
+}
+
+/// Returns the constraints that have a sentence, declared or derived.
+pub fn constraints(table: &PgRelation, trigger: &str) -> Vec<Constraint> {
+    let Some(found) = triggers::triggers(table)
+        .into_iter()
+        .find(|other| other.name == trigger)
+    else {
+        return Vec::new();
+    };
+    let spec: Spec = argument::read(trigger, table.name(), &found.arguments);
+    let rows = catalog::rows(CONSTRAINTS, &[table.oid().into()], |row| {
+        let text = |place| {
+            row.get::<Utf8>(place)
+                .map(|text| text.map(|text| text.0).unwrap_or_default())
+        };
+        Ok((
+            [text(1)?, text(2)?, text(3)?],
+            row.get::<Vec<String>>(4)?.unwrap_or_default(),
+        ))
+    });
+    let explained = |([name, definition, tree], columns): ([String; 3], Vec<String>)| {
+        let first = columns.first()?;
+        let clauses = clause::parse(&definition, &catalog::quote_ident(first));
+        let declared = |column: &String| {
+            Some((
+                column.clone(),
+                spec.columns.get(column)?.get(&name)?.clone(),
+            ))
+        };
+        let derived = || Some((first.clone(), clause::sentence(clauses.as_ref()?)));
+        let (column, requirement) = columns.iter().find_map(declared).or_else(derived)?;
+        let fields = columns
+            .iter()
+            .map(|name| Field::of(&catalog::column(table, name)))
+            .collect();
+        Some(Constraint {
+            name,
+            column,
+            requirement,
+            fields,
+            clauses,
+            check: Check::new(tree),
+        })
+    };
+    rows.into_iter().filter_map(explained).collect()
+}
+
+pub fn explain<'a>(trigger: &'a PgTrigger<'a>, old: Option<Row<'a>>, new: Row<'a>) -> Verdict<'a> {
+    let identity = catalog::trigger_identity(trigger);
+    let table = &identity.relation;
+    let read = || {
+        Table(
+            table.oid(),
+            constraints(table, trigger.name().unwrap_or_default()),
+        )
+    };
+    let known = CACHE.with(|cache| cache.get(identity.oid, read));
+    let is_unchanged = |field: &Field| {
+        old.as_ref()
+            .is_some_and(|old| field.is_unchanged(old, &new))
+    };
+    let broken = known.1.iter().find(|constraint| {
+        !constraint.fields.iter().all(is_unchanged)
+            && !constraint.is_plainly_met(&new)
+            && !constraint.check.passes(trigger)
+    });
+    match broken.filter(|_| !lacks_a_value(table, &new)) {
+        None => Ok(new),
+        Some(broken) => Err(Refusal {
+            report: error::input::refused(
+                &broken.column,
+                &catalog::qualified_name(table),
+                &broken.requirement,
+            ),
+            column: broken.column.clone(),
+            constraint: broken.name.clone(),
+        }),
+    }
+}
+
+impl Constraint {
+    fn is_plainly_met(&self, row: &Row) -> bool {
+        let (Some(clauses), [field]) = (&self.clauses, &self.fields[..]) else {
+            return false;
+        };
+        match field.text(row) {
+            Some(text) => clauses.iter().all(|clause| clause.is_plainly_met(&text)),
+            None => row.value(field.stored).is_none(),
+        }
+    }
+}
+
+/// Checks whether the row breaks a NOT NULL constraint, which PostgreSQL reports first and with another SQLSTATE.
+fn lacks_a_value(table: &PgRelation, row: &Row) -> bool {
+    let columns = table.tuple_desc();
+    let mut required = columns
+        .iter()
+        .filter(|column| column.attnotnull && column.attgenerated == 0);
+    required.any(|column| {
+        row.value(catalog::stored(&catalog::column(table, column.name())))
+            .is_none()
+    })
+}

@@ -1,0 +1,119 @@
+//! Counts the rows that a member inserts, in `quota_usage` of the table's schema. Deleting rows gives nothing back.
+//! The lock on the member's row makes the count exact among concurrent transactions.
+
+use super::quota_settings;
+use crate::attachment::argument;
+use crate::error;
+use crate::pg::statement::Statement;
+use crate::pg::trigger_cache::{Registry, Remembered};
+use crate::pg::{catalog, claims, context, keeper, transition_tables, writer};
+use pgrx::PgRelation;
+use pgrx::prelude::*;
+use serde::{Deserialize, Serialize};
+
+/// Sorts last, so that a statement takes the lock after those of the counters.
+pub const TRIGGER: &str = "zz_count_quota";
+
+/// The trigger's argument.
+#[derive(Serialize, Deserialize)]
+pub struct Spec {
+    pub quota: String,
+}
+
+struct Quota {
+    tables: [pg_sys::Oid; 2],
+    name: String,
+    usage: String,
+    count: Statement,
+}
+
+impl Remembered for Quota {
+    fn depends_on(&self, table: pg_sys::Oid) -> bool {
+        self.tables.contains(&table)
+    }
+}
+
+thread_local! {
+    static CACHE: &'static Registry<Quota> = Registry::leak();
+}
+
+/// Returns the table that holds the counts, or raises 42P01.
+pub fn usage_beside(table: &PgRelation) -> PgRelation {
+    catalog::find(table.namespace(), "quota_usage")
+        .map(catalog::open)
+        .filter(|usage| catalog::owner(usage) == catalog::owner(table))
+        .unwrap_or_else(|| {
+            error::raise(error::input::no_quota_usage(&catalog::qualified_name(
+                table,
+            )))
+        })
+}
+
+pub fn count(trigger: &PgTrigger) {
+    let identity = catalog::trigger_identity(trigger);
+    let owner = catalog::owner(&identity.relation);
+    let rows = transition_tables::count_rows(trigger);
+    if rows == 0 || keeper::is_service(owner) || writer::is_owners_trigger(owner) {
+        return;
+    }
+    let quota =
+        CACHE.with(|cache| cache.get(identity.oid, || Quota::of(trigger, &identity.relation)));
+    let (Some(limit), Some(person)) = (quota_settings::limit(&quota.name), claims::user()) else {
+        return;
+    };
+    if rows > i64::from(limit) {
+        error::raise(error::input::above_quota(&quota.name, limit, rows));
+    }
+    context::as_role_safely(owner, || {
+        let arguments = [
+            person.into(),
+            quota.name.as_str().into(),
+            rows.into(),
+            limit.into(),
+        ];
+        if Spi::connect_mut(|client| quota.count.execute(client, &arguments)) > 0 {
+            return;
+        }
+        let reset = format!(
+            "SELECT to_char((resets_at + interval '1 minute') AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI \"UTC\"')
+             FROM {} WHERE user_id = $1 AND quota = $2",
+            quota.usage
+        );
+        // A caller without an account has no count. The table's own rules decide about that caller.
+        if let Some(time) = catalog::values::<String>(&reset, &arguments[..2]).pop() {
+            error::raise(error::input::quota_exceeded(&quota.name, limit, &time));
+        }
+    });
+}
+
+impl Quota {
+    fn of(trigger: &PgTrigger, table: &PgRelation) -> Quota {
+        let spec: Spec = argument::read(
+            TRIGGER,
+            table.name(),
+            &trigger.extra_args().unwrap_or_default(),
+        );
+        let counts = usage_beside(table);
+        let usage = catalog::qualified_name(&counts);
+        let count = format!(
+            "INSERT INTO {usage} AS q (user_id, quota, used, resets_at)
+             SELECT u.id, $2, $3, now() + interval '24 hours' FROM auth.users u WHERE u.id = $1
+             ON CONFLICT (user_id, quota) DO UPDATE
+             SET used = CASE WHEN q.resets_at > now() THEN q.used + $3 ELSE $3 END,
+                 resets_at = CASE WHEN q.resets_at > now() THEN q.resets_at ELSE excluded.resets_at END
+             WHERE q.resets_at <= now() OR q.used + $3 <= $4"
+        );
+        let types = [
+            pg_sys::UUIDOID,
+            pg_sys::TEXTOID,
+            pg_sys::INT8OID,
+            pg_sys::INT4OID,
+        ];
+        Quota {
+            tables: [table.oid(), counts.oid()],
+            name: spec.quota,
+            usage,
+            count: Statement::new(count, &types),
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! The first trigger of a table: it cleans new and changed values, and refuses those that break their rule.
+
+use super::rule::Rule;
+use super::upsert::StoredValue;
+use crate::attachment::argument;
+use crate::error;
+use crate::pg::refusal::{Refusal, Verdict};
+use crate::pg::row::Row;
+use crate::pg::trigger_cache::{Registry, Remembered};
+use crate::pg::utf8::Utf8;
+use crate::pg::value::Field;
+use crate::pg::{catalog, triggers, writer};
+use pgrx::PgRelation;
+use pgrx::prelude::*;
+use serde::{Deserialize, Serialize};
+use std::cell::OnceCell;
+use std::collections::BTreeMap;
+
+/// Sorts directly after the triggers of `protect_columns`, so that all others see clean values.
+pub const TRIGGER: &str = "_protect_values";
+
+/// The trigger's argument: the rule of each column.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Spec {
+    pub columns: BTreeMap<String, String>,
+}
+
+pub struct Column {
+    pub name: String,
+    pub rule: Rule,
+    field: Field,
+    stored: OnceCell<StoredValue>,
+}
+
+struct Table(pg_sys::Oid, Vec<Column>);
+
+impl Remembered for Table {
+    fn depends_on(&self, table: pg_sys::Oid) -> bool {
+        table == self.0
+    }
+}
+
+thread_local! {
+    static CACHE: &'static Registry<Table> = Registry::leak();
+}
+
+/// Returns the columns that have a rule. A rule lapses while its column has a type that it does not fit.
+pub fn columns(table: &PgRelation, trigger: &str) -> Vec<Column> {
+    let found = triggers::triggers(table)
+        .into_iter()
+        .find(|other| other.name == trigger);
+    let spec: Spec = found
+        .map(|found| argument::read(trigger, table.name(), &found.arguments))
+        .unwrap_or_default();
+    spec.columns
+        .into_iter()
+        .filter(|(name, _)| catalog::has_column(table, name))
+        .map(|(name, rule)| Column {
+            rule: Rule::parse(&rule),
+            field: Field::of(&catalog::column(table, &name)),
+            stored: OnceCell::new(),
+            name,
+        })
+        .filter(|column| column.rule.fits(column.field.family()))
+        .collect()
+}
+
+pub fn apply<'a>(
+    trigger: &'a PgTrigger<'a>,
+    old: Option<Row<'a>>,
+    mut new: Row<'a>,
+) -> Verdict<'a> {
+    let identity = catalog::trigger_identity(trigger);
+    let table = &identity.relation;
+    let read = || {
+        Table(
+            table.oid(),
+            columns(table, trigger.name().unwrap_or_default()),
+        )
+    };
+    let known = CACHE.with(|cache| cache.get(identity.oid, read));
+    let mut cleaned = Vec::new();
+    for column in &known.1 {
+        if old
+            .as_ref()
+            .is_some_and(|old| column.field.is_unchanged(old, &new))
+        {
+            continue;
+        }
+        match column.rule.judge(column.field, &new) {
+            Ok(None) => {}
+            _ if column.is_old_value(table, old.as_ref(), &new) => {}
+            Ok(Some(text)) => cleaned.push((column.field.stored, Utf8(text).into_datum())),
+            Err(requirement) => {
+                return Err(Refusal {
+                    report: error::input::refused(
+                        &column.name,
+                        &catalog::qualified_name(table),
+                        &requirement,
+                    ),
+                    constraint: format!("{}_{}_check", table.name(), column.name),
+                    column: column.name.clone(),
+                });
+            }
+        }
+    }
+    new.replace(&cleaned);
+    Ok(new)
+}
+
+impl Column {
+    /// Checks whether the value was in the database before: a dump restores it, an upsert repeats it, or the owner's
+    /// code edits it. An erasure must not fail because the text that it redacts is older than the limit.
+    fn is_old_value(&self, table: &PgRelation, old: Option<&Row>, new: &Row) -> bool {
+        let owner = catalog::owner(table);
+        writer::is_restore(owner)
+            || match old {
+                Some(old) => {
+                    writer::is_owners_trigger(owner)
+                        || (catalog::has_privileges_of(catalog::current_user(), owner)
+                            && self.rule.is_shortened(self.field, old, new))
+                }
+                None => self
+                    .stored
+                    .get_or_init(|| StoredValue::of(table, &self.name))
+                    .is_repeated_by(new),
+            }
+    }
+}

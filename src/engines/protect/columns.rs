@@ -1,0 +1,195 @@
+//! The work of the trigger: it compares the row that a client sent with the table's protection.
+
+use super::spec::Protection;
+use crate::attachment::argument;
+use crate::error::{self, protect as errors};
+use crate::pg::catalog;
+use crate::pg::column_default::{ColumnDefault, Evaluator, OwnMemory};
+use crate::pg::row::{Row, Stored, is_same};
+use crate::pg::trigger_cache::{Registry, Remembered};
+use pgrx::prelude::*;
+use pgrx::{AllocatedByPostgres, PgRelation};
+
+/// The protection of one table, with what the catalog says of its columns.
+struct Protected {
+    table: pg_sys::Oid,
+    name: String,
+    owner: pg_sys::Oid,
+    service_role: Option<pg_sys::Oid>,
+    maintained: Vec<Column>,
+    immutable: Vec<Column>,
+    server: Vec<Column>,
+    initial: Vec<Column>,
+    /// Each with the call that changes it.
+    functions: Vec<(Column, String)>,
+    /// The primary key, where it is one column: kept on UPDATE.
+    key: Option<Column>,
+    /// Holds the defaults; declared last, so that it is freed last.
+    _memory: OwnMemory,
+}
+
+struct Column {
+    name: String,
+    stored: Stored,
+    is_timestamp: bool,
+    default: ColumnDefault,
+}
+
+impl Remembered for Protected {
+    fn depends_on(&self, table: pg_sys::Oid) -> bool {
+        table == self.table
+    }
+}
+
+thread_local! {
+    static CACHE: &'static Registry<Protected> = Registry::leak();
+}
+
+pub fn protect<'a>(trigger: &'a PgTrigger<'a>) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
+    let identity = catalog::trigger_identity(trigger);
+    let protected =
+        CACHE.with(|cache| cache.get(identity.oid, || Protected::of(trigger, &identity)));
+    let user = catalog::current_user();
+    let (old, new) = Row::old_and_new(trigger);
+    let mut new = new?;
+    if catalog::has_privileges_of(user, protected.owner) {
+        return Some(new.into_result());
+    }
+    let is_server = protected
+        .service_role
+        .is_some_and(|role| catalog::has_privileges_of(user, role));
+    match (identity.is_before, old) {
+        (true, None) => protected.reset_to_defaults(&mut new, is_server),
+        (true, Some(old)) => protected.keep_old_values(&old, &mut new, is_server),
+        (false, _) if !is_server => protected.require_defaults(&new),
+        (false, _) => (),
+    }
+    Some(new.into_result())
+}
+
+impl Protected {
+    fn of(trigger: &PgTrigger, identity: &catalog::TriggerIdentity) -> Protected {
+        let relation = &identity.relation;
+        let name = catalog::qualified_name(relation);
+        let arguments = trigger.extra_args().unwrap_or_default();
+        let protection: Protection =
+            argument::read(trigger.name().unwrap_or_default(), &name, &arguments);
+        let memory = OwnMemory::new();
+        let columns = |names: Vec<String>| -> Vec<Column> {
+            let names = names.into_iter();
+            names
+                .map(|name| Column::of(relation, name, &memory))
+                .collect()
+        };
+        Protected {
+            table: relation.oid(),
+            owner: catalog::owner(relation),
+            service_role: catalog::role(c"service_role"),
+            maintained: columns(protection.maintained),
+            immutable: columns(protection.immutable),
+            server: columns(protection.server),
+            initial: columns(protection.initial),
+            functions: protection
+                .functions
+                .into_iter()
+                .map(|(name, function)| (Column::of(relation, name, &memory), function))
+                .collect(),
+            key: catalog::single_primary_key(relation)
+                .map(|name| Column::of(relation, name, &memory)),
+            name,
+            _memory: memory,
+        }
+    }
+
+    /// Columns whose value is the database's, for this client.
+    fn kept(&self, is_server: bool) -> impl Iterator<Item = &Column> {
+        let server = if is_server { &[][..] } else { &self.server };
+        self.maintained.iter().chain(server)
+    }
+
+    fn reset_to_defaults(&self, new: &mut Row, is_server: bool) {
+        let evaluator = Evaluator::new();
+        let changed: Vec<_> = self
+            .kept(is_server)
+            .map(|column| (column.stored, evaluator.value(&column.default)))
+            .filter(|(stored, default)| !is_same(*stored, new.value(*stored), *default))
+            .collect();
+        new.replace(&changed);
+    }
+
+    fn keep_old_values(&self, old: &Row, new: &mut Row, is_server: bool) {
+        let is_changed = |column: &&Column| {
+            !is_same(
+                column.stored,
+                old.value(column.stored),
+                new.value(column.stored),
+            )
+        };
+        let mut kept: Vec<_> = self
+            .kept(is_server)
+            .chain(&self.key)
+            .filter(is_changed)
+            .collect();
+        for column in self.immutable.iter().filter(is_changed) {
+            if !column.is_cut_to_milliseconds(old, new) {
+                error::raise(errors::immutable(&column.name, &self.name));
+            }
+            kept.push(column);
+        }
+        if !is_server {
+            for (column, function) in &self.functions {
+                if !is_changed(&column) {
+                    continue;
+                }
+                // An upsert that names every column sends the default: that is no attempt to change it.
+                let evaluator = Evaluator::new();
+                let default = evaluator.value(&column.default);
+                if !is_same(column.stored, new.value(column.stored), default)
+                    && !column.is_cut_to_milliseconds(old, new)
+                {
+                    error::raise(errors::has_function(&column.name, &self.name, function));
+                }
+                kept.push(column);
+            }
+        }
+        let kept: Vec<_> = kept
+            .iter()
+            .map(|column| (column.stored, old.value(column.stored)))
+            .collect();
+        new.replace(&kept);
+    }
+
+    /// Runs after the INSERT: a reset before it would also reset what ON CONFLICT DO UPDATE reads as excluded.
+    fn require_defaults(&self, new: &Row) {
+        let evaluator = Evaluator::new();
+        let is_reset = |column: &&Column| self.server.iter().any(|reset| reset.name == column.name);
+        let functions = self.functions.iter().map(|(column, _)| column);
+        let functions = functions.filter(|column| !is_reset(column));
+        for column in self.initial.iter().chain(functions) {
+            let default = evaluator.value(&column.default);
+            if !is_same(column.stored, new.value(column.stored), default) {
+                error::raise(errors::starts_at_default(&column.name, &self.name));
+            }
+        }
+    }
+}
+
+impl Column {
+    fn of(relation: &PgRelation, name: String, memory: &OwnMemory) -> Column {
+        let column = catalog::column(relation, &name);
+        Column {
+            is_timestamp: [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&column.type_oid),
+            default: memory.within(|| ColumnDefault::of(relation, column.number)),
+            stored: catalog::stored(&column),
+            name,
+        }
+    }
+    /// Checks whether a client sent the old time as its dates hold it, without the microseconds.
+    fn is_cut_to_milliseconds(&self, old: &Row, new: &Row) -> bool {
+        let microseconds = |row: &Row| row.value(self.stored).map(|value| value.value() as i64);
+        match (microseconds(old), microseconds(new)) {
+            (Some(old), Some(new)) => self.is_timestamp && new == old - old.rem_euclid(1000),
+            _ => false,
+        }
+    }
+}

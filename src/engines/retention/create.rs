@@ -1,0 +1,210 @@
+//! Creates and drops policies. It checks everything at once, so that no mistake appears only when the policy runs at
+//! night.
+
+use super::batch::Batch;
+use super::policy::{Policy, TRIGGER, all, open, safely};
+use super::spec::Retention;
+use crate::attachment::argument;
+use crate::error::{self, retention as errors};
+use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
+use crate::pg::context::as_role_restricted;
+use crate::pg::expression::Expression;
+use crate::pg::lookup::Name;
+use crate::pg::unpinned::{self, Write};
+use pgrx::PgRelation;
+use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
+use pgrx::prelude::*;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// Creates or changes a policy, and returns its name. `columns` are those of the spec as the caller wrote them.
+pub fn create(
+    table: pg_sys::Oid,
+    mut spec: Retention,
+    columns: Option<Value>,
+    name: Option<&str>,
+) -> String {
+    let relation = open(table, pg_sys::ShareRowExclusiveLock);
+    let (table_name, owner) = (qualified_name(&relation), catalog::owner(&relation));
+    let age = catalog::column(&relation, &spec.age_column);
+    if ![TIMESTAMPTZOID, TIMESTAMPOID, DATEOID].contains(&age.type_oid) {
+        let type_name = catalog::type_name(age.type_oid, age.type_mod);
+        error::raise(errors::not_an_age(&table_name, &age.name, &type_name));
+    }
+    spec.columns = expressions(&relation, &spec, columns);
+    let condition = spec.condition.filter(|text| !text.trim().is_empty());
+    spec.condition = condition.map(|text| Expression::resolve(&text, &relation).sql);
+    let name = policy_name(name, &spec);
+    let mut replaced = all(Some(table));
+    // A policy keeps its name when its age column is renamed. The same call with the new column still replaces it.
+    let is_same = |old: &Retention| {
+        !old.is_named
+            && !spec.is_named
+            && (&old.action, &old.age_column) == (&spec.action, &spec.age_column)
+    };
+    replaced.retain(|old| old.name == name || is_same(&old.spec));
+    warn(table, &spec, &replaced);
+    let policy = Policy {
+        table,
+        name,
+        table_name,
+        spec,
+    };
+    let work = || {
+        make_log(relation.namespace(), &policy, owner);
+        let now = pgrx::datum::datetime_support::now();
+        Batch::of(&relation, &policy, policy.cutoff(now)).rehearse();
+        // PostgreSQL refuses to alter a table that is open.
+        drop(relation);
+        for old in replaced.iter().filter(|old| old.name != policy.name) {
+            remove(table, &old.name);
+        }
+        run(&format!(
+            "CREATE OR REPLACE TRIGGER {} BEFORE TRUNCATE ON {}
+             FOR EACH STATEMENT EXECUTE FUNCTION community_core.retention_policy({})",
+            quote_ident(&format!("{TRIGGER}{}", policy.name)),
+            policy.table_name,
+            quote_literal(&argument::write(&policy.spec))
+        ));
+    };
+    safely(|| as_role_restricted(owner, work));
+    policy.name
+}
+
+fn policy_name(given: Option<&str>, spec: &Retention) -> String {
+    // PostgreSQL cuts the trigger's name there.
+    const LONGEST: usize = 63 - TRIGGER.len();
+    match given {
+        Some(name) if (1..=LONGEST).contains(&name.len()) => name.to_owned(),
+        Some(name) => error::raise(errors::invalid_name(name, LONGEST)),
+        None => {
+            let name = format!("{}_{}", spec.action, spec.age_column);
+            name[..name.floor_char_boundary(LONGEST)].to_owned()
+        }
+    }
+}
+
+/// Warns of replaced policies that treated other data, and of triggers that will fail.
+fn warn(table: pg_sys::Oid, new: &Retention, replaced: &[Policy]) {
+    for Policy {
+        name,
+        table_name,
+        spec: old,
+        ..
+    } in replaced
+    {
+        if (&old.condition, &old.action, &old.age_column)
+            != (&new.condition, &new.action, &new.age_column)
+            || !old.columns.keys().eq(new.columns.keys())
+        {
+            warning!(
+                "this replaces retention policy \"{name}\" of {table_name}, which had another condition or other columns: give each policy its own name to keep both"
+            );
+        }
+    }
+    let columns = Vec::from_iter(new.columns.keys().cloned());
+    let deletes = columns.is_empty() || new.summary.is_some();
+    unpinned::warn(
+        table,
+        if deletes {
+            Write::Delete
+        } else {
+            Write::Update(&columns)
+        },
+    );
+    if let Some(summary) = new
+        .summary
+        .as_deref()
+        .and_then(|name| Name::parse(name)?.find())
+    {
+        unpinned::warn(summary, Write::Insert);
+    }
+}
+
+/// Drops a policy, and returns whether there was one.
+pub fn remove(table: pg_sys::Oid, name: &str) -> bool {
+    let lock = pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE;
+    catalog::require_owner(&catalog::open_table(table, lock));
+    let policies = all(Some(table));
+    let policy = policies.iter().find(|policy| policy.name == name);
+    if let Some(policy) = policy {
+        let trigger = quote_ident(&format!("{TRIGGER}{name}"));
+        run(&format!("DROP TRIGGER {trigger} ON {}", policy.table_name));
+    }
+    policy.is_some()
+}
+
+/// Reads the columns of an action, and resolves their expressions.
+fn expressions(
+    table: &PgRelation,
+    spec: &Retention,
+    columns: Option<Value>,
+) -> BTreeMap<String, String> {
+    let (name, is_summary) = (qualified_name(table), spec.action == "summarize");
+    let columns: Option<BTreeMap<String, String>> = match (spec.action.as_str(), columns) {
+        _ if is_summary != spec.summary.is_some() || spec.summary.as_ref() == Some(&name) => None,
+        ("delete", None) => return BTreeMap::new(),
+        ("null", Some(Value::Array(names))) => {
+            let null = |name: &Value| Some((name.as_str()?.to_owned(), "NULL".to_owned()));
+            names.iter().map(null).collect()
+        }
+        ("anonymize" | "summarize", Some(columns)) => serde_json::from_value(columns).ok(),
+        _ => None,
+    };
+    let Some(columns) = columns.filter(|columns| !columns.is_empty()) else {
+        error::raise(errors::invalid_action(&spec.action))
+    };
+    let resolved = columns.into_iter().map(|(column, sql)| {
+        if is_summary {
+            return (column, Expression::resolve(&sql, table).sql);
+        }
+        let stored = catalog::column(table, &column);
+        if spec.action == "null" && stored.not_null {
+            error::raise(errors::not_nullable(&name, &column));
+        }
+        let type_name = catalog::type_name(stored.type_oid, stored.type_mod);
+        let sql = format!("CAST(({sql}\n) AS {type_name})");
+        (column, Expression::resolve(&sql, table).sql)
+    });
+    resolved.collect()
+}
+
+const LOG_COLUMNS: &str = "SELECT 'id, run_id, table_name, policy, cutoff, rows, failure, logged_at'
+    = string_agg(attname, ', ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped";
+
+/// Creates the log that batches are recorded in, unless it exists.
+fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
+    let log = &policy.spec.log;
+    let name = format!("{}.{}", quote_ident(schema), quote_ident(log));
+    match catalog::find(schema, log) {
+        Some(oid) => {
+            let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
+            if catalog::owner(&catalog::open_table(oid, lock)) != owner {
+                error::raise(errors::log_of_another(&name, &policy.table_name));
+            }
+            if catalog::values::<bool>(LOG_COLUMNS, &[oid.into()]) != [true] {
+                error::raise(errors::not_a_log(&name));
+            }
+        }
+        None => run(&format!(
+            "CREATE TABLE {name} (
+                 id         uuid        NOT NULL DEFAULT pg_catalog.gen_random_uuid(),
+                 run_id     uuid        NOT NULL,
+                 table_name text        NOT NULL,
+                 policy     text        NOT NULL,
+                 cutoff     timestamptz NOT NULL,
+                 rows       bigint      NOT NULL,
+                 failure    text,
+                 logged_at  timestamptz NOT NULL DEFAULT pg_catalog.clock_timestamp(),
+                 CONSTRAINT {} PRIMARY KEY (id));
+             ALTER TABLE {name} ENABLE ROW LEVEL SECURITY;
+             REVOKE ALL ON {name} FROM PUBLIC, anon, authenticated, service_role;
+             COMMENT ON TABLE {name} IS 'The work of retention policies, one row per batch. failure: why rows stayed, or why the policy failed.'",
+            quote_ident(&format!("{log}_pkey"))
+        )),
+    }
+    run(&format!(
+        "SELECT community_core.create_audit_log({}::pg_catalog.regclass)",
+        quote_literal(&name)
+    ));
+}

@@ -1,0 +1,377 @@
+//! Checks the configuration of automatic rules, and applies the rules to a new text.
+
+use crate::text::json::{checked, parse};
+use crate::text::{fold, link, words};
+use percent_encoding::percent_decode_str;
+use serde::Deserialize;
+use serde_json::Value;
+use unicode_normalization::UnicodeNormalization;
+
+#[derive(Clone, Copy, Debug, PartialEq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Action {
+    Refuse,
+    Hold,
+}
+
+impl Action {
+    pub fn name(self) -> &'static str {
+        match self {
+            Action::Refuse => "refuse",
+            Action::Hold => "hold",
+        }
+    }
+}
+
+#[derive(Debug, PartialEq)]
+enum Kind {
+    /// Refuses more than so many within the seconds that the facts are about.
+    RateLimit(u32),
+    /// Concerns the first so many.
+    FirstPost(u32),
+    BannedDomain(Vec<Domain>),
+    TrustScore(f64),
+}
+
+#[derive(Debug, PartialEq)]
+pub struct Rule {
+    kind: Kind,
+    /// NULL means every type of content.
+    content: Option<Vec<Content>>,
+    pub action: Action,
+    pub message: String,
+}
+
+/// The fields of all types of rules.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, expecting = "an object")]
+struct Config {
+    count: Option<Count>,
+    seconds: Option<Seconds>,
+    domains: Option<Domains>,
+    minimum: Option<Points>,
+    content: Option<Vec<Content>>,
+    action: Option<Action>,
+    message: Option<Message>,
+    /// Makes serde refuse an array in place of the object.
+    #[serde(flatten)]
+    _object: (),
+}
+
+#[derive(Deserialize)]
+#[serde(try_from = "u32")]
+struct Count(u32);
+
+#[derive(Deserialize)]
+#[serde(try_from = "u32")]
+struct Seconds;
+
+#[derive(Deserialize)]
+#[serde(try_from = "f64")]
+struct Points(f64);
+
+#[derive(Deserialize)]
+#[serde(try_from = "String")]
+struct Message(String);
+
+#[derive(Debug, PartialEq, Deserialize)]
+#[serde(try_from = "String")]
+struct Content(String);
+
+#[derive(Debug, PartialEq, Deserialize)]
+#[serde(try_from = "String")]
+struct Domain(String);
+
+#[derive(Deserialize)]
+#[serde(try_from = "Vec<Domain>")]
+struct Domains(Vec<Domain>);
+
+checked! {
+    u32 => Count, |value| (1..=100_000).contains(&value), "{value} is not a number from 1 to 100000", Count(value);
+    u32 => Seconds, |value| (1..=31_536_000).contains(&value), "{value} seconds are none or more than a year", Seconds;
+    f64 => Points, |value| value.abs() <= 1e9, "{value} is not a number from -1000000000 to 1000000000", Points(value);
+    String => Message, |value| !value.trim().is_empty() && value.chars().count() <= 500, "a message has 1 to 500 characters", Message(value);
+    String => Content, |value| ["post", "answer", "comment"].contains(&value.as_str()), "\"{value:.60}\" is not post, answer or comment", Content(value);
+    String => Domain, |value| is_domain(&value), "\"{value:.60}\" is not a domain in lower case, such as spam.example", Domain(link::domain(&value));
+    Vec<Domain> => Domains, |value| (1..=1000).contains(&value.len()), "a rule has 1 to 1000 domains", Domains(value);
+}
+
+/// Returns the rule that a config says, or where the config departs from what it may say.
+pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
+    let config: Config = parse(config)?;
+    let own = (config.count, config.seconds, config.domains, config.minimum);
+    let (kind, action, message) = match (rule_type, own) {
+        ("rate_limit", (Some(Count(count)), Some(_), None, None)) => {
+            let message = "Too much at once. Try again later.";
+            (Kind::RateLimit(count), Action::Refuse, message)
+        }
+        ("first_post", (count, None, None, None)) => {
+            let message = "What a new member writes is looked at first.";
+            let count = count.map_or(1, |Count(count)| count);
+            (Kind::FirstPost(count), Action::Hold, message)
+        }
+        ("banned_domain", (None, None, Some(Domains(domains)), None)) => {
+            let message = "It names a site that is banned here.";
+            (Kind::BannedDomain(domains), Action::Refuse, message)
+        }
+        ("trust_score", (None, None, None, Some(Points(minimum)))) => {
+            let message = "It is looked at until its author is better known.";
+            (Kind::TrustScore(minimum), Action::Hold, message)
+        }
+        _ => return Err(format!("$: {FIELDS}")),
+    };
+    Ok(Rule {
+        kind,
+        content: config.content,
+        action: config.action.unwrap_or(action),
+        message: config
+            .message
+            .map_or(message.to_owned(), |Message(text)| text),
+    })
+}
+
+const FIELDS: &str = "a rule of type rate_limit has count and seconds, first_post count, banned_domain domains, and trust_score minimum";
+
+impl Rule {
+    /// Checks whether a text breaks the rule.
+    ///
+    /// - `content`: `post`, `answer` or `comment`;
+    /// - `fact`: of a rate_limit how many the author wrote within its time, of a first_post how many
+    ///   of the author's are published, of a trust_score the author's points;
+    /// - `texts`: what is written; a text that is JSON counts with each string in it.
+    pub fn is_broken(&self, content: &str, fact: f64, texts: &[&str]) -> bool {
+        let mut contents = self.content.iter().flatten();
+        (self.content.is_none() || contents.any(|Content(name)| name == content))
+            && match &self.kind {
+                Kind::RateLimit(count) => fact >= f64::from(*count),
+                Kind::FirstPost(count) => fact < f64::from(*count),
+                Kind::TrustScore(minimum) => fact < *minimum,
+                Kind::BannedDomain(domains) => texts.iter().any(|text| names(text, domains)),
+            }
+    }
+}
+
+fn is_domain(name: &str) -> bool {
+    name.len() <= 253
+        && name.contains('.')
+        && name.to_lowercase() == name
+        && name
+            .split('.')
+            .all(|label| !label.is_empty() && label.chars().all(|c| c != '.' && of_a_host(c)))
+}
+
+/// Checks whether a character can be part of a host's name, dots included.
+fn of_a_host(c: char) -> bool {
+    words::is_word_character(c) || matches!(c, '-' | '_' | '.')
+}
+
+/// Checks whether the text contains one of the domains, or a host in it.
+fn names(text: &str, domains: &[Domain]) -> bool {
+    match serde_json::from_str::<Value>(text) {
+        Ok(value @ (Value::Object(_) | Value::Array(_))) => names_in(&value, domains),
+        _ => plainly_names(text, domains),
+    }
+}
+
+fn names_in(value: &Value, domains: &[Domain]) -> bool {
+    match value {
+        Value::String(text) => plainly_names(text, domains),
+        Value::Array(list) => list.iter().any(|value| names_in(value, domains)),
+        Value::Object(object) => object
+            .iter()
+            .any(|(key, value)| plainly_names(key, domains) || names_in(value, domains)),
+        _ => false,
+    }
+}
+
+fn plainly_names(text: &str, domains: &[Domain]) -> bool {
+    let text = readable(text);
+    text.split(|c| !of_a_host(c))
+        .flat_map(hosts)
+        .map(|host| host.trim_matches('.'))
+        .filter(|host| host.contains('.'))
+        .map(link::domain)
+        .any(|host| {
+            domains.iter().any(|Domain(domain)| {
+                host.strip_suffix(domain.as_str())
+                    .is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+            })
+        })
+}
+
+/// Returns the hosts that a run of letters and dots may name. In a script without spaces, the sentence touches the host.
+fn hosts(run: &str) -> impl Iterator<Item = &str> {
+    let parts = run.contains(words::is_unspaced).then(|| {
+        let start = run.trim_end_matches(|c| c == '.' || words::is_unspaced(c));
+        run.split(words::is_unspaced).chain([start])
+    });
+    parts.into_iter().flatten().chain([run])
+}
+
+/// Returns the text as a browser would follow it: percent-encoding undone, without invisible characters, and with
+/// the full stops of other scripts as dots.
+fn readable(text: &str) -> String {
+    let text = percent_decode_str(text).decode_utf8_lossy();
+    if text.is_ascii() {
+        return text.into_owned();
+    }
+    let plain = |c| match c {
+        '\u{3002}' | '\u{FF0E}' | '\u{FF61}' => '.',
+        '\u{FF0D}' => '-',
+        other => other,
+    };
+    text.chars()
+        .filter(|c| !fold::is_invisible(*c))
+        .map(plain)
+        .nfc()
+        .collect()
+}
+
+#[cfg(test)]
+mod rules {
+    use super::*;
+    use proptest::prelude::*;
+
+    fn broken(rule_type: &str, config: &str, fact: f64, text: &str) -> bool {
+        rule(rule_type, config)
+            .unwrap()
+            .is_broken("post", fact, &[text])
+    }
+
+    #[test]
+    fn a_fault_names_its_path() {
+        for (rule_type, config, fault) in [
+            ("rate_limit", "[]", "$: invalid type: sequence"),
+            (
+                "rate_limit",
+                r#"{"count": 5}"#,
+                "$: a rule of type rate_limit has count and seconds",
+            ),
+            (
+                "rate_limit",
+                r#"{"count": 0, "seconds": 60}"#,
+                "$.count: 0 is not a number from 1",
+            ),
+            (
+                "rate_limit",
+                r#"{"count": 1.5, "seconds": 60}"#,
+                "$.count: invalid type",
+            ),
+            (
+                "first_post",
+                r#"{"counts": 5}"#,
+                "$: unknown field `counts`",
+            ),
+            ("first_post", r#"{"minimum": 5}"#, "$: a rule of type"),
+            ("banned_domain", "{}", "$: a rule of type"),
+            (
+                "banned_domain",
+                r#"{"domains": []}"#,
+                "$.domains: a rule has 1 to 1000 domains",
+            ),
+            (
+                "banned_domain",
+                r#"{"domains": ["a.example", "http://b.example"]}"#,
+                "$.domains[1]: \"http://b.example\" is not a domain",
+            ),
+            (
+                "banned_domain",
+                r#"{"domains": ["A.example"]}"#,
+                "$.domains[0]: \"A.example\" is not",
+            ),
+            (
+                "trust_score",
+                r#"{"minimum": "5"}"#,
+                "$.minimum: invalid type",
+            ),
+            (
+                "trust_score",
+                r#"{"minimum": 5, "action": "ban"}"#,
+                "$.action: unknown variant `ban`",
+            ),
+            (
+                "trust_score",
+                r#"{"minimum": 5, "message": " "}"#,
+                "$.message: a message has 1 to 500",
+            ),
+            (
+                "trust_score",
+                r#"{"minimum": 5, "content": ["post", "poll"]}"#,
+                "$.content[1]: \"poll\" is not post",
+            ),
+            ("captcha", "{}", "$: a rule of type"),
+        ] {
+            let found = rule(rule_type, config).expect_err(config);
+            assert!(found.starts_with(fault), "{config}: {found}");
+        }
+    }
+
+    #[test]
+    fn numbers_decide_at_their_edge() {
+        let limit = r#"{"count": 3, "seconds": 60}"#;
+        assert!(!broken("rate_limit", limit, 2.0, ""));
+        assert!(broken("rate_limit", limit, 3.0, ""));
+        assert!(broken("first_post", "{}", 0.0, ""));
+        assert!(!broken("first_post", "{}", 1.0, ""));
+        assert!(broken("trust_score", r#"{"minimum": 10}"#, 9.99, ""));
+        assert!(!broken("trust_score", r#"{"minimum": 10}"#, 10.0, ""));
+    }
+
+    #[test]
+    fn a_rule_speaks_of_its_content_alone() {
+        let comments = rule("first_post", r#"{"content": ["comment"]}"#).unwrap();
+        assert!(comments.is_broken("comment", 0.0, &[]));
+        assert!(!comments.is_broken("post", 0.0, &[]));
+    }
+
+    #[test]
+    fn a_banned_domain_is_found_however_it_is_written() {
+        let config = r#"{"domains": ["spam.example"]}"#;
+        for text in [
+            "see spam.example",
+            "https://SPAM.example/offer?x=1",
+            "http://a.b.spam.example.",
+            "http://user:secret@spam.example:8080/",
+            "https://spam%2Eexample/",
+            "https://%73pam.example",
+            "spam\u{3002}example",
+            "sp\u{200B}am.exam\u{AD}ple",
+            "\u{FF53}pam.example",
+            "[click](//spam.example)",
+            r#"{"blocks": [{"text": "a\nspam.example"}]}"#,
+        ] {
+            assert!(broken("banned_domain", config, 0.0, text), "{text}");
+        }
+    }
+
+    #[test]
+    fn another_domain_is_not_the_banned_one() {
+        let config = r#"{"domains": ["spam.example"]}"#;
+        for text in [
+            "notspam.example",
+            "spam.example.org",
+            "spam example",
+            "spamxexample",
+            "100% spam.",
+            "",
+        ] {
+            assert!(!broken("banned_domain", config, 0.0, text), "{text}");
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn a_banned_host_is_found_in_whatever_text(before in "[^a-zA-Z0-9._%-]{0,20}", label in "[a-z0-9]{1,9}", after in "[^\\w.%-]{0,20}") {
+            let text = format!("{before} {label}.spam.example {after}");
+            prop_assert!(plainly_names(&text, &[Domain("spam.example".to_owned())]));
+        }
+
+        #[test]
+        fn no_text_panics(text in any::<String>(), config in any::<String>()) {
+            plainly_names(&text, &[Domain("spam.example".to_owned())]);
+            for rule_type in ["rate_limit", "first_post", "banned_domain", "trust_score"] {
+                prop_assert!(rule(rule_type, &config).is_err() || !config.is_empty());
+            }
+        }
+    }
+}
