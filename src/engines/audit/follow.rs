@@ -1,11 +1,16 @@
 //! Follows DDL on a log or a recorded table: seals what has changed, or refuses a change that would alter entries.
 
 use super::log::Log;
-use super::note::{Event, Fill};
-use super::personal::Column;
+use super::log::create;
+use super::log::entries;
+use super::log::note::{Event, Fill};
+use super::log::personal::Column;
+use super::log::seal;
+use super::log::seal_shape;
+use super::log::shape::constant_defaults;
+use super::recording::mapping;
+use super::recording::setup;
 use super::recording::{self, Identity};
-use super::shape::constant_defaults;
-use super::{capture_setup, create, entries, mapping, seal, seal_shape};
 use crate::error;
 use crate::pg::context::message_start;
 use crate::pg::lookup::{self, Name};
@@ -178,7 +183,7 @@ fn types(table: &PgRelation) -> Vec<Oid> {
 fn require_casts(table: &PgRelation) {
     if let Some(found) = recording::of(table)
         && let Some(Ok(log)) = recording::log_of(table, &found).map(Log::look_up)
-        && let Err(reason) = capture_setup::plan_inserts(table, &log, &found)
+        && let Err(reason) = setup::plan_inserts(table, &log, &found)
     {
         error::raise(error::audit::unfit_type(
             &catalog::qualified_name(table),

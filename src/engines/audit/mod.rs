@@ -13,50 +13,23 @@
 //! - **note**: a sealed fact about the log itself, such as its shape or a former name;
 //! - **fill**: the value that older entries got when a column was added.
 //!
-//! Each entry passes through these files. `capture` writes it when a recorded table changes, `triggers::audit_append` adds it
-//! to the list in `unsealed`, and `seal` seals it before the commit. `erase` erases people, and `verify` checks the log.
-//! `follow` seals or refuses DDL, and `record` and `history` read the entries of one row.
+//! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
+//! reads the past of a row from them. `follow` seals or refuses DDL.
 
-mod capture;
-mod capture_setup;
-mod chain;
-mod checkpoint;
-mod columns;
-mod create;
-mod entries;
-mod entry_sql;
-mod erase;
-mod export;
-mod fault;
 mod follow;
-mod hash;
 mod history;
 mod log;
-mod mapping;
-mod note;
-mod personal;
-mod protection;
-mod record;
-mod record_calls;
 mod recording;
-mod seal;
-mod seal_shape;
-mod shape;
 pub mod spec;
-mod spelling;
-mod trail;
 mod triggers;
 mod undo;
-mod unfit_json;
-mod unsealed;
-mod verify;
 
 use crate::error::{self, required};
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
 use crate::pg::catalog;
 use crate::pg::subtransaction::{attempt, message};
-use checkpoint::Checkpoint;
-use log::Log;
+use log::checkpoint::{self, Checkpoint};
+use log::{Log, create, erase, export, personal, seal_shape, verify};
 use pgrx::prelude::*;
 
 /// Makes a table an audit log: UPDATE, DELETE and TRUNCATE are refused for everybody, and each new entry is sealed into a
@@ -121,7 +94,7 @@ fn audit_changes(
     erasable: default!(Appended<bool, 4>, "NULL"),
 ) {
     let (target, exclude) = (required(target, "target"), required(exclude, "exclude"));
-    capture_setup::attach(
+    recording::setup::attach(
         target.oid(),
         log.map(Regclass::oid),
         mapping.map(|mapping| mapping.0),
@@ -373,9 +346,9 @@ extension_sql_file!(
         audit_before_ddl,
         audit_after_ddl,
         erase_audit_actor,
-        record_calls::audit_history,
-        record_calls::audit_row_at,
-        record_calls::erase_audit_record,
+        history::audit_history,
+        history::audit_row_at,
+        history::erase_audit_record,
         verify_audit,
         audit_checkpoint,
         erase_audit_subject,

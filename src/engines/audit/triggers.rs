@@ -1,7 +1,10 @@
 //! The trigger functions of audit logs and of recorded tables.
 
+use super::log::erase;
+use super::log::seal;
+use super::log::unsealed;
 use super::log::{Log, Row};
-use super::{capture, erase, seal, unsealed};
+use super::recording::capture;
 use crate::error;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::transition_tables::{count_rows, with_transition_tables};

@@ -1,9 +1,11 @@
 //! Ends a recording or a log. Rows and seals stay, and a note records the end.
 
+use super::log::note::Event;
+use super::log::protection;
+use super::log::seal;
+use super::log::seal_shape;
 use super::log::{Log, table_name};
-use super::note::Event;
 use super::recording::{self, Identity};
-use super::{protection, seal, seal_shape};
 use crate::error;
 use crate::pg::triggers::drop_triggers;
 use crate::pg::{catalog, latest_snapshot, side_table, table_lock};

@@ -3,8 +3,8 @@
 //! An entry's digest covers the columns and types of its time. In each later column it must hold that column's fill.
 //! Notes seal the fills, and the types for entries of release 0.2.0, whose digests cover none.
 
+use super::Log;
 use super::hash::{Hash, from_bytes, typed};
-use super::log::Log;
 use super::note::{self, Event, Fill};
 use super::personal::{Secret, Values, digest, types};
 use crate::pg::catalog::{self, quote_ident};

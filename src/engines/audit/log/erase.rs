@@ -2,11 +2,11 @@
 //! still verifies, and without the salts they reveal nothing. A sealed order records what was erased.
 
 use super::chain::Order;
-use super::log::{Log, Row, table_name};
-use super::personal::{self, Secret, Values, erase};
+use super::note;
+use super::personal::{Secret, Values, erase};
 use super::seal;
 use super::unsealed;
-use super::{note, record};
+use super::{Log, Row, table_name};
 use crate::attachment::argument;
 use crate::error;
 use crate::pg::catalog::{quote_ident, quote_literal};
@@ -61,30 +61,6 @@ const PASSING: [PgSqlErrorCode; 5] = [
     PgSqlErrorCode::ERRCODE_OUT_OF_MEMORY,
 ];
 
-/// Erases the values of a record. Returns the number of entries that lost them, and of those that keep them.
-pub fn erase_record(record: &record::Record) -> (i64, i64) {
-    let log = &record.log;
-    seal::changing(log, || {
-        // Rows of other tables can have the same key.
-        let own = BTreeSet::from_iter(record.changes().into_iter().map(|change| change.entry));
-        let erased = record
-            .ids()
-            .map(|id| personal::record(id))
-            .map(|owner| {
-                erase_sealed(log, &owner, Some(&own)) + erase_unsealed(log, &owner, Some(&own))
-            })
-            .sum();
-        let kept = record
-            .changes()
-            .into_iter()
-            .filter(|change| change.old.is_some() || change.new.is_some());
-        (
-            erased,
-            BTreeSet::from_iter(kept.map(|change| change.entry)).len() as i64,
-        )
-    })
-}
-
 /// The keys of the entries to which an erasure is limited, if it is.
 type Only<'a> = Option<&'a BTreeSet<String>>;
 
@@ -93,7 +69,7 @@ fn is_among(entry: &Option<String>, only: Only) -> bool {
 }
 
 /// Erases the person from the entries that are sealed, and has the orders sealed.
-fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
+pub fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
     let seal = &log.seal;
     let of_person = format!(
         "FROM {seal} WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? $1"

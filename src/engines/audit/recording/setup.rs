@@ -1,11 +1,13 @@
 //! Attaches the triggers that record the changes of a table, and creates the ready-made log.
 
+use super::Identity;
 use super::entry_sql::{Entries, Variant, arguments};
-use super::log::{Log, table_name};
-use super::note::Event;
-use super::recording::{self, Identity};
-use super::spec::Recording;
-use super::{create, mapping, seal};
+use super::mapping;
+use crate::engines::audit::log::create;
+use crate::engines::audit::log::note::Event;
+use crate::engines::audit::log::seal;
+use crate::engines::audit::log::{Log, table_name};
+use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::subtransaction::{attempt, is_about_values, message};
@@ -27,10 +29,10 @@ pub fn attach(
     catalog::require_owner(&catalog::open(table));
     table_lock::lock_all(&[(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE)]);
     let relation = catalog::open(table);
-    let before = recording::of(&relation);
+    let before = super::of(&relation);
     let log_before = before
         .as_ref()
-        .and_then(|before| recording::log_of(&relation, before));
+        .and_then(|before| super::log_of(&relation, before));
     let mut mapping = mapping::parse(mapping);
     if let Some(before) = &before {
         let exists = |name: &&String| catalog::has_column(&relation, name);
@@ -104,12 +106,12 @@ pub fn attach(
     }
     drop(relation);
     // A partition is recorded for the statements that name it; the triggers of the table see the others.
-    for table in recording::with_partitions(table) {
+    for table in super::with_partitions(table) {
         let relation = catalog::open(table);
         catalog::require_owner(&relation);
         recording.schema = (log.schema != relation.namespace()).then(|| log.schema.clone());
         drop(relation);
-        recording::store(&table_name(table), &recording);
+        super::store(&table_name(table), &recording);
     }
 }
 

@@ -1,10 +1,10 @@
 //! Builds the INSERT that writes audit entries from a statement's transition tables, `old_rows` and `new_rows`.
 //! An image is a row's recorded columns as jsonb.
 
-use super::log::Log;
 use super::mapping::{self, Field};
-use super::recording::{Identity, is_image};
-use super::spec::Recording;
+use super::{Identity, is_image};
+use crate::engines::audit::log::Log;
+use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::claims;
 use pgrx::datum::DatumWithOid;

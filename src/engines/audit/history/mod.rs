@@ -1,12 +1,17 @@
 //! The SQL functions about one row of a recorded table.
 
-use super::record::{Image, Record};
-use super::{erase, history, spelling};
+pub mod erase;
+pub mod record;
+pub mod replay;
+pub mod spelling;
+pub mod trail;
+
 use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog;
 use crate::pg::jsonb_text::JsonbText;
 use pgrx::prelude::*;
+use record::{Image, Record};
 
 /// Lists the recorded changes of one row, the oldest first. Reads the log with the caller's grants and policies.
 ///
@@ -39,9 +44,9 @@ fn audit_history(
         name!(context, Option<String>),
     ),
 > {
-    let changes = history::changes(&find(target, key, log));
+    let changes = replay::changes(&find(target, key, log));
     TableIterator::new(changes.into_iter().map(|change| {
-        let columns = history::changed_columns(&change);
+        let columns = replay::changed_columns(&change);
         (
             change.entry,
             change.time,
@@ -69,7 +74,7 @@ fn audit_row_at(
     at: Option<TimestampWithTimeZone>,
     log: default!(Option<Regclass>, "NULL"),
 ) -> Option<JsonbText> {
-    history::row_at(&find(target, key, log), required(at, "at")).map(jsonb)
+    replay::row_at(&find(target, key, log), required(at, "at")).map(jsonb)
 }
 
 /// Erases the values of one row from its entries, and seals an order that records it. Key, time and actor stay. Delete
@@ -103,5 +108,5 @@ fn find(target: Option<Regclass>, key: Option<&str>, log: Option<Regclass>) -> R
 }
 
 fn jsonb(image: Image) -> JsonbText {
-    JsonbText(history::json(&image))
+    JsonbText(replay::json(&image))
 }

@@ -1,8 +1,8 @@
 //! Notes: sealed facts about a log itself, such as its shape or a former name. They form a chain of their own.
 
-use super::log::Log;
-use super::recording::Identity;
-use super::spec::AuditLog;
+use super::Log;
+use crate::engines::audit::recording::Identity;
+use crate::engines::audit::spec::AuditLog;
 use crate::pg::catalog;
 use pgrx::datum::datetime_support::clock_timestamp;
 use serde::{Deserialize, Serialize};

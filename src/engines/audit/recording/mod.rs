@@ -1,5 +1,11 @@
 //! Finds the recording of a table, and the tables that a log records.
 
+pub mod capture;
+pub mod entry_sql;
+pub mod mapping;
+pub mod setup;
+pub mod unfit_json;
+
 use super::spec::Recording;
 use crate::attachment::argument;
 use crate::pg::catalog::{self, quote_literal};

@@ -2,14 +2,15 @@
 //! for each changed row.
 
 use super::entry_sql::{Entries, Variant, arguments};
-use super::log::{DATE_SETTINGS, Log, TEXT_SETTINGS};
-use super::note::Event;
-use super::personal::{Erasable, Kind};
-use super::recording::{self, Identity, column_of};
-use super::spec::Recording;
+use super::mapping;
 use super::unfit_json::{self, Probe};
-use super::{mapping, seal};
+use super::{Identity, column_of};
 use crate::attachment::argument;
+use crate::engines::audit::log::note::Event;
+use crate::engines::audit::log::personal::{Erasable, Kind};
+use crate::engines::audit::log::seal;
+use crate::engines::audit::log::{DATE_SETTINGS, Log, TEXT_SETTINGS};
+use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role, with_settings};
@@ -161,7 +162,7 @@ impl Recorder {
         {
             error::raise(error::audit::missing_excluded(&name, missing));
         }
-        let log = recording::log_of(table, &recording)
+        let log = super::log_of(table, &recording)
             .unwrap_or_else(|| error::raise(error::audit::not_a_log(&recording.log)));
         let log = Log::open(log);
         let people = People::of(table, &recording, &log);
@@ -259,7 +260,7 @@ fn erasable(recording: &Recording, people: &People, log: &Log) -> Erasable {
             .mapping
             .get(&field.name)
             .map_or("", String::as_str);
-        let is_value = recording::is_image(source) || source.starts_with("row.");
+        let is_value = super::is_image(source) || source.starts_with("row.");
         if source == "key" || source == "old.key" {
             erasable.record_keys.push(field.name);
         } else if is_value && field.is_nullable && !log.spec.chain_by.contains(&field.name) {
@@ -274,7 +275,7 @@ fn erasable(recording: &Recording, people: &People, log: &Log) -> Erasable {
 fn personal(recording: &Recording, people: &People, log: &Log) -> Vec<String> {
     let is_image = |column: &&String| {
         let source = recording.mapping.get(*column);
-        source.is_some_and(|source| recording::is_image(source))
+        source.is_some_and(|source| super::is_image(source))
     };
     let erasable = &log.spec.erasable;
     let mut personal: Vec<String> = erasable

@@ -1,7 +1,7 @@
 //! Defines the triggers that protect a log and its seals, and reports what weakens this protection. The triggers
 //! refuse changes, and have each entry sealed.
 
-use super::log::Log;
+use super::Log;
 use crate::attachment::argument;
 use crate::pg::catalog::{self, quote_literal};
 use pgrx::pg_sys::Oid;

@@ -1,7 +1,23 @@
 //! Reads an audit log's definition from its triggers and the catalog, and builds the SQL that reads its rows.
 
-use super::hash::{Hash, typed};
-use super::personal::{self, Column, Erasable, Kind, Secret, Values};
+pub mod chain;
+pub mod checkpoint;
+pub mod columns;
+pub mod create;
+pub mod entries;
+pub mod erase;
+pub mod export;
+pub mod fault;
+pub mod hash;
+pub mod note;
+pub mod personal;
+pub mod protection;
+pub mod seal;
+pub mod seal_shape;
+pub mod shape;
+pub mod unsealed;
+pub mod verify;
+
 use super::spec::AuditLog;
 use crate::attachment::argument;
 use crate::error;
@@ -13,6 +29,8 @@ use crate::pg::row::Stored;
 use crate::pg::side_table;
 use crate::pg::statement::Statement;
 use crate::pg::trigger_cache::{Known, Registry, Remembered};
+use hash::{Hash, typed};
+use personal::{Column, Erasable, Kind, Secret, Values};
 use pgrx::pg_sys::{BYTEAOID, INT8OID, Oid, TEXTARRAYOID, TEXTOID, TIMESTAMPTZOID};
 use pgrx::spi::quote_qualified_identifier;
 use std::cell::{Cell, OnceCell};
@@ -194,7 +212,7 @@ impl Log {
     }
 
     pub fn new(table: Oid, owner: Oid, schema: String, relation: String, spec: AuditLog) -> Log {
-        let (names, sent): (Vec<_>, Vec<_>) = super::columns::of(table).into_iter().unzip();
+        let (names, sent): (Vec<_>, Vec<_>) = columns::of(table).into_iter().unzip();
         // Send functions write text in the encoding of the client.
         let mut settings = vec![SAFE_SEARCH_PATH, (c"client_encoding", "UTF8")];
         if sent

@@ -1,10 +1,10 @@
 //! Puts the changes of a row in order, and replays them.
 
-use super::log::table_name;
 use super::record::{Change, Image, Record};
-use super::recording::column_of;
 use super::trail::trail;
 use crate::attachment::argument;
+use crate::engines::audit::log::table_name;
+use crate::engines::audit::recording::column_of;
 use crate::error;
 use crate::pg::{catalog, keeper};
 use pgrx::prelude::*;

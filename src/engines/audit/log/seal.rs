@@ -5,10 +5,10 @@
 
 use super::chain::order_digest;
 use super::hash::{self, Hash};
-use super::log::{Log, Row};
 use super::note::{self, Event, Note};
 use super::personal::{Erasable, secrets};
 use super::unsealed::{self, Item};
+use super::{Log, Row};
 use crate::attachment::argument;
 use crate::error;
 use crate::pg::catalog;

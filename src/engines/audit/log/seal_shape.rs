@@ -1,9 +1,10 @@
 //! Seals the shape of a log in a note.
 
-use super::log::Log;
+use super::Log;
+use super::entries;
 use super::note::{Event, Fill};
+use super::seal;
 use super::shape::Shape;
-use super::{entries, seal};
 use crate::pg::latest_snapshot;
 use std::collections::BTreeMap;
 

@@ -1,8 +1,8 @@
 //! Finds the spelling that entries have for a key. Equal keys can differ as text, as `Ada` and `ada` do in `citext`.
 
-use super::log::{DATE_SETTINGS, TEXT_SETTINGS, table_name};
 use super::record::Record;
-use super::recording::{Identity, column_of};
+use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS, table_name};
+use crate::engines::audit::recording::{Identity, column_of};
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::context::with_settings;
 use crate::pg::subtransaction::{attempt, sql_error_code};

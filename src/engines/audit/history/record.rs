@@ -1,12 +1,12 @@
 //! Finds the entries about one row of a recorded table.
 
-use super::entry_sql::{HASH_LENGTH, hashed_if};
-use super::log::{DATE_SETTINGS, Log, OpenLog, TEXT_SETTINGS, table_name};
-use super::mapping;
-use super::note::{self, Event};
-use super::personal::Kind;
-use super::recording::{self, Identity, column_of};
-use super::spec::Recording;
+use crate::engines::audit::log::note::{self, Event};
+use crate::engines::audit::log::personal::Kind;
+use crate::engines::audit::log::{DATE_SETTINGS, Log, OpenLog, TEXT_SETTINGS, table_name};
+use crate::engines::audit::recording::entry_sql::{HASH_LENGTH, hashed_if};
+use crate::engines::audit::recording::mapping;
+use crate::engines::audit::recording::{self, Identity, column_of};
+use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::context::with_settings;

@@ -1,8 +1,8 @@
 //! Compares the entries of a log with their seals.
 
+use super::Log;
 use super::fault::Fault;
 use super::hash::{Hash, from_bytes};
-use super::log::Log;
 use super::note::{CHAIN as NOTES, Fill};
 use super::personal::Secret;
 use super::shape::Shape;

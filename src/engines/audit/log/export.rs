@@ -1,11 +1,13 @@
 //! Exports a log as JSON Lines, for review outside the database. Each line contains what was hashed.
 
+use super::checkpoint;
 use super::entries::without_seal;
 use super::hash::from_bytes;
-use super::log::{Log, Row};
 use super::note::{self, CHAIN as NOTES};
+use super::protection;
 use super::shape::Shape;
-use super::{checkpoint, protection, unsealed};
+use super::unsealed;
+use super::{Log, Row};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;

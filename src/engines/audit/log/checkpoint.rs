@@ -2,9 +2,9 @@
 
 use super::fault::Fault;
 use super::hash::{START, from_bytes};
-use super::log::{Log, table_name};
 use super::note;
 use super::shape::Shape;
+use super::{Log, table_name};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::subtransaction::{attempt, message};

@@ -1,9 +1,9 @@
 //! Reads and checks a mapping, which says what fills each column of a log.
 
-use super::log::Log;
-use super::personal::Kind;
-use super::recording::{Identity, column_of, is_image};
-use super::spec::Recording;
+use super::{Identity, column_of, is_image};
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::personal::Kind;
+use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use pgrx::PgRelation;

@@ -2,10 +2,14 @@
 //! repairs what is missing.
 
 use super::entries::without_seal;
-use super::log::{Log, Row};
 use super::note::{self, Event};
-use super::spec::AuditLog;
-use super::{protection, seal, seal_shape, unsealed, verify};
+use super::protection;
+use super::seal;
+use super::seal_shape;
+use super::unsealed;
+use super::verify;
+use super::{Log, Row};
+use crate::engines::audit::spec::AuditLog;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
