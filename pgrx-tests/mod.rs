@@ -8,6 +8,8 @@ mod operations;
 #[cfg(test)]
 mod releases;
 mod security;
+#[cfg(test)]
+mod sql_cases;
 mod support;
 
 #[pgrx::pg_schema]

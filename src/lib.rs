@@ -40,13 +40,6 @@ pub extern "C-unwind" fn _PG_init() {
 #[path = "../pgrx-tests/mod.rs"]
 mod claims;
 
-/// `cargo pgrx test` looks for this module at the root of the crate.
 #[cfg(test)]
-pub mod pg_test {
-    pub fn setup(_options: Vec<&str>) {}
-
-    #[must_use]
-    pub fn postgresql_conf_options() -> Vec<&'static str> {
-        vec!["max_prepared_transactions = 10"]
-    }
-}
+#[path = "../pgrx-tests/support/pg_test.rs"]
+pub mod pg_test;

@@ -25,7 +25,11 @@ fn every_stored_release_is_frozen() {
         let name = list.expect("a list").file_name();
         let version = name.to_str().and_then(|name| name.strip_suffix(".txt"));
         let version = version.expect("a version");
-        for file in [format!("api/{version}.txt"), format!("{version}.tar.gz")] {
+        let mut files = vec![format!("api/{version}.txt"), format!("{version}.tar.gz")];
+        if version != "0.2.0" {
+            files.push(format!("manual/{version}.md"));
+        }
+        for file in files {
             assert!(FROZEN.contains(&format!("releases/{file}\n")), "{file}");
         }
     }

@@ -3,5 +3,6 @@
 mod api;
 mod former;
 mod frozen;
+mod manual;
 mod stored;
 pub mod upgrade;

@@ -1,11 +1,9 @@
 //! Data opens whole: the database of each stored release reaches this version, by an update and by a restore.
 
 use super::upgrade::{definitions, queries_of_rows, rows};
-use crate::claims::support::cluster::{Cluster, Database, extension_directory};
+use crate::claims::support::cluster::{Cluster, Database};
 use crate::claims::support::populated::{ADDITIONS, assert_same, faults, live_on, texts};
-use std::process::Command;
-
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/pgrx-tests/releases");
+use crate::claims::support::stored::{FOLDER, loaded, not_updated, unpacked};
 
 /// Only a new installation gets these policies, and only since 0.3.0.
 const WITHOUT_DEFAULTS: &str = "
@@ -25,41 +23,10 @@ fn versions() -> Vec<String> {
         )
     };
     let versions: Vec<_> = files.filter_map(version).collect();
-    assert!(!versions.is_empty());
+    for first in ["0.2.0", "0.3.0"] {
+        assert!(versions.iter().any(|version| version == first), "{first}");
+    }
     versions
-}
-
-fn unpacked(version: &str, file: &str) -> String {
-    let archive = format!("{FOLDER}/{version}.tar.gz");
-    let output = Command::new("tar")
-        .args(["-xzOf", &archive, file])
-        .output()
-        .expect("run tar");
-    assert!(output.status.success());
-    String::from_utf8(output.stdout).expect("text")
-}
-
-/// Returns the release's database with the release's own extension, on this library.
-fn not_updated(version: &str) -> Database<'static> {
-    let script = extension_directory().join(format!("community_core--{version}.sql"));
-    std::fs::write(script, unpacked(version, "./install.sql")).expect("its script");
-    loaded(&unpacked(version, "./database.sql"))
-}
-
-/// Runs a script in a new database, from a file that the server's user can read.
-fn loaded(script: &str) -> Database<'static> {
-    let database = Database::bare(Cluster::shared());
-    let file = database
-        .cluster
-        .directory
-        .join(format!("{}.sql", database.name));
-    std::fs::write(&file, script).expect("write");
-    let quietly = ["-qX", "-o", "/dev/null", "-v", "ON_ERROR_STOP=1"];
-    let file = file.display().to_string();
-    database
-        .cluster
-        .run("psql", &quietly, &["-d", &database.name, "-f", &file]);
-    database
 }
 
 /// `upgrade` is a statement that returns its errors.

@@ -2,7 +2,7 @@
 //! The result is what a fresh installation gives, with the data in place.
 
 use crate::claims::support::cluster::{
-    Cluster, Database, extension_directory, sqlstate, wait_until_blocked,
+    Cluster, Database, add_extension_file, extension_directory, sqlstate, wait_until_blocked,
 };
 use crate::claims::support::populated::{
     ADDITIONS, assert_same, faults, live_on, lived_in, rules, texts,
@@ -10,6 +10,7 @@ use crate::claims::support::populated::{
 use postgres::{Client, NoTls};
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 pub const UPDATE: &str = "ALTER EXTENSION community_core UPDATE TO 'next'";
@@ -24,7 +25,7 @@ fn repository() -> &'static Path {
 
 /// A next version of the extension, for one cluster: it has another column, check, index and comment, and lacks a policy.
 /// It is there for as long as this lives.
-pub struct NextVersion(Vec<PathBuf>);
+pub struct NextVersion(PathBuf);
 
 impl NextVersion {
     pub fn of(cluster: &Cluster) -> NextVersion {
@@ -54,23 +55,24 @@ impl NextVersion {
         let topic = folder.join("05_cohorts.sql");
         std::fs::write(&topic, changed).expect("the changed file");
 
-        let extension = extension_directory();
-        let script = extension.join(format!("community_core--{THIS_VERSION}--next.sql"));
-        let printed = Command::new(repository().join("scripts/upgrade-script"))
-            .arg(extension.join(format!("community_core--{THIS_VERSION}.sql")))
-            .output()
-            .expect("run upgrade-script");
-        assert!(printed.status.success());
-        std::fs::write(&script, printed.stdout).expect("the upgrade script");
-        NextVersion(vec![topic, script])
+        // The script is the same for all clusters, and stays.
+        static SCRIPT: Once = Once::new();
+        SCRIPT.call_once(|| {
+            let printed = Command::new(repository().join("scripts/upgrade-script"))
+                .arg(extension_directory().join(format!("community_core--{THIS_VERSION}.sql")))
+                .output()
+                .expect("run upgrade-script");
+            assert!(printed.status.success());
+            let name = format!("community_core--{THIS_VERSION}--next.sql");
+            add_extension_file(&name, &printed.stdout);
+        });
+        NextVersion(topic)
     }
 }
 
 impl Drop for NextVersion {
     fn drop(&mut self) {
-        for file in &self.0 {
-            let _ = std::fs::remove_file(file);
-        }
+        let _ = std::fs::remove_file(&self.0);
     }
 }
 

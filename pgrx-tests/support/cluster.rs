@@ -17,21 +17,11 @@ static NEXT: AtomicU32 = AtomicU32::new(0);
 pub struct Cluster {
     pub directory: PathBuf,
     server: Mutex<Option<Child>>,
-    /// Databases to copy, by the modules that they hold.
+    /// The names of the databases to copy, by their content.
     templates: Mutex<HashMap<String, String>>,
 }
 
 impl Cluster {
-    /// The one that tests share when they need only connections.
-    pub fn shared() -> &'static Cluster {
-        static SHARED: OnceLock<Cluster> = OnceLock::new();
-        SHARED.get_or_init(|| {
-            let cluster = Cluster::start(&["fsync = off", "max_connections = 200"]);
-            pgrx_tests::add_shutdown_hook(|| Cluster::shared().remove());
-            cluster
-        })
-    }
-
     /// One that a test may crash, restart or reconfigure; gone when it is dropped.
     pub fn private(settings: &[&str]) -> PrivateCluster {
         PrivateCluster(Cluster::start(settings))
@@ -53,7 +43,7 @@ impl Cluster {
         cluster
     }
 
-    fn start(settings: &[&str]) -> Cluster {
+    pub(super) fn start(settings: &[&str]) -> Cluster {
         let cluster = Cluster::empty();
         cluster.run(
             "initdb",
@@ -151,22 +141,6 @@ impl Cluster {
         }
     }
 
-    /// A database with the extension that nobody connects to: copying it is quicker than installing
-    /// the modules anew.
-    fn template(&self, modules: &str) -> String {
-        let mut templates = self.templates.lock().expect("the templates' lock");
-        let name = templates.entry(modules.to_owned()).or_insert_with(|| {
-            let name = self.create("template0");
-            self.connect(&name, "postgres")
-                .batch_execute(&format!(
-                    "SET community_core.modules = '{modules}'; CREATE EXTENSION community_core"
-                ))
-                .expect("create the extension");
-            name
-        });
-        name.clone()
-    }
-
     /// A new database, a copy of one to which nobody is connected.
     fn create(&self, template: &str) -> String {
         let name = format!("d{}", NEXT.fetch_add(1, Ordering::Relaxed));
@@ -180,7 +154,7 @@ impl Cluster {
         std::fs::read_to_string(self.directory.join("log")).unwrap_or_default()
     }
 
-    fn remove(&self) {
+    pub(super) fn remove(&self) {
         self.down("INT");
         let _ = std::fs::remove_dir_all(&self.directory);
     }
@@ -280,7 +254,36 @@ impl<'a> Database<'a> {
 
     /// With the extension, `modules` as in the setting community_core.modules.
     pub fn with_modules(cluster: &'a Cluster, modules: &str) -> Database<'a> {
-        Database::copy(cluster, &cluster.template(modules))
+        let create =
+            format!("SET community_core.modules = '{modules}'; CREATE EXTENSION community_core");
+        Database::after(cluster, &create)
+    }
+
+    /// Returns an empty database in which `statements` have run. They run once per cluster.
+    pub fn after(cluster: &'a Cluster, statements: &str) -> Database<'a> {
+        Database::from_template(cluster, statements, || {
+            let database = Database::bare(cluster);
+            let mut client = database.connect();
+            client.batch_execute(statements).expect(statements);
+            database
+        })
+    }
+
+    /// Returns a copy of the database that `build` makes, once per cluster and `content`.
+    pub fn from_template(
+        cluster: &'a Cluster,
+        content: &str,
+        build: impl FnOnce() -> Database<'a>,
+    ) -> Database<'a> {
+        let templates = || cluster.templates.lock().expect("the templates' lock");
+        let known = templates().get(content).cloned();
+        let template = known.unwrap_or_else(|| {
+            // It goes with the cluster.
+            let name = std::mem::ManuallyDrop::new(build()).name.clone();
+            templates().insert(content.to_owned(), name.clone());
+            name
+        });
+        Database::copy(cluster, &template)
     }
 
     /// A copy of a database to which nobody is connected.
@@ -443,12 +446,23 @@ fn pg_config() -> PgConfig {
 }
 
 pub fn bin_directory() -> PathBuf {
-    pg_config().bin_dir().expect("pg_config --bindir")
+    static FOLDER: OnceLock<PathBuf> = OnceLock::new();
+    let find = || pg_config().bin_dir().expect("pg_config --bindir");
+    FOLDER.get_or_init(find).clone()
 }
 
 /// Returns the folder of install and upgrade scripts.
 pub fn extension_directory() -> PathBuf {
     pg_config().extension_dir().expect("pg_config --sharedir")
+}
+
+/// Adds a file to that folder until the tests end. All clusters read the folder, so the file appears at once.
+pub fn add_extension_file(name: &str, content: &[u8]) {
+    let file = extension_directory().join(name);
+    let draft = file.with_extension(format!("draft{}", NEXT.fetch_add(1, Ordering::Relaxed)));
+    std::fs::write(&draft, content).expect(name);
+    std::fs::rename(draft, &file).expect(name);
+    pgrx_tests::add_shutdown_hook(move || drop(std::fs::remove_file(&file)));
 }
 
 /// Returns the folder of libraries.

@@ -6,7 +6,13 @@ pub mod client;
 pub mod cluster;
 pub mod matrix;
 #[cfg(test)]
+pub mod pages;
+#[cfg(test)]
+mod pool;
+#[cfg(test)]
 pub mod populated;
 pub mod request;
 #[cfg(test)]
 mod scripts;
+#[cfg(test)]
+pub mod stored;

@@ -22,9 +22,3 @@ impl Cluster {
         printed
     }
 }
-
-#[test]
-fn every_sql_case_passes() {
-    let printed = Cluster::shared().script("test-sql", "postgres", &[]);
-    assert!(printed.ends_with(" 0 failed\n"), "{printed}");
-}

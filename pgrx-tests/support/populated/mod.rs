@@ -4,7 +4,6 @@
 use super::cluster::{Cluster, Database};
 pub use crate::claims::support::client::texts;
 use postgres::Client;
-use std::sync::OnceLock;
 
 const PEOPLE: &str = include_str!("life/people.sql");
 const OWN: &str = include_str!("life/own.sql");
@@ -36,16 +35,11 @@ pub fn live(client: &mut Client) {
 
 /// Returns a new, populated database with every module, copied from a template that is built once.
 pub fn lived_in() -> Database<'static> {
-    static TEMPLATE: OnceLock<String> = OnceLock::new();
-    let template = TEMPLATE.get_or_init(|| {
+    Database::from_template(Cluster::shared(), "lived in", || {
         let database = Database::with_modules(Cluster::shared(), "all");
         live(&mut database.connect());
-        let name = database.name.clone();
-        // It goes with the cluster.
-        std::mem::forget(database);
-        name
-    });
-    Database::copy(Cluster::shared(), template)
+        database
+    })
 }
 
 /// Returns the first block of shell commands that follows `words` in a page.

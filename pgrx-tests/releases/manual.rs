@@ -1,0 +1,71 @@
+//! Programs keep working: the SQL blocks of each stored release's manual run, and print what they printed.
+//! `manual/<version>.md` is frozen. `manual/corrected/<version>.md` lists the outputs that have changed, with reasons.
+
+use crate::claims::support::pages::{Block, blocks, run_blocks};
+use crate::claims::support::stored::FOLDER;
+
+include!(concat!(env!("OUT_DIR"), "/stored_pages.rs"));
+
+/// Returns the outputs of a list of corrections, each with the line of its block in the stored manual.
+fn corrections(list: &str) -> Vec<(usize, String)> {
+    let correction = |section: &str| {
+        let (line, rest) = section.split_once('\n')?;
+        let (reason, rest) = rest.split_once("```text\n")?;
+        let (output, _) = rest.split_once("```")?;
+        let line = line.parse().ok()?;
+        (!reason.trim().is_empty()).then(|| (line, output.to_owned()))
+    };
+    let sections = list.split("\n## Line ").skip(1);
+    let expected = "a correction has a line, a reason and a text block";
+    sections
+        .map(|section| correction(section).unwrap_or_else(|| panic!("{expected}: {section}")))
+        .collect()
+}
+
+fn corrected_blocks(manual: &str, list: &str) -> Vec<Block> {
+    let mut blocks = blocks(manual);
+    for (line, output) in corrections(list) {
+        let block = blocks.iter_mut().find(|block| block.line == line);
+        let stored = block.and_then(|block| block.output.as_mut());
+        let stored = stored.unwrap_or_else(|| panic!("no block with an output at line {line}"));
+        *stored = output.replace("@version@", env!("CARGO_PKG_VERSION"));
+    }
+    blocks
+}
+
+fn run(version: &str, page: &str) {
+    let file = format!("{FOLDER}/manual/{version}.md");
+    let manual = std::fs::read_to_string(&file).expect(&file);
+    let list = std::fs::read_to_string(format!("{FOLDER}/manual/corrected/{version}.md"));
+    let heading = format!("# Page {page}");
+    let mut lines = (1..).zip(manual.lines());
+    let (start, _) = lines.find(|(_, line)| *line == heading).expect(page);
+    let next = lines.find(|(_, line)| line.starts_with("# Page "));
+    let end = next.map_or(usize::MAX, |(number, _)| number);
+
+    let mut blocks = corrected_blocks(&manual, &list.unwrap_or_default());
+    blocks.retain(|block| (start..end).contains(&block.line));
+    assert!(!blocks.is_empty(), "{page} has no block");
+    let wrong = run_blocks(&file, &blocks);
+    assert!(wrong.is_empty(), "\n{wrong}");
+}
+
+const MANUAL: &str = "```sql\nSELECT 1;\n```\n```text\n1\n```\n";
+
+#[test]
+fn a_correction_replaces_the_output_of_its_block() {
+    let blocks = corrected_blocks(MANUAL, "\n## Line 1\nIt was wrong.\n```text\n2\n```\n");
+    assert_eq!(blocks[0].output.as_deref(), Some("2\n"));
+}
+
+#[test]
+#[should_panic(expected = "a correction has a line, a reason and a text block")]
+fn a_correction_without_a_reason_is_refused() {
+    corrected_blocks(MANUAL, "\n## Line 1\n\n```text\n2\n```\n");
+}
+
+#[test]
+#[should_panic(expected = "no block with an output at line 2")]
+fn a_correction_of_no_block_is_refused() {
+    corrected_blocks(MANUAL, "\n## Line 2\nIt was wrong.\n```text\n2\n```\n");
+}
