@@ -17,8 +17,11 @@ WITH routine AS (
     ('timestamp with time zone', ARRAY['now', 'now', '2020-01-01', 'infinity'])
 )
 SELECT statement FROM (
-    -- Without the example's own condition, whose operators the caller looks up.
-    SELECT r.proname, 0 AS choice, substring(r.comment FROM 'Example: (.*?)(?: WHERE .*)?$') AS statement FROM routine r
+    -- Only the call is taken from the example, because the caller looks up the operators around it.
+    SELECT r.proname, 0 AS choice, CASE r.prokind WHEN 'p' THEN 'CALL ' ELSE 'SELECT * FROM ' END
+           || substring(split_part(r.comment, 'Example:', 2)
+                        FROM format($$community_core\.%s\((?:'[^']*'|[^'()]|\(\))*\)$$, r.proname)) AS statement
+    FROM routine r
     UNION ALL
     SELECT r.proname, choice, format(CASE r.prokind WHEN 'p' THEN 'CALL community_core.%I(%s)' ELSE 'SELECT * FROM community_core.%I(%s)' END, r.proname,
         (SELECT string_agg(coalesce(quote_literal(v.choices[choice]), 'NULL') || '::' || format_type(t.type, NULL), ', ' ORDER BY t.position)
