@@ -1,21 +1,142 @@
--- The comments of the audit engine's functions.
+-- The comments of the functions that create, verify, export and erase audit logs.
 
 COMMENT ON FUNCTION create_audit_log(regclass, text[], text[]) IS
-'Makes a table an audit log: its entries cannot be changed, and each is sealed into a hash chain before its transaction commits. log: of the caller''s, with a primary key of one uuid, integer or text column; chain_by: columns whose values each have a chain; erasable: nullable columns that erase_audit_subject may empty, each belonging to the person whose uuid precedes it, or column.key for ids in a document. NULL for either keeps what the log has. Calling it again repairs the log and seals no entry. Volatile. Errors: 22004, 42501, 42703, 42804, 42P16, 55000. Example: SELECT community_core.create_audit_log(''staff_actions'', erasable => ''{actor_id,ip_address}'')';
-COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
-'Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, one entry for each row that changed. target: of the caller''s; log: made by create_audit_log, NULL: the present one, or else audit_log in the table''s schema, which is created; mapping: an object of log columns and what fills them (operation, table, schema, old, new, old.changed, new.changed, user, role, key, old.key, transaction, context, row.<column>, default.<text>), NULL: by the usual names; exclude: columns that never reach the log; erasable: lets erase_audit_record erase one row''s entries, NULL keeps the setting. Volatile. Errors: 22004, 22023, 42501, 42703, 55000. Example: SELECT community_core.audit_changes(''customers'', ''audit_logs'', exclude => ''{password_hash}'')';
+$$Makes a table an audit log: its entries cannot be changed, and each is sealed into a hash chain before its transaction
+commits.
+
+Existing rows are sealed in the order in which they are stored. Calling it again repairs the log and seals no entry.
+After `drop_audit_log` it continues the chains. Deleting a person's row in `auth.users` erases the person from the log.
+
+Arguments:
+- log: An ordinary table of the caller, with a primary key of one uuid, integer or text column.
+- chain_by: Columns of these types. Each combination of their values has a chain. NULL keeps what the log has; a new log
+  gets one chain.
+- erasable: Nullable columns that `erase_audit_subject` may empty. A uuid column names a person, as does a text or
+  integer column that comes first. The columns after it belong to that person. `column.key` names the ids under a key of
+  a document. NULL keeps the log's list.
+
+Errors:
+- 22004: `log` is NULL.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: A column's type cannot name a chain.
+- 42P16: The table or an erasable column does not fit.
+- 55000: The log has another `chain_by`, or more erasable columns.
+
+Example:
+CREATE TABLE logins (id bigint PRIMARY KEY, user_id uuid, address inet);
+SELECT community_core.create_audit_log('logins', erasable => '{user_id,address}');
+-- This fails:
+DELETE FROM logins;
+$$;
+
 COMMENT ON FUNCTION verify_audit(regclass, text, text) IS
-'Returns one row for each fault of a log, and none if it is intact. log: of the caller''s, NULL: all of them; chain: its name, NULL: every one; checkpoint: a text of audit_checkpoint that the log must continue. Result: log, chain, number and primary key of the entry, kind of the fault, a sentence about it. Stable; takes no transaction id. Errors: 22023, 42501, 55000. Example: SELECT * FROM community_core.verify_audit()';
+$$Returns one row for each fault of a log, and none if it is intact.
+
+It takes no transaction id, so it runs on a standby.
+
+Arguments:
+- log: A log of the caller. NULL means all of them.
+- chain: The name of one chain. NULL means every chain.
+- checkpoint: A text that `audit_checkpoint` returned earlier. A chain that does not continue it is a fault.
+
+Returns: The log, the chain, the entry's number in it (from 1) and its primary key, the kind of the fault, and a
+sentence about it.
+
+Errors:
+- 22023: The checkpoint is invalid or empty.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT log, sequence, entry, fault FROM community_core.verify_audit('imported_actions');
+$$;
+
 COMMENT ON FUNCTION audit_checkpoint(regclass) IS
-'Returns the present end of each chain, a line of JSON with log, chain, size and hash. Store it outside the database, and pass it to verify_audit later. log: of the caller''s, NULL: all of them. Stable. Errors: 42501, 55000. Example: SELECT community_core.audit_checkpoint()';
+$$Returns the present end of each chain, to be passed to `verify_audit` later.
+
+Store it where the database's administrators cannot change it.
+
+Arguments:
+- log: A log of the caller. NULL means all of them.
+
+Returns: One line of JSON for each chain, with log, chain, size and hash.
+
+Errors:
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+SELECT count(*) AS faults FROM community_core.verify_audit('staff_actions', checkpoint => :'checkpoint');
+$$;
+
 COMMENT ON FUNCTION erase_audit_subject(uuid) IS
-'Erases a person from every audit log of the caller''s and seals an order that says so; the chains still verify. person: the uuid, NULL: nothing happens. Result: each log with entries about the person, and their number. Volatile. Example: SELECT * FROM community_core.erase_audit_subject(''11111111-1111-4111-8111-111111111111'')';
+$$Erases a person from every audit log of the caller.
+
+The erasure adds a sealed record of itself, so every chain still verifies. Data of other people stays, and so do the
+rows that the person changed. A log that cannot be written to raises a warning.
+
+Arguments:
+- person: The person's id. NULL erases nothing.
+
+Returns: Each log that had entries about the person, and their number.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.erase_audit_subject('11111111-1111-4111-8111-111111111111');
+$$;
+
 COMMENT ON FUNCTION seal_audit(regclass) IS
-'Seals the entries that verify_audit reports as unsealed, as the latest of their chains. Check them first. log: of the caller''s. Returns their number. Volatile. Errors: 22004, 42501, 55000. Example: SELECT community_core.seal_audit(''staff_actions'')';
+$$Seals the entries that `verify_audit` reports as unsealed, as the latest of their chains.
+
+Check the entries first, because the seal vouches for them.
+
+Arguments:
+- log: A log of the caller.
+
+Returns: The number of entries that were sealed.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.seal_audit('imported_actions');
+$$;
+
 COMMENT ON FUNCTION audit_logs() IS
-'Lists the audit logs that the caller owns: name, number of chains and of sealed entries, and what weakens the protection of the log (NULL: nothing). Stable. Example: SELECT * FROM community_core.audit_logs()';
+$$Lists the audit logs that the caller owns.
+
+Returns: The name, the number of chains and of sealed entries, and in `problem` anything that weakens the log's
+protection.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.audit_logs() WHERE log = 'public.staff_actions';
+$$;
+
 COMMENT ON FUNCTION export_audit(regclass, text, bigint) IS
-'Exports an audit log as JSON Lines, for review outside the database with examples/verify_export. log: of the caller''s; chain: its name, NULL: every one; since: only entries with a higher number. Stable. Errors: 22004, 22023, 42501, 55000. Example: SELECT community_core.export_audit(''staff_actions'')';
+$$Exports an audit log as JSON Lines, which `examples/verify_export` checks outside the database.
+
+Arguments:
+- log: A log of the caller.
+- chain: The name of one chain. NULL means every chain.
+- since: Exports only entries with a higher number.
+
+Errors:
+- 22004: `log` is NULL.
+- 22023: `since` is negative.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT count(*) AS lines FROM community_core.export_audit('staff_actions');
+$$;
+
 COMMENT ON FUNCTION audit_append() IS
 'Trigger AFTER INSERT on an audit log: has the new entries sealed before the transaction commits. Made by create_audit_log.';
 COMMENT ON FUNCTION audit_append_only() IS
@@ -26,23 +147,61 @@ COMMENT ON FUNCTION audit_time() IS
 'Trigger BEFORE INSERT on an audit log: gives an entry with an invented time the time of the transaction. Made by create_audit_log.';
 COMMENT ON FUNCTION audit_erase_person() IS
 'Trigger AFTER DELETE on auth.users: erases the person from every audit log of the database, with the rights of its owner. Made by create_audit_log.';
-COMMENT ON FUNCTION audit_record() IS
-'Trigger on a table: writes its changes into an audit log. Made by audit_changes.';
-COMMENT ON FUNCTION stop_audit_changes(regclass) IS
-'Ends the recording of a table and seals a note of it into the log. The entries stay. target: of the caller''s. Volatile. Errors: 22004, 22023, 42501. Example: SELECT community_core.stop_audit_changes(''customers'')';
+
 COMMENT ON FUNCTION drop_audit_log(regclass) IS
-'Makes an audit log an ordinary table again. Rows and seals stay, and a later create_audit_log continues the chains. log: of the caller''s, without recordings. Volatile. Errors: 22004, 2BP01, 42501, 55000. Example: SELECT community_core.drop_audit_log(''staff_actions'')';
+$$Makes an audit log an ordinary table again, and seals a note of it.
+
+Rows and seals stay. A later `create_audit_log` continues the chains, so `verify_audit` reports what was changed in
+between.
+
+Arguments:
+- log: A log of the caller.
+
+Errors:
+- 22004: A required argument is NULL.
+- 2BP01: A table is still recorded in the log.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.drop_audit_log('staff_actions');
+DELETE FROM staff_actions WHERE id = 1 RETURNING action;
+$$;
+
 COMMENT ON FUNCTION seal_audit_shape(regclass) IS
-'Seals the columns of a log that were added under release 0.2.0, or while the event triggers were off. log: of the caller''s, NULL: all of them. Volatile. Errors: 42501, 55000. Example: SELECT community_core.seal_audit_shape()';
+$$Seals the columns of a log that were added under release 0.2.0, or while the event triggers were off.
+
+Arguments:
+- log: A log of the caller. NULL means all of them, with a warning for a log that cannot be written to.
+
+Errors:
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.seal_audit_shape();
+SELECT count(*) AS faults FROM community_core.verify_audit('staff_actions');
+$$;
+
 COMMENT ON FUNCTION audit_before_ddl(regclass) IS
-'Remembers a log or a recorded table before DDL. For the event triggers. target: of the caller''s. Volatile. Errors: 42501. Example: SELECT community_core.audit_before_ddl(''staff_actions'')';
+'Internal. Remembers a log or a recorded table before DDL. For the event triggers. target: of the caller''s. Volatile. Errors: 42501. Example: SELECT community_core.audit_before_ddl(''staff_actions'')';
 COMMENT ON FUNCTION audit_after_ddl(regclass) IS
-'Seals what has changed since audit_before_ddl, or refuses it. For the event triggers. target: of the caller''s. Volatile. Errors: 0A000, 42501. Example: SELECT community_core.audit_after_ddl(''staff_actions'')';
+'Internal. Seals what has changed since audit_before_ddl, or refuses it. For the event triggers. target: of the caller''s. Volatile. Errors: 0A000, 42501. Example: SELECT community_core.audit_after_ddl(''staff_actions'')';
+
 COMMENT ON FUNCTION erase_audit_actor(text, regclass) IS
-'As erase_audit_subject, for a person whose id is a number or a text. actor: the id; log: of the caller''s, NULL: all of them. Result: each log with entries about the person, and their number. Volatile. Errors: 22004, 42501, 55000. Example: SELECT * FROM community_core.erase_audit_actor(''7'')';
-COMMENT ON FUNCTION audit_history(regclass, text, regclass) IS
-'Lists the recorded changes of one row with time, actor and changed columns, the oldest first. Obeys the log''s grants and policies. target: a recorded table; key: the row''s primary key as text, a JSON array for several columns; log: needed only after the recording has ended. Stable. Errors: 22004, 22023, 42501. Example: SELECT * FROM community_core.audit_history(''customers'', ''42'')';
-COMMENT ON FUNCTION audit_row_at(regclass, text, timestamptz, regclass) IS
-'Returns the recorded columns of a row as they were at a time, or NULL if the log shows the caller no such row. target, key, log: as for audit_history; at: the time. Stable. Errors: 22004, 22023, 42501. Example: SELECT community_core.audit_row_at(''customers'', ''42'', now())';
-COMMENT ON FUNCTION erase_audit_record(regclass, text, regclass) IS
-'Erases the values of one row from its entries and seals an order that says so. For the log''s owner. target, key, log: as for audit_history. Result: the number of entries erased, and of those kept because they were sealed without the option erasable. Volatile. Errors: 22004, 22023, 42501. Example: SELECT * FROM community_core.erase_audit_record(''customers'', ''42'')';
+$$Erases a person whose id is a number or a text, as `erase_audit_subject` does for a uuid.
+
+Arguments:
+- actor: The person's id, as text.
+- log: A log of the caller. NULL means all of them.
+
+Returns: Each log that had entries about the person, and their number.
+
+Errors:
+- 22004: `actor` is NULL.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT * FROM community_core.erase_audit_actor('7');
+$$;

@@ -13,18 +13,6 @@ use crate::pg::jsonb_text::JsonbText;
 use pgrx::prelude::*;
 use record::{Image, Record};
 
-/// Lists the recorded changes of one row, the oldest first. Reads the log with the caller's grants and policies.
-///
-/// - `target`: a recorded table with a primary key.
-/// - `key`: the row's key as text; a JSON array for a key of several columns.
-/// - `log`: needed only if the table is no longer recorded in it.
-///
-/// Result: one row for each change; what the log does not record is NULL. Stable. Errors: 22004 `target` or `key` NULL,
-/// 22023 a table that is not recorded or an invalid key, 42501 no SELECT on the log.
-///
-/// ```sql
-/// SELECT changed_at, actor, changed_columns FROM community_core.audit_history('customers', '42');
-/// ```
 #[pg_extern(stable)]
 fn audit_history(
     target: Option<Regclass>,
@@ -61,12 +49,6 @@ fn audit_history(
     }))
 }
 
-/// Returns the recorded columns of a row as they were at the time `at`. NULL if the row did not exist then, was erased,
-/// or has no entry that the caller may read. Other arguments and errors: as for `audit_history`. Stable.
-///
-/// ```sql
-/// SELECT community_core.audit_row_at('customers', '42', now() - interval '1 day');
-/// ```
 #[pg_extern(stable)]
 fn audit_row_at(
     target: Option<Regclass>,
@@ -77,15 +59,6 @@ fn audit_row_at(
     replay::row_at(&find(target, key, log), required(at, "at")).map(jsonb)
 }
 
-/// Erases the values of one row from its entries, and seals an order that records it. Key, time and actor stay. Delete
-/// the row first: that writes an entry, too. Arguments: as for `audit_history`.
-///
-/// Result: the number of entries that were `erased`, and of those `kept` because they were sealed without the option
-/// `erasable` of `audit_changes`. Volatile. Errors: 22004, 22023, 42501 not the owner of the log.
-///
-/// ```sql
-/// SELECT * FROM community_core.erase_audit_record('customers', '42');
-/// ```
 #[pg_extern]
 fn erase_audit_record(
     target: Option<Regclass>,

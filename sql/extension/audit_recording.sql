@@ -1,0 +1,117 @@
+-- The comments of the functions that record a table and read the history of its rows.
+
+COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
+$$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
+
+Entries are written with the rights of the table's owner. An UPDATE that changes no recorded column writes none. A value
+of more than 1,000,000 bytes is recorded as its SHA-256 and its length.
+
+Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` keeps its
+setting. The end of an exclusion raises a warning.
+
+Arguments:
+- target: A table of the caller. Its owner needs INSERT on the log. Its partitions are recorded too.
+- log: A log made by `create_audit_log`. NULL means the table's present log, or else `audit_log` in its schema, which is
+  created if it is missing.
+- mapping: An object from log columns to their contents: `operation`, `table`, `schema`, `old`, `new`, `old.changed`,
+  `new.changed`, `user`, `role`, `key`, `old.key`, `transaction`, `context`, `row.<column>` or `default.<text>`. NULL or
+  `{}` fills the columns by their names.
+- exclude: Columns that never reach the log.
+- erasable: Lets `erase_audit_record` erase the entries of one row. NULL keeps the setting, which is false at first.
+
+Errors:
+- 22004: `target` or `exclude` is NULL.
+- 22023: The mapping is invalid, or the table is its own log.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.audit_changes('accounts', exclude => '{password_hash}');
+INSERT INTO accounts VALUES (1, 'ada', 'secret');
+SELECT operation, new_data FROM audit_log WHERE table_name = 'accounts';
+$$;
+
+COMMENT ON FUNCTION audit_record() IS
+'Trigger on a table: writes its changes into an audit log. Made by audit_changes.';
+
+COMMENT ON FUNCTION stop_audit_changes(regclass) IS
+$$Ends the recording of a table and its partitions, and seals a note of it into the log.
+
+The entries stay.
+
+Arguments:
+- target: A recorded table of the caller.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The table is not recorded.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.stop_audit_changes('customers');
+SELECT count(*) AS engines FROM community_core.attachments('customers');
+$$;
+
+COMMENT ON FUNCTION audit_history(regclass, text, regclass) IS
+$$Lists the recorded changes of one row, the oldest first.
+
+It reads the log with the caller's grants and policies.
+
+Arguments:
+- target: A recorded table with a primary key.
+- key: The row's primary key as text, or a JSON array for a key of several columns.
+- log: The log. It is needed only after the recording has ended.
+
+Returns: One row for each change. A column that the log does not record is NULL.
+
+Errors:
+- 22004: `target` or `key` is NULL.
+- 22023: The table is not recorded, or the key is invalid.
+- 42501: The caller lacks SELECT on the log.
+
+Example:
+SELECT operation, changed_columns, new_data FROM community_core.audit_history('customers', '42');
+$$;
+
+COMMENT ON FUNCTION audit_row_at(regclass, text, timestamptz, regclass) IS
+$$Returns the recorded columns of a row as they were at a given time.
+
+Arguments:
+- target: A recorded table with a primary key.
+- key: The row's primary key as text, or a JSON array for a key of several columns.
+- at: The time.
+- log: The log. It is needed only after the recording has ended.
+
+Returns: The row, or NULL if it did not exist then, was erased, or has no entry that the caller may read.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The table is not recorded, or the key is invalid.
+- 42501: The caller lacks SELECT on the log.
+
+Example:
+SELECT community_core.audit_row_at('customers', '42', now());
+$$;
+
+COMMENT ON FUNCTION erase_audit_record(regclass, text, regclass) IS
+$$Erases the values of one row from its entries, and adds a sealed record of the erasure.
+
+Key, time and actor stay. Delete the row first, because the deletion writes an entry too.
+
+Arguments:
+- target: A recorded table with a primary key.
+- key: The row's primary key as text, or a JSON array for a key of several columns.
+- log: The log. It is needed only after the recording has ended.
+
+Returns: The number of entries that were `erased`, and of those `kept` because they were sealed without the option
+`erasable` of `audit_changes`.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The table is not recorded, the key is invalid, or the log cannot erase records.
+- 42501: The caller does not own the log.
+
+Example:
+SELECT * FROM community_core.erase_audit_record('customers', '43');
+$$;
