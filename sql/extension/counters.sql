@@ -30,29 +30,210 @@ RETURNS void LANGUAGE sql AS $$
 $$;
 
 COMMENT ON FUNCTION create_counter(regclass, text, regclass, text, text, text) IS
-'Keeps column counter of parent equal to the number of rows of child whose child_key refers to the parent''s parent_key, and counts existing rows, too. filter: a condition over child''s columns, such as ''deleted_at IS NULL''; rows for which it is not true do not count; NULL counts all. Calling it again repairs. Volatile; NULL for another argument is 22004. Errors: 42501 not the owner of both tables, 42703 no such column, 42830 parent_key is not unique, 42804 types, 22023 the column does not start at 0, 42P17 filter is not immutable, 42710 the column counts other rows, 0A000 table inheritance, 40001 newer rows under REPEATABLE READ. Example: SELECT community_core.create_counter(''comments'', ''post_id'', ''posts'', ''comment_count'', filter => ''deleted_at IS NULL'');';
+$$Keeps a column of a parent table equal to the number of its child rows.
+
+Existing rows are counted too. Calling it again repairs the counter.
+
+Arguments:
+- child: The table whose rows are counted.
+- child_key: The child's column that refers to the parent.
+- parent: The table that stores the figure.
+- counter: The parent's column for the count.
+- filter: A condition on the child's columns. Only rows for which it is true count. NULL counts all rows.
+- parent_key: The unique column of the parent that `child_key` refers to.
+
+Errors:
+- 0A000: A table takes part in inheritance.
+- 22004: A required argument is NULL.
+- 22023: The column does not start at 0.
+- 40001: Under REPEATABLE READ, another transaction has written newer rows.
+- 42501: The caller does not own both tables.
+- 42703: A column does not exist.
+- 42710: The column already counts other rows.
+- 42804: A column has the wrong type.
+- 42830: The parent's key is not unique.
+- 42P17: The filter is not immutable.
+
+Example:
+SELECT community_core.create_counter('comments', 'post_id', 'posts', 'comment_count', filter => 'deleted_at IS NULL');
+INSERT INTO comments (id, post_id) VALUES (4, 2);
+SELECT id, comment_count FROM posts ORDER BY id;
+$$;
+
 COMMENT ON FUNCTION create_counter(regclass, text[], regclass, text, text[], text) IS
-'create_counter for keys of several columns, in the same order on both sides. A child with a NULL in its key has no parent. Volatile. Errors: those of create_counter. Example: SELECT community_core.create_counter(''posts'', ARRAY[''org'', ''author''], ''members'', ''posts'', ARRAY[''org'', ''person'']);';
+$$Keeps a count for a key of several columns.
+
+Arguments:
+- child, parent, counter, filter: As for a key of one column.
+- child_keys, parent_keys: The columns of the key, in the same order on both sides. A child with a NULL in its key has
+  no parent.
+
+Errors: Those of `create_counter` for a key of one column.
+
+Example:
+SELECT community_core.create_counter('points', ARRAY['org', 'person'], 'members', 'awards', ARRAY['org', 'person']);
+SELECT org, person, awards FROM members;
+$$;
+
 COMMENT ON FUNCTION create_sum(regclass, text, text, regclass, text, text, text) IS
-'Keeps column sum of parent equal to the sum of value (smallint, integer, bigint or numeric) over its children. NULL values add nothing; without children the sum is 0. filter and parent_key, volatility and errors are those of create_counter; 42804 also for a value of another type. Example: SELECT community_core.create_sum(''payments'', ''order_id'', ''amount'', ''orders'', ''paid'');';
+$$Keeps a column of a parent table equal to the sum of a column of its child rows.
+
+NULL values add nothing. Without children the sum is 0.
+
+Arguments:
+- child, child_key, parent, filter, parent_key: As for `create_counter`.
+- value: The child's column to add up: smallint, integer, bigint or numeric.
+- sum: The parent's column for the sum.
+
+Errors: Those of `create_counter`. A value of another type raises 42804.
+
+Example:
+SELECT community_core.create_sum('ratings', 'post_id', 'stars', 'posts', 'stars');
+SELECT id, stars FROM posts ORDER BY id;
+$$;
+
 COMMENT ON FUNCTION create_sum(regclass, text[], text, regclass, text, text[], text) IS
-'create_sum for keys of several columns, in the same order on both sides. Volatile. Errors: those of create_sum. Example: SELECT community_core.create_sum(''points'', ARRAY[''person'', ''org''], ''amount'', ''members'', ''total'', ARRAY[''person'', ''org'']);';
+$$Keeps a sum for a key of several columns.
+
+Arguments:
+- child, value, parent, sum, filter: As for a key of one column.
+- child_keys, parent_keys: The columns of the key, in the same order on both sides.
+
+Errors: Those of `create_sum` for a key of one column.
+
+Example:
+SELECT community_core.create_sum('points', ARRAY['org', 'person'], 'amount', 'members', 'total', ARRAY['org', 'person']);
+SELECT org, person, total FROM members;
+$$;
+
 COMMENT ON FUNCTION create_average(regclass, text, text, regclass, text, text, text, text) IS
-'Keeps column average of parent equal to the average of value over its children, and column count (NULL: none) to the number of values. Without values the average is the column''s default. Each change reads the parent''s children again, so index child_key. filter and parent_key, volatility and errors are those of create_sum. Example: SELECT community_core.create_average(''ratings'', ''resource_id'', ''stars'', ''resources'', ''rating'', count => ''rating_count'');';
+$$Keeps a column of a parent table equal to the average of a column of its child rows.
+
+Without values the average is the column's default. Each change reads the parent's children again, so index `child_key`.
+
+Arguments:
+- child, child_key, parent, filter, parent_key: As for `create_counter`.
+- value: The child's column to average: smallint, integer, bigint or numeric.
+- average: The parent's column for the average.
+- count: The parent's column for the number of values. NULL keeps no count.
+
+Errors: Those of `create_sum`.
+
+Example:
+SELECT community_core.create_average('ratings', 'post_id', 'stars', 'posts', 'rating', count => 'rating_count');
+SELECT id, rating, rating_count FROM posts ORDER BY id;
+$$;
+
 COMMENT ON FUNCTION create_average(regclass, text[], text, regclass, text, text[], text, text) IS
-'create_average for keys of several columns, in the same order on both sides. Volatile. Errors: those of create_sum. Example: SELECT community_core.create_average(''votes'', ARRAY[''org'', ''person''], ''value'', ''members'', ''mean'', ARRAY[''org'', ''person'']);';
+$$Keeps an average for a key of several columns.
+
+Arguments:
+- child, value, parent, average, count, filter: As for a key of one column.
+- child_keys, parent_keys: The columns of the key, in the same order on both sides.
+
+Errors: Those of `create_sum`.
+
+Example:
+SELECT community_core.create_average('points', ARRAY['org', 'person'], 'amount', 'members', 'mean', ARRAY['org', 'person']);
+SELECT org, person, mean FROM members;
+$$;
+
 COMMENT ON FUNCTION drop_counter(regclass, text, regclass, text) IS
-'Stops keeping column counter, which may also be a sum or an average, and leaves its last value. Volatile; NULL arguments do nothing. Errors: 42501 not the owner, 42704 no such counter. Example: SELECT community_core.drop_counter(''comments'', ''post_id'', ''posts'', ''comment_count'');';
+$$Stops keeping a counter, a sum or an average, and leaves its last value.
+
+A call with a NULL argument does nothing.
+
+Arguments:
+- child, child_key, parent: As in the call that created it.
+- counter: The parent's column.
+
+Errors:
+- 42501: The caller does not own the table.
+- 42704: The counter does not exist.
+
+Example:
+SELECT community_core.drop_counter('likes', 'post_id', 'posts', 'like_count');
+SELECT count(*) FROM community_core.counters('posts');
+$$;
+
 COMMENT ON FUNCTION drop_counter(regclass, text[], regclass, text) IS
-'drop_counter for keys of several columns. Volatile; NULL arguments do nothing. Errors: 42501, 42704. Example: SELECT community_core.drop_counter(''posts'', ARRAY[''org'', ''author''], ''members'', ''posts'');';
+$$Stops keeping a figure with a key of several columns.
+
+Arguments:
+- child, child_keys, parent: As in the call that created it.
+- counter: The parent's column.
+
+Errors:
+- 42501: The caller does not own the table.
+- 42704: The counter does not exist.
+
+Example:
+SELECT community_core.drop_counter('points', ARRAY['org', 'person'], 'members', 'entries');
+SELECT count(*) FROM community_core.counters('members');
+$$;
+
 COMMENT ON FUNCTION counters(regclass) IS
-'Lists the counters, sums and averages of parent, or of all tables when NULL: the tables and their keys, the column, kind (count, sum, average), value, filter, and problem: NULL, or the reason why it cannot work. Stable. Example: SELECT * FROM community_core.counters() WHERE problem IS NOT NULL;';
+$$Lists the counters, sums and averages of a table.
+
+Arguments:
+- parent: The table that stores the figures. NULL means all tables.
+
+Returns: The tables and their keys, the column, its kind, value and filter. `problem` is NULL, or the reason why the
+counter cannot work.
+
+Errors: None.
+
+Example:
+SELECT child, child_key, counter, kind, problem FROM community_core.counters('posts');
+$$;
+
 COMMENT ON FUNCTION verify_counters(regclass) IS
-'Returns one row for each figure that differs from a recount: parent, key, counter, stored and actual. No row means that all are right. parent: NULL for each table that the caller owns. Stable. Error: 42501 not the owner. Example: SELECT * FROM community_core.verify_counters(''posts'');';
+$$Returns one row for each figure that differs from a recount, and none if all are right.
+
+Arguments:
+- parent: The table that stores the figures. NULL means each table that the caller owns.
+
+Errors:
+- 42501: The caller does not own the table.
+
+Example:
+SELECT * FROM community_core.verify_counters('posts');
+$$;
+
 COMMENT ON FUNCTION counter_drift(integer) IS
-'Returns the number of parents with a wrong figure in a sample, for monitoring. parents: about how many to look at for each counter of the caller''s, fewer if they have over 100 children on average; whole pages of the table, others each time. Stable. Errors: 22004, 22023. Example: SELECT * FROM community_core.counter_drift() WHERE wrong > 0;';
+$$Counts the parents with a wrong figure in a sample, for monitoring.
+
+The sample consists of whole pages of the table, and of other pages each time.
+
+Arguments:
+- parents: About how many parents to check for each counter of the caller. It checks fewer if they have over 100
+  children on average.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: `parents` is below 1.
+
+Example:
+SELECT * FROM community_core.counter_drift() WHERE wrong > 0;
+$$;
+
 COMMENT ON FUNCTION recount_counters(regclass, bigint) IS
-'Corrects the figures that verify_counters returns, and returns the number of corrected parents. parent: NULL for each table that the caller owns. at_most: the most parents to lock; NULL for all. Other sessions go on writing. Volatile. Errors: 42501 not the owner, 40001 uncounted newer rows under REPEATABLE READ. Example: SELECT community_core.recount_counters(''posts'', 10000);';
+$$Corrects the figures that `verify_counters` returns, while other sessions go on writing.
+
+Arguments:
+- parent: The table that stores the figures. NULL means each table that the caller owns.
+- at_most: The most parents to lock. NULL means all.
+
+Returns: The number of corrected parents.
+
+Errors:
+- 40001: Under REPEATABLE READ, another transaction has written newer rows.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.recount_counters('posts', 10000);
+$$;
+
 COMMENT ON FUNCTION maintain_counter() IS
 'Trigger function of a counter''s child. create_counter attaches it.';
 COMMENT ON FUNCTION maintain_new_parent() IS

@@ -104,7 +104,6 @@ fn create(
     attach::create(child, parent, counters);
 }
 
-/// Keeps column `counter` of a parent equal to the number of its children.
 #[pg_extern(volatile, parallel_unsafe)]
 fn create_counter(
     child: Option<Regclass>,
@@ -123,7 +122,6 @@ fn create_counter(
     );
 }
 
-/// Keeps column `sum` of a parent equal to the sum of `value` over its children.
 #[pg_extern(volatile, parallel_unsafe)]
 fn create_sum(
     child: Option<Regclass>,
@@ -138,8 +136,6 @@ fn create_sum(
     create(child, child_keys, parent, parent_keys, counters);
 }
 
-/// Keeps column `average` of a parent equal to the average of `value` over its children, and column `count`, if given,
-/// to the number of values.
 #[pg_extern(volatile, parallel_unsafe)]
 #[allow(clippy::too_many_arguments)]
 fn create_average(
@@ -156,13 +152,11 @@ fn create_average(
     create(child, child_keys, parent, parent_keys, counters);
 }
 
-/// Stops keeping a column of a parent.
 #[pg_extern(volatile, parallel_unsafe)]
 fn drop_counter(child: Regclass, child_keys: Texts, parent: Regclass, counter: String) {
     attach::drop(child.oid(), &child_keys.0, parent.oid(), &counter);
 }
 
-/// The counters, as the triggers of the children list them.
 #[pg_extern(stable, parallel_unsafe)]
 #[allow(clippy::type_complexity)]
 fn counters(
@@ -203,7 +197,6 @@ fn counters(
     }))
 }
 
-/// Returns a row for each figure that differs from a recount.
 #[pg_extern(stable, parallel_unsafe)]
 #[allow(clippy::type_complexity)]
 fn verify_counters(
@@ -229,7 +222,6 @@ fn verify_counters(
     TableIterator::new(all)
 }
 
-/// Returns the number of parents with a wrong figure in a sample.
 #[pg_extern(stable, parallel_unsafe)]
 #[allow(clippy::type_complexity)]
 fn counter_drift(
@@ -267,7 +259,6 @@ fn counter_drift(
     TableIterator::new(all)
 }
 
-/// Corrects wrong figures while other sessions write, and returns the number of corrected parents.
 #[pg_extern(volatile, parallel_unsafe)]
 fn recount_counters(
     parent: default!(Option<Regclass>, "NULL"),
