@@ -1,57 +1,162 @@
--- The k-anonymous aggregates, and the comments on the functions of the benchmark engine.
-
-CREATE AGGREGATE k_anonymous_count(subject uuid, k integer) (
-    SFUNC = k_anonymous_count_step, STYPE = internal, FINALFUNC = k_anonymous_count_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_count(uuid, integer) IS
-'Number of different people. subject: the person; k: the fewest people, at least community_core.min_k. NULL below k people. Ignores rows without a subject. Immutable, parallel safe. Errors: 22004 k is NULL, 22023 k below community_core.min_k. Example: SELECT stage, community_core.k_anonymous_count(id, 5) FROM profiles GROUP BY stage';
-CREATE AGGREGATE k_anonymous_avg(subject uuid, value numeric, k integer) (
-    SFUNC = k_anonymous_avg_step, STYPE = internal, FINALFUNC = k_anonymous_avg_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_avg(uuid, numeric, integer) IS
-'Average of one value per person, the largest. subject: the person; value: any number; k: the fewest people, at least community_core.min_k. NULL below k people with a value. Immutable, parallel safe. Errors: 22004 k is NULL, 22023 k below community_core.min_k. Example: SELECT community_core.k_anonymous_avg(user_id, score, 5) FROM scores';
-CREATE AGGREGATE k_anonymous_avg(subject uuid, value numeric, k integer, observed_at timestamptz) (
-    SFUNC = k_anonymous_avg_latest_step, STYPE = internal, FINALFUNC = k_anonymous_avg_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_avg(uuid, numeric, integer, timestamptz) IS
-'Average of one value per person, the latest by observed_at. Otherwise as k_anonymous_avg(subject, value, k). Example: SELECT community_core.k_anonymous_avg(user_id, score, 5, created_at) FROM scores';
-CREATE AGGREGATE k_anonymous_percentile(subject uuid, value numeric, fraction double precision, k integer) (
-    SFUNC = k_anonymous_percentile_step, STYPE = internal, FINALFUNC = k_anonymous_percentile_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer) IS
-'Mean of the k values around a percentile, of one value per person, the largest. subject: the person; value: any number; fraction: 0 to 1, the same in every row, 0.5 is the median; k: the fewest people, at least community_core.min_k. NULL below k people with a value, or beyond the percentile. The median is the average if fewer than k people lie outside its window. Other windows move outward until they are clear of it, and are NULL without room for that. Immutable, parallel safe. Errors: 22004 fraction or k is NULL, 22023 wrong fraction or k. Example: SELECT community_core.k_anonymous_percentile(user_id, score, 0.5, 5) FROM scores';
-CREATE AGGREGATE k_anonymous_percentile(subject uuid, value numeric, fraction double precision, k integer, observed_at timestamptz) (
-    SFUNC = k_anonymous_percentile_latest_step, STYPE = internal, FINALFUNC = k_anonymous_percentile_result, PARALLEL = SAFE);
-COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer, timestamptz) IS
-'Percentile of the latest value per person by observed_at. Otherwise as k_anonymous_percentile(subject, value, fraction, k). Example: SELECT community_core.k_anonymous_percentile(user_id, score, 0.5, 5, created_at) FROM scores';
-COMMENT ON FUNCTION k_anonymous_count_step(internal, uuid, integer) IS
-'Of the aggregate k_anonymous_count.';
-COMMENT ON FUNCTION k_anonymous_avg_step(internal, uuid, numeric, integer) IS
-'Of the aggregate k_anonymous_avg.';
-COMMENT ON FUNCTION k_anonymous_avg_latest_step(internal, uuid, numeric, integer, timestamptz) IS
-'Of the aggregate k_anonymous_avg.';
-COMMENT ON FUNCTION k_anonymous_percentile_step(internal, uuid, numeric, double precision, integer) IS
-'Of the aggregate k_anonymous_percentile.';
-COMMENT ON FUNCTION k_anonymous_percentile_latest_step(internal, uuid, numeric, double precision, integer, timestamptz) IS
-'Of the aggregate k_anonymous_percentile.';
-COMMENT ON FUNCTION k_anonymous_count_result(internal) IS
-'Of the aggregate k_anonymous_count.';
-COMMENT ON FUNCTION k_anonymous_avg_result(internal) IS
-'Of the aggregate k_anonymous_avg.';
-COMMENT ON FUNCTION k_anonymous_percentile_result(internal) IS
-'Of the aggregate k_anonymous_percentile.';
+-- The comments of the benchmark engine.
 
 COMMENT ON FUNCTION create_benchmark(text, text, text[], text, integer, regclass, jsonb, double precision, double precision, integer) IS
-'Creates a benchmark, or repairs or changes the one of that name. With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days. name: name or schema.name, at most 40 bytes; source: a SELECT of subject (a uuid, an integer or a text), value (a number), observed_at timestamptz and a column per dimension, of which the latest value per subject counts; dimensions: up to 4 columns; consent_category: in the consent table; k: the fewest people of a figure, at least community_core.min_k; consent: a table with user_id, category text, enabled boolean; watch: {"table": "column with the person''s id"} for the tables of the source; minimum, maximum: range of the value, figures are rounded to 1 % of it; band: contributors are rounded down to a multiple of it, by default of k. Volatile. Errors: 22004, 22023, 42501 not the owner, 42703, 42804, 42P01, 42710 and 42P07 the name is taken, 2BP01 other dimensions while a view reads it. Example: SELECT community_core.create_benchmark(''founders.irs'', ''SELECT user_id AS subject, score AS value, created_at AS observed_at, stage FROM founders.scores'', dimensions => ''{stage}'', watch => ''{"founders.scores": "user_id"}'', minimum => 0, maximum => 100)';
+$$Creates a benchmark, or repairs or changes the one of that name.
+
+With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days.
+
+Arguments:
+- name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to that of the consent table.
+- source: A SELECT that returns `subject` (a uuid, an integer or a text), `value` (a number), `observed_at timestamptz`
+  and a column for each dimension. The latest value of each subject counts.
+- dimensions: Up to 4 columns of the source to group by.
+- consent_category: The category in the consent table.
+- k: The fewest people in a figure, at least `community_core.min_k`.
+- consent: A table with `user_id`, `category text` and `enabled boolean`. NULL means `consent_preferences` in the
+  benchmark's schema.
+- watch: The tables of the source, as `{"table": "column with the person's id"}`. Without it, every refresh reads the
+  whole source, and only a withdrawn consent takes effect before the next refresh.
+- minimum, maximum: The range of the value. Figures are rounded to 1 % of it, and values outside it do not count.
+- band: The number of contributors is rounded down to a multiple of it. NULL means k.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: An argument is invalid.
+- 2BP01: The dimensions change while a view reads the benchmark.
+- 42501: The caller does not own the tables.
+- 42703: A column does not exist.
+- 42804: A column has the wrong type.
+- 42P01: A table does not exist.
+- 42710, 42P07: The name is taken.
+
+Example:
+SELECT community_core.create_benchmark('public.overall',
+    'SELECT user_id AS subject, score AS value, created_at AS observed_at FROM scores',
+    watch => '{"scores": "user_id"}', minimum => 0, maximum => 100);
+SELECT community_core.refresh_benchmark('public.overall');
+SELECT contributors, average FROM community_core.benchmark('public.overall');
+$$;
+
 COMMENT ON FUNCTION drop_benchmark(text) IS
-'Drops a benchmark with its triggers, views and tables. name: name or schema.name. Forgets who was published in the last 30 days. Volatile. Errors: 42P01 no such benchmark, 42501 not its owner, 2BP01 a view reads it. Example: SELECT community_core.drop_benchmark(''founders.irs'')';
+$$Drops a benchmark with its triggers, views and tables.
+
+The record of the people who were published in the last 30 days is dropped too.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Errors:
+- 2BP01: A view reads the benchmark.
+- 42501: The caller does not own the benchmark.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT community_core.drop_benchmark('public.by_stage');
+SELECT count(*) FROM community_core.benchmarks();
+$$;
+
 COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
-'Brings a benchmark up to date with the changes since the last refresh. name: name or schema.name; full: read the whole source again. Returns false, with a notice, while another session refreshes it, and with a warning if its source is gone. Volatile. Errors: 42P01 no such benchmark, 42501 not its owner. Example: SELECT community_core.refresh_benchmark(''founders.irs'')';
+$$Brings a benchmark up to date with the changes since the last refresh.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+- full: Reads the whole source again.
+
+Returns: False, with a notice, while another session refreshes the benchmark. False, with a warning, if its source is
+gone.
+
+Errors:
+- 42501: The caller does not own the benchmark.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT community_core.refresh_benchmark('public.by_stage');
+$$;
+
 COMMENT ON FUNCTION benchmark(text) IS
-'Returns the published groups of a benchmark. name: name or schema.name. dimensions: values of the group, none for everybody; contributors: rounded down; average, median, p25, p75, p90: rounded, a quantile is NULL if fewer than k people lie beyond it; released_at: the day (UTC) on which the oldest values in the figure were current. The block of a person who withdraws is hidden in the same transaction. Stable. Errors: 42P01 no such benchmark, 42501 without SELECT on its view. Example: SELECT * FROM community_core.benchmark(''founders.irs'')';
+$$Returns the published groups of a benchmark.
+
+The block of a person who withdraws is hidden in the same transaction.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: `dimensions` holds the values of the group, and is empty for everybody. `contributors` is rounded down, and the
+figures are rounded. A quantile is NULL if fewer than k people lie beyond it. `released_at` is the day (UTC) on which
+the oldest values in the figure were current.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT dimensions, contributors, average, median FROM community_core.benchmark('public.by_stage') ORDER BY dimensions;
+$$;
+
 COMMENT ON FUNCTION benchmarks() IS
-'Returns the benchmarks whose view the caller may SELECT: name, k, consent_category, dimensions, refreshed_at. Stable. Example: SELECT name, refreshed_at FROM community_core.benchmarks()';
+$$Lists the benchmarks whose view the caller may read.
+
+Errors: None.
+
+Example:
+SELECT name, k, consent_category, dimensions FROM community_core.benchmarks();
+$$;
+
 COMMENT ON FUNCTION benchmark_coverage(text) IS
-'Returns for each group of a benchmark why it is not published. name: name or schema.name. reason: NULL if it is published, else too few people, or people rest; back_on: the day from which on enough have rested; people, published: consenting people and those in the figures, for the owner only. Others get no row instead of too few people. Stable. Errors: 42P01 no such benchmark, 42501 without SELECT on its view. Example: SELECT dimensions, reason FROM community_core.benchmark_coverage(''founders.irs'')';
+$$Returns the reason why each group of a benchmark is not published.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: `reason` is NULL for a published group, or else says that people are too few or rest. `back_on` is the day by
+which enough people have rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and
+the groups with too few people.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT dimensions, reason, people FROM community_core.benchmark_coverage('public.by_stage') ORDER BY dimensions;
+$$;
+
 COMMENT ON FUNCTION benchmark_position(text) IS
-'Returns the place of the caller (claim sub of the request) in each published group that the caller belongs to, those with the most dimensions first: top quarter, upper half, lower half or bottom quarter. name: name or schema.name. No row for a caller without consent or value. Stable. Errors: 42P01 no such benchmark, 42501 without SELECT on its view. Example: SELECT position FROM community_core.benchmark_position(''founders.irs'')';
+$$Returns the caller's place in each published group that the caller belongs to.
+
+The caller is the claim `sub` of the request. A caller without consent or value gets no row.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: Top quarter, upper half, lower half or bottom quarter. The groups with the most dimensions come first.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist.
+
+Example:
+SET request.jwt.claims = '{"sub": "00000000-0000-4000-8000-000000000039"}';
+SELECT * FROM community_core.benchmark_position('public.by_stage');
+$$;
+
 COMMENT ON FUNCTION benchmark_accuracy(text, boolean) IS
-'Compares the published figures of each group with the true ones, for the owner only. name: name or schema.name; full: read the whole source, or else use the rounded values of the last refresh. people: those with consent and a value; covered: their share in the figure; published_average, published_median: NULL for a hidden group; true_average, true_median; is_far: the averages differ by more than 5 rounding steps, or 15 % without a range, and twice that below 100 people. Stable. Errors: 42P01 no such benchmark, 42501 not its owner. Example: SELECT * FROM community_core.benchmark_accuracy(''founders.irs'') WHERE is_far';
+$$Compares the published figures of each group with the true ones, for the benchmark's owner.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+- full: Reads the whole source. False uses the rounded values of the last refresh, which is much faster.
+
+Returns: `people` consent and have a value, and the share `covered` of them is in the figure. The published figures of a
+hidden group are NULL. `is_far` marks averages that differ by more than 5 rounding steps, or 15 % without a range; below
+100 people, by twice that.
+
+Errors:
+- 42501: The caller does not own the benchmark.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT dimensions, people, published_average, is_far FROM community_core.benchmark_accuracy('public.by_stage') ORDER BY dimensions;
+$$;
+
 COMMENT ON FUNCTION benchmark_changed() IS
 'Trigger of create_benchmark. Errors: 39P01 invalid arguments.';

@@ -36,30 +36,6 @@ mod subject;
 mod triggers;
 mod views;
 
-/// Creates a benchmark, or repairs or changes the one of that name. With other dimensions, another rounding or category,
-/// or a larger k, its published people rest for 30 days.
-///
-/// - `name`: `name` or `schema.name`, at most 40 bytes. The schema defaults to that of the consent table.
-/// - `source`: a SELECT that returns `subject`, `value` (a number), `observed_at timestamptz` and a column for each
-///   dimension. A subject is a uuid, an integer or a text, and its latest value counts.
-/// - `dimensions`: up to 4 columns of the source to group by.
-/// - `consent_category`: the category in the consent table.
-/// - `k`: the fewest people of a figure, at least `community_core.min_k`.
-/// - `consent`: a table with `user_id`, `category text` and `enabled boolean`; by default `consent_preferences` in
-///   the benchmark's schema.
-/// - `watch`: the tables of the source, as `{"table": "column with the person's id"}`. Without it every refresh reads
-///   the whole source, and only withdrawn consent takes effect before the next refresh.
-/// - `minimum`, `maximum`: the range of the value. Figures are rounded to 1 % of it, and values outside do not count.
-/// - `band`: contributors are rounded down to a multiple of it, by default of k.
-///
-/// Volatile. Errors: 22004 NULL, 22023 wrong argument, 42501 not the owner of the tables, 42703, 42804 and 42P01 for a
-/// wrong column, type or table, 42710 and 42P07 the name is taken, 2BP01 other dimensions while a view reads the benchmark.
-///
-/// ```sql
-/// SELECT community_core.create_benchmark('founders.irs',
-///     'SELECT user_id AS subject, score AS value, created_at AS observed_at, stage FROM founders.scores',
-///     dimensions => '{stage}', watch => '{"founders.scores": "user_id"}', minimum => 0, maximum => 100);
-/// ```
 #[pg_extern(volatile, parallel_unsafe)]
 fn create_benchmark(
     name: Option<&str>,
@@ -93,19 +69,16 @@ fn create_benchmark(
     });
 }
 
-/// Drops a benchmark with its triggers, views and tables. The people in it count as never published.
 #[pg_extern(volatile, parallel_unsafe)]
 fn drop_benchmark(name: &str) {
     create::drop(name);
 }
 
-/// Brings a benchmark up to date. Returns false, with a message, while another session does it or the source is gone.
 #[pg_extern(volatile, parallel_unsafe)]
 fn refresh_benchmark(name: &str, full: default!(bool, false)) -> bool {
     refresh::refresh(name, full)
 }
 
-/// Returns the published groups.
 #[pg_extern(stable, parallel_restricted)]
 fn benchmark(
     name: &str,
@@ -139,7 +112,6 @@ fn benchmark(
     }))
 }
 
-/// Returns the benchmarks that the caller may read.
 #[pg_extern(stable, parallel_restricted)]
 fn benchmarks() -> TableIterator<
     'static,
@@ -154,7 +126,6 @@ fn benchmarks() -> TableIterator<
     TableIterator::new(read::benchmarks())
 }
 
-/// Returns for each group whether it is published, and why not.
 #[pg_extern(stable, parallel_restricted)]
 fn benchmark_coverage(
     name: &str,
@@ -171,7 +142,6 @@ fn benchmark_coverage(
     TableIterator::new(read::coverage(name))
 }
 
-/// Returns the caller's place in each published group that the caller belongs to, the smallest group first.
 #[pg_extern(stable, parallel_restricted)]
 fn benchmark_position(
     name: &str,
@@ -179,19 +149,6 @@ fn benchmark_position(
     TableIterator::new(position::position(name))
 }
 
-/// Compares each group's published figures with the true ones. Only the benchmark's owner may call it.
-///
-/// - `name`: `name` or `schema.name`.
-/// - `full`: reads the whole source. If false, the truth is the rounded values at the last refresh, which is much faster.
-///
-/// `people` consent and have a value, and the share `covered` of them is in the figure. The published figures of a hidden
-/// group are NULL. `is_far` marks a large difference of the averages.
-///
-/// Stable. Errors: 42P01 no such benchmark, 42501 not its owner.
-///
-/// ```sql
-/// SELECT * FROM community_core.benchmark_accuracy('founders.irs') WHERE is_far;
-/// ```
 #[pg_extern(stable, parallel_restricted)]
 fn benchmark_accuracy(
     name: &str,
@@ -230,3 +187,8 @@ extension_sql_file! {
         k_anonymous_percentile_latest_step, k_anonymous_count_result, k_anonymous_avg_result, k_anonymous_percentile_result
     ],
 }
+extension_sql_file!(
+    "../../../sql/extension/aggregates.sql",
+    name = "aggregates",
+    requires = ["benchmark_comments"]
+);
