@@ -1,0 +1,133 @@
+-- The order of two ids, and the comments of the pair engine.
+
+CREATE FUNCTION canonical_pair(a uuid, b uuid, OUT low uuid, OUT high uuid)
+LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS 'SELECT LEAST(a, b), GREATEST(a, b)';
+
+COMMENT ON FUNCTION canonical_pair(uuid, uuid) IS
+$$Returns two uuids in the order of a canonical pair, `low` before `high`.
+
+Arguments:
+- a, b: The two ids. NULL gives NULL.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.canonical_pair('22222222-2222-4222-8222-222222222222', '11111111-1111-4111-8111-111111111111');
+$$;
+
+COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
+$$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
+
+It turns the existing rows, and sets both columns NOT NULL. Calling it again repairs the pair.
+
+Arguments:
+- table: An ordinary or partitioned table of the caller.
+- a, b: Two columns of one type that has an order.
+
+Errors:
+- 22004: A required argument is NULL.
+- 23505: A pair exists in both orders and must be unique.
+- 23514: A row pairs a person with themself.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: The columns have different types.
+- 42883: The type has no order.
+
+Example:
+SELECT community_core.create_canonical_pair('friendships', 'a', 'b');
+INSERT INTO friendships VALUES (9, 4) RETURNING a, b;
+$$;
+
+COMMENT ON FUNCTION create_mutual_choice(regclass, text[], text, text, text, regclass) IS
+$$Inserts a match exactly when two people have said yes to each other in the same scope.
+
+The match appears in the transaction of the second yes. A yes can be taken back until then, and a match is never undone.
+Existing choices count. Open choices are kept in a side table that only the owner reads. Calling it again repairs the
+engine, also after a rename.
+
+A later choice fails with 23514 if a person chooses themself. Under REPEATABLE READ and SERIALIZABLE, it fails with
+40001 if the other person chose at the same time.
+
+Arguments:
+- choices: An ordinary table of the caller, unique on (scope, chooser, target).
+- scope: Columns of both tables within which a match is made. The list may be empty.
+- chooser: The column of the person who chooses.
+- target: The column of the chosen person.
+- choice: A boolean column, in which true means yes.
+- matches: A table of the same owner, unique on (scope, a, b). A CHECK, such as that of `create_canonical_pair`, must
+  keep a below b.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: The types do not fit.
+- 42P07: The name of the side table is taken.
+- 42P16: A column may be NULL.
+- 55000: A constraint is missing, or `choices` has partitions or children.
+
+Example:
+SELECT community_core.create_mutual_choice('choices', '{event_id}', 'chooser', 'target', 'yes', 'matches');
+INSERT INTO choices VALUES (1, 4, 9, true), (1, 9, 4, true), (1, 4, 7, true);
+SELECT * FROM matches;
+$$;
+
+COMMENT ON FUNCTION drop_canonical_pair(regclass) IS
+$$Drops the trigger and the CHECK that `create_canonical_pair` added.
+
+Rows and NOT NULL stay.
+
+Arguments:
+- table: A table of the caller.
+
+Returns: True if the table had a canonical pair.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.drop_canonical_pair('contacts');
+$$;
+
+COMMENT ON FUNCTION drop_mutual_choice(regclass) IS
+$$Drops the triggers and the side table of `create_mutual_choice`.
+
+Choices and matches stay.
+
+Arguments:
+- choices: A table of the caller.
+
+Returns: True if the table had a mutual choice.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.drop_mutual_choice('choices');
+$$;
+
+COMMENT ON FUNCTION rebuild_mutual_choice(regclass, boolean) IS
+$$Builds the side table of a mutual choice again from the choices.
+
+The event triggers call it after a change of types.
+
+Arguments:
+- choices: A table of the caller.
+- make_matches: Also inserts the missing matches of pairs in which both people say yes.
+
+Returns: True if there was a side table.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.rebuild_mutual_choice('choices');
+$$;
+
+COMMENT ON FUNCTION canonicalize_pair() IS
+'Row trigger BEFORE INSERT OR UPDATE of create_canonical_pair. Puts the values of the two columns that its argument names in order.';
+COMMENT ON FUNCTION maintain_mutual_choice() IS
+'Statement trigger of create_mutual_choice. Error: 40001 under REPEATABLE READ and SERIALIZABLE if the other person chose at the same time.';
