@@ -1,0 +1,52 @@
+-- The comments of the protect engine.
+
+COMMENT ON FUNCTION protect_columns(regclass, text[], text[], text[], text[], jsonb) IS
+$$Protects columns of a table from clients, which may still send whole rows.
+
+Calling it again replaces the lists, and a call without lists removes the protection. Roles with the owner's privileges,
+superusers included, can write every column.
+
+A primary key of one column keeps its value on UPDATE without being listed, so an upsert by another unique key can send
+it.
+
+Arguments:
+- table: An ordinary or partitioned table of the caller.
+- maintained: Columns that only the owner writes, such as counters. An INSERT gets the default and an UPDATE keeps the
+  value, without an error.
+- immutable: Columns whose change after the INSERT is an error.
+- server: Columns that `service_role` writes. For other roles they are maintained.
+- initial: Columns that start at their default, except for `service_role`, and may change later.
+- functions: An object from columns to the calls that change them. `service_role` may change them directly; other roles
+  get an error whose hint names the call. A client's new row must have the default. If a trigger chooses the first
+  value, list the column in `server` too.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: A column is listed twice, or is generated.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+
+Example:
+SELECT community_core.protect_columns('posts', maintained => '{like_count}', immutable => '{author_id}');
+SET ROLE authenticated;
+UPDATE posts SET title = 'Peas', like_count = 1000 RETURNING title, like_count;
+$$;
+
+COMMENT ON FUNCTION unprotect_columns(regclass) IS
+$$Undoes `protect_columns`, so clients can write every column that their grants allow.
+
+Arguments:
+- table: A table of the caller.
+
+Returns: True if the table was protected.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.unprotect_columns('posts');
+$$;
+
+COMMENT ON FUNCTION protect_row() IS
+'Row trigger of protect_columns. Errors: 42501 for a column that cannot be changed, 23514 for a new row that does not start at a default.';
