@@ -10,12 +10,83 @@ COMMENT ON FUNCTION count_quota() IS
 'Statement trigger of create_value_rules: counts a member''s new rows in quota_usage. Errors: P0001 above the quota.';
 
 COMMENT ON FUNCTION create_value_rules(regclass, jsonb, jsonb, text) IS
-'Declares what the columns of a table hold, replacing an earlier declaration. table: of the caller; columns: object from columns to rules, each a kind (text, name, code, slug, tag, currency, zone, email, phone, link, list, json, finite) and perhaps a limit; checks: object from CHECK constraints to sentences that begin with a column; quota: the daily quota for new rows, in a module''s schema. Volatile. Errors: 22004, 22023, 42501, 42703, 42804, 42P01. Example: SELECT community_core.create_value_rules(''contacts'', ''{"email": "email", "note": "text 500"}'')';
+$$Declares the values that the columns of a table accept.
+
+Calling it again replaces the declaration.
+
+Arguments:
+- table: An ordinary or partitioned table of the caller.
+- columns: An object from columns to rules. A rule is a kind with an optional limit, such as `text 300`. The kinds are
+  `text`, `name`, `code`, `slug`, `tag`, `currency`, `zone`, `email`, `phone`, `link`, `list`, `json` and `finite`.
+- checks: An object from CHECK constraints to the sentences of their refusals, each beginning with a column. Value
+  lists, ranges and lengths need none.
+- quota: The daily quota that a member's new rows count against. The table must be in a module's schema.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: A rule or the quota is unknown.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: A rule does not fit the column's type.
+- 42P01: The table has a quota and is outside a module's schema.
+
+Example:
+SELECT community_core.create_value_rules('contacts', '{"email": "email", "note": "text 500"}');
+-- This fails:
+INSERT INTO contacts (id, email) VALUES (1, 'ada');
+$$;
+
 COMMENT ON FUNCTION drop_value_rules(regclass) IS
-'Removes the value rules and the quota of a table. table: of the caller. Volatile. Errors: 22004, 42501. Example: SELECT community_core.drop_value_rules(''contacts'')';
+$$Removes the value rules and the quota of a table.
+
+Arguments:
+- table: A table of the caller.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.drop_value_rules('contacts');
+SELECT count(*) FROM community_core.value_rules('contacts');
+$$;
+
 COMMENT ON FUNCTION value_rules(regclass) IS
-'Lists the rules of a table: declared limits with their kind, and explained constraints with their name. NULL gives no rows. Stable. Errors: 42809. Example: SELECT * FROM community_core.value_rules(''forum.community_posts'')';
+$$Lists the declared limits of a table with their kind, and its explained constraints with their name.
+
+Arguments:
+- table: The table. NULL gives no rows.
+
+Errors:
+- 42809: The relation is not a table.
+
+Example:
+SELECT column_name, kind, requirement FROM community_core.value_rules('contacts');
+$$;
+
 COMMENT ON FUNCTION clean_value(text, text) IS
-'Returns a value as a column with the rule stores it, or NULL if the rule refuses it. rule: as in create_value_rules. NULL gives NULL. Immutable, parallel safe. Errors: 22023. Example: SELECT community_core.clean_value(''phone'', ''+351 910 000 004'')';
+$$Returns a value as a column with the given rule stores it, or NULL if the rule refuses it.
+
+Arguments:
+- rule: A rule of `create_value_rules`.
+- value: The text. NULL gives NULL.
+
+Errors:
+- 22023: The rule is unknown.
+
+Example:
+SELECT community_core.clean_value('phone', '+351 910 000 004');
+$$;
+
 COMMENT ON FUNCTION email_spellings(text) IS
-'Returns the spellings of an e-mail address that reach the same mailbox: as given, and with its domain in Unicode and in ASCII. NULL gives NULL. Immutable, parallel safe. Example: SELECT community_core.email_spellings(''ada@xn--bcher-kva.example'')';
+$$Returns the spellings of an e-mail address that reach the same mailbox: as given, and with its domain in Unicode and in
+ASCII.
+
+Arguments:
+- address: The address. NULL gives NULL.
+
+Errors: None.
+
+Example:
+SELECT community_core.email_spellings('ada@xn--bcher-kva.example');
+$$;
