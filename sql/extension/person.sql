@@ -64,26 +64,187 @@ END;
 $$;
 
 COMMENT ON FUNCTION export_person(uuid) IS
-'Returns a person''s rows in all tables on the map of personal data. person: an account or a linkup user; NULL means the caller. Members export their own data, the service anybody''s. An unknown id gives no rows. Stable. Errors: 22004 no person, 42501 another person, 55000 a module lacks its entries. Example: SELECT * FROM community_core.export_person(''00000000-0000-4000-8000-000000000001'')';
+$$Returns a person's rows in all tables on the map of personal data.
+
+Members export their own data, and the service exports anybody's.
+
+Arguments:
+- person: The id of an account or of a linkup user. NULL means the caller. An unknown id gives no rows.
+
+Errors:
+- 22004: `person` is NULL and the request has no user.
+- 42501: A member asks for another person.
+- 55000: A module lacks its entries on the map.
+
+Example:
+SELECT * FROM community_core.export_person('00000000-0000-4000-8000-000000000001') WHERE table_name = 'public.notes';
+$$;
+
 COMMENT ON FUNCTION export_person_as_text(uuid) IS
-'Returns the rows of export_person with the JSON as text. Stable. Errors: 22004, 42501. Example: SELECT * FROM community_core.export_person_as_text(''00000000-0000-4000-8000-000000000001'')';
+$$Returns the rows of `export_person` with the JSON as text, which has no limit on nesting.
+
+Arguments:
+- person: As for `export_person`.
+
+Errors: Those of `export_person`.
+
+Example:
+SELECT * FROM community_core.export_person_as_text('00000000-0000-4000-8000-000000000001') WHERE table_name = 'public.notes';
+$$;
+
 COMMENT ON FUNCTION declare_personal_data(regclass, text, text, text, boolean, text[], text, text[], boolean, text) IS
-'Puts a column on the map of personal data, or changes its entry. target: a table of the caller; erasure: a sentence on what an erasure does; holds: person (an id), address, parent (a foreign key to a person''s row) or copy (never exported); exported, exclude, condition: whether the export has the rows, without which columns, and which rows; covers: further columns that erasure describes; stays: they can still name the person afterwards; dated_by: the time of a row with an address. Volatile. Errors: 22004, 22023, 42501, 42703, 42809. Example: SELECT community_core.declare_personal_data(''forum.last_visits'', ''user_id'')';
+$$Puts a column on the map of personal data, or changes its entry.
+
+Arguments:
+- target: A table of the caller.
+- column_name: The column that refers to a person.
+- erasure: A sentence on what an erasure does. The default follows from the column's foreign key.
+- holds: `person` (an id), `address` (an e-mail address), `parent` (a foreign key to a person's row) or `copy` (a text
+  or document that may name people, and is never exported).
+- exported: Includes the rows in the export.
+- exclude: Columns that the export leaves out.
+- condition: An SQL condition that exported rows must meet.
+- covers: Further columns that `erasure` describes.
+- stays: Marks columns that can still name the person after the erasure.
+- dated_by: For an address, the column with the time of the row. With it, former addresses find the rows of their time.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The arguments do not fit together.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42809: The relation is not a table.
+
+Example:
+SELECT community_core.declare_personal_data('notes', 'user_id', exclude => '{id}');
+SELECT column_name, exclude, erasure FROM community_core.personal_data() WHERE table_name = 'public.notes';
+$$;
+
 COMMENT ON FUNCTION undeclare_personal_data(regclass, text) IS
-'Takes a declared column off the map. target: a table of the caller. Returns whether it was declared. Volatile. Errors: 22004, 42501, 42809. Example: SELECT community_core.undeclare_personal_data(''forum.last_visits'', ''user_id'')';
+$$Takes a declared column off the map of personal data, and changes no row.
+
+Arguments:
+- target: A table of the caller.
+- column_name: The declared column.
+
+Returns: True if the column was declared.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+- 42809: The relation is not a table.
+
+Example:
+SELECT community_core.undeclare_personal_data('notes', 'user_id');
+$$;
+
 COMMENT ON FUNCTION personal_data() IS
-'Lists the map of personal data: each column that refers to a person, whether its rows are exported, and what an erasure does. Stable. Example: SELECT * FROM community_core.personal_data()';
+$$Lists each column that refers to a person, whether its rows are exported, and what an erasure does.
+
+Returns: The arguments of `declare_personal_data`, as columns.
+
+Errors: None.
+
+Example:
+SELECT column_name, holds, exported, erasure FROM community_core.personal_data() WHERE table_name = 'public.notes';
+$$;
+
 COMMENT ON FUNCTION personal_data_entry() IS
 'Trigger function of the map of personal data. The trigger''s argument stores an entry. It fires before TRUNCATE and does nothing.';
+
 COMMENT ON FUNCTION redact(text, text[], text[], text, text) IS
-'Replaces a person''s names and contacts (addresses, phone numbers, ids) in a text by mark, as whole words. kind: own (every address and international number goes too), shared (only the given ones), record (as shared, names in any case), evidence (as shared, but the text keeps its substance). NULL text gives NULL. Immutable. Errors: 22004, 22023. Example: SELECT community_core.redact(''Ask Jo or Joe'', ''{Jo}'')';
+$$Replaces a person's names and contacts in a text, as whole words.
+
+Arguments:
+- content: The text. NULL gives NULL.
+- names: The person's names.
+- contacts: The person's addresses, phone numbers and ids.
+- kind: `shared` replaces only the given names and contacts. `own` also replaces every address and international number.
+  `record` is `shared` with names in any case. `evidence` is `shared`, but the text keeps its substance.
+- mark: The replacement.
+
+Errors:
+- 22004: `kind` or `mark` is NULL.
+- 22023: The kind is unknown.
+
+Example:
+SELECT community_core.redact('Ask Jo or Joe', '{Jo}');
+$$;
+
 COMMENT ON FUNCTION redact_document(jsonb, text[], text[], text, text) IS
-'As redact, for the values of a document. Keys stay; a value that is the person''s uuid becomes null. Immutable. Errors: 22004, 22023. Example: SELECT community_core.redact_document(''{"by": "Jo"}'', ''{Jo}'')';
+$$Redacts the values of a JSON document as `redact` does.
+
+Keys stay. A value that is the person's uuid becomes null.
+
+Arguments:
+- content: The document.
+- names, contacts, kind, mark: As for `redact`.
+
+Errors: Those of `redact`.
+
+Example:
+SELECT community_core.redact_document('{"by": "Jo"}', '{Jo}');
+$$;
+
 COMMENT ON FUNCTION redact_document_text(text, text[], text[], text, text) IS
-'As redact_document, for the text of a document. Immutable. Errors: 22004, 22023. Example: SELECT community_core.redact_document_text(''["Jo"]'', ''{Jo}'', ''{}'', ''own'', ''?'')';
+$$Does the work of `redact_document` on the text of a document.
+
+Arguments:
+- content: The document, as text.
+- names, contacts, kind, mark: As for `redact`.
+
+Errors: Those of `redact`.
+
+Example:
+SELECT community_core.redact_document_text('["Jo"]', '{Jo}', '{}', 'own', '?');
+$$;
+
 COMMENT ON FUNCTION account_identifiers(jsonb) IS
-'Returns the identifiers in a row of auth.users, each with its kind: name, address, unconfirmed address or number. Immutable, never an error. Example: SELECT * FROM community_core.account_identifiers(''{"email": "ada@example.org"}'')';
+$$Returns the identifiers in a row of `auth.users`.
+
+Arguments:
+- account: The row, as a document.
+
+Returns: Each identifier with its kind: name, address, unconfirmed address or number.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.account_identifiers('{"email": "ada@example.org"}');
+$$;
+
 COMMENT ON PROCEDURE delete_due_accounts(interval, bigint, jsonb) IS
-'Deletes the accounts whose deleted_at is older than keep, each in its own transaction. Returns their number in deleted. Returns the accounts that cannot go in refused, with the reasons, and warns of each. Errors: 22023, 2D000 inside a transaction block, 42501. Example: CALL community_core.delete_due_accounts(''30 days'')';
+$$Deletes the accounts whose `deleted_at` is old enough, each in its own transaction.
+
+Arguments:
+- keep: How long an account stays after its `deleted_at`.
+- deleted: Returns the number of deleted accounts.
+- refused: Returns the accounts that cannot be deleted, with the reasons. Each also raises a warning.
+
+Errors:
+- 22023: `keep` is NULL or negative.
+- 2D000: The call is inside a transaction block.
+- 42501: The caller lacks privileges on `auth.users`.
+
+Example:
+CALL community_core.delete_due_accounts('30 days');
+$$;
+
 COMMENT ON FUNCTION delete_next_due_account(timestamptz, uuid) IS
-'Takes one step of delete_due_accounts: deletes the first account behind after whose deleted_at is before cutoff. Returns it, with the reason if it stays; no row if none is due. Makes the transaction''s constraints immediate. Volatile. Errors: 22004, 42501. Example: SELECT * FROM community_core.delete_next_due_account(current_timestamp - interval ''30 days'')';
+$$Deletes one due account, as a step of `delete_due_accounts`.
+
+It makes the transaction's constraints immediate.
+
+Arguments:
+- cutoff: An account is due if its `deleted_at` is before this time.
+- after: The account of the previous step. NULL begins with the first account.
+
+Returns: The account, with the reason if it stays. There is no row if no account is due.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller lacks privileges on `auth.users`.
+
+Example:
+SELECT * FROM community_core.delete_next_due_account('2021-01-01');
+$$;

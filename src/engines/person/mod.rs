@@ -17,21 +17,6 @@ use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, Uuid};
 use std::collections::BTreeMap;
 
-/// Puts a column on the map of personal data. Calling it again changes the entry.
-///
-/// - `target`: a table of the caller's. `column_name`: the column that refers to a person.
-/// - `erasure`: a sentence on what an erasure does. The default follows from the column's foreign key.
-/// - `holds`: `person` (an id), `address` (an e-mail address), `parent` (a foreign key to a person's row) or `copy`
-///   (a text or document that may name people; never exported).
-/// - `exported`, `exclude`, `condition`: whether the export has the rows, without which columns, and which rows.
-/// - `covers`: further columns that `erasure` describes. `stays`: the columns can still name the person afterwards.
-/// - `dated_by`: for an address, the time of the row. With it, former addresses find the rows of their time.
-///
-/// Volatile. Errors: 22004 NULL, 22023 arguments that do not fit, 42501 not the owner, 42703 no such column, 42809 not a table.
-///
-/// ```sql
-/// SELECT community_core.declare_personal_data('forum.last_visits', 'user_id');
-/// ```
 #[pg_extern]
 fn declare_personal_data(
     target: Option<Regclass>,
@@ -79,13 +64,6 @@ fn declare_personal_data(
     map::store(&table, &entry);
 }
 
-/// Takes a declared column of the caller's table off the map. No row changes.
-///
-/// Returns whether it was declared. Volatile. Errors: 22004 NULL, 42501 not the owner, 42809 not a table.
-///
-/// ```sql
-/// SELECT community_core.undeclare_personal_data('forum.last_visits', 'user_id');
-/// ```
 #[pg_extern]
 fn undeclare_personal_data(target: Option<Regclass>, column_name: Option<&str>) -> bool {
     map::remove(
@@ -94,11 +72,6 @@ fn undeclare_personal_data(target: Option<Regclass>, column_name: Option<&str>) 
     )
 }
 
-/// Lists the map, with the arguments of `declare_personal_data` as columns. Stable; never an error.
-///
-/// ```sql
-/// SELECT * FROM community_core.personal_data();
-/// ```
 #[pg_extern(stable)]
 fn personal_data() -> TableIterator<
     'static,
@@ -129,7 +102,6 @@ fn personal_data() -> TableIterator<
     }))
 }
 
-/// Returns the rows of `export_person` with the JSON as text, which has no limit on nesting. Stable. Errors: as there.
 #[pg_extern(stable)]
 fn export_person_as_text(
     person: Option<Uuid>,
@@ -137,14 +109,6 @@ fn export_person_as_text(
     TableIterator::new(export::export(person))
 }
 
-/// Replaces a person's `names` and `contacts` (addresses, phone numbers and ids) in a text by `mark`.
-///
-/// `kind` is `own`, `shared`, `record` or `evidence`. Returns NULL for a NULL text. Immutable. Errors: 22004 NULL as
-/// `kind` or `mark`, 22023 another kind.
-///
-/// ```sql
-/// SELECT community_core.redact('Ask Jo or João', '{Jo}');
-/// ```
 #[pg_extern(immutable, parallel_safe)]
 fn redact(
     content: Option<&str>,
@@ -156,7 +120,6 @@ fn redact(
     Some(redactor(names, contacts, kind, mark).text(content?))
 }
 
-/// Does the work of `redact_document` on the text of a document. Immutable. Errors: as `redact`.
 #[pg_extern(immutable, parallel_safe)]
 fn redact_document_text(
     content: Option<&str>,
@@ -190,14 +153,6 @@ fn redactor<'a>(
     Redactor::new(&names, &contacts, kind, required(mark, "mark"))
 }
 
-/// Takes one step of `delete_due_accounts`: deletes the first account behind `after` that was soft-deleted before `cutoff`.
-///
-/// Returns the account and, if it stays, the reason; no row if none is due. Makes the transaction's constraints
-/// immediate. Volatile. Errors: 22004 NULL, 42501 no privilege on auth.users.
-///
-/// ```sql
-/// SELECT * FROM community_core.delete_next_due_account(now() - interval '30 days');
-/// ```
 #[pg_extern]
 fn delete_next_due_account(
     cutoff: Option<TimestampWithTimeZone>,
