@@ -56,18 +56,138 @@ END;
 $$;
 
 COMMENT ON PROCEDURE apply_retention(int, timestamptz, jsonb) IS
-'Applies the policies of the caller''s tables, a batch of rows per transaction. Each batch is a NOTICE and an entry in the policy''s log; rows that refuse stay, with a WARNING. After a crash, the next call goes on. batch: rows per transaction; now: the time by which rows are due. Returns in counts the rows of each policy, or why it failed. Errors: 2D000 inside a transaction block. Example: CALL community_core.apply_retention()';
+$$Applies the retention policies of the caller's tables, with one transaction for each batch of rows.
+
+Each batch raises a notice and adds an entry to the policy's log. Rows that cannot be changed stay, with a warning.
+After a crash, the next call continues the work.
+
+Arguments:
+- batch: The number of rows in a transaction.
+- now: The time by which rows are due.
+- counts: Returns the number of rows of each policy, or the reason why it failed.
+
+Errors:
+- 2D000: The call is inside a transaction block.
+
+Example:
+CALL community_core.apply_retention();
+$$;
+
 COMMENT ON FUNCTION create_retention_policy(regclass, text, interval, text, jsonb, regclass, text, text, text) IS
-'Deletes or empties the rows of a table once they are old enough. target: of the caller; age_column: timestamptz, timestamp (as UTC) or date; keep: how long; action: delete, null (columns: a list), anonymize (columns: column to expression), summarize (columns: column of summary to expression); condition: SQL; log: an audit log in the schema of the table; name: by default <action>_<age_column>. Returns the name. Calling it again with that name changes the policy. Warns if that replaces another condition or other columns, and if keep is under an hour. Volatile. Errors: 22004, 22023, 42501, 42703, 42809, 55000. Example: SELECT community_core.create_retention_policy(''sms_messages'', ''created_at'', ''90 days'', ''null'', ''["body_ciphertext", "body_iv", "body_tag"]'')';
+$$Deletes or empties the rows of a table once they are old enough.
+
+Calling it again with the same name changes the policy. It warns if that replaces another condition or other columns,
+and if `keep` is under an hour.
+
+Arguments:
+- target: An ordinary or partitioned table of the caller that is not an audit log.
+- age_column: A column of type timestamptz, timestamp (read as UTC) or date. A row without an age stays.
+- keep: How long a row stays.
+- action: `delete`, `null`, `anonymize` or `summarize`.
+- columns: For `null`, a list of columns. For `anonymize`, an object from columns to SQL expressions. For `summarize`,
+  an object from columns of `summary` to SQL expressions: count, sum, min and max are accumulated, and the others are
+  the unique key.
+- summary: The table that `summarize` writes.
+- condition: An SQL condition that a row must also meet. Names in expressions are resolved by this call.
+- log: The audit log, in the table's schema, that records each batch. It is created if it is missing.
+- name: The policy's name among those of the table, of 1 to 53 bytes. NULL means `<action>_<age_column>`.
+
+Returns: The policy's name.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The arguments do not fit together.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: The age column has another type.
+- 42809: The relation is not a table.
+- 55000: The table is an audit log.
+
+Example:
+SELECT community_core.create_retention_policy('messages', 'created_at', '90 days', 'null', '["body"]');
+$$;
+
 COMMENT ON FUNCTION drop_retention_policy(regclass, text) IS
-'Drops a policy; its log stays. target: a table of the caller. Returns whether there was one. Volatile. Errors: 22004, 42501. Example: SELECT community_core.drop_retention_policy(''linkup.magic_links'', ''delete_expires_at'')';
+$$Drops a retention policy, and leaves its log.
+
+Arguments:
+- target: A table of the caller.
+- policy: The name that `create_retention_policy` returned.
+
+Returns: True if the policy existed.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.drop_retention_policy('magic_links', 'delete_expires_at');
+$$;
+
 COMMENT ON FUNCTION has_retention_policy(regclass, text) IS
-'Checks whether a table has a policy of that name. NULL for NULL. Stable. Example: SELECT community_core.has_retention_policy(''linkup.magic_links'', ''delete_expires_at'')';
+$$Checks whether a table has a retention policy of the given name.
+
+Arguments:
+- target: The table. NULL gives NULL.
+- policy: The name that `create_retention_policy` returned.
+
+Errors: None.
+
+Example:
+SELECT community_core.has_retention_policy('magic_links', 'delete_expires_at');
+$$;
+
 COMMENT ON FUNCTION retention_policies() IS
-'Lists the retention policies of the caller''s tables. Stable. Example: SELECT * FROM community_core.retention_policies()';
+$$Lists the retention policies of the caller's tables.
+
+Errors: None.
+
+Example:
+SELECT table_name, policy, keep, action FROM community_core.retention_policies();
+$$;
+
 COMMENT ON FUNCTION retention_due(timestamptz, bigint) IS
-'Counts the rows that are due at now, one row per policy of the caller''s tables. at_most: counting ends at so many rows; NULL counts all. Stable. Errors: 22004, 2201W. Example: SELECT * FROM community_core.retention_due()';
+$$Counts the rows that are due, for each retention policy of the caller's tables.
+
+Arguments:
+- now: The time by which rows are due.
+- at_most: Counting ends at this number of rows. NULL counts all.
+
+Errors:
+- 22004: `now` is NULL.
+- 2201W: `at_most` is negative.
+
+Example:
+SELECT table_name, policy, rows, oldest FROM community_core.retention_due();
+$$;
+
 COMMENT ON FUNCTION apply_retention_batch(regclass, text, int, timestamptz, uuid, text) IS
-'Applies a policy to one batch of rows and records it, in the caller''s transaction. after: last of the batch before, or NULL. Returns how many rows it deleted or changed, how many refused, the last row (NULL: none was due), and why rows stayed or the policy failed. Volatile. Errors: 22004, 22023, 42501, 42704, 55000. Example: SELECT treated, failure FROM community_core.apply_retention_batch(''linkup.magic_links'', ''delete_expires_at'', 1000, now(), gen_random_uuid())';
+$$Applies a retention policy to one batch of rows and records it, in the caller's transaction.
+
+Rows that other sessions have locked wait for the next run.
+
+Arguments:
+- target: A table of the caller.
+- policy: The name that `create_retention_policy` returned.
+- batch: The most rows to treat.
+- now: The time by which rows are due.
+- run: An id that the records of one run share.
+- after: The result `last` of the previous batch. NULL begins with the oldest row.
+
+Returns: The number of rows that were deleted or changed, and of those that stayed. `last` is NULL if no row was due.
+`failure` says why rows stayed or the policy failed.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: `batch` is below 1.
+- 42501: The caller does not own the table.
+- 42704: The policy does not exist.
+- 55000: The table is an audit log.
+
+Example:
+SELECT treated, stayed, failure
+FROM community_core.apply_retention_batch('magic_links', 'delete_expires_at', 1000, now(), gen_random_uuid());
+$$;
+
 COMMENT ON FUNCTION retention_policy() IS
 'Trigger function of retention policies. The trigger''s argument stores the policy. It fires before TRUNCATE and does nothing.';

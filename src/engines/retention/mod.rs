@@ -24,26 +24,6 @@ use std::collections::BTreeMap;
 /// In microseconds.
 const HOUR: i64 = 3_600_000_000;
 
-/// Deletes or empties the rows of a table once they are old enough. Calling this again with the same name changes the policy.
-/// Warns if that replaces another condition or other columns, and if `keep` is under an hour.
-///
-/// - `target`: an ordinary or partitioned table of the caller's, but no audit log.
-/// - `age_column`: timestamptz, timestamp (read as UTC) or date. A row without an age stays.
-/// - `keep`: how long a row stays.
-/// - `action`: `delete`; `null` with a list of `columns`; `anonymize` with an object of `columns` and SQL expressions;
-///   `summarize` with an object of columns of `summary` and SQL expressions: count, sum, min and max are added up, the
-///   others are the unique key.
-/// - `condition`: an SQL condition that a row must also meet. Names in expressions resolve now, as in any SQL.
-/// - `log`: the audit log, in the schema of the table, that records each batch. Created if it does not exist.
-/// - `name`: the policy's name among those of the table, of 1 to 53 bytes. NULL is `<action>_<age_column>`.
-///
-/// Returns the policy's name. Volatile. Errors: 22004 NULL, 22023 arguments that do not fit together, 42501 not the owner,
-/// 42703 no such column, 42809 not a table, 55000 an audit log, and PostgreSQL's own for an expression.
-///
-/// ```sql
-/// SELECT community_core.create_retention_policy('sms_messages', 'created_at', '90 days', 'null',
-///     '["body_ciphertext", "body_iv", "body_tag"]');
-/// ```
 #[pg_extern]
 fn create_retention_policy(
     target: Option<Regclass>,
@@ -87,37 +67,18 @@ fn create_retention_policy(
     )
 }
 
-/// Drops a policy. Its log stays.
-///
-/// - `target`: a table of the caller's; `policy`: the name that `create_retention_policy` returned.
-///
-/// Returns whether there was one. Volatile. Errors: 22004 NULL, 42501 not the owner.
-///
-/// ```sql
-/// SELECT community_core.drop_retention_policy('linkup.magic_links', 'delete_expires_at');
-/// ```
 #[pg_extern]
 fn drop_retention_policy(target: Option<Regclass>, policy: Option<&str>) -> bool {
     let (target, policy) = (required(target, "target").oid(), required(policy, "policy"));
     safely(|| create::remove(target, policy))
 }
 
-/// Checks whether a table has a policy of that name. NULL for NULL. Stable.
-///
-/// ```sql
-/// SELECT community_core.has_retention_policy('linkup.magic_links', 'delete_expires_at');
-/// ```
 #[pg_extern(stable, strict)]
 fn has_retention_policy(target: Regclass, policy: &str) -> bool {
     let policies = policy::all(Some(target.oid()));
     policies.iter().any(|one| one.name == policy)
 }
 
-/// Lists the policies of the caller's tables. Stable; takes no transaction id.
-///
-/// ```sql
-/// SELECT * FROM community_core.retention_policies();
-/// ```
 #[pg_extern(stable)]
 fn retention_policies() -> TableIterator<
     'static,
@@ -152,12 +113,6 @@ fn retention_policies() -> TableIterator<
     }))
 }
 
-/// Counts the rows that are due at `now`, per policy of the caller's tables. Counting ends at `at_most` rows, unless that
-/// is NULL. Stable; takes no transaction id. Errors: 22004 NULL, 2201W a negative limit.
-///
-/// ```sql
-/// SELECT * FROM community_core.retention_due();
-/// ```
 #[pg_extern(stable)]
 fn retention_due(
     now: default!(Option<TimestampWithTimeZone>, "now()"),
@@ -193,19 +148,6 @@ fn retention_due(
     TableIterator::new(safely(|| policies.map(due).collect::<Vec<_>>()))
 }
 
-/// Applies a policy to one batch of rows and records it, in the caller's transaction.
-///
-/// - `batch`: at most so many rows. `now`: the time by which rows are due. `run`: an id that the records of one run share.
-/// - `after`: `last` of the batch before. NULL begins with the oldest row.
-///
-/// Returns how many rows it deleted or changed, how many refused, the last row (NULL: none was due), and why rows stayed
-/// or the policy failed. Rows that other sessions have locked wait for the next run. Volatile. Errors: 22004 NULL, 22023 a
-/// batch without rows, 42501 not the owner, 42704 no such policy, 55000 an audit log.
-///
-/// ```sql
-/// SELECT treated, failure
-/// FROM community_core.apply_retention_batch('linkup.magic_links', 'delete_expires_at', 1000, now(), gen_random_uuid());
-/// ```
 #[pg_extern]
 fn apply_retention_batch(
     target: Option<Regclass>,
