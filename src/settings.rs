@@ -188,12 +188,6 @@ pub fn allows_anonymous_sign_ins() -> bool {
     ALLOW_ANONYMOUS_SIGN_INS.get()
 }
 
-/// Checks whether the request's claim `is_anonymous` is true while the setting
-/// `community_core.allow_anonymous_sign_ins` is off. Stable, parallel safe; never an error.
-///
-/// ```sql
-/// SELECT community_core.is_anonymous_guest();
-/// ```
 #[pg_extern(stable, parallel_safe)]
 pub fn is_anonymous_guest() -> bool {
     !allows_anonymous_sign_ins()
@@ -202,12 +196,6 @@ pub fn is_anonymous_guest() -> bool {
             .is_some_and(|claim| claim.as_bool().unwrap_or(claim == "true"))
 }
 
-/// Checks whether the database itself enforces consent of this category, by the setting
-/// `community_core.consent_gates`. NULL gives NULL. Stable, parallel safe.
-///
-/// ```sql
-/// SELECT community_core.consent_gated('benchmarks');
-/// ```
 #[pg_extern(stable, parallel_safe, strict)]
 fn consent_gated(category: &str) -> bool {
     let gates = words(&CONSENT_GATES);
@@ -221,37 +209,16 @@ fn consent_gated(category: &str) -> bool {
     gates.iter().any(|gate| gate == category)
 }
 
-/// A setting of the forum module by the name it has after `community_core.`: `popular_downloads`,
-/// `new_days`, `downloads_per_email`, `downloads_per_address`, `trusted_proxies`. NULL gives NULL;
-/// another name is an error (22023). Stable, parallel safe.
-///
-/// ```sql
-/// SELECT community_core.forum_setting('new_days');
-/// ```
 #[pg_extern(stable, parallel_safe, strict)]
 fn forum_setting(name: &str) -> i32 {
     module_setting(&FORUM, name)
 }
 
-/// A setting of the linkup module by the name it has after `community_core.linkup_`:
-/// `minimum_age`, `otp_attempts`, and so on. NULL gives NULL; another name is an error (22023).
-/// Stable, parallel safe.
-///
-/// ```sql
-/// SELECT community_core.linkup_setting('otp_attempts');
-/// ```
 #[pg_extern(stable, parallel_safe, strict)]
 fn linkup_setting(name: &str) -> i32 {
     module_setting(&LINKUP, name)
 }
 
-/// A setting of the spaces module by the name it has after `community_core.spaces_`:
-/// `comment_depth`, `half_life_days`, and so on. NULL gives NULL; another name is an error (22023).
-/// Stable, parallel safe.
-///
-/// ```sql
-/// SELECT community_core.spaces_setting('comment_depth');
-/// ```
 #[pg_extern(stable, parallel_safe, strict)]
 fn spaces_setting(name: &str) -> i32 {
     module_setting(&SPACES, name)
@@ -267,19 +234,8 @@ fn module_setting(settings: &[ModuleSetting], name: &str) -> i32 {
     }
 }
 
-extension_sql!(
-    r#"
-COMMENT ON FUNCTION forum_setting(text) IS
-'A setting of the forum module, a whole number: popular_downloads, new_days, downloads_per_email, downloads_per_address or trusted_proxies, each after community_core. NULL gives NULL. Stable, parallel safe. Errors: 22023. Example: SELECT community_core.forum_setting(''new_days'')';
-COMMENT ON FUNCTION linkup_setting(text) IS
-'A setting of the linkup module, a whole number, by its name after community_core.linkup_. NULL gives NULL. Stable, parallel safe. Errors: 22023. Example: SELECT community_core.linkup_setting(''otp_attempts'')';
-COMMENT ON FUNCTION spaces_setting(text) IS
-'A setting of the spaces module, a whole number, by its name after community_core.spaces_. NULL gives NULL. Stable, parallel safe. Errors: 22023. Example: SELECT community_core.spaces_setting(''comment_depth'')';
-COMMENT ON FUNCTION is_anonymous_guest() IS
-'Checks whether the request''s claim is_anonymous is true while the setting community_core.allow_anonymous_sign_ins is off. Stable, parallel safe, never an error. Example: SELECT community_core.is_anonymous_guest()';
-COMMENT ON FUNCTION consent_gated(text) IS
-'Returns whether the setting community_core.consent_gates (default benchmarks,directory) names this consent category. NULL gives NULL. Stable, parallel safe. Example: SELECT community_core.consent_gated(''benchmarks'')';
-"#,
+extension_sql_file!(
+    "../sql/extension/settings.sql",
     name = "settings_comments",
     requires = [
         is_anonymous_guest,

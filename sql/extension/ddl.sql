@@ -22,5 +22,21 @@ COMMENT ON FUNCTION before_ddl() IS
 'Event trigger function. Notes the objects that the engines of the affected tables name. Errors: 0A000 DETACH PARTITION CONCURRENTLY, 2BP01 the statement breaks an engine.';
 COMMENT ON FUNCTION after_ddl() IS
 'Event trigger function. Gives engines the present names, equips partitions and corrects figures. Error at the commit: 2BP01 the transaction leaves an engine broken.';
+
 COMMENT ON FUNCTION attachments(regclass) IS
-'Lists the engines that use a table, or those on all tables of the caller if table is NULL. table_name: the table with the triggers; engine; name: the counter''s column, the log, the table of matches, the policy or the benchmark; undo: the statement that removes the engine and leaves the rows; problem: NULL, or the reason why it cannot work. Stable. Example: SELECT * FROM community_core.attachments() WHERE problem IS NOT NULL';
+$$Lists the engines that use a table.
+
+Engines on tables of other roles are left out. It takes no transaction id.
+
+Arguments:
+- table: The table. NULL means all tables of the caller.
+
+Returns: `table_name` has the engine's triggers. `name` is the counter's column, the log, the table of matches, the
+policy or the benchmark. `undo` is the statement that removes the engine and leaves the rows. `problem` is NULL, or the
+reason why the engine cannot work.
+
+Errors: None.
+
+Example:
+SELECT engine, name, undo, problem FROM community_core.attachments('likes');
+$$;

@@ -21,5 +21,19 @@ EXCEPTION WHEN insufficient_privilege THEN
     RETURN 0;
 END;
 $$;
+
 COMMENT ON FUNCTION publish_realtime(regclass[]) IS
-'Adds tables to the publication supabase_realtime if it exists. tables: of the caller. Returns how many were added. A missing right is a warning. Volatile. Example: SELECT community_core.publish_realtime(''posts'', ''replies'')';
+$$Adds tables to the publication `supabase_realtime`, if it exists.
+
+A missing right raises a warning.
+
+Arguments:
+- tables: Tables of the caller.
+
+Returns: The number of tables that were added.
+
+Errors: None.
+
+Example:
+SELECT community_core.publish_realtime('posts', 'replies');
+$$;

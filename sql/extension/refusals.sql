@@ -14,8 +14,24 @@ BEGIN
     RAISE EXCEPTION '%', coalesce(rule, 'refused') USING ERRCODE = 'insufficient_privilege', HINT = coalesce(hint, '');
 END;
 $$;
+
 COMMENT ON FUNCTION refuse(oid, text, text) IS
-'Raises 42501 in place of a policy''s own error. Write WITH CHECK (… OR community_core.refuse(tableoid, …)). table_id: where another policy for INSERT exists, returns false; rule: the rule that the row breaks, without information about other people; hint: one thing to do. Volatile. Example: SELECT community_core.refuse(0, ''only admins add customers'', ''Ask an admin.'')';
+$$Raises an error that names the broken rule, in place of a policy's own error.
+
+Write `WITH CHECK (… OR community_core.refuse(tableoid, …))`.
+
+Arguments:
+- table_id: The policy's table. If it has another policy for INSERT that may accept the row, the function returns false.
+- rule: The rule that the row breaks, without information about other people.
+- hint: One thing to do.
+
+Errors:
+- 42501: The row is refused.
+
+Example:
+-- This fails:
+SELECT community_core.refuse(0, 'only admins add customers', 'Ask an admin.');
+$$;
 
 CREATE FUNCTION refuse_other_person(table_id oid, column_name text) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
@@ -24,5 +40,19 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
                 ELSE @extschema@.refuse(table_id, format('column "%s" must be the id of the person who is signed in', column_name),
                                         'Leave the column out: the database fills it in.') END;
 $$;
+
 COMMENT ON FUNCTION refuse_other_person(oid, text) IS
-'As refuse, for a row that names another person than the caller. column_name: the column that does. Volatile. Errors: 42501. Example: SELECT community_core.refuse_other_person(0, ''author_id'')';
+$$Refuses a row that names another person than the caller, as `refuse` does.
+
+Arguments:
+- table_id: As for `refuse`.
+- column_name: The column that names the person.
+
+Errors:
+- 42501: The row is refused.
+
+Example:
+SET request.jwt.claims = '{"sub": "11111111-1111-4111-8111-111111111111"}';
+-- This fails:
+SELECT community_core.refuse_other_person(0, 'author_id');
+$$;

@@ -21,8 +21,18 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
                  || string_agg(format(E'%s%s %s\n', f.name, f.labels, trim_scale(f.value)), '' ORDER BY f.labels COLLATE "C") AS lines
           FROM family f GROUP BY f.name, f.help) AS families;
 $$;
+
 COMMENT ON FUNCTION @extschema@.metrics() IS
-'Returns status() in the text format of Prometheus: community_core_level with 0 for ok, 1 for warn and 2 for error of each check, and community_core_<check>_<unit> with its value. Labels: database, check, object. Stable; takes no transaction id. Example: SELECT community_core.metrics()';
+$$Returns `status()` in the text format of Prometheus.
+
+Returns: `community_core_level` is 0 for ok, 1 for warn and 2 for error. `community_core_<check>_<unit>` is the value of
+a check. The labels are `database`, `check` and `object`.
+
+Errors: None.
+
+Example:
+SELECT line FROM string_to_table(community_core.metrics(), E'\n') AS line WHERE line LIKE '# % community_core_level %';
+$$;
 
 -- A procedure, because only a procedure can commit between tasks. A COMMIT ends the setting of search_path, so it is set again
 -- after each: no operator of another role may run with the caller's rights.
@@ -53,5 +63,87 @@ BEGIN
     END LOOP;
 END;
 $$;
+
 COMMENT ON PROCEDURE @extschema@.maintain(interval) IS
-'Does all recurring work, each task in a transaction of its own: expired offers, holds and sanctions, refreshes, retention, then as many checks of counters and audit logs as time_limit allows, the oldest first. A task that fails is a row of status(). Errors: 2D000 inside a transaction block. Example: CALL community_core.maintain()';
+$$Does all recurring work, with one transaction for each task.
+
+It ends expired offers, holds and sanctions, runs refreshes and applies retention. Then it checks counters and audit
+logs, beginning with those that were checked longest ago. A task that fails becomes a row of `status()`.
+
+Arguments:
+- time_limit: No further task starts after this time.
+
+Errors:
+- 2D000: The call is inside a transaction block.
+
+Example:
+CALL community_core.maintain();
+SELECT count(*) AS errors FROM community_core.status() WHERE level = 'error';
+$$;
+
+COMMENT ON FUNCTION status() IS
+$$Lists the checks that an administrator watches, one row each.
+
+They cover versions, missing or disabled rules, publications that stop writes, queues, audit logs, benchmarks,
+retention, counters and the last maintenance. Objects that the caller does not own are left out. It never waits for a
+lock, and runs on a standby.
+
+Returns: `check_name` and `object` name the subject. `level` is `ok`, `warn` or `error`. `value` and `unit` give the
+figure, and `detail` gives it in words. `hint` is one thing to do.
+
+Errors: None.
+
+Example:
+ALTER TABLE likes DISABLE TRIGGER USER;
+SELECT check_name, object, level FROM community_core.status() WHERE level = 'error';
+$$;
+
+COMMENT ON FUNCTION library_version() IS
+$$Returns the version of the library that this session has loaded.
+
+The version of the extension is in `pg_extension`.
+
+Errors: None.
+
+Example:
+SELECT community_core.library_version();
+$$;
+
+COMMENT ON FUNCTION maintenance_tasks() IS
+$$Returns the tasks of `maintain()` in their order, as statements.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.maintenance_tasks();
+$$;
+
+COMMENT ON FUNCTION run_maintenance_task(text) IS
+'Internal. Runs one of maintenance_tasks() and records when it ended and what it found, a failure included. For maintain(). Returns whether all was well. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_task(''SELECT * FROM community_core.verify_audit()'')';
+COMMENT ON FUNCTION run_maintenance_batch(text) IS
+'Internal. As run_maintenance_task, but returns whether the task works in batches and has more to do. For maintain(), which then commits and calls again. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_batch(''SELECT * FROM community_core.verify_audit()'')';
+
+COMMENT ON FUNCTION side_tables() IS
+$$Lists the tables that engines keep beside the caller's tables.
+
+Returns: `problem` is NULL, `missing` or `unprotected`. A schema tool could drop an unprotected side table alone, as
+after restoring a dump.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.side_tables();
+$$;
+
+COMMENT ON FUNCTION protect_side_tables() IS
+$$Keeps the side tables of the caller's tables from being dropped alone.
+
+A dump does not carry this protection, so call it after a restore.
+
+Returns: The number of side tables that lacked the protection.
+
+Errors: None.
+
+Example:
+SELECT community_core.protect_side_tables();
+$$;

@@ -42,18 +42,6 @@ const TABLES: &str = "
 SELECT DISTINCT c.oid FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
 WHERE t.tgnargs = 1 AND NOT pg_is_other_temp_schema(c.relnamespace)";
 
-/// Lists the engines that use a table, or those on all tables of the caller if `table` is NULL.
-///
-/// - `table_name`: the table with the engine's triggers. `engine`: such as `counter` or `recording`.
-/// - `name`: the counter's column, the recording's log, the table of matches, the policy or the benchmark.
-/// - `undo`: the statement that removes the engine and leaves the rows.
-/// - `problem`: NULL, or the reason why the engine cannot work.
-///
-/// Engines on tables of other roles are left out. Stable; takes no transaction id.
-///
-/// ```sql
-/// SELECT * FROM community_core.attachments() WHERE problem IS NOT NULL;
-/// ```
 #[pg_extern(stable, parallel_unsafe)]
 fn attachments(
     table: default!(Option<Regclass>, "NULL"),

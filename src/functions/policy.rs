@@ -6,21 +6,9 @@
 use pgrx::Uuid;
 use pgrx::prelude::*;
 
-/// Returns `condition(key)`, and calls the condition once for each distinct key in a query.
-///
-/// - `condition`: a stable or immutable function from `uuid` to `boolean`.
-/// - `key`: a column, or an expression with one.
-///
-/// NULL gives NULL. Stable. Errors: 42501 the caller cannot call the function by name, 22023 another kind of function.
-///
-/// ```sql
-/// SELECT count(*) FROM spaces.spaces WHERE community_core.memoized('spaces.may_read_space(uuid)', id);
-/// ```
 #[pg_extern(sql = r#"
 CREATE FUNCTION "memoized"("condition" regprocedure, "key" uuid) RETURNS bool
 STRICT STABLE COST 10 LANGUAGE c AS 'MODULE_PATHNAME', 'memoized_wrapper';
-COMMENT ON FUNCTION memoized(regprocedure, uuid) IS
-'Returns condition(key), and calls the condition once for each distinct key in a query. For policies. condition: a stable or immutable function from uuid to boolean; key: a column. NULL gives NULL. Stable. Errors: 42501 the caller cannot call the function by name, 22023 another kind of function. Example: SELECT count(*) FROM spaces.spaces WHERE community_core.memoized(''spaces.may_read_space(uuid)'', id)';
 "#)]
 fn memoized(
     condition: Option<pg_sys::Oid>,
@@ -29,3 +17,9 @@ fn memoized(
 ) -> Option<bool> {
     crate::pg::memoized::evaluate(call, condition?, key)
 }
+
+extension_sql_file!(
+    "../../sql/extension/policy.sql",
+    name = "policy_comments",
+    requires = [memoized]
+);

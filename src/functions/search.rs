@@ -12,17 +12,6 @@ use pgrx::prelude::*;
 const TITLE_BYTES: usize = 20_000;
 const BODY_BYTES: usize = 700_000;
 
-/// Returns the words by which `search_query` finds a text, whatever their accents and Unicode forms.
-///
-/// - `language`: a text search configuration of `pg_catalog`, such as `english` or `simple`.
-/// - `title`, `body`: the text; words of the title weigh more. NULL counts as empty.
-/// - `has_names`: the title is a name, which the starts of its words find.
-///
-/// Immutable, parallel safe. Errors: 22004 no language, 42704 an unknown one.
-///
-/// ```sql
-/// SELECT community_core.search_vector('english', 'Beans', 'They want water.');
-/// ```
 #[pg_extern(immutable, parallel_safe, cost = 100)]
 fn search_vector(
     language: Option<Utf8>,
@@ -54,13 +43,6 @@ fn search_vector(
     words.followed_by(Vector::parse(&names.join(" ")))
 }
 
-/// Reads the first 500 characters of `query`: words, `"a phrase"`, `or` and `-without`. `language` and `has_names` are
-/// those of `search_vector`. Returns NULL for NULL and for a query without words. Immutable, parallel safe.
-/// Errors: 42704 an unknown language.
-///
-/// ```sql
-/// SELECT community_core.search_query('english', 'beans -coffee');
-/// ```
 #[pg_extern(immutable, parallel_safe, strict, cost = 100)]
 fn search_query(language: Utf8, query: Utf8, has_names: default!(bool, false)) -> Option<Query> {
     let (language, simple) = (Language::named(&language.0), Language::named("simple"));
@@ -73,13 +55,6 @@ fn search_query(language: Utf8, query: Utf8, has_names: default!(bool, false)) -
     text.as_deref().map(Query::parse)
 }
 
-/// Returns up to 30 words of `body` around the matches of `query` in `language`. With `is_html`, the text is escaped
-/// and matches are in `<b>`. Otherwise it is plain text with U+27E6 and U+27E7 around them. NULL gives NULL. Immutable,
-/// parallel safe. Errors: 42704 an unknown language.
-///
-/// ```sql
-/// SELECT community_core.search_excerpt('english', 'They want water.', 'watering');
-/// ```
 #[pg_extern(immutable, parallel_safe, strict, cost = 1000)]
 fn search_excerpt(language: Utf8, body: Utf8, query: Utf8, is_html: default!(bool, false)) -> Utf8 {
     let language = Language::named(&language.0);
@@ -96,15 +71,8 @@ fn search_excerpt(language: Utf8, body: Utf8, query: Utf8, is_html: default!(boo
     })
 }
 
-extension_sql!(
-    r#"
-COMMENT ON FUNCTION search_vector(text, text, text, boolean) IS
-'Returns the words by which search_query finds a text, whatever their accents and Unicode forms. language: a text search configuration of pg_catalog; title, body: the text, NULL counts as empty; has_names: the title is a name, which the starts of its words find. Immutable, parallel safe. Errors: 22004, 42704. Example: SELECT community_core.search_vector(''english'', ''Beans'', ''They want water.'')';
-COMMENT ON FUNCTION search_query(text, text, boolean) IS
-'Reads the first 500 characters of a query: words, "a phrase", or, -without. language, has_names: as in search_vector. Returns NULL for NULL and for a query without words. Immutable, parallel safe. Errors: 42704. Example: SELECT community_core.search_query(''english'', ''beans -coffee'')';
-COMMENT ON FUNCTION search_excerpt(text, text, text, boolean) IS
-'Returns up to 30 words of body around the matches of query in language. is_html: escapes the text and makes the matches bold; otherwise plain text with U+27E6 and U+27E7 around them. NULL gives NULL. Immutable, parallel safe. Errors: 42704. Example: SELECT community_core.search_excerpt(''english'', ''They want water.'', ''watering'')';
-"#,
+extension_sql_file!(
+    "../../sql/extension/search.sql",
     name = "search_comments",
     requires = [search_vector, search_query, search_excerpt]
 );

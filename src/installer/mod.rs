@@ -30,23 +30,6 @@ use crate::settings;
 use pgrx::prelude::*;
 use upgrade::Upgrade;
 
-/// Installs a module in a schema. If it is installed already, repairs it: existing objects stay, missing ones are
-/// created. Everything happens in the caller's transaction.
-///
-/// A table that exists under a name of the module is adopted with its rows. The roles that could use it keep
-/// access to all rows. If objects prevent the installation, one error names them all.
-///
-/// - `module`: a name from `founders`, …; NULL is an error (22004).
-/// - `schema`: NULL for a schema of the module's own name. It is created where missing.
-/// - `part`: of a module that has parts, the last one wanted. NULL for the installed parts, or else all.
-///
-/// Returns the schema. Volatile. Errors: 22023 unknown module or part, or a reserved schema; 42501 another role can
-/// create objects in the schema; 42710, 42804, 42809 objects in the way; 55000 the schema holds another module.
-///
-/// ```sql
-/// SELECT community_core.install_module('founders', schema => 'tenant_a');
-/// SELECT community_core.install_module('spaces', part => 'content');
-/// ```
 #[pg_extern]
 fn install_module(
     module: Option<&str>,
@@ -64,21 +47,6 @@ fn install_module(
     schema.to_owned()
 }
 
-/// Removes a module. Without `drop_data` only its rules go: triggers, policies, views and functions. Its tables
-/// stay, and app roles see none of their rows. With `drop_data` its tables go, too, and its schema if that is empty.
-/// Adopted tables stay in both cases, as they were before. A NOTICE says what is dropped.
-///
-/// - `schema`: a schema that holds a module; NULL is an error (22004).
-/// - `drop_data`: NULL is false.
-/// - `part`: only this part of the module, the last that is installed; NULL for the whole module.
-///
-/// Volatile. Errors: 22023 the module has no such part; 42704 no module or part is installed there; 2BP01 other
-/// objects, modules or parts need it.
-///
-/// ```sql
-/// SELECT community_core.remove_module('tenant_a', drop_data => true);
-/// SELECT community_core.remove_module('spaces', part => 'commerce');
-/// ```
 #[pg_extern]
 fn remove_module(
     schema: Option<&str>,
@@ -88,12 +56,6 @@ fn remove_module(
     remove::remove(required(schema, "schema"), drop_data.unwrap_or(false), part);
 }
 
-/// Lists the installed modules, one row for each schema that holds one. `rows` is PostgreSQL's estimate as of the last
-/// ANALYZE; `parts` are the installed parts. Stable; takes no transaction id.
-///
-/// ```sql
-/// SELECT * FROM community_core.modules();
-/// ```
 #[pg_extern(stable)]
 fn modules() -> TableIterator<
     'static,
@@ -129,18 +91,6 @@ fn modules() -> TableIterator<
     TableIterator::new(modules)
 }
 
-/// Lists the differences between what a module defines and what is there: missing or changed tables, columns,
-/// constraints, indexes, triggers, policies, views, functions and grants, triggers that are not enabled, and rewrite
-/// rules. Objects that the application added, and longer lists of values, do not count.
-///
-/// - `schema`: a schema that holds a module; NULL for all of them.
-///
-/// Stable; takes no transaction id and no lock but those of reading the catalog. Errors: 42704 no module in that
-/// schema; 25006 the definition is recorded for another version (`migrate_modules()` records it anew).
-///
-/// ```sql
-/// SELECT * FROM community_core.verify_module('founders');
-/// ```
 #[pg_extern(stable)]
 fn verify_module(
     schema: default!(Option<&str>, "NULL"),
@@ -190,15 +140,6 @@ fn verify_module(
     TableIterator::new(rows)
 }
 
-/// Brings every installed module to this version of the extension, and records its definition anew. A module that
-/// fails stays as it was, and its error is returned.
-///
-/// Returns one row per module: from which version to which, and the error or NULL. Volatile. Error: 55P03 a table was not
-/// free within `lock_timeout`; nothing has changed then.
-///
-/// ```sql
-/// SELECT * FROM community_core.migrate_modules();
-/// ```
 #[pg_extern]
 fn migrate_modules() -> TableIterator<
     'static,
@@ -256,16 +197,11 @@ fn migrate(
     (module.name.to_owned(), schema, version, now, failure)
 }
 
-/// The last step of CREATE EXTENSION: installs the modules that the setting `community_core.modules` names, unless
-/// schema `community_state` says that the tables come with a dump. Its objects belong to the database, not to the
-/// extension.
 #[pg_extern]
 fn install_chosen_modules() {
     with_ordinary_objects(|| install::install_chosen(&settings::modules()));
 }
 
-/// The last step of ALTER EXTENSION community_core UPDATE: brings every installed module to this version, in the same
-/// transaction. If one fails, nothing is upgraded. Tables on which nothing changes are not locked.
 #[pg_extern]
 fn upgrade_modules() {
     with_ordinary_objects(|| {
@@ -295,25 +231,8 @@ fn update_updated_at_column<'a>(
     Ok(Some(new))
 }
 
-extension_sql!(
-    r#"
-COMMENT ON FUNCTION install_module(text, text, text) IS
-'Installs a module in a schema, or repairs it if it is installed already. Tables under its names are adopted with their rows. module: its name; schema: NULL for one of the module''s name; part: the last part wanted, NULL for the installed ones or else all. Returns the schema. Volatile. Errors: 22004, 22023, 42501, 42710, 42804, 42809, 55000. Example: SELECT community_core.install_module(''founders'', schema => ''tenant_a'')';
-COMMENT ON FUNCTION remove_module(text, boolean, text) IS
-'Removes the triggers, policies, views and functions of a module, and with drop_data its tables. Adopted tables stay as they were before. schema: one that holds a module; part: only this one, the last that is installed. Volatile. Errors: 22004, 22023, 2BP01, 42704. Example: SELECT community_core.remove_module(''tenant_a'')';
-COMMENT ON FUNCTION modules() IS
-'Lists the installed modules, one row per schema. rows: estimated as of the last ANALYZE; parts: the installed ones. Stable. Example: SELECT * FROM community_core.modules()';
-COMMENT ON FUNCTION verify_module(text) IS
-'Lists the differences between a module''s definition and its schema. Objects that the application added do not count. schema: NULL for all. Stable. Errors: 25006, 42704. Example: SELECT * FROM community_core.verify_module(''founders'')';
-COMMENT ON FUNCTION migrate_modules() IS
-'Brings every installed module to this version of the extension. One that fails stays as it was, and its error is returned. Volatile. Example: SELECT * FROM community_core.migrate_modules()';
-COMMENT ON FUNCTION install_chosen_modules() IS
-'The last step of CREATE EXTENSION: installs the modules that the setting community_core.modules names, unless schema community_state exists. Volatile. Errors: those of install_module. Example: SELECT community_core.install_chosen_modules()';
-COMMENT ON FUNCTION upgrade_modules() IS
-'The last step of ALTER EXTENSION UPDATE: brings every installed module to this version. If one fails, nothing is upgraded. Volatile. Errors: those of install_module. Example: SELECT community_core.upgrade_modules()';
-COMMENT ON FUNCTION update_updated_at_column() IS
-'Row trigger BEFORE UPDATE: sets updated_at to now(), except where the counter engine keeps a counter. Error: 42703.';
-"#,
+extension_sql_file!(
+    "../../sql/extension/modules.sql",
     name = "module_comments",
     requires = [
         install_module,

@@ -26,18 +26,6 @@ type Row = (
 /// A check that would wait for another session gives up after this time, and its row says so.
 const LOCK_TIMEOUT: &str = "5ms";
 
-/// Lists what a DBA watches, one row each: versions, rules that are missing or switched off, publications that stop
-/// writes, queues, audit logs, benchmarks, retention, counters and the last maintenance.
-///
-/// - `check_name`, `object`: what the row is about. `level`: `ok`, `warn` or `error`.
-/// - `value`, `unit`: the figure. `detail`: the figure in words. `hint`: one thing to do, if there is any.
-///
-/// Objects that the caller does not own are left out. Stable; takes no transaction id, so it runs on a standby; never
-/// waits for a lock.
-///
-/// ```sql
-/// SELECT * FROM community_core.status() WHERE level <> 'ok';
-/// ```
 #[pg_extern(stable)]
 fn status() -> TableIterator<
     'static,
@@ -150,34 +138,21 @@ fn guarded(name: &str, check: impl FnOnce() -> Vec<Row>) -> Vec<Row> {
     })
 }
 
-/// Returns the version of the library that this session has loaded. Stable.
-///
-/// ```sql
-/// SELECT community_core.library_version();
-/// ```
 #[pg_extern(stable, parallel_safe)]
 fn library_version() -> &'static str {
     env!("CARGO_PKG_VERSION")
 }
 
-extension_sql!(
-    r#"
-COMMENT ON FUNCTION status() IS
-'Lists what a DBA watches, one row each. check_name, object: what it is about; level: ok, warn or error; value, unit: the figure; detail: in words; hint: one thing to do. Objects that the caller does not own are left out. Stable; never waits for a lock; runs on a standby. Example: SELECT * FROM community_core.status() WHERE level <> ''ok''';
-COMMENT ON FUNCTION library_version() IS
-'Returns the version of the library that this session has loaded; that of the extension is in pg_extension. Stable, parallel safe. Example: SELECT community_core.library_version()';
-"#,
-    name = "status_comments",
-    requires = [status, library_version]
-);
-
 extension_sql_file!(
     "../../sql/extension/status.sql",
     name = "metrics",
-    // One after the other, or the install script would have them now in this order, now in that.
     requires = [
-        "status_comments",
-        "maintenance_comments",
-        "side_table_comments"
+        status,
+        library_version,
+        maintenance::maintenance_tasks,
+        maintenance::run_maintenance_task,
+        maintenance::run_maintenance_batch,
+        side_tables::side_tables,
+        side_tables::protect_side_tables
     ]
 );

@@ -9,16 +9,6 @@ mod document;
 use crate::error::{self, required};
 use pgrx::prelude::*;
 
-/// Returns where a JSON document departs from the shape of its kind, and how. NULL if it does not.
-///
-/// - `kind`: `fingerprint`, `activity_patterns`, `boundaries` or `brief`.
-/// - `document`: JSON text. NULL is a fault.
-///
-/// Immutable, parallel safe. Errors: 22004 NULL for kind, 22023 no such kind.
-///
-/// ```sql
-/// SELECT community_core.linkup_document_fault('fingerprint', '{"social_pace": {"range_value": 2, "confidence": 1}}');
-/// ```
 #[pg_extern(immutable, parallel_safe)]
 fn linkup_document_fault(kind: Option<&str>, document: Option<&str>) -> Option<String> {
     let kind = required(kind, "kind");
@@ -28,11 +18,8 @@ fn linkup_document_fault(kind: Option<&str>, document: Option<&str>) -> Option<S
     })
 }
 
-extension_sql!(
-    r#"
-COMMENT ON FUNCTION linkup_document_fault(text, text) IS
-'Returns where a JSON document departs from the shape of its kind, and how; NULL if it does not. kind: fingerprint, activity_patterns, boundaries or brief; document: JSON text, NULL is a fault. Immutable, parallel safe. Errors: 22004, 22023. Example: SELECT community_core.linkup_document_fault(''boundaries'', ''{"no_thanks": "bars"}'')';
-"#,
+extension_sql_file!(
+    "../../../sql/extension/linkup.sql",
     name = "linkup_comments",
     requires = [linkup_document_fault]
 );

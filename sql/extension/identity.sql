@@ -1,0 +1,109 @@
+-- The caller of a request, and the fields of a sign-up.
+
+-- signup_field, signup_name and signup_picture are single expressions, which PostgreSQL puts in place of their calls.
+CREATE FUNCTION signup_field(metadata jsonb, key text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE
+RETURN CASE WHEN jsonb_typeof(metadata -> key) = 'string' THEN nullif(btrim(metadata ->> key, E' \t\n\r'), '') END;
+
+COMMENT ON FUNCTION signup_field(jsonb, text) IS
+$$Returns the trimmed text under a key of the sign-up metadata, or NULL if it is blank or not a text.
+
+Arguments:
+- metadata: The column `raw_user_meta_data` of `auth.users`.
+- key: The key.
+
+Errors: None.
+
+Example:
+SELECT community_core.signup_field('{"name": " Ada "}', 'name');
+$$;
+
+CREATE FUNCTION signup_text(metadata jsonb, keys text[]) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE
+RETURN (SELECT signup_field(metadata, key) FROM unnest(keys) WITH ORDINALITY AS k (key, place)
+        WHERE signup_field(metadata, key) IS NOT NULL ORDER BY place LIMIT 1);
+
+COMMENT ON FUNCTION signup_text(jsonb, text[]) IS
+$$Returns the first text in the sign-up metadata that is not blank, or NULL.
+
+Arguments:
+- metadata: The column `raw_user_meta_data` of `auth.users`.
+- keys: The keys, in the order in which they are tried.
+
+Errors: None.
+
+Example:
+SELECT community_core.signup_text('{"name": "Ada"}', '{full_name,name}');
+$$;
+
+CREATE FUNCTION signup_name(metadata jsonb) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE
+RETURN clean_value('name', left(coalesce(
+    signup_field(metadata, 'full_name'), signup_field(metadata, 'name'), signup_field(metadata, 'display_name'),
+    signup_field(metadata, 'user_name'), signup_field(metadata, 'preferred_username')), 100));
+
+COMMENT ON FUNCTION signup_name(jsonb) IS
+$$Returns the name that a person gave at sign-up, cut to 100 characters, or NULL.
+
+Arguments:
+- metadata: The column `raw_user_meta_data` of `auth.users`.
+
+Errors: None.
+
+Example:
+SELECT community_core.signup_name('{"full_name": "Ada"}');
+$$;
+
+CREATE FUNCTION signup_picture(metadata jsonb) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE
+RETURN clean_value('link 2000', coalesce(signup_field(metadata, 'avatar_url'), signup_field(metadata, 'picture')));
+
+COMMENT ON FUNCTION signup_picture(jsonb) IS
+$$Returns the address of the picture that a person gave at sign-up, or NULL if there is none or it would run code.
+
+Arguments:
+- metadata: The column `raw_user_meta_data` of `auth.users`.
+
+Errors: None.
+
+Example:
+SELECT community_core.signup_picture('{"avatar_url": "https://example.org/a.png"}');
+$$;
+
+-- Views call these with the reader's rights. They are granted here, because an update skips existing functions in finalize.sql.
+REVOKE EXECUTE ON FUNCTION signup_field, signup_name, signup_picture FROM PUBLIC, anon;
+GRANT EXECUTE ON FUNCTION signup_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
+
+COMMENT ON FUNCTION is_service() IS
+$$Checks whether the caller has the privileges of `service_role` or of the modules' owner.
+
+Within a SECURITY DEFINER function it still judges the caller.
+
+Errors: None.
+
+Example:
+SET ROLE authenticated;
+SELECT community_core.is_service();
+$$;
+
+COMMENT ON FUNCTION request_claims() IS
+$$Returns the claims of the request, from the setting `request.jwt.claims`.
+
+Returns: An object, which is empty if the claims are missing or malformed.
+
+Errors: None.
+
+Example:
+SET request.jwt.claims = '{"email": "ada@example.org"}';
+SELECT community_core.request_claims();
+$$;
+
+COMMENT ON FUNCTION request_user() IS
+$$Returns the claim `sub` of the request if it is a uuid in the spelling of RFC 9562, or else NULL.
+
+Errors: None.
+
+Example:
+SET request.jwt.claims = '{"sub": "11111111-1111-4111-8111-111111111111"}';
+SELECT community_core.request_user();
+$$;

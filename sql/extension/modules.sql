@@ -1,0 +1,97 @@
+-- The comments of the installer's functions.
+
+COMMENT ON FUNCTION install_module(text, text, text) IS
+$$Installs a module in a schema, or repairs it if it is installed already.
+
+Everything happens in the caller's transaction. A table that exists under a name of the module is adopted with its rows,
+and the roles that could use it keep their access to all rows. If objects prevent the installation, one error names them
+all.
+
+Arguments:
+- module: `founders`, `forum`, `spaces`, `linkup` or `tenancy`.
+- schema: The schema, which is created if it is missing. NULL means the module's name.
+- part: For a module with parts, the last part wanted. NULL means the installed parts, or else all.
+
+Returns: The schema.
+
+Errors:
+- 22004: `module` is NULL.
+- 22023: The module or part is unknown, or the schema is reserved.
+- 42501: Another role can create objects in the schema.
+- 42710, 42804, 42809: Objects are in the way.
+- 55000: The schema holds another module.
+
+Example:
+SELECT community_core.install_module('founders', schema => 'tenant_a');
+$$;
+
+COMMENT ON FUNCTION remove_module(text, boolean, text) IS
+$$Removes the triggers, policies, views and functions of a module, and on request its tables.
+
+Adopted tables stay as they were before. A notice says what is dropped.
+
+Arguments:
+- schema: A schema that holds a module.
+- drop_data: Also drops the tables, and the schema if it is then empty. Otherwise the tables stay, and app roles see
+  none of their rows. NULL is false.
+- part: Removes only this part, which must be the last installed one. NULL means the whole module.
+
+Errors:
+- 22004: `schema` is NULL.
+- 22023: The module has no such part.
+- 2BP01: Other objects, modules or parts need it.
+- 42704: The module or part is not installed there.
+
+Example:
+SELECT community_core.remove_module('tenant_b', drop_data => true);
+SELECT to_regnamespace('tenant_b');
+$$;
+
+COMMENT ON FUNCTION modules() IS
+$$Lists the installed modules, with one row for each schema.
+
+Returns: `rows` is PostgreSQL's estimate as of the last ANALYZE. `parts` are the installed parts.
+
+Errors: None.
+
+Example:
+SELECT module, schema, version FROM community_core.modules();
+$$;
+
+COMMENT ON FUNCTION verify_module(text) IS
+$$Lists the differences between a module's definition and its schema.
+
+It finds missing or changed tables, columns, constraints, indexes, triggers, policies, views, functions and grants, as
+well as disabled triggers and rewrite rules. Objects that the application added, and longer lists of values, do not
+count. It only reads the catalogue.
+
+Arguments:
+- schema: A schema that holds a module. NULL means all of them.
+
+Errors:
+- 25006: The definition is recorded for another version; `migrate_modules()` records it again.
+- 42704: The schema holds no module.
+
+Example:
+ALTER TABLE tenant_b.customers DISABLE ROW LEVEL SECURITY;
+SELECT kind, relation, name, difference FROM community_core.verify_module('tenant_b');
+$$;
+
+COMMENT ON FUNCTION migrate_modules() IS
+$$Brings every installed module to this version of the extension, and records its definition again.
+
+Returns: One row for each module. A module that fails stays as it was, and its row has the error.
+
+Errors:
+- 55P03: A table was not free within `lock_timeout`, and nothing has changed.
+
+Example:
+SELECT module, schema, error FROM community_core.migrate_modules();
+$$;
+
+COMMENT ON FUNCTION install_chosen_modules() IS
+'Internal. The last step of CREATE EXTENSION: installs the modules that the setting community_core.modules names, unless schema community_state exists. Volatile. Errors: those of install_module. Example: SELECT community_core.install_chosen_modules()';
+COMMENT ON FUNCTION upgrade_modules() IS
+'Internal. The last step of ALTER EXTENSION UPDATE: brings every installed module to this version. If one fails, nothing is upgraded. Volatile. Errors: those of install_module. Example: SELECT community_core.upgrade_modules()';
+COMMENT ON FUNCTION update_updated_at_column() IS
+'Row trigger BEFORE UPDATE: sets updated_at to now(), except where the counter engine keeps a counter. Error: 42703.';

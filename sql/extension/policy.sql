@@ -1,0 +1,18 @@
+-- The comment of the function that lets a policy judge many rows by a parent that they share.
+
+COMMENT ON FUNCTION memoized(regprocedure, uuid) IS
+$$Returns `condition(key)`, and calls the condition once for each distinct key in a query.
+
+A policy uses it to judge many rows by a parent that they share.
+
+Arguments:
+- condition: A stable or immutable function from uuid to boolean.
+- key: A column, or an expression with one. NULL gives NULL.
+
+Errors:
+- 22023: The condition is another kind of function.
+- 42501: The caller cannot call the condition by its name.
+
+Example:
+SELECT count(*) FROM posts WHERE community_core.memoized('is_open(uuid)', space_id);
+$$;
