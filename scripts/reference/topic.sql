@@ -25,5 +25,3 @@ SELECT format(E'## %s\n\n%s\n\n| column | type | | default | |\n|---|---|---|---
                     ORDER BY p.policyname::text COLLATE "C") || E'\n'
          FROM pg_policies p WHERE p.schemaname = :'schema' AND p.tablename = s.name AND p.policyname <> s.name || '_all_service_role')))
 FROM shown s WHERE s.readable AND s.name = ANY (:'names'::text[]) ORDER BY s.name;
-
-\ir functions.sql
