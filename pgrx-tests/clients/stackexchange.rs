@@ -12,13 +12,7 @@ fn loader() -> &'static Path {
         let target = root.join("target/examples");
         // The flags that pgrx builds the extension with are not this program's.
         let status = Command::new("cargo")
-            .args([
-                "build",
-                "--quiet",
-                "--release",
-                "--locked",
-                "--manifest-path",
-            ])
+            .args(["build", "--quiet", "--locked", "--manifest-path"])
             .arg(root.join("examples/stackexchange/Cargo.toml"))
             .env("CARGO_TARGET_DIR", &target)
             .env_remove("RUSTFLAGS")
@@ -26,7 +20,7 @@ fn loader() -> &'static Path {
             .status()
             .expect("run cargo");
         assert!(status.success(), "the loader builds");
-        target.join("release/stackexchange")
+        target.join("debug/stackexchange")
     })
 }
 

@@ -1,6 +1,7 @@
 //! A throwaway cluster: its socket lies in its own directory, it listens nowhere else, and it is
 //! stopped by the pid that was started. `Database` gives each test a database of its own.
 
+pub use super::sessions::{at_once, sqlstate, wait_until, wait_until_blocked};
 use pgrx_pg_config::{PgConfig, Pgrx};
 use postgres::{Client, Config, NoTls};
 use std::collections::HashMap;
@@ -8,8 +9,7 @@ use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Barrier, Mutex, OnceLock};
-use std::thread;
+use std::sync::{Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 static NEXT: AtomicU32 = AtomicU32::new(0);
@@ -144,8 +144,10 @@ impl Cluster {
     /// A new database, a copy of one to which nobody is connected.
     fn create(&self, template: &str) -> String {
         let name = format!("d{}", NEXT.fetch_add(1, Ordering::Relaxed));
+        // Copying the files takes a third of the work of logging each page.
+        let create = format!("CREATE DATABASE {name} TEMPLATE {template} STRATEGY FILE_COPY");
         self.connect("postgres", "postgres")
-            .batch_execute(&format!("CREATE DATABASE {name} TEMPLATE {template}"))
+            .batch_execute(&create)
             .expect("create the database");
         name
     }
@@ -345,81 +347,6 @@ pub fn send(signal: &str, pid: i64) -> bool {
         .status()
         .expect("run sh")
         .success()
-}
-
-/// Runs each statement in a session of its own, all at once; the first value or the SQLSTATE.
-pub fn at_once(statements: &[String], open: impl Fn() -> Client + Sync) -> Vec<String> {
-    let start = Barrier::new(statements.len());
-    thread::scope(|scope| {
-        let workers: Vec<_> = statements
-            .iter()
-            .map(|sql| {
-                let (start, open) = (&start, &open);
-                scope.spawn(move || {
-                    let mut client = open();
-                    start.wait();
-                    match client.query(sql, &[]) {
-                        Ok(rows) => rows
-                            .first()
-                            .and_then(|row| row.get::<_, Option<String>>(0))
-                            .unwrap_or_default(),
-                        error => sqlstate(error),
-                    }
-                })
-            })
-            .collect();
-        workers
-            .into_iter()
-            .map(|worker| worker.join().expect("a worker"))
-            .collect()
-    })
-}
-
-/// Waits until some other session of the database waits for a lock: the way to know that a
-/// concurrent statement has reached its point, without sleeping and hoping.
-pub fn wait_until_blocked(observer: &mut Client, how_many: i64) {
-    let deadline = Instant::now() + Duration::from_secs(60);
-    loop {
-        let blocked: i64 = observer
-            .query_one(
-                "SELECT count(*) FROM pg_stat_activity
-                 WHERE datname = current_database() AND wait_event_type = 'Lock'",
-                &[],
-            )
-            .expect("look at pg_stat_activity")
-            .get(0);
-        if blocked >= how_many {
-            return;
-        }
-        assert!(
-            Instant::now() < deadline,
-            "no session came to wait for a lock"
-        );
-        std::thread::sleep(Duration::from_millis(5));
-    }
-}
-
-/// Waits until a query that gives a boolean gives true.
-pub fn wait_until(client: &mut Client, condition: &str) {
-    let deadline = Instant::now() + Duration::from_secs(120);
-    while !client
-        .query_one(condition, &[])
-        .expect(condition)
-        .get::<_, bool>(0)
-    {
-        assert!(Instant::now() < deadline, "never came true: {condition}");
-        std::thread::sleep(Duration::from_millis(20));
-    }
-}
-
-/// The SQLSTATE of a failed call.
-pub fn sqlstate<T>(result: Result<T, postgres::Error>) -> String {
-    match result {
-        Ok(_) => "00000".to_owned(),
-        Err(error) => error
-            .code()
-            .map_or_else(|| error.to_string(), |code| code.code().to_owned()),
-    }
 }
 
 /// Returns the path of a data set for real-input tests.

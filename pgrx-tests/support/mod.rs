@@ -15,4 +15,6 @@ pub mod request;
 #[cfg(test)]
 mod scripts;
 #[cfg(test)]
+mod sessions;
+#[cfg(test)]
 pub mod stored;

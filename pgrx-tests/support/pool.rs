@@ -41,7 +41,11 @@ impl Drop for Lease {
 }
 
 fn start() -> &'static Cluster {
-    let settings = ["fsync = off", "max_connections = 200"];
+    let settings = [
+        "fsync = off",
+        "full_page_writes = off",
+        "max_connections = 200",
+    ];
     let cluster: &'static Cluster = Box::leak(Box::new(Cluster::start(&settings)));
     pgrx_tests::add_shutdown_hook(|| cluster.remove());
     cluster
