@@ -2,14 +2,11 @@
 
 #[pgrx::pg_schema]
 mod tests {
+    use crate::claims::support::request::run;
     use pgrx::prelude::*;
 
     const A: &str = "00000000-0000-4000-8000-00000000f001";
     const B: &str = "00000000-0000-4000-8000-00000000f002";
-
-    fn run(sql: &str) {
-        Spi::run(sql).expect("a statement");
-    }
 
     fn two_people() {
         run(&format!(

@@ -1,6 +1,10 @@
 //! Reads values through a connection.
 
-use postgres::Client;
+use postgres::{Client, GenericClient};
+
+pub fn run(client: &mut impl GenericClient, statements: &str) {
+    client.batch_execute(statements).expect(statements);
+}
 
 /// Returns the text that a query gives; an empty one for NULL.
 pub fn one(client: &mut Client, sql: &str) -> String {

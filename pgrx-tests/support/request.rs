@@ -46,6 +46,23 @@ pub fn text(sql: &str) -> String {
     Spi::get_one::<String>(sql).expect(sql).unwrap_or_default()
 }
 
+/// Counts the rows of a query.
+pub fn count(query: &str) -> i64 {
+    let counted = Spi::get_one::<i64>(&format!("SELECT count(*) FROM ({query}) AS rows"));
+    counted.expect(query).expect("a count")
+}
+
+/// Counts the rows of a FROM clause, as text.
+pub fn count_from(from: &str) -> String {
+    text(&format!("SELECT count(*)::text FROM {from}"))
+}
+
+/// Returns columns of the row with this id, as the owner reads them, separated by blanks.
+pub fn columns_of(table: &str, id: &str, columns: &str) -> String {
+    let query = format!("SELECT concat_ws(' ', {columns}) FROM {table} WHERE id = '{id}'");
+    text_as(As::Owner, &query)
+}
+
 pub fn text_as(who: As, sql: &str) -> String {
     be(who);
     let value = text(sql);

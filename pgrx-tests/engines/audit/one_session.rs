@@ -2,6 +2,7 @@
 
 #[pgrx::pg_schema]
 mod tests {
+    use crate::claims::support::request::text;
     use pgrx::prelude::*;
 
     /// A table with a column of every kind, and rows that are easily confused.
@@ -31,12 +32,6 @@ mod tests {
                     -9223372036854775808),
                    (7, 10000, 0, 0, '2000-01-01 00:00:00.5+00', '2000-01-01', 'x', 'null', 100000000),
                    (8, 0.0001, 0, 0, '1999-12-31 23:59:59+00', '1999-12-31', 'x', 'true', 12340000);";
-
-    fn text(query: &str) -> String {
-        Spi::get_one::<String>(query)
-            .expect(query)
-            .unwrap_or_default()
-    }
 
     #[pg_test]
     fn an_entry_has_one_hash_under_any_settings() {

@@ -2,6 +2,7 @@
 //! commit during a refresh.
 
 use super::attacker::{Sum, isolated};
+use crate::claims::support::client::run;
 use crate::claims::support::cluster::Database;
 use postgres::Client;
 use std::collections::BTreeSet;
@@ -12,10 +13,6 @@ struct Weakening {
     before_refresh: &'static str,
     after_refresh: &'static str,
     before_rollback: &'static str,
-}
-
-fn run(client: &mut Client, sql: &str) {
-    client.batch_execute(sql).expect(sql);
 }
 
 fn read_after(client: &mut Client, sql: &str) -> Vec<Sum> {

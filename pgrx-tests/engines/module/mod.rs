@@ -7,14 +7,9 @@ mod parts;
 #[cfg(test)]
 mod removal;
 
+use crate::claims::support::request::count;
 use crate::claims::support::request::run;
 use pgrx::Spi;
-
-fn count(sql: &str) -> i64 {
-    Spi::get_one::<i64>(&format!("SELECT count(*) FROM ({sql}) AS rows"))
-        .expect("a query")
-        .expect("a count")
-}
 
 /// Returns the findings of `verify_module`, as `kind relation name: difference`.
 fn found(schema: &str) -> Vec<String> {

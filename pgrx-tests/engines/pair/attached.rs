@@ -3,6 +3,7 @@
 #[pgrx::pg_schema]
 mod tests {
     use super::super::{A, B, failure, run, text};
+    use crate::claims::support::request::count_from as count;
     use pgrx::prelude::*;
 
     const AGAIN: &str =
@@ -28,10 +29,6 @@ mod tests {
             "22012" => "done".to_owned(),
             state => state.to_owned(),
         }
-    }
-
-    fn count(of: &str) -> String {
-        text(&format!("SELECT count(*)::text FROM {of}"))
     }
 
     fn triggers(table: &str) -> String {

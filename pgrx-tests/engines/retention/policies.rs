@@ -3,6 +3,7 @@
 #[pgrx::pg_schema]
 mod tests {
     use crate::claims::modules::founders::{As, be, outcome, run, text};
+    use crate::claims::support::request::count_from as count;
     use pgrx::prelude::*;
 
     /// A schema of the test's own with a table of ten rows, one a day old, one two days, and so on.
@@ -37,10 +38,6 @@ mod tests {
             "SELECT string_agg(policy || ' ' || rows, ', ') FROM community_core.retention_due()
              WHERE table_name = '{schema}.notes'"
         ))
-    }
-
-    fn count(sql: &str) -> String {
-        text(&format!("SELECT count(*)::text FROM {sql}"))
     }
 
     #[pg_test]

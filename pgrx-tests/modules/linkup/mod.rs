@@ -25,6 +25,7 @@ mod story;
 mod upserts;
 mod users;
 
+pub use crate::claims::support::request::count_from as count;
 use crate::claims::support::request::{As, be, outcome, run, run_as, text, text_as};
 
 /// A user and the account that signs in as that user.
@@ -172,10 +173,6 @@ pub fn choose(linkup: &str, chooser: &Member, target: &Member, yes: bool) {
             chooser.id, target.id
         ),
     );
-}
-
-pub fn count(sql: &str) -> String {
-    text(&format!("SELECT count(*)::text FROM {sql}"))
 }
 
 /// The SQLSTATE and the message a statement fails with.

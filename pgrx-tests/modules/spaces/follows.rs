@@ -13,14 +13,6 @@ mod tests {
     }
 
     /// The types of what a person was told in the application.
-    fn told(person: &str) -> String {
-        be(As::Owner);
-        text(&format!(
-            "SELECT string_agg(type, ' ' ORDER BY id) FROM spaces.notifications
-             WHERE profile_id = '{person}' AND channel = 'in_app'"
-        ))
-    }
-
     #[pg_test]
     fn followers_of_a_space_a_tag_or_a_question_are_told_once_of_what_is_new_there() {
         let space = space("public");

@@ -54,6 +54,15 @@ pub fn person() -> String {
     id
 }
 
+/// Returns the types of the person's in-app notifications, oldest first.
+pub fn told(person: &str) -> String {
+    be(As::Owner);
+    text(&format!(
+        "SELECT string_agg(type, ' ' ORDER BY id) FROM spaces.notifications
+         WHERE profile_id = '{person}' AND channel = 'in_app'"
+    ))
+}
+
 /// A space of a test's own: `public`, `restricted` or `private`. It has no members yet.
 pub fn space(visibility: &str) -> String {
     inserted(&format!(

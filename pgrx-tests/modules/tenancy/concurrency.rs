@@ -3,7 +3,7 @@
 use crate::claims::support::client::number;
 use crate::claims::support::client::person;
 use crate::claims::support::cluster::{Cluster, Database, sqlstate, wait_until_blocked};
-use postgres::Client;
+use crate::claims::support::populated::faults;
 
 const A: &str = "00000000-0000-4000-8000-0000000000a0";
 const CUSTOMERS: [&str; 2] = [
@@ -33,17 +33,6 @@ fn with_admins(admins: usize) -> Database<'static> {
 }
 
 /// Returns the findings of all verifiers. An intact database has none.
-fn faults(client: &mut Client) -> Vec<String> {
-    ["verify_module()", "verify_counters()", "verify_audit()"]
-        .iter()
-        .flat_map(|verifier| {
-            let sql = format!("SELECT v::text FROM community_core.{verifier} v");
-            client.query(&sql, &[]).expect("verify")
-        })
-        .map(|row| row.get(0))
-        .collect()
-}
-
 fn demote(number: usize) -> String {
     format!(
         "SELECT tenancy.set_member_role('{}', 'member')",

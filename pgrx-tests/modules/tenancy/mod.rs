@@ -9,6 +9,7 @@ mod customers;
 mod isolation;
 mod members;
 
+pub use crate::claims::support::request::count;
 pub use crate::claims::support::request::run;
 use pgrx::prelude::*;
 
@@ -74,12 +75,6 @@ pub fn value(sql: &str) -> String {
     Spi::get_one::<String>(sql)
         .expect("a query")
         .expect("a value")
-}
-
-pub fn count(sql: &str) -> i64 {
-    Spi::get_one::<i64>(&format!("SELECT count(*) FROM ({sql}) AS rows"))
-        .expect("a query")
-        .expect("a count")
 }
 
 /// The result of a statement: its row count, or the error that rolled it back.

@@ -12,14 +12,11 @@ mod tampering;
 mod verdicts;
 
 use crate::claims::support::client::number as count;
+use crate::claims::support::client::run;
 use crate::claims::support::cluster::{Database, sqlstate};
 use postgres::{Client, GenericClient};
 
 const PERSON: &str = "11111111-1111-4111-8111-111111111111";
-
-fn run(client: &mut impl GenericClient, statements: &str) {
-    client.batch_execute(statements).expect(statements);
-}
 
 /// A consent log as the founders module has it: written by a trigger of a role without rights.
 fn consent_log(client: &mut Client) {

@@ -18,14 +18,6 @@ fn pay(ticket: &str, payment: &str) -> String {
     format!("SELECT spaces.pay_ticket('{ticket}', '{payment}')")
 }
 
-fn told(person: &str) -> String {
-    be(As::Owner);
-    text(&format!(
-        "SELECT string_agg(type, ' ' ORDER BY id) FROM spaces.notifications
-         WHERE profile_id = '{person}' AND channel = 'in_app'"
-    ))
-}
-
 #[pgrx::pg_schema]
 mod tests {
     use super::*;

@@ -1,5 +1,6 @@
 //! Property tests of amounts, fees and periods. The expected values use integer arithmetic.
 
+use crate::claims::support::client::one as text;
 use crate::claims::support::cluster::{Cluster, Database};
 use postgres::Client;
 use proptest::prelude::*;
@@ -21,10 +22,6 @@ fn property<S: Strategy>(
     TestRunner::new(config)
         .run(&strategy, |value| holds(&mut client.borrow_mut(), value))
         .unwrap_or_else(|failure| panic!("{failure}"));
-}
-
-fn text(client: &mut Client, sql: &str) -> String {
-    client.query_one(sql, &[]).expect(sql).get(0)
 }
 
 #[test]

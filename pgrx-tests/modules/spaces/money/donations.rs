@@ -3,13 +3,11 @@
 #[pgrx::pg_schema]
 mod tests {
     use super::super::*;
+    use crate::claims::support::request::columns_of;
     use pgrx::prelude::*;
 
     fn of(donation: &str, columns: &str) -> String {
-        be(As::Owner);
-        text(&format!(
-            "SELECT concat_ws(' ', {columns}) FROM spaces.donations WHERE id = '{donation}'"
-        ))
+        columns_of("spaces.donations", donation, columns)
     }
 
     fn refund(donation: &str, key: &str, amount: &str) -> String {

@@ -3,6 +3,7 @@
 #[pgrx::pg_schema]
 mod tests {
     use super::super::*;
+    use crate::claims::support::request::columns_of;
     use pgrx::prelude::*;
 
     fn enqueue(key: &str, account: &str, amount: &str) -> String {
@@ -35,10 +36,7 @@ mod tests {
     }
 
     fn of(job: &str, columns: &str) -> String {
-        be(As::Owner);
-        text(&format!(
-            "SELECT concat_ws(' ', {columns}) FROM spaces.payout_jobs WHERE id = '{job}'"
-        ))
+        columns_of("spaces.payout_jobs", job, columns)
     }
 
     #[pg_test]

@@ -3,6 +3,7 @@
 #[pgrx::pg_schema]
 mod tests {
     use super::super::*;
+    use crate::claims::support::request::columns_of;
     use pgrx::prelude::*;
 
     /// A monthly pledge of 5 EUR that begins on 31 January 2040, noon in UTC.
@@ -29,10 +30,7 @@ mod tests {
     }
 
     fn of(pledge: &str, columns: &str) -> String {
-        be(As::Owner);
-        text(&format!(
-            "SELECT concat_ws(' ', {columns}) FROM spaces.pledges WHERE id = '{pledge}'"
-        ))
+        columns_of("spaces.pledges", pledge, columns)
     }
 
     const NEXT: &str = "to_char(next_charge_at AT TIME ZONE 'UTC', 'YYYY-MM-DD')";

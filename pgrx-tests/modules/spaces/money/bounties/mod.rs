@@ -3,6 +3,7 @@
 mod ledger;
 
 use super::*;
+use crate::claims::support::request::columns_of;
 
 /// A question of the sponsor's with an answer, and a bounty of 50 EUR on it.
 struct Case {
@@ -63,10 +64,7 @@ fn dispute(bounty: &str) -> String {
 }
 
 fn of(bounty: &str, columns: &str) -> String {
-    be(As::Owner);
-    text(&format!(
-        "SELECT concat_ws(' ', {columns}) FROM spaces.bounties WHERE id = '{bounty}'"
-    ))
+    columns_of("spaces.bounties", bounty, columns)
 }
 
 /// The accounts that are not empty.
