@@ -10,8 +10,12 @@ fn main() {
     println!("cargo::rerun-if-changed=sql");
     println!("cargo::rustc-check-cfg=cfg(has, values(any()))");
     if std::env::var_os("CARGO_FEATURE_PG_TEST").is_some() {
-        println!("cargo::rerun-if-changed=pgrx-tests");
-        println!("cargo::rerun-if-changed=docs");
+        // `scripts/test` passes a checksum of the files' names, so that an edited case or page needs no build.
+        println!("cargo::rerun-if-env-changed=COMMUNITY_CORE_TEST_FILES");
+        if std::env::var_os("COMMUNITY_CORE_TEST_FILES").is_none() {
+            println!("cargo::rerun-if-changed=pgrx-tests");
+            println!("cargo::rerun-if-changed=docs");
+        }
         println!("cargo::rerun-if-env-changed=COMMUNITY_CORE_HAS");
         let things = std::env::var("COMMUNITY_CORE_HAS").unwrap_or_default();
         for thing in things.split_whitespace() {
