@@ -1,0 +1,33 @@
+# Not run on GitHub yet: only actionlint has checked this file, through scripts/lint.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  checks:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # scripts/setup installs Debian's packages, and Debian 12 carries PostgreSQL 15.
+    container:
+      image: rust:1.95-bookworm
+      # The tests kill servers, and an init process reaps their children.
+      options: --init --shm-size=1g
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Prepare the container
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          rustup component add clippy rustfmt
+      - run: .ci/run
