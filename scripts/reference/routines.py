@@ -7,6 +7,9 @@ SECTION = re.compile(r"^(Arguments|Returns|Errors|Example):", re.MULTILINE)
 SQLSTATE = r"(?:\d[0-9A-Z]{4}|P000\d)"
 # The modules' helpers say so in their comments, as in "For policies".
 HELPER = re.compile(r"For (the )?(polic(y|ies)|(event )?triggers|other functions|maintain\(\)|upgrades?)(?![^.]*service)")
+# PostgreSQL's names of the errors that a module's comment may list without a cause.
+CONDITIONS = {"22004": "null value not allowed", "22023": "invalid parameter value", "23503": "foreign key violation",
+              "23505": "unique violation", "23514": "check violation", "42501": "insufficient privilege"}
 
 
 @dataclass
@@ -79,8 +82,8 @@ def parse_paragraph(routine: Routine) -> Description:
                 found.arguments |= dict.fromkeys(names.split(", "), about)
         elif errors := re.fullmatch(r"Errors?: (.*?)\.?", sentence):
             causes = [cause.partition(" ") for cause in re.split(rf"[,;] (?={SQLSTATE}\b)", errors[1])]
-            is_list = all(re.fullmatch(SQLSTATE, state) for state, _, _ in causes) and any(cause for _, _, cause in causes)
-            found.errors = [(state, cause) for state, _, cause in causes] if is_list else errors[1] + "."
+            is_list = all(re.fullmatch(SQLSTATE, state) for state, _, _ in causes)
+            found.errors = [(state, cause or CONDITIONS.get(state, "")) for state, _, cause in causes] if is_list else errors[1] + "."
         elif not re.fullmatch(r"(Volatile|Stable|Immutable)(, parallel safe)?\.", sentence):
             kept.append(sentence)
     found.text = "\n\n".join(filter(None, (" ".join(kept[:1]), " ".join(kept[1:]))))
