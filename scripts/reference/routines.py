@@ -122,7 +122,8 @@ def render(routine: Routine, found: Description, output: str = "") -> str:
     if routine.arguments:
         rows = [(f"`{name or place}`", kind, f"`{re.sub(r'::[a-z ]+(..)?$', '', default)}`" if default else "",
                  found.arguments.get(name or "", "")) for place, (name, kind, default) in enumerate(routine.arguments, 1)]
-        parts.append(table(("argument", "type", "default", "meaning"), *rows))
+        width = 4 if found.arguments else 3
+        parts.append(table(*(row[:width] for row in [("argument", "type", "default", "meaning"), *rows])))
     if found.returns:
         parts.append(f"**Returns:** {prose(found.returns)}")
     if isinstance(found.errors, list):
