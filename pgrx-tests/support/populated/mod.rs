@@ -4,6 +4,7 @@
 use super::cluster::{Cluster, Database};
 pub use crate::claims::support::client::texts;
 use postgres::Client;
+use std::collections::BTreeSet;
 
 const PEOPLE: &str = include_str!("life/people.sql");
 const OWN: &str = include_str!("life/own.sql");
@@ -109,8 +110,9 @@ pub fn rules(client: &mut Client, schemas: &str) -> Vec<String> {
 
 /// Asserts that two portraits have the same lines. Prints only the differences, because portraits are long.
 pub fn assert_same(before: &[String], after: &[String]) {
-    let lost: Vec<_> = before.iter().filter(|line| !after.contains(line)).collect();
-    let new: Vec<_> = after.iter().filter(|line| !before.contains(line)).collect();
+    let [before, after] = [before, after].map(BTreeSet::from_iter);
+    let lost: Vec<_> = before.difference(&after).collect();
+    let new: Vec<_> = after.difference(&before).collect();
     assert!(
         lost.is_empty() && new.is_empty(),
         "lost: {lost:#?}\nnew: {new:#?}"
