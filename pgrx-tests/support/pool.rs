@@ -1,7 +1,7 @@
 //! Lends each running test a cluster, which later tests use again.
 //! Tests that run side by side thus never see each other's roles, prepared transactions or snapshots.
 
-use super::cluster::Cluster;
+use super::cluster::{Cluster, Database};
 use postgres::NoTls;
 use std::sync::Mutex;
 
@@ -48,6 +48,8 @@ fn start() -> &'static Cluster {
     ];
     let cluster: &'static Cluster = Box::leak(Box::new(Cluster::start(&settings)));
     pgrx_tests::add_shutdown_hook(|| cluster.remove());
+    // The extension creates its roles, so that the first test finds the same ones as the last.
+    drop(Database::with_modules(cluster, "none"));
     cluster
 }
 
