@@ -7,7 +7,7 @@ Calling it again replaces the lists, and a call without lists removes the protec
 superusers included, can write every column.
 
 A primary key of one column keeps its value on UPDATE without being listed, so an upsert by another unique key can send
-it.
+it. A generated column may be listed; PostgreSQL itself keeps clients from writing it.
 
 Arguments:
 - table: An ordinary or partitioned table of the caller.
@@ -22,7 +22,7 @@ Arguments:
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: A column is listed twice, or is generated.
+- 22023: A column is listed twice.
 - 42501: The caller does not own the table.
 - 42703: A column does not exist.
 

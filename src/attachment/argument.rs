@@ -1,6 +1,8 @@
 //! Reads and writes a trigger's one argument, a JSON text. With it a trigger describes itself, also in a dump.
 
 use crate::error;
+use crate::pg::catalog;
+use pgrx::PgTrigger;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -15,4 +17,11 @@ pub fn read<T: DeserializeOwned>(trigger: &str, table: &str, arguments: &[String
     serde_json::from_str(text).unwrap_or_else(|failure| {
         error::raise(error::invalid_trigger(trigger, table, &failure.to_string()))
     })
+}
+
+/// Reads the argument of the trigger that fired.
+pub fn of<T: DeserializeOwned>(trigger: &PgTrigger) -> T {
+    let table = catalog::qualified_name(&catalog::trigger_identity(trigger).relation);
+    let arguments = trigger.extra_args().unwrap_or_default();
+    read(trigger.name().unwrap_or_default(), &table, &arguments)
 }

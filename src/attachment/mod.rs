@@ -1,3 +1,18 @@
 //! The parts that all engines share. An attachment is one engine on one table.
+//!
+//! Triggers are the only record of an attachment. Their one [`argument`] is a JSON text, whose type implements
+//! [`kind::Kind`]. Through that trait an engine describes itself once: its triggers, its [`names`], its [`problem`]s, and
+//! the call that undoes it. The [`store`] reads and writes the triggers. Create calls, migrations and `status()` all
+//! [`check`] the same description.
 
 pub mod argument;
+pub mod check;
+pub mod kind;
+pub mod names;
+pub mod options;
+pub mod partitions;
+pub mod problem;
+pub mod side_tables;
+pub mod store;
+pub mod table;
+pub mod trigger;

@@ -1,16 +1,20 @@
 //! The work of the event triggers at the start and the end of a statement, and before the commit.
 
-use super::attachment::{Attachment, Engine, latest};
+use super::detach;
 use super::scope::Scope;
-use super::watch::{Unseen, Watch, refuse};
-use super::{check, detach, names};
+use super::watch::{Watch, refuse};
+use crate::attachment::check;
+use crate::attachment::kind::Unseen;
+use crate::attachment::problem::Problem;
+use crate::attachment::store::Attachment;
 use crate::error::{self, ddl as errors};
+use crate::pg::catalog::{self, latest};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_ordinary_objects, with_settings};
 use crate::pg::ddl_command::{Action, Command, Event, Target};
 use crate::pg::keeper::as_owner;
 use crate::pg::lookup::{self, Name};
 use crate::pg::table_lock::{lock_all, try_with_lock};
-use crate::pg::{call, catalog, transaction};
+use crate::pg::transaction;
 use crate::settings;
 use pgrx::pg_sys::{self, LOCKMODE, Oid, TransactionId};
 use std::cell::RefCell;
@@ -96,7 +100,10 @@ pub fn start(event: &Event) {
                 .watch(attachment)
                 .unwrap_or_else(|| Watch::new(attachment.clone()));
             watch.resume(attachment.clone());
-            tell_audit("audit_before_ddl", attachment, &scope.relations);
+            if scope.relations.contains(&attachment.table.oid) {
+                let table = &attachment.table;
+                as_owner(table.owner, || attachment.spec.before_ddl(table));
+            }
             migration.keep(watch);
         }
         if migration.transaction.is_some() {
@@ -121,27 +128,18 @@ pub fn end(event: &Event) {
                 migration.keep(watch);
             }
         }
-        // This comes after all names are written, because the audit engine may replace the triggers of recordings.
-        for attachment in &scope.attachments {
-            tell_audit("audit_after_ddl", attachment, &scope.relations);
+        // This comes after all names are written, because an engine may replace the triggers of other tables.
+        let is_changed = |one: &&Attachment| scope.relations.contains(&one.table.oid);
+        for attachment in scope.attachments.iter().filter(is_changed) {
+            if let Some(now) = attachment.reload() {
+                as_owner(now.table.owner, || now.spec.after_ddl(&now.table));
+            }
         }
         // Later statements of the transaction see correct figures, unless an engine waits for one of them.
         if migration.is_behind() && migration.all().all(|watch| watch.new_problem().is_none()) {
             migration.catch_up();
         }
     });
-}
-
-/// Calls a function by which the audit engine seals the shape and the names of a changed table, or refuses the change.
-fn tell_audit(function: &str, on: &Attachment, changed: &[Oid]) {
-    if matches!(on.engine, Engine::Log | Engine::Recording)
-        && changed.contains(&on.table)
-        && let Some(now) = on.reload()
-    {
-        as_owner(now.owner, || {
-            call::extension_function(function, &[now.table.into()])
-        });
-    }
 }
 
 fn commit() {
@@ -157,11 +155,11 @@ fn commit() {
                 refuse(&part, &problem);
             }
         }
-        if migration.is_behind() || migration.all().any(|watch| watch.replaced_pair().is_some()) {
+        if migration.is_behind() || migration.all().any(Watch::has_other_columns) {
             // The time for deferred triggers is over.
             catalog::run("SET CONSTRAINTS ALL IMMEDIATE");
             migration.catch_up();
-            migration.all().for_each(Watch::order_pair);
+            migration.all().for_each(Watch::adopt_columns);
         }
         *migration = Migration::default();
     });
@@ -175,13 +173,7 @@ impl Migration {
     }
 
     fn watch(&self, attachment: &Attachment) -> Option<Watch> {
-        Some(
-            self.watches
-                .get(&attachment.id().to_u32())?
-                .last()?
-                .1
-                .clone(),
-        )
+        Some(self.watches.get(&attachment.id())?.last()?.1.clone())
     }
 
     fn keep(&mut self, watch: Watch) {
@@ -190,7 +182,7 @@ impl Migration {
             self.transaction = transaction::id();
             transaction::before_commit(commit);
         }
-        let states = self.watches.entry(watch.last.id().to_u32()).or_default();
+        let states = self.watches.entry(watch.last.id()).or_default();
         states.pop_if(|(other, _)| *other == by);
         states.push((by, watch));
     }
@@ -237,15 +229,13 @@ fn locked_scope(command: &Command) -> Scope {
         {
             return scope;
         }
-        let is_written = |one: &Attachment| {
-            command.action == Action::Rename
-                || matches!(one.engine, Engine::Counter | Engine::CounterParent)
-        };
+        let is_written =
+            |one: &Attachment| command.action == Action::Rename || one.engine.writes_at_attach;
         let tables = Scope::of(command)
             .attachments
             .into_iter()
             .filter(is_written)
-            .map(|one| one.table);
+            .map(|one| one.table.oid);
         locks.extend(
             tables
                 .filter(|table| is_callers(*table))
@@ -276,29 +266,28 @@ fn has_text(sql: &str, label: &str) -> bool {
 fn refuse_at_start(command: &Command, attachment: &Attachment) {
     match (&command.action, command.targets.first()) {
         (Action::DetachConcurrently, Some(Target::Relation(table))) => {
-            let is_above =
-                attachment.table == *table || lookup::partitions(attachment.table).contains(table);
-            if attachment.engine.is_copied() && is_above {
+            let own = attachment.table.oid;
+            let is_above = own == *table || lookup::partitions(own).contains(table);
+            if attachment.engine.is_copied && is_above {
                 error::raise(errors::detach_concurrently(&attachment.title()));
             }
         }
         (Action::DropIndexConcurrently(index), _) => {
             for part in attachment.parts() {
-                let old = check::problems(&part, None);
-                if let Some(problem) = check::problems(&part, Some(*index))
-                    .iter()
-                    .find(|problem| !old.contains(problem))
-                {
-                    refuse(&part, problem);
+                let old = check::damage(&part, None);
+                let is_new = |new: &&Problem| !old.iter().any(|known| known.text == new.text);
+                if let Some(problem) = check::damage(&part, Some(*index)).iter().find(is_new) {
+                    refuse(&part, &problem.text);
                 }
             }
         }
         (Action::RenameLabel(label), Some(Target::Type(enum_type))) => {
-            let casts = latest::<String>(AS_TEXT, &[attachment.table.into(), (*enum_type).into()]);
+            let casts =
+                latest::<String>(AS_TEXT, &[attachment.table.oid.into(), (*enum_type).into()]);
             let compares =
                 |sql: &&String| has_text(sql, label) && casts.iter().any(|cast| sql.contains(cast));
             for part in attachment.parts() {
-                if let Some(sql) = names::uses(&part).expressions.iter().find(compares) {
+                if let Some(sql) = part.uses().expressions.iter().find(compares) {
                     refuse(
                         &part,
                         &format!("expression {sql} compares the label as text"),

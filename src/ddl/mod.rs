@@ -1,26 +1,24 @@
 //! The event triggers: a migration either works and the engines follow, or it is refused before it commits.
 //!
-//! Engines store names in the arguments of their triggers. Before a statement, [`scope`] finds the engines that it can
-//! affect, and [`resolver`] notes the objects of their names. After the statement, [`watch`] writes the present names,
-//! equips partitions and has figures corrected. Before the commit, [`check`] finds what is still broken.
+//! Engines store names in the arguments of their triggers. Before a statement, [`scope`] finds the attachments that it can
+//! affect, and [`watch`] notes the objects of their names. After the statement, it writes the present names, equips
+//! partitions and has figures corrected. Before the commit, [`migration`] refuses what is still broken. All that these
+//! files know of an engine comes from its [`crate::attachment::kind::Kind`].
 
-mod attachment;
-mod benchmark;
-mod check;
 mod detach;
 mod migration;
-mod names;
-mod pair;
-mod partitions;
-mod resolver;
+mod options;
 mod scope;
-mod table;
+mod source_view;
 mod watch;
 
+use crate::attachment::store::{self, Attachment, Unreadable};
+use crate::attachment::table::Table;
+use crate::attachment::{check, trigger};
+use crate::engines;
 use crate::pg::arguments::Regclass;
-use crate::pg::catalog;
+use crate::pg::catalog::{self, quote_ident};
 use crate::pg::ddl_command::Event;
-use attachment::{Attachment, latest};
 use pgrx::prelude::*;
 use scope::Scope;
 
@@ -38,10 +36,6 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
     Event::of(&call).inspect(migration::end);
 }
 
-const TABLES: &str = "
-SELECT DISTINCT c.oid FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid
-WHERE t.tgnargs = 1 AND NOT pg_is_other_temp_schema(c.relnamespace)";
-
 #[pg_extern(stable, parallel_unsafe)]
 fn attachments(
     table: default!(Option<Regclass>, "NULL"),
@@ -55,27 +49,44 @@ fn attachments(
         name!(problem, Option<String>),
     ),
 > {
-    let mut parts = match table {
-        None => Attachment::on(&latest(TABLES, &[]))
-            .iter()
-            .flat_map(Attachment::parts)
-            .collect(),
-        Some(table) => Scope::around(vec![table.oid()], Vec::new()).parts(),
+    let tables = table.map_or_else(trigger::tables, |table| vec![table.oid()]);
+    let (mut found, unreadable) = store::group(&engines::all(), trigger::on(&tables));
+    found.retain(|one| !one.is_copy());
+    let parts = match table {
+        None => found.iter().flat_map(Attachment::parts).collect(),
+        Some(_) => Scope::around(tables, Vec::new()).parts(),
     };
-    parts.retain(|part| catalog::has_privileges_of(catalog::current_user(), part.owner));
-    let mut rows = Vec::from_iter(parts.iter().map(|part| {
-        let mut problems = [check::problems(part, None), check::unpinned_triggers(part)].concat();
-        problems.extend(check::lost_parent(part));
-        problems.extend(check::lost_order(part));
-        let problem = (!problems.is_empty()).then(|| problems.join("; "));
-        (
-            part.name.to_string(),
-            part.engine.name(),
+    let is_callers =
+        |table: &Table| catalog::has_privileges_of(catalog::current_user(), table.owner);
+    let mut rows = Vec::new();
+    for part in parts.iter().filter(|part| is_callers(&part.table)) {
+        let table = part.table.name.to_string();
+        rows.push((
+            table,
+            part.engine.name,
             part.label(),
             part.undo(),
-            problem,
-        )
-    }));
+            check::report(part),
+        ));
+    }
+    for Unreadable {
+        engine,
+        trigger,
+        reason,
+    } in unreadable
+    {
+        if let Some(Table { name, .. }) = Table::of(trigger.table).filter(is_callers) {
+            let undo = format!("DROP TRIGGER {} ON {name}", quote_ident(&trigger.name));
+            let problem = format!("trigger {} has invalid arguments: {reason}", trigger.name);
+            rows.push((
+                name.to_string(),
+                engine.name,
+                Some(trigger.name),
+                undo,
+                Some(problem),
+            ));
+        }
+    }
     rows.sort();
     TableIterator::new(rows)
 }

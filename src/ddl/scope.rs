@@ -1,8 +1,9 @@
 //! Finds the attachments that a statement can affect. It reads the catalog through indexes, and locks nothing.
 
-use super::attachment::{Attachment, latest};
-use super::names;
-use crate::pg::catalog::{quote_ident, type_name};
+use crate::attachment::store::{self, Attachment};
+use crate::attachment::trigger;
+use crate::engines;
+use crate::pg::catalog::{latest, quote_ident, type_name};
 use crate::pg::ddl_command::{Command, Target};
 use crate::pg::lookup::Name;
 use pgrx::pg_sys::Oid;
@@ -36,32 +37,6 @@ SELECT inhparent FROM pg_inherits WHERE inhrelid = $1
 UNION ALL
 SELECT (SELECT ev_class FROM pg_rewrite r WHERE r.oid = objid) FROM pg_depend
 WHERE refclassid = 'pg_class'::regclass AND refobjid = $1 AND classid = 'pg_rewrite'::regclass";
-
-/// Finds tables with a trigger of the functions $1 whose argument contains one of the words $2.
-const MENTIONING: &str = "
-SELECT DISTINCT t.tgrelid FROM pg_proc f,
-     LATERAL (SELECT objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid = f.oid
-              AND classid = 'pg_trigger'::regclass OFFSET 0) d,
-     LATERAL (SELECT tgrelid, tgargs FROM pg_trigger WHERE oid = d.objid OFFSET 0) t
-WHERE f.proname = ANY ($1::name[]) AND f.pronamespace = (SELECT to_regnamespace('community_core'))
-  AND EXISTS (SELECT FROM unnest($2) word WHERE position(word IN t.tgargs) > 0)";
-
-const HAS_TRIGGERS: &str = "
-SELECT true FROM unnest($1) AS r (oid), LATERAL (SELECT FROM pg_trigger WHERE tgrelid = r.oid AND tgnargs = 1 LIMIT 1) t LIMIT 1";
-
-/// Trigger functions that can name a table without a trigger.
-const ONE_SIDED: [&str; 3] = [
-    "maintain_mutual_choice",
-    "retention_policy",
-    "benchmark_changed",
-];
-/// Trigger functions whose other tables have triggers, too.
-const TWO_SIDED: [&str; 4] = [
-    "maintain_counter",
-    "maintain_new_parent",
-    "audit_record",
-    "audit_append",
-];
 
 #[derive(Default)]
 pub struct Scope {
@@ -111,29 +86,29 @@ impl Scope {
             return Scope::default();
         }
         let relations = reachable(reachable(relations, BELOW), ABOVE);
-        let mut functions = ONE_SIDED.to_vec();
-        if !in_expressions.is_empty()
-            || !latest::<bool>(HAS_TRIGGERS, &[relations.clone().into()]).is_empty()
-        {
-            functions.extend(TWO_SIDED);
-        }
+        // Most engines have triggers on all tables that they name, so they cannot name a table without any.
+        let is_bare = in_expressions.is_empty() && !trigger::may_be_on(&relations);
+        let engines = engines::all();
+        let naming = engines
+            .iter()
+            .filter(|engine| engine.names_bare_tables || !is_bare);
+        let functions = Vec::from_iter(naming.flat_map(|engine| engine.functions).copied());
         let mut words = Vec::new();
         for name in relations.iter().copied().filter_map(Name::of) {
             let bare = json!(name.relation);
             words.extend([format!(":{bare}"), format!("[{bare}"), format!("{bare}]")]);
-            // A benchmark's relations are called `<name>_<part>`.
+            // An engine may name several relations by their stem: `<stem>_<part>`.
             words.extend(
                 name.relation
                     .rsplit_once('_')
-                    .map(|(stem, _)| format!("\"name\":{}", json!(stem))),
+                    .map(|(stem, _)| format!(":{}", json!(stem))),
             );
             in_expressions.push(name.to_string());
         }
         words.extend(in_expressions.iter().map(|text| escaped(text)));
-        let words = Vec::from_iter(words.into_iter().map(String::into_bytes));
-        let mut tables = latest::<Oid>(MENTIONING, &[functions.into(), words.into()]);
+        let mut tables = trigger::tables_mentioning(&functions, words);
         tables.retain(|table| !relations.contains(table));
-        let mut attachments = Attachment::on(&[&tables[..], &relations].concat());
+        let mut attachments = store::on(&engines, &[&tables[..], &relations].concat());
         let scope = Scope {
             relations,
             in_expressions,
@@ -155,11 +130,11 @@ impl Scope {
     }
 
     fn concerns(&self, attachment: &Attachment) -> bool {
-        let uses = names::uses(attachment);
+        let uses = attachment.uses();
         let is_named = |sql: &String| self.in_expressions.iter().any(|text| sql.contains(text));
         uses.relations
             .iter()
-            .chain([&attachment.table])
+            .chain([&attachment.table.oid])
             .any(|used| self.relations.contains(used))
             || uses.expressions.iter().any(is_named)
     }

@@ -1,24 +1,18 @@
 //! Follows one attachment through the statements of a transaction.
 
-use super::attachment::{Attachment, Engine, items, text};
-use super::detach::{clean_up, detach};
-use super::resolver::{Memory, Uses};
-use super::{benchmark, check, names, pair, partitions};
+use super::detach;
+use super::source_view::SourceView;
+use crate::attachment::kind::{Step, Unseen};
+use crate::attachment::names::{Memory, Uses};
+use crate::attachment::problem::{Level, Problem};
+use crate::attachment::store::{self, Attachment};
+use crate::attachment::{check, partitions};
 use crate::error::{self, ddl as errors};
+use crate::pg::alter;
 use crate::pg::catalog::{quote_ident, run};
 use crate::pg::ddl_command::{Action, Command, Target};
-use crate::pg::keeper::as_owner;
 use crate::pg::lookup::{self, Name};
-use crate::pg::{alter, call};
 use pgrx::pg_sys::Oid;
-
-/// The change to an engine's rows that its triggers did not see.
-#[derive(Clone, Copy, PartialEq, PartialOrd, Eq, Ord)]
-pub enum Unseen {
-    Nothing,
-    Types,
-    Values,
-}
 
 #[derive(Clone)]
 pub struct Watch {
@@ -28,14 +22,13 @@ pub struct Watch {
     tolerated: Damage,
     /// The attachment whose names `memory` resolves: `first`, or the result of a later create call.
     base: Attachment,
+    /// The objects that `base` used.
+    base_uses: Uses,
     memory: Memory,
     pub last: Attachment,
     uses: Uses,
-    /// The columns that `base` used.
-    base_columns: Vec<(Oid, i16)>,
     partitions: Vec<Oid>,
-    source: Vec<benchmark::SourceColumn>,
-    source_partitions: Vec<Oid>,
+    source: SourceView,
     pub unseen: Unseen,
     /// The table was dropped with the attachment on it.
     is_dropped: bool,
@@ -46,43 +39,42 @@ pub struct Watch {
 /// The numbers of missing objects and of all problems. The first weighs more: a missing object hides other problems.
 type Damage = (usize, usize);
 
-/// Returns the problems of all parts, each with its part's number.
-fn problems(attachment: &Attachment) -> (Damage, Vec<(usize, String)>) {
-    let parts = attachment.parts().into_iter().enumerate();
-    let all = Vec::from_iter(parts.flat_map(|(i, part)| {
-        check::problems(&part, None)
-            .into_iter()
-            .map(move |problem| (i, problem))
-    }));
-    let missing = if all.is_empty() {
-        0
-    } else {
-        names::missing(attachment).len()
+/// Returns the problems of all parts that `counts` accepts, each with its part's number.
+fn problems(
+    attachment: &Attachment,
+    counts: impl Fn(&Problem) -> bool,
+) -> (Damage, Vec<(usize, String)>) {
+    let mut all = Vec::new();
+    for (i, part) in attachment.parts().iter().enumerate() {
+        let problems = check::damage(part, None).into_iter().filter(&counts);
+        all.extend(problems.map(|problem| (i, problem.text)));
+    }
+    let missing = match all.is_empty() {
+        true => 0,
+        false => attachment.missing(),
     };
     ((missing, all.len()), all)
 }
 
 pub fn refuse(part: &Attachment, problem: &str) -> ! {
-    let report = match part.engine {
-        Engine::Benchmark => errors::breaks_benchmark,
-        _ => errors::breaks,
-    };
-    error::raise(report(&part.title(), problem, &part.undo()))
+    let (title, undo) = (part.title(), part.undo());
+    error::raise(match part.engine.cost_of_undo {
+        Some(cost) => errors::breaks_at_a_cost(&title, problem, cost, &undo),
+        None => errors::breaks(&title, problem, &undo),
+    })
 }
 
 impl Watch {
     pub fn new(now: Attachment) -> Watch {
         let mut memory = Memory::default();
-        let source = benchmark::source_columns(&now);
-        let uses = names::follow(&now, &now, &mut memory).1;
+        let uses = now.follow(&now.table, &mut memory).1;
         Watch {
-            tolerated: problems(&now).0,
-            source_partitions: benchmark::source_partitions(&source),
-            source,
-            base_columns: uses.columns.clone(),
+            tolerated: problems(&now, Problem::refuses_migration).0,
+            source: SourceView::of(&now),
+            base_uses: uses.clone(),
             uses,
             memory,
-            partitions: lookup::partitions(now.table),
+            partitions: lookup::partitions(now.table.oid),
             first: now.clone(),
             base: now.clone(),
             last: now,
@@ -92,7 +84,7 @@ impl Watch {
         }
     }
 
-    /// Starts anew from a spec that a create call has written since the last statement.
+    /// Starts anew from an argument that a create call has written since the last statement.
     pub fn resume(&mut self, now: Attachment) {
         if now.triggers != self.last.triggers {
             let fresh = Watch::new(now);
@@ -108,110 +100,89 @@ impl Watch {
 
     /// Checks whether an object that takes a vacant name would matter.
     pub fn has_vacant_names(&self) -> bool {
-        self.last.spec != self.base.spec || !self.uses.missing.is_empty()
+        self.last.spec.text() != self.base.spec.text() || self.uses.missing > 0
     }
 
     /// Brings the triggers up to date after a statement that changed `relations`.
     pub fn follow(&mut self, command: &Command, relations: &[Oid]) {
         let Some(mut now) = self.last.reload() else {
-            self.is_dropped = Name::of(self.last.table).is_none();
-            if self.is_dropped {
-                self.last.parts().iter().for_each(clean_up);
+            self.is_dropped = Name::of(self.last.table.oid).is_none();
+            for part in self.last.parts().iter().filter(|_| self.is_dropped) {
+                part.spec.clean_up(&part.table);
             }
             return;
         };
         self.move_side_tables(&now);
-        let (spec, uses) = names::follow(&self.base, &now, &mut self.memory);
-        let is_changed = spec != now.spec;
+        let (spec, uses) = self.base.follow(&now.table, &mut self.memory);
+        let is_changed = spec.text() != now.spec.text();
         now.spec = spec;
-        if command.action == Action::Cascade && uses.missing.len() > self.uses.missing.len() {
-            if now.engine == Engine::Benchmark {
-                // It keeps its memory and its other triggers for a later `create_benchmark`.
-                self.tolerated = (usize::MAX, 0);
-                self.source.clear();
-                return pgrx::notice!("drop cascades to the {}: it publishes nothing", now.title());
-            }
-            // `last` stays, so the next statement resumes from the counters that are left.
-            return self.detached.extend(detach(now));
+        if command.action == Action::Cascade && uses.missing > self.uses.missing {
+            return self.follow_loss(now, uses);
         }
-        if now.engine == Engine::CounterParent
-            && items(&now.spec["children"]).is_empty()
-            && self.uses.relations.len() > uses.relations.len()
-        {
+        // The last table that the attachment served was dropped.
+        if uses.relations.len() < self.uses.relations.len() && now.spec.triggers().is_empty() {
             return partitions::drop_triggers(&now);
         }
-        self.note_columns(command, relations, &uses);
+        self.note_columns(command, &uses);
         if is_changed {
             partitions::write(&now);
         }
         self.follow_partitions(&now, command, relations);
-        if now.engine == Engine::Benchmark {
-            benchmark::follow(&self.last, &now);
-            benchmark::announce_label(&now, command);
-            let present = benchmark::source_partitions(&self.source);
-            if self
-                .source_partitions
-                .iter()
-                .any(|one| !present.contains(one))
-            {
-                self.unseen = Unseen::Values;
-            }
-            self.source_partitions = present;
-        }
-
+        let unseen = now.spec.follow(&Step {
+            command,
+            relations,
+            table: &now.table,
+            uses: &uses,
+            former_table: &self.last.table,
+            former: &*self.last.spec,
+            has_vacant_names: self.has_vacant_names(),
+        });
+        self.unseen = self.unseen.max(unseen);
         self.uses = uses;
         self.last = now.reload().unwrap_or(now);
     }
 
-    /// Side tables have the owner and the schema of their table.
-    fn move_side_tables(&self, now: &Attachment) {
-        let sides = || {
-            items(&now.spec["side_tables"])
-                .iter()
-                .map(|side| Name::new(&self.last.name.schema, text(side)))
-        };
-        let is_own = |side: &Oid| lookup::owner(*side) == Some(self.last.owner);
-        if now.owner != self.last.owner {
-            let mut parts =
-                Vec::from_iter(sides().filter_map(|side| side.find_table()).filter(is_own));
-            if now.engine == Engine::Benchmark && now.spec["holds"] == "consent" {
-                parts.extend(benchmark::owned_parts(&self.last));
-            }
-            parts
-                .into_iter()
-                .for_each(|part| alter::set_owner(part, now.owner));
-        }
-        if now.name.schema != self.last.name.schema && now.engine != Engine::Benchmark {
-            for side in sides().filter(|side| side.find_table().filter(is_own).is_some()) {
-                run(&format!(
-                    "ALTER TABLE {side} SET SCHEMA {}",
-                    quote_ident(&now.name.schema)
-                ));
+    fn follow_loss(&mut self, now: Attachment, uses: Uses) {
+        match detach::after_loss(now.clone()) {
+            // `last` stays, so the next statement resumes from the parts that are left.
+            Some(parts) => self.detached.extend(parts),
+            None => {
+                self.tolerated = (usize::MAX, 0);
+                self.source = SourceView::default();
+                self.uses = uses;
+                self.last = now.reload().unwrap_or(now);
             }
         }
     }
 
-    fn note_columns(&mut self, command: &Command, relations: &[Oid], uses: &Uses) {
+    /// Side tables have the owner and the schema of their table.
+    fn move_side_tables(&self, now: &Attachment) {
+        let (former, table) = (&self.last.table, &now.table);
+        let is_own = |relation: &Oid| lookup::owner(*relation) == Some(former.owner);
+        let sides = now.spec.side_tables().iter();
+        let sides = sides.filter_map(|side| former.beside(&None, side).find_table());
+        let sides = Vec::from_iter(sides.filter(is_own));
+        if table.owner != former.owner {
+            let others = self.last.spec.owned_relations(former);
+            for relation in sides.iter().copied().chain(others) {
+                alter::set_owner(relation, table.owner);
+            }
+        }
+        if table.name.schema != former.name.schema {
+            let schema = quote_ident(&table.name.schema);
+            for side in sides.into_iter().filter_map(Name::of) {
+                run(&format!("ALTER TABLE {side} SET SCHEMA {schema}"));
+            }
+        }
+    }
+
+    fn note_columns(&mut self, command: &Command, uses: &Uses) {
         let is_used = |name: &String| match command.targets.first() {
             Some(Target::Relation(table)) => lookup::column_number(*table, name)
                 .is_some_and(|number| uses.columns.contains(&(*table, number))),
             _ => false,
         };
-        // Benchmarks store labels as text. In a filter, a vacant label may have passed to another value,
-        // and a cast to text sees the new label.
-        let is_relabelled = matches!(command.action, Action::RenameLabel(_))
-            && match self.last.engine {
-                Engine::Benchmark => uses.relations.iter().any(|used| relations.contains(used)),
-                Engine::Counter => {
-                    self.has_vacant_names()
-                        || uses.expressions.iter().any(|sql| sql.contains(")::text"))
-                }
-                _ => false,
-            };
-        if uses.columns != self.uses.columns
-            || command.rewritten.iter().any(is_used)
-            || is_relabelled
-        {
+        if uses.columns != self.uses.columns || command.rewritten.iter().any(is_used) {
             self.unseen = Unseen::Values;
         } else if command.retyped.iter().any(is_used) {
             self.unseen = self.unseen.max(Unseen::Types);
@@ -219,27 +190,24 @@ impl Watch {
     }
 
     fn follow_partitions(&mut self, now: &Attachment, command: &Command, relations: &[Oid]) {
-        let present = lookup::partitions(now.table);
-        for partition in self
-            .partitions
-            .iter()
-            .filter(|partition| !present.contains(partition))
-        {
+        let (former, present) = (&self.last.table, lookup::partitions(now.table.oid));
+        for partition in self.partitions.iter().filter(|one| !present.contains(one)) {
             partitions::release(now, *partition);
         }
         for partition in &present {
             if !self.partitions.contains(partition) {
                 partitions::equip(now, *partition);
-            } else if now.owner != self.last.owner {
+            } else if now.table.owner != former.owner {
                 partitions::adopt(now, *partition);
             } else if command.action == Action::Rename
-                && now.engine.is_copied()
-                && (relations.contains(partition) || now.name != self.last.name)
+                && now.engine.is_copied
+                && (relations.contains(partition) || now.table.name != former.name)
             {
                 partitions::write_on(now, *partition);
             }
         }
-        if present != self.partitions && command.action != Action::CreateTable {
+        let has_other_rows = present != self.partitions && command.action != Action::CreateTable;
+        if self.source.follow_partitions() || has_other_rows {
             self.unseen = Unseen::Values;
         }
         self.partitions = present;
@@ -248,13 +216,16 @@ impl Watch {
     /// Returns a part that the transaction has broken, and its problem.
     pub fn new_problem(&self) -> Option<(Attachment, String)> {
         let now = self.last.reload()?;
-        let (damage, problems) = problems(&now);
+        // A table that replaces a partner never had the engine's triggers, so they were not merely switched off.
+        let has_new_partner = self.uses.relations != self.base_uses.relations;
+        let (damage, problems) = problems(&now, |problem| {
+            problem.refuses_migration() || has_new_partner && matches!(problem.level, Level::Off)
+        });
         let (part, problem) = problems.last().filter(|_| damage > self.tolerated)?;
         let (first, present) = (self.first.parts(), now.parts());
-        let parts = if first.len() == present.len() {
-            first
-        } else {
-            present
+        let parts = match first.len() == present.len() {
+            true => first,
+            false => present,
         };
         Some((parts.get(*part)?.clone(), problem.clone()))
     }
@@ -262,118 +233,67 @@ impl Watch {
     /// Refuses a table that took the name of one of the attachment's tables and lacks its engine. `renamed` are the tables that
     /// the transaction renamed: a table that is dropped and created again is no copy.
     pub fn refuse_swap(&self, renamed: &[Oid]) {
-        if let Some(column) = self
-            .source
-            .iter()
-            .find_map(benchmark::SourceColumn::replaced)
-            && self.last.reload().is_some_and(|now| {
-                now.triggers == self.last.triggers && now.name.schema == self.first.name.schema
-            })
+        let first = &self.first;
+        if let Some(column) = self.source.replaced_column()
+            && let Some(now) = self.last.reload()
+            && now.triggers == self.last.triggers
+            && now.table.name.schema == first.table.name.schema
         {
             refuse(
-                &self.first,
+                first,
                 &format!("its source still reads the former {column}"),
             );
         }
         for part in &self.detached {
             let is_back = || {
-                Attachment::on(&[part.table])
-                    .iter()
-                    .flat_map(Attachment::parts)
-                    .any(|other| other.title() == part.title())
+                let present = store::on(&[part.engine], &[part.table.oid]);
+                let mut parts = present.iter().flat_map(Attachment::parts);
+                parts.any(|other| other.title() == part.title())
             };
-            let successor = names::uses(part)
-                .relations
-                .into_iter()
-                .find(|used| renamed.contains(used));
-            if let Some(name) = successor.and_then(Name::of)
-                && lookup::is_table(part.table)
+            let mut used = part.uses().relations.into_iter();
+            if let Some(name) = used.find(|one| renamed.contains(one)).and_then(Name::of)
+                && lookup::is_table(part.table.oid)
                 && !is_back()
             {
                 refuse(part, &format!("another table took the name {name}"));
             }
         }
-        let Some(successor) = self
-            .first
-            .name
-            .find_table()
-            .filter(|table| *table != self.first.table)
-        else {
+        let name = &first.table.name;
+        let Some(successor) = name.find_table().filter(|table| *table != first.table.oid) else {
             return;
         };
         let is_swap = match self.is_dropped {
-            true => renamed.contains(&successor) || self.last.name != self.first.name,
+            true => renamed.contains(&successor) || self.last.table.name != *name,
             false => self.last.reload().is_some(),
         };
-        let is_same = |other: &Attachment| other.triggers[0].name == self.first.triggers[0].name;
+        let is_same = |other: &Attachment| other.triggers[0].name == first.triggers[0].name;
         if is_swap
-            && !Attachment::on(&[successor]).iter().any(is_same)
-            && let Some(part) = self.first.parts().first()
+            && !store::on(&[first.engine], &[successor]).iter().any(is_same)
+            && let Some(part) = first.parts().first()
         {
-            refuse(
-                part,
-                &format!("another table took the name {}", self.first.name),
-            );
+            refuse(part, &format!("another table took the name {name}"));
         }
     }
 
-    /// Returns the attachment if it is a pair whose names now stand for other columns.
-    pub fn replaced_pair(&self) -> Option<Attachment> {
-        (self.last.engine == Engine::Pair && self.uses.columns != self.base_columns)
-            .then(|| self.last.reload())?
+    /// Checks whether the attachment's names now stand for other columns.
+    pub fn has_other_columns(&self) -> bool {
+        self.uses.columns != self.base_uses.columns
     }
 
-    /// Gives replaced columns of a pair their order and constraints. Only at the commit are they sure to be filled.
-    pub fn order_pair(&self) {
-        if let Some(now) = self.replaced_pair()
-            && let Err(problem) = pair::order(&now, &self.base_columns)
+    pub fn adopt_columns(&self) {
+        if self.has_other_columns()
+            && let Some(now) = self.last.reload()
+            && let Err(problem) = now.spec.adopt_columns(&now.table, &self.base_uses.columns)
         {
             refuse(&self.first, &problem);
         }
     }
 
-    /// Has the engine correct its figures. `done` lists the parents and benchmarks that are correct already.
+    /// Has the engine correct its figures. `done` lists the relations that are correct already.
     pub fn catch_up(&mut self, done: &mut Vec<Name>) {
         let unseen = std::mem::replace(&mut self.unseen, Unseen::Nothing);
-        let Some(now) = self
-            .last
-            .reload()
-            .filter(|now| names::missing(now).is_empty())
-        else {
-            return;
-        };
-        let parent = |counter: &serde_json::Value| Name::parse(text(&counter["parent"]));
-        let outdated = match now.engine {
-            Engine::Counter => items(&now.spec["counters"])
-                .iter()
-                .filter_map(parent)
-                .collect(),
-            Engine::CounterParent => vec![now.name.clone()],
-            Engine::Benchmark if unseen == Unseen::Values => vec![now.other("schema", "name")],
-            Engine::Choice => {
-                let arguments = [now.table.into(), (unseen == Unseen::Values).into()];
-                as_owner(now.owner, || {
-                    call::extension_function("rebuild_mutual_choice", &arguments)
-                });
-                return;
-            }
-            _ => return,
-        };
-        for name in outdated {
-            if done.contains(&name) {
-                continue;
-            }
-            if now.engine == Engine::Benchmark {
-                benchmark::refresh(&now);
-            } else {
-                as_owner(now.owner, || {
-                    call::extension_function(
-                        "recount_counters",
-                        &[name.find().into(), i64::MAX.into()],
-                    )
-                });
-            }
-            done.push(name);
+        if let Some(now) = self.last.reload().filter(|now| now.missing() == 0) {
+            now.spec.catch_up(&now.table, unseen, done);
         }
     }
 }

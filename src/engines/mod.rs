@@ -8,3 +8,24 @@ pub mod pair;
 pub mod person;
 pub mod protect;
 pub mod retention;
+
+use crate::attachment::kind::{Engine, Kind};
+
+/// Returns every kind of attachment.
+pub fn all() -> Vec<&'static Engine> {
+    vec![
+        audit::spec::AuditLog::engine(),
+        audit::spec::Recording::engine(),
+        benchmark::spec::Benchmark::engine(),
+        counter::spec::Counters::engine(),
+        counter::spec::Children::engine(),
+        input::spec::ValueRules::engine(),
+        input::spec::Sentences::engine(),
+        input::spec::Quota::engine(),
+        pair::spec::CanonicalPair::engine(),
+        pair::spec::MutualChoice::engine(),
+        person::spec::Entry::engine(),
+        protect::spec::Protection::engine(),
+        retention::spec::Retention::engine(),
+    ]
+}

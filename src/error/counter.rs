@@ -40,12 +40,6 @@ errors! {
     inheritance(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "table {table} takes part in table inheritance, which counters do not support",
         "Use declarative partitioning.";
-    virtual_column(column: &str, table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
-        "column \"{column}\" of {table} is virtual, and triggers do not see its value",
-        "Use a stored column.";
-    owners_differ(child: &str, parent: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
-        "tables {child} and {parent} have different owners",
-        "Give both the same owner, which the triggers of {child} act as.";
     filter_not_boolean(filter: &str) ERRCODE_DATATYPE_MISMATCH,
         "\"{filter}\" is not a condition",
         "Write it as after WHERE, for example 'deleted_at IS NULL'.";

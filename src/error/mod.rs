@@ -14,6 +14,7 @@ macro_rules! errors {
     )*};
 }
 
+pub mod attachment;
 pub mod audit;
 pub mod benchmark;
 pub mod counter;
@@ -82,6 +83,9 @@ errors! {
     invalid_trigger(trigger: &str, table: &str, reason: &str) ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "trigger {trigger} on {table} has invalid arguments: {reason}",
         "Drop the trigger and call the function that creates it.";
+    unexpected_null(column: usize) ERRCODE_INTERNAL_ERROR,
+        "column {column} of one of community_core's own queries is NULL",
+        "Please report this as a bug of community_core.";
     null_argument(argument: &str) ERRCODE_NULL_VALUE_NOT_ALLOWED,
         "argument \"{argument}\" must not be NULL",
         "Pass a value for {argument}.";

@@ -4,9 +4,6 @@ errors! {
     listed_twice(column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "column \"{column}\" is protected in two ways",
         "List each column once.";
-    generated(column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "column \"{column}\" is generated and cannot be protected",
-        "Leave it out: PostgreSQL maintains it.";
     invalid_functions(value: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "functions is {value}, not an object of texts",
         "Pass an object from columns to functions, such as {{\"status\": \"publish_post(id)\"}}.";

@@ -19,6 +19,9 @@ errors! {
     not_nullable(table: &str, column: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "column \"{column}\" of table {table} is NOT NULL",
         "Use action anonymize with a value for it.";
+    unfit_value(table: &str, column: &str, sql: &str, reason: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column \"{column}\" of table {table} cannot be set to {sql}: {reason}",
+        "Give a value of the column's type.";
     no_key(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "no column of {table} says which rows are summarized together",
         "Add a column that is no aggregate, such as a day.";

@@ -5,6 +5,7 @@ use super::catalog;
 use super::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
 use super::latest_snapshot;
 use super::table_lock::lock_all;
+use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use pgrx::prelude::*;
 use std::ffi::CString;
@@ -18,10 +19,19 @@ fn as_superuser<T>(work: impl FnOnce() -> T) -> T {
 
 /// Replaces the one argument of a trigger. CREATE OR REPLACE TRIGGER would also enable a disabled trigger.
 pub fn set_trigger_argument(table: Oid, trigger: Oid, argument: &str) {
-    lock_all(&[(table, pg_sys::ShareRowExclusiveLock as LOCKMODE)]);
     let update = "UPDATE pg_trigger SET tgargs = $2 WHERE oid = $1 AND tgnargs = 1";
-    let arguments = [trigger.into(), [argument.as_bytes(), &[0]].concat().into()];
-    as_superuser(|| Spi::connect_mut(|_| latest_snapshot::execute(update, &arguments)));
+    let argument = [argument.as_bytes(), &[0]].concat();
+    update_trigger(table, update, &[trigger.into(), argument.into()]);
+}
+
+pub fn disable_trigger(table: Oid, trigger: Oid) {
+    let update = "UPDATE pg_trigger SET tgenabled = 'D' WHERE oid = $1";
+    update_trigger(table, update, &[trigger.into()]);
+}
+
+fn update_trigger(table: Oid, update: &str, arguments: &[DatumWithOid]) {
+    lock_all(&[(table, pg_sys::ShareRowExclusiveLock as LOCKMODE)]);
+    as_superuser(|| Spi::connect_mut(|_| latest_snapshot::execute(update, arguments)));
     // SAFETY: raises an ordinary ERROR if the table is gone.
     unsafe {
         pg_sys::CacheInvalidateRelcacheByRelid(table);

@@ -2,6 +2,7 @@
 
 use crate::error;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::latest_snapshot;
 use crate::pg::row::Stored;
 use crate::pg::statement::Statement;
 use pgrx::datum::DatumWithOid;
@@ -157,6 +158,23 @@ pub fn rows<T>(
     with_settings(&[SAFE_SEARCH_PATH], || {
         sql.statement(arguments).select(arguments, read)
     })
+}
+
+/// As [`values`], on the catalog as it is now, whatever the transaction's snapshot shows.
+pub fn latest<T: FromDatum + IntoDatum>(sql: &'static str, arguments: &[DatumWithOid]) -> Vec<T> {
+    latest_snapshot::reading(|| values(sql, arguments))
+}
+
+/// Reads a column of a row that is never NULL.
+pub trait Required {
+    fn required<T: FromDatum + IntoDatum>(&self, column: usize) -> pgrx::spi::Result<T>;
+}
+
+impl Required for pgrx::spi::SpiHeapTupleData<'_> {
+    fn required<T: FromDatum + IntoDatum>(&self, column: usize) -> pgrx::spi::Result<T> {
+        let value = self.get(column)?;
+        Ok(value.unwrap_or_else(|| error::raise(error::unexpected_null(column))))
+    }
 }
 
 /// Runs statements that define objects, in which names are qualified. NOTICEs are not shown.

@@ -9,8 +9,14 @@ pub enum ColumnDefault {
 }
 
 impl ColumnDefault {
-    /// The planned default of a column. It lies in the current memory context.
+    /// The planned default of a column. It lies in the current memory context. A generated column has none: its
+    /// expression reads a row, which an [`Evaluator`] lacks.
     pub fn of(relation: &PgRelation, number: i16) -> ColumnDefault {
+        let columns = relation.tuple_desc();
+        let column = columns.get(number as usize - 1);
+        if column.is_none_or(|column| column.attgenerated != 0) {
+            return ColumnDefault::Constant(None);
+        }
         // SAFETY: the relation is open and has the column. The planned tree belongs to this memory context,
         // and a Const node holds its value there.
         unsafe {

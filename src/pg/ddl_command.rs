@@ -100,6 +100,13 @@ impl Event {
                     let action = Action::RenameLabel(text(alter.oldVal)?);
                     command(action, object(Object::OBJECT_TYPE, alter.typeName.cast()))
                 }
+                NodeTag::T_AlterFunctionStmt => {
+                    let function = (*node.cast::<pg_sys::AlterFunctionStmt>()).func;
+                    command(
+                        Action::Alter,
+                        object(Object::OBJECT_FUNCTION, function.cast()),
+                    )
+                }
                 NodeTag::T_CreateStmt => command(Action::CreateTable, parents(node)),
                 // The statements inside it fire no event trigger.
                 NodeTag::T_CreateSchemaStmt => {

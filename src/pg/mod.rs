@@ -7,7 +7,6 @@ pub mod aggregate;
 pub mod alter;
 pub mod arguments;
 pub mod backtrace;
-pub mod call;
 pub mod catalog;
 pub mod check;
 pub mod claims;

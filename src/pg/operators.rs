@@ -6,9 +6,9 @@ use pgrx::pg_sys;
 use std::ffi::CStr;
 use std::ptr;
 
-/// `<` of a type, as SQL that no search path changes.
-pub fn less(type_oid: pg_sys::Oid) -> Option<String> {
-    operator(type_oid, type_oid, pg_sys::BTLessStrategyNumber)
+/// `<` between two types, as SQL that no search path changes.
+pub fn less(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<String> {
+    operator(left, right, pg_sys::BTLessStrategyNumber)
 }
 
 /// `=` between two types, as SQL that no search path changes.

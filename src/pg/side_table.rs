@@ -2,13 +2,10 @@
 //! index does: PostgreSQL refuses to drop it alone, even with CASCADE, and drops it with its table.
 //!
 //! An engine calls [`bind`] when it has made the side table, and names it in the argument of one of the
-//! triggers on the table: `{"side_tables": ["choices_mutual"], …}`. A dump carries the trigger but not the
-//! dependency, so [`all`] finds the side tables that have to be bound again.
+//! triggers on the table.
 
 use crate::pg::{alter, catalog};
 use pgrx::pg_sys;
-use pgrx::spi::quote_qualified_identifier;
-use serde::Deserialize;
 
 /// Makes the side table part of the table. Both must have one owner.
 pub fn bind(side: pg_sys::Oid, table: pg_sys::Oid) {
@@ -97,61 +94,3 @@ LEFT JOIN pg_depend AS d ON (d.classid, d.objid, d.refclassid, d.refobjid, d.dep
 WHERE c.relname = $2 AND c.relkind IN ('r', 'p')
   AND (d.objid IS NOT NULL OR (c.relnamespace, c.relowner) = (t.relnamespace, t.relowner))
 ORDER BY d.objid IS NULL LIMIT 1";
-
-/// A side table as a trigger of its table names it.
-pub struct Named {
-    pub table: pg_sys::Oid,
-    /// Both names are qualified and quoted as in SQL.
-    pub table_name: String,
-    pub name: String,
-    pub found: Option<SideTable>,
-}
-
-/// The part of a trigger's argument that this file reads.
-#[derive(Deserialize)]
-struct Spec {
-    #[serde(default)]
-    side_tables: Vec<String>,
-}
-
-/// Returns the side tables of all tables that the current user owns.
-pub fn all() -> Vec<Named> {
-    let triggers = catalog::rows(TRIGGERS, &[], |row| {
-        let text = |column| row.get::<String>(column).map(Option::unwrap_or_default);
-        let table = row.get::<pg_sys::Oid>(1)?.unwrap_or(pg_sys::InvalidOid);
-        let arguments = row.get::<Vec<u8>>(4)?.unwrap_or_default();
-        Ok((table, text(2)?, text(3)?, arguments))
-    });
-    let mut all = Vec::<Named>::new();
-    for (table, schema, relation, bytes) in triggers {
-        let argument = catalog::trigger_arguments(&bytes);
-        // Triggers with other arguments name no side tables.
-        let spec = serde_json::from_str::<Spec>(argument.first().map_or("", String::as_str));
-        let sides = spec.map(|spec| spec.side_tables).unwrap_or_default();
-        // Triggers on a side table have the argument of its table.
-        if sides.contains(&relation) {
-            continue;
-        }
-        for side in sides {
-            let name = quote_qualified_identifier(&schema, &side);
-            if !all.iter().any(|one| one.table == table && one.name == name) {
-                all.push(Named {
-                    table,
-                    table_name: quote_qualified_identifier(&schema, &relation),
-                    name,
-                    found: find(table, &side),
-                });
-            }
-        }
-    }
-    all
-}
-
-const TRIGGERS: &str = "
-SELECT c.oid, n.nspname::text, c.relname::text, t.tgargs FROM pg_trigger AS t
-JOIN pg_class AS c ON c.oid = t.tgrelid
-JOIN pg_namespace AS n ON n.oid = c.relnamespace
-JOIN pg_proc AS f ON f.oid = t.tgfoid
-WHERE f.pronamespace = (SELECT to_regnamespace('community_core')) AND t.tgnargs = 1 AND NOT t.tgisinternal
-  AND pg_has_role(c.relowner, 'USAGE')
-ORDER BY 2, 3, t.tgname";

@@ -49,6 +49,15 @@ pub fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, CaughtError> {
     })
 }
 
+/// As [`attempt`], but returns the message. A lock timeout or a deadlock says nothing about `work`, and is raised.
+pub fn attempt_unless_locked<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    use PgSqlErrorCode::{ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_T_R_DEADLOCK_DETECTED};
+    attempt(work).map_err(|failure| match sql_error_code(&failure) {
+        ERRCODE_LOCK_NOT_AVAILABLE | ERRCODE_T_R_DEADLOCK_DETECTED => failure.rethrow(),
+        _ => message(&failure),
+    })
+}
+
 /// Runs `work`, undoes its changes to the database, and returns its value. Raises its ERROR.
 pub fn rehearse<T>(work: impl FnOnce() -> T) -> T {
     run(false, work).unwrap_or_else(|error| error.rethrow())

@@ -8,9 +8,6 @@ use std::ffi::{CStr, c_char};
 pub struct Trigger {
     pub name: String,
     pub arguments: Vec<String>,
-    pub is_enabled: bool,
-    /// For a foreign key's own trigger on the referenced table: the table with the foreign key.
-    pub referencing: Option<pg_sys::Oid>,
 }
 
 pub fn triggers(table: &PgRelation) -> Vec<Trigger> {
@@ -32,8 +29,6 @@ pub fn triggers(table: &PgRelation) -> Vec<Trigger> {
         arguments: (0..trigger.tgnargs as usize)
             .map(|i| text(unsafe { *trigger.tgargs.add(i) }))
             .collect(),
-        is_enabled: trigger.tgenabled != b'D' as c_char,
-        referencing: (trigger.tgconstrrelid != pg_sys::InvalidOid).then_some(trigger.tgconstrrelid),
     };
     triggers.iter().map(one).collect()
 }

@@ -25,27 +25,33 @@ pub struct Field {
     base_type: pg_sys::Oid,
 }
 
-impl Field {
-    pub fn of(column: &Column) -> Field {
-        let (stored, base_type) = (catalog::stored(column), catalog::base_type(column.type_oid));
+impl Family {
+    pub fn of(base_type: pg_sys::Oid) -> Family {
         // SAFETY: look-ups in the catalog's cache, for a type that exists.
-        let (category, element) = unsafe {
+        let (category, length, element) = unsafe {
             (
                 pg_sys::TypeCategory(base_type),
+                pg_sys::get_typlen(base_type),
                 pg_sys::get_element_type(base_type),
             )
         };
-        let family = match (base_type, category as u8) {
+        match (base_type, category as u8) {
             (pg_sys::JSONBOID, _) => Family::Jsonb,
             (_, b'N') => Family::Number,
             (_, b'D') => Family::Time,
-            (_, b'S') if stored.length == -1 => Family::Text,
+            (_, b'S') if length == -1 => Family::Text,
             _ if element != pg_sys::InvalidOid => Family::Array,
             _ => Family::Other,
-        };
+        }
+    }
+}
+
+impl Field {
+    pub fn of(column: &Column) -> Field {
+        let base_type = catalog::base_type(column.type_oid);
         Field {
-            stored,
-            family,
+            stored: catalog::stored(column),
+            family: Family::of(base_type),
             base_type,
         }
     }

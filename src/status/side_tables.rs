@@ -1,5 +1,6 @@
 //! Lists the side tables of the caller's tables, and repairs their protection.
 
+use crate::attachment;
 use crate::pg::side_table;
 use pgrx::prelude::*;
 
@@ -12,22 +13,22 @@ fn side_tables() -> TableIterator<
         name!(problem, Option<&'static str>),
     ),
 > {
-    TableIterator::new(side_table::all().into_iter().map(|named| {
+    TableIterator::new(attachment::side_tables::all().into_iter().map(|named| {
         let problem = match &named.found {
             None => Some("missing"),
             Some(side) => (!side.is_bound).then_some("unprotected"),
         };
         let name = named.found.map_or(named.name, |side| side.name);
-        (named.table_name, name, problem)
+        (named.table.name.to_string(), name, problem)
     }))
 }
 
 #[pg_extern]
 fn protect_side_tables() -> i32 {
     let mut protected = 0;
-    for named in side_table::all() {
+    for named in attachment::side_tables::all() {
         if let Some(side) = named.found.filter(|side| !side.is_bound) {
-            side_table::bind(side.oid, named.table);
+            side_table::bind(side.oid, named.table.oid);
             protected += 1;
         }
     }

@@ -18,6 +18,7 @@
 
 mod follow;
 mod history;
+mod kind;
 mod log;
 mod recording;
 pub mod spec;

@@ -19,7 +19,7 @@ pub struct AuditLog {
 }
 
 /// The argument of the triggers that record the changes of a table.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Recording {
     /// The schema of the log, unless the table is in the same one.
     #[serde(default, skip_serializing_if = "Option::is_none")]

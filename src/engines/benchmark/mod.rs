@@ -24,6 +24,7 @@ mod definition;
 mod figures;
 mod form;
 mod hidden;
+mod kind;
 mod name;
 mod position;
 mod read;

@@ -255,7 +255,7 @@ pub type Listed = (
 
 /// Returns the benchmarks that the caller may read.
 pub fn benchmarks() -> Vec<Listed> {
-    let names = triggers::all().into_iter().map(|trigger| trigger.benchmark);
+    let names = triggers::benchmarks().into_iter();
     let names: BTreeSet<Name> = names
         .filter(|name| {
             name.oid("benchmark").is_some() && name.oid("").is_some_and(catalog::may_select)

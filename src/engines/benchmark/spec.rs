@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// A trigger of a benchmark.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Benchmark {
     /// The benchmark's schema, unless it is the table's.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -2,20 +2,21 @@
 
 use super::consent;
 use super::name::{Name, TABLES};
-use super::spec::{self, Holds};
-use crate::attachment::argument;
+use super::spec::{Benchmark, Holds};
+use crate::attachment::check;
+use crate::attachment::store::{self, Attachment};
 use crate::error;
-use crate::pg::catalog::{self, quote_ident, quote_literal, run};
+use crate::pg::catalog;
 use pgrx::{PgRelation, pg_sys};
 
 /// A table whose changes the benchmark follows.
 pub struct Watched {
+    oid: pg_sys::Oid,
     pub owner: pg_sys::Oid,
     pub schema: String,
     /// The qualified name.
     pub table: String,
-    /// The table and its partitions, if it is partitioned.
-    tree: Vec<String>,
+    is_partitioned: bool,
     /// The column with the person's id.
     subject: String,
     holds: Holds,
@@ -23,66 +24,54 @@ pub struct Watched {
 
 impl Watched {
     pub fn new(table: &PgRelation, subject: &str, holds: Holds) -> Watched {
-        let tree = "SELECT relid::text FROM pg_partition_tree($1) ORDER BY level, relid";
         Watched {
+            oid: table.oid(),
             owner: catalog::owner(table),
             schema: table.namespace().to_owned(),
             table: catalog::qualified_name(table),
-            tree: catalog::values(tree, &[table.oid().into()]),
+            is_partitioned: table.is_partitioned_table(),
             subject: subject.to_owned(),
             holds,
         }
     }
 }
 
-pub struct Trigger {
-    pub benchmark: Name,
-    table: String,
-    name: String,
-    spec: spec::Benchmark,
-    is_enabled: bool,
+/// Returns the benchmark that an attachment reports to.
+fn benchmark_of(attachment: &Attachment) -> Option<(Name, &Benchmark)> {
+    let spec = attachment.typed::<Benchmark>()?;
+    let view = attachment.table.beside(&spec.schema, &spec.name);
+    let (schema, table) = (view.schema, view.relation);
+    Some((Name { schema, table }, spec))
 }
 
-/// Returns the triggers of all benchmarks.
-pub fn all() -> Vec<Trigger> {
-    catalog::rows(
-        "SELECT t.tgargs, t.tgrelid::regclass::text, t.tgname::text, t.tgenabled IN ('O', 'A'), n.nspname::text
-         FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_namespace n ON n.oid = c.relnamespace
-         WHERE t.tgparentid = 0 AND t.tgfoid = 'community_core.benchmark_changed()'::regprocedure",
-        &[],
-        |row| {
-            let (table, name): (String, String) = (row.get(2)?.unwrap_or_default(), row.get(3)?.unwrap_or_default());
-            let arguments = catalog::trigger_arguments(row.get(1)?.unwrap_or_default());
-            let spec: spec::Benchmark = argument::read(&name, &table, &arguments);
-            let schema = spec.schema.clone().or(row.get(5)?).unwrap_or_default();
-            Ok(Trigger { benchmark: Name { schema, table: spec.name.clone() }, spec, is_enabled: row.get(4)? == Some(true), table, name })
-        },
-    )
+/// Returns the benchmarks that have a trigger.
+pub fn benchmarks() -> Vec<Name> {
+    let all = store::all::<Benchmark>();
+    all.iter()
+        .filter_map(|one| Some(benchmark_of(one)?.0))
+        .collect()
 }
 
 /// Returns the columns of a consent table, under the names that the triggers of its benchmarks know.
 pub fn consent_columns(table: &PgRelation) -> consent::Columns {
-    let (name, triggers) = (catalog::qualified_name(table), all());
-    let trigger = triggers
-        .iter()
-        .find(|one| one.table == name && one.spec.holds == Holds::Consent);
-    consent::Columns::of(table, trigger.map(|one| &one.spec))
+    let all = store::attachments::<Benchmark>(table.oid());
+    let mut specs = all.iter().filter_map(Attachment::typed::<Benchmark>);
+    consent::Columns::of(table, specs.find(|spec| spec.holds == Holds::Consent))
 }
 
 /// Creates the triggers on the tables, and drops those on tables that are watched no longer. Returns true if a trigger
 /// was missing, disabled or about another column.
 pub fn create(category: &str, consent: &consent::Columns, name: &Name, tables: &[Watched]) -> bool {
-    let existing = all();
-    let mut missing = false;
+    let mut has_missed = false;
     for watched in tables {
         // A partition may lie in another schema.
-        let is_home = watched.schema == name.schema && watched.tree.is_empty();
-        let is_consent_table = watched.table == tables[0].table;
+        let is_home = watched.schema == name.schema && !watched.is_partitioned;
+        let is_consent_table = watched.oid == tables[0].oid;
         let side_tables = TABLES.iter().filter(|_| is_home && is_consent_table);
         let renamed = |column: &str, default: &str| {
             (is_consent_table && column != default).then(|| column.to_owned())
         };
-        let arguments = quote_literal(&argument::write(&spec::Benchmark {
+        let spec = Benchmark {
             schema: (!is_home).then(|| name.schema.clone()),
             name: name.table.clone(),
             subject: watched.subject.clone(),
@@ -93,44 +82,42 @@ pub fn create(category: &str, consent: &consent::Columns, name: &Name, tables: &
                 .collect(),
             category_column: renamed(&consent.category, "category"),
             enabled_column: renamed(&consent.enabled, "enabled"),
-        }));
-        let own = ["insert", "update", "delete", "truncate"].map(|event| (&watched.table, event));
-        // Partitions inherit row triggers only.
-        let partitions = watched.tree.iter().skip(1).map(|table| (table, "truncate"));
-        for (table, event) in own.into_iter().chain(partitions) {
-            let level = match event {
-                "truncate" => "STATEMENT",
-                _ => "ROW",
-            };
-            let trigger = format!("benchmark_{}_{event}", name.table);
-            let old = existing
-                .iter()
-                .find(|old| old.table == *table && old.name == trigger);
-            if old.is_some_and(|old| old.benchmark != *name) {
-                error::raise(error::benchmark::name_is_taken(&name.table, table));
-            }
-            missing |=
-                !old.is_some_and(|old| old.is_enabled && old.spec.subject == watched.subject);
-            run(&format!(
-                "CREATE OR REPLACE TRIGGER {} AFTER {event} ON {table} FOR EACH {level}
-                 EXECUTE FUNCTION community_core.benchmark_changed({arguments})",
-                quote_ident(&trigger)
-            ));
-        }
+        };
+        has_missed |= !has_reported(watched, name);
+        check::require(watched.oid, &spec);
+        store::write(watched.oid, &spec);
     }
     drop_all(name, |table| {
-        let has = |one: &Watched| one.table == *table || one.tree.contains(table);
-        !tables.iter().any(has)
+        !tables.iter().any(|watched| watched.oid == table)
     });
-    missing
+    has_missed
+}
+
+/// Checks whether the table has reported all its changes to the benchmark.
+fn has_reported(watched: &Watched, name: &Name) -> bool {
+    store::attachments::<Benchmark>(watched.oid)
+        .iter()
+        .any(|attachment| {
+            let Some((benchmark, spec)) = benchmark_of(attachment) else {
+                return false;
+            };
+            if benchmark.table == name.table && benchmark != *name {
+                error::raise(error::benchmark::name_is_taken(&name.table, &watched.table));
+            }
+            benchmark == *name
+                && spec.subject == watched.subject
+                && check::has_all_triggers(attachment)
+        })
 }
 
 /// Drops the triggers on the tables for which `is_obsolete` holds.
-pub fn drop_all(name: &Name, is_obsolete: impl Fn(&String) -> bool) {
-    let triggers = all()
-        .into_iter()
-        .filter(|trigger| trigger.benchmark == *name);
-    for Trigger { table, name, .. } in triggers.filter(|trigger| is_obsolete(&trigger.table)) {
-        run(&format!("DROP TRIGGER {} ON {table}", quote_ident(&name)));
+pub fn drop_all(name: &Name, is_obsolete: impl Fn(pg_sys::Oid) -> bool) {
+    for attachment in store::all::<Benchmark>() {
+        if let Some((benchmark, spec)) = benchmark_of(&attachment)
+            && benchmark == *name
+            && is_obsolete(attachment.table.oid)
+        {
+            store::remove(attachment.table.oid, spec);
+        }
     }
 }

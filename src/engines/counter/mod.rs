@@ -6,8 +6,10 @@
 //! else records them.
 
 mod attach;
+mod checks;
 mod group;
 mod inspect;
+mod kind;
 mod maintain;
 mod new_parent;
 mod recount;

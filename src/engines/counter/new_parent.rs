@@ -76,10 +76,10 @@ impl Plan {
             tables: vec![table.oid()],
             recounts: Vec::new(),
         };
-        for child in children_of(table) {
+        for child in children_of(table.oid()) {
             plan.tables.push(child);
             let child = catalog::open(child);
-            let mut spec = counters_of(&child);
+            let mut spec = counters_of(child.oid());
             spec.counters.retain(|counter| {
                 find_table(&counter.parent).is_some_and(|parent| {
                     parent == table.oid() || is_partition(table.oid(), parent)

@@ -2,6 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
+/// The function of a child's triggers. Their names add the event: insert, update, delete or truncate.
+pub const CHILD: &str = "maintain_counter";
+
+/// The name of a parent's trigger and of its function.
+pub const PARENT: &str = "maintain_new_parent";
+
 /// The comment on a counter's column. It tells `status()` which columns nothing maintains after DROP EXTENSION … CASCADE.
 pub const COUNTER_COMMENT: &str = "Maintained by community_core.";
 
@@ -39,7 +45,7 @@ pub enum CounterKind {
 }
 
 /// The tables whose rows a parent counts: the argument of `maintain_new_parent`.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Children {
     pub children: Vec<String>,
 }

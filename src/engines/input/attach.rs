@@ -1,13 +1,14 @@
 //! Creates and drops the triggers of value rules and quotas.
 
+use super::quota_settings;
 use super::rule::Rule;
-use super::{checks, quota, quota_settings, values};
-use crate::attachment::argument;
+use super::spec::{Quota, Sentences, ValueRules};
+use crate::attachment::{check, store};
 use crate::error;
-use crate::pg::arguments::{Document, Regclass};
-use crate::pg::catalog::{self, qualified_name, quote_literal};
-use crate::pg::value::Field;
+use crate::pg::arguments::Document;
+use crate::pg::catalog::{self, qualified_name};
 use pgrx::PgRelation;
+use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 
 type Texts = BTreeMap<String, String>;
@@ -17,51 +18,30 @@ pub fn texts(document: Option<Document>, argument: &str) -> Texts {
         .unwrap_or_else(|_| error::raise(error::input::not_texts(argument)))
 }
 
-fn own(table: Regclass) -> PgRelation {
-    let table = catalog::open(table.oid());
-    catalog::require_owner(&table);
-    table
-}
-
-pub fn attach(table: Regclass, columns: Texts, sentences: Texts, quota: Option<String>) {
-    let table = own(table);
-    let name = qualified_name(&table);
-    for (column, rule) in &columns {
-        if !Rule::parse(rule).fits(Field::of(&catalog::column(&table, column)).family()) {
-            error::raise(error::input::wrong_type(column, rule));
-        }
+pub fn attach(table: Oid, columns: Texts, sentences: Texts, quota: Option<String>) {
+    catalog::require_owner(&catalog::open(table));
+    for rule in columns.values() {
+        Rule::parse(rule);
     }
-    let before = format!("BEFORE INSERT OR UPDATE ON {name} FOR EACH ROW");
-    let after =
-        format!("AFTER INSERT ON {name} REFERENCING NEW TABLE AS new_rows FOR EACH STATEMENT");
-    let rules = (!columns.is_empty()).then(|| argument::write(&values::Spec { columns }));
-    let sentences = Some(argument::write(&by_column(&table, sentences)));
-    let quota = quota.map(|quota| {
-        // Both raise an error for what does not exist.
-        quota_settings::limit(&quota);
-        quota::usage_beside(&table);
-        argument::write(&quota::Spec { quota })
-    });
-    drop(table);
-    for (trigger, event, function, argument) in [
-        (values::TRIGGER, &before, "apply_value_rules", rules),
-        (checks::TRIGGER, &before, "explain_checks", sentences),
-        (quota::TRIGGER, &after, "count_quota", quota),
-    ] {
-        match argument {
-            Some(argument) => catalog::run(&format!(
-                "CREATE OR REPLACE TRIGGER {trigger} {event} EXECUTE FUNCTION community_core.{function}({})",
-                quote_literal(&argument)
-            )),
-            None => drop_trigger(trigger, &name),
-        }
-    }
+    let rules = ValueRules { columns };
+    check::require(table, &rules);
+    let sentences = by_column(&catalog::open(table), sentences);
+    store::write(table, &rules);
+    store::write(table, &sentences);
+    let Some(quota) = quota else {
+        return store::remove(table, &Quota::default());
+    };
+    // This raises an error for a quota that does not exist.
+    quota_settings::limit(&quota);
+    let quota = Quota { quota };
+    check::require(table, &quota);
+    store::write(table, &quota);
 }
 
 /// Files each sentence under the column that it begins with. An adopted table gets its constraints later, so a
 /// constraint may be missing.
-fn by_column(table: &PgRelation, sentences: Texts) -> checks::Spec {
-    let mut spec = checks::Spec::default();
+fn by_column(table: &PgRelation, sentences: Texts) -> Sentences {
+    let mut spec = Sentences::default();
     for (constraint, sentence) in sentences {
         let parts = sentence
             .split_once(' ')
@@ -80,13 +60,8 @@ fn by_column(table: &PgRelation, sentences: Texts) -> checks::Spec {
     spec
 }
 
-pub fn detach(table: Regclass) {
-    let name = qualified_name(&own(table));
-    for trigger in [values::TRIGGER, checks::TRIGGER, quota::TRIGGER] {
-        drop_trigger(trigger, &name);
-    }
-}
-
-fn drop_trigger(trigger: &str, table: &str) {
-    catalog::run(&format!("DROP TRIGGER IF EXISTS {trigger} ON {table}"));
+pub fn detach(table: Oid) {
+    store::remove(table, &ValueRules::default());
+    store::remove(table, &Sentences::default());
+    store::remove(table, &Quota::default());
 }

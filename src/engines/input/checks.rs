@@ -2,22 +2,18 @@
 //! The constraints stay the rules, so a value list that the application has extended is respected.
 
 use super::clause::{self, Clause};
+use super::spec::Sentences;
 use crate::attachment::argument;
 use crate::error;
+use crate::pg::catalog;
 use crate::pg::check::Check;
 use crate::pg::refusal::{Refusal, Verdict};
 use crate::pg::row::Row;
 use crate::pg::trigger_cache::{Registry, Remembered};
 use crate::pg::utf8::Utf8;
 use crate::pg::value::Field;
-use crate::pg::{catalog, triggers};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-
-/// Sorts after the triggers that complete a row.
-pub const TRIGGER: &str = "zz_explain_checks";
 
 /// Constraints on one column come first: an unknown currency also fails the constraint on amount and currency.
 const CONSTRAINTS: &str = "
@@ -27,12 +23,6 @@ FROM pg_constraint k, pg_get_constraintdef(k.oid, true) AS d (definition),
               WHERE attrelid = k.conrelid AND attnum = ANY (k.conkey)) AS a (names, are_plain)
 WHERE k.conrelid = $1 AND k.contype = 'c' AND a.are_plain AND d.definition NOT LIKE '% NOT ENFORCED'
 ORDER BY cardinality(k.conkey), k.conname";
-
-/// The trigger's argument: for each column, its constraints and the ends of their sentences.
-#[derive(Default, Serialize, Deserialize)]
-pub struct Spec {
-    pub columns: BTreeMap<String, BTreeMap<String, String>>,
-}
 
 pub struct Constraint {
     pub name: String,
@@ -56,14 +46,7 @@ thread_local! {
 }
 
 /// Returns the constraints that have a sentence, declared or derived.
-pub fn constraints(table: &PgRelation, trigger: &str) -> Vec<Constraint> {
-    let Some(found) = triggers::triggers(table)
-        .into_iter()
-        .find(|other| other.name == trigger)
-    else {
-        return Vec::new();
-    };
-    let spec: Spec = argument::read(trigger, table.name(), &found.arguments);
+pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
     let rows = catalog::rows(CONSTRAINTS, &[table.oid().into()], |row| {
         let text = |place| {
             row.get::<Utf8>(place)
@@ -104,12 +87,7 @@ pub fn constraints(table: &PgRelation, trigger: &str) -> Vec<Constraint> {
 pub fn explain<'a>(trigger: &'a PgTrigger<'a>, old: Option<Row<'a>>, new: Row<'a>) -> Verdict<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
-    let read = || {
-        Table(
-            table.oid(),
-            constraints(table, trigger.name().unwrap_or_default()),
-        )
-    };
+    let read = || Table(table.oid(), constraints(table, &argument::of(trigger)));
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
     let is_unchanged = |field: &Field| {
         old.as_ref()

@@ -6,12 +6,15 @@
 mod attach;
 mod checks;
 mod clause;
+mod kind;
 mod quota;
 pub mod quota_settings;
 mod rule;
+pub mod spec;
 mod upsert;
 mod values;
 
+use crate::attachment::store;
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass};
 use crate::pg::catalog;
@@ -30,7 +33,7 @@ fn create_value_rules(
     quota: default!(Option<String>, "NULL"),
 ) {
     attach::attach(
-        required(table, "table"),
+        required(table, "table").oid(),
         attach::texts(columns, "columns"),
         attach::texts(checks, "checks"),
         quota,
@@ -39,7 +42,7 @@ fn create_value_rules(
 
 #[pg_extern]
 fn drop_value_rules(table: Option<Regclass>) {
-    attach::detach(required(table, "table"));
+    attach::detach(required(table, "table").oid());
 }
 
 #[pg_extern(stable, strict)]
@@ -55,8 +58,10 @@ fn value_rules(
     ),
 > {
     let table = catalog::open(table.oid());
-    let columns = values::columns(&table, values::TRIGGER).into_iter();
-    let constraints = checks::constraints(&table, checks::TRIGGER).into_iter();
+    let rules = store::read(table.oid()).unwrap_or_default();
+    let columns = values::columns(&table, rules).into_iter();
+    let sentences = store::read(table.oid()).into_iter();
+    let constraints = sentences.flat_map(|sentences| checks::constraints(&table, &sentences));
     let columns = columns.map(|column| {
         (
             column.name,

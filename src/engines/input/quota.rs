@@ -1,24 +1,15 @@
 //! Counts the rows that a member inserts, in `quota_usage` of the table's schema. Deleting rows gives nothing back.
 //! The lock on the member's row makes the count exact among concurrent transactions.
 
-use super::quota_settings;
+use super::{quota_settings, spec};
 use crate::attachment::argument;
+use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::statement::Statement;
 use crate::pg::trigger_cache::{Registry, Remembered};
 use crate::pg::{catalog, claims, context, keeper, transition_tables, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
-use serde::{Deserialize, Serialize};
-
-/// Sorts last, so that a statement takes the lock after those of the counters.
-pub const TRIGGER: &str = "zz_count_quota";
-
-/// The trigger's argument.
-#[derive(Serialize, Deserialize)]
-pub struct Spec {
-    pub quota: String,
-}
 
 struct Quota {
     tables: [pg_sys::Oid; 2],
@@ -35,18 +26,6 @@ impl Remembered for Quota {
 
 thread_local! {
     static CACHE: &'static Registry<Quota> = Registry::leak();
-}
-
-/// Returns the table that holds the counts, or raises 42P01.
-pub fn usage_beside(table: &PgRelation) -> PgRelation {
-    catalog::find(table.namespace(), "quota_usage")
-        .map(catalog::open)
-        .filter(|usage| catalog::owner(usage) == catalog::owner(table))
-        .unwrap_or_else(|| {
-            error::raise(error::input::no_quota_usage(&catalog::qualified_name(
-                table,
-            )))
-        })
 }
 
 pub fn count(trigger: &PgTrigger) {
@@ -88,13 +67,11 @@ pub fn count(trigger: &PgTrigger) {
 
 impl Quota {
     fn of(trigger: &PgTrigger, table: &PgRelation) -> Quota {
-        let spec: Spec = argument::read(
-            TRIGGER,
-            table.name(),
-            &trigger.extra_args().unwrap_or_default(),
-        );
-        let counts = usage_beside(table);
-        let usage = catalog::qualified_name(&counts);
+        let spec: spec::Quota = argument::of(trigger);
+        let missing = || error::input::no_quota_usage(&catalog::qualified_name(table));
+        let counts = spec::Quota::usage_beside(&Table::existing(table.oid()))
+            .unwrap_or_else(|| error::raise(missing()));
+        let usage = counts.name.to_string();
         let count = format!(
             "INSERT INTO {usage} AS q (user_id, quota, used, resets_at)
              SELECT u.id, $2, $3, now() + interval '24 hours' FROM auth.users u WHERE u.id = $1
@@ -110,7 +87,7 @@ impl Quota {
             pg_sys::INT4OID,
         ];
         Quota {
-            tables: [table.oid(), counts.oid()],
+            tables: [table.oid(), counts.oid],
             name: spec.quota,
             usage,
             count: Statement::new(count, &types),

@@ -50,8 +50,8 @@ pub struct Rule {
 }
 
 impl Rule {
-    /// Reads a kind and perhaps a limit, such as `text 300`, or raises 22023.
-    pub fn parse(text: &str) -> Rule {
+    /// Reads a kind and perhaps a limit, such as `text 300`.
+    pub fn read(text: &str) -> Option<Rule> {
         let read = |&(name, kind, default): &(&'static str, Kind, usize)| {
             let limit = match text.strip_prefix(name)? {
                 "" => default,
@@ -60,7 +60,12 @@ impl Rule {
             };
             Some(Rule { name, kind, limit })
         };
-        KINDS.iter().find_map(read).unwrap_or_else(|| {
+        KINDS.iter().find_map(read)
+    }
+
+    /// As [`Rule::read`], but raises 22023.
+    pub fn parse(text: &str) -> Rule {
+        Rule::read(text).unwrap_or_else(|| {
             error::raise(error::input::unknown_rule(
                 text,
                 &KINDS.map(|kind| kind.0).join(", "),

@@ -1,6 +1,7 @@
 //! The first trigger of a table: it cleans new and changed values, and refuses those that break their rule.
 
 use super::rule::Rule;
+use super::spec::ValueRules;
 use super::upsert::StoredValue;
 use crate::attachment::argument;
 use crate::error;
@@ -9,21 +10,10 @@ use crate::pg::row::Row;
 use crate::pg::trigger_cache::{Registry, Remembered};
 use crate::pg::utf8::Utf8;
 use crate::pg::value::Field;
-use crate::pg::{catalog, triggers, writer};
+use crate::pg::{catalog, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
-use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
-use std::collections::BTreeMap;
-
-/// Sorts directly after the triggers of `protect_columns`, so that all others see clean values.
-pub const TRIGGER: &str = "_protect_values";
-
-/// The trigger's argument: the rule of each column.
-#[derive(Default, Serialize, Deserialize)]
-pub struct Spec {
-    pub columns: BTreeMap<String, String>,
-}
 
 pub struct Column {
     pub name: String,
@@ -45,13 +35,7 @@ thread_local! {
 }
 
 /// Returns the columns that have a rule. A rule lapses while its column has a type that it does not fit.
-pub fn columns(table: &PgRelation, trigger: &str) -> Vec<Column> {
-    let found = triggers::triggers(table)
-        .into_iter()
-        .find(|other| other.name == trigger);
-    let spec: Spec = found
-        .map(|found| argument::read(trigger, table.name(), &found.arguments))
-        .unwrap_or_default();
+pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<Column> {
     spec.columns
         .into_iter()
         .filter(|(name, _)| catalog::has_column(table, name))
@@ -72,12 +56,7 @@ pub fn apply<'a>(
 ) -> Verdict<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
-    let read = || {
-        Table(
-            table.oid(),
-            columns(table, trigger.name().unwrap_or_default()),
-        )
-    };
+    let read = || Table(table.oid(), columns(table, argument::of(trigger)));
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
     let mut cleaned = Vec::new();
     for column in &known.1 {

@@ -1,45 +1,35 @@
 //! Keeps pairs in canonical order: creates the trigger and the constraint, and runs the trigger.
 
-use super::setup::{as_owner, is_ordered, open, people, spec_of};
+use super::setup::{as_owner, is_ordered, less, open};
 use super::spec::CanonicalPair;
-use crate::attachment::argument;
+use crate::attachment::table::Table;
+use crate::attachment::{argument, check, store};
 use crate::error;
-use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
+use crate::pg::catalog::{self, qualified_name, quote_ident, run};
 use crate::pg::column_order::ColumnOrder;
-use crate::pg::latest_snapshot;
 use crate::pg::row::Row;
 use crate::pg::trigger_cache::{Registry, Remembered};
-use crate::pg::triggers::drop_triggers;
+use crate::pg::{latest_snapshot, lookup};
 use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
 
-/// Row triggers fire in the order of their names. This one comes last, so that no other changes the pair after it.
-const TRIGGER: &str = "zz_canonicalize_pair";
-
-pub fn create(table: pg_sys::Oid, a: &str, b: &str) {
-    let relation = open(table);
-    let (low, high, less) = people(&relation, a, b);
-    let (name, owner) = (qualified_name(&relation), catalog::owner(&relation));
-    let check = quote_ident(&format!("{}_pair_check", relation.name()));
+pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     // PostgreSQL refuses to alter a table that is open.
-    drop(relation);
-    let argument = quote_literal(&argument::write(&CanonicalPair {
-        low: low.name,
-        high: high.name,
-    }));
-    let [low, high] = [a, b].map(quote_ident);
-    as_owner(owner, &[table], || {
-        run(&format!(
-            "CREATE OR REPLACE TRIGGER {TRIGGER} BEFORE INSERT OR UPDATE ON {name} FOR EACH ROW
-             EXECUTE FUNCTION community_core.canonicalize_pair({argument})"
-        ));
+    drop(open(table));
+    check::require(table, pair);
+    let table = Table::existing(table);
+    let (name, check) = (&table.name, format!("{}_pair_check", table.name.relation));
+    let [low, high, check] = [&pair.low, &pair.high, &check].map(|name| quote_ident(name));
+    let less = less(&table, &pair.low, &pair.high).unwrap_or("<".into());
+    as_owner(table.owner, &[table.oid], || {
+        store::write(table.oid, pair);
         latest_snapshot::run(&format!(
             "UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {high} {less} {low}"
         ));
         run(&format!(
             "ALTER TABLE {name} ALTER {low} SET NOT NULL, ALTER {high} SET NOT NULL"
         ));
-        if !is_ordered(&name, a, b, &less) {
+        if !is_ordered(&table, &pair.low, &pair.high) {
             run(&format!(
                 "ALTER TABLE {name} ADD CONSTRAINT {check} CHECK ({low} {less} {high})"
             ));
@@ -48,21 +38,26 @@ pub fn create(table: pg_sys::Oid, a: &str, b: &str) {
 }
 
 /// Finds the CHECK that `create` added on the columns $2, also after the table was renamed.
-const OWN_CHECK: &str = r"
+const OWN_CHECK: &str = "
 SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname) FROM pg_constraint
-WHERE conrelid = $1 AND contype = 'c' AND cardinality(conkey) = 2
-  AND (conname LIKE '%\_pair\_check' OR conname = (SELECT (relname || '_pair_check')::name FROM pg_class WHERE oid = $1))
-  AND conkey <@ ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = $1 AND attname = ANY ($2))";
+WHERE conrelid = $1 AND contype = 'c' AND cardinality(conkey) = 2 AND conkey <@ $2
+  AND (conname ~ '_pair_check$' OR conname = (SELECT (relname || '_pair_check')::name FROM pg_class WHERE oid = $1))";
+
+pub fn drop_check(table: pg_sys::Oid, columns: Vec<i16>) {
+    for statement in catalog::latest::<String>(OWN_CHECK, &[table.into(), columns.into()]) {
+        run(&statement);
+    }
+}
 
 /// Drops the trigger and its CHECK, and returns whether there was a trigger.
 pub fn remove(table: pg_sys::Oid) -> bool {
-    let pair = spec_of::<CanonicalPair>(&open(table), TRIGGER);
-    let existed = drop_triggers(table, "canonicalize_pair");
-    let columns = pair.map_or(Vec::new(), |pair| vec![pair.low, pair.high]);
-    for statement in catalog::values::<String>(OWN_CHECK, &[table.into(), columns.into()]) {
-        run(&statement);
-    }
-    existed
+    drop(open(table));
+    let Some(CanonicalPair { low, high }) = store::take(table) else {
+        return false;
+    };
+    let columns = [low, high].map(|name| lookup::column_number(table, &name));
+    drop_check(table, columns.into_iter().flatten().collect());
+    true
 }
 
 struct Pair {
@@ -87,8 +82,7 @@ impl Pair {
             trigger.name().unwrap_or_default(),
             qualified_name(&relation),
         );
-        let pair: CanonicalPair =
-            argument::read(name, &table, &trigger.extra_args().unwrap_or_default());
+        let pair: CanonicalPair = argument::of(trigger);
         let [low, high] = [pair.low, pair.high].map(|name| catalog::column(&relation, &name));
         let invalid = |reason| error::invalid_trigger(name, &table, reason);
         if trigger.new().is_none() {

@@ -53,7 +53,7 @@ impl Names {
             equal: equal.map(|equal| equal.unwrap_or("=".into())).collect(),
             less: types
                 .last()
-                .and_then(|oid| operators::less(*oid))
+                .and_then(|oid| operators::less(*oid, *oid))
                 .unwrap_or("<".into()),
         }
     }

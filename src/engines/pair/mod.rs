@@ -2,7 +2,9 @@
 //! even if they choose at the same moment.
 
 mod canonical;
+mod checks;
 mod choice_rows;
+mod kind;
 mod mutual_choice;
 mod setup;
 pub mod spec;
@@ -14,11 +16,9 @@ use pgrx::prelude::*;
 
 #[pg_extern]
 fn create_canonical_pair(table: Option<Regclass>, a: Option<&str>, b: Option<&str>) {
-    canonical::create(
-        required(table, "table").oid(),
-        required(a, "a"),
-        required(b, "b"),
-    );
+    let table = required(table, "table").oid();
+    let (low, high) = (required(a, "a").to_owned(), required(b, "b").to_owned());
+    canonical::create(table, &spec::CanonicalPair { low, high });
 }
 
 #[pg_extern]

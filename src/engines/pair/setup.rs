@@ -1,10 +1,10 @@
 //! Checks of tables that both functions of the pair engine need.
 
+use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
-use crate::pg::catalog::{self, Column, qualified_name, quote_ident, run, type_name};
+use crate::pg::catalog::{self, qualified_name, quote_ident, run};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
 use crate::pg::operators;
-use crate::pg::triggers::triggers;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -14,14 +14,6 @@ pub fn open(table: pg_sys::Oid) -> PgRelation {
     let relation = catalog::open_table(table, lock);
     catalog::require_owner(&relation);
     relation
-}
-
-/// Reads the argument of a table's trigger, if the table has it.
-pub fn spec_of<T: serde::de::DeserializeOwned>(table: &PgRelation, trigger: &str) -> Option<T> {
-    let found = triggers(table)
-        .into_iter()
-        .find(|one| one.name.starts_with(trigger))?;
-    serde_json::from_str(found.arguments.first()?).ok()
 }
 
 /// Runs `work` as the owner of the tables. PostgreSQL refuses to alter a table with deferred triggers that have yet to
@@ -47,35 +39,6 @@ pub fn as_owner<T>(owner: pg_sys::Oid, tables: &[pg_sys::Oid], work: impl FnOnce
     })
 }
 
-/// Two columns of one type, and the operator that orders it.
-pub fn people(table: &PgRelation, a: &str, b: &str) -> (Column, Column, String) {
-    let (a, b) = (catalog::column(table, a), catalog::column(table, b));
-    let name = qualified_name(table);
-    if a.number == b.number {
-        error::raise(errors::same_column(&name, &a.name));
-    }
-    require_same_type((&name, &a), (&name, &b));
-    let less = operators::less(a.type_oid).unwrap_or_else(|| {
-        let type_name = type_name(a.type_oid, a.type_mod);
-        error::raise(errors::no_order(&name, &a.name, &type_name))
-    });
-    (a, b, less)
-}
-
-pub fn require_same_type((table, one): (&str, &Column), (other_table, other): (&str, &Column)) {
-    if (one.type_oid, one.collation) != (other.type_oid, other.collation) {
-        let [its_type, other_type] = [one, other].map(|c| type_name(c.type_oid, c.type_mod));
-        error::raise(errors::different_types(
-            table,
-            &one.name,
-            &its_type,
-            other_table,
-            &other.name,
-            &other_type,
-        ));
-    }
-}
-
 /// A statement trigger does not see rows that are written into a part of the table by the part's own name, nor rows
 /// that are written into the table by the name of its parent.
 pub fn require_one_table(choices: &PgRelation) {
@@ -86,9 +49,17 @@ pub fn require_one_table(choices: &PgRelation) {
     }
 }
 
+/// Returns the operator `a < b` for two columns of a table, if their types compare.
+pub fn less(table: &Table, a: &str, b: &str) -> Option<String> {
+    operators::less(table.column(a)?.base_type, table.column(b)?.base_type)
+}
+
 /// Checks whether constraints of the table keep `a` below `b`: then the planner knows that no row contradicts it.
-pub fn is_ordered(table: &str, a: &str, b: &str, less: &str) -> bool {
-    let (a, b) = (quote_ident(a), quote_ident(b));
+pub fn is_ordered(table: &Table, a: &str, b: &str) -> bool {
+    let Some(less) = less(table, a, b) else {
+        return false;
+    };
+    let (table, a, b) = (&table.name, quote_ident(a), quote_ident(b));
     let sql = format!("EXPLAIN (COSTS off) SELECT FROM {table} WHERE NOT ({a} {less} {b})");
     let plan = with_settings(&[SAFE_SEARCH_PATH, (c"constraint_exclusion", "on")], || {
         Spi::connect_mut(|client| -> spi::Result<Vec<Option<String>>> {

@@ -3,14 +3,14 @@
 use serde::{Deserialize, Serialize};
 
 /// The columns of a table whose pairs are kept in order: the argument of `canonicalize_pair`.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct CanonicalPair {
     pub low: String,
     pub high: String,
 }
 
 /// The argument of the triggers on a table of choices.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct MutualChoice {
     /// The table with one row per pair, beside the choices.
     pub side_tables: [String; 1],

@@ -1,6 +1,7 @@
 //! Collects a person's rows by the map. Each table is read once, as its owner.
 
-use super::map::{self, Entry, Holds, Role, as_modules_owner};
+use super::map::{self, as_modules_owner};
+use super::spec::{Entry, Holds, Role};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal};
 use crate::pg::claims;

@@ -1,78 +1,13 @@
 //! Reads and changes the map of personal data.
 
-use crate::attachment::argument;
-use crate::error::{self, person as errors};
-use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
+use super::spec::Entry;
+use crate::attachment::{argument, check, store, trigger};
+use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::keeper::as_owner;
-use crate::pg::triggers::triggers;
 use pgrx::{PgRelation, pg_sys};
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 const TRIGGER: &str = "personal_data_";
-
-/// An entry of the map: the argument of its trigger.
-#[derive(Serialize, Deserialize)]
-pub struct Entry {
-    pub columns: BTreeMap<String, Vec<Role>>,
-    pub holds: Holds,
-    pub exported: bool,
-    pub condition: Option<String>,
-    pub erasure: Option<String>,
-    pub stays: bool,
-}
-
-/// The part that a column plays in an entry.
-#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Role {
-    Key,
-    Excluded,
-    Covered,
-    Date,
-}
-
-/// The way in which an entry's key column refers to a person.
-#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Holds {
-    Person,
-    Address,
-    Parent,
-    Copy,
-}
-
-impl Holds {
-    pub fn named(name: &str) -> Holds {
-        let unknown = |_| {
-            error::raise(errors::unknown_choice(
-                "holds",
-                name,
-                "person, address, parent and copy",
-            ))
-        };
-        serde_json::from_value(name.into()).unwrap_or_else(unknown)
-    }
-
-    pub fn name(self) -> String {
-        argument::write(&self).replace('"', "")
-    }
-}
-
-impl Entry {
-    pub fn columns_with(&self, role: Role) -> Vec<String> {
-        let columns = self
-            .columns
-            .iter()
-            .filter(|(_, roles)| roles.contains(&role));
-        columns.map(|(name, _)| name.clone()).collect()
-    }
-
-    pub fn key(&self) -> String {
-        self.columns_with(Role::Key).concat()
-    }
-}
 
 /// Runs `work` as the owner of the modules, whatever privileges the caller has.
 pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
@@ -117,43 +52,31 @@ pub fn open_own(table: pg_sys::Oid) -> PgRelation {
 }
 
 /// Stores an entry, in place of the one with the same key.
-pub fn store(table: &PgRelation, entry: &Entry) {
+pub fn store(table: pg_sys::Oid, mut entry: Entry) {
     let key = entry.key();
-    let name = trigger_of(table, &key).unwrap_or_else(|| {
-        let stem = format!("{TRIGGER}{}", &key[..key.floor_char_boundary(40)]);
-        let (taken, mut name, mut number) = (triggers(table), stem.clone(), 1);
-        // The entry of a renamed column keeps its trigger's name.
-        while taken.iter().any(|trigger| trigger.name == name) {
-            number += 1;
-            name = format!("{stem}_{number}");
-        }
-        name
-    });
-    run(&format!(
-        "CREATE OR REPLACE TRIGGER {} BEFORE TRUNCATE ON {}
-         FOR EACH STATEMENT EXECUTE FUNCTION community_core.personal_data_entry({})",
-        quote_ident(&name),
-        qualified_name(table),
-        quote_literal(&argument::write(entry))
-    ));
+    entry.trigger = declared(table, &key).map_or_else(|| free_name(table, &key), |old| old.trigger);
+    check::require(table, &entry);
+    store::write(table, &entry);
 }
 
 /// Drops the entry of a column, and returns whether there was one.
-pub fn remove(table: &PgRelation, key: &str) -> bool {
-    let drop = |name: &String| {
-        run(&format!(
-            "DROP TRIGGER {} ON {}",
-            quote_ident(name),
-            qualified_name(table)
-        ))
-    };
-    trigger_of(table, key).inspect(drop).is_some()
+pub fn remove(table: pg_sys::Oid, key: &str) -> bool {
+    let entry = declared(table, key);
+    entry.inspect(|entry| store::remove(table, entry)).is_some()
 }
 
-fn trigger_of(table: &PgRelation, key: &str) -> Option<String> {
-    let found = triggers(table).into_iter().find(|trigger| {
-        serde_json::from_str::<Entry>(&trigger.arguments.concat())
-            .is_ok_and(|entry| entry.key() == key)
-    });
-    found.map(|trigger| trigger.name)
+fn declared(table: pg_sys::Oid, key: &str) -> Option<Entry> {
+    let all = store::attachments::<Entry>(table);
+    let mut entries = all.iter().filter_map(|one| one.typed::<Entry>());
+    entries.find(|entry| entry.key() == key).cloned()
+}
+
+fn free_name(table: pg_sys::Oid, key: &str) -> String {
+    let stem = format!("{TRIGGER}{}", &key[..key.floor_char_boundary(40)]);
+    let (taken, mut name, mut number) = (trigger::on(&[table]), stem.clone(), 1);
+    while taken.iter().any(|trigger| trigger.name == name) {
+        number += 1;
+        name = format!("{stem}_{number}");
+    }
+    name
 }

@@ -5,14 +5,16 @@
 
 mod due;
 mod export;
+mod kind;
 mod map;
+pub mod spec;
 
+use self::spec::{Entry, Holds, Role};
 use crate::error::{self, person as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::expression::Expression;
 use crate::text::redact::{Kind, Redactor};
-use map::{Entry, Holds, Role};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, Uuid};
 use std::collections::BTreeMap;
@@ -48,6 +50,7 @@ fn declare_personal_data(
     }
     let holds = Holds::named(required(holds, "holds"));
     let entry = Entry {
+        trigger: String::new(),
         columns,
         holds,
         exported: required(exported, "exported") && holds != Holds::Copy,
@@ -61,13 +64,13 @@ fn declare_personal_data(
     if entry.exported {
         export::rehearse(&table, &entry);
     }
-    map::store(&table, &entry);
+    map::store(table.oid(), entry);
 }
 
 #[pg_extern]
 fn undeclare_personal_data(target: Option<Regclass>, column_name: Option<&str>) -> bool {
     map::remove(
-        &map::open_own(required(target, "target").oid()),
+        map::open_own(required(target, "target").oid()).oid(),
         required(column_name, "column_name"),
     )
 }

@@ -71,14 +71,12 @@ impl Protected {
     fn of(trigger: &PgTrigger, identity: &catalog::TriggerIdentity) -> Protected {
         let relation = &identity.relation;
         let name = catalog::qualified_name(relation);
-        let arguments = trigger.extra_args().unwrap_or_default();
-        let protection: Protection =
-            argument::read(trigger.name().unwrap_or_default(), &name, &arguments);
+        let protection: Protection = argument::of(trigger);
         let memory = OwnMemory::new();
         let columns = |names: Vec<String>| -> Vec<Column> {
             let names = names.into_iter();
             names
-                .map(|name| Column::of(relation, name, &memory))
+                .filter_map(|name| Column::of(relation, name, &memory))
                 .collect()
         };
         Protected {
@@ -92,10 +90,12 @@ impl Protected {
             functions: protection
                 .functions
                 .into_iter()
-                .map(|(name, function)| (Column::of(relation, name, &memory), function))
+                .filter_map(|(name, function)| {
+                    Some((Column::of(relation, name, &memory)?, function))
+                })
                 .collect(),
             key: catalog::single_primary_key(relation)
-                .map(|name| Column::of(relation, name, &memory)),
+                .and_then(|name| Column::of(relation, name, &memory)),
             name,
             _memory: memory,
         }
@@ -175,15 +175,18 @@ impl Protected {
 }
 
 impl Column {
-    fn of(relation: &PgRelation, name: String, memory: &OwnMemory) -> Column {
+    /// Returns `None` for a generated column, which no client can write.
+    fn of(relation: &PgRelation, name: String, memory: &OwnMemory) -> Option<Column> {
         let column = catalog::column(relation, &name);
-        Column {
-            is_timestamp: [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&column.type_oid),
+        let base_type = catalog::base_type(column.type_oid);
+        (column.generated == 0).then(|| Column {
+            is_timestamp: [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&base_type),
             default: memory.within(|| ColumnDefault::of(relation, column.number)),
             stored: catalog::stored(&column),
             name,
-        }
+        })
     }
+
     /// Checks whether a client sent the old time as its dates hold it, without the microseconds.
     fn is_cut_to_milliseconds(&self, old: &Row, new: &Row) -> bool {
         let microseconds = |row: &Row| row.value(self.stored).map(|value| value.value() as i64);

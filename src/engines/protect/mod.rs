@@ -5,11 +5,12 @@
 
 mod attach;
 mod columns;
+mod kind;
 pub mod spec;
 
+use crate::attachment::store;
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
-use crate::pg::triggers::drop_triggers;
 use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
 
@@ -23,8 +24,8 @@ fn protect_columns(
     functions: default!(Option<Document>, "'{}'"),
 ) {
     attach::attach(
-        required(table, "table"),
-        spec::Protection {
+        required(table, "table").oid(),
+        &spec::Protection {
             maintained: required(maintained, "maintained").0,
             immutable: required(immutable, "immutable").0,
             server: required(server, "server").0,
@@ -36,7 +37,7 @@ fn protect_columns(
 
 #[pg_extern]
 fn unprotect_columns(table: Option<Regclass>) -> bool {
-    drop_triggers(required(table, "table").oid(), "protect_row")
+    store::take::<spec::Protection>(required(table, "table").oid()).is_some()
 }
 
 /// Row trigger of `protect_columns`.

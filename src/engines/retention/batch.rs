@@ -100,7 +100,7 @@ impl<'a> Batch<'a> {
                     (rest, count) = (others, count * 8);
                 }
                 Ok(None) => {
-                    let (table, name) = (&self.policy.table_name, &self.policy.name);
+                    let (table, name) = (&self.policy.table_name, &self.policy.spec.name);
                     error::raise(errors::never_rests(table, name))
                 }
                 Err(failure) => {
@@ -242,7 +242,7 @@ pub fn apply(
 ) -> Outcome {
     let table = policy::open(table, pg_sys::RowExclusiveLock);
     let policies = policy::all(Some(table.oid()));
-    let Some(policy) = policies.iter().find(|policy| policy.name == name) else {
+    let Some(policy) = policies.iter().find(|policy| policy.spec.name == name) else {
         error::raise(errors::no_such_policy(&qualified_name(&table), name))
     };
     as_role_restricted(catalog::owner(&table), || {
@@ -275,7 +275,7 @@ pub fn apply(
         let sql = format!(
             "INSERT INTO {log} (run_id, table_name, policy, cutoff, rows, failure) VALUES ($1, $2, $3, $4, $5, $6)"
         );
-        let (table_name, name) = (policy.table_name.as_str(), policy.name.as_str());
+        let (table_name, name) = (policy.table_name.as_str(), policy.spec.name.as_str());
         let failure = outcome.failure.as_deref();
         let entry = [
             run_id.into(),

@@ -2,17 +2,15 @@
 //! night.
 
 use super::batch::Batch;
-use super::policy::{Policy, TRIGGER, all, open, safely};
-use super::spec::Retention;
-use crate::attachment::argument;
+use super::policy::{Policy, all, open, safely};
+use super::spec::{LOGGED, Retention, TRIGGER};
+use crate::attachment::{check, store};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
 use crate::pg::context::as_role_restricted;
 use crate::pg::expression::Expression;
-use crate::pg::lookup::Name;
-use crate::pg::unpinned::{self, Write};
+use crate::pg::lookup;
 use pgrx::PgRelation;
-use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 use pgrx::prelude::*;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -26,15 +24,10 @@ pub fn create(
 ) -> String {
     let relation = open(table, pg_sys::ShareRowExclusiveLock);
     let (table_name, owner) = (qualified_name(&relation), catalog::owner(&relation));
-    let age = catalog::column(&relation, &spec.age_column);
-    if ![TIMESTAMPTZOID, TIMESTAMPOID, DATEOID].contains(&age.type_oid) {
-        let type_name = catalog::type_name(age.type_oid, age.type_mod);
-        error::raise(errors::not_an_age(&table_name, &age.name, &type_name));
-    }
     spec.columns = expressions(&relation, &spec, columns);
     let condition = spec.condition.filter(|text| !text.trim().is_empty());
     spec.condition = condition.map(|text| Expression::resolve(&text, &relation).sql);
-    let name = policy_name(name, &spec);
+    spec.name = policy_name(name, &spec);
     let mut replaced = all(Some(table));
     // A policy keeps its name when its age column is renamed. The same call with the new column still replaces it.
     let is_same = |old: &Retention| {
@@ -42,33 +35,30 @@ pub fn create(
             && !spec.is_named
             && (&old.action, &old.age_column) == (&spec.action, &spec.age_column)
     };
-    replaced.retain(|old| old.name == name || is_same(&old.spec));
-    warn(table, &spec, &replaced);
+    replaced.retain(|old| old.spec.name == spec.name || is_same(&old.spec));
+    warn(&spec, &replaced);
     let policy = Policy {
         table,
-        name,
         table_name,
         spec,
     };
     let work = || {
         make_log(relation.namespace(), &policy, owner);
+        check::require(table, &policy.spec);
         let now = pgrx::datum::datetime_support::now();
         Batch::of(&relation, &policy, policy.cutoff(now)).rehearse();
         // PostgreSQL refuses to alter a table that is open.
         drop(relation);
-        for old in replaced.iter().filter(|old| old.name != policy.name) {
-            remove(table, &old.name);
+        store::write(table, &policy.spec);
+        for old in replaced
+            .iter()
+            .filter(|old| old.spec.name != policy.spec.name)
+        {
+            store::remove(table, &old.spec);
         }
-        run(&format!(
-            "CREATE OR REPLACE TRIGGER {} BEFORE TRUNCATE ON {}
-             FOR EACH STATEMENT EXECUTE FUNCTION community_core.retention_policy({})",
-            quote_ident(&format!("{TRIGGER}{}", policy.name)),
-            policy.table_name,
-            quote_literal(&argument::write(&policy.spec))
-        ));
     };
     safely(|| as_role_restricted(owner, work));
-    policy.name
+    policy.spec.name
 }
 
 fn policy_name(given: Option<&str>, spec: &Retention) -> String {
@@ -84,10 +74,9 @@ fn policy_name(given: Option<&str>, spec: &Retention) -> String {
     }
 }
 
-/// Warns of replaced policies that treated other data, and of triggers that will fail.
-fn warn(table: pg_sys::Oid, new: &Retention, replaced: &[Policy]) {
+/// Warns of replaced policies that treated other data.
+fn warn(new: &Retention, replaced: &[Policy]) {
     for Policy {
-        name,
         table_name,
         spec: old,
         ..
@@ -97,27 +86,11 @@ fn warn(table: pg_sys::Oid, new: &Retention, replaced: &[Policy]) {
             != (&new.condition, &new.action, &new.age_column)
             || !old.columns.keys().eq(new.columns.keys())
         {
+            let name = &old.name;
             warning!(
                 "this replaces retention policy \"{name}\" of {table_name}, which had another condition or other columns: give each policy its own name to keep both"
             );
         }
-    }
-    let columns = Vec::from_iter(new.columns.keys().cloned());
-    let deletes = columns.is_empty() || new.summary.is_some();
-    unpinned::warn(
-        table,
-        if deletes {
-            Write::Delete
-        } else {
-            Write::Update(&columns)
-        },
-    );
-    if let Some(summary) = new
-        .summary
-        .as_deref()
-        .and_then(|name| Name::parse(name)?.find())
-    {
-        unpinned::warn(summary, Write::Insert);
     }
 }
 
@@ -126,12 +99,10 @@ pub fn remove(table: pg_sys::Oid, name: &str) -> bool {
     let lock = pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE;
     catalog::require_owner(&catalog::open_table(table, lock));
     let policies = all(Some(table));
-    let policy = policies.iter().find(|policy| policy.name == name);
-    if let Some(policy) = policy {
-        let trigger = quote_ident(&format!("{TRIGGER}{name}"));
-        run(&format!("DROP TRIGGER {trigger} ON {}", policy.table_name));
-    }
-    policy.is_some()
+    let policy = policies.iter().find(|policy| policy.spec.name == name);
+    policy
+        .inspect(|policy| store::remove(table, &policy.spec))
+        .is_some()
 }
 
 /// Reads the columns of an action, and resolves their expressions.
@@ -159,18 +130,12 @@ fn expressions(
             return (column, Expression::resolve(&sql, table).sql);
         }
         let stored = catalog::column(table, &column);
-        if spec.action == "null" && stored.not_null {
-            error::raise(errors::not_nullable(&name, &column));
-        }
         let type_name = catalog::type_name(stored.type_oid, stored.type_mod);
         let sql = format!("CAST(({sql}\n) AS {type_name})");
         (column, Expression::resolve(&sql, table).sql)
     });
     resolved.collect()
 }
-
-const LOG_COLUMNS: &str = "SELECT 'id, run_id, table_name, policy, cutoff, rows, failure, logged_at'
-    = string_agg(attname, ', ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped";
 
 /// Creates the log that batches are recorded in, unless it exists.
 fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
@@ -182,7 +147,7 @@ fn make_log(schema: &str, policy: &Policy, owner: pg_sys::Oid) {
             if catalog::owner(&catalog::open_table(oid, lock)) != owner {
                 error::raise(errors::log_of_another(&name, &policy.table_name));
             }
-            if catalog::values::<bool>(LOG_COLUMNS, &[oid.into()]) != [true] {
+            if LOGGED.iter().any(|column| lookup::column_number(oid, column).is_none()) {
                 error::raise(errors::not_a_log(&name));
             }
         }

@@ -5,6 +5,7 @@
 
 mod batch;
 mod create;
+mod kind;
 mod policy;
 pub mod spec;
 
@@ -48,6 +49,7 @@ fn create_retention_policy(
         );
     }
     let spec = Retention {
+        name: String::new(),
         age_column: required(age_column, "age_column").to_owned(),
         keep,
         action: required(action, "action").to_owned(),
@@ -76,7 +78,7 @@ fn drop_retention_policy(target: Option<Regclass>, policy: Option<&str>) -> bool
 #[pg_extern(stable, strict)]
 fn has_retention_policy(target: Regclass, policy: &str) -> bool {
     let policies = policy::all(Some(target.oid()));
-    policies.iter().any(|one| one.name == policy)
+    policies.iter().any(|one| one.spec.name == policy)
 }
 
 #[pg_extern(stable)]
@@ -101,7 +103,7 @@ fn retention_policies() -> TableIterator<
         (
             policy.table,
             policy.table_name,
-            policy.name,
+            spec.name,
             spec.age_column,
             spec.keep,
             spec.action,
@@ -137,7 +139,7 @@ fn retention_due(
         let (rows, oldest) = as_role_restricted(catalog::owner(&table), count);
         (
             policy.table_name,
-            policy.name,
+            policy.spec.name,
             policy.spec.action,
             cutoff,
             rows,

@@ -3,9 +3,25 @@
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// The start of the name of a policy's trigger.
+pub const TRIGGER: &str = "retention_";
+
+/// The columns of the log that a batch fills.
+pub const LOGGED: [&str; 6] = [
+    "run_id",
+    "table_name",
+    "policy",
+    "cutoff",
+    "rows",
+    "failure",
+];
+
 /// A retention policy: the argument of the trigger that it is. Expressions are those of a user, with each name qualified.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct Retention {
+    /// The name of the policy, which is that of its trigger without [`TRIGGER`].
+    #[serde(skip)]
+    pub name: String,
     pub age_column: String,
     /// An interval.
     pub keep: String,

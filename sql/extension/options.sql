@@ -1,0 +1,42 @@
+-- The comments of the functions for options.
+
+COMMENT ON FUNCTION set_option(regclass, text, text) IS
+$$Sets an option of an audit log, of a benchmark, or of a table's retention policies.
+
+A dump carries the option, and a repeated create call keeps it. The undo call removes it. The call waits for the
+transactions that are writing the relation.
+
+Arguments:
+- relation: A log, a benchmark's view, or a table with a retention policy. It must belong to the caller.
+- name: One of the names that `options` lists for the relation.
+- value: The new value. NULL resets the option to its default.
+
+Errors:
+- 22004: The relation or the name is NULL.
+- 22023: The relation has no such option, or the value is invalid. The message lists the valid ones.
+- 42501: The caller does not own the relation.
+
+Example:
+SELECT community_core.set_option('audit_log', 'lanes', '16');
+$$;
+
+COMMENT ON FUNCTION options(regclass) IS
+$$Lists the options that a relation has, with their values.
+
+Arguments:
+- relation: A log, a benchmark's view, or a table with a retention policy. Any other relation has no options.
+
+Returns: One row for each option. `value` is the value in force, `is_set` is false if that is the default, and `accepts`
+names the valid values.
+
+Errors: None.
+
+Example:
+SELECT name, value, is_set FROM community_core.options('audit_log');
+$$;
+
+COMMENT ON FUNCTION known_options() IS
+'Internal. Lists the options of all engines, for the reference.';
+
+COMMENT ON FUNCTION stored_options() IS
+'Trigger that does nothing. Its argument stores the options of its relation.';

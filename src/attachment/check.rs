@@ -1,0 +1,123 @@
+//! The one check of an attachment. Create calls, the commit of a migration, `attachments()` and `status()` all use it.
+
+use super::kind::{Engine, Kind};
+use super::names::{Memory, Names};
+use super::problem::{Check, Level, Problem};
+use super::store::Attachment;
+use super::table::Table;
+use super::trigger;
+use crate::error;
+use crate::pg::lookup;
+use pgrx::pg_sys::Oid;
+
+/// Raises the first error that keeps `spec` from working on the table, and warns of lesser problems.
+pub fn require<K: Kind>(table: Oid, spec: &K) {
+    require_that(table, |check| run(check, K::engine(), spec, true));
+}
+
+/// As [`require`], for the checks that a create call makes before its argument is complete.
+pub fn require_that(table: Oid, find: impl FnOnce(&mut Check)) {
+    let table = Table::existing(table);
+    let mut check = start(&table, None, true);
+    find(&mut check);
+    let mut warnings = Vec::new();
+    for Problem { level, text } in check.problems {
+        match level {
+            Level::Refuses(error) => error::raise(*error),
+            Level::Tolerated | Level::Warns => warnings.push(text),
+            Level::Off => (),
+        }
+    }
+    for text in warnings {
+        pgrx::warning!("{text}");
+    }
+}
+
+/// Returns the problems of one part, without warnings, as if `without_index` were dropped.
+pub fn damage(part: &Attachment, without_index: Option<Oid>) -> Vec<Problem> {
+    let mut check = start(&part.table, without_index, false);
+    run(&mut check, part.engine, &*part.spec, false);
+    check.problems
+}
+
+/// Returns all problems of one part in a line, if it has any.
+pub fn report(part: &Attachment) -> Option<String> {
+    let mut check = start(&part.table, None, true);
+    run(&mut check, part.engine, &*part.spec, false);
+    triggers(&mut check, part);
+    let texts = check.problems.into_iter().map(|problem| problem.text);
+    texts.reduce(|all, one| format!("{all}; {one}"))
+}
+
+/// Checks whether the table and its partitions have all triggers of the attachment, and all are enabled.
+pub fn has_all_triggers(attachment: &Attachment) -> bool {
+    let mut check = start(&attachment.table, None, false);
+    triggers(&mut check, attachment);
+    check.problems.is_empty()
+}
+
+fn start(table: &Table, without_index: Option<Oid>, wants_warnings: bool) -> Check<'_> {
+    Check {
+        table,
+        without_index,
+        wants_warnings,
+        problems: Vec::new(),
+    }
+}
+
+fn run(check: &mut Check, engine: &Engine, spec: &dyn Kind, is_creating: bool) {
+    let memory = &mut Memory::default();
+    let mut names = Names::following(check.table, check.table, memory);
+    names.is_creating = is_creating;
+    spec.boxed().names(&mut names);
+    if !names.errors.is_empty() {
+        let missing = names.errors.into_iter();
+        return missing.for_each(|error| check.refuse(error));
+    }
+    if engine.is_copied {
+        let partitions = lookup::partitions(check.table.oid).into_iter();
+        for partition in partitions.filter_map(Table::of) {
+            if partition.owner != check.table.owner {
+                let names = [&check.table.name, &partition.name];
+                let text = format!("{} and {} have different owners", names[0], names[1]);
+                check.note(text, Level::Tolerated);
+            }
+        }
+    }
+    spec.problems(check);
+}
+
+/// Finds missing and disabled triggers, on the table and on its partitions.
+fn triggers(check: &mut Check, part: &Attachment) {
+    let wanted = part.spec.triggers();
+    for definition in &wanted {
+        let found = part.triggers.iter().find(|one| one.name == definition.name);
+        let is_enabled = found.map(|trigger| trigger.is_enabled);
+        check.is_on(&part.table, &definition.name, is_enabled);
+    }
+    let partitions = lookup::partitions(part.table.oid);
+    if partitions.is_empty() {
+        return;
+    }
+    let triggers = trigger::on(&partitions);
+    for partition in partitions.into_iter().filter_map(Table::of) {
+        let first = triggers.partition_point(|one| one.table.to_u32() < partition.oid.to_u32());
+        let own = triggers[first..].iter();
+        let own = own.take_while(|one| one.table == partition.oid);
+        let needed = wanted
+            .iter()
+            .filter(|one| one.is_per_row || part.engine.is_copied);
+        let states = Vec::from_iter(needed.map(|definition| {
+            let found = own.clone().find(|one| one.name == definition.name);
+            (&definition.name, found.map(|trigger| trigger.is_enabled))
+        }));
+        if !states.is_empty() && states.iter().all(|(_, state)| state.is_none()) {
+            let text = format!("partition {} has no triggers of its own", partition.name);
+            check.note(text, Level::Off);
+            continue;
+        }
+        for (name, is_enabled) in states {
+            check.is_on(&partition, name, is_enabled);
+        }
+    }
+}

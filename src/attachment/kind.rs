@@ -1,0 +1,197 @@
+//! The description that each engine gives of itself. The type of a trigger's argument implements [`Kind`].
+
+use super::argument;
+use super::names::{Names, Uses};
+use super::options::Known;
+use super::problem::Check;
+use super::table::Table;
+use super::trigger::Definition;
+use crate::pg::ddl_command::Command;
+use crate::pg::lookup::Name;
+use pgrx::pg_sys::Oid;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::any::Any;
+
+/// The facts that hold for all attachments of one kind.
+pub struct Engine {
+    /// The name in messages and in `attachments()`.
+    pub name: &'static str,
+    /// The trigger functions that take this kind of argument.
+    pub functions: &'static [&'static str],
+    /// A table can have several attachments, which their labels tell apart.
+    pub is_labelled: bool,
+    /// Partitions need copies of the statement triggers, which they do not inherit.
+    pub is_copied: bool,
+    /// The triggers act as the owner of their own table, so each partition needs the owner of the partitioned table.
+    pub acts_as_owner: bool,
+    /// The argument can name a table that has no trigger of the extension.
+    pub names_bare_tables: bool,
+    /// Attaching a partition makes the engine write the tables that it is on.
+    pub writes_at_attach: bool,
+    /// The harm of the undo call, if it has any.
+    pub cost_of_undo: Option<&'static str>,
+    pub options: &'static [Known],
+    pub read: fn(&str) -> serde_json::Result<Box<dyn Kind>>,
+}
+
+impl Engine {
+    pub const fn of<K: Kind + DeserializeOwned>(
+        name: &'static str,
+        functions: &'static [&'static str],
+    ) -> Engine {
+        Engine {
+            name,
+            functions,
+            is_labelled: false,
+            is_copied: false,
+            acts_as_owner: false,
+            names_bare_tables: false,
+            writes_at_attach: false,
+            cost_of_undo: None,
+            options: &[],
+            read: |text| Ok(Box::new(serde_json::from_str::<K>(text)?)),
+        }
+    }
+}
+
+/// In each method, `table` is the table with the attachment's triggers.
+pub trait Kind: Argument {
+    fn engine() -> &'static Engine
+    where
+        Self: Sized;
+
+    /// Returns the triggers that the table needs. A missing or disabled one is a problem.
+    fn triggers(&self) -> Vec<Definition>;
+
+    /// Passes each name of a table or column, and each expression, to `names`, which replaces it by the present one.
+    fn names(&mut self, names: &mut Names);
+
+    /// Finds the problems of a part whose names all resolve. Returns `None` if another session drops an object meanwhile.
+    fn problems(&self, check: &mut Check) -> Option<()>;
+
+    /// Returns the call of the extension that removes a part and leaves the rows.
+    fn undo(&self, table: &Table) -> String;
+
+    /// Returns the name that tells a part from others of its engine, or the table that it writes.
+    fn label(&self, _table: &Table) -> Option<String> {
+        None
+    }
+
+    /// Takes what the argument leaves to the name of its trigger.
+    fn read_name(&mut self, _trigger: &str) {}
+
+    /// Splits the attachment into the parts that one undo call each removes.
+    fn parts(&self) -> Vec<Box<dyn Kind>> {
+        vec![self.boxed()]
+    }
+
+    /// Keeps the parts for which `is_kept` is true. At least one is.
+    fn keep_parts(&mut self, _is_kept: &[bool]) {}
+
+    /// Turns the argument into that of a partition's triggers.
+    fn adapt_to_partition(&mut self, _table: &Table, _partition: &Name) {}
+
+    /// Checks whether the argument is that of a partition's triggers.
+    fn is_of_partition(&self) -> bool {
+        false
+    }
+
+    /// Returns the tables beside the table that move with it and take its owner.
+    fn side_tables(&self) -> &[String] {
+        &[]
+    }
+
+    /// Returns further relations that take the table's owner.
+    fn owned_relations(&self, _table: &Table) -> Vec<Oid> {
+        Vec::new()
+    }
+
+    /// Returns a view through which the engine reads. A view keeps its column when another one takes the name.
+    fn source_view(&self, _table: &Table) -> Option<Oid> {
+        None
+    }
+
+    /// Runs before a statement changes the table.
+    fn before_ddl(&self, _table: &Table) {}
+
+    /// Runs after a statement changed the table, when all attachments have their present names.
+    fn after_ddl(&self, _table: &Table) {}
+
+    /// Runs after each statement that can affect the attachment. Returns a change that only this engine can recognize.
+    fn follow(&self, _step: &Step) -> Unseen {
+        Unseen::Nothing
+    }
+
+    /// Decides about a part that lost a table by CASCADE.
+    fn on_loss(&self, _table: &Table) -> Loss {
+        Loss::Detach
+    }
+
+    /// Removes what a part has made beside its triggers, after CASCADE or after the table was dropped.
+    fn clean_up(&self, _table: &Table) {}
+
+    /// Corrects the figures after an unseen change. `done` lists the relations that are correct already.
+    fn catch_up(&self, _table: &Table, _unseen: Unseen, _done: &mut Vec<Name>) {}
+
+    /// Runs before the commit if the names stand for other columns than `former`. Only then are the new ones sure to be
+    /// filled. Returns the reason why the rows do not allow the change.
+    fn adopt_columns(&self, _table: &Table, _former: &[(Oid, i16)]) -> Result<(), String> {
+        Ok(())
+    }
+}
+
+/// The change to an engine's rows that its triggers did not see.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Unseen {
+    Nothing,
+    Types,
+    Values,
+}
+
+/// The fate of an attachment that lost a table by CASCADE.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Loss {
+    /// The part is removed.
+    Detach,
+    /// Its triggers are disabled, and it stays a problem until its create or undo call.
+    Suspend,
+    /// It stays as it is. The text says what it does from now on.
+    Keep(&'static str),
+}
+
+/// One statement of a migration, as an attachment sees it afterwards.
+pub struct Step<'a> {
+    pub command: &'a Command,
+    /// The relations that the statement changed.
+    pub relations: &'a [Oid],
+    pub table: &'a Table,
+    pub uses: &'a Uses,
+    pub former_table: &'a Table,
+    /// The argument before the statement.
+    pub former: &'a dyn Any,
+    /// An earlier statement of the transaction has left a name of the attachment free.
+    pub has_vacant_names: bool,
+}
+
+/// The operations that every [`Kind`] has through serde and `Clone`.
+pub trait Argument: Any {
+    fn text(&self) -> String;
+    fn boxed(&self) -> Box<dyn Kind>;
+}
+
+impl<K: Kind + Clone + Serialize> Argument for K {
+    fn text(&self) -> String {
+        argument::write(self)
+    }
+
+    fn boxed(&self) -> Box<dyn Kind> {
+        Box::new(self.clone())
+    }
+}
+
+impl Clone for Box<dyn Kind> {
+    fn clone(&self) -> Box<dyn Kind> {
+        self.boxed()
+    }
+}

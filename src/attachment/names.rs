@@ -1,0 +1,237 @@
+//! Resolves the names in a trigger's argument, and replaces them by the present ones. A name that still exists stays. Any
+//! other name follows the object that it had last.
+
+use super::table::Table;
+use crate::error::{self, attachment as errors};
+use crate::pg::expression::Expression;
+use crate::pg::keeper::as_owner;
+use crate::pg::lookup::{self, Name};
+use crate::pg::subtransaction::{attempt_unless_locked, rehearse};
+use crate::pg::{catalog, side_table};
+use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::panic::ErrorReport;
+use std::collections::{BTreeMap, HashMap};
+
+/// The objects that the names of one attachment have had in this transaction.
+#[derive(Clone, Default)]
+pub struct Memory {
+    tables: HashMap<Name, Oid>,
+    columns: HashMap<(Oid, String), Vec<i16>>,
+    expressions: HashMap<String, Expression>,
+}
+
+/// The objects that an attachment uses now.
+#[derive(Clone, Default)]
+pub struct Uses {
+    pub relations: Vec<Oid>,
+    pub columns: Vec<(Oid, i16)>,
+    pub expressions: Vec<String>,
+    /// The number of names without an object.
+    pub missing: usize,
+}
+
+pub struct Names<'a> {
+    /// The attachment's table when the argument was written.
+    pub then: &'a Table,
+    pub now: &'a Table,
+    /// Parsing an expression briefly locks its tables. If this is false, expressions are only listed.
+    parses: bool,
+    memory: &'a mut Memory,
+    /// The create call is running, and has yet to make the engine's own relations.
+    pub is_creating: bool,
+    pub uses: Uses,
+    /// An error for each name without an object.
+    pub errors: Vec<ErrorReport>,
+}
+
+impl<'a> Names<'a> {
+    pub fn following(then: &'a Table, now: &'a Table, memory: &'a mut Memory) -> Names<'a> {
+        Names {
+            then,
+            now,
+            parses: true,
+            memory,
+            is_creating: false,
+            uses: Uses::default(),
+            errors: Vec::new(),
+        }
+    }
+
+    /// Returns a resolver that lists expressions without parsing them, and so takes no lock.
+    pub fn listing(table: &'a Table, memory: &'a mut Memory) -> Names<'a> {
+        Names {
+            parses: false,
+            ..Names::following(table, table, memory)
+        }
+    }
+
+    /// Returns the table that a name stands for. A table that was itself renamed keeps its partners: their former names
+    /// belong to the partners of its successor.
+    pub fn optional_table(&mut self, name: &Name) -> Option<Table> {
+        let known = self.memory.tables.get(name).copied().and_then(Table::of);
+        let named = name.find_table().and_then(Table::of);
+        let found = match self.then.name == self.now.name {
+            true => named.or(known),
+            false => known.or(named),
+        }?;
+        self.memory.tables.insert(name.clone(), found.oid);
+        self.uses.relations.push(found.oid);
+        Some(found)
+    }
+
+    fn table(&mut self, name: &Name) -> Option<Table> {
+        let found = self.optional_table(name);
+        if found.is_none() {
+            self.lacks(errors::no_table(&name.to_string()));
+        }
+        found
+    }
+
+    /// Follows a table that is written as in SQL.
+    pub fn qualified(&mut self, name: &mut String) -> Option<Oid> {
+        let table = self.table(&Name::parse(name)?)?;
+        *name = table.name.to_string();
+        Some(table.oid)
+    }
+
+    /// Follows a table whose schema is left out while it is that of the attachment's table.
+    pub fn beside(&mut self, schema: &mut Option<String>, relation: &mut String) -> Option<Oid> {
+        let Table { oid, name, .. } = self.table(&self.then.beside(schema, relation))?;
+        *relation = name.relation;
+        *schema = (name.schema != self.now.name.schema).then_some(name.schema);
+        Some(oid)
+    }
+
+    /// Notes a relation that an engine made, whose name is fixed.
+    pub fn fixed(&mut self, name: &Name, found: Option<Oid>) {
+        match found {
+            Some(oid) => self.uses.relations.push(oid),
+            None if self.is_creating => (),
+            None => self.lacks(errors::no_relation(&name.to_string())),
+        }
+    }
+
+    pub fn side_tables(&mut self, sides: &[String]) {
+        for side in sides {
+            let name = self.now.beside(&None, side);
+            let bound = || side_table::find(self.now.oid, side).map(|side| side.oid);
+            self.fixed(&name, name.find().or_else(bound));
+        }
+    }
+
+    /// Follows a column that the engine needs in its own table.
+    pub fn own_column(&mut self, name: &mut String) {
+        self.column(Some(self.now.oid), name);
+    }
+
+    /// Follows a column that the engine needs. A missing table has been noted already.
+    pub fn column(&mut self, table: Option<Oid>, name: &mut String) {
+        let Some(table) = table else { return };
+        let Some(present) = self.heirs_of(table, name).pop() else {
+            return self.lacks_column(table, name);
+        };
+        let number = lookup::column_number(table, &present);
+        self.uses.columns.extend(number.map(|one| (table, one)));
+        *name = present;
+    }
+
+    /// Follows the needed columns that are the keys of a map.
+    pub fn keys<V>(&mut self, table: Option<Oid>, map: &mut BTreeMap<String, V>) {
+        for (mut name, value) in std::mem::take(map) {
+            self.column(table, &mut name);
+            map.insert(name, value);
+        }
+    }
+
+    /// Follows a list that gives columns a property. A renamed column keeps it, a new column of the same name gets it,
+    /// and a dropped column leaves the others in force.
+    pub fn marked(&mut self, list: &mut Vec<String>) {
+        for name in std::mem::take(list) {
+            for present in self.heirs_of(self.now.oid, &name) {
+                if !list.contains(&present) {
+                    list.push(present);
+                }
+            }
+        }
+    }
+
+    /// As [`Names::marked`], for the keys of a map.
+    pub fn marked_keys<V: Clone>(&mut self, map: &mut BTreeMap<String, V>) {
+        for (name, value) in std::mem::take(map) {
+            for present in self.heirs_of(self.now.oid, &name) {
+                if present == name || !map.contains_key(&present) {
+                    map.insert(present, value.clone());
+                }
+            }
+        }
+    }
+
+    /// Checks whether a column of the attachment's table has this name, or has had it in this transaction.
+    pub fn has_known(&self, name: &str) -> bool {
+        let table = self.now.oid;
+        lookup::column_number(table, name).is_some()
+            || self.memory.columns.contains_key(&(table, name.to_owned()))
+    }
+
+    /// Returns the present names of all columns that had this name, the latest last. Returns the name itself if no column
+    /// is known to have had it.
+    fn heirs_of(&mut self, table: Oid, name: &str) -> Vec<String> {
+        let key = (table, name.to_owned());
+        let numbers = self.memory.columns.entry(key).or_default();
+        if let Some(number) = lookup::column_number(table, name) {
+            numbers.retain(|other| *other != number);
+            numbers.push(number);
+        }
+        if numbers.is_empty() {
+            self.lacks_column(table, name);
+            return vec![name.to_owned()];
+        }
+        let present = |number: &i16| lookup::column_name(table, *number);
+        numbers.iter().filter_map(present).collect()
+    }
+
+    fn lacks(&mut self, error: ErrorReport) {
+        self.uses.missing += 1;
+        self.errors.push(error);
+    }
+
+    fn lacks_column(&mut self, table: Oid, column: &str) {
+        let table = Name::of(table).unwrap_or_default().to_string();
+        self.lacks(error::undefined_column(&table, column));
+    }
+
+    /// Gives an expression over the table the present names of its columns, labels, types, functions and tables.
+    pub fn expression(&mut self, sql: &mut String) {
+        self.uses.expressions.push(sql.clone());
+        if !self.parses {
+            return;
+        }
+        let (table, known) = (self.now, self.memory.expressions.get(sql));
+        // Without the column, `t.count` still parses, as a function of the whole row.
+        let reads_row = |expression: &Expression| expression.columns.contains(&0);
+        let kept = parse(table, || sql.clone()).and_then(|mut found| {
+            if reads_row(&found) && known.is_some_and(|known| !reads_row(known)) {
+                return Err("one of its columns does not exist".to_owned());
+            }
+            found.sql.clone_from(sql);
+            Ok(found)
+        });
+        let renamed =
+            |known: &Expression| parse(table, || known.with_present_names(table.oid)).ok();
+        match kept.or_else(|reason| known.and_then(renamed).ok_or(reason)) {
+            Ok(found) => {
+                let columns = found.columns.iter().map(|number| (table.oid, *number));
+                self.uses.columns.extend(columns);
+                let former = std::mem::replace(sql, found.sql.clone());
+                self.memory.expressions.insert(former, found);
+            }
+            Err(reason) => self.lacks(errors::invalid_expression(sql, &reason)),
+        }
+    }
+}
+
+/// Parses a stored expression as the table's owner, because constants can run the owner's code. Keeps no lock.
+pub fn parse(table: &Table, sql: impl FnOnce() -> String) -> Result<Expression, String> {
+    let resolve = || Expression::resolve(&sql(), &catalog::open(table.oid));
+    attempt_unless_locked(|| rehearse(|| as_owner(table.owner, resolve)))
+}

@@ -1,0 +1,94 @@
+//! Changes an attachment's triggers after a user's DDL, on its table and on the table's partitions. The user needs no
+//! privilege for it.
+
+use super::store::Attachment;
+use super::trigger::{self, Trigger};
+use crate::pg::lookup::{self, Name};
+use crate::pg::{alter, catalog};
+use pgrx::pg_sys::Oid;
+
+/// Returns the triggers of a partition that stand for those of the attachment: inherited ones and copied ones.
+fn counterparts(of: &Attachment, partition: Oid) -> Vec<Trigger> {
+    let mut triggers = trigger::on(&[partition]);
+    triggers.retain(|one| {
+        let is_same = |own: &Trigger| (&own.name, &own.function) == (&one.name, &one.function);
+        (one.is_inherited || of.engine.is_copied) && of.triggers.iter().any(is_same)
+    });
+    triggers
+}
+
+/// Stores the attachment's argument in all its triggers.
+pub fn write(attachment: &Attachment) {
+    for trigger in &attachment.triggers {
+        alter::set_trigger_argument(trigger.table, trigger.oid, &attachment.spec.text());
+    }
+    for partition in lookup::partitions(attachment.table.oid) {
+        write_on(attachment, partition);
+    }
+}
+
+pub fn write_on(attachment: &Attachment, partition: Oid) {
+    let mut spec = attachment.spec.clone();
+    spec.adapt_to_partition(&attachment.table, &Name::of(partition).unwrap_or_default());
+    for trigger in counterparts(attachment, partition) {
+        alter::set_trigger_argument(partition, trigger.oid, &spec.text());
+    }
+}
+
+/// Gives a new partition the statement triggers of its table.
+pub fn equip(attachment: &Attachment, partition: Oid) {
+    adopt(attachment, partition);
+    if attachment.engine.is_copied {
+        let present = trigger::on(&[partition]);
+        for trigger in &attachment.triggers {
+            if !present.iter().any(|one| one.name == trigger.name) {
+                alter::copy_trigger(trigger.oid, partition);
+            }
+        }
+        write_on(attachment, partition);
+    }
+}
+
+/// Gives a partition of the caller's to its table's owner. Triggers act as their own table's owner, so a superuser's
+/// partition would run the application's code as a superuser.
+pub fn adopt(attachment: &Attachment, partition: Oid) {
+    let table = &attachment.table;
+    let is_callers =
+        |owner| owner != table.owner && catalog::has_privileges_of(catalog::current_user(), owner);
+    if attachment.engine.acts_as_owner && lookup::owner(partition).is_some_and(is_callers) {
+        alter::set_owner(partition, table.owner);
+        let name = Name::of(partition).unwrap_or_default();
+        pgrx::notice!(
+            "partition {name} now belongs to the owner of {}",
+            table.name
+        );
+    }
+}
+
+/// Drops the copies on a table that is a partition no longer.
+pub fn release(attachment: &Attachment, partition: Oid) {
+    for trigger in counterparts(attachment, partition) {
+        if !trigger.is_inherited {
+            alter::drop_trigger(trigger.oid);
+        }
+    }
+}
+
+/// Drops all triggers of an attachment.
+pub fn drop_triggers(attachment: &Attachment) {
+    for partition in lookup::partitions(attachment.table.oid) {
+        release(attachment, partition);
+    }
+    for trigger in &attachment.triggers {
+        alter::drop_trigger(trigger.oid);
+    }
+}
+
+/// Disables all triggers of an attachment.
+pub fn disable(attachment: &Attachment) {
+    let partitions = lookup::partitions(attachment.table.oid).into_iter();
+    let copies = Vec::from_iter(partitions.flat_map(|one| counterparts(attachment, one)));
+    for trigger in attachment.triggers.iter().chain(&copies) {
+        alter::disable_trigger(trigger.table, trigger.oid);
+    }
+}

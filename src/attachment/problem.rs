@@ -1,0 +1,155 @@
+//! Collects the reasons why an attachment cannot work, and has the checks that several engines share.
+
+use super::table::{Column, Table};
+use super::trigger;
+use crate::error::{self, attachment as errors};
+use crate::pg::catalog::latest;
+use crate::pg::unpinned::{self, Write};
+use crate::pg::{lookup, operators};
+use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::panic::ErrorReport;
+use std::collections::BTreeSet;
+
+pub enum Level {
+    /// Refuses a migration, and the create call with this error.
+    Refuses(Box<ErrorReport>),
+    /// Refuses a migration. An earlier release accepted the create call, which therefore only warns.
+    Tolerated,
+    /// A trigger or CHECK is missing or disabled. Bulk loads and restores do that, so it refuses nothing.
+    Off,
+    /// Refuses nothing. The create call warns.
+    Warns,
+}
+
+pub struct Problem {
+    pub level: Level,
+    pub text: String,
+}
+
+impl Problem {
+    pub fn refuses_migration(&self) -> bool {
+        matches!(self.level, Level::Refuses(_) | Level::Tolerated)
+    }
+}
+
+/// The problems of one attachment. Its methods take no locks.
+pub struct Check<'a> {
+    pub table: &'a Table,
+    /// An index that is about to be dropped.
+    pub without_index: Option<Oid>,
+    /// Searching for warnings is slow, and a migration does not need them.
+    pub wants_warnings: bool,
+    pub problems: Vec<Problem>,
+}
+
+const MAY_INSERT: &str = "
+SELECT has_any_column_privilege($2, oid, 'INSERT') AND has_schema_privilege($2, relnamespace, 'USAGE')
+       AND (NOT relrowsecurity OR pg_has_role($2, relowner, 'USAGE') OR (SELECT rolbypassrls FROM pg_roles r WHERE r.oid = $2)
+            OR EXISTS (SELECT FROM pg_policy WHERE polrelid = $1 AND polcmd IN ('a', '*')))
+FROM pg_class WHERE oid = $1";
+
+impl Check<'_> {
+    pub fn refuse(&mut self, error: ErrorReport) {
+        self.note(error.message().to_owned(), Level::Refuses(Box::new(error)));
+    }
+
+    pub fn note(&mut self, text: String, level: Level) {
+        self.problems.push(Problem { level, text });
+    }
+
+    pub fn is_unique<'c>(&self, table: &Table, key: impl IntoIterator<Item = &'c String>) -> bool {
+        let key = BTreeSet::from_iter(key.into_iter().cloned());
+        table.unique_keys(self.without_index).contains(&key)
+    }
+
+    /// Checks that another table has an enabled trigger that the engine needs there.
+    pub fn has_trigger(&mut self, other: &Table, name: &str) {
+        let triggers = trigger::on(&[other.oid]);
+        let found = triggers.iter().find(|trigger| trigger.name == name);
+        self.is_on(other, name, found.map(|trigger| trigger.is_enabled));
+    }
+
+    pub(super) fn is_on(&mut self, table: &Table, trigger: &str, is_enabled: Option<bool>) {
+        let state = match is_enabled {
+            Some(true) => return,
+            Some(false) => "disabled",
+            None => "missing",
+        };
+        let text = format!("trigger {trigger} on {} is {state}", table.name);
+        self.note(text, Level::Off);
+    }
+
+    /// Checks that statements on another table cannot write this one past its statement triggers.
+    pub fn stands_alone(&mut self) {
+        if self.table.is_part() {
+            let name = &self.table.name;
+            let text = format!(
+                "{name} is part of another table, whose statements do not fire its triggers"
+            );
+            self.note(text, Level::Tolerated);
+        }
+    }
+
+    pub fn same_owner(&mut self, other: &Table) {
+        if other.owner != self.table.owner {
+            let names = [self.table, other].map(|table| table.name.to_string());
+            self.refuse(errors::owners_differ(&names[0], &names[1]));
+        }
+    }
+
+    /// Checks that the table's owner may insert into another table.
+    pub fn may_insert(&mut self, other: &Table) {
+        if latest::<bool>(MAY_INSERT, &[other.oid.into(), self.table.owner.into()]) == [false] {
+            let names = [self.table, other].map(|table| table.name.to_string());
+            self.refuse(errors::may_not_write(&names[0], &names[1]));
+        }
+    }
+
+    /// Checks that the engine can insert a row with these columns alone.
+    pub fn can_fill(&mut self, table: &Table, columns: &[&str]) {
+        let name = table.name.to_string();
+        for column in columns {
+            match table.column(column) {
+                Some(column) => self.is_assignable(&column),
+                None => self.refuse(error::undefined_column(&name, column)),
+            }
+        }
+        for column in table.required_columns() {
+            if !columns.contains(&column.as_str()) {
+                let text = format!("column \"{column}\" of {name} is NOT NULL and has no default");
+                self.note(text, Level::Tolerated);
+            }
+        }
+    }
+
+    /// Checks that the engine can write the column.
+    pub fn is_assignable(&mut self, column: &Column) {
+        if column.is_generated {
+            self.refuse(errors::generated(&column.name, &column.table));
+        }
+    }
+
+    /// Checks that triggers see the values of these columns of the attachment's table.
+    pub fn are_stored(&mut self, is_read: impl Fn(&str, i16) -> bool) {
+        for name in self.table.virtual_columns() {
+            let number = lookup::column_number(self.table.oid, &name);
+            if number.is_some_and(|number| is_read(&name, number)) {
+                self.refuse(errors::virtual_column(&name, &self.table.name.to_string()));
+            }
+        }
+    }
+
+    /// Warns of the application's triggers that fail when the engine writes their table.
+    pub fn writes(&mut self, table: &Table, write: Write) {
+        if self.wants_warnings {
+            for text in unpinned::find(table.oid, write) {
+                self.note(text, Level::Warns);
+            }
+        }
+    }
+}
+
+/// Checks whether an index can compare the values of both columns.
+pub fn are_comparable(a: &Column, b: &Column) -> bool {
+    operators::equal(a.base_type, b.base_type).is_some()
+}

@@ -1,0 +1,61 @@
+//! Lists the side tables that triggers name: `{"side_tables": ["choices_mutual"], …}`. A dump carries the trigger but
+//! not the dependency that [`side_table::bind`] makes, so this list finds the side tables that have to be bound again.
+
+use super::table::Table;
+use super::trigger;
+use crate::pg::catalog;
+use crate::pg::side_table::{self, SideTable};
+use serde::Deserialize;
+
+/// A side table as a trigger of its table names it.
+pub struct Named {
+    pub table: Table,
+    /// Qualified and quoted as in SQL.
+    pub name: String,
+    pub found: Option<SideTable>,
+}
+
+/// The part of a trigger's argument that this file reads.
+#[derive(Deserialize)]
+struct Spec {
+    side_tables: Vec<String>,
+}
+
+/// Returns the side tables of all tables that the current user owns, ordered by table.
+pub fn all() -> Vec<Named> {
+    let mut all = Vec::<Named>::new();
+    for trigger in trigger::on(&trigger::tables()) {
+        // Triggers with other arguments name no side tables.
+        let spec = serde_json::from_str::<Spec>(&trigger.argument).ok();
+        let Some((spec, table)) = spec.and_then(|spec| Some((spec, Table::of(trigger.table)?)))
+        else {
+            continue;
+        };
+        // Triggers on a side table have the argument of its table.
+        if spec.side_tables.contains(&table.name.relation)
+            || !catalog::has_privileges_of(catalog::current_user(), table.owner)
+        {
+            continue;
+        }
+        for side in spec.side_tables {
+            let name = table.beside(&None, &side).to_string();
+            if !all
+                .iter()
+                .any(|one| one.table.oid == table.oid && one.name == name)
+            {
+                all.push(Named {
+                    found: side_table::find(table.oid, &side),
+                    table: table.clone(),
+                    name,
+                });
+            }
+        }
+    }
+    all.sort_by_key(|one| {
+        (
+            one.table.name.schema.clone(),
+            one.table.name.relation.clone(),
+        )
+    });
+    all
+}

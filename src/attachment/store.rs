@@ -1,0 +1,248 @@
+//! Reads attachments from their triggers, and writes them. Engines use [`read`], [`write`] and [`remove`].
+
+use super::kind::{Engine, Kind};
+use super::names::{Memory, Names, Uses};
+use super::options;
+use super::table::Table;
+use super::trigger::{self, Trigger};
+use crate::pg::{catalog, lookup};
+use pgrx::pg_sys::Oid;
+use std::any::Any;
+
+/// The triggers of a table that share an engine and an argument.
+#[derive(Clone)]
+pub struct Attachment {
+    pub table: Table,
+    pub engine: &'static Engine,
+    pub spec: Box<dyn Kind>,
+    /// Never empty.
+    pub triggers: Vec<Trigger>,
+}
+
+/// A trigger whose argument is not of its engine's type.
+pub struct Unreadable {
+    pub engine: &'static Engine,
+    pub trigger: Trigger,
+    pub reason: String,
+}
+
+/// Groups the triggers of these engines. `triggers` are ordered by table.
+pub fn group(
+    engines: &[&'static Engine],
+    triggers: Vec<Trigger>,
+) -> (Vec<Attachment>, Vec<Unreadable>) {
+    let (mut all, mut unreadable) = (Vec::<Attachment>::new(), Vec::new());
+    for trigger in triggers {
+        let calls = |engine: &&&Engine| engine.functions.contains(&trigger.function.as_str());
+        let (Some(&engine), Some(table)) = (engines.iter().find(calls), Table::of(trigger.table))
+        else {
+            continue;
+        };
+        let mut spec = match (engine.read)(&trigger.argument) {
+            Ok(spec) => spec,
+            Err(failure) => {
+                let reason = failure.to_string();
+                unreadable.push(Unreadable {
+                    engine,
+                    trigger,
+                    reason,
+                });
+                continue;
+            }
+        };
+        spec.read_name(&trigger.name);
+        let same = all
+            .iter_mut()
+            .rev()
+            .take_while(|other| other.table.oid == table.oid)
+            .find(|other| {
+                other.triggers[0].argument == trigger.argument
+                    && other.is_replaced_by(engine, &*spec)
+            });
+        match same {
+            Some(same) => same.triggers.push(trigger),
+            None => all.push(Attachment {
+                table,
+                engine,
+                spec,
+                triggers: vec![trigger],
+            }),
+        }
+    }
+    (all, unreadable)
+}
+
+/// Returns the attachments of distinct tables, without the copies on partitions.
+pub fn on(engines: &[&'static Engine], tables: &[Oid]) -> Vec<Attachment> {
+    let mut all = group(engines, trigger::on(tables)).0;
+    all.retain(|one| !one.is_copy());
+    all
+}
+
+/// Returns the attachments of one kind on a table, or the copies if it is a partition.
+pub fn attachments<K: Kind>(table: Oid) -> Vec<Attachment> {
+    group(&[K::engine()], trigger::on(&[table])).0
+}
+
+/// Returns the argument of a kind that a table has at most once.
+pub fn read<K: Kind + Clone>(table: Oid) -> Option<K> {
+    attachments::<K>(table).first()?.typed().cloned()
+}
+
+/// Checks whether a table has an attachment of this kind.
+pub fn has<K: Kind>(table: Oid) -> bool {
+    !attachments::<K>(table).is_empty()
+}
+
+/// Returns all attachments of one kind in the database, without the copies on partitions.
+pub fn all<K: Kind>() -> Vec<Attachment> {
+    let tables = trigger::tables_calling(K::engine().functions);
+    on(&[K::engine()], &tables)
+}
+
+/// Gives a table and its partitions the triggers of `spec`, in place of those that it had for the same purpose. Runs
+/// with the current user's rights.
+pub fn write<K: Kind>(table: Oid, spec: &K) {
+    let (table, definitions) = (Table::existing(table), spec.triggers());
+    drop_triggers(&table, spec, |trigger| {
+        !definitions.iter().any(|wanted| wanted.name == trigger.name)
+    });
+    for definition in &definitions {
+        definition.create(&table.name, &spec.text());
+    }
+    for partition in copies::<K>(&table) {
+        let mut copy = spec.boxed();
+        copy.adapt_to_partition(&table, &partition.name);
+        for definition in definitions.iter().filter(|one| !one.is_per_row) {
+            definition.create(&partition.name, &copy.text());
+        }
+    }
+}
+
+/// Drops the triggers that a table of the caller's has for the purpose of `spec`. The engine's options go with its last
+/// attachment.
+pub fn remove<K: Kind>(table: Oid, spec: &K) {
+    catalog::require_owner(&catalog::open(table));
+    drop_triggers(&Table::existing(table), spec, |_| true);
+    if !K::engine().options.is_empty() && !has::<K>(table) {
+        options::forget(table, K::engine().options);
+    }
+}
+
+/// As [`remove`], for a kind that a table has at most once. Returns the argument if the table had one.
+pub fn take<K: Kind + Clone + Default>(table: Oid) -> Option<K> {
+    let found = read::<K>(table);
+    remove(table, &K::default());
+    found
+}
+
+fn copies<K: Kind>(table: &Table) -> Vec<Table> {
+    match K::engine().is_copied {
+        true => Vec::from_iter(
+            lookup::partitions(table.oid)
+                .into_iter()
+                .filter_map(Table::of),
+        ),
+        false => Vec::new(),
+    }
+}
+
+fn drop_triggers<K: Kind>(table: &Table, spec: &K, is_obsolete: impl Fn(&Trigger) -> bool) {
+    let (label, names) = (spec.label(table), spec.triggers());
+    for place in [table].into_iter().chain(&copies::<K>(table)) {
+        let (mut found, unreadable) = group(&[K::engine()], trigger::on(&[place.oid]));
+        found.retain(|one| !K::engine().is_labelled || one.label() == label);
+        let is_named = |one: &Unreadable| names.iter().any(|own| own.name == one.trigger.name);
+        let unreadable = unreadable
+            .into_iter()
+            .filter(|one| !K::engine().is_labelled || is_named(one));
+        let triggers = found.into_iter().flat_map(|one| one.triggers);
+        for trigger in triggers.chain(unreadable.map(|one| one.trigger)) {
+            // A partition's inherited triggers go with those of its table.
+            if is_obsolete(&trigger) && (place.oid == table.oid || !trigger.is_inherited) {
+                trigger::drop(&place.name, &trigger.name);
+            }
+        }
+    }
+}
+
+impl Attachment {
+    /// Identifies the attachment while its oldest trigger exists.
+    pub fn id(&self) -> u32 {
+        let oids = self.triggers.iter().map(|trigger| trigger.oid.to_u32());
+        oids.min().unwrap_or_default()
+    }
+
+    pub fn typed<K: Kind>(&self) -> Option<&K> {
+        (&*self.spec as &dyn Any).downcast_ref()
+    }
+
+    /// Checks whether the triggers belong to an attachment of a partitioned table above.
+    pub fn is_copy(&self) -> bool {
+        let is_copy =
+            |one: &Trigger| one.is_inherited || self.engine.is_copied && one.has_twin_above;
+        self.spec.is_of_partition() || self.triggers.iter().all(is_copy)
+    }
+
+    fn is_replaced_by(&self, engine: &'static Engine, spec: &dyn Kind) -> bool {
+        std::ptr::eq(self.engine, engine)
+            && (!engine.is_labelled || self.label() == spec.label(&self.table))
+    }
+
+    /// Returns the attachment as it is now, unless it was undone or dropped.
+    pub fn reload(&self) -> Option<Attachment> {
+        let is_known = |now: &Trigger| self.triggers.iter().any(|then| then.oid == now.oid);
+        on(&[self.engine], &[self.table.oid])
+            .into_iter()
+            .find(|now| now.triggers.iter().any(is_known))
+    }
+
+    /// Splits the attachment into the parts that one undo call each removes.
+    pub fn parts(&self) -> Vec<Attachment> {
+        let part = |spec| Attachment {
+            spec,
+            ..self.clone()
+        };
+        self.spec.parts().into_iter().map(part).collect()
+    }
+
+    /// Returns the objects that the attachment names outside its expressions. Takes no lock.
+    pub fn uses(&self) -> Uses {
+        let memory = &mut Memory::default();
+        let mut names = Names::listing(&self.table, memory);
+        self.spec.boxed().names(&mut names);
+        names.uses
+    }
+
+    /// Returns the argument with the names that its objects have in `now`, and those objects.
+    pub fn follow(&self, now: &Table, memory: &mut Memory) -> (Box<dyn Kind>, Uses) {
+        let (mut spec, mut names) = (
+            self.spec.boxed(),
+            Names::following(&self.table, now, memory),
+        );
+        spec.names(&mut names);
+        (spec, names.uses)
+    }
+
+    /// Returns the number of names without an object.
+    pub fn missing(&self) -> usize {
+        let uses = self.follow(&self.table, &mut Memory::default()).1;
+        uses.missing
+    }
+
+    pub fn label(&self) -> Option<String> {
+        self.spec.label(&self.table)
+    }
+
+    /// Names a part in a message.
+    pub fn title(&self) -> String {
+        let label = self.label().map(|label| format!(" ({label})"));
+        let (engine, table) = (self.engine.name, &self.table.name);
+        format!("{engine} on {table}{}", label.unwrap_or_default())
+    }
+
+    /// Returns the statement that removes a part and leaves the rows.
+    pub fn undo(&self) -> String {
+        format!("SELECT community_core.{}", self.spec.undo(&self.table))
+    }
+}

@@ -1,0 +1,89 @@
+//! The SQL functions that set and list options.
+
+use crate::attachment::options::{Known, stored};
+use crate::engines;
+use crate::error::{self, attachment as errors, required};
+use crate::pg::arguments::Regclass;
+use crate::pg::catalog::{self, qualified_name};
+use crate::pg::table_lock::lock_all;
+use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
+use pgrx::prelude::*;
+
+fn options_of(relation: Oid) -> Vec<&'static Known> {
+    let all = engines::all().into_iter().flat_map(|engine| engine.options);
+    all.filter(|option| (option.applies)(relation)).collect()
+}
+
+#[pg_extern]
+fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str>) {
+    let (relation, name) = (required(relation, "relation"), required(name, "name"));
+    catalog::require_owner(&relation.open());
+    lock_all(&[(relation.oid(), ShareRowExclusiveLock as LOCKMODE)]);
+    let options = options_of(relation.oid());
+    let Some(option) = options.iter().find(|option| option.name == name) else {
+        let relation = qualified_name(&relation.open());
+        let known = Vec::from_iter(options.iter().map(|option| option.name));
+        error::raise(match known.is_empty() {
+            true => errors::no_options(&relation),
+            false => errors::unknown_option(name, &relation, &known.join(", ")),
+        })
+    };
+    option.set(relation.oid(), value);
+}
+
+#[pg_extern(stable, strict)]
+fn options(
+    relation: Regclass,
+) -> TableIterator<
+    'static,
+    (
+        name!(name, &'static str),
+        name!(value, Option<String>),
+        name!(is_set, bool),
+        name!(accepts, &'static str),
+    ),
+> {
+    let relation = relation.oid();
+    TableIterator::new(Vec::from_iter(options_of(relation).iter().map(|option| {
+        let is_set = stored(relation, option.name).is_some();
+        (option.name, option.value(relation), is_set, option.accepts)
+    })))
+}
+
+#[pg_extern(immutable)]
+fn known_options() -> TableIterator<
+    'static,
+    (
+        name!(engine, &'static str),
+        name!(name, &'static str),
+        name!(accepts, &'static str),
+        name!(default_value, Option<&'static str>),
+        name!(description, &'static str),
+    ),
+> {
+    TableIterator::new(engines::all().into_iter().flat_map(|engine| {
+        engine.options.iter().map(|option| {
+            let Known { name, accepts, .. } = *option;
+            (
+                engine.name,
+                name,
+                accepts,
+                option.default,
+                option.description,
+            )
+        })
+    }))
+}
+
+#[pg_trigger]
+fn stored_options<'a>(
+    _trigger: &'a PgTrigger<'a>,
+) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
+    Ok(None)
+}
+
+extension_sql_file!(
+    "../../sql/extension/options.sql",
+    name = "option_comments",
+    requires = [set_option, options, known_options, stored_options]
+);

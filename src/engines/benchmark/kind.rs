@@ -1,0 +1,227 @@
+//! Describes the triggers that a benchmark has on one table, and keeps its own relations in step with that table.
+
+use super::name::{SOURCE, TABLES};
+use super::refresh;
+use super::spec::{Benchmark, Holds};
+use crate::attachment::kind::{Engine, Kind, Loss, Step, Unseen};
+use crate::attachment::names::Names;
+use crate::attachment::problem::{Check, Level};
+use crate::attachment::table::Table;
+use crate::attachment::trigger::Definition;
+use crate::pg::catalog::{latest, quote_literal, run};
+use crate::pg::ddl_command::{Action, Target};
+use crate::pg::keeper::as_owner;
+use crate::pg::lookup::{self, Name};
+use crate::pg::side_table;
+use pgrx::pg_sys::Oid;
+
+const FUNCTION: &str = "benchmark_changed";
+
+const HAS_LABEL: &str = "SELECT bool_or(enumlabel = $2) FROM pg_enum WHERE enumtypid = $1";
+
+const HAS_COLUMN_OF_TYPE: &str =
+    "SELECT true FROM pg_attribute WHERE attrelid = $1 AND atttypid = $2";
+
+const RENAMED_VIEW: &str = "
+SELECT format('CREATE OR REPLACE VIEW %s %s AS %s', oid::regclass, 'WITH (' || array_to_string(reloptions, ', ') || ')',
+              replace(pg_get_viewdef(oid), $2, $3))
+FROM pg_class WHERE oid = $1 AND strpos(pg_get_viewdef(oid), $2) > 0";
+
+impl Kind for Benchmark {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine {
+            is_labelled: true,
+            is_copied: true,
+            acts_as_owner: true,
+            names_bare_tables: true,
+            cost_of_undo: Some(
+                "Dropping the benchmark forgets who was published in the last 30 days, so a new one within that time can reveal their values.",
+            ),
+            ..Engine::of::<Benchmark>("benchmark", &[FUNCTION])
+        };
+        &ENGINE
+    }
+
+    fn triggers(&self) -> Vec<Definition> {
+        let name = |event| format!("benchmark_{}_{event}", self.name);
+        vec![
+            Definition::per_row(&name("insert"), "AFTER INSERT", FUNCTION),
+            Definition::per_row(&name("update"), "AFTER UPDATE", FUNCTION),
+            Definition::per_row(&name("delete"), "AFTER DELETE", FUNCTION),
+            Definition::per_statement(&name("truncate"), "AFTER TRUNCATE", FUNCTION),
+        ]
+    }
+
+    /// A benchmark stays in its schema when one of its tables moves.
+    fn names(&mut self, names: &mut Names) {
+        let mut view = self.view(names.then);
+        if let Some(queue) = names.optional_table(&part(&view, "queue")) {
+            view.schema = queue.name.schema;
+        }
+        for relation in [view.clone()].into_iter().chain(parts(&view)) {
+            names.fixed(&relation, relation.find());
+        }
+        let is_elsewhere = view.schema != names.now.name.schema;
+        if is_elsewhere {
+            self.side_tables.clear();
+        }
+        if is_elsewhere || self.schema.is_some() {
+            self.schema = Some(view.schema);
+        }
+        names.own_column(&mut self.subject);
+        if self.holds == Holds::Consent {
+            for (renamed, usual) in [
+                (&mut self.enabled_column, "enabled"),
+                (&mut self.category_column, "category"),
+            ] {
+                let mut column = renamed.take().unwrap_or(usual.to_owned());
+                names.own_column(&mut column);
+                *renamed = (column != usual).then_some(column);
+            }
+        }
+    }
+
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        let table = check.table;
+        for relation in parts(&self.view(table)).filter_map(|name| Table::named(&name)) {
+            check.same_owner(&relation);
+        }
+        check.are_stored(|name, _| name == self.subject);
+        if self.holds == Holds::Consent {
+            let column = table.column(self.category_column.as_deref().unwrap_or("category"))?;
+            let (name, category) = (&column.name, self.category.as_str());
+            if latest::<bool>(HAS_LABEL, &[column.base_type.into(), category.into()]) == [false] {
+                let text = format!(
+                    "column \"{name}\" of {} has no label \"{category}\"",
+                    table.name
+                );
+                check.note(text, Level::Tolerated);
+            }
+        }
+        Some(())
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        format!(
+            "drop_benchmark({})",
+            quote_literal(&self.view(table).to_string())
+        )
+    }
+
+    fn label(&self, table: &Table) -> Option<String> {
+        Some(self.view(table).to_string())
+    }
+
+    fn owned_relations(&self, table: &Table) -> Vec<Oid> {
+        match self.holds {
+            Holds::Consent => self.relations_of_owner(table),
+            _ => Vec::new(),
+        }
+    }
+
+    fn source_view(&self, table: &Table) -> Option<Oid> {
+        part(&self.view(table), SOURCE).find()
+    }
+
+    fn follow(&self, step: &Step) -> Unseen {
+        if let Some(former) = step.former.downcast_ref::<Benchmark>() {
+            self.follow_schema(&former.view(step.former_table), step.table);
+            // The consent table has left the benchmark's schema.
+            if former.side_tables != self.side_tables {
+                self.relations_of_owner(step.table)
+                    .into_iter()
+                    .for_each(side_table::release);
+            }
+        }
+        let Action::RenameLabel(label) = &step.command.action else {
+            return Unseen::Nothing;
+        };
+        // Blocks store a label as text, so they retire.
+        let view = self.view(step.table);
+        if let ([Target::Type(enum_type)], Holds::Consent) = (&step.command.targets[..], self.holds)
+            && !latest::<bool>(
+                HAS_COLUMN_OF_TYPE,
+                &[view.find().into(), (*enum_type).into()],
+            )
+            .is_empty()
+        {
+            pgrx::notice!(
+                "people whom benchmark {view} published under \"{label}\" rest for 30 days"
+            );
+        }
+        match step
+            .uses
+            .relations
+            .iter()
+            .any(|used| step.relations.contains(used))
+        {
+            true => Unseen::Values,
+            false => Unseen::Nothing,
+        }
+    }
+
+    /// The benchmark keeps its memory and its other triggers for a later `create_benchmark`.
+    fn on_loss(&self, _table: &Table) -> Loss {
+        Loss::Keep("it publishes nothing")
+    }
+
+    /// Reads the source again. Hides all figures if another session is refreshing.
+    fn catch_up(&self, table: &Table, unseen: Unseen, done: &mut Vec<Name>) {
+        let view = self.view(table);
+        if unseen == Unseen::Values && !done.contains(&view) {
+            if !as_owner(table.owner, || refresh::refresh(&view.to_string(), true)) {
+                report_everybody(table, &part(&view, "withdrawn"));
+            }
+            done.push(view);
+        }
+    }
+}
+
+impl Benchmark {
+    fn view(&self, table: &Table) -> Name {
+        table.beside(&self.schema, &self.name)
+    }
+
+    /// Returns the benchmark's relations that belong to the table's owner. A trigger gives no right to others.
+    fn relations_of_owner(&self, table: &Table) -> Vec<Oid> {
+        let view = self.view(table);
+        let all = parts(&view)
+            .chain([view.clone()])
+            .filter_map(|name| name.find());
+        all.filter(|one| lookup::owner(*one) == Some(table.owner))
+            .collect()
+    }
+
+    /// Follows a renamed schema, which the view names in a string.
+    fn follow_schema(&self, former: &Name, table: &Table) {
+        let present = self.view(table);
+        let Some(view) = present.find().filter(|_| *former != present) else {
+            return;
+        };
+        let [old, new] = [former, &present].map(|name| quote_literal(&name.to_string()));
+        for statement in latest::<String>(RENAMED_VIEW, &[view.into(), old.into(), new.into()]) {
+            as_owner(table.owner, || run(&statement));
+        }
+        // The transaction's earlier writes are noted under the old name.
+        report_everybody(table, &part(&present, "queue"));
+    }
+}
+
+fn part(view: &Name, suffix: &str) -> Name {
+    Name::new(&view.schema, &format!("{}_{suffix}", view.relation))
+}
+
+/// Returns the relations beside the view.
+fn parts(view: &Name) -> impl Iterator<Item = Name> {
+    [SOURCE]
+        .into_iter()
+        .chain(TABLES)
+        .map(|suffix| part(view, suffix))
+}
+
+/// Puts everybody into the queue, or among the withdrawn.
+fn report_everybody(table: &Table, list: &Name) {
+    as_owner(table.owner, || {
+        run(&format!("INSERT INTO {list} VALUES (NULL)"))
+    });
+}

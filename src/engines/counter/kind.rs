@@ -1,0 +1,185 @@
+//! Describes the counters of a child table, and the trigger on their parents.
+
+use super::spec::{CHILD, Children, Counters, PARENT};
+use super::{attach, checks, inspect};
+use crate::attachment::kind::{Engine, Kind, Step, Unseen};
+use crate::attachment::names::Names;
+use crate::attachment::problem::Check;
+use crate::attachment::table::Table;
+use crate::attachment::trigger::Definition;
+use crate::pg::catalog::quote_literal;
+use crate::pg::ddl_command::Action;
+use crate::pg::keeper::as_owner;
+use crate::pg::lookup::Name;
+
+impl Kind for Counters {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine {
+            is_copied: true,
+            acts_as_owner: true,
+            writes_at_attach: true,
+            ..Engine::of::<Counters>("counter", &[CHILD])
+        };
+        &ENGINE
+    }
+
+    fn triggers(&self) -> Vec<Definition> {
+        match self.counters.is_empty() {
+            true => Vec::new(),
+            false => Definition::for_all_writes(CHILD),
+        }
+    }
+
+    fn names(&mut self, names: &mut Names) {
+        for counter in &mut self.counters {
+            let parent = names.qualified(&mut counter.parent);
+            names.column(parent, &mut counter.column);
+            if let Some(value) = &mut counter.value {
+                names.own_column(value);
+            }
+            for (reference, key) in &mut counter.key {
+                names.own_column(reference);
+                names.column(parent, key);
+            }
+            if let Some(filter) = &mut counter.filter {
+                names.expression(filter);
+            }
+        }
+    }
+
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        self.counters
+            .iter()
+            .try_for_each(|counter| checks::counter(check, counter))
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        let calls = self.counters.iter().map(|counter| {
+            let key = Vec::from_iter(counter.key.iter().map(|(child, _)| quote_literal(child)));
+            let key = match &key[..] {
+                [one] => one.clone(),
+                _ => format!("ARRAY[{}]", key.join(", ")),
+            };
+            let [parent, column] =
+                [&counter.parent, &counter.column].map(|name| quote_literal(name));
+            format!(
+                "drop_counter({}, {key}, {parent}, {column})",
+                table.literal()
+            )
+        });
+        Vec::from_iter(calls).join(", community_core.")
+    }
+
+    fn label(&self, _table: &Table) -> Option<String> {
+        let counter = self.counters.first()?;
+        Some(format!("{}.{}", counter.parent, counter.column))
+    }
+
+    fn parts(&self) -> Vec<Box<dyn Kind>> {
+        let part = |counter| -> Box<dyn Kind> {
+            Box::new(Counters {
+                counters: vec![counter],
+                partition_of: None,
+            })
+        };
+        self.counters.iter().cloned().map(part).collect()
+    }
+
+    fn keep_parts(&mut self, is_kept: &[bool]) {
+        let mut is_kept = is_kept.iter();
+        self.counters.retain(|_| is_kept.next() == Some(&true));
+    }
+
+    fn adapt_to_partition(&mut self, table: &Table, _partition: &Name) {
+        self.partition_of = Some(table.name.to_string());
+    }
+
+    fn is_of_partition(&self) -> bool {
+        self.partition_of.is_some()
+    }
+
+    /// In a filter, a vacant label may have passed to another value, and a cast to text sees the new label.
+    fn follow(&self, step: &Step) -> Unseen {
+        let has_cast = step
+            .uses
+            .expressions
+            .iter()
+            .any(|sql| sql.contains(")::text"));
+        match step.command.action {
+            Action::RenameLabel(_) if step.has_vacant_names || has_cast => Unseen::Values,
+            _ => Unseen::Nothing,
+        }
+    }
+
+    fn clean_up(&self, table: &Table) {
+        for counter in &self.counters {
+            if let Some(parent) =
+                Table::parse(&counter.parent).filter(|one| one.owner == table.owner)
+            {
+                as_owner(table.owner, || {
+                    attach::remove_comment(parent.oid, &counter.column)
+                });
+            }
+        }
+    }
+
+    fn catch_up(&self, table: &Table, _unseen: Unseen, done: &mut Vec<Name>) {
+        for parent in self
+            .counters
+            .iter()
+            .filter_map(|one| Table::parse(&one.parent))
+        {
+            recount(table, parent, done);
+        }
+    }
+}
+
+impl Kind for Children {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine {
+            acts_as_owner: true,
+            writes_at_attach: true,
+            ..Engine::of::<Children>("counter", &[PARENT])
+        };
+        &ENGINE
+    }
+
+    fn triggers(&self) -> Vec<Definition> {
+        let trigger = Definition::per_row(PARENT, "AFTER INSERT OR UPDATE", PARENT);
+        Vec::from_iter((!self.children.is_empty()).then_some(trigger))
+    }
+
+    /// A dropped child leaves the list.
+    fn names(&mut self, names: &mut Names) {
+        let present =
+            |child: &String| Some(names.optional_table(&Name::parse(child)?)?.name.to_string());
+        self.children = self.children.iter().filter_map(present).collect();
+    }
+
+    /// The trigger belongs to the parts of the children, which check and undo it.
+    fn parts(&self) -> Vec<Box<dyn Kind>> {
+        Vec::new()
+    }
+
+    fn problems(&self, _check: &mut Check) -> Option<()> {
+        Some(())
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        format!("counters({})", table.literal())
+    }
+
+    fn catch_up(&self, table: &Table, _unseen: Unseen, done: &mut Vec<Name>) {
+        recount(table, table.clone(), done);
+    }
+}
+
+/// Corrects a parent's figures as the owner of the table with the trigger.
+fn recount(table: &Table, parent: Table, done: &mut Vec<Name>) {
+    if !done.contains(&parent.name) {
+        as_owner(table.owner, || {
+            inspect::recount(Some(parent.oid), Some(i64::MAX))
+        });
+        done.push(parent.name);
+    }
+}

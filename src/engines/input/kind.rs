@@ -1,0 +1,121 @@
+//! Describes the value rules, the sentences and the quota of a table.
+
+use super::rule::Rule;
+use super::spec::{Quota, Sentences, ValueRules};
+use crate::attachment::kind::{Engine, Kind};
+use crate::attachment::names::Names;
+use crate::attachment::problem::{Check, Level};
+use crate::attachment::table::Table;
+use crate::attachment::trigger::Definition;
+use crate::error::input as errors;
+use crate::pg::value::Family;
+
+const NAME: &str = "value rules";
+const WRITES: &str = "BEFORE INSERT OR UPDATE";
+
+/// Sorts directly after the triggers of `protect_columns`, so that all others see clean values.
+const VALUES: &str = "_protect_values";
+/// Sorts after the triggers that complete a row.
+const SENTENCES: &str = "zz_explain_checks";
+/// Sorts last, so that a statement takes the lock after those of the counters.
+const QUOTA: &str = "zz_count_quota";
+
+fn undo(table: &Table) -> String {
+    format!("drop_value_rules({})", table.literal())
+}
+
+impl Kind for ValueRules {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine::of::<ValueRules>(NAME, &["apply_value_rules"]);
+        &ENGINE
+    }
+
+    fn triggers(&self) -> Vec<Definition> {
+        let trigger = Definition::per_row(VALUES, WRITES, "apply_value_rules");
+        Vec::from_iter((!self.columns.is_empty()).then_some(trigger))
+    }
+
+    fn names(&mut self, names: &mut Names) {
+        names.marked_keys(&mut self.columns);
+    }
+
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        for (name, rule) in &self.columns {
+            let column = check.table.column(name)?;
+            if !Rule::read(rule)?.fits(Family::of(column.base_type)) {
+                check.refuse(errors::wrong_type(name, rule));
+            } else if column.is_generated {
+                let table = column.table;
+                let text =
+                    format!("column \"{name}\" of {table} is generated, so no rule sees its value");
+                check.note(text, Level::Tolerated);
+            }
+        }
+        Some(())
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        undo(table)
+    }
+
+    fn label(&self, _table: &Table) -> Option<String> {
+        Some(VALUES.to_owned())
+    }
+}
+
+impl Kind for Sentences {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine::of::<Sentences>(NAME, &["explain_checks"]);
+        &ENGINE
+    }
+
+    fn triggers(&self) -> Vec<Definition> {
+        vec![Definition::per_row(SENTENCES, WRITES, "explain_checks")]
+    }
+
+    fn names(&mut self, names: &mut Names) {
+        names.marked_keys(&mut self.columns);
+    }
+
+    /// The constraints are the application's, and a sentence without its constraint does no harm.
+    fn problems(&self, _check: &mut Check) -> Option<()> {
+        Some(())
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        undo(table)
+    }
+
+    fn label(&self, _table: &Table) -> Option<String> {
+        Some(SENTENCES.to_owned())
+    }
+}
+
+impl Kind for Quota {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine::of::<Quota>(NAME, &["count_quota"]);
+        &ENGINE
+    }
+
+    fn triggers(&self) -> Vec<Definition> {
+        let trigger = Definition::per_statement(QUOTA, "AFTER INSERT", "count_quota");
+        vec![trigger.referencing("NEW TABLE AS new_rows")]
+    }
+
+    fn names(&mut self, _names: &mut Names) {}
+
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        if Quota::usage_beside(check.table).is_none() {
+            check.refuse(errors::no_quota_usage(&check.table.name.to_string()));
+        }
+        Some(())
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        undo(table)
+    }
+
+    fn label(&self, _table: &Table) -> Option<String> {
+        Some(QUOTA.to_owned())
+    }
+}

@@ -1,0 +1,118 @@
+//! Finds the problems of canonical pairs and mutual choices.
+
+use super::spec::{CanonicalPair, MutualChoice};
+use crate::attachment::problem::{Check, Level, are_comparable};
+use crate::attachment::table::{Column, Table};
+use crate::error::{self, pair as errors};
+use crate::pg::catalog::{has_privileges_of, quote_ident};
+use crate::pg::lookup;
+use crate::pg::unpinned::Write;
+use pgrx::pg_sys::BOOLOID;
+
+pub fn pair(check: &mut Check, spec: &CanonicalPair) -> Option<()> {
+    let table = check.table;
+    let (low, high) = (table.column(&spec.low)?, table.column(&spec.high)?);
+    are_two_people(check, &low, &high);
+    check.is_assignable(&low);
+    check.is_assignable(&high);
+    has_order_check(check, table, &low, &high);
+    Some(())
+}
+
+/// Checks all of a mutual choice that does not depend on the columns of the matches.
+pub fn choices(check: &mut Check, spec: &MutualChoice) -> Option<()> {
+    let choices = check.table;
+    let matches = Table::named(&choices.beside(&spec.schema, &spec.matches))?;
+    if !has_privileges_of(choices.owner, matches.owner) {
+        let names = [choices, &matches].map(|table| table.name.to_string());
+        check.refuse(error::attachment::owners_differ(&names[0], &names[1]));
+    }
+    if lookup::is_partitioned(choices.oid) || choices.is_part() || choices.inherits() {
+        check.refuse(errors::not_one_table(&choices.name.to_string()));
+    }
+    are_two_people(
+        check,
+        &choices.column(&spec.chooser)?,
+        &choices.column(&spec.target)?,
+    );
+    let choice = choices.column(&spec.choice)?;
+    if choice.base_type != BOOLOID {
+        check.refuse(errors::not_a_choice(
+            &choice.table,
+            &choice.name,
+            &choice.type_name,
+        ));
+    }
+    for name in spec.choice_key() {
+        let column = choices.column(name)?;
+        if !column.not_null {
+            check.refuse(errors::nullable(&column.table, name));
+        }
+    }
+    check.are_stored(|name, _| name == spec.choice || spec.choice_key().any(|key| key == name));
+    is_unique(check, choices, spec.choice_key().collect());
+    Some(())
+}
+
+pub fn matches(check: &mut Check, spec: &MutualChoice) -> Option<()> {
+    let choices = check.table;
+    let matches = Table::named(&choices.beside(&spec.schema, &spec.matches))?;
+    for (here, there) in spec.choice_key().zip(spec.match_key()) {
+        are_ordered_alike(check, &choices.column(here)?, &matches.column(there)?);
+    }
+    is_unique(check, &matches, spec.match_key().collect());
+    check.can_fill(
+        &matches,
+        &Vec::from_iter(spec.match_key().map(String::as_str)),
+    );
+    let (low, high) = (matches.column(&spec.low)?, matches.column(&spec.high)?);
+    has_order_check(check, &matches, &low, &high);
+    check.writes(&matches, Write::Insert);
+    Some(())
+}
+
+fn is_unique(check: &mut Check, table: &Table, mut key: Vec<&String>) {
+    if !check.is_unique(table, key.iter().copied()) {
+        key.sort_unstable();
+        let columns = Vec::from_iter(key.into_iter().map(|column| quote_ident(column)));
+        check.refuse(errors::no_unique_key(
+            &table.name.to_string(),
+            &columns.join(", "),
+        ));
+    }
+}
+
+fn are_two_people(check: &mut Check, a: &Column, b: &Column) {
+    if a.number == b.number {
+        check.refuse(errors::same_column(&a.table, &a.name));
+    } else if a.base_type == b.base_type && !are_comparable(a, b) {
+        check.refuse(errors::no_order(&a.table, &a.name, &a.type_name));
+    } else {
+        are_ordered_alike(check, a, b);
+    }
+}
+
+/// The types may differ, as they do while a migration widens one column after the other.
+fn are_ordered_alike(check: &mut Check, a: &Column, b: &Column) {
+    if !are_comparable(a, b) || a.collation != b.collation {
+        check.refuse(errors::different_types(
+            &a.table,
+            &a.name,
+            &a.type_name,
+            &b.table,
+            &b.name,
+            &b.type_name,
+        ));
+    }
+}
+
+/// The engine orders its own rows without the CHECK, but other writers could then add a pair twice.
+fn has_order_check(check: &mut Check, table: &Table, low: &Column, high: &Column) {
+    if check.wants_warnings && !table.has_check_on(&[low, high]) {
+        let [low, high] = [low, high].map(|column| quote_ident(&column.name));
+        check.note(
+            format!("{} has no CHECK ({low} < {high})", table.name),
+            Level::Off,
+        );
+    }
+}

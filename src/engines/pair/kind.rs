@@ -1,0 +1,115 @@
+//! Describes canonical pairs and mutual choices.
+
+use super::spec::{CanonicalPair, MutualChoice};
+use super::{canonical, checks, mutual_choice};
+use crate::attachment::kind::{Engine, Kind, Unseen};
+use crate::attachment::names::Names;
+use crate::attachment::problem::Check;
+use crate::attachment::table::Table;
+use crate::attachment::trigger::Definition;
+use crate::pg::keeper::as_owner;
+use crate::pg::lookup::Name;
+use crate::pg::side_table;
+use crate::pg::subtransaction::attempt_unless_locked;
+use pgrx::pg_sys::Oid;
+
+impl Kind for CanonicalPair {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine =
+            Engine::of::<CanonicalPair>("canonical pair", &["canonicalize_pair"]);
+        &ENGINE
+    }
+
+    /// Row triggers fire in the order of their names. This one comes last, so that no other changes the pair after it.
+    fn triggers(&self) -> Vec<Definition> {
+        let events = "BEFORE INSERT OR UPDATE";
+        vec![Definition::per_row(
+            "zz_canonicalize_pair",
+            events,
+            "canonicalize_pair",
+        )]
+    }
+
+    fn names(&mut self, names: &mut Names) {
+        names.own_column(&mut self.low);
+        names.own_column(&mut self.high);
+    }
+
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        checks::pair(check, self)
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        format!("drop_canonical_pair({})", table.literal())
+    }
+
+    /// The CHECK and NOT NULL belong to the former columns, and the rows may be out of order.
+    fn adopt_columns(&self, table: &Table, former: &[(Oid, i16)]) -> Result<(), String> {
+        let former = Vec::from_iter(former.iter().map(|(_, number)| *number));
+        let order = || {
+            canonical::drop_check(table.oid, former);
+            canonical::create(table.oid, self);
+        };
+        attempt_unless_locked(|| as_owner(table.owner, order))
+    }
+}
+
+impl Kind for MutualChoice {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine {
+            names_bare_tables: true,
+            ..Engine::of::<MutualChoice>("mutual choice", &["maintain_mutual_choice"])
+        };
+        &ENGINE
+    }
+
+    fn triggers(&self) -> Vec<Definition> {
+        Definition::for_all_writes("maintain_mutual_choice")
+    }
+
+    fn names(&mut self, names: &mut Names) {
+        let matches = names.beside(&mut self.schema, &mut self.matches);
+        let mut match_scope = self.match_scope.take().unwrap_or(self.scope.clone());
+        let own = [&mut self.chooser, &mut self.target, &mut self.choice];
+        for column in own.into_iter().chain(&mut self.scope) {
+            names.own_column(column);
+        }
+        for column in [&mut self.low, &mut self.high]
+            .into_iter()
+            .chain(&mut match_scope)
+        {
+            names.column(matches, column);
+        }
+        self.match_scope = (match_scope != self.scope).then_some(match_scope);
+        names.side_tables(&self.side_tables);
+    }
+
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        checks::choices(check, self)?;
+        checks::matches(check, self)
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        format!("drop_mutual_choice({})", table.literal())
+    }
+
+    fn label(&self, table: &Table) -> Option<String> {
+        Some(table.beside(&self.schema, &self.matches).to_string())
+    }
+
+    fn side_tables(&self) -> &[String] {
+        &self.side_tables
+    }
+
+    fn clean_up(&self, table: &Table) {
+        if let Some(side) = side_table::find(table.oid, &self.side_tables[0]) {
+            as_owner(table.owner, || side.drop_table());
+        }
+    }
+
+    fn catch_up(&self, table: &Table, unseen: Unseen, _done: &mut Vec<Name>) {
+        as_owner(table.owner, || {
+            mutual_choice::rebuild(table.oid, unseen == Unseen::Values)
+        });
+    }
+}

@@ -1,0 +1,131 @@
+//! Describes a retention policy.
+
+use super::spec::{LOGGED, Retention, TRIGGER};
+use crate::attachment::kind::{Engine, Kind, Loss};
+use crate::attachment::names::Names;
+use crate::attachment::names::parse;
+use crate::attachment::problem::{Check, Level};
+use crate::attachment::table::Table;
+use crate::attachment::trigger::Definition;
+use crate::error::retention as errors;
+use crate::pg::catalog::quote_literal;
+use crate::pg::unpinned::Write;
+use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
+
+const FUNCTION: &str = "retention_policy";
+
+impl Kind for Retention {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine {
+            is_labelled: true,
+            names_bare_tables: true,
+            ..Engine::of::<Retention>("retention policy", &[FUNCTION])
+        };
+        &ENGINE
+    }
+
+    fn triggers(&self) -> Vec<Definition> {
+        let name = format!("{TRIGGER}{}", self.name);
+        vec![Definition::per_statement(
+            &name,
+            "BEFORE TRUNCATE",
+            FUNCTION,
+        )]
+    }
+
+    fn read_name(&mut self, trigger: &str) {
+        let name = trigger.strip_prefix(TRIGGER).unwrap_or(trigger);
+        name.clone_into(&mut self.name);
+    }
+
+    fn names(&mut self, names: &mut Names) {
+        names.own_column(&mut self.age_column);
+        names.beside(&mut self.log_schema, &mut self.log);
+        let written = match &mut self.summary {
+            None => Some(names.now.oid),
+            Some(summary) => names.qualified(summary),
+        };
+        names.keys(written, &mut self.columns);
+        for sql in self.columns.values_mut().chain(&mut self.condition) {
+            names.expression(sql);
+        }
+    }
+
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        let table = check.table;
+        let age = table.column(&self.age_column)?;
+        if ![TIMESTAMPTZOID, TIMESTAMPOID, DATEOID].contains(&age.base_type) {
+            check.refuse(errors::not_an_age(&age.table, &age.name, &age.type_name));
+        }
+        let log = Table::named(&table.beside(&self.log_schema, &self.log))?;
+        check.may_insert(&log);
+        check.can_fill(&log, &LOGGED);
+        match &self.summary {
+            Some(summary) => self.check_summary(check, &Table::parse(summary)?),
+            None if self.columns.is_empty() => check.writes(table, Write::Delete),
+            None => self.check_updates(check)?,
+        }
+        Some(())
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        let name = quote_literal(&self.name);
+        format!("drop_retention_policy({}, {name})", table.literal())
+    }
+
+    fn label(&self, _table: &Table) -> Option<String> {
+        Some(self.name.clone())
+    }
+
+    /// A schema tool drops a log that it does not know. The data must not stay for ever because of that, unnoticed.
+    fn on_loss(&self, table: &Table) -> Loss {
+        match table.beside(&self.log_schema, &self.log).find() {
+            None => Loss::Suspend,
+            Some(_) => Loss::Detach,
+        }
+    }
+}
+
+impl Retention {
+    fn check_summary(&self, check: &mut Check, summary: &Table) {
+        check.may_insert(summary);
+        check.can_fill(
+            summary,
+            &Vec::from_iter(self.columns.keys().map(String::as_str)),
+        );
+        let is_key = |sql: &String| {
+            parse(check.table, || sql.clone()).is_ok_and(|found| found.aggregate.is_none())
+        };
+        let key = self.columns.iter().filter(|(_, sql)| is_key(sql));
+        let key = Vec::from_iter(key.map(|(column, _)| column.clone()));
+        if !check.is_unique(summary, &key) {
+            let text = format!(
+                "({}) is not a unique key of {}",
+                key.join(", "),
+                summary.name
+            );
+            check.note(text, Level::Tolerated);
+        }
+        check.writes(check.table, Write::Delete);
+        check.writes(summary, Write::Insert);
+    }
+
+    fn check_updates(&self, check: &mut Check) -> Option<()> {
+        let table = check.table;
+        for (name, sql) in &self.columns {
+            let column = table.column(name)?;
+            check.is_assignable(&column);
+            let cast = || format!("CAST(({sql}) AS {})", column.type_name);
+            if self.action == "null" {
+                if column.not_null {
+                    check.refuse(errors::not_nullable(&column.table, name));
+                }
+            } else if let Err(reason) = parse(table, cast) {
+                check.refuse(errors::unfit_value(&column.table, name, sql, &reason));
+            }
+        }
+        let columns = Vec::from_iter(self.columns.keys().cloned());
+        check.writes(table, Write::Update(&columns));
+        Some(())
+    }
+}
