@@ -7,6 +7,8 @@ pub mod json;
 pub mod link;
 pub mod query;
 pub mod redact;
+#[allow(dead_code)]
+pub mod secret;
 pub mod terms;
 pub mod words;
 

@@ -1,0 +1,100 @@
+//! Recognizes the names of columns that usually hold a password, a token or a key.
+
+const SECRETS: [&str; 16] = [
+    "password",
+    "passwd",
+    "passphrase",
+    "passcode",
+    "pwd",
+    "secret",
+    "secrets",
+    "token",
+    "otp",
+    "totp",
+    "salt",
+    "credential",
+    "credentials",
+    "apikey",
+    "jwt",
+    "cvv",
+];
+
+/// Words that make a secret of a following `key`.
+const KEYS: [&str; 9] = [
+    "api",
+    "private",
+    "access",
+    "signing",
+    "encryption",
+    "session",
+    "auth",
+    "stream",
+    "license",
+];
+
+/// Words that make a secret of a following `code`.
+const CODES: [&str; 6] = [
+    "recovery",
+    "backup",
+    "reset",
+    "verification",
+    "confirmation",
+    "auth",
+];
+
+/// Last words of a fact about a secret, as in `password_changed_at`.
+const FACTS: [&str; 14] = [
+    "at", "on", "date", "time", "expires", "expiry", "count", "limit", "length", "type", "id",
+    "enabled", "required", "used",
+];
+
+/// Checks whether a column's name suggests a secret, in snake case or in camel case.
+pub fn looks_secret(column: &str) -> bool {
+    let words = words(column);
+    let words = Vec::from_iter(words.iter().map(String::as_str));
+    let is_fact = matches!(words[..], ["is" | "has", ..])
+        || words.last().is_some_and(|last| FACTS.contains(last));
+    let is_secret_pair = |pair: &[&str]| match pair[1] {
+        "key" | "keys" => KEYS.contains(&pair[0]),
+        "code" | "codes" => CODES.contains(&pair[0]),
+        _ => false,
+    };
+    !is_fact
+        && (words.iter().any(|word| SECRETS.contains(word)) || words.windows(2).any(is_secret_pair))
+}
+
+fn words(name: &str) -> Vec<String> {
+    let (mut spaced, mut follows_lowercase) = (String::new(), false);
+    for letter in name.chars() {
+        if letter.is_uppercase() && follows_lowercase {
+            spaced.push(' ');
+        }
+        follows_lowercase = letter.is_lowercase();
+        spaced.extend(letter.to_lowercase());
+    }
+    let words = spaced.split(|letter: char| !letter.is_alphabetic());
+    Vec::from_iter(words.filter(|word| !word.is_empty()).map(str::to_owned))
+}
+
+#[cfg(test)]
+mod secret_names {
+    use super::looks_secret;
+
+    #[test]
+    fn passwords_tokens_and_keys_are_secrets_in_any_spelling() {
+        let names = "password password_encrypted encrypted_password passwordHash password_digest totp_2fa_secret \
+                     private_key APIKey api_key reset_password_token otp_backup_codes session_key token_hash";
+        for name in names.split_whitespace() {
+            assert!(looks_secret(name), "{name}");
+        }
+    }
+
+    #[test]
+    fn facts_about_secrets_and_similar_words_are_no_secrets() {
+        let names = "password_changed_at totp_2fa_enabled token_count input_tokens is_secret token_id public_key key \
+                     secretary country_code hash email";
+        for name in names.split_whitespace() {
+            assert!(!looks_secret(name), "{name}");
+        }
+    }
+}
