@@ -73,6 +73,9 @@ Example:
 SELECT community_core.refresh_benchmark('public.by_stage');
 $$;
 
+COMMENT ON FUNCTION rest_benchmarks() IS
+'Internal. After lost commits, retires all blocks of the caller''s benchmarks and forms none for 30 days. Returns the number of benchmarks.';
+
 COMMENT ON FUNCTION benchmark(text) IS
 $$Returns the published groups of a benchmark.
 

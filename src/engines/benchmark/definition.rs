@@ -3,6 +3,7 @@
 
 use super::figures;
 use super::name::Name;
+use super::rest;
 use super::subject::IdType;
 use crate::error;
 use crate::pg::catalog::{self, run};
@@ -28,17 +29,6 @@ pub struct Definition<'a> {
 /// Waits for a running refresh, and checks whether the existing blocks contradict the new definition.
 const IS_OTHER: &str = "
 SELECT (dimensions, category, step) IS DISTINCT FROM ($1, $2, $4) OR k < $3 FROM <benchmark> WHERE one FOR UPDATE";
-
-/// Retires all blocks, and keeps only the time until which each person rests.
-const START_OVER: &str = "
-INSERT INTO <memory> AS old
-SELECT <hash>, CASE WHEN block IS NULL THEN rests_until ELSE now() + <memory_of> END
-FROM <people> WHERE block IS NOT NULL OR rests_until > now()
-ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, excluded.rests_until);
-DELETE FROM <people> WHERE true;
-DELETE FROM <blocks> WHERE true;
-DELETE FROM <groups> WHERE true;
-INSERT INTO <queue> VALUES (NULL)";
 
 /// Writes the row, and returns the clauses that make it the default.
 const WRITE: &str = "
@@ -78,7 +68,7 @@ impl Definition<'_> {
         // Takes the strongest lock first: a later upgrade of the lock could deadlock.
         run(&name.sql("LOCK TABLE <benchmark>"));
         if name.rows(IS_OTHER, &arguments, |row| row.value::<bool>(1)) == [true] {
-            run(&name.sql(START_OVER));
+            rest::start_over(name);
             let name = name.view();
             notice!("benchmark {name} has a new definition: its published people rest for 30 days");
         }

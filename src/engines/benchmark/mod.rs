@@ -31,6 +31,7 @@ mod read;
 mod refresh;
 mod renewal;
 mod report;
+mod rest;
 pub mod spec;
 mod statements;
 mod subject;
@@ -78,6 +79,11 @@ fn drop_benchmark(name: &str) {
 #[pg_extern(volatile, parallel_unsafe)]
 fn refresh_benchmark(name: &str, full: default!(bool, false)) -> bool {
     refresh::refresh(name, full)
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+fn rest_benchmarks() -> i64 {
+    rest::rest_benchmarks()
 }
 
 #[pg_extern(stable, parallel_restricted)]
@@ -183,7 +189,7 @@ extension_sql_file! {
     "../../../sql/extension/benchmarks.sql",
     name = "benchmark_comments",
     requires = [
-        create_benchmark, drop_benchmark, refresh_benchmark, benchmark, benchmarks, benchmark_coverage, benchmark_position,
+        create_benchmark, drop_benchmark, refresh_benchmark, rest_benchmarks, benchmark, benchmarks, benchmark_coverage, benchmark_position,
         benchmark_accuracy, benchmark_changed, k_anonymous_count_step, k_anonymous_avg_step, k_anonymous_avg_latest_step, k_anonymous_percentile_step,
         k_anonymous_percentile_latest_step, k_anonymous_count_result, k_anonymous_avg_result, k_anonymous_percentile_result
     ],

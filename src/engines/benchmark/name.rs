@@ -28,6 +28,8 @@ const K: &str = "greatest(k, current_setting('community_core.min_k')::bigint)";
 const MEMORY: &str = "interval '30 days'";
 /// The person in the table `memory`.
 const HASH: &str = "md5((SELECT salt FROM <benchmark>)::text || subject::text)::uuid";
+/// The entry of the table `memory` that stands for all people.
+const EVERYBODY: &str = "'00000000-0000-0000-0000-000000000000'::uuid";
 /// Counts all people by their bucket at the last refresh. It corrects the published histograms, and so reads few people.
 const PRESENT: &str = "
 SELECT dimensions, bucket, count FROM <groups> CROSS JOIN unnest(buckets, counts) AS bin (bucket, count)
@@ -87,6 +89,7 @@ impl Name {
         let statement = statement.replace("<changed>", "($1 IS NULL OR subject = ANY ($1))");
         let statement = statement.replace("<k>", K).replace("<hash>", HASH);
         let statement = statement.replace("<memory_of>", MEMORY);
+        let statement = statement.replace("<everybody>", EVERYBODY);
         let statement = statement.replace("<view>", &self.view());
         TABLES.iter().chain([&SOURCE]).fold(statement, |sql, part| {
             let relation = quote_ident(&format!("{}_{part}", self.table));

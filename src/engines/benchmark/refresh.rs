@@ -22,6 +22,8 @@ struct Refresh<'a> {
     is_incremental: bool,
     /// `min_k` exceeds the benchmark's own k.
     is_k_raised: bool,
+    /// The memory has an entry for all people.
+    is_resting: bool,
 }
 
 /// The triggers' reports since the last refresh.
@@ -69,6 +71,7 @@ impl Refresh<'_> {
             dimensions: row.value(2),
             is_incremental: row.value(3),
             is_k_raised: row.value(5),
+            is_resting: row.value(6),
         };
         name.rows(sql::LOCK, &[], read).pop()
     }
@@ -132,6 +135,10 @@ impl Refresh<'_> {
             touched.extend(row.get::<i32>(2));
         });
         blocks.execute(sql::REMEMBER, &[changed()]);
+        if self.is_resting {
+            let statement = sql::REMEMBER.replace("<hash>", "<everybody>");
+            blocks.execute(&statement, &[changed()]);
+        }
 
         // Checks only people who left or changed group. A changed value alone does not break a block.
         let left = || id_type.array(reports.changed.as_ref().map(|_| &left));

@@ -3,7 +3,8 @@
 
 /// Reads the definition. A row that another refresh has locked is left out.
 pub const LOCK: &str = "
-SELECT greatest(<k>, 3), cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL, step IS NOT NULL, <k> > k
+SELECT greatest(<k>, 3), cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL, step IS NOT NULL, <k> > k,
+       EXISTS (SELECT FROM <memory> WHERE person = <everybody>)
 FROM <benchmark> WHERE one FOR UPDATE SKIP LOCKED";
 
 /// Takes the changes that are known now. A row has a changed person or a hidden block. With neither it is about all
