@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# The time that the event triggers add to DDL on a table without an engine, with all modules installed.
+# The time that the event triggers add to DDL on a table without an engine, with all modules installed. Then the time of a
+# recorded write right after another session made a temporary table, beside the same after that session made none.
 # usage: benches/ddl.sh        PG_CONFIG says which PostgreSQL; ROUNDS and TIMES scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -42,4 +43,22 @@ for i in "${!works[@]}"; do
     added=$(median <"$cluster/added$i")
     report_limit ddl "added to ${works[i]}, no engine" ms "$added" 1 || failed=1
 done
+
+psql -o /dev/null -c 'CREATE EXTENSION dblink' -c 'CREATE TABLE recorded (id serial PRIMARY KEY)' \
+    -c "SELECT community_core.audit_changes('recorded')"
+# Prints the milliseconds of a recorded INSERT after the other session ran a statement.
+write_after() {
+    cat >"$cluster/neighbour.sql" <<SQL
+SELECT dblink_connect('other', 'host=$cluster user=postgres dbname=postgres') WHERE dblink_get_connections() IS NULL;
+SELECT dblink_exec('other', '$1');
+INSERT INTO recorded DEFAULT VALUES;
+SQL
+    "$bin/pgbench" -n -r -t $((times * 5)) -f "$cluster/neighbour.sql" postgres | awk '/INSERT INTO/ { print $1 }'
+}
+for _ in $(seq "$rounds"); do
+    write_after 'CREATE TEMP TABLE scratch (id int) ON COMMIT DROP' >>"$cluster/temporary"
+    write_after 'SET work_mem = 4096' >>"$cluster/quiet"
+done
+report_rounds ddl "a recorded write after another session's temporary table" 'without one' ms "$cluster/temporary" "$cluster/quiet" '<= 1.2' ||
+    failed=1
 exit "$failed"

@@ -20,6 +20,7 @@ const CATEGORIES: [&str; 6] = [
     "social_feed",
 ];
 static AUDIT_CONTEXT: GucSetting<Option<CString>> = GucSetting::<Option<CString>>::new(Some(c""));
+static SIDE_SCHEMA: GucSetting<Option<CString>> = GucSetting::<Option<CString>>::new(Some(c""));
 static ALLOW_ANONYMOUS_SIGN_INS: GucSetting<bool> = GucSetting::<bool>::new(false);
 static FOLLOW_DDL: GucSetting<bool> = GucSetting::<bool>::new(true);
 static MIN_K: GucSetting<i32> = GucSetting::<i32>::new(5);
@@ -129,6 +130,14 @@ pub fn register() {
         GucContext::Userset,
         GucFlags::default(),
     );
+    GucRegistry::define_string_guc(
+        c"community_core.side_schema",
+        c"Schema for the tables that a create call adds beside your own: default logs, benchmarks and side tables of pairs.",
+        c"Empty means the schema of the table. A missing schema is created. Existing engines and the modules ignore it.",
+        &SIDE_SCHEMA,
+        GucContext::Userset,
+        GucFlags::IS_NAME,
+    );
     GucRegistry::define_bool_guc(
         c"community_core.allow_anonymous_sign_ins",
         c"Lets anonymous sign-ins read the directory, benchmarks and member-only files, and count in benchmarks.",
@@ -174,6 +183,12 @@ fn words(setting: &GucSetting<Option<CString>>) -> Vec<String> {
 
 pub fn modules() -> Vec<String> {
     words(&MODULES)
+}
+
+/// Returns the schema that keeps new tables of the engines out of a schema tool's sight, if one is set.
+pub fn side_schema() -> Option<String> {
+    let schema = SIDE_SCHEMA.get()?.to_string_lossy().into_owned();
+    (!schema.is_empty()).then_some(schema)
 }
 
 pub fn follows_ddl() -> bool {

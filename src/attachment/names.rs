@@ -26,6 +26,8 @@ pub struct Uses {
     pub relations: Vec<Oid>,
     pub columns: Vec<(Oid, i16)>,
     pub expressions: Vec<String>,
+    /// An expression casts an enum to text. This is known only if expressions were parsed.
+    pub reads_labels: bool,
     /// The number of names without an object.
     pub missing: usize,
 }
@@ -222,6 +224,7 @@ impl<'a> Names<'a> {
             Ok(found) => {
                 let columns = found.columns.iter().map(|number| (table.oid, *number));
                 self.uses.columns.extend(columns);
+                self.uses.reads_labels |= !found.labels.cast_enums.is_empty();
                 let former = std::mem::replace(sql, found.sql.clone());
                 self.memory.expressions.insert(former, found);
             }

@@ -3,8 +3,9 @@
 
 use super::table::Table;
 use super::trigger;
-use crate::pg::catalog;
+use crate::pg::catalog::{self};
 use crate::pg::side_table::{self, SideTable};
+use crate::settings;
 use serde::Deserialize;
 
 /// A side table as a trigger of its table names it.
@@ -58,4 +59,21 @@ pub fn all() -> Vec<Named> {
         )
     });
     all
+}
+
+/// Returns the schema for a new relation of an engine: that of `community_core.side_schema`, or else the table's. Creates a
+/// missing schema for the table's owner, with the current user's rights.
+#[allow(dead_code)]
+pub fn schema_for(table: &Table) -> String {
+    let Some(schema) = settings::side_schema() else {
+        return table.name.schema.clone();
+    };
+    let create = "SELECT format('CREATE SCHEMA %I AUTHORIZATION %s', $1, $2::regrole)
+                  WHERE NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1::name)";
+    for statement in
+        catalog::latest::<String>(create, &[schema.as_str().into(), table.owner.into()])
+    {
+        catalog::run(&statement);
+    }
+    schema
 }

@@ -3,14 +3,15 @@
 use super::detach;
 use super::scope::Scope;
 use super::watch::{Watch, refuse};
-use crate::attachment::check;
 use crate::attachment::kind::Unseen;
 use crate::attachment::problem::Problem;
 use crate::attachment::store::Attachment;
+use crate::attachment::{check, names};
 use crate::error::{self, ddl as errors};
-use crate::pg::catalog::{self, latest};
+use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_ordinary_objects, with_settings};
 use crate::pg::ddl_command::{Action, Command, Event, Target};
+use crate::pg::expression::Expression;
 use crate::pg::keeper::as_owner;
 use crate::pg::lookup::{self, Name};
 use crate::pg::table_lock::{lock_all, try_with_lock};
@@ -246,22 +247,6 @@ fn locked_scope(command: &Command) -> Scope {
     Scope::of(command)
 }
 
-/// Returns the casts to text of the columns of table $1 with type $2, as expressions spell them.
-const AS_TEXT: &str = "SELECT format('(t.%I)::text', attname) FROM pg_attribute WHERE attrelid = $1 AND atttypid = $2";
-
-/// Checks whether an expression has the label as a constant of a text type, or in a constant array.
-fn has_text(sql: &str, label: &str) -> bool {
-    let literal = catalog::quote_literal(label);
-    let arrays = sql.split("'{").skip(1);
-    ["text", "character varying"]
-        .iter()
-        .any(|kind| sql.contains(&format!("{literal}::{kind}")))
-        || arrays
-            .filter_map(|rest| rest.split_once("}'"))
-            .flat_map(|(items, _)| items.split(','))
-            .any(|item| item.trim_matches('"') == label)
-}
-
 /// Refuses statements that commit by themselves, and those whose damage no later check can see.
 fn refuse_at_start(command: &Command, attachment: &Attachment) {
     match (&command.action, command.targets.first()) {
@@ -282,10 +267,13 @@ fn refuse_at_start(command: &Command, attachment: &Attachment) {
             }
         }
         (Action::RenameLabel(label), Some(Target::Type(enum_type))) => {
-            let casts =
-                latest::<String>(AS_TEXT, &[attachment.table.oid.into(), (*enum_type).into()]);
-            let compares =
-                |sql: &&String| has_text(sql, label) && casts.iter().any(|cast| sql.contains(cast));
+            let compares = |sql: &&String| {
+                names::parse(&attachment.table, || (*sql).clone()).is_ok_and(
+                    |Expression { labels, .. }| {
+                        labels.cast_enums.contains(enum_type) && labels.texts.contains(label)
+                    },
+                )
+            };
             for part in attachment.parts() {
                 if let Some(sql) = part.uses().expressions.iter().find(compares) {
                     refuse(

@@ -19,6 +19,7 @@ use crate::engines;
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::ddl_command::Event;
+use crate::pg::invalidation;
 use pgrx::prelude::*;
 use scope::Scope;
 
@@ -33,7 +34,13 @@ fn before_ddl(call: pg_sys::FunctionCallInfo) {
     sql = "CREATE FUNCTION after_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn after_ddl(call: pg_sys::FunctionCallInfo) {
-    Event::of(&call).inspect(migration::end);
+    let Some(event) = Event::of(&call) else {
+        return;
+    };
+    if event.may_change_a_type() {
+        invalidation::announce_changed_type();
+    }
+    migration::end(&event);
 }
 
 #[pg_extern(stable, parallel_unsafe)]

@@ -13,9 +13,14 @@ use std::cell::RefCell;
 use std::ffi::{CStr, CString};
 use std::ops::Deref;
 
-/// Returns the name as SQL writes it.
+/// Returns the name as SQL writes it, with quotes only if it needs them.
 pub fn quote_ident(name: &str) -> String {
-    pgrx::spi::quote_identifier(name)
+    with_settings(&[], || pgrx::spi::quote_identifier(name))
+}
+
+/// Returns `schema.name` as SQL writes it.
+pub fn quote_qualified(schema: &str, name: &str) -> String {
+    format!("{}.{}", quote_ident(schema), quote_ident(name))
 }
 
 pub fn quote_literal(text: &str) -> String {
@@ -24,7 +29,7 @@ pub fn quote_literal(text: &str) -> String {
 
 /// Returns the quoted `schema.table`, whatever the search path is.
 pub fn qualified_name(relation: &PgRelation) -> String {
-    pgrx::spi::quote_qualified_identifier(relation.namespace(), relation.name())
+    quote_qualified(relation.namespace(), relation.name())
 }
 
 /// Finds a relation. The current user needs no right to use the schema.

@@ -78,11 +78,35 @@ fn as_role_with<T>(role: pg_sys::Oid, more_flags: u32, work: impl FnOnce() -> T)
     result
 }
 
-/// Runs `work` with some settings, as a function with SET clauses does.
+/// The settings that change how PostgreSQL reads and prints SQL, with their defaults.
+const STANDARD_SQL: [(&CStr, &str); 4] = [
+    (c"standard_conforming_strings", "on"),
+    (c"quote_all_identifiers", "off"),
+    (c"array_nulls", "on"),
+    (c"transform_null_equals", "off"),
+];
+
+fn is_standard_sql() -> bool {
+    // SAFETY: reads the variables of these settings, which costs less than to look them up.
+    unsafe {
+        pg_sys::standard_conforming_strings
+            && !pg_sys::quote_all_identifiers
+            && pg_sys::Array_nulls
+            && !pg_sys::Transform_null_equals
+    }
+}
+
+/// Runs `work` with some settings, as a function with SET clauses does. Stored and built-in SQL is always read and printed
+/// in the standard way, whatever the session has chosen.
 pub fn with_settings<T>(settings: &[(&CStr, &str)], work: impl FnOnce() -> T) -> T {
     // Closing a level visits every setting on PostgreSQL 15, so one is opened only for a change.
     let mut level = None;
-    for (name, value) in settings {
+    let standard = if is_standard_sql() {
+        &[][..]
+    } else {
+        &STANDARD_SQL
+    };
+    for (name, value) in standard.iter().chain(settings) {
         let value = CString::new(*value).unwrap_or_default();
         if is_set_to(name, &value) {
             continue;

@@ -63,6 +63,16 @@ impl Event {
         }
     }
 
+    /// Checks whether the statement can change the name or the default of a type.
+    pub fn may_change_a_type(&self) -> bool {
+        // SAFETY: the tree lives as long as the statement.
+        let tag = unsafe { (*self.0).type_ };
+        matches!(
+            tag,
+            NodeTag::T_RenameStmt | NodeTag::T_AlterObjectSchemaStmt | NodeTag::T_AlterDomainStmt
+        )
+    }
+
     /// Identifies the statement from its start to its end.
     pub fn id(&self) -> usize {
         self.0 as usize

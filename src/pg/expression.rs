@@ -3,13 +3,14 @@
 use crate::error;
 use crate::pg::catalog::qualified_name;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::tree::{self, Labels};
 use pgrx::{PgRelation, pg_sys};
 use std::ffi::{CStr, CString};
 use std::ptr;
 
 #[derive(Clone)]
 pub struct Expression {
-    /// SQL that means the same under every search path. Columns are those of `t`.
+    /// SQL that means the same in every session, if `with_settings` runs it. Columns are those of `t`.
     pub sql: String,
     /// The name of PostgreSQL's own aggregate of which the whole expression is a call, without DISTINCT.
     pub aggregate: Option<String>,
@@ -18,6 +19,7 @@ pub struct Expression {
     pub columns: Vec<i16>,
     /// The value changes only if one of the columns does.
     pub is_immutable: bool,
+    pub labels: Labels,
     /// The parse tree, which refers to objects by their numbers.
     tree: CString,
 }
@@ -49,15 +51,20 @@ impl Expression {
                 .cast::<pg_sys::TargetEntry>();
             let node = (*target).expr.cast::<pg_sys::Node>();
 
-            let columns = columns(node);
+            let columns = tree::columns(node);
+            let (sql, stored) = (
+                deparse(node, table.oid()),
+                pg_sys::nodeToString(node.cast()),
+            );
             let reads_more = query.hasSubLinks
                 || query.hasAggs
                 || query.hasWindowFuncs
                 || query.hasTargetSRFs
                 || columns.iter().any(|number| *number <= 0);
             Expression {
-                sql: deparse(node, table.oid()),
-                tree: CStr::from_ptr(pg_sys::nodeToString(node.cast())).to_owned(),
+                sql,
+                tree: CStr::from_ptr(stored).to_owned(),
+                labels: tree::take_labels(node),
                 aggregate: aggregate(node),
                 type_oid: pg_sys::exprType(node),
                 is_immutable: !reads_more && !pg_sys::contain_mutable_functions(node),
@@ -73,11 +80,19 @@ impl Expression {
     }
 }
 
+/// Constants that are printed under these settings mean the same in every session.
+const PORTABLE: [(&CStr, &str); 4] = [
+    SAFE_SEARCH_PATH,
+    (c"DateStyle", "ISO"),
+    (c"IntervalStyle", "postgres"),
+    (c"extra_float_digits", "1"),
+];
+
 /// # Safety
 /// `node` is an analyzed expression over the table.
 unsafe fn deparse(node: *mut pg_sys::Node, table: pg_sys::Oid) -> String {
     // SAFETY: as the caller says. The result is NUL-terminated.
-    with_settings(&[SAFE_SEARCH_PATH], || unsafe {
+    with_settings(&PORTABLE, || unsafe {
         let context = pg_sys::deparse_context_for(c"t".as_ptr(), table);
         CStr::from_ptr(pg_sys::deparse_expression(node, context, true, false))
             .to_string_lossy()
@@ -85,21 +100,6 @@ unsafe fn deparse(node: *mut pg_sys::Node, table: pg_sys::Oid) -> String {
     })
 }
 
-/// The numbers of the columns, with 0 for the whole row and less for system columns.
-///
-/// # Safety
-/// `node` is an analyzed expression over one relation, whose number is 1.
-unsafe fn columns(node: *mut pg_sys::Node) -> Vec<i16> {
-    let (mut used, mut member) = (ptr::null_mut(), -1);
-    // SAFETY: as the caller says. The null pointer is the empty set.
-    unsafe { pg_sys::pull_varattnos(node, 1, &mut used) };
-    let next = || {
-        // SAFETY: the set that pull_varattnos made.
-        member = unsafe { pg_sys::bms_next_member(used, member) };
-        (member >= 0).then_some((member + pg_sys::FirstLowInvalidHeapAttributeNumber) as i16)
-    };
-    std::iter::from_fn(next).collect()
-}
 /// # Safety
 /// `node` is an analyzed expression.
 unsafe fn aggregate(node: *mut pg_sys::Node) -> Option<String> {

@@ -29,6 +29,16 @@ pub fn tell(watcher: &'static dyn Watcher) {
     WATCHERS.with_borrow_mut(|watchers| watchers.push(watcher));
 }
 
+/// `pg_transform`, a catalog that hardly ever changes. A message about it says that a type has changed.
+const TYPES_CHANGED: pg_sys::Oid = pg_sys::Oid::from_u32(3576);
+
+/// Tells all backends, at the commit, that a type has changed. PostgreSQL's own messages about types are of no use here:
+/// it sends them for the row type of each temporary table of each session, too.
+pub fn announce_changed_type() {
+    // SAFETY: the catalog exists in every database.
+    unsafe { pg_sys::CacheInvalidateRelcacheByRelid(TYPES_CHANGED) };
+}
+
 fn listen() {
     // SAFETY: registers callbacks that live as long as the library, which is never unloaded.
     unsafe {
@@ -36,7 +46,6 @@ fn listen() {
         pg_sys::CacheRegisterRelcacheCallback(Some(table_changed), nothing);
         for cache in [
             pg_sys::SysCacheIdentifier::NAMESPACEOID,
-            pg_sys::SysCacheIdentifier::TYPEOID,
             pg_sys::SysCacheIdentifier::PROCOID,
             pg_sys::SysCacheIdentifier::AUTHOID,
             pg_sys::SysCacheIdentifier::AUTHMEMMEMROLE,
@@ -48,7 +57,7 @@ fn listen() {
 
 #[pg_guard]
 unsafe extern "C-unwind" fn table_changed(_argument: pg_sys::Datum, table: pg_sys::Oid) {
-    tell_all(if table == pg_sys::InvalidOid {
+    tell_all(if table == pg_sys::InvalidOid || table == TYPES_CHANGED {
         Change::Other
     } else {
         Change::Table(table)

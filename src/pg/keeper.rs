@@ -23,7 +23,10 @@ pub fn as_keeper<T>(work: impl FnOnce() -> T) -> T {
     if catalog::find_named(c"community_state", c"module_part").is_some() {
         error::raise(error::module::former_format());
     }
-    as_owner(keeper, work)
+    // A module keeps all its tables in its own schema.
+    with_settings(&[(c"community_core.side_schema", "")], || {
+        as_owner(keeper, work)
+    })
 }
 
 /// Runs `work` as `owner` of objects that it reads or changes. Names resolve in PostgreSQL's own schema only, and

@@ -62,7 +62,7 @@ impl Name {
 
 impl fmt::Display for Name {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
-        out.write_str(&pgrx::spi::quote_qualified_identifier(
+        out.write_str(&super::catalog::quote_qualified(
             &self.schema,
             &self.relation,
         ))

@@ -38,6 +38,7 @@ pub mod table_lock;
 pub mod text_search;
 pub mod transaction;
 pub mod transition_tables;
+pub mod tree;
 pub mod trigger_cache;
 pub mod triggers;
 pub mod unpinned;

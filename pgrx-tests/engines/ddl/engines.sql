@@ -1,5 +1,5 @@
 -- The rows of the matrix. Each engine uses table app.item and its column who; some also use app.other and its column part.
--- After a migration, rows 11 to 22 are written. The probe then checks the engine's promise.
+-- After a migration, rows 11 to 22 are written. The probe then checks the engine's promise, and the create call runs again.
 CREATE TABLE test.engine (name text, can_partition boolean, other text, attach text, probe text);
 INSERT INTO test.engine VALUES
 ('counter', true, '(id int PRIMARY KEY, part int NOT NULL DEFAULT 0); INSERT INTO app.other SELECT generate_series(1, 40)',
@@ -25,6 +25,12 @@ INSERT INTO test.engine VALUES
 ('protection', true, NULL,
  $$SELECT community_core.protect_columns('app.item', maintained => '{amount, note}', immutable => '{who}')$$,
  $$GRANT ALL ON app.item TO anon; SET ROLE anon; UPDATE app.item SET amount = -1; SELECT test.holds(min(amount) > 0) FROM app.item$$),
+('rules', true, NULL,
+ $$SELECT community_core.create_value_rules('app.item', '{"note": "name 6"}')$$,
+ $$SELECT test.fails('UPDATE app.item SET note = ''too long'' WHERE id = 11', '23514', 'at most 6')$$),
+('map', true, NULL,
+ $$SELECT community_core.declare_personal_data('app.item', 'person', exclude => '{note}', condition => 'state = ''live'' AND app.is_valid(whom)')$$,
+ $$SELECT test.equal(count(*), 1) FROM community_core.personal_data() WHERE table_name::regclass = 'app.item'::regclass$$),
 ('retention', true, '(person int PRIMARY KEY, part int)',
  $$SELECT community_core.create_retention_policy('app.item', 'made', '1 day', 'summarize', '{"person": "who", "part": "count(*)"}',
        'app.other', condition => 'state = ''live'' AND app.is_valid(whom)', name => 'sums');
@@ -45,11 +51,12 @@ CREATE FUNCTION test.prepare(engine test.engine, is_partitioned boolean) RETURNS
     SELECT test.commits(format($$
         CREATE SCHEMA app; CREATE SCHEMA far; GRANT ALL ON SCHEMA app, far TO PUBLIC;
         CREATE TYPE app.status AS ENUM ('live', 'closed');
+        CREATE DOMAIN app.number AS int; CREATE DOMAIN app.moment AS timestamp; CREATE DOMAIN app.flag AS boolean;
         CREATE FUNCTION app.is_valid(numeric) RETURNS boolean IMMUTABLE RETURN $1 > 0;
         CREATE TABLE app.item (
             id int PRIMARY KEY, who int NOT NULL, whom int NOT NULL, year int NOT NULL DEFAULT 1, yes boolean DEFAULT true,
             amount int DEFAULT 5, state app.status DEFAULT 'live', note varchar(20) DEFAULT 'secret',
-            made timestamptz DEFAULT '2020-01-01', spare int) %s;
+            made timestamp DEFAULT '2020-01-01', person uuid, spare int) %s;
         INSERT INTO app.item (id, who, whom) VALUES (1, 1, 30), (2, 2, 30); %s; %s$$,
         CASE WHEN is_partitioned THEN 'PARTITION BY RANGE (id); CREATE TABLE app.early PARTITION OF app.item FOR VALUES FROM (0) TO (10)' END,
         'CREATE TABLE app.other ' || engine.other, engine.attach));
@@ -61,7 +68,10 @@ DECLARE
 BEGIN
     FOREACH step IN ARRAY ARRAY[
         'INSERT INTO app.item (id, who, whom, amount) SELECT n, n, 33 - n, 3 * n FROM generate_series(11, 22) n',
-        engine.probe, 'SELECT test.equal(max(problem), NULL), test.holds(count(*) > 0) FROM community_core.attachments()']
+        engine.probe,
+        -- The create call has names inside strings, where a quoted name would not do.
+        CASE WHEN array_to_string(renames, '') LIKE '%"%' THEN 'SELECT' ELSE engine.attach END,
+        'SELECT test.equal(max(problem), NULL), test.holds(count(*) > 0) FROM community_core.attachments()']
     LOOP
         FOR i IN 1 .. cardinality(renames) BY 2 LOOP
             step := regexp_replace(step, '\m' || renames[i] || '\M', renames[i + 1], 'g');

@@ -100,13 +100,10 @@ impl Kind for Counters {
 
     /// In a filter, a vacant label may have passed to another value, and a cast to text sees the new label.
     fn follow(&self, step: &Step) -> Unseen {
-        let has_cast = step
-            .uses
-            .expressions
-            .iter()
-            .any(|sql| sql.contains(")::text"));
         match step.command.action {
-            Action::RenameLabel(_) if step.has_vacant_names || has_cast => Unseen::Values,
+            Action::RenameLabel(_) if step.has_vacant_names || step.uses.reads_labels => {
+                Unseen::Values
+            }
             _ => Unseen::Nothing,
         }
     }

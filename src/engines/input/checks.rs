@@ -5,23 +5,24 @@ use super::clause::{self, Clause};
 use super::spec::Sentences;
 use crate::attachment::argument;
 use crate::error;
-use crate::pg::catalog;
+use crate::pg::catalog::{self, Required};
 use crate::pg::check::Check;
 use crate::pg::refusal::{Refusal, Verdict};
 use crate::pg::row::Row;
+use crate::pg::tree::Term;
 use crate::pg::trigger_cache::{Registry, Remembered};
 use crate::pg::utf8::Utf8;
 use crate::pg::value::Field;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
-/// Constraints on one column come first: an unknown currency also fails the constraint on amount and currency.
+/// Only PostgreSQL 18 has `conenforced`. Constraints on one column come first: an unknown currency also fails the constraint on amount and currency.
 const CONSTRAINTS: &str = "
-SELECT k.conname::text, d.definition, k.conbin::text, a.names
-FROM pg_constraint k, pg_get_constraintdef(k.oid, true) AS d (definition),
+SELECT k.conname::text, k.conbin::text, a.names
+FROM pg_constraint k,
      LATERAL (SELECT array_agg(attname::text), bool_and(attgenerated = '' AND attnum > 0) FROM pg_attribute
               WHERE attrelid = k.conrelid AND attnum = ANY (k.conkey)) AS a (names, are_plain)
-WHERE k.conrelid = $1 AND k.contype = 'c' AND a.are_plain AND d.definition NOT LIKE '% NOT ENFORCED'
+WHERE k.conrelid = $1 AND k.contype = 'c' AND a.are_plain AND to_jsonb(k) -> 'conenforced' IS DISTINCT FROM 'false'
 ORDER BY cardinality(k.conkey), k.conname";
 
 pub struct Constraint {
@@ -48,18 +49,12 @@ thread_local! {
 /// Returns the constraints that have a sentence, declared or derived.
 pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
     let rows = catalog::rows(CONSTRAINTS, &[table.oid().into()], |row| {
-        let text = |place| {
-            row.get::<Utf8>(place)
-                .map(|text| text.map(|text| text.0).unwrap_or_default())
-        };
-        Ok((
-            [text(1)?, text(2)?, text(3)?],
-            row.get::<Vec<String>>(4)?.unwrap_or_default(),
-        ))
+        let (name, tree) = (row.required::<Utf8>(1)?, row.required::<Utf8>(2)?);
+        Ok((name.0, tree.0, row.required(3)?))
     });
-    let explained = |([name, definition, tree], columns): ([String; 3], Vec<String>)| {
+    let explained = |(name, tree, columns): (String, String, Vec<String>)| {
         let first = columns.first()?;
-        let clauses = clause::parse(&definition, &catalog::quote_ident(first));
+        let clauses = clause::parse(&Term::stored(&tree)).filter(|_| columns.len() == 1);
         let declared = |column: &String| {
             Some((
                 column.clone(),

@@ -1,7 +1,9 @@
-//! Puts the common conditions of CHECK constraints into words, from the text that PostgreSQL prints for them.
+//! Puts the common conditions of CHECK constraints into words.
+
+use crate::pg::tree::Term;
 
 /// The start of the pattern for which module files write `@visible@`.
-const VISIBLE: &str = r"~ '[^\s\u0001-\u001F\u007F-\u00A0";
+const VISIBLE: &str = r"[^\s\u0001-\u001F\u007F-\u00A0";
 
 pub enum Clause {
     Visible,
@@ -11,16 +13,15 @@ pub enum Clause {
     Other(String),
 }
 
-/// Reads a constraint on one column, quoted as in SQL. Returns nothing unless all its conditions are known.
-pub fn parse(definition: &str, column: &str) -> Option<Vec<Clause>> {
-    let conditions = definition.strip_prefix("CHECK (")?.strip_suffix(')')?;
-    if conditions.contains(" OR ") {
-        return None;
+/// Reads a constraint on one column. Returns nothing unless all its conditions are known.
+pub fn parse(condition: &Term) -> Option<Vec<Clause>> {
+    match condition {
+        Term::And(conditions) => {
+            let clauses = conditions.iter().map(parse).collect::<Option<Vec<_>>>()?;
+            Some(clauses.into_iter().flatten().collect())
+        }
+        condition => Some(vec![Clause::parse(condition)?]),
     }
-    conditions
-        .split(" AND ")
-        .map(|condition| Clause::parse(condition, column))
-        .collect()
 }
 
 /// Returns the end of a sentence about the column.
@@ -37,43 +38,53 @@ pub fn sentence(clauses: &[Clause]) -> String {
     )
 }
 
-fn literal(text: &str) -> Option<&str> {
-    let inner = text.strip_prefix('\'')?.strip_suffix("'::text")?;
-    (!inner.contains('\'')).then_some(inner)
+/// Checks whether the term applies this function to the column.
+fn is_call(term: &Term, function: &str) -> bool {
+    matches!(term, Term::Call(name, arguments) if name == function && matches!(arguments[..], [Term::Column]))
 }
 
 impl Clause {
-    fn parse(condition: &str, column: &str) -> Option<Clause> {
-        let after = |start: String| condition.strip_prefix(&start);
-        if let Some(most) = after(format!("char_length({column}) <= ")) {
-            return most.parse().ok().map(Clause::Characters);
+    fn parse(condition: &Term) -> Option<Clause> {
+        match condition {
+            Term::OneOf(term, values) if matches!(**term, Term::Column) => {
+                let text = |value: &Term| match value {
+                    Term::Text(text) => Some(text.clone()),
+                    _ => None,
+                };
+                values
+                    .iter()
+                    .map(text)
+                    .collect::<Option<_>>()
+                    .map(Clause::OneOf)
+            }
+            Term::Call(operator, operands) => Clause::comparison(operator, operands),
+            _ => None,
         }
-        if let Some(kind) = after(format!("jsonb_typeof({column}) = ")) {
-            return Some(Clause::Other(format!("be a JSON {}", literal(kind)?)));
+    }
+
+    fn comparison(operator: &str, operands: &[Term]) -> Option<Clause> {
+        match (operator, operands) {
+            ("<=", [length, Term::Number(most)]) if is_call(length, "char_length") => {
+                most.parse().ok().map(Clause::Characters)
+            }
+            ("=", [kind, Term::Text(name)]) if is_call(kind, "jsonb_typeof") => {
+                Some(Clause::Other(format!("be a JSON {name}")))
+            }
+            ("~", [Term::Column, Term::Text(pattern)]) if pattern.starts_with(VISIBLE) => {
+                Some(Clause::Visible)
+            }
+            (_, [Term::Column, Term::Number(number)]) => {
+                let relation = match operator {
+                    ">" => "more than",
+                    ">=" => "at least",
+                    "<" => "less than",
+                    "<=" => "at most",
+                    _ => return None,
+                };
+                Some(Clause::Other(format!("be {relation} {number}")))
+            }
+            _ => None,
         }
-        if let Some(list) = after(format!("{column} = ANY (ARRAY[")) {
-            let values = list
-                .strip_suffix("])")?
-                .split(", ")
-                .map(|value| literal(value).map(str::to_owned));
-            return values.collect::<Option<_>>().map(Clause::OneOf);
-        }
-        let rest = after(format!("{column} "))?;
-        if rest.starts_with(VISIBLE) {
-            return Some(Clause::Visible);
-        }
-        let (operator, number) = rest.trim_end_matches("::numeric").split_once(' ')?;
-        let relation = match operator {
-            ">" => "more than",
-            ">=" => "at least",
-            "<" => "less than",
-            "<=" => "at most",
-            _ => return None,
-        };
-        number
-            .parse::<f64>()
-            .is_ok()
-            .then(|| Clause::Other(format!("be {relation} {number}")))
     }
 
     /// Checks whether a text plainly meets the condition, which saves evaluating the constraint twice.

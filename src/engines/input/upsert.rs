@@ -1,25 +1,19 @@
 //! Recognizes an upsert that repeats a stored value. Its BEFORE INSERT trigger has no old row to compare with.
 
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::row::{Row, Stored};
 use crate::pg::statement::Statement;
 use crate::pg::subtransaction::attempt;
+use crate::pg::{lookup, tree};
 use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, pg_sys};
 
-/// Lists the fields of [`Key`]. A key must begin with a plain column, so that its index finds the row.
-/// `pg_depend` does not tell the columns of expressions from those of the predicate, so this searches their trees.
+/// A key must begin with a plain column, so that its index finds the row.
 const UNIQUE_KEYS: &str = "
-SELECT array_agg(a.attname::text) FILTER (WHERE a.attnum = ANY (k.plain)),
-       array_agg(a.attname::text) FILTER (WHERE a.attnum <> ALL (k.plain) AND strpos(i.indexprs::text, v.node) > 0),
-       array_agg(a.attname::text) FILTER (WHERE strpos(i.indpred::text, v.node) > 0),
-       min(pg_get_expr(i.indpred, i.indrelid))
-FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum > 0,
-     LATERAL (SELECT (i.indkey::int2[])[0:i.indnkeyatts - 1]) AS k (plain),
-     format(':varattno %s ', a.attnum) AS v (node)
-WHERE i.indrelid = $1 AND i.indisunique AND i.indimmediate AND i.indisvalid AND i.indkey[0] <> 0
-GROUP BY i.indexrelid ORDER BY bool_or(i.indpred IS NOT NULL), i.indexrelid";
+SELECT ARRAY(SELECT unnest((indkey::int2[])[:indnkeyatts - 1])), indexprs::text, indpred::text, pg_get_expr(indpred, indrelid)
+FROM pg_index WHERE indrelid = $1 AND indisunique AND indimmediate AND indisvalid AND indkey[0] <> 0
+ORDER BY indpred IS NOT NULL, indexrelid";
 
 /// A unique index.
 struct Key {
@@ -48,11 +42,23 @@ pub struct StoredValue {
 impl StoredValue {
     pub fn of(table: &PgRelation, column: &str) -> StoredValue {
         let keys = catalog::rows(UNIQUE_KEYS, &[table.oid().into()], |row| {
-            let names = |place| row.get::<Vec<String>>(place).map(Option::unwrap_or_default);
+            let read_by = |place| -> pgrx::spi::Result<Vec<i16>> {
+                Ok(row
+                    .get::<String>(place)?
+                    .map_or(Vec::new(), |tree| tree::stored_columns(&tree)))
+            };
+            let names = |numbers: &[i16]| {
+                let numbers = numbers.iter().filter(|number| **number > 0);
+                Vec::from_iter(
+                    numbers.filter_map(|number| lookup::column_name(table.oid(), *number)),
+                )
+            };
+            let (plain, mut in_expressions) = (row.required::<Vec<i16>>(1)?, read_by(2)?);
+            in_expressions.retain(|number| !plain.contains(number));
             Ok(Key {
-                plain: names(1)?,
-                in_expressions: names(2)?,
-                in_predicate: names(3)?,
+                plain: names(&plain),
+                in_expressions: names(&in_expressions),
+                in_predicate: names(&read_by(3)?),
                 predicate: row.get(4)?,
             })
         });

@@ -30,9 +30,14 @@ pub fn create(wanted: &Wanted) {
     for column in [wanted.chooser, wanted.target, wanted.choice] {
         catalog::column(&choices, column);
     }
-    for column in &wanted.scope {
-        catalog::column(&choices, column);
-        catalog::column(&matches, column);
+    // A migration may have renamed a column of the scope in one of the tables.
+    let match_scope = store::read::<MutualChoice>(wanted.choices)
+        .filter(|running| running.scope == wanted.scope && running.matches == matches.name())
+        .and_then(|running| running.match_scope);
+    let scope_there = match_scope.clone().unwrap_or(wanted.scope.clone());
+    for (here, there) in wanted.scope.iter().zip(&scope_there) {
+        catalog::column(&choices, here);
+        catalog::column(&matches, there);
     }
     let schema = choices.namespace();
     let mut choice = MutualChoice {
@@ -42,13 +47,14 @@ pub fn create(wanted: &Wanted) {
         target: wanted.target.to_owned(),
         choice: wanted.choice.to_owned(),
         scope: wanted.scope.clone(),
+        match_scope,
         side_tables: [format!("{}_mutual", choices.name())],
         ..MutualChoice::default()
     };
     check::require_that(wanted.choices, |check| {
         checks::choices(check, &choice);
     });
-    (choice.low, choice.high) = pair_of_matches(wanted).unwrap_or_else(|| {
+    (choice.low, choice.high) = pair_of_matches(wanted, scope_there).unwrap_or_else(|| {
         error::raise(errors::no_pair(
             &qualified_name(&matches),
             &wanted.scope.join(", "),
@@ -106,10 +112,10 @@ pub fn remove(choices: pg_sys::Oid) -> bool {
 }
 
 /// Finds the columns of a pair in the matches, the lower first.
-fn pair_of_matches(wanted: &Wanted) -> Option<(String, String)> {
+fn pair_of_matches(wanted: &Wanted, scope: Vec<String>) -> Option<(String, String)> {
     let matches = Table::of(wanted.matches)?;
     let chooser = Table::of(wanted.choices)?.column(wanted.chooser)?;
-    let scope = BTreeSet::from_iter(wanted.scope.clone());
+    let scope = BTreeSet::from_iter(scope);
     let is_person = |name: &&String| {
         let column = matches.column(name);
         column

@@ -8,7 +8,9 @@ use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::error::retention as errors;
-use crate::pg::catalog::quote_literal;
+use crate::pg::catalog::{self, quote_literal};
+use crate::pg::keeper::as_owner;
+use crate::pg::subtransaction::attempt_unless_locked;
 use crate::pg::unpinned::Write;
 use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 
@@ -115,12 +117,11 @@ impl Retention {
         for (name, sql) in &self.columns {
             let column = table.column(name)?;
             check.is_assignable(&column);
-            let cast = || format!("CAST(({sql}) AS {})", column.type_name);
             if self.action == "null" {
                 if column.not_null {
                     check.refuse(errors::not_nullable(&column.table, name));
                 }
-            } else if let Err(reason) = parse(table, cast) {
+            } else if let Err(reason) = try_cast(table, sql, &column.type_name) {
                 check.refuse(errors::unfit_value(&column.table, name, sql, &reason));
             }
         }
@@ -128,4 +129,15 @@ impl Retention {
         check.writes(table, Write::Update(&columns));
         Some(())
     }
+}
+
+/// Checks that an expression can be cast to a type. A text casts to any type, so a constant is also evaluated.
+fn try_cast(table: &Table, sql: &str, type_name: &str) -> Result<(), String> {
+    let cast = parse(table, || format!("CAST(({sql}) AS {type_name})"))?;
+    if !cast.is_immutable || !cast.columns.is_empty() {
+        return Ok(());
+    }
+    let query = format!("SELECT ({})::text", cast.sql);
+    let evaluate = || drop(catalog::values::<String>(&query, &[]));
+    attempt_unless_locked(|| as_owner(table.owner, evaluate))
 }

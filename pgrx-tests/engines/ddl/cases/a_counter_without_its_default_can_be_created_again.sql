@@ -9,4 +9,8 @@ INSERT INTO p VALUES (1), (2);
 INSERT INTO c VALUES (1);
 SELECT test.equal(array_agg(n ORDER BY id), '{1,0}') FROM p;
 ALTER TABLE p ALTER n SET DEFAULT 1;
+SELECT create_counter('c', 'p_id', 'p', 'n');
+INSERT INTO p VALUES (3);
+SELECT test.equal(n, 0, 'a running counter corrects the default') FROM p WHERE id = 3;
+SELECT drop_counter('c', 'p_id', 'p', 'n');
 SELECT test.fails($$SELECT create_counter('c', 'p_id', 'p', 'n')$$, '22023', 'start at 0');

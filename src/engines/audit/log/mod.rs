@@ -21,6 +21,7 @@ pub mod verify;
 use super::spec::AuditLog;
 use crate::attachment::argument;
 use crate::error;
+use crate::pg::catalog::quote_qualified;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
 use crate::pg::latest_snapshot;
@@ -32,7 +33,6 @@ use crate::pg::trigger_cache::{Known, Registry, Remembered};
 use hash::{Hash, typed};
 use personal::{Column, Erasable, Kind, Secret, Values};
 use pgrx::pg_sys::{BYTEAOID, INT8OID, Oid, TEXTARRAYOID, TEXTOID, TIMESTAMPTZOID};
-use pgrx::spi::quote_qualified_identifier;
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
 use std::ffi::CStr;
@@ -191,7 +191,7 @@ impl Log {
         let Some((schema, relation, owner, key)) = found.into_iter().next() else {
             return Err(table.to_u32().to_string());
         };
-        let name = quote_qualified_identifier(&schema, &relation);
+        let name = quote_qualified(&schema, &relation);
         let triggers = catalog::rows(TRIGGERS, &[table.into()], |row| row.get::<Vec<u8>>(2));
         let Some(arguments) = triggers.into_iter().flatten().next() else {
             return Err(name);
@@ -223,10 +223,7 @@ impl Log {
         }
         let [seal, head] = spec.side_tables.each_ref().map(|name| {
             let found = side_table::find(table, name);
-            found.map_or_else(
-                || quote_qualified_identifier(&schema, name),
-                |side| side.name,
-            )
+            found.map_or_else(|| quote_qualified(&schema, name), |side| side.name)
         });
         let is_typed = "SELECT true FROM pg_proc WHERE proname = 'seal_audit_shape' AND pronamespace = to_regnamespace('community_core')";
         let mut log = Log {
@@ -317,7 +314,7 @@ impl Log {
 
     /// The log's name as SQL writes it.
     pub fn name(&self) -> String {
-        quote_qualified_identifier(&self.schema, &self.relation)
+        quote_qualified(&self.schema, &self.relation)
     }
 
     /// Returns the place of a column in `columns`.

@@ -9,6 +9,7 @@ use crate::engines::audit::log::seal;
 use crate::engines::audit::log::{Log, table_name};
 use crate::engines::audit::spec::Recording;
 use crate::error;
+use crate::pg::catalog::quote_qualified;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::subtransaction::{attempt, is_about_values, message};
 use crate::pg::unpinned::{self, Write};
@@ -16,7 +17,6 @@ use crate::pg::{keeper, table_lock};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;
-use pgrx::spi::quote_qualified_identifier;
 use serde_json::Value;
 
 pub fn attach(
@@ -140,7 +140,7 @@ fn ready_made_log(table: &PgRelation) -> Oid {
     if let Some(log) = catalog::find(table.namespace(), NAME) {
         return log;
     }
-    let name = quote_qualified_identifier(table.namespace(), NAME);
+    let name = quote_qualified(table.namespace(), NAME);
     catalog::run(&include_str!("ready_made_log.sql").replace("@log@", &name));
     create::revoke_all(&name);
     let log = catalog::find(table.namespace(), NAME).unwrap_or(Oid::INVALID);
