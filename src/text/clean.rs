@@ -1,6 +1,6 @@
 //! Cleans values that people type or paste. A value whose meaning is not plain stays as it is, for a rule to refuse.
 
-use super::fold::{ascii_digit, is_invisible};
+use super::fold::is_invisible;
 use unicode_normalization::UnicodeNormalization;
 
 fn is_blank(character: char) -> bool {
@@ -60,7 +60,7 @@ pub fn tag(text: &str) -> String {
 }
 
 /// Removes a leading scheme such as `tel:`, in any case and as often as it was pasted.
-fn without_scheme<'a>(mut text: &'a str, scheme: &str) -> &'a str {
+pub(super) fn without_scheme<'a>(mut text: &'a str, scheme: &str) -> &'a str {
     while let Some((start, rest)) = text.split_at_checked(scheme.len())
         && start.eq_ignore_ascii_case(scheme)
     {
@@ -92,7 +92,8 @@ pub fn email(text: &str) -> Option<String> {
     let is_part = |part: &str| !part.is_empty() && !part.contains(is_foreign);
     let is_label =
         |label: &str| is_part(label) && !label.contains(|c| "?!#&=/\\()\"'’”»…".contains(c));
-    (is_part(local) && domain.split('.').all(is_label)).then(|| format!("{local}@{domain}"))
+    (local.split('.').all(is_part) && domain.split('.').all(is_label))
+        .then(|| format!("{local}@{domain}"))
 }
 
 /// Returns the spellings that reach the same mailbox: as given, and composed with the domain in Unicode and in ASCII.
@@ -107,42 +108,4 @@ pub fn email_spellings(address: &str) -> Vec<String> {
     }
     spellings.dedup();
     spellings
-}
-
-/// Returns an international number as `+` and digits, a short code as digits, and a sender with letters as it is.
-/// A longer number without its country has no clean form. Neither has an international number with words after it.
-pub fn phone(text: &str) -> Option<String> {
-    let written = code(text);
-    let written = without_scheme(&written, "tel:");
-    let Some((start, _)) = written.split_once(char::is_alphabetic) else {
-        return number(written);
-    };
-    let digits = start.chars().filter(|c| c.is_numeric()).count();
-    // Gateways for e-mail put their domain after the number.
-    if start.trim_start().starts_with('+') && digits >= 7 && !start.ends_with('@') {
-        return None;
-    }
-    // Providers put the channel before the number: `whatsapp:+14155550100`.
-    let channel = written.split_once(':').filter(|(channel, rest)| {
-        channel.chars().all(char::is_alphabetic) && rest.trim().starts_with('+')
-    });
-    let address = channel.and_then(|(channel, rest)| Some(format!("{channel}:{}", number(rest)?)));
-    address.or_else(|| Some(trim(text).to_owned()))
-}
-
-fn number(written: &str) -> Option<String> {
-    let written: String = written.chars().map(ascii_digit).collect();
-    let number: String = written
-        .replace("(0)", "")
-        .chars()
-        .filter(|c| !c.is_whitespace() && !"-./()".contains(*c))
-        .collect();
-    let has_digits = |text: &str, most| {
-        (1..=most).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit())
-    };
-    if has_digits(&number, 8) {
-        return Some(number);
-    }
-    let digits = number.strip_prefix('+').or(number.strip_prefix("00"))?;
-    has_digits(digits, 15).then(|| format!("+{digits}"))
 }

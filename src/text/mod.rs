@@ -5,6 +5,7 @@ pub mod excerpt;
 pub mod fold;
 pub mod json;
 pub mod link;
+pub mod phone;
 pub mod query;
 pub mod redact;
 #[allow(dead_code)]

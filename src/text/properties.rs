@@ -1,6 +1,6 @@
 //! Seeded property tests of cleaning, folding and search.
 
-use crate::text::{clean, excerpt, fold, link, query, terms};
+use crate::text::{clean, excerpt, fold, link, phone, query, terms};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 
@@ -34,8 +34,8 @@ proptest! {
         for clean in [clean::name, clean::code, clean::slug, clean::tag, clean::currency, fold::fold] {
             prop_assert_eq!(clean(&clean(&text)), clean(&text));
         }
-        if let Some(phone) = clean::phone(&text) {
-            prop_assert_eq!(clean::phone(&phone), Some(phone));
+        if let Some(number) = phone::clean(&text) {
+            prop_assert_eq!(phone::clean(&number), Some(number));
         }
         if let Some(email) = clean::email(&format!("{text}@{domain}")) {
             prop_assert_eq!(&clean::email_spellings(&email)[0], &email);

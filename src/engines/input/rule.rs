@@ -3,7 +3,7 @@
 use crate::error;
 use crate::pg::row::Row;
 use crate::pg::value::{self, Family, Field};
-use crate::text::{clean, link};
+use crate::text::{clean, link, phone};
 
 const JSON_LEVELS: usize = 32;
 const BYTES_PER_ENTRY: usize = 1000;
@@ -119,7 +119,7 @@ impl Rule {
             Kind::Email => {
                 clean::email(text).ok_or("must be one e-mail address, such as ada@example.org")?
             }
-            Kind::Phone => clean::phone(text)
+            Kind::Phone => phone::clean(text)
                 .ok_or("must be a phone number with its country, such as +14155550100")?,
             Kind::Link if link::runs_code(text) => {
                 return Err(

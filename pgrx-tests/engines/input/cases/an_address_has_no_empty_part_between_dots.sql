@@ -1,0 +1,4 @@
+-- modules: none
+SELECT test.equal(community_core.clean_value('email', typed), NULL, typed)
+FROM unnest('{ada..lind@example.org, .ada@example.org, ada.@example.org, ada@example..org, ada@.example.org}'::text[]) typed;
+SELECT test.equal(community_core.clean_value('email', 'a.b.lind@mail.example.org.'), 'a.b.lind@mail.example.org');

@@ -1,0 +1,132 @@
+//! Cleans phone numbers. Cleaning is immutable, so the tables are fixed. Their facts are those of libphonenumber 9.0.46.
+
+use super::clean::{code, trim, without_scheme};
+use super::fold::ascii_digit;
+
+/// Country codes after which callers within the country dial a 0 that is no part of the number.
+const TRUNK_ZERO: &[u16] = &[
+    20, 27, 31, 32, 33, 40, 41, 43, 44, 46, 49, 51, 53, 54, 55, 57, 58, 60, 61, 62, 63, 64, 66, 81,
+    82, 84, 86, 90, 91, 92, 93, 94, 95, 98, 211, 212, 213, 218, 231, 232, 233, 234, 243, 249, 250,
+    251, 252, 254, 255, 256, 260, 261, 262, 263, 264, 265, 291, 353, 355, 358, 359, 370, 373, 374,
+    377, 380, 381, 382, 383, 385, 386, 387, 389, 421, 423, 508, 590, 591, 593, 594, 595, 596, 598,
+    686, 850, 855, 856, 880, 886, 961, 962, 963, 964, 966, 967, 970, 971, 972, 976, 977, 994, 995,
+    996,
+];
+
+/// Country codes whose numbers can begin with 0.
+const LEADING_ZERO: &[u16] = &[39, 225, 229, 241, 242, 378];
+
+/// The other trunk prefixes: the country code, the prefix, and the digits that follow it. A number can begin with the
+/// same digits, so the length decides.
+const TRUNK_PREFIXES: &[(&str, &str, usize)] = &[
+    ("1", "1", 10),
+    ("7", "8", 10),
+    ("36", "06", 8),
+    ("36", "06", 9),
+    ("370", "8", 8),
+    ("375", "80", 9),
+    ("375", "8", 9),
+    ("375", "8", 10),
+    ("375", "0", 9),
+    ("692", "1", 7),
+    ("993", "8", 8),
+];
+
+/// Returns an international number as `+` and digits, a short code as digits, and a sender with letters as it is.
+/// A longer number without its country has no clean form. Neither has an international number with words after it.
+pub fn clean(text: &str) -> Option<String> {
+    let written = code(text);
+    let written = without_scheme(&written, "tel:");
+    let Some((start, _)) = written.split_once(char::is_alphabetic) else {
+        return number(written);
+    };
+    let digits = start.chars().filter(|c| c.is_numeric()).count();
+    // Gateways for e-mail put their domain after the number.
+    if start.trim_start().starts_with('+') && digits >= 7 && !start.ends_with('@') {
+        return None;
+    }
+    // Providers put the channel before the number: `whatsapp:+14155550100`.
+    let channel = written.split_once(':').filter(|(channel, rest)| {
+        channel.chars().all(char::is_alphabetic) && rest.trim().starts_with('+')
+    });
+    let address = channel.and_then(|(channel, rest)| Some(format!("{channel}:{}", number(rest)?)));
+    address.or_else(|| Some(trim(text).to_owned()))
+}
+
+fn number(written: &str) -> Option<String> {
+    let written: String = written.chars().map(ascii_digit).collect();
+    let has_digits = |text: &str, most| {
+        (1..=most).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit())
+    };
+    // Providers and stored rows have this form, and must go on matching each other.
+    if written
+        .strip_prefix('+')
+        .is_some_and(|digits| has_digits(digits, 15))
+    {
+        return Some(written);
+    }
+    let number = without_punctuation(&written);
+    if has_digits(&number, 8) {
+        return Some(number);
+    }
+    // No American number begins with 1. These digits are Australia's prefix for calls abroad.
+    if number.starts_with("0011") {
+        return None;
+    }
+    let digits = after_exit_code(&number).filter(|digits| has_digits(digits, 18))?;
+    let digits = without_trunk_prefix(digits)?;
+    let is_possible = match digits.as_bytes() {
+        [b'0', ..] => false,
+        [b'1', national @ ..] => national.len() == 10,
+        all => all.len() <= 15,
+    };
+    is_possible.then(|| format!("+{digits}"))
+}
+
+fn after_exit_code(number: &str) -> Option<&str> {
+    number.strip_prefix('+').or(number.strip_prefix("00"))
+}
+
+/// Removes separators, and the `(0)` with which people mark a trunk prefix.
+fn without_punctuation(written: &str) -> String {
+    let is_kept = |c: &char| !c.is_whitespace() && !"-./()".contains(*c);
+    let whole: String = written.chars().filter(is_kept).collect();
+    match after_exit_code(&whole).and_then(|digits| split_country(digits, LEADING_ZERO)) {
+        Some(_) => whole,
+        None => written.replace("(0)", "").chars().filter(is_kept).collect(),
+    }
+}
+
+/// Splits the digits after one of these country codes. No country code is the beginning of another.
+fn split_country<'a>(digits: &'a str, countries: &[u16]) -> Option<(&'a str, &'a str)> {
+    let mut splits = (1..=3).filter_map(|length| digits.split_at_checked(length));
+    splits.find(|(country, _)| {
+        country
+            .parse()
+            .is_ok_and(|country| countries.contains(&country))
+    })
+}
+
+/// Returns the country code and the number as callers from abroad dial it. Returns None if a second 0 follows the first.
+fn without_trunk_prefix(digits: &str) -> Option<String> {
+    if let Some((country, national)) = split_country(digits, TRUNK_ZERO) {
+        let national = national.strip_prefix('0').unwrap_or(national);
+        let mobile = argentine_mobile(national).filter(|_| country == "54");
+        let national = mobile.as_deref().unwrap_or(national);
+        return (!national.starts_with('0')).then(|| format!("{country}{national}"));
+    }
+    let shortened = TRUNK_PREFIXES.iter().find_map(|(country, prefix, length)| {
+        let national = digits.strip_prefix(country)?.strip_prefix(prefix)?;
+        (national.len() == *length && !national.starts_with('0'))
+            .then(|| format!("{country}{national}"))
+    });
+    Some(shortened.unwrap_or_else(|| digits.to_owned()))
+}
+
+/// Callers in Argentina dial 15 after the area code of a mobile number. Callers from abroad dial 9 before it.
+fn argentine_mobile(national: &str) -> Option<String> {
+    let mut splits = (2..=4).filter_map(|length| national.split_at_checked(length));
+    let mobile =
+        splits.find_map(|(area, rest)| Some(format!("9{area}{}", rest.strip_prefix("15")?)));
+    mobile.filter(|_| national.len() == 12)
+}
