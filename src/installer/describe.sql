@@ -62,7 +62,6 @@ WITH app_role AS (
     SELECT 5, relnamespace, 'not null', relname::text, attname::text, '' FROM attribute WHERE attnotnull
     UNION ALL
     SELECT 6, relnamespace, 'constraint', r.relname::text, c.conname::text, pg_get_constraintdef(c.oid, true)
-           || CASE WHEN c.convalidated THEN '' ELSE ' (not validated)' END
            || CASE WHEN EXISTS (SELECT FROM pg_trigger t WHERE t.tgconstraint = c.oid
                                 AND t.tgenabled = 'D') THEN ' (not enforced)' ELSE '' END
     FROM relation r JOIN pg_constraint c ON c.conrelid = r.oid

@@ -72,7 +72,9 @@ pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> 
 }
 
 fn is_satisfied(key: &Key, wanted: &str, found: &str) -> bool {
+    // A module's relaxed CHECK is NOT VALID to spare the upgrade a scan. The application may have validated it.
     found == wanted
+        || wanted.strip_suffix(" NOT VALID") == Some(found)
         || match key.kind {
             Kind::Constraint | Kind::EnumType => value_list::extends(found, wanted),
             Kind::Trigger => counter_list::extends(found, wanted),
