@@ -36,14 +36,23 @@ Example:
 SELECT community_core.signup_text('{"name": "Ada"}', '{full_name,name}');
 $$;
 
+CREATE FUNCTION signup_name_field(metadata jsonb, key text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE
+RETURN CASE WHEN metadata ->> key !~ '[^[:space:]]@[^[:space:]@]+[.][^[:space:]]' THEN signup_field(metadata, key) END;
+
+COMMENT ON FUNCTION signup_name_field(jsonb, text) IS
+'Internal. As signup_field, but NULL for a text with an e-mail address, which some providers send as the name.';
+
 CREATE FUNCTION signup_name(metadata jsonb) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN clean_value('name', left(coalesce(
-    signup_field(metadata, 'full_name'), signup_field(metadata, 'name'), signup_field(metadata, 'display_name'),
-    signup_field(metadata, 'user_name'), signup_field(metadata, 'preferred_username')), 100));
+    signup_name_field(metadata, 'full_name'), signup_name_field(metadata, 'name'), signup_name_field(metadata, 'display_name'),
+    signup_name_field(metadata, 'user_name'), signup_name_field(metadata, 'preferred_username')), 100));
 
 COMMENT ON FUNCTION signup_name(jsonb) IS
 $$Returns the name that a person gave at sign-up, cut to 100 characters, or NULL.
+
+A text with an e-mail address is no name.
 
 Arguments:
 - metadata: The column `raw_user_meta_data` of `auth.users`.
@@ -71,8 +80,8 @@ SELECT community_core.signup_picture('{"avatar_url": "https://example.org/a.png"
 $$;
 
 -- Views call these with the reader's rights. They are granted here, because an update skips existing functions in finalize.sql.
-REVOKE EXECUTE ON FUNCTION signup_field, signup_name, signup_picture FROM PUBLIC, anon;
-GRANT EXECUTE ON FUNCTION signup_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
+REVOKE EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture FROM PUBLIC, anon;
+GRANT EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
 
 COMMENT ON FUNCTION is_service() IS
 $$Checks whether the caller has the privileges of `service_role` or of the modules' owner.

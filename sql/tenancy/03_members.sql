@@ -207,7 +207,7 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp A
 #variable_conflict use_column
 BEGIN
     RETURN QUERY
-    SELECT i.id, o.name, i.role, coalesce(p.full_name, p.email), i.expires_at
+    SELECT i.id, o.name, i.role, p.full_name::text, i.expires_at
     FROM auth.users u
     JOIN @schema@.organization_invitations i ON lower(i.email) = ANY (community_core.email_spellings(lower(u.email)))
     JOIN @schema@.organizations o ON o.id = i.organization_id
@@ -218,7 +218,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION my_invitations() IS
-    'The open invitations to the caller''s confirmed e-mail address: who invites to which organization as what. Stable. Example: SELECT organization_name, role FROM my_invitations()';
+    'The open invitations to the caller''s confirmed e-mail address: who invites to which organization as what. invited_by is NULL if that person has no name. Stable. Example: SELECT organization_name, role FROM my_invitations()';
 
 CREATE OR REPLACE FUNCTION hand_over_organization(member_id uuid, organization_id uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

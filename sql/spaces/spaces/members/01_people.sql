@@ -60,11 +60,22 @@ CREATE OR REPLACE FUNCTION sign_up_names(given jsonb) RETURNS text[]
 LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN ARRAY(SELECT given ->> k.key FROM unnest('{display_name,full_name,name,user_name}'::text[]) WITH ORDINALITY AS k (key, place)
-                 WHERE given ->> k.key ~ '@visible@' ORDER BY k.place);
+                 WHERE given ->> k.key ~ '@visible@'
+                   AND community_core.signup_name(jsonb_build_object('name', given ->> k.key)) IS NOT NULL ORDER BY k.place);
 END;
 $$;
 COMMENT ON FUNCTION sign_up_names(jsonb) IS
-    'Returns the names in raw_user_meta_data that are not blank, the preferred one first. Immutable. For other functions.';
+    'Returns the names in raw_user_meta_data that are neither blank nor an e-mail address, the preferred one first. Immutable. For other functions.';
+
+CREATE OR REPLACE FUNCTION @private@.missing_name() RETURNS text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN (SELECT '' FROM pg_attribute a
+            WHERE a.attrelid = $name$@schema@.profiles$name$::regclass AND a.attname = 'display_name' AND a.attnotnull);
+END;
+$$;
+COMMENT ON FUNCTION @private@.missing_name() IS
+    'Internal. Returns the display_name of a person without a name: NULL, or an empty text if an adopted table refuses NULL. Stable.';
 
 -- Reads auth.users as a document: a database may have another version of that table.
 CREATE OR REPLACE FUNCTION provide_profile(person uuid, may_be_actor boolean DEFAULT true) RETURNS void
@@ -83,16 +94,13 @@ BEGIN
     ELSIF person = auth.uid() OR (may_be_actor AND community_core.is_service()) THEN
         DELETE FROM @private@.unused_profiles n WHERE n.id = person;
         INSERT INTO @schema@.profiles AS p (id, display_name, avatar_url)
-        VALUES (person, left(coalesce((@schema@.sign_up_names(given))[1], given ->> 'display_name'), 100),
+        VALUES (person, left(coalesce((@schema@.sign_up_names(given))[1], @private@.missing_name()), 100),
                 community_core.signup_picture(given))
         ON CONFLICT (id) DO UPDATE SET display_name = excluded.display_name, avatar_url = coalesce(p.avatar_url, excluded.avatar_url)
         WHERE coalesce(p.display_name, '') = '';
     ELSIF NOT EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = person) THEN
-        -- An adopted table may refuse NULL as a name.
         WITH made AS (
-            INSERT INTO @schema@.profiles (id, display_name)
-            SELECT person, CASE WHEN a.attnotnull THEN '' END FROM pg_attribute a
-            WHERE a.attrelid = $name$@schema@.profiles$name$::regclass AND a.attname = 'display_name'
+            INSERT INTO @schema@.profiles (id, display_name) VALUES (person, @private@.missing_name())
             ON CONFLICT (id) DO NOTHING RETURNING id)
         INSERT INTO @private@.unused_profiles SELECT id FROM made;
     END IF;
@@ -123,3 +131,11 @@ END;
 $$;
 COMMENT ON FUNCTION provide_profile_of_row() IS
     'Trigger: creates the profile that a new row refers to. Argument: the column. So an account can use every table right after sign-up.';
+
+CREATE OR REPLACE FUNCTION @private@.is_closed_account(person_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM auth.users u WHERE u.id = is_closed_account.person_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL);
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_closed_account(uuid) IS 'Internal. Checks whether an account is soft-deleted. NULL gives false. Stable.';
