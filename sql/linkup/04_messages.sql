@@ -1,5 +1,4 @@
--- Text messages in and out. Each is stored once, with an encrypted body. A job whose worker dies goes to another
--- worker.
+-- Text messages in and out. Each is stored once, with an encrypted body.
 
 CREATE TABLE conversation_sessions (
     id                       uuid              NOT NULL DEFAULT gen_random_uuid(),
@@ -40,9 +39,11 @@ CREATE TABLE sms_messages (
     CONSTRAINT sms_messages_twilio_sid_uniq UNIQUE (twilio_message_sid),
     CONSTRAINT sms_messages_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL,
     CONSTRAINT sms_messages_direction_check CHECK (direction IN ('in', 'out')),
-    CONSTRAINT sms_messages_body_check CHECK (num_nulls(body_ciphertext, body_iv, body_tag) IN (0, 3)),
     CONSTRAINT sms_messages_media_count_check CHECK (media_count >= 0)
 );
+-- A ciphertext can contain its vector and tag. NOT VALID spares an upgrade the scan: the rule of earlier releases was stricter.
+ALTER TABLE sms_messages ADD CONSTRAINT sms_messages_body_check
+    CHECK (body_ciphertext IS NOT NULL OR num_nonnulls(body_iv, body_tag) = 0) NOT VALID;
 COMMENT ON TABLE sms_messages IS
     'Every text message, once per MessageSid. Bodies are ciphertext under key_version and leave after the retention window; the rest stays.';
 SELECT community_core.create_value_rules('sms_messages', '{"from_e164": "phone", "to_e164": "phone"}');
@@ -73,16 +74,20 @@ CREATE TABLE sms_outbound_jobs (
     idempotency_key    text        NOT NULL,
     created_at         timestamptz NOT NULL DEFAULT now(),
     updated_at         timestamptz NOT NULL DEFAULT now(),
+    expires_at         timestamptz,
     CONSTRAINT sms_outbound_jobs_pkey PRIMARY KEY (id),
     CONSTRAINT sms_outbound_idem_uniq UNIQUE (idempotency_key),
     CONSTRAINT sms_outbound_jobs_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL,
     CONSTRAINT sms_outbound_jobs_status_check CHECK (status IN ('pending', 'sent', 'failed')),
-    CONSTRAINT sms_outbound_jobs_body_check CHECK (num_nulls(body_ciphertext, body_iv, body_tag) IN (0, 3)),
     CONSTRAINT sms_outbound_jobs_attempts_check CHECK (attempts >= 0)
 );
+ALTER TABLE sms_outbound_jobs ADD CONSTRAINT sms_outbound_jobs_body_check
+    CHECK (body_ciphertext IS NOT NULL OR num_nonnulls(body_iv, body_tag) = 0) NOT VALID;
 COMMENT ON TABLE sms_outbound_jobs IS 'Messages to be sent: once per idempotency key, by enqueue_sms, claim_sms_jobs, finish_sms_job.';
 COMMENT ON COLUMN sms_outbound_jobs.available_at IS
     'The time from which a worker may claim the job: after the back-off, or after the lease of a worker that has not answered.';
+COMMENT ON COLUMN sms_outbound_jobs.expires_at IS
+    'The time from which the message is not sent. NULL: the database judges sign-in codes, invitations and reminders by their purpose.';
 SELECT community_core.create_value_rules('sms_outbound_jobs', '{"to_e164": "phone"}');
 CREATE INDEX sms_outbound_jobs_status_idx ON sms_outbound_jobs (status);
 CREATE INDEX sms_outbound_jobs_user_idx ON sms_outbound_jobs (user_id);
@@ -149,7 +154,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION ingest_sms(text, text, text, bytea, bytea, bytea, int, int, uuid) IS
-    'Stores an inbound message once per MessageSid and returns its row, on a retry the first one, however the body is encrypted. Finds the user by from_e164, also after whatsapp: or rcs:; body_*: ciphertext, initialization vector, tag, or all NULL. Volatile. Errors: 23505 that MessageSid has another sender or recipient. Example: SELECT id FROM ingest_sms(''SM1'', ''+14155550100'', ''+14155550199'', ''\x01'', ''\x02'', ''\x03'')';
+    'Stores an inbound message once per MessageSid and returns its row, on a retry the first one, however the body is encrypted. Finds the user by from_e164, also after whatsapp: or rcs:; body_*: the ciphertext, and its initialization vector and tag where they are separate. Volatile. Errors: 23505 that MessageSid has another sender or recipient. Example: SELECT id FROM ingest_sms(''SM1'', ''+14155550100'', ''+14155550199'', ''\x01'', ''\x02'', ''\x03'')';
 GRANT EXECUTE ON FUNCTION ingest_sms(text, text, text, bytea, bytea, bytea, int, int, uuid) TO service_role;
 
 CREATE OR REPLACE FUNCTION enqueue_sms(
@@ -183,82 +188,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION enqueue_sms(text, uuid, text, text, bytea, bytea, bytea, int, uuid) IS
-    'Queues a message once per idempotency key and returns its job, on a retry the first one, however the body is encrypted. The job of a user without sms_consent is failed at once. Volatile. Errors: 23503 no such user, 23505 that key has another recipient or purpose. Example: SELECT id FROM enqueue_sms(''invite:7'', NULL, ''+14155550100'', ''invite'', ''\x01'', ''\x02'', ''\x03'')';
+    'Queues a message once per idempotency key and returns its job, on a retry the first one, however the body is encrypted. The job of a user without sms_consent is failed at once. Volatile. Errors: 23503 no such user, 23505 that key has another recipient or purpose, 23514 to_e164 is no phone number. Example: SELECT id FROM enqueue_sms(''invite:7'', NULL, ''+14155550100'', ''invite'', ''\x01'', ''\x02'', ''\x03'')';
 GRANT EXECUTE ON FUNCTION enqueue_sms(text, uuid, text, text, bytea, bytea, bytea, int, uuid) TO service_role;
-
-CREATE OR REPLACE VIEW waiting_sms_jobs WITH (security_invoker) AS
-    SELECT j.id, j.attempts, j.available_at AS due_at FROM sms_outbound_jobs j WHERE j.status = 'pending';
-COMMENT ON VIEW waiting_sms_jobs IS 'Messages that a worker can claim from due_at on, those with an expired lease included.';
-
-CREATE OR REPLACE FUNCTION claim_sms_jobs(how_many int, at timestamptz DEFAULT now())
-RETURNS SETOF sms_outbound_jobs
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    job     @schema@.sms_outbound_jobs;
-    wanted  int := how_many;
-    stopped int;
-BEGIN
-    -- A worker died with the last attempt.
-    UPDATE @schema@.sms_outbound_jobs j
-    SET status = 'failed', last_error = coalesce(j.last_error, 'no worker came back with an answer')
-    WHERE j.id IN (
-        SELECT d.id FROM @schema@.waiting_sms_jobs d
-        WHERE d.due_at <= claim_sms_jobs.at
-          AND d.attempts >= community_core.linkup_setting('sms_attempts')
-        FOR UPDATE SKIP LOCKED);
-    -- The trigger require_sms_consent fails a job that a withdrawal could not see. The next job takes its place.
-    LOOP
-        stopped := 0;
-        FOR job IN
-            UPDATE @schema@.sms_outbound_jobs j
-            SET attempts = j.attempts + 1,
-                available_at = claim_sms_jobs.at + pg_catalog.make_interval(secs => community_core.linkup_setting('sms_lease'))
-            WHERE j.id = ANY (ARRAY(
-                SELECT d.id FROM @schema@.waiting_sms_jobs d
-                WHERE d.due_at <= claim_sms_jobs.at AND d.attempts < community_core.linkup_setting('sms_attempts')
-                ORDER BY d.due_at LIMIT wanted FOR UPDATE SKIP LOCKED))
-            RETURNING j.*
-        LOOP
-            IF job.status = 'pending' THEN
-                RETURN NEXT job;
-            ELSE
-                stopped := stopped + 1;
-            END IF;
-        END LOOP;
-        EXIT WHEN stopped = 0;
-        wanted := stopped;
-    END LOOP;
-END;
-$$;
-COMMENT ON FUNCTION claim_sms_jobs(int, timestamptz) IS
-    'Gives a worker at most how_many jobs that no other worker has. A job not finished within the setting community_core.linkup_sms_lease (seconds) can be claimed again; after community_core.linkup_sms_attempts it is failed. at: the time to go by. Volatile. Example: SELECT id, attempts FROM claim_sms_jobs(10)';
-GRANT EXECUTE ON FUNCTION claim_sms_jobs(int, timestamptz) TO service_role;
-
-CREATE OR REPLACE FUNCTION finish_sms_job(
-    job_id uuid, attempt int, message_sid text DEFAULT NULL, failure text DEFAULT NULL,
-    at timestamptz DEFAULT now(), definite boolean DEFAULT false)
-RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    IF pg_catalog.num_nonnulls(message_sid, failure) <> 1 THEN
-        RAISE EXCEPTION 'job % ends with a message_sid or with a failure', job_id
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'Give exactly one of the two.';
-    END IF;
-    -- The number of the attempt identifies the claim. A worker whose lease has expired has an older number and changes
-    -- nothing.
-    UPDATE @schema@.sms_outbound_jobs j
-    SET status = CASE WHEN failure IS NULL THEN 'sent'
-                      WHEN definite OR j.attempts >= community_core.linkup_setting('sms_attempts') THEN 'failed'
-                      ELSE 'pending' END,
-        twilio_message_sid = message_sid, last_error = coalesce(failure, j.last_error),
-        available_at = finish_sms_job.at + pg_catalog.make_interval(
-            secs => community_core.linkup_setting('sms_backoff') * pg_catalog.power(2, LEAST(j.attempts, 16) - 1))
-    WHERE j.id = job_id AND j.attempts = attempt AND attempt > 0
-      -- A message that was on its way when the user withdrew the consent is recorded as sent.
-      AND (j.status = 'pending' OR (failure IS NULL AND j.status = 'failed' AND j.last_error = 'no sms_consent'));
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean) IS
-    'Ends a claim: sent with Twilio''s message_sid, or failed with the reason, to be tried again after setting community_core.linkup_sms_backoff seconds, doubled with each attempt. attempt: as claim_sms_jobs gave it; definite: the failure is final, so no attempt follows. Returns false where the claim has passed to another worker. Volatile. Errors: 22023. Example: SELECT finish_sms_job(id, attempts, message_sid => ''SM2'') FROM claim_sms_jobs(1)';
-GRANT EXECUTE ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean) TO service_role;

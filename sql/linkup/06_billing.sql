@@ -1,18 +1,5 @@
 -- Subscriptions and entitlements, computed from Stripe's events in any order.
 
-CREATE TABLE stripe_customers (
-    id                 uuid        NOT NULL DEFAULT gen_random_uuid(),
-    user_id            uuid        NOT NULL,
-    stripe_customer_id text        NOT NULL,
-    created_at         timestamptz NOT NULL DEFAULT now(),
-    updated_at         timestamptz NOT NULL DEFAULT now(),
-    CONSTRAINT stripe_customers_pkey PRIMARY KEY (id),
-    CONSTRAINT stripe_customers_user_uniq UNIQUE (user_id),
-    CONSTRAINT stripe_customers_cust_uniq UNIQUE (stripe_customer_id),
-    CONSTRAINT stripe_customers_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
-);
-COMMENT ON TABLE stripe_customers IS 'The Stripe customer of each user.';
-
 CREATE TABLE subscriptions (
     id                     uuid               NOT NULL DEFAULT gen_random_uuid(),
     user_id                uuid               NOT NULL,
@@ -29,7 +16,7 @@ CREATE TABLE subscriptions (
     CONSTRAINT subscriptions_user_uniq UNIQUE (user_id),
     CONSTRAINT subscriptions_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
-COMMENT ON TABLE subscriptions IS 'The subscription that counts for each user, after Stripe''s last word on each of the customer''s.';
+COMMENT ON TABLE subscriptions IS 'The subscription that counts for each user, after Stripe''s last word on each subscription of the user''s customers.';
 COMMENT ON COLUMN subscriptions.cancel_at IS 'The time at which Stripe will cancel the subscription, in this period or a later one.';
 COMMENT ON COLUMN subscriptions.cancel_at_period_end IS 'The subscription does not renew: Stripe says so, or cancel_at lies in this period.';
 CREATE INDEX subscriptions_state_idx ON subscriptions (state);
@@ -174,15 +161,20 @@ BEGIN
     ELSIF jsonb_typeof(object -> 'cancel_at') NOT IN ('number', 'null') THEN
         RETURN format('the payload has cancel_at %s, which is not a number', object -> 'cancel_at');
     END IF;
-    -- Written, not only locked: events that arrive side by side are applied one after the other, and one in an
-    -- older snapshot fails with 40001.
-    UPDATE @schema@.stripe_customers c SET user_id = c.user_id
-    WHERE c.stripe_customer_id = object ->> 'customer' RETURNING c.user_id INTO customer_of;
+    SELECT c.user_id INTO customer_of FROM @private@.all_stripe_customers c WHERE c.stripe_customer_id = object ->> 'customer';
     IF customer_of IS NULL THEN
         RETURN pg_catalog.format('customer %s is not known', object ->> 'customer');
     END IF;
+    -- Written, not only locked: a user's events that arrive side by side are applied one after the other, and one in an
+    -- older snapshot fails with 40001.
+    UPDATE @schema@.stripe_customers c SET user_id = c.user_id WHERE c.user_id = customer_of;
+    IF NOT FOUND THEN
+        UPDATE @schema@.additional_stripe_customers a SET created_at = a.created_at WHERE a.user_id = customer_of;
+    END IF;
     -- A subscription that is paid counts before one that is not, and then the one that lasts longer.
-    WITH words AS MATERIALIZED (SELECT * FROM @schema@.subscription_history(object ->> 'customer', event.id))
+    WITH words AS MATERIALIZED (
+        SELECT h.* FROM (SELECT DISTINCT c.stripe_customer_id FROM @private@.all_stripe_customers c WHERE c.user_id = customer_of) c,
+                        @schema@.subscription_history(c.stripe_customer_id, event.id) h)
     INSERT INTO @schema@.subscriptions AS s
         (user_id, stripe_subscription_id, state, current_period_end, cancel_at_period_end, cancel_at, grace_until, last_stripe_event_id)
     SELECT customer_of, w.subscription, w.state, w.ends_at, w.cancels, w.cancel_at,
@@ -206,7 +198,7 @@ EXCEPTION WHEN data_exception THEN
 END;
 $$;
 COMMENT ON FUNCTION apply_stripe_event(stripe_events) IS
-    'Works out a customer''s subscription from Stripe''s last word on each, the given event included. Returns why it could not, or NULL. Volatile. For ingest_stripe_event.';
+    'Works out the subscription of a customer''s user from Stripe''s last word on each, the given event included. Returns why it could not, or NULL. Volatile. For ingest_stripe_event.';
 
 CREATE OR REPLACE FUNCTION ingest_stripe_event(event_id text, event_type text, payload jsonb)
 RETURNS stripe_events

@@ -79,3 +79,47 @@ CREATE OR REPLACE TRIGGER linkups_follow_move AFTER UPDATE OF event_time, venue 
     FOR EACH ROW WHEN (NEW.state IN ('draft', 'broadcasting', 'locked')
                        AND (OLD.event_time, OLD.venue) IS DISTINCT FROM (NEW.event_time, NEW.venue))
     EXECUTE FUNCTION follow_move();
+
+CREATE OR REPLACE FUNCTION @private@.is_outdated(reminder linkup_reminders, at timestamptz) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_variable
+BEGIN
+    -- News that a place is lost stays true. A reminder that is scheduled after the meeting, as for feedback, stays too.
+    RETURN @schema@.is_removed(reminder.user_id) OR EXISTS (
+        SELECT FROM @schema@.linkups l
+        WHERE l.id = reminder.linkup_id AND l.event_time <= at
+          AND reminder.reminder_type NOT IN ('canceled', 'expired', 'place_canceled', 'waitlist_closed')
+          AND (reminder.scheduled_for < l.event_time OR reminder.reminder_type = ANY (@schema@.notice_types())))
+        OR (reminder.reminder_type = 'place_offered' AND EXISTS (
+            SELECT FROM @schema@.linkup_invites i
+            WHERE i.linkup_id = reminder.linkup_id AND i.invited_user_id = reminder.user_id AND i.expires_at <= at));
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_outdated(linkup_reminders, timestamptz) IS
+    'Internal. Checks whether an unsent reminder has lost its point: its meeting has begun, its offer has lapsed, or its recipient is removed. Stable.';
+
+CREATE OR REPLACE FUNCTION due_reminders(how_many int, at timestamptz DEFAULT now()) RETURNS SETOF linkup_reminders
+LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+    SELECT r.* FROM @schema@.linkup_reminders r
+    WHERE r.status = 'pending' AND r.scheduled_for <= due_reminders.at AND NOT @private@.is_outdated(r.*, due_reminders.at)
+    ORDER BY r.scheduled_for, r.id LIMIT due_reminders.how_many;
+$$;
+COMMENT ON FUNCTION due_reminders(int, timestamptz) IS
+    'Returns at most how_many reminders to send, the oldest first. Leaves out those whose meeting has begun, whose offer has lapsed, or whose recipient is removed. It claims nothing: queue each with enqueue_sms under its idempotency_key, then set status and sent_at. at: the time to go by. Stable. Example: SELECT id, reminder_type FROM due_reminders(100)';
+GRANT EXECUTE ON FUNCTION due_reminders(int, timestamptz) TO service_role;
+
+-- Reads the locked LinkUps by their index, because the completed ones grow without end.
+CREATE OR REPLACE FUNCTION @private@.drop_outdated_reminders(completed_id uuid, at timestamptz) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off AS $$
+#variable_conflict use_variable
+DECLARE
+    linkup_ids CONSTANT uuid[] := CASE WHEN completed_id IS NOT NULL THEN ARRAY[completed_id]
+        ELSE ARRAY(SELECT l.id FROM @schema@.linkups l WHERE l.state = 'locked' AND l.event_time <= at) END;
+BEGIN
+    UPDATE @schema@.linkup_reminders gone SET status = 'failed' WHERE gone.id = ANY (ARRAY(
+        SELECT r.id FROM @schema@.linkup_reminders r
+        WHERE r.linkup_id = ANY (linkup_ids) AND r.status = 'pending' AND @private@.is_outdated(r.*, at) FOR NO KEY UPDATE SKIP LOCKED));
+END;
+$$;
+COMMENT ON FUNCTION @private@.drop_outdated_reminders(uuid, timestamptz) IS
+    'Internal. Fails the reminders that due_reminders leaves out, for workers that read the table. completed_id: one LinkUp; NULL for the locked ones that have begun. Volatile.';

@@ -235,6 +235,7 @@ BEGIN
     UPDATE @schema@.linkups l SET state = 'completed' WHERE l.id = linkup.id RETURNING l.* INTO linkup;
     UPDATE @schema@.linkup_invites i SET state = 'closed', closed_at = now()
     WHERE i.linkup_id = linkup.id AND i.state = 'pending';
+    PERFORM @private@.drop_outdated_reminders(linkup.id, complete.at);
     RETURN linkup;
 END;
 $$;
@@ -275,11 +276,12 @@ BEGIN
     PERFORM @schema@.fill_places(w.linkup_id)
     FROM (SELECT DISTINCT i.linkup_id FROM @schema@.linkup_invites i
           WHERE i.state = 'pending' AND i.waitlisted_at IS NOT NULL AND i.offered_at IS NULL) w;
+    PERFORM @private@.drop_outdated_reminders(NULL, expire_due.at);
     RETURN expired;
 END;
 $$;
 COMMENT ON FUNCTION expire_due(timestamptz) IS
-    'Expires the LinkUps whose acceptance window or time is over without a lock, and the invites whose time is over, and offers free places to waitlists; skips rows that another session has locked. at: the time to go by. Returns how many LinkUps. Volatile. For a job. Example: SELECT expire_due()';
+    'Expires the LinkUps whose acceptance window or time is over without a lock, and the invites whose time is over, fails the reminders of meetings that have begun, and offers free places to waitlists; skips rows that another session has locked. at: the time to go by. Returns how many LinkUps. Volatile. For a job. Example: SELECT expire_due()';
 
 GRANT EXECUTE ON FUNCTION create_linkup(uuid, uuid, jsonb, text, timestamptz, timestamptz, jsonb, uuid),
     broadcast(uuid, timestamptz), lock_linkup(uuid, int), cancel(uuid, text) TO authenticated, service_role;

@@ -127,6 +127,8 @@ CREATE OR REPLACE TRIGGER user_blocks_log_admin_change AFTER INSERT OR UPDATE OR
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
 CREATE OR REPLACE TRIGGER stripe_customers_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON stripe_customers
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
+CREATE OR REPLACE TRIGGER additional_stripe_customers_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON additional_stripe_customers
+    FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
 CREATE OR REPLACE TRIGGER linkup_participants_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON linkup_participants
     FOR EACH ROW EXECUTE FUNCTION log_admin_change('by_admin');
 CREATE OR REPLACE TRIGGER subscriptions_log_admin_change AFTER INSERT OR UPDATE OR DELETE ON subscriptions

@@ -81,7 +81,7 @@ BEGIN
                        ELSE @schema@.redacted(e.payload, '{}', keys) END
     WHERE e.user_id = person OR @schema@.has_any(e.payload, CASE WHEN e.user_id IS NULL THEN contacts ELSE keys END);
     UPDATE @schema@.stripe_events e
-    SET payload = CASE WHEN EXISTS (SELECT FROM @schema@.stripe_customers c
+    SET payload = CASE WHEN EXISTS (SELECT FROM @private@.all_stripe_customers c
                                     WHERE c.stripe_customer_id IN (e.payload #>> '{data,object,customer}', e.payload #>> '{data,object,id}')
                                       AND c.user_id <> person)
                        THEN @schema@.redacted(e.payload, '{}', keys) ELSE @schema@.without_person(e.payload) END
@@ -140,7 +140,7 @@ BEGIN
                 FROM @schema@.sms_messages m WHERE m.user_id = person.id
           UNION SELECT 'number', @schema@.phone_of(j.to_e164) FROM @schema@.sms_outbound_jobs j WHERE j.user_id = person.id) i;
     keys := phones || ARRAY[person.id, account]::text[] || ARRAY(
-        SELECT c.stripe_customer_id::text FROM @schema@.stripe_customers c WHERE c.user_id = person.id
+        SELECT c.stripe_customer_id::text FROM @private@.all_stripe_customers c WHERE c.user_id = person.id
         UNION ALL SELECT a.address FROM @schema@.known_addresses(account) a);
 
     -- Reports stay as evidence, without their reporter's names, addresses and numbers.

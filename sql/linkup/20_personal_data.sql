@@ -31,6 +31,8 @@ SELECT community_core.declare_personal_data('message_events', 'user_id', exclude
 -- Billing
 SELECT community_core.declare_personal_data('stripe_customers', 'user_id',
     erasure => 'The row stays with the anonymous user, for accounting.');
+SELECT community_core.declare_personal_data('additional_stripe_customers', 'user_id',
+    erasure => 'The row stays with the anonymous user, for accounting.');
 SELECT community_core.declare_personal_data('subscriptions', 'user_id',
     erasure => 'The row stays with the anonymous user, for accounting.');
 SELECT community_core.declare_personal_data('entitlements', 'user_id',

@@ -404,6 +404,10 @@ mod tests {
                     r##"{"user_id": "#1", "event_type": "x", "source": "x", "payload": {}, "idempotency_key": "x"}"##,
                 ),
                 (
+                    "additional_stripe_customers",
+                    r##"{"user_id": "#1", "stripe_customer_id": "y"}"##,
+                ),
+                (
                     "stripe_customers",
                     r##"{"user_id": "#1", "stripe_customer_id": "x"}"##,
                 ),

@@ -169,9 +169,14 @@ mod tests {
     }
 
     #[pg_test]
-    fn a_body_is_whole_or_gone() {
-        let half = "INSERT INTO linkup.sms_messages (direction, from_e164, to_e164, twilio_message_sid, body_ciphertext)
-                    VALUES ('in', '+15005550101', '+15005550102', 'SMhalf', '\\x01')";
-        assert_eq!(outcome(As::Service, half), "23514");
+    fn a_ciphertext_may_stand_alone_and_its_vector_may_not() {
+        let only = |column: &str| {
+            format!(
+                "INSERT INTO linkup.sms_messages (direction, from_e164, to_e164, twilio_message_sid, {column})
+                 VALUES ('in', '+15005550101', '+15005550102', 'SM{column}', '\\x01')"
+            )
+        };
+        assert_eq!(outcome(As::Service, &only("body_ciphertext")), "1");
+        assert_eq!(outcome(As::Service, &only("body_iv")), "23514");
     }
 }

@@ -2,5 +2,5 @@
 -- The last value is true if the application's worker drains the queue, and false if maintain() does.
 -- Workers read the same view. A row is due from its due_at on.
 VALUES
-    ('sms_outbound_jobs', 'waiting_sms_jobs', $$status = 'failed' AND last_error IS DISTINCT FROM 'no sms_consent'$$, true),
+    ('sms_outbound_jobs', 'waiting_sms_jobs', $$status = 'failed' AND coalesce(last_error, '') !~ '^(no sms_consent|withheld: )'$$, true),
     ('stripe_events', 'waiting_stripe_events', $$processing_error IS NOT NULL$$, false)
