@@ -7,7 +7,8 @@ SELECT spaces.appeal_sanction(:'sanction', 'I was in hospital');
 SELECT test.be('none');
 SELECT count(*) AS policies FROM community_core.retention_policies() \gset
 ALTER EXTENSION community_core UPDATE;
-SELECT test.equal(count(*), :policies) FROM community_core.retention_policies();
+-- That table is new, and so empty.
+SELECT test.equal(count(*), :policies) FROM community_core.retention_policies() p WHERE p::text !~ 'reported_payments';
 SELECT test.equal(count(*), 0) FROM community_core.verify_module();
 
 SELECT test.equal(count(*), 1) FROM spaces.audit_logs WHERE metadata::text ~ 'hospital';

@@ -42,15 +42,15 @@ mod tests {
         assert_eq!(claimed(&pledge, "2040-01-31 12:00Z"), "01-31");
         assert_eq!(claimed(&pledge, "2040-01-31 12:00Z"), "");
         assert_eq!(of(&pledge, NEXT), "2040-02-29");
-        // A worker that was away for two months charges one period after the other; the first
+        // A worker that was away for two months charges the present period alone; the first
         // donation, which nobody has settled, is not handed out again, because its key has expired.
-        assert_eq!(claimed(&pledge, "2040-03-31 12:00Z"), "02-29");
         assert_eq!(claimed(&pledge, "2040-03-31 12:00Z"), "03-31");
+        assert_eq!(claimed(&pledge, "2040-03-31 12:00Z"), "");
         assert_eq!(of(&pledge, NEXT), "2040-04-30");
         let donations = format!(
             "SELECT count(*)::text FROM spaces.donations WHERE pledge_id = '{pledge}' AND is_recurring"
         );
-        assert_eq!(text(&donations), "3");
+        assert_eq!(text(&donations), "2");
     }
 
     #[pg_test]

@@ -130,6 +130,8 @@ CREATE OR REPLACE TRIGGER bounties_check_target
 -- After check_target, which finds the space.
 CREATE OR REPLACE TRIGGER bounties_check_writer
     BEFORE INSERT ON bounties FOR EACH ROW EXECUTE FUNCTION require_writer_of_row('sponsor_id');
+CREATE OR REPLACE TRIGGER bounties_check_standing
+    AFTER INSERT ON bounties FOR EACH ROW WHEN (NEW.status = 'pending') EXECUTE FUNCTION @private@.check_standing('sponsor_id');
 CREATE OR REPLACE TRIGGER bounties_keep
     BEFORE INSERT OR UPDATE OR DELETE ON bounties FOR EACH ROW EXECUTE FUNCTION keep_bounty();
 -- Checks a new row after the INSERT, because a BEFORE trigger also fires for an upsert of an existing row.

@@ -62,11 +62,12 @@ BEGIN
         RAISE EXCEPTION '% % has a bounty already', bounty.target_type, bounty.target_id
             USING ERRCODE = 'unique_violation', HINT = 'Give the payment back, or wait until that bounty is closed.';
     END IF;
+    PERFORM @private@.require_standing(bounty.sponsor_id, bounty.target_type, bounty.target_id, 'Give the payment back.');
     RETURN @schema@.enter_transaction(bounty, 'funded', 'sponsor', 'escrow', reference);
 END;
 $$;
 COMMENT ON FUNCTION fund_bounty(uuid, text) IS
-    'Puts a pending bounty into escrow: its amount has been paid. reference: the payment provider''s id of the payment, which funds one bounty; the same call again changes nothing. Returns the bounty. Volatile. Errors: 23505 that payment has funded another bounty, or the target has one already; 23514 it is not pending, or has expired. Example: SELECT status FROM fund_bounty(''018f0000-0000-7000-8000-000000000001'', ''pi_1'')';
+    'Puts a pending bounty into escrow: its amount has been paid. reference: the payment provider''s id of the payment, which funds one bounty; the same call again changes nothing. Returns the bounty. Volatile. Errors: 23505 that payment has funded another bounty, or the target has one already; 23514 it is not pending, has expired, or its sponsor or target does not stand. Example: SELECT status FROM fund_bounty(''018f0000-0000-7000-8000-000000000001'', ''pi_1'')';
 
 CREATE OR REPLACE FUNCTION accepted_author(question_id uuid) RETURNS uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -35,5 +35,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION pay_ticket(uuid, text) IS
-    'Books an unpaid ticket: the payment provider has answered that its price is paid. Also after reserved_until, while nobody has released it. payment_id: the provider''s id; the same call again changes nothing. Returns the ticket. Volatile. Errors: 23505 that payment paid another ticket, 23514 it is not unpaid, the event is over, or the holder has lost access: refund the payment. Example: SELECT status FROM pay_ticket(''6f1c7a0e-0000-4000-8000-000000000002'', ''pi_1'')';
+    'Books an unpaid ticket: the payment provider has answered that its price is paid. Also after reserved_until, while nobody has released it. payment_id: the provider''s id; the same call again changes nothing. Returns the ticket. Volatile. Errors: 23505 that payment paid another ticket, 23514 it is not unpaid, the event is over, or the holder has lost access: refund the payment. report_ticket_payment keeps such a payment on a list. Example: SELECT status FROM pay_ticket(''6f1c7a0e-0000-4000-8000-000000000002'', ''pi_1'')';
 GRANT EXECUTE ON FUNCTION pay_ticket(uuid, text) TO service_role;

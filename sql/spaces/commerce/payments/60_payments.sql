@@ -93,13 +93,15 @@ CREATE TABLE payment_methods (
     CONSTRAINT payment_methods_provider_check CHECK (provider ~ '^[a-z][a-z0-9_]{0,62}$'),
     CONSTRAINT payment_methods_external_id_check CHECK (external_id ~ '^\S{1,255}$'),
     CONSTRAINT payment_methods_status_check CHECK (status IN ('active', 'expired', 'removed')),
-    CONSTRAINT payment_methods_last4_check CHECK (last4 ~ '^[0-9]{4}$'),
     CONSTRAINT payment_methods_pii_check CHECK (num_nulls(pii_ciphertext, pii_iv, pii_tag, encrypted_at) IN (0, 4)),
     CONSTRAINT payment_methods_key_version_check CHECK (key_version > 0)
 );
+-- NOT VALID spares an upgrade the scan: the rule of earlier releases was stricter.
+ALTER TABLE payment_methods ADD CONSTRAINT payment_methods_last4_check CHECK (last4 ~ '^[0-9A-Z]{4}$') NOT VALID;
 COMMENT ON TABLE payment_methods IS
     'Payment methods of people: the payment provider''s token, and what the person recognizes it by. Holder and address are in pii_ciphertext; the keys are never in the database. Written by the server.';
 COMMENT ON COLUMN payment_methods.external_id IS 'The provider''s token.';
+COMMENT ON COLUMN payment_methods.last4 IS 'The last four digits of a card, or the last four digits and capital letters of an IBAN.';
 COMMENT ON COLUMN payment_methods.pii_ciphertext IS
     'Personal data, encrypted by the application under key_version, with pii_iv and pii_tag.';
 COMMENT ON COLUMN payment_methods.encrypted_at IS 'The time at which pii_ciphertext was written; maintained by a trigger.';

@@ -1,4 +1,4 @@
--- Pledges: recurring donations. Each period becomes one donation, in 63_charges.sql.
+-- Pledges: recurring donations. Each period becomes one donation, in 63_pledge_charges.sql.
 
 CREATE OR REPLACE FUNCTION period_start(anchor timestamptz, "interval" text, number int) RETURNS timestamptz
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE STRICT SET search_path = pg_catalog, pg_temp AS $$
@@ -35,6 +35,7 @@ CREATE TABLE pledges (
     cancelled_at      timestamptz,
     created_at        timestamptz   NOT NULL DEFAULT now(),
     updated_at        timestamptz   NOT NULL DEFAULT now(),
+    obstacle          text,
     CONSTRAINT pledges_pkey PRIMARY KEY (id),
     CONSTRAINT pledges_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT pledges_payment_method_id_fkey FOREIGN KEY (payment_method_id, profile_id)
@@ -59,6 +60,8 @@ COMMENT ON COLUMN pledges.space_id IS 'The target''s space, set by a trigger; no
 COMMENT ON COLUMN pledges.starts_at IS 'The beginning of period 0. Later periods begin on the same day of the month.';
 COMMENT ON COLUMN pledges.period IS 'The number of the next period to be charged.';
 COMMENT ON COLUMN pledges.next_charge_at IS 'The beginning of that period, set by a trigger; NULL if nothing will be charged.';
+COMMENT ON COLUMN pledges.obstacle IS
+    'The reason for which the last claim did not charge the pledge: payment_method, payer, target, or target_gone, which cancels it. NULL after a charge.';
 SELECT community_core.create_value_rules('pledges', '{"amount": "finite", "currency": "currency", "starts_at": "finite"}', quota => 'payments',
     checks => '{"pledges_currency_check": "currency must be a currency code of ISO 4217, such as EUR",
                 "pledges_amount_check": "amount must be more than 0, with no more decimals than its currency has",
@@ -75,7 +78,7 @@ CREATE POLICY pledges_insert_own ON pledges
                 AND (NOT (SELECT is_site_banned()) OR refuse_banned(tableoid)));
 CREATE POLICY pledges_update_own ON pledges
     FOR UPDATE TO authenticated USING (profile_id = (SELECT auth.uid())) WITH CHECK (profile_id = (SELECT auth.uid()));
-SELECT community_core.protect_columns('pledges', maintained => '{updated_at}',
+SELECT community_core.protect_columns('pledges', maintained => '{obstacle,updated_at}',
     immutable => '{profile_id,target_type,target_id,interval,amount,currency,donor_covers_fees,starts_at}',
     server => '{space_id,period,next_charge_at,cancelled_at,created_at}', initial => '{status}');
 CREATE OR REPLACE TRIGGER _provide_profile
@@ -123,6 +126,8 @@ COMMENT ON FUNCTION keep_pledge() IS
     'Trigger: sets next_charge_at and cancelled_at, and refuses changes of the pledged amount, period and target (23514). A resumed pledge continues with the next period.';
 CREATE OR REPLACE TRIGGER pledges_check_target
     BEFORE INSERT ON pledges FOR EACH ROW EXECUTE FUNCTION check_money_target();
+CREATE OR REPLACE TRIGGER pledges_check_standing
+    AFTER INSERT ON pledges FOR EACH ROW WHEN (NEW.status <> 'cancelled') EXECUTE FUNCTION @private@.check_standing('profile_id');
 CREATE OR REPLACE TRIGGER pledges_keep
     BEFORE INSERT OR UPDATE ON pledges FOR EACH ROW EXECUTE FUNCTION keep_pledge();
 CREATE OR REPLACE TRIGGER pledges_bar_card_numbers

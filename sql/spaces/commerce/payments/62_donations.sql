@@ -40,14 +40,10 @@ CREATE TABLE donations (
     CONSTRAINT donations_target_type_check CHECK (target_type IN ('space', 'profile', 'post', 'event', 'workshop')),
     CONSTRAINT donations_currency_check CHECK (currency_decimals(currency) IS NOT NULL),
     CONSTRAINT donations_amount_check CHECK (amount > 0 AND fits_currency(amount, currency)),
-    CONSTRAINT donations_fee_amount_check CHECK (
-        fee_amount >= 0 AND fits_currency(fee_amount, currency) AND (donor_covers_fees OR fee_amount <= amount)),
     -- Concurrent refunds can never exceed the amount that was paid.
     CONSTRAINT donations_refunded_amount_check CHECK (
         refunded_amount >= 0 AND refunded_amount <= greatest(amount, charged_amount)),
     CONSTRAINT donations_received_amount_check CHECK (received_amount >= 0),
-    CONSTRAINT donations_refund_of_check CHECK (
-        refund_of IS NULL OR (refund_of <> id AND fee_amount = 0 AND refunded_amount = 0 AND pledge_id IS NULL)),
     CONSTRAINT donations_pledge_check CHECK (num_nulls(pledge_id, period_start) IN (0, 2)
                                              AND is_recurring = (pledge_id IS NOT NULL)),
     CONSTRAINT donations_status_check CHECK (status IN ('pending', 'completed', 'failed')),
@@ -57,13 +53,18 @@ CREATE TABLE donations (
         receipt_url IS NULL
         OR (status = 'completed' AND receipt_url ~ '^https://\S+$' AND char_length(receipt_url) <= 2000))
 );
+-- NOT VALID spares an upgrade the scan: the rules of earlier releases were stricter. A chargeback's fee can exceed its amount.
+ALTER TABLE donations ADD CONSTRAINT donations_fee_amount_check CHECK (
+    fee_amount >= 0 AND fits_currency(fee_amount, currency) AND (donor_covers_fees OR refund_of IS NOT NULL OR fee_amount <= amount)) NOT VALID;
+ALTER TABLE donations ADD CONSTRAINT donations_refund_of_check CHECK (
+    refund_of IS NULL OR (refund_of <> id AND refunded_amount = 0 AND pledge_id IS NULL)) NOT VALID;
 COMMENT ON TABLE donations IS
     'Donations. pending: the payment provider has not answered yet. Completed and failed rows change only by complete_donation and fail_donation, and are kept for seven years. A refund is a row of its own, with refund_of.';
 COMMENT ON COLUMN donations.profile_id IS 'The donor; NULL after the account is deleted.';
 COMMENT ON COLUMN donations.space_id IS 'The target''s space, set by a trigger; no foreign key, so that it outlives the space.';
-COMMENT ON COLUMN donations.fee_amount IS 'The fee of the payment provider; see donation_fee.';
+COMMENT ON COLUMN donations.fee_amount IS 'The fee of the payment provider; see donation_fee. In a refund: the fee for the refund or the chargeback.';
 COMMENT ON COLUMN donations.charged_amount IS 'The amount that the donor pays, with the fee if donor_covers_fees. In a refund: the amount that the donor gets back.';
-COMMENT ON COLUMN donations.received_amount IS 'The amount that the target gets: charged_amount without the fee. In a refund: the amount that the target gives back.';
+COMMENT ON COLUMN donations.received_amount IS 'The amount that the target gets: charged_amount without the fee. In a refund: the amount that the target gives back, with the fee.';
 COMMENT ON COLUMN donations.refunded_amount IS 'The part of charged_amount that pending and completed refunds give back; maintained by a trigger.';
 COMMENT ON COLUMN donations.external_id IS 'The payment provider''s id of the charge or the refund.';
 COMMENT ON COLUMN donations.available_at IS 'The time from which another worker may claim the donation of a pledge, if the first has not answered.';
@@ -120,9 +121,9 @@ BEGIN
     NEW.charged_amount := CASE
         WHEN OLD.charged_amount > 0 AND (OLD.status = 'completed' OR (OLD.pledge_id IS NOT NULL AND NEW.status <> 'pending'))
             THEN OLD.charged_amount
-        WHEN NEW.donor_covers_fees THEN NEW.amount + NEW.fee_amount
+        WHEN NEW.donor_covers_fees AND NEW.refund_of IS NULL THEN NEW.amount + NEW.fee_amount
         ELSE NEW.amount END;
-    NEW.received_amount := NEW.charged_amount - NEW.fee_amount;
+    NEW.received_amount := NEW.charged_amount + CASE WHEN NEW.refund_of IS NULL THEN -NEW.fee_amount ELSE NEW.fee_amount END;
     IF TG_OP = 'INSERT' THEN
         -- An imported donation keeps the time at which it was settled.
         NEW.settled_at := CASE WHEN NEW.status <> 'pending' THEN coalesce(NEW.settled_at, now()) END;
@@ -207,6 +208,10 @@ CREATE OR REPLACE TRIGGER donations_check_refund
     BEFORE INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NOT NULL) EXECUTE FUNCTION check_refund();
 CREATE OR REPLACE TRIGGER donations_check_target
     BEFORE INSERT ON donations FOR EACH ROW WHEN (NEW.refund_of IS NULL) EXECUTE FUNCTION check_money_target();
+-- A settled donation is an import, and the claim has judged that of a pledge.
+CREATE OR REPLACE TRIGGER donations_check_standing
+    AFTER INSERT ON donations FOR EACH ROW WHEN (NEW.status = 'pending' AND NEW.refund_of IS NULL AND NEW.pledge_id IS NULL)
+    EXECUTE FUNCTION @private@.check_standing('profile_id');
 CREATE OR REPLACE TRIGGER donations_keep
     BEFORE INSERT OR UPDATE OR DELETE ON donations FOR EACH ROW EXECUTE FUNCTION keep_donation();
 CREATE OR REPLACE TRIGGER donations_start_provider_key

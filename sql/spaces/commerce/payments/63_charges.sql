@@ -1,4 +1,4 @@
--- Functions that charge, complete and refund donations, and the totals of each target.
+-- Functions that complete and refund donations, and the totals of each target.
 
 CREATE OR REPLACE FUNCTION donation_fee(
     amount numeric, currency text, rate numeric, fixed_fee numeric, donor_covers_fees boolean)
@@ -88,7 +88,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION complete_donation(uuid, text, numeric, text) IS
-    'Records that a donation or refund has succeeded, also after it was declined. Call it again when the fee or the receipt arrives. external_id: the provider''s id; fee_amount: the provider''s fee; receipt_url: the https address of the receipt. NULL keeps the stored value. Returns the row. Volatile. Errors: 23505 another donation has that external_id; 23514 the fee is more than the charge, it is completed with another external_id, this refund has failed or exceeds what is left, or it is not there. Example: SELECT status FROM complete_donation(''018f0000-0000-7000-8000-000000000001'', ''ch_1'', 3.20)';
+    'Records that a donation or refund has succeeded, also after it was declined. Call it again when the fee or the receipt arrives. external_id: the provider''s id; fee_amount: the provider''s fee, also that of a refund or a chargeback; receipt_url: the https address of the receipt. NULL keeps the stored value. Returns the row. Volatile. Errors: 23505 another donation has that external_id; 23514 the fee is more than the charge, it is completed with another external_id, this refund has failed or exceeds what is left, or it is not there. Example: SELECT status FROM complete_donation(''018f0000-0000-7000-8000-000000000001'', ''ch_1'', 3.20)';
 
 CREATE OR REPLACE FUNCTION fail_donation(donation_id uuid, failure text, definite boolean DEFAULT false) RETURNS donations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -150,71 +150,8 @@ $$;
 COMMENT ON FUNCTION refund_donation(uuid, text, numeric) IS
     'Begins a refund: adds a pending row, to be completed or failed after the provider has answered. It counts against the rest from now on. idempotency_key: a retry with the same key returns the same row; amount: NULL for all that is left. Volatile. Errors: 22004, 23505 the key exists with other content, 23514 more than is left, 23514 it was not paid. Example: SELECT amount FROM refund_donation(''018f0000-0000-7000-8000-000000000001'', ''ticket-7'', 10)';
 
-CREATE OR REPLACE VIEW @private@.waiting_pledges WITH (security_invoker) AS
-    SELECT p.id, p.next_charge_at AS due_at, p.payment_method_id FROM pledges p
-    WHERE p.status = 'active' AND EXISTS (SELECT FROM payment_methods m WHERE m.id = p.payment_method_id AND m.status = 'active'
-                                          AND (m.expires_at IS NULL OR m.expires_at > p.next_charge_at));
-COMMENT ON VIEW @private@.waiting_pledges IS 'Pledges that a worker can charge from due_at on.';
-
-CREATE OR REPLACE FUNCTION claim_due_pledges(
-    how_many int, at timestamptz DEFAULT now(), fee_rate numeric DEFAULT 0, fixed_fees jsonb DEFAULT '{}')
-RETURNS SETOF donations
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    lease    CONSTANT timestamptz := at + pg_catalog.make_interval(secs => community_core.spaces_setting('charge_lease'));
-    claimed  int := 0;
-    due      @schema@.pledges;
-    donation @schema@.donations;
-    new_id   uuid;
-BEGIN
-    IF jsonb_typeof(fixed_fees) = 'object' THEN
-        -- Prefers the exact spelling of a currency: it sorts last, and jsonb keeps the last value of a key.
-        SELECT jsonb_object_agg(coalesce(code, f.key), f.value ORDER BY f.key = code) INTO fixed_fees
-        FROM jsonb_each(fixed_fees) f, community_core.clean_value('currency', f.key) AS code;
-    END IF;
-    IF jsonb_typeof(fixed_fees) <> 'object' OR EXISTS (SELECT FROM jsonb_object_keys(fixed_fees) c WHERE @schema@.currency_decimals(c) IS NULL) THEN
-        RAISE EXCEPTION 'fixed_fees must be an object with currencies as keys, not %', fixed_fees
-            USING ERRCODE = 'invalid_parameter_value', HINT = 'Write it as {"EUR": 0.25, "USD": 0.30}.';
-    END IF;
-    FOR due IN
-        SELECT p.* FROM @private@.waiting_pledges w JOIN @schema@.pledges p ON p.id = w.id
-        JOIN @schema@.payment_methods m ON m.id = w.payment_method_id
-        WHERE w.due_at <= at AND (m.expires_at IS NULL OR m.expires_at > at)
-        ORDER BY w.due_at, w.id LIMIT how_many FOR NO KEY UPDATE OF w, p SKIP LOCKED
-    LOOP
-        IF NOT (SELECT t.is_there FROM @schema@.money_target_space(due.target_type, due.target_id) t) THEN
-            UPDATE @schema@.pledges p SET status = 'cancelled' WHERE p.id = due.id;
-            CONTINUE;
-        END IF;
-        new_id := community_core.uuid_v7();
-        INSERT INTO @schema@.donations AS d
-            (profile_id, target_type, target_id, amount, currency, donor_covers_fees, is_recurring, pledge_id,
-             period_start, available_at, first_sent_at, id, idempotency_key, fee_amount)
-        VALUES (due.profile_id, due.target_type, due.target_id, due.amount, due.currency, due.donor_covers_fees,
-                true, due.id, due.next_charge_at, lease, at, new_id, new_id,
-                CASE WHEN due.donor_covers_fees THEN @schema@.donation_fee(due.amount, due.currency, coalesce(fee_rate, 0),
-                    coalesce((fixed_fees ->> due.currency)::numeric, 0), true) ELSE 0 END)
-        ON CONFLICT (pledge_id, period_start) DO NOTHING RETURNING d.* INTO donation;
-        UPDATE @schema@.pledges p SET period = p.period + 1 WHERE p.id = due.id;
-        IF donation.id IS NOT NULL THEN
-            claimed := claimed + 1;
-            RETURN NEXT donation;
-        END IF;
-    END LOOP;
-    RETURN QUERY
-    UPDATE @schema@.donations d SET available_at = lease, first_sent_at = coalesce(d.first_sent_at, d.created_at)
-    WHERE d.id IN (
-        SELECT s.id FROM @schema@.donations s
-        WHERE s.status = 'pending' AND s.pledge_id IS NOT NULL AND s.available_at <= at
-          AND s.external_id IS NULL AND at < @schema@.provider_key_expiry(coalesce(s.first_sent_at, s.created_at))
-        ORDER BY s.available_at, s.id LIMIT how_many - claimed FOR NO KEY UPDATE SKIP LOCKED)
-    RETURNING d.*;
-END;
-$$;
-COMMENT ON FUNCTION claim_due_pledges(int, timestamptz, numeric, jsonb) IS
-    'Gives a worker at most how_many pending donations to charge, which no other worker has: one for the next due period of each pledge, then those whose worker did not come back within setting community_core.spaces_charge_lease (seconds). A donation that is submitted, or was first claimed 24 hours ago, is not claimed again. Charge charged_amount with provider_key as the idempotency key, then call complete_donation, fail_donation or submit_donation. A pledge without a usable payment method waits; one whose target is gone is cancelled. at: the time to go by; fee_rate, fixed_fees (by currency): the expected fee, which is added where the donor covers it. Volatile. Errors: 22023 a wrong fee. Example: SELECT id, charged_amount FROM claim_due_pledges(100)';
 GRANT EXECUTE ON FUNCTION complete_donation(uuid, text, numeric, text), fail_donation(uuid, text, boolean), submit_donation(uuid, text),
-    refund_donation(uuid, text, numeric), claim_due_pledges(int, timestamptz, numeric, jsonb) TO service_role;
+    refund_donation(uuid, text, numeric) TO service_role;
 
 CREATE OR REPLACE FUNCTION donation_totals(target_type text, target_id uuid)
 RETURNS TABLE (currency text, donations bigint, given numeric, fees numeric, refunded numeric, received numeric)

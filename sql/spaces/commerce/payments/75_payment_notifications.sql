@@ -59,6 +59,23 @@ CREATE OR REPLACE TRIGGER donations_tell_not_charged
     WHEN (NEW.status = 'failed' AND OLD.status = 'pending' AND NEW.pledge_id IS NOT NULL)
     EXECUTE FUNCTION tell_of_money('pledge.failed', 'donation_id', 'profile_id');
 
+CREATE OR REPLACE FUNCTION @private@.tell_of_obstacle() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    news CONSTANT text := CASE NEW.status WHEN 'cancelled' THEN 'pledge.cancelled' ELSE 'pledge.held' END;
+BEGIN
+    PERFORM @schema@.emit_event(NEW.space_id, news, jsonb_build_object('pledge_id', NEW.id, 'target_type', NEW.target_type, 'target_id', NEW.target_id));
+    PERFORM @schema@.notify(NEW.profile_id, news, jsonb_build_object('pledge_id', NEW.id, 'obstacle', NEW.obstacle),
+                            (SELECT s.id FROM @schema@.spaces s WHERE s.id = NEW.space_id));
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.tell_of_obstacle() IS
+    'Internal. Trigger: tells the donor and the webhooks that a pledge cannot be charged (pledge.held) or has lost its target (pledge.cancelled).';
+CREATE OR REPLACE TRIGGER pledges_tell_obstacle
+    AFTER UPDATE OF obstacle ON pledges FOR EACH ROW WHEN (NEW.obstacle IS NOT NULL AND NEW.obstacle IS DISTINCT FROM OLD.obstacle)
+    EXECUTE FUNCTION @private@.tell_of_obstacle();
+
 CREATE OR REPLACE TRIGGER bounties_emit_funded
     AFTER UPDATE OF status ON bounties FOR EACH ROW WHEN (NEW.status = 'funded' AND OLD.status <> 'funded')
     EXECUTE FUNCTION emit_row_event('bounty.funded', 'id', 'target_type', 'target_id', 'amount', 'currency', 'expires_at');

@@ -46,7 +46,8 @@ CREATE OR REPLACE VIEW @private@.waiting_payout_jobs WITH (security_invoker) AS
                 THEN greatest(j.scheduled_for, j.available_at) END AS due_at,
            greatest(j.scheduled_for, j.available_at) AS ready_at, j.first_sent_at, j.external_id
     FROM payout_jobs j JOIN payout_accounts a ON a.id = j.payout_account_id
-    WHERE j.status IN ('queued', 'processing') AND a.kyc_status = 'verified' AND a.status = 'active';
+    WHERE j.status IN ('queued', 'processing') AND a.kyc_status = 'verified' AND a.status = 'active'
+      AND NOT @private@.is_barred(a.profile_id, NULL);
 COMMENT ON VIEW @private@.waiting_payout_jobs IS
     'Open payouts, claimed one of each account at a time. due_at is ready_at, or NULL while the account waits for the provider''s result.';
 
@@ -91,7 +92,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION claim_payout_jobs(int, timestamptz) IS
-    'Gives a worker at most how_many jobs that no other worker has: of each verified and active account its oldest, and none while one of the account is under way or waits to be tried again. A job not finished within setting community_core.spaces_payout_lease (seconds) can be claimed again, unless it is submitted or its provider_key is 24 hours old; after community_core.spaces_payout_attempts it is dead. Pay with provider_key as the idempotency key. at: the time to go by. Volatile. Example: SELECT id, attempts FROM claim_payout_jobs(10)';
+    'Gives a worker at most how_many jobs that no other worker has: of each verified and active account its oldest, and none while one of the account is under way or waits to be tried again. The jobs of a person who is soft-deleted or banned from the site wait. A job not finished within setting community_core.spaces_payout_lease (seconds) can be claimed again, unless it is submitted or its provider_key is 24 hours old; after community_core.spaces_payout_attempts it is dead. Pay with provider_key as the idempotency key. at: the time to go by. Volatile. Example: SELECT id, attempts FROM claim_payout_jobs(10)';
 
 CREATE OR REPLACE FUNCTION submit_payout_job(job_id uuid, attempt int, external_id text) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -24,6 +24,9 @@ SELECT community_core.declare_personal_data('payout_jobs', 'payout_account_id', 
 SELECT community_core.declare_personal_data('bounty_transactions', 'bounty_id', holds => 'parent',
     covers => '{recipient_id,reason}', stays => true,
     erasure => 'The ledger stays as it is, for accounting.');
+SELECT community_core.declare_personal_data('reported_payments', 'payment_id', holds => 'copy', covers => '{target_id,refund_id}',
+    stays => true,
+    erasure => 'The provider''s references stay for accounting, and so that a refund that is due can be made.');
 SELECT community_core.declare_personal_data('event_tickets', 'profile_id', exclude => '{qr_code}');
 SELECT community_core.declare_personal_data('events', 'description', holds => 'copy',
     covers => '{title,venue,location,accessibility_notes}',

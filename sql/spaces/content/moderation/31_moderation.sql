@@ -39,6 +39,19 @@ $$;
 COMMENT ON FUNCTION set_content_state(text, uuid, text, timestamptz) IS
     'Gives content a state, unless its author deleted it. Volatile. For the functions of moderation, which have locked it.';
 
+CREATE OR REPLACE FUNCTION @private@.unsanctioned_state(content_type text, content_id uuid, place uuid) RETURNS text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_variable
+BEGIN
+    PERFORM FROM @schema@.reports r
+    WHERE r.target_id = content_id AND r.target_type = content_type AND r.space_id = place
+      AND r.automatic AND r.status IN ('open', 'claimed');
+    RETURN CASE WHEN FOUND THEN 'held' ELSE 'published' END;
+END;
+$$;
+COMMENT ON FUNCTION @private@.unsanctioned_state(text, uuid, uuid) IS
+    'Internal. Returns the state of a text that is neither deleted nor sanctioned: held while the report of an automatic rule is open. Stable.';
+
 CREATE OR REPLACE FUNCTION follow_content_sanction() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -58,13 +71,14 @@ BEGIN
         PERFORM @schema@.set_content_state(NEW.target_type, NEW.target_id,
             CASE WHEN holds.removed THEN 'removed' ELSE 'quarantined' END, holds.until);
     ELSIF content.state IN ('quarantined', 'removed') THEN
-        PERFORM @schema@.set_content_state(NEW.target_type, NEW.target_id, 'published');
+        PERFORM @schema@.set_content_state(NEW.target_type, NEW.target_id,
+            @private@.unsanctioned_state(NEW.target_type, NEW.target_id, content.space_id));
     END IF;
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION follow_content_sanction() IS
-    'Trigger: content is removed or quarantined while a sanction on it holds, and published again once none does. Errors: 23503 a sanction that is not against the author of the content in its space.';
+    'Trigger: content is removed or quarantined while a sanction on it holds, and published or held again once none does. Errors: 23503 a sanction that is not against the author of the content in its space.';
 CREATE OR REPLACE TRIGGER sanctions_follow_content
     AFTER INSERT OR UPDATE OF status, expires_at ON sanctions FOR EACH ROW
     WHEN (NEW.target_id IS NOT NULL) EXECUTE FUNCTION follow_content_sanction();
@@ -102,18 +116,15 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     restored uuid;
     place    uuid;
-    held     boolean;
 BEGIN
     PERFORM @schema@.require_signed_in();
     SELECT c.space_id INTO place FROM @schema@.lock_content(restore_content.target_type, restore_content.target_id) c;
-    held := EXISTS (SELECT FROM @schema@.reports r
-                    WHERE r.target_id = restore_content.target_id AND r.target_type = restore_content.target_type
-                      AND r.space_id = place AND r.automatic AND r.status IN ('open', 'claimed'));
     EXECUTE pg_catalog.format(
         'UPDATE @schema@.%I t SET state = $3, hidden_until = NULL, deleted_at = NULL
          WHERE t.id = $1 AND t.author_id = $2 AND t.state = ''deleted'' AND t.deleted_at > now() - interval ''1 day''
          RETURNING t.id', restore_content.target_type || 's')
-        INTO restored USING restore_content.target_id, auth.uid(), CASE WHEN held THEN 'held' ELSE 'published' END;
+        INTO restored USING restore_content.target_id, auth.uid(),
+            @private@.unsanctioned_state(restore_content.target_type, restore_content.target_id, place);
     IF restored IS NULL THEN
         RETURN false;
     END IF;

@@ -145,9 +145,10 @@ BEGIN
          LATERAL community_core.automod_verdict(rules.types, rules.configs, rules.facts, TG_ARGV[0], texts) v;
     IF TG_WHEN = 'AFTER' THEN
         INSERT INTO @schema@.reports (space_id, target_type, target_id, reported_id, reporter_id, reason, automatic)
-        VALUES (NEW.space_id, TG_ARGV[0], NEW.id, NEW.author_id, NULL,
-                coalesce('Rule ' || verdict.rule_id || ' (' || verdict.rule_type || '): ' || verdict.message,
-                         'Held for review'), true);
+        SELECT NEW.space_id, TG_ARGV[0], NEW.id, NEW.author_id, NULL,
+               coalesce('Rule ' || verdict.rule_id || ' (' || verdict.rule_type || '): ' || verdict.message, 'Held for review'), true
+        -- A text that is held again after a sanction has its report.
+        WHERE @private@.unsanctioned_state(TG_ARGV[0], NEW.id, NEW.space_id) <> 'held';
     ELSIF verdict.action IS NULL THEN
         RETURN NEW;
     ELSIF TG_OP = 'INSERT' AND EXISTS (SELECT FROM @schema@.content_of(TG_ARGV[0], NEW.id) c

@@ -116,10 +116,10 @@ BEGIN
     INSERT INTO @schema@.notifications (id, profile_id, space_id, type, payload, channel, delivery_status)
     SELECT community_core.uuid_v7(), p.id, write_notifications.space_id, write_notifications.type, write_notifications.payload,
            c.channel, CASE c.channel WHEN 'in_app' THEN 'delivered' ELSE 'pending' END
-    FROM (SELECT DISTINCT id FROM unnest(people) AS id
+    FROM (SELECT DISTINCT id, @private@.is_closed_account(id) AS is_closed FROM unnest(people) AS id
           WHERE is_for_all OR @private@.has_access(id, write_notifications.space_id)) AS p
     CROSS JOIN unnest('{in_app,email,push}'::text[]) AS c (channel)
-    WHERE p.id IS NOT NULL
+    WHERE p.id IS NOT NULL AND (c.channel = 'in_app' OR NOT p.is_closed)
       AND 'off' IS DISTINCT FROM (
           SELECT n.preference FROM @schema@.notification_preferences n
           WHERE n.profile_id = p.id AND n.content_type = write_notifications.type AND n.channel = c.channel
@@ -128,7 +128,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION @private@.write_notifications(uuid[], text, jsonb, uuid) IS
-    'Inserts the notifications of several people, each once, except news of a space to people without access. Volatile. For notify_people and send_announcements.';
+    'Inserts the notifications of several people, each once, except news of a space to people without access. A soft-deleted account gets no e-mail and no push. Volatile. For notify_people and send_announcements.';
 
 CREATE OR REPLACE FUNCTION notify_people(people uuid[], type text, payload jsonb, space_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

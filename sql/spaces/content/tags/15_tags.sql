@@ -16,7 +16,7 @@ CREATE TABLE tags (
 );
 COMMENT ON TABLE tags IS 'The tags of a space. Read by those who read the space.';
 COMMENT ON COLUMN tags.name IS 'Lower case, without white space, at most 60 characters.';
-COMMENT ON COLUMN tags.post_count IS 'The number of posts with this tag, maintained by the counter engine.';
+COMMENT ON COLUMN tags.post_count IS 'The number of published posts with this tag, maintained by the counter engine. Posts under a shadow ban count.';
 SELECT community_core.create_value_rules('tags', '{"name": "tag", "description": "text 10000"}', quota => 'listings',
     checks => '{"tags_name_check": "name must be one word without spaces, such as raised-beds"}');
 
@@ -45,9 +45,10 @@ $$;
 COMMENT ON FUNCTION provide_space_of_tag() IS 'Trigger: what belongs to a tag is in the space of the tag; a client can leave it out.';
 
 CREATE TABLE post_tags (
-    post_id  uuid NOT NULL,
-    tag_id   uuid NOT NULL,
-    space_id uuid NOT NULL,
+    post_id      uuid    NOT NULL,
+    tag_id       uuid    NOT NULL,
+    space_id     uuid    NOT NULL,
+    is_published boolean NOT NULL DEFAULT true,
     -- With the space, the key holds all columns of both foreign keys: so clients find tags of posts through it.
     CONSTRAINT post_tags_pkey PRIMARY KEY (post_id, space_id, tag_id),
     CONSTRAINT post_tags_post_id_tag_id_key UNIQUE (post_id, tag_id),
@@ -59,6 +60,7 @@ CREATE TABLE post_tags (
 COMMENT ON TABLE post_tags IS 'Tags of posts. Both belong to one space. People who see the post read them.';
 COMMENT ON COLUMN post_tags.tag_id IS 'The tag, never a synonym: a trigger replaces a synonym by its tag.';
 COMMENT ON COLUMN post_tags.space_id IS 'The space of both; left out, the post''s.';
+COMMENT ON COLUMN post_tags.is_published IS 'True while the post is published; maintained by triggers, for tags.post_count.';
 CREATE INDEX post_tags_tag_id_space_id_idx ON post_tags (tag_id, space_id);
 
 CREATE POLICY post_tags_select_reader ON post_tags
@@ -86,6 +88,4 @@ CREATE POLICY post_tags_update_editor ON post_tags
     FOR UPDATE TO authenticated USING (editable_post(post_id)) WITH CHECK (editable_post(post_id));
 CREATE POLICY post_tags_delete_editor ON post_tags
     FOR DELETE TO authenticated USING (editable_post(post_id));
-SELECT community_core.protect_columns('post_tags', immutable => '{post_id,tag_id,space_id}');
-
-SELECT community_core.create_counter('post_tags', 'tag_id', 'tags', 'post_count');
+SELECT community_core.protect_columns('post_tags', maintained => '{is_published}', immutable => '{post_id,tag_id,space_id}');

@@ -97,10 +97,13 @@ BEGIN
     WHERE t.tag_id = NEW.synonym_tag_id
       AND NOT EXISTS (SELECT FROM @schema@.post_tags o WHERE o.post_id = t.post_id AND o.tag_id = NEW.tag_id);
     DELETE FROM @schema@.post_tags t WHERE t.tag_id = NEW.synonym_tag_id;
+    UPDATE @schema@.topic_pages p SET tag_id = NEW.tag_id
+    WHERE p.tag_id = NEW.synonym_tag_id AND NOT EXISTS (SELECT FROM @schema@.topic_pages o WHERE o.tag_id = NEW.tag_id);
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION move_tagged_posts() IS 'Trigger: what had the synonym has the tag, once.';
+COMMENT ON FUNCTION move_tagged_posts() IS
+    'Trigger: moves the posts of a synonym to its tag, each once. The topic page moves too, unless the tag has one.';
 CREATE OR REPLACE TRIGGER tag_synonyms_move_posts
     AFTER INSERT OR UPDATE OF tag_id, synonym_tag_id, status ON tag_synonyms FOR EACH ROW
     WHEN (NEW.status = 'approved') EXECUTE FUNCTION move_tagged_posts();
@@ -116,6 +119,8 @@ BEGIN
         RAISE EXCEPTION 'there is no post % that you may tag', NEW.post_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Its author tags a post, and members with the privilege edit.';
     END IF;
+    -- The lock waits for a transaction that hides or publishes the post.
+    NEW.is_published := (SELECT p.state FROM @schema@.posts p WHERE p.id = NEW.post_id FOR NO KEY UPDATE) IS NOT DISTINCT FROM 'published';
     LOOP
         PERFORM FROM @schema@.tags t WHERE t.id = NEW.tag_id FOR KEY SHARE;
         meant := @schema@.resolve_tag(NEW.tag_id);
@@ -127,7 +132,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION resolve_post_tag() IS
-    'Trigger: replaces a synonym by its tag. Refuses (42501) a caller who may not edit the post.';
+    'Trigger: replaces a synonym by its tag, and sets is_published. Refuses (42501) a caller who may not edit the post.';
 CREATE OR REPLACE TRIGGER post_tags_resolve
     BEFORE INSERT ON post_tags FOR EACH ROW EXECUTE FUNCTION resolve_post_tag();
 
@@ -160,5 +165,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION merge_tags(uuid, uuid) IS
-    'Makes from_tag_id, with its own synonyms, a synonym of into_tag_id and moves its posts there, each once. By moderators; again: moves nothing. Returns how many posts had from_tag_id. Volatile. Errors: 23503 tags of two spaces, 23514 one and the same tag, or into_tag_id is itself a synonym, 42501 not a moderator of its space, or no such tag. Example: SELECT merge_tags(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'')';
+    'Makes from_tag_id, with its own synonyms, a synonym of into_tag_id and moves its posts there, each once. Its topic page moves too, unless into_tag_id has one. By moderators; again: moves nothing. Returns how many posts had from_tag_id. Volatile. Errors: 23503 tags of two spaces, 23514 one and the same tag, or into_tag_id is itself a synonym, 42501 not a moderator of its space, or no such tag. Example: SELECT merge_tags(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'')';
 GRANT EXECUTE ON FUNCTION merge_tags(uuid, uuid) TO authenticated, service_role;

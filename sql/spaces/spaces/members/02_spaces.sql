@@ -96,6 +96,7 @@ CREATE TABLE space_members (
     last_active_at timestamptz,
     banned_until   timestamptz,
     invited_at     timestamptz,
+    suspended_role text,
     CONSTRAINT space_members_pkey PRIMARY KEY (space_id, profile_id),
     CONSTRAINT space_members_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
     CONSTRAINT space_members_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
@@ -114,6 +115,8 @@ CREATE OR REPLACE TRIGGER _provide_profile
 COMMENT ON COLUMN space_members.invited_at IS 'The time of invite_member. An invitation by the server has no invited_by.';
 COMMENT ON COLUMN space_members.banned_until IS
     'The end of a ban, after which the person is an active member again; NULL: no end. Follows the sanctions.';
+COMMENT ON COLUMN space_members.suspended_role IS
+    'The role, owner or moderator, that a banned member gets back when the ban ends. set_member_role changes it.';
 -- Whatever a person reads is preceded by a look at where the person belongs: the index answers it alone.
 CREATE INDEX space_members_profile_id_idx ON space_members (profile_id) INCLUDE (space_id, role, status, banned_until);
 CREATE INDEX space_members_invited_by_idx ON space_members (invited_by);

@@ -196,14 +196,20 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN
     PERFORM @schema@.require_owner(set_member_role.space_id, 'give roles');
+    UPDATE @schema@.space_members m SET suspended_role = nullif(set_member_role.role, 'member')
+    WHERE m.space_id = set_member_role.space_id AND m.profile_id = set_member_role.profile_id
+      AND m.suspended_role <> set_member_role.role AND set_member_role.role IN ('owner', 'moderator', 'member');
+    IF FOUND THEN
+        RETURN true;
+    END IF;
     UPDATE @schema@.space_members m SET role = set_member_role.role
     WHERE m.space_id = set_member_role.space_id AND m.profile_id = set_member_role.profile_id
-      AND m.role <> set_member_role.role;
+      AND coalesce(m.suspended_role, m.role) <> set_member_role.role;
     RETURN FOUND;
 END;
 $$;
 COMMENT ON FUNCTION set_member_role(uuid, uuid, text) IS
-    'Makes an active member an owner, a moderator or a member again; by owners. Returns whether it changed anything. Volatile. Errors: 23514 no such role, a member who is not active, or the last owner; 42501 not an owner. Example: SELECT set_member_role(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''moderator'')';
+    'Makes an active member an owner, a moderator or a member again; by owners. For a banned owner or moderator, it changes the role that returns after the ban. Returns whether it changed anything. Volatile. Errors: 23514 no such role, a member who is not active, or the last owner; 42501 not an owner. Example: SELECT set_member_role(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''moderator'')';
 GRANT EXECUTE ON FUNCTION set_member_role(uuid, uuid, text) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION leave_space(space_id uuid) RETURNS boolean

@@ -163,7 +163,7 @@ CREATE OR REPLACE TRIGGER space_members_record_joining
     WHEN (NEW.profile_id IS DISTINCT FROM auth.uid() OR NEW.role <> 'member')
     EXECUTE FUNCTION record_staff_action('member');
 CREATE OR REPLACE TRIGGER space_members_record_change
-    AFTER UPDATE OF role, status ON space_members FOR EACH ROW
+    AFTER UPDATE OF role, status, suspended_role ON space_members FOR EACH ROW
     WHEN (NEW.profile_id IS DISTINCT FROM auth.uid() OR NEW.role <> 'member' OR OLD.role <> 'member')
     EXECUTE FUNCTION record_staff_action('member');
 CREATE OR REPLACE TRIGGER space_members_record_leaving

@@ -23,7 +23,7 @@ BEGIN
     END IF;
     IF EXISTS (SELECT FROM @schema@.space_members m
                WHERE m.space_id = require_authority.space_id AND m.profile_id = require_authority.profile_id
-                 AND m.role = 'owner')
+                 AND 'owner' IN (m.role, m.suspended_role))
        AND space_id NOT IN (SELECT @schema@.owned_space_ids()) THEN
         RAISE EXCEPTION '% is an owner of space %', profile_id, space_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Another owner or staff of the site can do this.';
@@ -86,18 +86,20 @@ BEGIN
         DELETE FROM @schema@.space_members m
         WHERE m.space_id = ban.space_id AND m.profile_id = ban.profile_id AND m.status = 'pending';
         UPDATE @schema@.space_members m
-        SET status = 'banned', role = 'member', banned_until = nullif(until, 'infinity')
+        SET status = 'banned', banned_until = nullif(until, 'infinity'), role = 'member',
+            suspended_role = CASE m.status WHEN 'banned' THEN m.suspended_role ELSE nullif(m.role, 'member') END
         WHERE m.space_id = ban.space_id AND m.profile_id = ban.profile_id
           AND (m.status, m.banned_until) IS DISTINCT FROM ('banned', nullif(until, 'infinity'));
     ELSE
-        UPDATE @schema@.space_members m SET status = 'active', banned_until = NULL
+        UPDATE @schema@.space_members m
+        SET status = 'active', banned_until = NULL, role = coalesce(m.suspended_role, m.role), suspended_role = NULL
         WHERE m.space_id = ban.space_id AND m.profile_id = ban.profile_id AND m.status = 'banned';
     END IF;
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION follow_space_ban() IS
-    'Trigger: while a space_ban holds the membership is banned, and a role given up; afterwards it is an ordinary active one. A membership that was pending goes.';
+    'Trigger: while a space_ban holds the membership is banned, and its role is suspended; afterwards it is active in that role. A membership that was pending goes.';
 CREATE OR REPLACE TRIGGER sanctions_follow_space_ban
     AFTER INSERT OR UPDATE OF status, expires_at ON sanctions FOR EACH ROW
     WHEN (NEW.type = 'space_ban' AND NEW.profile_id IS NOT NULL) EXECUTE FUNCTION follow_space_ban();
@@ -131,7 +133,8 @@ BEGIN
     PERFORM FROM @schema@.profiles p WHERE p.id = NEW.profile_id FOR NO KEY UPDATE;
     IF EXISTS (SELECT FROM @schema@.active_sanctions s
                WHERE s.profile_id = NEW.profile_id
-                 AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = NEW.space_id))) THEN
+                 -- A ban from the site leaves memberships as they are, so a ban from a space can end during it.
+                 AND ((s.type = 'site_ban' AND TG_OP = 'INSERT') OR (s.type = 'space_ban' AND s.space_id = NEW.space_id))) THEN
         RAISE EXCEPTION '% is banned from space %', NEW.profile_id, NEW.space_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'A ban ends by itself, or with reverse_sanction.';
     END IF;
@@ -241,5 +244,5 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT pg_catalog.count(*) FROM ended;
 $$;
 COMMENT ON FUNCTION expire_sanctions() IS
-    'Puts what has expired into the rows: status expired, content published, memberships active, and so the counters. Access returns at the expiry, even without this call. Returns how many. Volatile. Example: SELECT expire_sanctions()';
+    'Puts what has expired into the rows: status expired, content published, memberships active in their former role, and so the counters. Access returns at the expiry, even without this call. Returns how many. Volatile. Example: SELECT expire_sanctions()';
 GRANT EXECUTE ON FUNCTION expire_sanctions() TO service_role;

@@ -1,0 +1,71 @@
+-- The one test of whether money may move: its payer and its target still stand. New rows and the queues all ask it.
+
+CREATE OR REPLACE FUNCTION @private@.is_barred(person_id uuid, place uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_variable
+BEGIN
+    RETURN @private@.is_closed_account(person_id)
+        OR EXISTS (SELECT FROM @schema@.active_sanctions s
+                   WHERE s.profile_id = person_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = place)));
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_barred(uuid, uuid) IS
+    'Internal. Checks whether a person is soft-deleted, or banned from the site or the space. A shadow ban does not count, or it would show. Stable.';
+
+CREATE OR REPLACE FUNCTION @private@.money_obstacle(payer_id uuid, kind text, target uuid) RETURNS text
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+#variable_conflict use_variable
+DECLARE
+    place   uuid;
+    is_gone boolean;
+    is_held boolean;
+BEGIN
+    SELECT t.space_id, NOT t.is_there INTO place, is_gone FROM @schema@.money_target_space(kind, target) t;
+    CASE
+        WHEN is_gone THEN
+            NULL;
+        WHEN kind IN ('post', 'question') THEN
+            -- An author can restore a deleted post for a day. A question's bounty goes to an answer, so it needs no author.
+            SELECT p.state = 'deleted' AND p.deleted_at <= now() - interval '1 day',
+                   (p.state = 'published' OR (p.state IN ('quarantined', 'removed') AND p.hidden_until <= now())) IS NOT TRUE
+                   OR (kind = 'post' AND p.author_id IS NULL) OR @private@.is_barred(p.author_id, place)
+            INTO is_gone, is_held FROM @schema@.posts p WHERE p.id = target;
+        WHEN kind = 'event' THEN
+            is_gone := (SELECT e.status = 'cancelled' FROM @schema@.events e WHERE e.id = target);
+        WHEN kind = 'workshop' THEN
+            is_gone := (SELECT w.status = 'cancelled' FROM @schema@.workshops w WHERE w.id = target);
+        ELSE
+            is_held := kind = 'profile' AND @private@.is_barred(target, NULL);
+    END CASE;
+    RETURN CASE WHEN is_gone THEN 'target_gone' WHEN is_held THEN 'target' WHEN @private@.is_barred(payer_id, place) THEN 'payer' END;
+END;
+$$;
+COMMENT ON FUNCTION @private@.money_obstacle(uuid, text, uuid) IS
+    'Internal. Returns why a person cannot pay for a target, or NULL. target_gone is final; target and payer can pass. Stable.';
+
+CREATE OR REPLACE FUNCTION @private@.require_standing(payer_id uuid, kind text, target uuid, advice text) RETURNS void
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    obstacle CONSTANT text := @private@.money_obstacle(payer_id, kind, target);
+BEGIN
+    IF obstacle = 'payer' THEN
+        RAISE EXCEPTION 'the payer is banned or has left, and cannot pay for % %', kind, target
+            USING ERRCODE = 'check_violation', HINT = advice;
+    ELSIF obstacle IS NOT NULL THEN
+        -- The message does not tell a payer of another person's ban.
+        RAISE EXCEPTION '% % takes no money', kind, target USING ERRCODE = 'check_violation', HINT = advice;
+    END IF;
+END;
+$$;
+COMMENT ON FUNCTION @private@.require_standing(uuid, text, uuid, text) IS 'Internal. Raises 23514 with a hint if money_obstacle finds one. Stable.';
+
+-- Fires after the INSERT, so that row security answers first and an upsert of an existing row passes.
+CREATE OR REPLACE FUNCTION @private@.check_standing() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @private@.require_standing((to_jsonb(NEW) ->> TG_ARGV[0])::uuid, NEW.target_type, NEW.target_id, 'Choose another target.');
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.check_standing() IS
+    'Internal. Trigger: refuses (23514) new money whose payer or target does not stand. Argument: the column with the payer.';
