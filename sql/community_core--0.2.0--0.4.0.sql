@@ -58,7 +58,20 @@ EXCEPTION WHEN insufficient_privilege THEN
 END;
 $$;
 COMMENT ON FUNCTION publish_realtime(regclass[]) IS
-'Adds tables to the publication supabase_realtime if it exists. tables: of the caller. Returns how many were added. A missing right is a warning. Volatile. Example: SELECT community_core.publish_realtime(''posts'', ''replies'')';
+$$Adds tables to the publication `supabase_realtime`, if it exists.
+
+A missing right raises a warning.
+
+Arguments:
+- tables: Tables of the caller.
+
+Returns: The number of tables that were added.
+
+Errors: None.
+
+Example:
+SELECT community_core.publish_realtime('posts', 'replies');
+$$;
 CREATE OR REPLACE FUNCTION after_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', 'after_ddl_wrapper';
 CREATE OR REPLACE FUNCTION "apply_retention_batch"(
 	"target" regclass,
@@ -193,7 +206,22 @@ COMMENT ON FUNCTION before_ddl() IS
 COMMENT ON FUNCTION after_ddl() IS
 'Event trigger function. Gives engines the present names, equips partitions and corrects figures. Error at the commit: 2BP01 the transaction leaves an engine broken.';
 COMMENT ON FUNCTION attachments(regclass) IS
-'Lists the engines that use a table, or those on all tables of the caller if table is NULL. table_name: the table with the triggers; engine; name: the counter''s column, the log, the table of matches, the policy or the benchmark; undo: the statement that removes the engine and leaves the rows; problem: NULL, or the reason why it cannot work. Stable. Example: SELECT * FROM community_core.attachments() WHERE problem IS NOT NULL';
+$$Lists the engines that use a table.
+
+Engines on tables of other roles are left out. It takes no transaction id.
+
+Arguments:
+- table: The table. NULL means all tables of the caller.
+
+Returns: `table_name` has the engine's triggers. `name` is the counter's column, the log, the table of matches, the
+policy or the benchmark. `undo` is the statement that removes the engine and leaves the rows. `problem` is NULL, or the
+reason why the engine cannot work.
+
+Errors: None.
+
+Example:
+SELECT engine, name, undo, problem FROM community_core.attachments('likes');
+$$;
 CREATE OR REPLACE FUNCTION "benchmark"(
 	"name" TEXT
 ) RETURNS TABLE (
@@ -605,6 +633,16 @@ CREATE OR REPLACE FUNCTION "k_anonymous_percentile_step"(
 IMMUTABLE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'k_anonymous_percentile_step_wrapper';
+CREATE OR REPLACE FUNCTION "known_options"() RETURNS TABLE (
+	"engine" TEXT,
+	"name" TEXT,
+	"accepts" TEXT,
+	"default_value" TEXT,
+	"description" TEXT
+)
+IMMUTABLE STRICT
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'known_options_wrapper';
 CREATE OR REPLACE FUNCTION "library_version"() RETURNS TEXT
 STRICT STABLE PARALLEL SAFE
 LANGUAGE c
@@ -617,7 +655,19 @@ IMMUTABLE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'linkup_document_fault_wrapper';
 COMMENT ON FUNCTION linkup_document_fault(text, text) IS
-'Returns where a JSON document departs from the shape of its kind, and how; NULL if it does not. kind: fingerprint, activity_patterns, boundaries or brief; document: JSON text, NULL is a fault. Immutable, parallel safe. Errors: 22004, 22023. Example: SELECT community_core.linkup_document_fault(''boundaries'', ''{"no_thanks": "bars"}'')';
+$$Returns where and how a JSON document departs from the shape of its kind, or NULL if it has that shape.
+
+Arguments:
+- kind: `fingerprint`, `activity_patterns`, `boundaries` or `brief`.
+- document: JSON text. NULL is a fault.
+
+Errors:
+- 22004: `kind` is NULL.
+- 22023: The kind is unknown.
+
+Example:
+SELECT community_core.linkup_document_fault('boundaries', '{"no_thanks": "bars"}');
+$$;
 CREATE OR REPLACE FUNCTION "linkup_setting"(
 	"name" TEXT
 ) RETURNS INT
@@ -637,7 +687,21 @@ AS 'MODULE_PATHNAME', 'maintenance_tasks_wrapper';
 CREATE OR REPLACE FUNCTION "memoized"("condition" regprocedure, "key" uuid) RETURNS bool
 STRICT STABLE COST 10 LANGUAGE c AS 'MODULE_PATHNAME', 'memoized_wrapper';
 COMMENT ON FUNCTION memoized(regprocedure, uuid) IS
-'Returns condition(key), and calls the condition once for each distinct key in a query. For policies. condition: a stable or immutable function from uuid to boolean; key: a column. NULL gives NULL. Stable. Errors: 42501 the caller cannot call the function by name, 22023 another kind of function. Example: SELECT count(*) FROM spaces.spaces WHERE community_core.memoized(''spaces.may_read_space(uuid)'', id)';
+$$Returns `condition(key)`, and calls the condition once for each distinct key in a query.
+
+A policy uses it to judge many rows by a parent that they share.
+
+Arguments:
+- condition: A stable or immutable function from uuid to boolean.
+- key: A column, or an expression with one. NULL gives NULL.
+
+Errors:
+- 22023: The condition is another kind of function.
+- 42501: The caller cannot call the condition by its name.
+
+Example:
+SELECT count(*) FROM posts WHERE community_core.memoized('is_open(uuid)', space_id);
+$$;
 CREATE OR REPLACE FUNCTION "migrate_modules"() RETURNS TABLE (
 	"module" TEXT,
 	"schema" TEXT,
@@ -660,6 +724,17 @@ CREATE OR REPLACE FUNCTION "modules"() RETURNS TABLE (
 STRICT STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'modules_wrapper';
+CREATE OR REPLACE FUNCTION "options"(
+	"relation" regclass
+) RETURNS TABLE (
+	"name" TEXT,
+	"value" TEXT,
+	"is_set" bool,
+	"accepts" TEXT
+)
+STRICT STABLE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'options_wrapper';
 CREATE OR REPLACE FUNCTION "personal_data"() RETURNS TABLE (
 	"table_name" TEXT,
 	"column_name" TEXT,
@@ -747,33 +822,103 @@ CREATE OR REPLACE FUNCTION signup_field(metadata jsonb, key text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN CASE WHEN jsonb_typeof(metadata -> key) = 'string' THEN nullif(btrim(metadata ->> key, E' \t\n\r'), '') END;
 COMMENT ON FUNCTION signup_field(jsonb, text) IS
-'Returns the text under a key of metadata, trimmed, or NULL if it is blank or no text. Immutable, parallel safe, never an error. Example: SELECT community_core.signup_field(''{"name": "Ada"}'', ''name'')';
+$$Returns the trimmed text under a key of the sign-up metadata, or NULL if it is blank or not a text.
+
+Arguments:
+- metadata: The column `raw_user_meta_data` of `auth.users`.
+- key: The key.
+
+Errors: None.
+
+Example:
+SELECT community_core.signup_field('{"name": " Ada "}', 'name');
+$$;
 CREATE OR REPLACE FUNCTION signup_text(metadata jsonb, keys text[]) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN (SELECT signup_field(metadata, key) FROM unnest(keys) WITH ORDINALITY AS k (key, place)
         WHERE signup_field(metadata, key) IS NOT NULL ORDER BY place LIMIT 1);
 COMMENT ON FUNCTION signup_text(jsonb, text[]) IS
-'Returns the first text in metadata, by the order of keys, that is not blank, or NULL. Immutable, parallel safe, never an error. Example: SELECT community_core.signup_text(''{"name": "Ada"}'', ''{full_name,name}'')';
+$$Returns the first text in the sign-up metadata that is not blank, or NULL.
+
+Arguments:
+- metadata: The column `raw_user_meta_data` of `auth.users`.
+- keys: The keys, in the order in which they are tried.
+
+Errors: None.
+
+Example:
+SELECT community_core.signup_text('{"name": "Ada"}', '{full_name,name}');
+$$;
+CREATE OR REPLACE FUNCTION signup_name_field(metadata jsonb, key text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE
+RETURN CASE WHEN metadata ->> key !~ '[^[:space:]]@[^[:space:]@]+[.][^[:space:]]' THEN signup_field(metadata, key) END;
+COMMENT ON FUNCTION signup_name_field(jsonb, text) IS
+'Internal. As signup_field, but NULL for a text with an e-mail address, which some providers send as the name.';
 CREATE OR REPLACE FUNCTION signup_name(metadata jsonb) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN clean_value('name', left(coalesce(
-    signup_field(metadata, 'full_name'), signup_field(metadata, 'name'), signup_field(metadata, 'display_name'),
-    signup_field(metadata, 'user_name'), signup_field(metadata, 'preferred_username')), 100));
+    signup_name_field(metadata, 'full_name'), signup_name_field(metadata, 'name'), signup_name_field(metadata, 'display_name'),
+    signup_name_field(metadata, 'user_name'), signup_name_field(metadata, 'preferred_username')), 100));
 COMMENT ON FUNCTION signup_name(jsonb) IS
-'Returns the name that a person gave at sign-up, at most 100 characters, or NULL. metadata: raw_user_meta_data of auth.users. Immutable, parallel safe, never an error. Example: SELECT community_core.signup_name(''{"full_name": "Ada"}'')';
+$$Returns the name that a person gave at sign-up, cut to 100 characters, or NULL.
+
+A text with an e-mail address is no name.
+
+Arguments:
+- metadata: The column `raw_user_meta_data` of `auth.users`.
+
+Errors: None.
+
+Example:
+SELECT community_core.signup_name('{"full_name": "Ada"}');
+$$;
 CREATE OR REPLACE FUNCTION signup_picture(metadata jsonb) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN clean_value('link 2000', coalesce(signup_field(metadata, 'avatar_url'), signup_field(metadata, 'picture')));
 COMMENT ON FUNCTION signup_picture(jsonb) IS
-'Returns the address of the picture that a person gave at sign-up; NULL if there is none or it runs code. metadata: raw_user_meta_data of auth.users. Immutable, parallel safe, never an error. Example: SELECT community_core.signup_picture(''{"avatar_url": "https://example.org/a.png"}'')';
-REVOKE EXECUTE ON FUNCTION signup_field, signup_name, signup_picture FROM PUBLIC, anon;
-GRANT EXECUTE ON FUNCTION signup_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
+$$Returns the address of the picture that a person gave at sign-up, or NULL if there is none or it would run code.
+
+Arguments:
+- metadata: The column `raw_user_meta_data` of `auth.users`.
+
+Errors: None.
+
+Example:
+SELECT community_core.signup_picture('{"avatar_url": "https://example.org/a.png"}');
+$$;
+REVOKE EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture FROM PUBLIC, anon;
+GRANT EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
 COMMENT ON FUNCTION is_service() IS
-'Checks whether the caller has the privileges of service_role or of the modules'' owner, also within a SECURITY DEFINER function. Stable, never an error. Example: SELECT community_core.is_service()';
+$$Checks whether the caller has the privileges of `service_role` or of the modules' owner.
+
+Within a SECURITY DEFINER function it still judges the caller.
+
+Errors: None.
+
+Example:
+SET ROLE authenticated;
+SELECT community_core.is_service();
+$$;
 COMMENT ON FUNCTION request_claims() IS
-'The claims of the request (setting request.jwt.claims) as an object; an empty one where there are none or they are malformed. Stable, parallel safe, never an error. Example: SELECT community_core.request_claims() ->> ''email''';
+$$Returns the claims of the request, from the setting `request.jwt.claims`.
+
+Returns: An object, which is empty if the claims are missing or malformed.
+
+Errors: None.
+
+Example:
+SET request.jwt.claims = '{"email": "ada@example.org"}';
+SELECT community_core.request_claims();
+$$;
 COMMENT ON FUNCTION request_user() IS
-'The person who is asking: the claim sub where it is a uuid (RFC 9562 spelling), else NULL. Stable, parallel safe, never an error. Example: SELECT community_core.request_user()';
+$$Returns the claim `sub` of the request if it is a uuid in the spelling of RFC 9562, or else NULL.
+
+Errors: None.
+
+Example:
+SET request.jwt.claims = '{"sub": "11111111-1111-4111-8111-111111111111"}';
+SELECT community_core.request_user();
+$$;
 CREATE OR REPLACE FUNCTION refuse(table_id oid, rule text, hint text) RETURNS boolean
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -788,7 +933,22 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION refuse(oid, text, text) IS
-'Raises 42501 in place of a policy''s own error. Write WITH CHECK (… OR community_core.refuse(tableoid, …)). table_id: where another policy for INSERT exists, returns false; rule: the rule that the row breaks, without information about other people; hint: one thing to do. Volatile. Example: SELECT community_core.refuse(0, ''only admins add customers'', ''Ask an admin.'')';
+$$Raises an error that names the broken rule, in place of a policy's own error.
+
+Write `WITH CHECK (… OR community_core.refuse(tableoid, …))`.
+
+Arguments:
+- table_id: The policy's table. If it has another policy for INSERT that may accept the row, the function returns false.
+- rule: The rule that the row breaks, without information about other people.
+- hint: One thing to do.
+
+Errors:
+- 42501: The row is refused.
+
+Example:
+-- This fails:
+SELECT community_core.refuse(0, 'only admins add customers', 'Ask an admin.');
+$$;
 CREATE OR REPLACE FUNCTION refuse_other_person(table_id oid, column_name text) RETURNS boolean
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
     SELECT CASE WHEN @extschema@.request_user() IS NULL
@@ -797,7 +957,24 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $$
                                         'Leave the column out: the database fills it in.') END;
 $$;
 COMMENT ON FUNCTION refuse_other_person(oid, text) IS
-'As refuse, for a row that names another person than the caller. column_name: the column that does. Volatile. Errors: 42501. Example: SELECT community_core.refuse_other_person(0, ''author_id'')';
+$$Refuses a row that names another person than the caller, as `refuse` does.
+
+Arguments:
+- table_id: As for `refuse`.
+- column_name: The column that names the person.
+
+Errors:
+- 42501: The row is refused.
+
+Example:
+SET request.jwt.claims = '{"sub": "11111111-1111-4111-8111-111111111111"}';
+-- This fails:
+SELECT community_core.refuse_other_person(0, 'author_id');
+$$;
+CREATE OR REPLACE FUNCTION "rest_benchmarks"() RETURNS bigint
+STRICT VOLATILE PARALLEL UNSAFE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'rest_benchmarks_wrapper';
 CREATE OR REPLACE FUNCTION "retention_due"(
 	"now" timestamp with time zone DEFAULT now(),
 	"at_most" bigint DEFAULT NULL
@@ -837,12 +1014,6 @@ CREATE OR REPLACE FUNCTION "run_maintenance_task"(
 ) RETURNS bool
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'run_maintenance_task_wrapper';
-COMMENT ON FUNCTION maintenance_tasks() IS
-'Returns the tasks of maintain() in their order, as statements. Stable. Example: SELECT * FROM community_core.maintenance_tasks()';
-COMMENT ON FUNCTION run_maintenance_task(text) IS
-'Runs one of maintenance_tasks() and records when it ended and what it found, a failure included. For maintain(). Returns whether all was well. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_task(''SELECT * FROM community_core.verify_audit()'')';
-COMMENT ON FUNCTION run_maintenance_batch(text) IS
-'As run_maintenance_task, but returns whether the task works in batches and has more to do. For maintain(), which then commits and calls again. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_batch(''SELECT * FROM community_core.verify_audit()'')';
 CREATE OR REPLACE FUNCTION "seal_audit"(
 	"log" regclass
 ) RETURNS bigint
@@ -880,11 +1051,58 @@ IMMUTABLE PARALLEL SAFE COST 100
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'search_vector_wrapper';
 COMMENT ON FUNCTION search_vector(text, text, text, boolean) IS
-'Returns the words by which search_query finds a text, whatever their accents and Unicode forms. language: a text search configuration of pg_catalog; title, body: the text, NULL counts as empty; has_names: the title is a name, which the starts of its words find. Immutable, parallel safe. Errors: 22004, 42704. Example: SELECT community_core.search_vector(''english'', ''Beans'', ''They want water.'')';
+$$Returns the words by which `search_query` finds a text, whatever their accents and Unicode forms.
+
+Arguments:
+- language: A text search configuration of `pg_catalog`, such as `english` or `simple`.
+- title, body: The text. Words of the title weigh more. NULL counts as empty.
+- has_names: Treats the title as a name, which the starts of its words find.
+
+Errors:
+- 22004: `language` is NULL.
+- 42704: The language is unknown.
+
+Example:
+SELECT community_core.search_vector('english', 'Beans', 'They want water.');
+$$;
 COMMENT ON FUNCTION search_query(text, text, boolean) IS
-'Reads the first 500 characters of a query: words, "a phrase", or, -without. language, has_names: as in search_vector. Returns NULL for NULL and for a query without words. Immutable, parallel safe. Errors: 42704. Example: SELECT community_core.search_query(''english'', ''beans -coffee'')';
+$$Parses a search as a person types it.
+
+Arguments:
+- language, has_names: As for `search_vector`.
+- query: Words, `"a phrase"`, `or` and `-without`. The first 500 characters count.
+
+Returns: NULL for NULL, and for a query without words.
+
+Errors:
+- 42704: The language is unknown.
+
+Example:
+SELECT community_core.search_query('english', 'beans -coffee');
+$$;
 COMMENT ON FUNCTION search_excerpt(text, text, text, boolean) IS
-'Returns up to 30 words of body around the matches of query in language. is_html: escapes the text and makes the matches bold; otherwise plain text with U+27E6 and U+27E7 around them. NULL gives NULL. Immutable, parallel safe. Errors: 42704. Example: SELECT community_core.search_excerpt(''english'', ''They want water.'', ''watering'')';
+$$Returns up to 30 words of a text around the matches of a query.
+
+Arguments:
+- language: As for `search_vector`.
+- body: The text. NULL gives NULL.
+- query: As for `search_query`.
+- is_html: Escapes the text and puts the matches in `<b>`. False returns plain text, with U+27E6 and U+27E7 around the
+  matches.
+
+Errors:
+- 42704: The language is unknown.
+
+Example:
+SELECT community_core.search_excerpt('english', 'They want water.', 'watering');
+$$;
+CREATE OR REPLACE FUNCTION "set_option"(
+	"relation" regclass,
+	"name" TEXT,
+	"value" TEXT
+) RETURNS void
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'set_option_wrapper';
 CREATE OR REPLACE FUNCTION "side_tables"() RETURNS TABLE (
 	"table_name" TEXT,
 	"side_table" TEXT,
@@ -893,10 +1111,6 @@ CREATE OR REPLACE FUNCTION "side_tables"() RETURNS TABLE (
 STRICT STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'side_tables_wrapper';
-COMMENT ON FUNCTION side_tables() IS
-'Lists the tables that engines keep beside tables of the caller''s. problem: NULL, missing, or unprotected if a schema tool could drop the side table alone, as after restoring a dump. Stable. Example: SELECT * FROM community_core.side_tables() WHERE problem IS NOT NULL';
-COMMENT ON FUNCTION protect_side_tables() IS
-'Keeps the side tables of the caller''s tables from being dropped alone; call it after restoring a dump. Returns how many it protected. Volatile. Example: SELECT community_core.protect_side_tables()';
 CREATE OR REPLACE FUNCTION "spaces_setting"(
 	"name" TEXT
 ) RETURNS INT
@@ -904,15 +1118,63 @@ STRICT STABLE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'spaces_setting_wrapper';
 COMMENT ON FUNCTION forum_setting(text) IS
-'A setting of the forum module, a whole number: popular_downloads, new_days, downloads_per_email, downloads_per_address or trusted_proxies, each after community_core. NULL gives NULL. Stable, parallel safe. Errors: 22023. Example: SELECT community_core.forum_setting(''new_days'')';
+$$Returns a setting of the forum module.
+
+Arguments:
+- name: The name after `community_core.`: `popular_downloads`, `new_days`, `downloads_per_email`,
+  `downloads_per_address` or `trusted_proxies`. NULL gives NULL.
+
+Errors:
+- 22023: The setting is unknown.
+
+Example:
+SELECT community_core.forum_setting('new_days');
+$$;
 COMMENT ON FUNCTION linkup_setting(text) IS
-'A setting of the linkup module, a whole number, by its name after community_core.linkup_. NULL gives NULL. Stable, parallel safe. Errors: 22023. Example: SELECT community_core.linkup_setting(''otp_attempts'')';
+$$Returns a setting of the linkup module.
+
+Arguments:
+- name: The name after `community_core.linkup_`, such as `minimum_age`. NULL gives NULL.
+
+Errors:
+- 22023: The setting is unknown.
+
+Example:
+SELECT community_core.linkup_setting('otp_attempts');
+$$;
 COMMENT ON FUNCTION spaces_setting(text) IS
-'A setting of the spaces module, a whole number, by its name after community_core.spaces_. NULL gives NULL. Stable, parallel safe. Errors: 22023. Example: SELECT community_core.spaces_setting(''comment_depth'')';
+$$Returns a setting of the spaces module.
+
+Arguments:
+- name: The name after `community_core.spaces_`, such as `half_life_days`. NULL gives NULL.
+
+Errors:
+- 22023: The setting is unknown.
+
+Example:
+SELECT community_core.spaces_setting('comment_depth');
+$$;
 COMMENT ON FUNCTION is_anonymous_guest() IS
-'Checks whether the request''s claim is_anonymous is true while the setting community_core.allow_anonymous_sign_ins is off. Stable, parallel safe, never an error. Example: SELECT community_core.is_anonymous_guest()';
+$$Checks whether the request's claim `is_anonymous` is true while the setting `community_core.allow_anonymous_sign_ins` is
+off.
+
+Errors: None.
+
+Example:
+SET request.jwt.claims = '{"is_anonymous": true}';
+SELECT community_core.is_anonymous_guest();
+$$;
 COMMENT ON FUNCTION consent_gated(text) IS
-'Returns whether the setting community_core.consent_gates (default benchmarks,directory) names this consent category. NULL gives NULL. Stable, parallel safe. Example: SELECT community_core.consent_gated(''benchmarks'')';
+$$Checks whether the database enforces consent of a category, by the setting `community_core.consent_gates`.
+
+Arguments:
+- category: The consent category. NULL gives NULL.
+
+Errors: None.
+
+Example:
+SELECT community_core.consent_gated('benchmarks');
+$$;
 CREATE OR REPLACE FUNCTION "status"() RETURNS TABLE (
 	"check_name" TEXT,
 	"object" TEXT,
@@ -925,10 +1187,6 @@ CREATE OR REPLACE FUNCTION "status"() RETURNS TABLE (
 STRICT STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'status_wrapper';
-COMMENT ON FUNCTION status() IS
-'Lists what a DBA watches, one row each. check_name, object: what it is about; level: ok, warn or error; value, unit: the figure; detail: in words; hint: one thing to do. Objects that the caller does not own are left out. Stable; never waits for a lock; runs on a standby. Example: SELECT * FROM community_core.status() WHERE level <> ''ok''';
-COMMENT ON FUNCTION library_version() IS
-'Returns the version of the library that this session has loaded; that of the extension is in pg_extension. Stable, parallel safe. Example: SELECT community_core.library_version()';
 CREATE OR REPLACE FUNCTION @extschema@.metrics() RETURNS text
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     WITH status AS MATERIALIZED (
@@ -951,7 +1209,16 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
           FROM family f GROUP BY f.name, f.help) AS families;
 $$;
 COMMENT ON FUNCTION @extschema@.metrics() IS
-'Returns status() in the text format of Prometheus: community_core_level with 0 for ok, 1 for warn and 2 for error of each check, and community_core_<check>_<unit> with its value. Labels: database, check, object. Stable; takes no transaction id. Example: SELECT community_core.metrics()';
+$$Returns `status()` in the text format of Prometheus.
+
+Returns: `community_core_level` is 0 for ok, 1 for warn and 2 for error. `community_core_<check>_<unit>` is the value of
+a check. The labels are `database`, `check` and `object`.
+
+Errors: None.
+
+Example:
+SELECT line FROM string_to_table(community_core.metrics(), E'\n') AS line WHERE line LIKE '# % community_core_level %';
+$$;
 CREATE OR REPLACE PROCEDURE @extschema@.maintain(time_limit interval DEFAULT '10 minutes')
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -980,7 +1247,82 @@ BEGIN
 END;
 $$;
 COMMENT ON PROCEDURE @extschema@.maintain(interval) IS
-'Does all recurring work, each task in a transaction of its own: expired offers, holds and sanctions, refreshes, retention, then as many checks of counters and audit logs as time_limit allows, the oldest first. A task that fails is a row of status(). Errors: 2D000 inside a transaction block. Example: CALL community_core.maintain()';
+$$Does all recurring work, with one transaction for each task.
+
+It ends expired offers, holds and sanctions, runs refreshes and applies retention. Then it checks counters and audit
+logs, beginning with those that were checked longest ago. A task that fails becomes a row of `status()`.
+
+Arguments:
+- time_limit: No further task starts after this time.
+
+Errors:
+- 2D000: The call is inside a transaction block.
+
+Example:
+CALL community_core.maintain();
+SELECT count(*) AS errors FROM community_core.status() WHERE level = 'error';
+$$;
+COMMENT ON FUNCTION status() IS
+$$Lists the checks that an administrator watches, one row each.
+
+They cover versions, missing or disabled rules, publications that stop writes, queues, audit logs, benchmarks,
+retention, counters and the last maintenance. Objects that the caller does not own are left out. It never waits for a
+lock, and runs on a standby.
+
+Returns: `check_name` and `object` name the subject. `level` is `ok`, `warn` or `error`. `value` and `unit` give the
+figure, and `detail` gives it in words. `hint` is one thing to do.
+
+Errors: None.
+
+Example:
+ALTER TABLE likes DISABLE TRIGGER USER;
+SELECT check_name, object, level FROM community_core.status() WHERE level = 'error';
+$$;
+COMMENT ON FUNCTION library_version() IS
+$$Returns the version of the library that this session has loaded.
+
+The version of the extension is in `pg_extension`.
+
+Errors: None.
+
+Example:
+SELECT community_core.library_version();
+$$;
+COMMENT ON FUNCTION maintenance_tasks() IS
+$$Returns the tasks of `maintain()` in their order, as statements.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.maintenance_tasks();
+$$;
+COMMENT ON FUNCTION run_maintenance_task(text) IS
+'Internal. Runs one of maintenance_tasks() and records when it ended and what it found, a failure included. For maintain(). Returns whether all was well. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_task(''SELECT * FROM community_core.verify_audit()'')';
+COMMENT ON FUNCTION run_maintenance_batch(text) IS
+'Internal. As run_maintenance_task, but returns whether the task works in batches and has more to do. For maintain(), which then commits and calls again. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_batch(''SELECT * FROM community_core.verify_audit()'')';
+COMMENT ON FUNCTION side_tables() IS
+$$Lists the tables that engines keep beside the caller's tables.
+
+Returns: `problem` is NULL, `missing` or `unprotected`. A schema tool could drop an unprotected side table alone, as
+after restoring a dump.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.side_tables();
+$$;
+COMMENT ON FUNCTION protect_side_tables() IS
+$$Keeps the side tables of the caller's tables from being dropped alone.
+
+A dump does not carry this protection, so call it after a restore.
+
+Returns: The number of side tables that lacked the protection.
+
+Errors: None.
+
+Example:
+SELECT community_core.protect_side_tables();
+$$;
 CREATE OR REPLACE FUNCTION "stop_audit_changes"(
 	"target" regclass
 ) RETURNS void
@@ -1066,15 +1408,83 @@ IMMUTABLE STRICT PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'webhook_signature_wrapper';
 COMMENT ON FUNCTION looks_like_card_number(text) IS
-'Returns true if a text contains a number that looks like that of a payment card: the start and length of a card network and the Luhn check (ISO/IEC 7812-1), together or grouped as on a card. Times, dated references, hashes and UUIDs do not match. NULL gives NULL. Immutable, parallel safe. Example: SELECT community_core.looks_like_card_number(''paid with 4111 1111 1111 1111'')';
+$$Checks whether a text contains a number that looks like that of a payment card.
+
+The number has the start and length of a card network, passes the Luhn check (ISO/IEC 7812-1), and is written together
+or grouped as on a card. Times, dated references, hashes and UUIDs do not match.
+
+Arguments:
+- text: The text. NULL gives NULL.
+
+Errors: None.
+
+Example:
+SELECT community_core.looks_like_card_number('paid with 4111 1111 1111 1111');
+$$;
 COMMENT ON FUNCTION uuid_v7() IS
-'Returns a new time-ordered id (RFC 9562, version 7). Ids of one session rise strictly. Volatile, parallel safe. Example: SELECT community_core.uuid_v7()';
+$$Returns a new time-ordered id (RFC 9562, version 7).
+
+The ids of one session rise strictly.
+
+Errors: None.
+
+Example:
+SELECT community_core.uuid_v7() AS earlier \gset
+SELECT community_core.uuid_v7() > :'earlier' AS is_later;
+$$;
 COMMENT ON FUNCTION automod_config_fault(text, text) IS
-'Returns the first fault in the config of an automod rule, with its path; NULL if there is none. rule_type: rate_limit, first_post, banned_domain or trust_score; config: JSON text. NULL gives NULL. Immutable, parallel safe. Example: SELECT community_core.automod_config_fault(''rate_limit'', ''{"count": 5}'')';
+$$Returns the first fault in the config of an automod rule, with its path, or NULL if there is none.
+
+Arguments:
+- rule_type: `rate_limit` (with the keys `count` and `seconds`), `first_post` (`count`), `banned_domain` (`domains`) or
+  `trust_score` (`minimum`).
+- config: JSON text. Every type also takes `action` (`refuse` or `hold`), `message`, and `content` (a list of `post`,
+  `answer` and `comment`). NULL gives NULL.
+
+Errors: None.
+
+Example:
+SELECT community_core.automod_config_fault('rate_limit', '{"count": 5}');
+$$;
 COMMENT ON FUNCTION automod_verdict(text[], text[], float8[], text, text[]) IS
-'Checks a text against rules. Returns the position of the rule that decides (from 1), refuse or hold, and its message; no row if no rule is broken. A rule that refuses goes before one that holds. rule_types, configs: the rules; facts: a number for each, NULL is 0; content_type: post, answer or comment; texts: the text''s parts. NULL gives no row. Immutable, parallel safe. Error: 22023 a config at fault, or lists of different lengths. Example: SELECT * FROM community_core.automod_verdict(''{first_post}'', ''{"{}"}'', ''{0}'', ''post'', ''{}'')';
+$$Checks a text against automod rules.
+
+A rule that refuses goes before one that holds. A NULL argument gives no row.
+
+Arguments:
+- rule_types, configs: The rules, as for `automod_config_fault`.
+- facts: A number for each rule: the author's writes within the seconds of a `rate_limit`, published texts for
+  `first_post`, or points for `trust_score`. NULL counts as 0.
+- content_type: `post`, `answer` or `comment`.
+- texts: The parts of the text.
+
+Returns: The position of the deciding rule (from 1), `refuse` or `hold`, and its message. There is no row if no rule is
+broken.
+
+Errors:
+- 22023: A config has a fault, or the lists have different lengths.
+
+Example:
+SELECT * FROM community_core.automod_verdict('{first_post}', '{"{}"}', '{0}', 'post', '{Hello}');
+$$;
 COMMENT ON FUNCTION webhook_signature(text, bigint, text) IS
-'Returns the signature of a webhook: HMAC-SHA256 over the seconds since 1970 in decimal digits, a full stop, and the body in UTF-8, as 64 lower-case hexadecimal digits. secret: what sender and receiver share; timestamp: Unix seconds; body: as it is sent. NULL gives NULL. Immutable, parallel safe. Example: SELECT community_core.webhook_signature(''a secret of the two'', 1767225600, ''{"type": "post.created"}'')';
+$$Returns the signature of a webhook.
+
+A receiver computes it again, compares the two, and refuses a time that is too old. A NULL argument gives NULL.
+
+Arguments:
+- secret: The secret that sender and receiver share.
+- timestamp: The time of sending, in seconds since 1970.
+- body: The body as it is sent.
+
+Returns: HMAC-SHA256 over the timestamp in decimal digits, a full stop and the body in UTF-8, as 64 lower-case
+hexadecimal digits.
+
+Errors: None.
+
+Example:
+SELECT community_core.webhook_signature('a secret of the two', 1767225600, '{"type": "post.created"}');
+$$;
 CREATE OR REPLACE FUNCTION "audit_append"()
 	RETURNS TRIGGER
 	LANGUAGE c
@@ -1100,21 +1510,135 @@ CREATE OR REPLACE FUNCTION "audit_time"()
 	LANGUAGE c
 	AS 'MODULE_PATHNAME', 'audit_time_wrapper';
 COMMENT ON FUNCTION create_audit_log(regclass, text[], text[]) IS
-'Makes a table an audit log: its entries cannot be changed, and each is sealed into a hash chain before its transaction commits. log: of the caller''s, with a primary key of one uuid, integer or text column; chain_by: columns whose values each have a chain; erasable: nullable columns that erase_audit_subject may empty, each belonging to the person whose uuid precedes it, or column.key for ids in a document. NULL for either keeps what the log has. Calling it again repairs the log and seals no entry. Volatile. Errors: 22004, 42501, 42703, 42804, 42P16, 55000. Example: SELECT community_core.create_audit_log(''staff_actions'', erasable => ''{actor_id,ip_address}'')';
-COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
-'Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, one entry for each row that changed. target: of the caller''s; log: made by create_audit_log, NULL: the present one, or else audit_log in the table''s schema, which is created; mapping: an object of log columns and what fills them (operation, table, schema, old, new, old.changed, new.changed, user, role, key, old.key, transaction, context, row.<column>, default.<text>), NULL: by the usual names; exclude: columns that never reach the log; erasable: lets erase_audit_record erase one row''s entries, NULL keeps the setting. Volatile. Errors: 22004, 22023, 42501, 42703, 55000. Example: SELECT community_core.audit_changes(''customers'', ''audit_logs'', exclude => ''{password_hash}'')';
+$$Makes a table an audit log: its entries cannot be changed, and each is sealed into a hash chain before its transaction
+commits.
+
+Existing rows are sealed in the order in which they are stored. Calling it again repairs the log and seals no entry.
+After `drop_audit_log` it continues the chains. Deleting a person's row in `auth.users` erases the person from the log.
+
+Arguments:
+- log: An ordinary table of the caller, with a primary key of one uuid, integer or text column.
+- chain_by: Columns of these types. Each combination of their values has a chain. NULL keeps what the log has; a new log
+  gets one chain.
+- erasable: Nullable columns that `erase_audit_subject` may empty. A uuid column names a person, as does a text or
+  integer column that comes first. The columns after it belong to that person. `column.key` names the ids under a key of
+  a document. NULL keeps the log's list.
+
+Errors:
+- 22004: `log` is NULL.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: A column's type cannot name a chain.
+- 42P16: The table or an erasable column does not fit.
+- 55000: The log has another `chain_by`, or more erasable columns.
+
+Example:
+CREATE TABLE logins (id bigint PRIMARY KEY, user_id uuid, address inet);
+SELECT community_core.create_audit_log('logins', erasable => '{user_id,address}');
+-- This fails:
+DELETE FROM logins;
+$$;
 COMMENT ON FUNCTION verify_audit(regclass, text, text) IS
-'Returns one row for each fault of a log, and none if it is intact. log: of the caller''s, NULL: all of them; chain: its name, NULL: every one; checkpoint: a text of audit_checkpoint that the log must continue. Result: log, chain, number and primary key of the entry, kind of the fault, a sentence about it. Stable; takes no transaction id. Errors: 22023, 42501, 55000. Example: SELECT * FROM community_core.verify_audit()';
+$$Returns one row for each fault of a log, and none if it is intact.
+
+It takes no transaction id, so it runs on a standby.
+
+Arguments:
+- log: A log of the caller. NULL means all of them.
+- chain: The name of one chain. NULL means every chain.
+- checkpoint: A text that `audit_checkpoint` returned earlier. A chain that does not continue it is a fault.
+
+Returns: The log, the chain, the entry's number in it (from 1) and its primary key, the kind of the fault, and a
+sentence about it.
+
+Errors:
+- 22023: The checkpoint is invalid or empty.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT log, sequence, entry, fault FROM community_core.verify_audit('imported_actions');
+$$;
 COMMENT ON FUNCTION audit_checkpoint(regclass) IS
-'Returns the present end of each chain, a line of JSON with log, chain, size and hash. Store it outside the database, and pass it to verify_audit later. log: of the caller''s, NULL: all of them. Stable. Errors: 42501, 55000. Example: SELECT community_core.audit_checkpoint()';
+$$Returns the present end of each chain, to be passed to `verify_audit` later.
+
+Store it where the database's administrators cannot change it.
+
+Arguments:
+- log: A log of the caller. NULL means all of them.
+
+Returns: One line of JSON for each chain, with log, chain, size and hash.
+
+Errors:
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+SELECT count(*) AS faults FROM community_core.verify_audit('staff_actions', checkpoint => :'checkpoint');
+$$;
 COMMENT ON FUNCTION erase_audit_subject(uuid) IS
-'Erases a person from every audit log of the caller''s and seals an order that says so; the chains still verify. person: the uuid, NULL: nothing happens. Result: each log with entries about the person, and their number. Volatile. Example: SELECT * FROM community_core.erase_audit_subject(''11111111-1111-4111-8111-111111111111'')';
+$$Erases a person from every audit log of the caller.
+
+The erasure adds a sealed record of itself, so every chain still verifies. Data of other people stays, and so do the
+rows that the person changed. A log that cannot be written to raises a warning.
+
+Arguments:
+- person: The person's id. NULL erases nothing.
+
+Returns: Each log that had entries about the person, and their number.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.erase_audit_subject('11111111-1111-4111-8111-111111111111');
+$$;
 COMMENT ON FUNCTION seal_audit(regclass) IS
-'Seals the entries that verify_audit reports as unsealed, as the latest of their chains. Check them first. log: of the caller''s. Returns their number. Volatile. Errors: 22004, 42501, 55000. Example: SELECT community_core.seal_audit(''staff_actions'')';
+$$Seals the entries that `verify_audit` reports as unsealed, as the latest of their chains.
+
+Check the entries first, because the seal vouches for them.
+
+Arguments:
+- log: A log of the caller.
+
+Returns: The number of entries that were sealed.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.seal_audit('imported_actions');
+$$;
 COMMENT ON FUNCTION audit_logs() IS
-'Lists the audit logs that the caller owns: name, number of chains and of sealed entries, and what weakens the protection of the log (NULL: nothing). Stable. Example: SELECT * FROM community_core.audit_logs()';
+$$Lists the audit logs that the caller owns.
+
+Returns: The name, the number of chains and of sealed entries, and in `problem` anything that weakens the log's
+protection.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.audit_logs() WHERE log = 'public.staff_actions';
+$$;
 COMMENT ON FUNCTION export_audit(regclass, text, bigint) IS
-'Exports an audit log as JSON Lines, for review outside the database with examples/verify_export. log: of the caller''s; chain: its name, NULL: every one; since: only entries with a higher number. Stable. Errors: 22004, 22023, 42501, 55000. Example: SELECT community_core.export_audit(''staff_actions'')';
+$$Exports an audit log as JSON Lines, which `examples/verify_export` checks outside the database.
+
+Arguments:
+- log: A log of the caller.
+- chain: The name of one chain. NULL means every chain.
+- since: Exports only entries with a higher number.
+
+Errors:
+- 22004: `log` is NULL.
+- 22023: `since` is negative.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT count(*) AS lines FROM community_core.export_audit('staff_actions');
+$$;
 COMMENT ON FUNCTION audit_append() IS
 'Trigger AFTER INSERT on an audit log: has the new entries sealed before the transaction commits. Made by create_audit_log.';
 COMMENT ON FUNCTION audit_append_only() IS
@@ -1125,84 +1649,437 @@ COMMENT ON FUNCTION audit_time() IS
 'Trigger BEFORE INSERT on an audit log: gives an entry with an invented time the time of the transaction. Made by create_audit_log.';
 COMMENT ON FUNCTION audit_erase_person() IS
 'Trigger AFTER DELETE on auth.users: erases the person from every audit log of the database, with the rights of its owner. Made by create_audit_log.';
+COMMENT ON FUNCTION drop_audit_log(regclass) IS
+$$Makes an audit log an ordinary table again, and seals a note of it.
+
+Rows and seals stay. A later `create_audit_log` continues the chains, so `verify_audit` reports what was changed in
+between.
+
+Arguments:
+- log: A log of the caller.
+
+Errors:
+- 22004: A required argument is NULL.
+- 2BP01: A table is still recorded in the log.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.drop_audit_log('staff_actions');
+DELETE FROM staff_actions WHERE id = 1 RETURNING action;
+$$;
+COMMENT ON FUNCTION seal_audit_shape(regclass) IS
+$$Seals the columns of a log that were added under release 0.2.0, or while the event triggers were off.
+
+Arguments:
+- log: A log of the caller. NULL means all of them, with a warning for a log that cannot be written to.
+
+Errors:
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.seal_audit_shape();
+SELECT count(*) AS faults FROM community_core.verify_audit('staff_actions');
+$$;
+COMMENT ON FUNCTION audit_before_ddl(regclass) IS
+'Internal. Remembers a log or a recorded table before DDL. For the event triggers. target: of the caller''s. Volatile. Errors: 42501. Example: SELECT community_core.audit_before_ddl(''staff_actions'')';
+COMMENT ON FUNCTION audit_after_ddl(regclass) IS
+'Internal. Seals what has changed since audit_before_ddl, or refuses it. For the event triggers. target: of the caller''s. Volatile. Errors: 0A000, 42501. Example: SELECT community_core.audit_after_ddl(''staff_actions'')';
+COMMENT ON FUNCTION erase_audit_actor(text, regclass) IS
+$$Erases a person whose id is a number or a text, as `erase_audit_subject` does for a uuid.
+
+Arguments:
+- actor: The person's id, as text.
+- log: A log of the caller. NULL means all of them.
+
+Returns: Each log that had entries about the person, and their number.
+
+Errors:
+- 22004: `actor` is NULL.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT * FROM community_core.erase_audit_actor('7');
+$$;
+COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
+$$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
+
+Entries are written with the rights of the table's owner. An UPDATE that changes no recorded column writes none. A value
+of more than 1,000,000 bytes is recorded as its SHA-256 and its length.
+
+Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` keeps its
+setting. The end of an exclusion raises a warning.
+
+Arguments:
+- target: A table of the caller. Its owner needs INSERT on the log. Its partitions are recorded too.
+- log: A log made by `create_audit_log`. NULL means the table's present log, or else `audit_log` in its schema, which is
+  created if it is missing.
+- mapping: An object from log columns to their contents: `operation`, `table`, `schema`, `old`, `new`, `old.changed`,
+  `new.changed`, `user`, `role`, `key`, `old.key`, `transaction`, `context`, `row.<column>` or `default.<text>`. NULL or
+  `{}` fills the columns by their names.
+- exclude: Columns that never reach the log.
+- erasable: Lets `erase_audit_record` erase the entries of one row. NULL keeps the setting, which is false at first.
+
+Errors:
+- 22004: `target` or `exclude` is NULL.
+- 22023: The mapping is invalid, or the table is its own log.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.audit_changes('accounts', exclude => '{password_hash}');
+INSERT INTO accounts VALUES (1, 'ada', 'secret');
+SELECT operation, new_data FROM audit_log WHERE table_name = 'accounts';
+$$;
 COMMENT ON FUNCTION audit_record() IS
 'Trigger on a table: writes its changes into an audit log. Made by audit_changes.';
 COMMENT ON FUNCTION stop_audit_changes(regclass) IS
-'Ends the recording of a table and seals a note of it into the log. The entries stay. target: of the caller''s. Volatile. Errors: 22004, 22023, 42501. Example: SELECT community_core.stop_audit_changes(''customers'')';
-COMMENT ON FUNCTION drop_audit_log(regclass) IS
-'Makes an audit log an ordinary table again. Rows and seals stay, and a later create_audit_log continues the chains. log: of the caller''s, without recordings. Volatile. Errors: 22004, 2BP01, 42501, 55000. Example: SELECT community_core.drop_audit_log(''staff_actions'')';
-COMMENT ON FUNCTION seal_audit_shape(regclass) IS
-'Seals the columns of a log that were added under release 0.2.0, or while the event triggers were off. log: of the caller''s, NULL: all of them. Volatile. Errors: 42501, 55000. Example: SELECT community_core.seal_audit_shape()';
-COMMENT ON FUNCTION audit_before_ddl(regclass) IS
-'Remembers a log or a recorded table before DDL. For the event triggers. target: of the caller''s. Volatile. Errors: 42501. Example: SELECT community_core.audit_before_ddl(''staff_actions'')';
-COMMENT ON FUNCTION audit_after_ddl(regclass) IS
-'Seals what has changed since audit_before_ddl, or refuses it. For the event triggers. target: of the caller''s. Volatile. Errors: 0A000, 42501. Example: SELECT community_core.audit_after_ddl(''staff_actions'')';
-COMMENT ON FUNCTION erase_audit_actor(text, regclass) IS
-'As erase_audit_subject, for a person whose id is a number or a text. actor: the id; log: of the caller''s, NULL: all of them. Result: each log with entries about the person, and their number. Volatile. Errors: 22004, 42501, 55000. Example: SELECT * FROM community_core.erase_audit_actor(''7'')';
+$$Ends the recording of a table and its partitions, and seals a note of it into the log.
+
+The entries stay.
+
+Arguments:
+- target: A recorded table of the caller.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The table is not recorded.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.stop_audit_changes('customers');
+SELECT count(*) AS engines FROM community_core.attachments('customers');
+$$;
 COMMENT ON FUNCTION audit_history(regclass, text, regclass) IS
-'Lists the recorded changes of one row with time, actor and changed columns, the oldest first. Obeys the log''s grants and policies. target: a recorded table; key: the row''s primary key as text, a JSON array for several columns; log: needed only after the recording has ended. Stable. Errors: 22004, 22023, 42501. Example: SELECT * FROM community_core.audit_history(''customers'', ''42'')';
+$$Lists the recorded changes of one row, the oldest first.
+
+It reads the log with the caller's grants and policies.
+
+Arguments:
+- target: A recorded table with a primary key.
+- key: The row's primary key as text, or a JSON array for a key of several columns.
+- log: The log. It is needed only after the recording has ended.
+
+Returns: One row for each change. A column that the log does not record is NULL.
+
+Errors:
+- 22004: `target` or `key` is NULL.
+- 22023: The table is not recorded, or the key is invalid.
+- 42501: The caller lacks SELECT on the log.
+
+Example:
+SELECT operation, changed_columns, new_data FROM community_core.audit_history('customers', '42');
+$$;
 COMMENT ON FUNCTION audit_row_at(regclass, text, timestamptz, regclass) IS
-'Returns the recorded columns of a row as they were at a time, or NULL if the log shows the caller no such row. target, key, log: as for audit_history; at: the time. Stable. Errors: 22004, 22023, 42501. Example: SELECT community_core.audit_row_at(''customers'', ''42'', now())';
+$$Returns the recorded columns of a row as they were at a given time.
+
+Arguments:
+- target: A recorded table with a primary key.
+- key: The row's primary key as text, or a JSON array for a key of several columns.
+- at: The time.
+- log: The log. It is needed only after the recording has ended.
+
+Returns: The row, or NULL if it did not exist then, was erased, or has no entry that the caller may read.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The table is not recorded, or the key is invalid.
+- 42501: The caller lacks SELECT on the log.
+
+Example:
+SELECT community_core.audit_row_at('customers', '42', now());
+$$;
 COMMENT ON FUNCTION erase_audit_record(regclass, text, regclass) IS
-'Erases the values of one row from its entries and seals an order that says so. For the log''s owner. target, key, log: as for audit_history. Result: the number of entries erased, and of those kept because they were sealed without the option erasable. Volatile. Errors: 22004, 22023, 42501. Example: SELECT * FROM community_core.erase_audit_record(''customers'', ''42'')';
+$$Erases the values of one row from its entries, and adds a sealed record of the erasure.
+
+Key, time and actor stay. Delete the row first, because the deletion writes an entry too.
+
+Arguments:
+- target: A recorded table with a primary key.
+- key: The row's primary key as text, or a JSON array for a key of several columns.
+- log: The log. It is needed only after the recording has ended.
+
+Returns: The number of entries that were `erased`, and of those `kept` because they were sealed without the option
+`erasable` of `audit_changes`.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The table is not recorded, the key is invalid, or the log cannot erase records.
+- 42501: The caller does not own the log.
+
+Example:
+SELECT * FROM community_core.erase_audit_record('customers', '43');
+$$;
 CREATE OR REPLACE FUNCTION "benchmark_changed"()
 	RETURNS TRIGGER
 	LANGUAGE c
 	AS 'MODULE_PATHNAME', 'benchmark_changed_wrapper';
+COMMENT ON FUNCTION create_benchmark(text, text, text[], text, integer, regclass, jsonb, double precision, double precision, integer) IS
+$$Creates a benchmark, or repairs or changes the one of that name.
+
+With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days.
+
+Arguments:
+- name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to that of the consent table.
+- source: A SELECT that returns `subject` (a uuid, an integer or a text), `value` (a number), `observed_at timestamptz`
+  and a column for each dimension. The latest value of each subject counts.
+- dimensions: Up to 4 columns of the source to group by.
+- consent_category: The category in the consent table.
+- k: The fewest people in a figure, at least `community_core.min_k`.
+- consent: A table with `user_id`, `category text` and `enabled boolean`. NULL means `consent_preferences` in the
+  benchmark's schema.
+- watch: The tables of the source, as `{"table": "column with the person's id"}`. Without it, every refresh reads the
+  whole source, and only a withdrawn consent takes effect before the next refresh.
+- minimum, maximum: The range of the value. Figures are rounded to 1 % of it, and values outside it do not count.
+- band: The number of contributors is rounded down to a multiple of it. NULL means k.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: An argument is invalid.
+- 2BP01: The dimensions change while a view reads the benchmark.
+- 42501: The caller does not own the tables.
+- 42703: A column does not exist.
+- 42804: A column has the wrong type.
+- 42P01: A table does not exist.
+- 42710, 42P07: The name is taken.
+
+Example:
+SELECT community_core.create_benchmark('public.overall',
+    'SELECT user_id AS subject, score AS value, created_at AS observed_at FROM scores',
+    watch => '{"scores": "user_id"}', minimum => 0, maximum => 100);
+SELECT community_core.refresh_benchmark('public.overall');
+SELECT contributors, average FROM community_core.benchmark('public.overall');
+$$;
+COMMENT ON FUNCTION drop_benchmark(text) IS
+$$Drops a benchmark with its triggers, views and tables.
+
+The record of the people who were published in the last 30 days is dropped too.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Errors:
+- 2BP01: A view reads the benchmark.
+- 42501: The caller does not own the benchmark.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT community_core.drop_benchmark('public.by_stage');
+SELECT count(*) FROM community_core.benchmarks();
+$$;
+COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
+$$Brings a benchmark up to date with the changes since the last refresh.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+- full: Reads the whole source again.
+
+Returns: False, with a notice, while another session refreshes the benchmark. False, with a warning, if its source is
+gone.
+
+Errors:
+- 42501: The caller does not own the benchmark.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT community_core.refresh_benchmark('public.by_stage');
+$$;
+COMMENT ON FUNCTION rest_benchmarks() IS
+'Internal. After lost commits, retires all blocks of the caller''s benchmarks and forms none for 30 days. Returns the number of benchmarks.';
+COMMENT ON FUNCTION benchmark(text) IS
+$$Returns the published groups of a benchmark.
+
+The block of a person who withdraws is hidden in the same transaction.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: `dimensions` holds the values of the group, and is empty for everybody. `contributors` is rounded down, and the
+figures are rounded. A quantile is NULL if fewer than k people lie beyond it. `released_at` is the day (UTC) on which
+the oldest values in the figure were current.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT dimensions, contributors, average, median FROM community_core.benchmark('public.by_stage') ORDER BY dimensions;
+$$;
+COMMENT ON FUNCTION benchmarks() IS
+$$Lists the benchmarks whose view the caller may read.
+
+Errors: None.
+
+Example:
+SELECT name, k, consent_category, dimensions FROM community_core.benchmarks();
+$$;
+COMMENT ON FUNCTION benchmark_coverage(text) IS
+$$Returns the reason why each group of a benchmark is not published.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: `reason` is NULL for a published group, or else says that people are too few or rest. `back_on` is the day by
+which enough people have rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and
+the groups with too few people.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT dimensions, reason, people FROM community_core.benchmark_coverage('public.by_stage') ORDER BY dimensions;
+$$;
+COMMENT ON FUNCTION benchmark_position(text) IS
+$$Returns the caller's place in each published group that the caller belongs to.
+
+The caller is the claim `sub` of the request. A caller without consent or value gets no row.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: Top quarter, upper half, lower half or bottom quarter. The groups with the most dimensions come first.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist.
+
+Example:
+SET request.jwt.claims = '{"sub": "00000000-0000-4000-8000-000000000039"}';
+SELECT * FROM community_core.benchmark_position('public.by_stage');
+$$;
+COMMENT ON FUNCTION benchmark_accuracy(text, boolean) IS
+$$Compares the published figures of each group with the true ones, for the benchmark's owner.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+- full: Reads the whole source. False uses the rounded values of the last refresh, which is much faster.
+
+Returns: `people` consent and have a value, and the share `covered` of them is in the figure. The published figures of a
+hidden group are NULL. `is_far` marks averages that differ by more than 5 rounding steps, or 15 % without a range; below
+100 people, by twice that.
+
+Errors:
+- 42501: The caller does not own the benchmark.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT dimensions, people, published_average, is_far FROM community_core.benchmark_accuracy('public.by_stage') ORDER BY dimensions;
+$$;
+COMMENT ON FUNCTION benchmark_changed() IS
+'Trigger of create_benchmark. Errors: 39P01 invalid arguments.';
 CREATE OR REPLACE AGGREGATE k_anonymous_count(subject uuid, k integer) (
     SFUNC = k_anonymous_count_step, STYPE = internal, FINALFUNC = k_anonymous_count_result, PARALLEL = SAFE);
 COMMENT ON AGGREGATE k_anonymous_count(uuid, integer) IS
-'Number of different people. subject: the person; k: the fewest people, at least community_core.min_k. NULL below k people. Ignores rows without a subject. Immutable, parallel safe. Errors: 22004 k is NULL, 22023 k below community_core.min_k. Example: SELECT stage, community_core.k_anonymous_count(id, 5) FROM profiles GROUP BY stage';
+$$Counts different people, and returns NULL below k people.
+
+Arguments:
+- subject: The person. Rows without a subject are ignored.
+- k: The fewest people in a figure, at least `community_core.min_k`.
+
+Errors:
+- 22004: `k` is NULL.
+- 22023: `k` is below `community_core.min_k`.
+
+Example:
+SELECT stage, community_core.k_anonymous_count(user_id, 5) FROM scores GROUP BY stage ORDER BY stage;
+$$;
 CREATE OR REPLACE AGGREGATE k_anonymous_avg(subject uuid, value numeric, k integer) (
     SFUNC = k_anonymous_avg_step, STYPE = internal, FINALFUNC = k_anonymous_avg_result, PARALLEL = SAFE);
 COMMENT ON AGGREGATE k_anonymous_avg(uuid, numeric, integer) IS
-'Average of one value per person, the largest. subject: the person; value: any number; k: the fewest people, at least community_core.min_k. NULL below k people with a value. Immutable, parallel safe. Errors: 22004 k is NULL, 22023 k below community_core.min_k. Example: SELECT community_core.k_anonymous_avg(user_id, score, 5) FROM scores';
+$$Averages the largest value of each person, and returns NULL below k people with a value.
+
+Arguments:
+- subject: The person.
+- value: Any number.
+- k: The fewest people in a figure, at least `community_core.min_k`.
+
+Errors:
+- 22004: `k` is NULL.
+- 22023: `k` is below `community_core.min_k`.
+
+Example:
+SELECT stage, round(community_core.k_anonymous_avg(user_id, score, 5), 1) FROM scores GROUP BY stage ORDER BY stage;
+$$;
 CREATE OR REPLACE AGGREGATE k_anonymous_avg(subject uuid, value numeric, k integer, observed_at timestamptz) (
     SFUNC = k_anonymous_avg_latest_step, STYPE = internal, FINALFUNC = k_anonymous_avg_result, PARALLEL = SAFE);
 COMMENT ON AGGREGATE k_anonymous_avg(uuid, numeric, integer, timestamptz) IS
-'Average of one value per person, the latest by observed_at. Otherwise as k_anonymous_avg(subject, value, k). Example: SELECT community_core.k_anonymous_avg(user_id, score, 5, created_at) FROM scores';
+$$Averages the latest value of each person, and returns NULL below k people with a value.
+
+Arguments:
+- subject: The person.
+- value: Any number.
+- k: The fewest people in a figure, at least `community_core.min_k`.
+- observed_at: The time of the value.
+
+Errors:
+- 22004: `k` is NULL.
+- 22023: `k` is below `community_core.min_k`.
+
+Example:
+SELECT round(community_core.k_anonymous_avg(user_id, score, 5, created_at), 1) FROM scores;
+$$;
 CREATE OR REPLACE AGGREGATE k_anonymous_percentile(subject uuid, value numeric, fraction double precision, k integer) (
     SFUNC = k_anonymous_percentile_step, STYPE = internal, FINALFUNC = k_anonymous_percentile_result, PARALLEL = SAFE);
 COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer) IS
-'Mean of the k values around a percentile, of one value per person, the largest. subject: the person; value: any number; fraction: 0 to 1, the same in every row, 0.5 is the median; k: the fewest people, at least community_core.min_k. NULL below k people with a value, or beyond the percentile. The median is the average if fewer than k people lie outside its window. Other windows move outward until they are clear of it, and are NULL without room for that. Immutable, parallel safe. Errors: 22004 fraction or k is NULL, 22023 wrong fraction or k. Example: SELECT community_core.k_anonymous_percentile(user_id, score, 0.5, 5) FROM scores';
+$$Returns the mean of the k values around a percentile, from the largest value of each person.
+
+The median is the average if fewer than k people lie outside its window. Other windows move outward until they are clear
+of the median's.
+
+Arguments:
+- subject: The person.
+- value: Any number.
+- fraction: From 0 to 1, and the same in every row. The median is 0.5.
+- k: The fewest people in a figure, at least `community_core.min_k`.
+
+Returns: NULL if fewer than k people have a value or lie beyond the percentile, or if the window has no room to move.
+
+Errors:
+- 22004: `fraction` or `k` is NULL.
+- 22023: `fraction` or `k` is invalid.
+
+Example:
+SELECT round(community_core.k_anonymous_percentile(user_id, score, 0.5, 5), 1) FROM scores;
+$$;
 CREATE OR REPLACE AGGREGATE k_anonymous_percentile(subject uuid, value numeric, fraction double precision, k integer, observed_at timestamptz) (
     SFUNC = k_anonymous_percentile_latest_step, STYPE = internal, FINALFUNC = k_anonymous_percentile_result, PARALLEL = SAFE);
 COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer, timestamptz) IS
-'Percentile of the latest value per person by observed_at. Otherwise as k_anonymous_percentile(subject, value, fraction, k). Example: SELECT community_core.k_anonymous_percentile(user_id, score, 0.5, 5, created_at) FROM scores';
+$$Returns the same percentile from the latest value of each person.
+
+Arguments:
+- subject: The person.
+- value: Any number.
+- fraction: From 0 to 1, and the same in every row. The median is 0.5.
+- k: The fewest people in a figure, at least `community_core.min_k`.
+- observed_at: The time of the value.
+
+Errors:
+- 22004: `fraction` or `k` is NULL.
+- 22023: `fraction` or `k` is invalid.
+
+Example:
+SELECT round(community_core.k_anonymous_percentile(user_id, score, 0.5, 5, created_at), 1) FROM scores;
+$$;
 COMMENT ON FUNCTION k_anonymous_count_step(internal, uuid, integer) IS
-'Of the aggregate k_anonymous_count.';
+'Internal. A step of the aggregate k_anonymous_count.';
 COMMENT ON FUNCTION k_anonymous_avg_step(internal, uuid, numeric, integer) IS
-'Of the aggregate k_anonymous_avg.';
+'Internal. A step of the aggregate k_anonymous_avg.';
 COMMENT ON FUNCTION k_anonymous_avg_latest_step(internal, uuid, numeric, integer, timestamptz) IS
-'Of the aggregate k_anonymous_avg.';
+'Internal. A step of the aggregate k_anonymous_avg.';
 COMMENT ON FUNCTION k_anonymous_percentile_step(internal, uuid, numeric, double precision, integer) IS
-'Of the aggregate k_anonymous_percentile.';
+'Internal. A step of the aggregate k_anonymous_percentile.';
 COMMENT ON FUNCTION k_anonymous_percentile_latest_step(internal, uuid, numeric, double precision, integer, timestamptz) IS
-'Of the aggregate k_anonymous_percentile.';
+'Internal. A step of the aggregate k_anonymous_percentile.';
 COMMENT ON FUNCTION k_anonymous_count_result(internal) IS
-'Of the aggregate k_anonymous_count.';
+'Internal. A step of the aggregate k_anonymous_count.';
 COMMENT ON FUNCTION k_anonymous_avg_result(internal) IS
-'Of the aggregate k_anonymous_avg.';
+'Internal. A step of the aggregate k_anonymous_avg.';
 COMMENT ON FUNCTION k_anonymous_percentile_result(internal) IS
-'Of the aggregate k_anonymous_percentile.';
-COMMENT ON FUNCTION create_benchmark(text, text, text[], text, integer, regclass, jsonb, double precision, double precision, integer) IS
-'Creates a benchmark, or repairs or changes the one of that name. With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days. name: name or schema.name, at most 40 bytes; source: a SELECT of subject (a uuid, an integer or a text), value (a number), observed_at timestamptz and a column per dimension, of which the latest value per subject counts; dimensions: up to 4 columns; consent_category: in the consent table; k: the fewest people of a figure, at least community_core.min_k; consent: a table with user_id, category text, enabled boolean; watch: {"table": "column with the person''s id"} for the tables of the source; minimum, maximum: range of the value, figures are rounded to 1 % of it; band: contributors are rounded down to a multiple of it, by default of k. Volatile. Errors: 22004, 22023, 42501 not the owner, 42703, 42804, 42P01, 42710 and 42P07 the name is taken, 2BP01 other dimensions while a view reads it. Example: SELECT community_core.create_benchmark(''founders.irs'', ''SELECT user_id AS subject, score AS value, created_at AS observed_at, stage FROM founders.scores'', dimensions => ''{stage}'', watch => ''{"founders.scores": "user_id"}'', minimum => 0, maximum => 100)';
-COMMENT ON FUNCTION drop_benchmark(text) IS
-'Drops a benchmark with its triggers, views and tables. name: name or schema.name. Forgets who was published in the last 30 days. Volatile. Errors: 42P01 no such benchmark, 42501 not its owner, 2BP01 a view reads it. Example: SELECT community_core.drop_benchmark(''founders.irs'')';
-COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
-'Brings a benchmark up to date with the changes since the last refresh. name: name or schema.name; full: read the whole source again. Returns false, with a notice, while another session refreshes it, and with a warning if its source is gone. Volatile. Errors: 42P01 no such benchmark, 42501 not its owner. Example: SELECT community_core.refresh_benchmark(''founders.irs'')';
-COMMENT ON FUNCTION benchmark(text) IS
-'Returns the published groups of a benchmark. name: name or schema.name. dimensions: values of the group, none for everybody; contributors: rounded down; average, median, p25, p75, p90: rounded, a quantile is NULL if fewer than k people lie beyond it; released_at: the day (UTC) on which the oldest values in the figure were current. The block of a person who withdraws is hidden in the same transaction. Stable. Errors: 42P01 no such benchmark, 42501 without SELECT on its view. Example: SELECT * FROM community_core.benchmark(''founders.irs'')';
-COMMENT ON FUNCTION benchmarks() IS
-'Returns the benchmarks whose view the caller may SELECT: name, k, consent_category, dimensions, refreshed_at. Stable. Example: SELECT name, refreshed_at FROM community_core.benchmarks()';
-COMMENT ON FUNCTION benchmark_coverage(text) IS
-'Returns for each group of a benchmark why it is not published. name: name or schema.name. reason: NULL if it is published, else too few people, or people rest; back_on: the day from which on enough have rested; people, published: consenting people and those in the figures, for the owner only. Others get no row instead of too few people. Stable. Errors: 42P01 no such benchmark, 42501 without SELECT on its view. Example: SELECT dimensions, reason FROM community_core.benchmark_coverage(''founders.irs'')';
-COMMENT ON FUNCTION benchmark_position(text) IS
-'Returns the place of the caller (claim sub of the request) in each published group that the caller belongs to, those with the most dimensions first: top quarter, upper half, lower half or bottom quarter. name: name or schema.name. No row for a caller without consent or value. Stable. Errors: 42P01 no such benchmark, 42501 without SELECT on its view. Example: SELECT position FROM community_core.benchmark_position(''founders.irs'')';
-COMMENT ON FUNCTION benchmark_accuracy(text, boolean) IS
-'Compares the published figures of each group with the true ones, for the owner only. name: name or schema.name; full: read the whole source, or else use the rounded values of the last refresh. people: those with consent and a value; covered: their share in the figure; published_average, published_median: NULL for a hidden group; true_average, true_median; is_far: the averages differ by more than 5 rounding steps, or 15 % without a range, and twice that below 100 people. Stable. Errors: 42P01 no such benchmark, 42501 not its owner. Example: SELECT * FROM community_core.benchmark_accuracy(''founders.irs'') WHERE is_far';
-COMMENT ON FUNCTION benchmark_changed() IS
-'Trigger of create_benchmark. Errors: 39P01 invalid arguments.';
+'Internal. A step of the aggregate k_anonymous_percentile.';
 CREATE OR REPLACE FUNCTION "canonicalize_pair"()
 	RETURNS TRIGGER
 	LANGUAGE c
@@ -1220,15 +2097,82 @@ COMMENT ON FUNCTION explain_checks() IS
 COMMENT ON FUNCTION count_quota() IS
 'Statement trigger of create_value_rules: counts a member''s new rows in quota_usage. Errors: P0001 above the quota.';
 COMMENT ON FUNCTION create_value_rules(regclass, jsonb, jsonb, text) IS
-'Declares what the columns of a table hold, replacing an earlier declaration. table: of the caller; columns: object from columns to rules, each a kind (text, name, code, slug, tag, currency, zone, email, phone, link, list, json, finite) and perhaps a limit; checks: object from CHECK constraints to sentences that begin with a column; quota: the daily quota for new rows, in a module''s schema. Volatile. Errors: 22004, 22023, 42501, 42703, 42804, 42P01. Example: SELECT community_core.create_value_rules(''contacts'', ''{"email": "email", "note": "text 500"}'')';
+$$Declares the values that the columns of a table accept.
+
+Calling it again replaces the declaration.
+
+Arguments:
+- table: An ordinary or partitioned table of the caller.
+- columns: An object from columns to rules. A rule is a kind with an optional limit, such as `text 300`. The kinds are
+  `text`, `name`, `code`, `slug`, `tag`, `currency`, `zone`, `email`, `phone`, `link`, `list`, `json` and `finite`.
+- checks: An object from CHECK constraints to the sentences of their refusals, each beginning with a column. Value
+  lists, ranges and lengths need none.
+- quota: The daily quota that a member's new rows count against. The table must be in a module's schema.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: A rule or the quota is unknown.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: A rule does not fit the column's type.
+- 42P01: The table has a quota and is outside a module's schema.
+
+Example:
+SELECT community_core.create_value_rules('contacts', '{"email": "email", "note": "text 500"}');
+-- This fails:
+INSERT INTO contacts (id, email) VALUES (1, 'ada');
+$$;
 COMMENT ON FUNCTION drop_value_rules(regclass) IS
-'Removes the value rules and the quota of a table. table: of the caller. Volatile. Errors: 22004, 42501. Example: SELECT community_core.drop_value_rules(''contacts'')';
+$$Removes the value rules and the quota of a table.
+
+Arguments:
+- table: A table of the caller.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.drop_value_rules('contacts');
+SELECT count(*) FROM community_core.value_rules('contacts');
+$$;
 COMMENT ON FUNCTION value_rules(regclass) IS
-'Lists the rules of a table: declared limits with their kind, and explained constraints with their name. NULL gives no rows. Stable. Errors: 42809. Example: SELECT * FROM community_core.value_rules(''forum.community_posts'')';
+$$Lists the declared limits of a table with their kind, and its explained constraints with their name.
+
+Arguments:
+- table: The table. NULL gives no rows.
+
+Errors:
+- 42809: The relation is not a table.
+
+Example:
+SELECT column_name, kind, requirement FROM community_core.value_rules('contacts');
+$$;
 COMMENT ON FUNCTION clean_value(text, text) IS
-'Returns a value as a column with the rule stores it, or NULL if the rule refuses it. rule: as in create_value_rules. NULL gives NULL. Immutable, parallel safe. Errors: 22023. Example: SELECT community_core.clean_value(''phone'', ''+351 910 000 004'')';
+$$Returns a value as a column with the given rule stores it, or NULL if the rule refuses it.
+
+Arguments:
+- rule: A rule of `create_value_rules`.
+- value: The text. NULL gives NULL.
+
+Errors:
+- 22023: The rule is unknown.
+
+Example:
+SELECT community_core.clean_value('phone', '+351 910 000 004');
+$$;
 COMMENT ON FUNCTION email_spellings(text) IS
-'Returns the spellings of an e-mail address that reach the same mailbox: as given, and with its domain in Unicode and in ASCII. NULL gives NULL. Immutable, parallel safe. Example: SELECT community_core.email_spellings(''ada@xn--bcher-kva.example'')';
+$$Returns the spellings of an e-mail address that reach the same mailbox: as given, and with its domain in Unicode and in
+ASCII.
+
+Arguments:
+- address: The address. NULL gives NULL.
+
+Errors: None.
+
+Example:
+SELECT community_core.email_spellings('ada@xn--bcher-kva.example');
+$$;
 CREATE OR REPLACE FUNCTION "maintain_counter"()
 	RETURNS TRIGGER
 	LANGUAGE c
@@ -1240,17 +2184,123 @@ CREATE OR REPLACE FUNCTION "maintain_mutual_choice"()
 CREATE OR REPLACE FUNCTION canonical_pair(a uuid, b uuid, OUT low uuid, OUT high uuid)
 LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS 'SELECT LEAST(a, b), GREATEST(a, b)';
 COMMENT ON FUNCTION canonical_pair(uuid, uuid) IS
-'Returns two uuids in the order of a canonical pair, low before high. NULL for NULL. Immutable, parallel safe. Example: SELECT low, high FROM community_core.canonical_pair(recipient_id, requester_id)';
+$$Returns two uuids in the order of a canonical pair, `low` before `high`.
+
+Arguments:
+- a, b: The two ids. NULL gives NULL.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.canonical_pair('22222222-2222-4222-8222-222222222222', '11111111-1111-4111-8111-111111111111');
+$$;
 COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
-'Keeps the pairs of a table in canonical order: a trigger turns (b,a) into (a,b), and CHECK (a < b) makes sure. Turns the rows that are there. table: of the caller; a, b: two columns of one type that has an order. Calling it again repairs. Volatile. Errors: 22004, 23505, 23514, 42501, 42703, 42804, 42883. Example: SELECT community_core.create_canonical_pair(''contact_exchanges'', ''user_a_id'', ''user_b_id'')';
+$$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
+
+It turns the existing rows, and sets both columns NOT NULL. Calling it again repairs the pair.
+
+Arguments:
+- table: An ordinary or partitioned table of the caller.
+- a, b: Two columns of one type that has an order.
+
+Errors:
+- 22004: A required argument is NULL.
+- 23505: A pair exists in both orders and must be unique.
+- 23514: A row pairs a person with themself.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: The columns have different types.
+- 42883: The type has no order.
+
+Example:
+SELECT community_core.create_canonical_pair('friendships', 'a', 'b');
+INSERT INTO friendships VALUES (9, 4) RETURNING a, b;
+$$;
 COMMENT ON FUNCTION create_mutual_choice(regclass, text[], text, text, text, regclass) IS
-'Makes a row in matches when, and only when, two people said yes to each other in the same scope. choices: a table without partitions or children, unique on (scope, chooser, target); scope: columns of both tables; choice: boolean; matches: unique on (scope, a, b) with a CHECK that keeps a below b. Calling it again repairs, also after tables or columns were renamed. Volatile. Errors: 22004, 42501, 42703, 42804, 42P07, 42P16, 55000. Example: SELECT community_core.create_mutual_choice(''contact_exchange_choices'', ''{linkup_id}'', ''chooser_user_id'', ''target_user_id'', ''choice'', ''contact_exchanges'')';
+$$Inserts a match exactly when two people have said yes to each other in the same scope.
+
+The match appears in the transaction of the second yes. A yes can be taken back until then, and a match is never undone.
+Existing choices count. Open choices are kept in a side table that only the owner reads. Calling it again repairs the
+engine, also after a rename.
+
+A later choice fails with 23514 if a person chooses themself. Under REPEATABLE READ and SERIALIZABLE, it fails with
+40001 if the other person chose at the same time.
+
+Arguments:
+- choices: An ordinary table of the caller, unique on (scope, chooser, target).
+- scope: Columns of both tables within which a match is made. The list may be empty.
+- chooser: The column of the person who chooses.
+- target: The column of the chosen person.
+- choice: A boolean column, in which true means yes.
+- matches: A table of the same owner, unique on (scope, a, b). A CHECK, such as that of `create_canonical_pair`, must
+  keep a below b.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: The types do not fit.
+- 42P07: The name of the side table is taken.
+- 42P16: A column may be NULL.
+- 55000: A constraint is missing, or `choices` has partitions or children.
+
+Example:
+SELECT community_core.create_mutual_choice('choices', '{event_id}', 'chooser', 'target', 'yes', 'matches');
+INSERT INTO choices VALUES (1, 4, 9, true), (1, 9, 4, true), (1, 4, 7, true);
+SELECT * FROM matches;
+$$;
 COMMENT ON FUNCTION drop_canonical_pair(regclass) IS
-'Undoes create_canonical_pair: drops its trigger and the CHECK that it added. Rows and NOT NULL stay. table: of the caller. Returns whether it had a canonical pair. Volatile. Errors: 22004, 42501. Example: SELECT community_core.drop_canonical_pair(''linkup.contact_exchanges'')';
+$$Drops the trigger and the CHECK that `create_canonical_pair` added.
+
+Rows and NOT NULL stay.
+
+Arguments:
+- table: A table of the caller.
+
+Returns: True if the table had a canonical pair.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.drop_canonical_pair('contacts');
+$$;
 COMMENT ON FUNCTION drop_mutual_choice(regclass) IS
-'Undoes create_mutual_choice: drops its triggers and its side table. Choices and matches stay. choices: a table of the caller. Returns whether it had a mutual choice. Volatile. Errors: 22004, 42501. Example: SELECT community_core.drop_mutual_choice(''linkup.contact_exchange_choices'')';
+$$Drops the triggers and the side table of `create_mutual_choice`.
+
+Choices and matches stay.
+
+Arguments:
+- choices: A table of the caller.
+
+Returns: True if the table had a mutual choice.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.drop_mutual_choice('choices');
+$$;
 COMMENT ON FUNCTION rebuild_mutual_choice(regclass, boolean) IS
-'Builds the side table of a mutual choice anew from the choices. The event triggers call it after a change of types. choices: a table of the caller; make_matches: also inserts missing matches. Returns whether there was a side table. Volatile. Errors: 22004, 42501. Example: SELECT community_core.rebuild_mutual_choice(''linkup.contact_exchange_choices'')';
+$$Builds the side table of a mutual choice again from the choices.
+
+The event triggers call it after a change of types.
+
+Arguments:
+- choices: A table of the caller.
+- make_matches: Also inserts the missing matches of pairs in which both people say yes.
+
+Returns: True if there was a side table.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.rebuild_mutual_choice('choices');
+$$;
 COMMENT ON FUNCTION canonicalize_pair() IS
 'Row trigger BEFORE INSERT OR UPDATE of create_canonical_pair. Puts the values of the two columns that its argument names in order.';
 COMMENT ON FUNCTION maintain_mutual_choice() IS
@@ -1284,29 +2334,198 @@ RETURNS void LANGUAGE sql AS $$
     SELECT community_core.drop_counter(child, pg_catalog.string_to_array(child_key, ''), parent, counter)
 $$;
 COMMENT ON FUNCTION create_counter(regclass, text, regclass, text, text, text) IS
-'Keeps column counter of parent equal to the number of rows of child whose child_key refers to the parent''s parent_key, and counts existing rows, too. filter: a condition over child''s columns, such as ''deleted_at IS NULL''; rows for which it is not true do not count; NULL counts all. Calling it again repairs. Volatile; NULL for another argument is 22004. Errors: 42501 not the owner of both tables, 42703 no such column, 42830 parent_key is not unique, 42804 types, 22023 the column does not start at 0, 42P17 filter is not immutable, 42710 the column counts other rows, 0A000 table inheritance, 40001 newer rows under REPEATABLE READ. Example: SELECT community_core.create_counter(''comments'', ''post_id'', ''posts'', ''comment_count'', filter => ''deleted_at IS NULL'');';
+$$Keeps a column of a parent table equal to the number of its child rows.
+
+Existing rows are counted too. Calling it again repairs the counter.
+
+Arguments:
+- child: The table whose rows are counted.
+- child_key: The child's column that refers to the parent.
+- parent: The table that stores the figure.
+- counter: The parent's column for the count.
+- filter: A condition on the child's columns. Only rows for which it is true count. NULL counts all rows.
+- parent_key: The unique column of the parent that `child_key` refers to.
+
+Errors:
+- 0A000: A table takes part in inheritance.
+- 22004: A required argument is NULL.
+- 22023: The column does not start at 0.
+- 40001: Under REPEATABLE READ, another transaction has written newer rows.
+- 42501: The caller does not own both tables.
+- 42703: A column does not exist.
+- 42710: The column already counts other rows.
+- 42804: A column has the wrong type.
+- 42830: The parent's key is not unique.
+- 42P17: The filter is not immutable.
+
+Example:
+SELECT community_core.create_counter('comments', 'post_id', 'posts', 'comment_count', filter => 'deleted_at IS NULL');
+INSERT INTO comments (id, post_id) VALUES (4, 2);
+SELECT id, comment_count FROM posts ORDER BY id;
+$$;
 COMMENT ON FUNCTION create_counter(regclass, text[], regclass, text, text[], text) IS
-'create_counter for keys of several columns, in the same order on both sides. A child with a NULL in its key has no parent. Volatile. Errors: those of create_counter. Example: SELECT community_core.create_counter(''posts'', ARRAY[''org'', ''author''], ''members'', ''posts'', ARRAY[''org'', ''person'']);';
+$$Keeps a count for a key of several columns.
+
+Arguments:
+- child, parent, counter, filter: As for a key of one column.
+- child_keys, parent_keys: The columns of the key, in the same order on both sides. A child with a NULL in its key has
+  no parent.
+
+Errors: Those of `create_counter` for a key of one column.
+
+Example:
+SELECT community_core.create_counter('points', ARRAY['org', 'person'], 'members', 'awards', ARRAY['org', 'person']);
+SELECT org, person, awards FROM members;
+$$;
 COMMENT ON FUNCTION create_sum(regclass, text, text, regclass, text, text, text) IS
-'Keeps column sum of parent equal to the sum of value (smallint, integer, bigint or numeric) over its children. NULL values add nothing; without children the sum is 0. filter and parent_key, volatility and errors are those of create_counter; 42804 also for a value of another type. Example: SELECT community_core.create_sum(''payments'', ''order_id'', ''amount'', ''orders'', ''paid'');';
+$$Keeps a column of a parent table equal to the sum of a column of its child rows.
+
+NULL values add nothing. Without children the sum is 0.
+
+Arguments:
+- child, child_key, parent, filter, parent_key: As for `create_counter`.
+- value: The child's column to add up: smallint, integer, bigint or numeric.
+- sum: The parent's column for the sum.
+
+Errors: Those of `create_counter`. A value of another type raises 42804.
+
+Example:
+SELECT community_core.create_sum('ratings', 'post_id', 'stars', 'posts', 'stars');
+SELECT id, stars FROM posts ORDER BY id;
+$$;
 COMMENT ON FUNCTION create_sum(regclass, text[], text, regclass, text, text[], text) IS
-'create_sum for keys of several columns, in the same order on both sides. Volatile. Errors: those of create_sum. Example: SELECT community_core.create_sum(''points'', ARRAY[''person'', ''org''], ''amount'', ''members'', ''total'', ARRAY[''person'', ''org'']);';
+$$Keeps a sum for a key of several columns.
+
+Arguments:
+- child, value, parent, sum, filter: As for a key of one column.
+- child_keys, parent_keys: The columns of the key, in the same order on both sides.
+
+Errors: Those of `create_sum` for a key of one column.
+
+Example:
+SELECT community_core.create_sum('points', ARRAY['org', 'person'], 'amount', 'members', 'total', ARRAY['org', 'person']);
+SELECT org, person, total FROM members;
+$$;
 COMMENT ON FUNCTION create_average(regclass, text, text, regclass, text, text, text, text) IS
-'Keeps column average of parent equal to the average of value over its children, and column count (NULL: none) to the number of values. Without values the average is the column''s default. Each change reads the parent''s children again, so index child_key. filter and parent_key, volatility and errors are those of create_sum. Example: SELECT community_core.create_average(''ratings'', ''resource_id'', ''stars'', ''resources'', ''rating'', count => ''rating_count'');';
+$$Keeps a column of a parent table equal to the average of a column of its child rows.
+
+Without values the average is the column's default. Each change reads the parent's children again, so index `child_key`.
+
+Arguments:
+- child, child_key, parent, filter, parent_key: As for `create_counter`.
+- value: The child's column to average: smallint, integer, bigint or numeric.
+- average: The parent's column for the average.
+- count: The parent's column for the number of values. NULL keeps no count.
+
+Errors: Those of `create_sum`.
+
+Example:
+SELECT community_core.create_average('ratings', 'post_id', 'stars', 'posts', 'rating', count => 'rating_count');
+SELECT id, rating, rating_count FROM posts ORDER BY id;
+$$;
 COMMENT ON FUNCTION create_average(regclass, text[], text, regclass, text, text[], text, text) IS
-'create_average for keys of several columns, in the same order on both sides. Volatile. Errors: those of create_sum. Example: SELECT community_core.create_average(''votes'', ARRAY[''org'', ''person''], ''value'', ''members'', ''mean'', ARRAY[''org'', ''person'']);';
+$$Keeps an average for a key of several columns.
+
+Arguments:
+- child, value, parent, average, count, filter: As for a key of one column.
+- child_keys, parent_keys: The columns of the key, in the same order on both sides.
+
+Errors: Those of `create_sum`.
+
+Example:
+SELECT community_core.create_average('points', ARRAY['org', 'person'], 'amount', 'members', 'mean', ARRAY['org', 'person']);
+SELECT org, person, mean FROM members;
+$$;
 COMMENT ON FUNCTION drop_counter(regclass, text, regclass, text) IS
-'Stops keeping column counter, which may also be a sum or an average, and leaves its last value. Volatile; NULL arguments do nothing. Errors: 42501 not the owner, 42704 no such counter. Example: SELECT community_core.drop_counter(''comments'', ''post_id'', ''posts'', ''comment_count'');';
+$$Stops keeping a counter, a sum or an average, and leaves its last value.
+
+A call with a NULL argument does nothing.
+
+Arguments:
+- child, child_key, parent: As in the call that created it.
+- counter: The parent's column.
+
+Errors:
+- 42501: The caller does not own the table.
+- 42704: The counter does not exist.
+
+Example:
+SELECT community_core.drop_counter('likes', 'post_id', 'posts', 'like_count');
+SELECT count(*) FROM community_core.counters('posts');
+$$;
 COMMENT ON FUNCTION drop_counter(regclass, text[], regclass, text) IS
-'drop_counter for keys of several columns. Volatile; NULL arguments do nothing. Errors: 42501, 42704. Example: SELECT community_core.drop_counter(''posts'', ARRAY[''org'', ''author''], ''members'', ''posts'');';
+$$Stops keeping a figure with a key of several columns.
+
+Arguments:
+- child, child_keys, parent: As in the call that created it.
+- counter: The parent's column.
+
+Errors:
+- 42501: The caller does not own the table.
+- 42704: The counter does not exist.
+
+Example:
+SELECT community_core.drop_counter('points', ARRAY['org', 'person'], 'members', 'entries');
+SELECT count(*) FROM community_core.counters('members');
+$$;
 COMMENT ON FUNCTION counters(regclass) IS
-'Lists the counters, sums and averages of parent, or of all tables when NULL: the tables and their keys, the column, kind (count, sum, average), value, filter, and problem: NULL, or the reason why it cannot work. Stable. Example: SELECT * FROM community_core.counters() WHERE problem IS NOT NULL;';
+$$Lists the counters, sums and averages of a table.
+
+Arguments:
+- parent: The table that stores the figures. NULL means all tables.
+
+Returns: The tables and their keys, the column, its kind, value and filter. `problem` is NULL, or the reason why the
+counter cannot work.
+
+Errors: None.
+
+Example:
+SELECT child, child_key, counter, kind, problem FROM community_core.counters('posts');
+$$;
 COMMENT ON FUNCTION verify_counters(regclass) IS
-'Returns one row for each figure that differs from a recount: parent, key, counter, stored and actual. No row means that all are right. parent: NULL for each table that the caller owns. Stable. Error: 42501 not the owner. Example: SELECT * FROM community_core.verify_counters(''posts'');';
+$$Returns one row for each figure that differs from a recount, and none if all are right.
+
+Arguments:
+- parent: The table that stores the figures. NULL means each table that the caller owns.
+
+Errors:
+- 42501: The caller does not own the table.
+
+Example:
+SELECT * FROM community_core.verify_counters('posts');
+$$;
 COMMENT ON FUNCTION counter_drift(integer) IS
-'Returns the number of parents with a wrong figure in a sample, for monitoring. parents: about how many to look at for each counter of the caller''s, fewer if they have over 100 children on average; whole pages of the table, others each time. Stable. Errors: 22004, 22023. Example: SELECT * FROM community_core.counter_drift() WHERE wrong > 0;';
+$$Counts the parents with a wrong figure in a sample, for monitoring.
+
+The sample consists of whole pages of the table, and of other pages each time.
+
+Arguments:
+- parents: About how many parents to check for each counter of the caller. It checks fewer if they have over 100
+  children on average.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: `parents` is below 1.
+
+Example:
+SELECT * FROM community_core.counter_drift() WHERE wrong > 0;
+$$;
 COMMENT ON FUNCTION recount_counters(regclass, bigint) IS
-'Corrects the figures that verify_counters returns, and returns the number of corrected parents. parent: NULL for each table that the caller owns. at_most: the most parents to lock; NULL for all. Other sessions go on writing. Volatile. Errors: 42501 not the owner, 40001 uncounted newer rows under REPEATABLE READ. Example: SELECT community_core.recount_counters(''posts'', 10000);';
+$$Corrects the figures that `verify_counters` returns, while other sessions go on writing.
+
+Arguments:
+- parent: The table that stores the figures. NULL means each table that the caller owns.
+- at_most: The most parents to lock. NULL means all.
+
+Returns: The number of corrected parents.
+
+Errors:
+- 40001: Under REPEATABLE READ, another transaction has written newer rows.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.recount_counters('posts', 10000);
+$$;
 COMMENT ON FUNCTION maintain_counter() IS
 'Trigger function of a counter''s child. create_counter attaches it.';
 COMMENT ON FUNCTION maintain_new_parent() IS
@@ -1374,37 +2593,229 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION export_person(uuid) IS
-'Returns a person''s rows in all tables on the map of personal data. person: an account or a linkup user; NULL means the caller. Members export their own data, the service anybody''s. An unknown id gives no rows. Stable. Errors: 22004 no person, 42501 another person, 55000 a module lacks its entries. Example: SELECT * FROM community_core.export_person(''00000000-0000-4000-8000-000000000001'')';
+$$Returns a person's rows in all tables on the map of personal data.
+
+Members export their own data, and the service exports anybody's.
+
+Arguments:
+- person: The id of an account or of a linkup user. NULL means the caller. An unknown id gives no rows.
+
+Errors:
+- 22004: `person` is NULL and the request has no user.
+- 42501: A member asks for another person.
+- 55000: A module lacks its entries on the map.
+
+Example:
+SELECT * FROM community_core.export_person('00000000-0000-4000-8000-000000000001') WHERE table_name = 'public.notes';
+$$;
 COMMENT ON FUNCTION export_person_as_text(uuid) IS
-'Returns the rows of export_person with the JSON as text. Stable. Errors: 22004, 42501. Example: SELECT * FROM community_core.export_person_as_text(''00000000-0000-4000-8000-000000000001'')';
+$$Returns the rows of `export_person` with the JSON as text, which has no limit on nesting.
+
+Arguments:
+- person: As for `export_person`.
+
+Errors: Those of `export_person`.
+
+Example:
+SELECT * FROM community_core.export_person_as_text('00000000-0000-4000-8000-000000000001') WHERE table_name = 'public.notes';
+$$;
 COMMENT ON FUNCTION declare_personal_data(regclass, text, text, text, boolean, text[], text, text[], boolean, text) IS
-'Puts a column on the map of personal data, or changes its entry. target: a table of the caller; erasure: a sentence on what an erasure does; holds: person (an id), address, parent (a foreign key to a person''s row) or copy (never exported); exported, exclude, condition: whether the export has the rows, without which columns, and which rows; covers: further columns that erasure describes; stays: they can still name the person afterwards; dated_by: the time of a row with an address. Volatile. Errors: 22004, 22023, 42501, 42703, 42809. Example: SELECT community_core.declare_personal_data(''forum.last_visits'', ''user_id'')';
+$$Puts a column on the map of personal data, or changes its entry.
+
+Arguments:
+- target: A table of the caller.
+- column_name: The column that refers to a person.
+- erasure: A sentence on what an erasure does. The default follows from the column's foreign key.
+- holds: `person` (an id), `address` (an e-mail address), `parent` (a foreign key to a person's row) or `copy` (a text
+  or document that may name people, and is never exported).
+- exported: Includes the rows in the export.
+- exclude: Columns that the export leaves out.
+- condition: An SQL condition that exported rows must meet.
+- covers: Further columns that `erasure` describes.
+- stays: Marks columns that can still name the person after the erasure.
+- dated_by: For an address, the column with the time of the row. With it, former addresses find the rows of their time.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The arguments do not fit together.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42809: The relation is not a table.
+
+Example:
+SELECT community_core.declare_personal_data('notes', 'user_id', exclude => '{id}');
+SELECT column_name, exclude, erasure FROM community_core.personal_data() WHERE table_name = 'public.notes';
+$$;
 COMMENT ON FUNCTION undeclare_personal_data(regclass, text) IS
-'Takes a declared column off the map. target: a table of the caller. Returns whether it was declared. Volatile. Errors: 22004, 42501, 42809. Example: SELECT community_core.undeclare_personal_data(''forum.last_visits'', ''user_id'')';
+$$Takes a declared column off the map of personal data, and changes no row.
+
+Arguments:
+- target: A table of the caller.
+- column_name: The declared column.
+
+Returns: True if the column was declared.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+- 42809: The relation is not a table.
+
+Example:
+SELECT community_core.undeclare_personal_data('notes', 'user_id');
+$$;
 COMMENT ON FUNCTION personal_data() IS
-'Lists the map of personal data: each column that refers to a person, whether its rows are exported, and what an erasure does. Stable. Example: SELECT * FROM community_core.personal_data()';
+$$Lists each column that refers to a person, whether its rows are exported, and what an erasure does.
+
+Returns: The arguments of `declare_personal_data`, as columns.
+
+Errors: None.
+
+Example:
+SELECT column_name, holds, exported, erasure FROM community_core.personal_data() WHERE table_name = 'public.notes';
+$$;
 COMMENT ON FUNCTION personal_data_entry() IS
 'Trigger function of the map of personal data. The trigger''s argument stores an entry. It fires before TRUNCATE and does nothing.';
 COMMENT ON FUNCTION redact(text, text[], text[], text, text) IS
-'Replaces a person''s names and contacts (addresses, phone numbers, ids) in a text by mark, as whole words. kind: own (every address and international number goes too), shared (only the given ones), record (as shared, names in any case), evidence (as shared, but the text keeps its substance). NULL text gives NULL. Immutable. Errors: 22004, 22023. Example: SELECT community_core.redact(''Ask Jo or Joe'', ''{Jo}'')';
+$$Replaces a person's names and contacts in a text, as whole words.
+
+Arguments:
+- content: The text. NULL gives NULL.
+- names: The person's names.
+- contacts: The person's addresses, phone numbers and ids.
+- kind: `shared` replaces only the given names and contacts. `own` also replaces every address and international number.
+  `record` is `shared` with names in any case. `evidence` is `shared`, but the text keeps its substance.
+- mark: The replacement.
+
+Errors:
+- 22004: `kind` or `mark` is NULL.
+- 22023: The kind is unknown.
+
+Example:
+SELECT community_core.redact('Ask Jo or Joe', '{Jo}');
+$$;
 COMMENT ON FUNCTION redact_document(jsonb, text[], text[], text, text) IS
-'As redact, for the values of a document. Keys stay; a value that is the person''s uuid becomes null. Immutable. Errors: 22004, 22023. Example: SELECT community_core.redact_document(''{"by": "Jo"}'', ''{Jo}'')';
+$$Redacts the values of a JSON document as `redact` does.
+
+Keys stay. A value that is the person's uuid becomes null.
+
+Arguments:
+- content: The document.
+- names, contacts, kind, mark: As for `redact`.
+
+Errors: Those of `redact`.
+
+Example:
+SELECT community_core.redact_document('{"by": "Jo"}', '{Jo}');
+$$;
 COMMENT ON FUNCTION redact_document_text(text, text[], text[], text, text) IS
-'As redact_document, for the text of a document. Immutable. Errors: 22004, 22023. Example: SELECT community_core.redact_document_text(''["Jo"]'', ''{Jo}'', ''{}'', ''own'', ''?'')';
+$$Does the work of `redact_document` on the text of a document.
+
+Arguments:
+- content: The document, as text.
+- names, contacts, kind, mark: As for `redact`.
+
+Errors: Those of `redact`.
+
+Example:
+SELECT community_core.redact_document_text('["Jo"]', '{Jo}', '{}', 'own', '?');
+$$;
 COMMENT ON FUNCTION account_identifiers(jsonb) IS
-'Returns the identifiers in a row of auth.users, each with its kind: name, address, unconfirmed address or number. Immutable, never an error. Example: SELECT * FROM community_core.account_identifiers(''{"email": "ada@example.org"}'')';
+$$Returns the identifiers in a row of `auth.users`.
+
+Arguments:
+- account: The row, as a document.
+
+Returns: Each identifier with its kind: name, address, unconfirmed address or number.
+
+Errors: None.
+
+Example:
+SELECT * FROM community_core.account_identifiers('{"email": "ada@example.org"}');
+$$;
 COMMENT ON PROCEDURE delete_due_accounts(interval, bigint, jsonb) IS
-'Deletes the accounts whose deleted_at is older than keep, each in its own transaction. Returns their number in deleted. Returns the accounts that cannot go in refused, with the reasons, and warns of each. Errors: 22023, 2D000 inside a transaction block, 42501. Example: CALL community_core.delete_due_accounts(''30 days'')';
+$$Deletes the accounts whose `deleted_at` is old enough, each in its own transaction.
+
+Arguments:
+- keep: How long an account stays after its `deleted_at`.
+- deleted: Returns the number of deleted accounts.
+- refused: Returns the accounts that cannot be deleted, with the reasons. Each also raises a warning.
+
+Errors:
+- 22023: `keep` is NULL or negative.
+- 2D000: The call is inside a transaction block.
+- 42501: The caller lacks privileges on `auth.users`.
+
+Example:
+CALL community_core.delete_due_accounts('30 days');
+$$;
 COMMENT ON FUNCTION delete_next_due_account(timestamptz, uuid) IS
-'Takes one step of delete_due_accounts: deletes the first account behind after whose deleted_at is before cutoff. Returns it, with the reason if it stays; no row if none is due. Makes the transaction''s constraints immediate. Volatile. Errors: 22004, 42501. Example: SELECT * FROM community_core.delete_next_due_account(current_timestamp - interval ''30 days'')';
+$$Deletes one due account, as a step of `delete_due_accounts`.
+
+It makes the transaction's constraints immediate.
+
+Arguments:
+- cutoff: An account is due if its `deleted_at` is before this time.
+- after: The account of the previous step. NULL begins with the first account.
+
+Returns: The account, with the reason if it stays. There is no row if no account is due.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller lacks privileges on `auth.users`.
+
+Example:
+SELECT * FROM community_core.delete_next_due_account('2021-01-01');
+$$;
 CREATE OR REPLACE FUNCTION "protect_row"()
 	RETURNS TRIGGER
 	LANGUAGE c
 	AS 'MODULE_PATHNAME', 'protect_row_wrapper';
 COMMENT ON FUNCTION protect_columns(regclass, text[], text[], text[], text[], jsonb) IS
-'Protects columns of a table from its clients, who may send whole rows. table: of the caller; maintained: only the owner writes them (INSERT gets the default, UPDATE keeps the value, no error); immutable: a change is an error; server: only service_role writes them; initial: they start at their default; functions: object from columns to the calls that change them. Without lists: removes the protection. Volatile. Errors: 22004, 22023, 42501, 42703. Example: SELECT community_core.protect_columns(''posts'', maintained => ''{like_count}'', immutable => ''{author_id}'')';
+$$Protects columns of a table from clients, which may still send whole rows.
+
+Calling it again replaces the lists, and a call without lists removes the protection. Roles with the owner's privileges,
+superusers included, can write every column.
+
+A primary key of one column keeps its value on UPDATE without being listed, so an upsert by another unique key can send
+it. A generated column may be listed; PostgreSQL itself keeps clients from writing it.
+
+Arguments:
+- table: An ordinary or partitioned table of the caller.
+- maintained: Columns that only the owner writes, such as counters. An INSERT gets the default and an UPDATE keeps the
+  value, without an error.
+- immutable: Columns whose change after the INSERT is an error.
+- server: Columns that `service_role` writes. For other roles they are maintained.
+- initial: Columns that start at their default, except for `service_role`, and may change later.
+- functions: An object from columns to the calls that change them. `service_role` may change them directly; other roles
+  get an error whose hint names the call. A client's new row must have the default. If a trigger chooses the first
+  value, list the column in `server` too.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: A column is listed twice.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+
+Example:
+SELECT community_core.protect_columns('posts', maintained => '{like_count}', immutable => '{author_id}');
+SET ROLE authenticated;
+UPDATE posts SET title = 'Peas', like_count = 1000 RETURNING title, like_count;
+$$;
 COMMENT ON FUNCTION unprotect_columns(regclass) IS
-'Undoes protect_columns; rows stay. table: of the caller. Returns whether it was protected. Volatile. Errors: 22004, 42501. Example: SELECT community_core.unprotect_columns(''posts'')';
+$$Undoes `protect_columns`, so clients can write every column that their grants allow.
+
+Arguments:
+- table: A table of the caller.
+
+Returns: True if the table was protected.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.unprotect_columns('posts');
+$$;
 COMMENT ON FUNCTION protect_row() IS
 'Row trigger of protect_columns. Errors: 42501 for a column that cannot be changed, 23514 for a new row that does not start at a default.';
 CREATE OR REPLACE FUNCTION "retention_policy"()
@@ -1466,39 +2877,267 @@ BEGIN
 END;
 $$;
 COMMENT ON PROCEDURE apply_retention(int, timestamptz, jsonb) IS
-'Applies the policies of the caller''s tables, a batch of rows per transaction. Each batch is a NOTICE and an entry in the policy''s log; rows that refuse stay, with a WARNING. After a crash, the next call goes on. batch: rows per transaction; now: the time by which rows are due. Returns in counts the rows of each policy, or why it failed. Errors: 2D000 inside a transaction block. Example: CALL community_core.apply_retention()';
+$$Applies the retention policies of the caller's tables, with one transaction for each batch of rows.
+
+Each batch raises a notice and adds an entry to the policy's log. Rows that cannot be changed stay, with a warning.
+After a crash, the next call continues the work.
+
+Arguments:
+- batch: The number of rows in a transaction.
+- now: The time by which rows are due.
+- counts: Returns the number of rows of each policy, or the reason why it failed.
+
+Errors:
+- 2D000: The call is inside a transaction block.
+
+Example:
+CALL community_core.apply_retention();
+$$;
 COMMENT ON FUNCTION create_retention_policy(regclass, text, interval, text, jsonb, regclass, text, text, text) IS
-'Deletes or empties the rows of a table once they are old enough. target: of the caller; age_column: timestamptz, timestamp (as UTC) or date; keep: how long; action: delete, null (columns: a list), anonymize (columns: column to expression), summarize (columns: column of summary to expression); condition: SQL; log: an audit log in the schema of the table; name: by default <action>_<age_column>. Returns the name. Calling it again with that name changes the policy. Warns if that replaces another condition or other columns, and if keep is under an hour. Volatile. Errors: 22004, 22023, 42501, 42703, 42809, 55000. Example: SELECT community_core.create_retention_policy(''sms_messages'', ''created_at'', ''90 days'', ''null'', ''["body_ciphertext", "body_iv", "body_tag"]'')';
+$$Deletes or empties the rows of a table once they are old enough.
+
+Calling it again with the same name changes the policy. It warns if that replaces another condition or other columns,
+and if `keep` is under an hour.
+
+Arguments:
+- target: An ordinary or partitioned table of the caller that is not an audit log.
+- age_column: A column of type timestamptz, timestamp (read as UTC) or date. A row without an age stays.
+- keep: How long a row stays.
+- action: `delete`, `null`, `anonymize` or `summarize`.
+- columns: For `null`, a list of columns. For `anonymize`, an object from columns to SQL expressions. For `summarize`,
+  an object from columns of `summary` to SQL expressions: count, sum, min and max are accumulated, and the others are
+  the unique key.
+- summary: The table that `summarize` writes.
+- condition: An SQL condition that a row must also meet. Names in expressions are resolved by this call.
+- log: The audit log, in the table's schema, that records each batch. It is created if it is missing.
+- name: The policy's name among those of the table, of 1 to 53 bytes. NULL means `<action>_<age_column>`.
+
+Returns: The policy's name.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The arguments do not fit together.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: The age column has another type.
+- 42809: The relation is not a table.
+- 55000: The table is an audit log.
+
+Example:
+SELECT community_core.create_retention_policy('messages', 'created_at', '90 days', 'null', '["body"]');
+$$;
 COMMENT ON FUNCTION drop_retention_policy(regclass, text) IS
-'Drops a policy; its log stays. target: a table of the caller. Returns whether there was one. Volatile. Errors: 22004, 42501. Example: SELECT community_core.drop_retention_policy(''linkup.magic_links'', ''delete_expires_at'')';
+$$Drops a retention policy, and leaves its log.
+
+Arguments:
+- target: A table of the caller.
+- policy: The name that `create_retention_policy` returned.
+
+Returns: True if the policy existed.
+
+Errors:
+- 22004: A required argument is NULL.
+- 42501: The caller does not own the table.
+
+Example:
+SELECT community_core.drop_retention_policy('magic_links', 'delete_expires_at');
+$$;
 COMMENT ON FUNCTION has_retention_policy(regclass, text) IS
-'Checks whether a table has a policy of that name. NULL for NULL. Stable. Example: SELECT community_core.has_retention_policy(''linkup.magic_links'', ''delete_expires_at'')';
+$$Checks whether a table has a retention policy of the given name.
+
+Arguments:
+- target: The table. NULL gives NULL.
+- policy: The name that `create_retention_policy` returned.
+
+Errors: None.
+
+Example:
+SELECT community_core.has_retention_policy('magic_links', 'delete_expires_at');
+$$;
 COMMENT ON FUNCTION retention_policies() IS
-'Lists the retention policies of the caller''s tables. Stable. Example: SELECT * FROM community_core.retention_policies()';
+$$Lists the retention policies of the caller's tables.
+
+Errors: None.
+
+Example:
+SELECT table_name, policy, keep, action FROM community_core.retention_policies();
+$$;
 COMMENT ON FUNCTION retention_due(timestamptz, bigint) IS
-'Counts the rows that are due at now, one row per policy of the caller''s tables. at_most: counting ends at so many rows; NULL counts all. Stable. Errors: 22004, 2201W. Example: SELECT * FROM community_core.retention_due()';
+$$Counts the rows that are due, for each retention policy of the caller's tables.
+
+Arguments:
+- now: The time by which rows are due.
+- at_most: Counting ends at this number of rows. NULL counts all.
+
+Errors:
+- 22004: `now` is NULL.
+- 2201W: `at_most` is negative.
+
+Example:
+SELECT table_name, policy, rows, oldest FROM community_core.retention_due();
+$$;
 COMMENT ON FUNCTION apply_retention_batch(regclass, text, int, timestamptz, uuid, text) IS
-'Applies a policy to one batch of rows and records it, in the caller''s transaction. after: last of the batch before, or NULL. Returns how many rows it deleted or changed, how many refused, the last row (NULL: none was due), and why rows stayed or the policy failed. Volatile. Errors: 22004, 22023, 42501, 42704, 55000. Example: SELECT treated, failure FROM community_core.apply_retention_batch(''linkup.magic_links'', ''delete_expires_at'', 1000, now(), gen_random_uuid())';
+$$Applies a retention policy to one batch of rows and records it, in the caller's transaction.
+
+Rows that other sessions have locked wait for the next run.
+
+Arguments:
+- target: A table of the caller.
+- policy: The name that `create_retention_policy` returned.
+- batch: The most rows to treat.
+- now: The time by which rows are due.
+- run: An id that the records of one run share.
+- after: The result `last` of the previous batch. NULL begins with the oldest row.
+
+Returns: The number of rows that were deleted or changed, and of those that stayed. `last` is NULL if no row was due.
+`failure` says why rows stayed or the policy failed.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: `batch` is below 1.
+- 42501: The caller does not own the table.
+- 42704: The policy does not exist.
+- 55000: The table is an audit log.
+
+Example:
+SELECT treated, stayed, failure
+FROM community_core.apply_retention_batch('magic_links', 'delete_expires_at', 1000, now(), gen_random_uuid());
+$$;
 COMMENT ON FUNCTION retention_policy() IS
 'Trigger function of retention policies. The trigger''s argument stores the policy. It fires before TRUNCATE and does nothing.';
+CREATE OR REPLACE FUNCTION "stored_options"()
+	RETURNS TRIGGER
+	LANGUAGE c
+	AS 'MODULE_PATHNAME', 'stored_options_wrapper';
+COMMENT ON FUNCTION set_option(regclass, text, text) IS
+$$Sets an option of an audit log, of a benchmark, or of a table's retention policies.
+
+A dump carries the option, and a repeated create call keeps it. The undo call removes it. The call waits for the
+transactions that are writing the relation.
+
+Arguments:
+- relation: A log, a benchmark's view, or a table with a retention policy. It must belong to the caller.
+- name: One of the names that `options` lists for the relation.
+- value: The new value. NULL resets the option to its default.
+
+Errors:
+- 22004: The relation or the name is NULL.
+- 22023: The relation has no such option, or the value is invalid. The message lists the valid ones.
+- 42501: The caller does not own the relation.
+
+Example:
+SELECT community_core.set_option('audit_log', 'lanes', '16');
+$$;
+COMMENT ON FUNCTION options(regclass) IS
+$$Lists the options that a relation has, with their values.
+
+Arguments:
+- relation: A log, a benchmark's view, or a table with a retention policy. Any other relation has no options.
+
+Returns: One row for each option. `value` is the value in force, `is_set` is false if that is the default, and `accepts`
+names the valid values.
+
+Errors: None.
+
+Example:
+SELECT name, value, is_set FROM community_core.options('audit_log');
+$$;
+COMMENT ON FUNCTION known_options() IS
+'Internal. Lists the options of all engines, for the reference.';
+COMMENT ON FUNCTION stored_options() IS
+'Trigger that does nothing. Its argument stores the options of its relation.';
 CREATE OR REPLACE FUNCTION "update_updated_at_column"()
 	RETURNS TRIGGER
 	LANGUAGE c
 	AS 'MODULE_PATHNAME', 'update_updated_at_column_wrapper';
 COMMENT ON FUNCTION install_module(text, text, text) IS
-'Installs a module in a schema, or repairs it if it is installed already. Tables under its names are adopted with their rows. module: its name; schema: NULL for one of the module''s name; part: the last part wanted, NULL for the installed ones or else all. Returns the schema. Volatile. Errors: 22004, 22023, 42501, 42710, 42804, 42809, 55000. Example: SELECT community_core.install_module(''founders'', schema => ''tenant_a'')';
+$$Installs a module in a schema, or repairs it if it is installed already.
+
+Everything happens in the caller's transaction. A table that exists under a name of the module is adopted with its rows,
+and the roles that could use it keep their access to all rows. If objects prevent the installation, one error names them
+all.
+
+Arguments:
+- module: `founders`, `forum`, `spaces`, `linkup` or `tenancy`.
+- schema: The schema, which is created if it is missing. NULL means the module's name.
+- part: For a module with parts, the last part wanted. NULL means the installed parts, or else all.
+
+Returns: The schema.
+
+Errors:
+- 22004: `module` is NULL.
+- 22023: The module or part is unknown, or the schema is reserved.
+- 42501: Another role can create objects in the schema.
+- 42710, 42804, 42809: Objects are in the way.
+- 55000: The schema holds another module.
+
+Example:
+SELECT community_core.install_module('founders', schema => 'tenant_a');
+$$;
 COMMENT ON FUNCTION remove_module(text, boolean, text) IS
-'Removes the triggers, policies, views and functions of a module, and with drop_data its tables. Adopted tables stay as they were before. schema: one that holds a module; part: only this one, the last that is installed. Volatile. Errors: 22004, 22023, 2BP01, 42704. Example: SELECT community_core.remove_module(''tenant_a'')';
+$$Removes the triggers, policies, views and functions of a module, and on request its tables.
+
+Adopted tables stay as they were before. A notice says what is dropped.
+
+Arguments:
+- schema: A schema that holds a module.
+- drop_data: Also drops the tables, and the schema if it is then empty. Otherwise the tables stay, and app roles see
+  none of their rows. NULL is false.
+- part: Removes only this part, which must be the last installed one. NULL means the whole module.
+
+Errors:
+- 22004: `schema` is NULL.
+- 22023: The module has no such part.
+- 2BP01: Other objects, modules or parts need it.
+- 42704: The module or part is not installed there.
+
+Example:
+SELECT community_core.remove_module('tenant_b', drop_data => true);
+SELECT to_regnamespace('tenant_b');
+$$;
 COMMENT ON FUNCTION modules() IS
-'Lists the installed modules, one row per schema. rows: estimated as of the last ANALYZE; parts: the installed ones. Stable. Example: SELECT * FROM community_core.modules()';
+$$Lists the installed modules, with one row for each schema.
+
+Returns: `rows` is PostgreSQL's estimate as of the last ANALYZE. `parts` are the installed parts.
+
+Errors: None.
+
+Example:
+SELECT module, schema, version FROM community_core.modules();
+$$;
 COMMENT ON FUNCTION verify_module(text) IS
-'Lists the differences between a module''s definition and its schema. Objects that the application added do not count. schema: NULL for all. Stable. Errors: 25006, 42704. Example: SELECT * FROM community_core.verify_module(''founders'')';
+$$Lists the differences between a module's definition and its schema.
+
+It finds missing or changed tables, columns, constraints, indexes, triggers, policies, views, functions and grants, as
+well as disabled triggers and rewrite rules. Objects that the application added, and longer lists of values, do not
+count. It only reads the catalogue.
+
+Arguments:
+- schema: A schema that holds a module. NULL means all of them.
+
+Errors:
+- 25006: The definition is recorded for another version; `migrate_modules()` records it again.
+- 42704: The schema holds no module.
+
+Example:
+ALTER TABLE tenant_b.customers DISABLE ROW LEVEL SECURITY;
+SELECT kind, relation, name, difference FROM community_core.verify_module('tenant_b');
+$$;
 COMMENT ON FUNCTION migrate_modules() IS
-'Brings every installed module to this version of the extension. One that fails stays as it was, and its error is returned. Volatile. Example: SELECT * FROM community_core.migrate_modules()';
+$$Brings every installed module to this version of the extension, and records its definition again.
+
+Returns: One row for each module. A module that fails stays as it was, and its row has the error.
+
+Errors:
+- 55P03: A table was not free within `lock_timeout`, and nothing has changed.
+
+Example:
+SELECT module, schema, error FROM community_core.migrate_modules();
+$$;
 COMMENT ON FUNCTION install_chosen_modules() IS
-'The last step of CREATE EXTENSION: installs the modules that the setting community_core.modules names, unless schema community_state exists. Volatile. Errors: those of install_module. Example: SELECT community_core.install_chosen_modules()';
+'Internal. The last step of CREATE EXTENSION: installs the modules that the setting community_core.modules names, unless schema community_state exists. Volatile. Errors: those of install_module. Example: SELECT community_core.install_chosen_modules()';
 COMMENT ON FUNCTION upgrade_modules() IS
-'The last step of ALTER EXTENSION UPDATE: brings every installed module to this version. If one fails, nothing is upgraded. Volatile. Errors: those of install_module. Example: SELECT community_core.upgrade_modules()';
+'Internal. The last step of ALTER EXTENSION UPDATE: brings every installed module to this version. If one fails, nothing is upgraded. Volatile. Errors: those of install_module. Example: SELECT community_core.upgrade_modules()';
 COMMENT ON FUNCTION update_updated_at_column() IS
 'Row trigger BEFORE UPDATE: sets updated_at to now(), except where the counter engine keeps a counter. Error: 42703.';
 DO $$
