@@ -14,6 +14,10 @@ use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 pub const UPDATE: &str = "ALTER EXTENSION community_core UPDATE TO 'next'";
+/// Makes missing policies and indexes of cohorts new in this release. Otherwise an upgrade takes them for the owner's changes.
+const AS_IF_NEW: &str = "UPDATE community_state.module SET fingerprint = NULL WHERE schema = 'founders';
+    DELETE FROM community_state.module_object o
+    USING community_core.verify_module('founders') v WHERE (o.schema, o.kind, o.name) = (v.schema, v.kind, v.name)";
 const THIS_VERSION: &str = env!("CARGO_PKG_VERSION");
 /// Without identity, which comes with the first module.
 const MODULES: &str =
@@ -231,7 +235,8 @@ fn an_upgrade_that_changes_two_tables_waits_for_writers_that_lock_them_in_either
                 "DROP POLICY cohorts_all_service_role ON founders.cohorts;
                  DROP POLICY cohort_members_all_service_role ON founders.cohort_members",
             )
-            .expect("something to repair");
+            .expect("something to do");
+        client.batch_execute(AS_IF_NEW).expect(AS_IF_NEW);
         let (mut writer, mut upgrading) = (database.connect(), database.connect());
         let write = |table| format!("LOCK TABLE {table} IN ROW EXCLUSIVE MODE");
         writer
@@ -267,10 +272,10 @@ fn a_table_on_which_an_upgrade_changes_nothing_is_not_locked() {
     assert_eq!(texts(&mut client, LOCKED), Vec::<String>::new());
     client.batch_execute("ROLLBACK").expect("rollback");
     client
-        .batch_execute(
-            "DROP POLICY cohorts_all_service_role ON founders.cohorts;
-             BEGIN; SELECT community_core.upgrade_modules()",
-        )
+        .batch_execute(&format!(
+            "DROP POLICY cohorts_all_service_role ON founders.cohorts; {AS_IF_NEW};
+             BEGIN; SELECT community_core.upgrade_modules()"
+        ))
         .expect("upgrade");
     assert_eq!(
         texts(&mut client, LOCKED)
@@ -289,10 +294,8 @@ fn an_upgrade_that_would_wait_too_long_gives_up_and_the_old_version_goes_on() {
     let _next = NextVersion::of(database.cluster);
     let (mut client, mut reader) = (database.connect(), database.connect());
     client
-        .batch_execute(
-            "DROP POLICY cohorts_all_service_role ON founders.cohorts; SET lock_timeout = '50ms'",
-        )
-        .expect("something to be done");
+        .batch_execute("SET lock_timeout = '50ms'")
+        .expect("set");
     reader
         .batch_execute("BEGIN; SELECT * FROM founders.cohorts")
         .expect("a long reader");
@@ -317,24 +320,20 @@ fn an_upgrade_that_cannot_be_is_refused_as_a_whole_and_the_old_version_goes_on()
     let _next = NextVersion::of(database.cluster);
     let mut client = database.connect();
     client
-        .batch_execute("ALTER TABLE linkup.stripe_events ALTER processing_error TYPE varchar")
+        .batch_execute("ALTER TABLE founders.cohorts ADD motto integer")
         .expect("another type");
     let old = definitions(&mut client);
     let error = client.batch_execute(UPDATE).expect_err("another type");
     let error = error.as_db_error().expect("an error of the server's");
     assert_eq!(error.code().code(), "42804");
-    assert!(
-        error.message().contains("processing_error"),
-        "{}",
-        error.message()
-    );
+    assert!(error.message().contains("motto"), "{}", error.message());
     assert_same(&old, &definitions(&mut client));
     client
         .batch_execute("RESET search_path")
         .expect("search_path");
     live_on(&mut client);
     client
-        .batch_execute("ALTER TABLE linkup.stripe_events ALTER processing_error TYPE text")
+        .batch_execute("ALTER TABLE founders.cohorts DROP motto")
         .expect("the type");
     client.batch_execute(UPDATE).expect("upgrade");
     assert_eq!(faults(&mut client), Vec::<String>::new());
@@ -352,6 +351,7 @@ fn an_index_that_was_built_before_is_taken_as_it_is_while_others_write() {
     client
         .batch_execute("DROP INDEX founders.cohort_members_user_id_idx")
         .expect("an index that a release adds");
+    client.batch_execute(AS_IF_NEW).expect(AS_IF_NEW);
     let write = "BEGIN; UPDATE founders.cohort_members SET role = role";
     writer.batch_execute(write).expect("write");
     client

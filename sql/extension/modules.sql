@@ -80,6 +80,9 @@ $$;
 COMMENT ON FUNCTION migrate_modules() IS
 $$Brings every installed module to this version of the extension, and records its definition again.
 
+It changes only what the release changed. Rights, policies, defaults and engine calls that you changed stay as they are.
+A warning names each object that both you and the release have changed. `catch_up()` does the work that grows with the data.
+
 Returns: One row for each module. A module that fails stays as it was, and its row has the error.
 
 Errors:
@@ -89,6 +92,33 @@ Example:
 SELECT module, schema, error FROM community_core.migrate_modules();
 $$;
 
+-- A procedure, because only a procedure can commit between batches.
+CREATE PROCEDURE @extschema@.catch_up()
+LANGUAGE plpgsql AS $$
+BEGIN
+    WHILE @extschema@.catch_up_batch() LOOP
+        COMMIT;
+    END LOOP;
+END;
+$$;
+
+COMMENT ON PROCEDURE @extschema@.catch_up() IS
+$$Does the recounts and backfills that an upgrade has left, while other sessions read and write.
+
+It commits after each batch, so an interrupted call loses nothing and the next one goes on. `maintain()` does the same
+work, and `status()` lists what is left.
+
+Errors:
+- 2D000: Work is left, and the call is inside a transaction block.
+- 42501: The caller does not own the modules.
+
+Example:
+CALL community_core.catch_up();
+SELECT count(*) AS steps FROM community_core.status() WHERE check_name = 'catch_up';
+$$;
+
+COMMENT ON FUNCTION catch_up_batch() IS
+'Internal. Does one batch of catch_up(), and returns false if none was left. Volatile. Errors: 42501. Example: SELECT community_core.catch_up_batch()';
 COMMENT ON FUNCTION install_chosen_modules() IS
 'Internal. The last step of CREATE EXTENSION: installs the modules that the setting community_core.modules names, unless schema community_state exists. Volatile. Errors: those of install_module. Example: SELECT community_core.install_chosen_modules()';
 COMMENT ON FUNCTION upgrade_modules() IS

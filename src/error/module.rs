@@ -56,6 +56,15 @@ pub fn still_referenced(schema: &str, by: &[String]) -> ErrorReport {
 }
 
 errors! {
+    own_change_kept(object: &str, module: &str, schema: &str) ERRCODE_WARNING,
+        "{object} in schema \"{schema}\" stays as you left it, although this release changes it",
+        "Compare both with verify_module; install_module('{module}', '{schema}') undoes all changes that it lists.";
+    own_change_replaced(object: &str, schema: &str) ERRCODE_WARNING,
+        "your change of {object} in schema \"{schema}\" is undone, because this release needs its own definition",
+        "Make the change again if you still need it.";
+    lock_timeout() ERRCODE_LOCK_NOT_AVAILABLE,
+        "canceling statement due to lock timeout",
+        "The tables were not all free within lock_timeout. Try again, or raise it.";
     former_format() ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "this database has the format of commit 9ff1082, which needs scripts/upgrade-from-9ff1082",
         "Follow the instructions at the top of scripts/upgrade-from-9ff1082.";

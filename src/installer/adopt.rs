@@ -30,7 +30,12 @@ impl Former {
     }
 
     /// Finds the tables to adopt, or raises an error that names everything that is in the way.
-    pub fn of(schema: &str, expected: &Description, found: &Description) -> Former {
+    pub fn of(
+        schema: &str,
+        expected: &Description,
+        found: &Description,
+        untouched: &HashSet<Key>,
+    ) -> Former {
         let (made, kept) = (
             objects(schema, Origin::Module),
             objects(schema, Origin::Kept),
@@ -40,7 +45,7 @@ impl Former {
             .into_iter()
             .flat_map(|known| known.facts.iter().map(|(key, _)| key.clone()))
             .collect();
-        let obstacles = obstacles(expected, found, &ours);
+        let obstacles = obstacles(expected, found, &ours, untouched);
         if let Some((code, _)) = obstacles.first() {
             let all: Vec<_> = obstacles.iter().map(|(_, text)| text.as_str()).collect();
             error::raise(error::module::obstacles(*code, schema, &all));
@@ -102,6 +107,7 @@ fn obstacles(
     expected: &Description,
     found: &Description,
     ours: &HashSet<Key>,
+    untouched: &HashSet<Key>,
 ) -> Vec<(PgSqlErrorCode, String)> {
     let there = found.index();
     let relation = |kind: Kind, key: &Key| {
@@ -120,6 +126,7 @@ fn obstacles(
             &key.name
         };
         let obstacle = match (key.kind, there.get(key)) {
+            _ if untouched.contains(key) => continue,
             (Kind::Table, _) if relation(Kind::View, key).is_some() => (
                 PgSqlErrorCode::ERRCODE_WRONG_OBJECT_TYPE,
                 format!("{name} is a view, not a table"),
@@ -179,13 +186,7 @@ pub fn require_own_schema(schema: &str) {
 pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
     for key in missing.clone().filter(|key| key.kind == Kind::Column) {
-        let fact = |kind: Kind| {
-            let mut facts = expected.facts.iter();
-            let fact = facts.find(|(other, _)| {
-                other.kind == kind && other.relation == table && other.name == key.name
-            });
-            fact.map_or("", |(_, definition)| definition.as_str())
-        };
+        let fact = |kind: Kind| expected.get(&key.as_kind(kind)).unwrap_or_default();
         let default = match fact(Kind::Default) {
             "" => String::new(),
             text if text.starts_with("identity ") => " GENERATED ALWAYS AS IDENTITY".to_owned(),
@@ -194,7 +195,11 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
                 None => format!(" DEFAULT {text}"),
             },
         };
-        // A topic file may have added the column already. NOT NULL comes last, when the file has filled it.
+        // With a constant default, NOT NULL needs no scan. Otherwise it comes last, when a topic file has filled the column.
+        let is_constant = default.starts_with(" DEFAULT") && !default.contains('(');
+        let is_required = is_constant && expected.get(&key.as_kind(Kind::NotNull)).is_some();
+        let default = default + if is_required { " NOT NULL" } else { "" };
+        // A topic file may have added the column already.
         run(
             &format!(
                 "ALTER TABLE {} ADD COLUMN IF NOT EXISTS {} {}{default}",
@@ -206,8 +211,7 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
         );
     }
     for key in missing.filter(|key| key.kind == Kind::Constraint) {
-        let definition = expected.facts.iter().find(|(other, _)| other == key);
-        let definition = definition.map_or("", |(_, definition)| definition.as_str());
+        let definition = expected.get(key).unwrap_or_default();
         if definition.starts_with("UNIQUE") || definition.starts_with("PRIMARY KEY") {
             let (table, name) = (quote_ident(table), quote_ident(&key.name));
             run(

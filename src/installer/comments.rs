@@ -5,22 +5,34 @@ use super::describe::{Description, Key};
 use super::registry::{Origin, objects, record_objects, run};
 use crate::pg::catalog::{self, quote_literal};
 
-/// Runs `work`, which sets the module's comments, and puts back those that the application wrote.
-pub fn keep(schema: &str, work: impl FnOnce()) {
+/// Runs `work`, which sets the module's comments, and puts back those that the application wrote. `work` gets the
+/// comments of relations and columns that are the module's already: the object, and the quoted text.
+pub fn keep(schema: &str, work: impl FnOnce(Vec<(String, String)>)) {
     let (before, recorded) = (comments(schema), objects(schema, Origin::Comment));
-    work();
-    let now = comments(schema);
-    record_objects(schema, Origin::Comment, &now);
-    let (recorded, now) = (recorded.index(), now.index());
-    for (key, text) in &before.facts {
-        let is_ours = recorded.get(key) == Some(&text.as_str());
-        if !is_ours && now.get(key).is_some_and(|now| now != text) {
+    let (recorded, found) = (recorded.index(), before.index());
+    let is_set = |key: &&&Key| found.contains_key(**key) && !key.relation.contains('(');
+    let quoted = |key: &&Key| {
+        (
+            key.relation.clone(),
+            format!("'{}'", recorded[*key].replace('\'', "''")),
+        )
+    };
+    work(recorded.keys().filter(is_set).map(quoted).collect());
+    let mut now = comments(schema);
+    for (key, text) in &mut now.facts {
+        let Some(own) = found.get(key).filter(|own| recorded.get(key) != Some(own)) else {
+            continue;
+        };
+        if own != text {
             run(
-                &format!("COMMENT ON {} IS {}", key.relation, quote_literal(text)),
+                &format!("COMMENT ON {} IS {}", key.relation, quote_literal(own)),
                 &[],
             );
+        } else if let Some(ours) = recorded.get(key).filter(|_| !key.relation.contains('(')) {
+            *text = (*ours).to_owned();
         }
     }
+    record_objects(schema, Origin::Comment, &now);
 }
 
 /// The comments on the schema's relations, columns, routines and types, keyed by the words of COMMENT ON.

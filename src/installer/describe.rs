@@ -38,6 +38,24 @@ impl Key {
         }
     }
 
+    /// Returns the key of another fact about the same object.
+    pub fn as_kind(&self, kind: Kind) -> Key {
+        Key {
+            kind,
+            ..self.clone()
+        }
+    }
+
+    /// Returns the name of the relation or function that the fact is about, without arguments.
+    pub fn bare_name(&self) -> &str {
+        let name = if self.relation.is_empty() {
+            &self.name
+        } else {
+            &self.relation
+        };
+        name.split('(').next().unwrap_or_default()
+    }
+
     /// Reads a fact from a row of kind, relation, name, definition and is_private.
     pub fn read(row: spi::SpiHeapTupleData) -> spi::Result<(Key, String)> {
         let text = |column: usize| row.get::<String>(column).map(Option::unwrap_or_default);
@@ -65,6 +83,11 @@ impl Description {
             .iter()
             .map(|(key, definition)| (key, definition.as_str()))
             .collect()
+    }
+
+    pub fn get(&self, key: &Key) -> Option<&str> {
+        let fact = self.facts.iter().find(|(other, _)| other == key);
+        fact.map(|(_, definition)| definition.as_str())
     }
 
     pub fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &(Key, String)> {

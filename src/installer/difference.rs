@@ -4,7 +4,7 @@
 use super::describe::{Description, Key};
 use super::kind::Kind;
 use super::{counter_list, value_list};
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Difference {
@@ -45,16 +45,16 @@ pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> 
             Kind::FunctionGrant => missing.contains(&(Kind::Function, "", &key.relation)),
             // The owner of a schema decides who may look into it.
             Kind::SchemaGrant => true,
+            // `status()` recommends it.
+            Kind::UsefulIndex => true,
             _ => false,
         };
-        if relation_missing || implied {
+        if relation_missing || implied || holds(key, definition, &there, actual) {
             continue;
         }
         let what = match there.get(key) {
-            Some(found) if is_satisfied(key, definition, found) => continue,
             Some(_) if key.kind == Kind::TriggerState => "not enabled as defined",
             Some(_) => "changed",
-            None if is_there_by_another_name(key, definition, actual) => continue,
             None => {
                 missing.insert((key.kind, &key.relation, &key.name));
                 "missing"
@@ -69,6 +69,19 @@ pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> 
     }
     differences.extend(extras(expected, actual));
     differences
+}
+
+/// Checks whether `actual`, whose index is `there`, has the object as `definition` describes it.
+pub fn holds(
+    key: &Key,
+    definition: &str,
+    there: &HashMap<&Key, &str>,
+    actual: &Description,
+) -> bool {
+    match there.get(key) {
+        Some(found) => is_satisfied(key, definition, found),
+        None => is_there_by_another_name(key, definition, actual),
+    }
 }
 
 fn is_satisfied(key: &Key, wanted: &str, found: &str) -> bool {

@@ -6,10 +6,12 @@ use super::adopt::{self, Former};
 use super::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
 use super::describe::{Description, Key, describe};
 use super::difference::{Difference, compare};
+use super::existing::Existing;
 use super::kind::Kind;
 use super::placeholders::{Names, in_schema};
 use super::registry::{self, Origin, objects, record_objects, run};
-use super::run_scripts::{Existing, Run};
+use super::run_scripts::Run;
+use super::scope::Scope;
 use super::{comments, defaults, migration, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
@@ -32,7 +34,7 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
             (Some(installed), wanted) => installed.max(wanted.unwrap_or_default()),
             (None, wanted) => wanted.unwrap_or(module.part_names().len()),
         };
-        bring_about(module, schema, parts, None);
+        bring_about(module, schema, parts, None, &Scope::default());
     });
 }
 
@@ -76,12 +78,13 @@ fn require_usable_auth() {
     }
 }
 
-/// Makes `schema` hold the first `parts` parts of the module.
+/// Makes `schema` hold the first `parts` parts of the module, as far as `scope` allows.
 pub fn bring_about(
     module: &'static Module,
     schema: &str,
     parts: usize,
     expected: Option<Description>,
+    scope: &Scope,
 ) {
     let mut was_there = Description::default();
     if schema_exists(schema) && registry::installed(schema).is_none_or(|found| found.is_removed) {
@@ -101,7 +104,7 @@ pub fn bring_about(
     {
         // Nothing is in the way, and nothing has to be kept: the files tell what the module defines.
         registry::record(module, schema, parts, &[]);
-        comments::keep(schema, || {
+        comments::keep(schema, |_| {
             Run {
                 schema,
                 existing: None,
@@ -118,56 +121,58 @@ pub fn bring_about(
 
     let expected = expected.unwrap_or_else(|| defined(module, schema, parts));
     let found = migration::migrate(schema, &expected, found);
-    let mut former = Former::of(schema, &expected, &found);
+    let mut former = Former::of(schema, &expected, &found, &scope.own.kept);
     former.facts.facts.extend(was_there.facts);
     let expected = former.without_theirs(expected);
     let is_new = registry::installed(schema).is_none();
+    let is_same_release = registry::is_of_this_release(module, schema, parts);
+    migration::queue_catch_up(schema);
     registry::record(module, schema, parts, &former.adopted);
     record_objects(schema, Origin::Before, &former.facts);
     adopt::keep_access(schema, &former.adopted);
-    drop_obsolete(
-        schema,
-        &expected,
-        &[
-            Kind::Trigger,
-            Kind::Policy,
-            Kind::Constraint,
-            Kind::Index,
-            Kind::Grant,
-        ],
-    );
-    let repairs = compare(&expected, &describe(schema))
-        .into_iter()
-        .map(|difference| difference.key);
-    let existing = Existing {
-        expected: &expected,
-        repairs: repairs.collect(),
-    };
-    comments::keep(schema, || {
-        Run {
-            schema,
-            existing: Some(existing),
-            is_rehearsal: false,
+    let rules = [
+        Kind::Trigger,
+        Kind::Policy,
+        Kind::Constraint,
+        Kind::Index,
+        Kind::Grant,
+    ];
+    drop_obsolete(schema, &expected, scope, &rules);
+    let repairs = scope.differences(&expected, &describe(schema));
+    let is_idle = scope.is_upgrade && is_same_release && repairs.is_empty();
+    comments::keep(schema, |commented| {
+        let existing = Some(Existing {
+            expected: &expected,
+            repairs: Vec::from_iter(repairs.into_iter().map(|difference| difference.key)),
+            scope,
+            commented,
+        });
+        if !is_idle {
+            Run {
+                schema,
+                existing,
+                is_rehearsal: false,
+            }
+            .run(module, parts, schema);
+            scope.own.put_back(schema, &expected);
         }
-        .run(module, parts, schema);
-        drop_obsolete(
-            schema,
-            &expected,
-            &[Kind::Default, Kind::View, Kind::Function],
-        );
+        let kinds = [Kind::Default, Kind::NotNull, Kind::View, Kind::Function];
+        drop_obsolete(schema, &expected, scope, &kinds);
     });
     if is_new {
         grant_usage(schema);
     }
-    repair(schema, &expected);
-    record_objects(schema, Origin::Module, &expected);
+    repair(schema, &expected, scope);
+    scope.queue_validations(schema);
+    scope.own.warn(module.name, schema);
+    record_objects(schema, Origin::Module, &scope.recorded(expected));
     defaults::apply(module, schema, &found);
     record_objects(schema, Origin::Kept, &Description::default());
 }
 
 /// Returns what the first `parts` parts define. An intact schema needs no rehearsal, which would lock `auth.users`.
 pub fn defined(module: &'static Module, schema: &str, parts: usize) -> Description {
-    if registry::is_recorded(module, schema, parts) {
+    if registry::is_of_this_release(module, schema, parts) && registry::is_of_this_server(schema) {
         let recorded = objects(schema, Origin::Module);
         if !recorded.facts.is_empty() && compare(&recorded, &describe(schema)).is_empty() {
             return recorded;
@@ -214,35 +219,27 @@ fn grant_usage(schema: &str) {
 
 /// Drops objects of `kinds` that the version before defined and this one does not. Tables and columns hold data and
 /// stay, except generated columns. The application's objects on adopted tables stay, too.
-fn drop_obsolete(schema: &str, expected: &Description, kinds: &[Kind]) {
-    let (recorded, former) = (
-        objects(schema, Origin::Module),
-        objects(schema, Origin::Before),
-    );
+fn drop_obsolete(schema: &str, expected: &Description, scope: &Scope, kinds: &[Kind]) {
+    let former = objects(schema, Origin::Before);
     let (wanted, former) = (expected.index(), former.index());
-    let has_column = |key: &Key| {
-        wanted.contains_key(&Key {
-            kind: Kind::Column,
-            ..key.clone()
-        })
-    };
-    let obsolete = recorded.facts.iter().filter(|(key, definition)| {
+    let has_column = |key: &Key| wanted.contains_key(&key.as_kind(Kind::Column));
+    let mut obsolete = scope.obsolete(schema, expected);
+    obsolete.retain(|(key, definition)| {
         kinds.contains(&key.kind)
-            && !wanted.contains_key(key)
             && !former.contains_key(key)
-            && (key.kind != Kind::Default
-                || (definition.starts_with("stored ") && !has_column(key)))
+            && match key.kind {
+                Kind::Default => definition.starts_with("stored ") && !has_column(key),
+                Kind::NotNull => has_column(key),
+                _ => true,
+            }
     });
-    let obsolete: Vec<_> = obsolete.collect();
     if obsolete.is_empty() {
         return;
     }
     let found = describe(schema);
     let found = found.index();
     in_schema(schema, || {
-        let there = obsolete
-            .into_iter()
-            .filter(|(key, _)| found.contains_key(key));
+        let there = obsolete.iter().filter(|(key, _)| found.contains_key(key));
         for (key, definition) in there {
             if key.kind == Kind::Function {
                 migration::pass_on_grants(schema, key, expected);
@@ -256,16 +253,20 @@ fn drop_obsolete(schema: &str, expected: &Description, kinds: &[Kind]) {
 
 /// Ends the differences that running the files leaves: on tables that were there, disabled triggers, lost grants.
 /// Raises an error that names every rule that existing rows break.
-fn repair(schema: &str, expected: &Description) {
-    let mut failures = Vec::new();
-    let differences = compare(expected, &describe(schema));
-    mend(schema, &differences, |failure| failures.push(failure));
+fn repair(schema: &str, expected: &Description, scope: &Scope) {
+    let differences = scope.differences(expected, &describe(schema));
+    let failures = Vec::from_iter(
+        differences
+            .iter()
+            .filter_map(|one| mend(schema, one, scope)),
+    );
     if let Some((code, _)) = failures.first() {
         let all: Vec<_> = failures.iter().map(|(_, text)| text.as_str()).collect();
         error::raise(error::module::obstacles(*code, schema, &all));
     }
     if !differences.is_empty() {
-        let left = compare(expected, &describe(schema)).into_iter();
+        let left = scope.differences(expected, &describe(schema)).into_iter();
+        let left = left.filter(|difference| !scope.is_unvalidated(&difference.key));
         let names: Vec<_> = left.map(|difference| difference.key.to_string()).collect();
         if !names.is_empty() {
             warning!(
@@ -277,24 +278,19 @@ fn repair(schema: &str, expected: &Description) {
     }
 }
 
-/// Runs the statement that ends each difference, and passes on what PostgreSQL refuses.
-pub fn mend(
-    schema: &str,
-    differences: &[Difference],
-    mut refused: impl FnMut((PgSqlErrorCode, String)),
-) {
-    in_schema(schema, || {
-        for statement in differences.iter().filter_map(statements::mend) {
-            if let Err(failure) = attempt(|| run(&statement, &[])) {
-                let code = sql_error_code(&failure);
-                // The caller's lock_timeout is about the whole call.
-                if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
-                    failure.rethrow();
-                }
-                refused((code, message(&failure)));
-            }
-        }
-    });
+/// Runs the statement that ends a difference. Returns the error if PostgreSQL refuses it.
+fn mend(schema: &str, difference: &Difference, scope: &Scope) -> Option<(PgSqlErrorCode, String)> {
+    let mut statement = statements::mend(difference)?;
+    if scope.is_unvalidated(&difference.key) {
+        statement += " NOT VALID";
+    }
+    let failure = in_schema(schema, || attempt(|| run(&statement, &[]))).err()?;
+    let code = sql_error_code(&failure);
+    // The caller's lock_timeout is about the whole call.
+    if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
+        failure.rethrow();
+    }
+    Some((code, message(&failure)))
 }
 
 fn check_schema_name(module: &Module, schema: &str) {

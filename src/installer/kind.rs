@@ -34,6 +34,7 @@ kinds! {
     NotNull = "not null",
     Constraint = "constraint",
     Index = "index",
+    UsefulIndex = "useful index",
     Function = "function",
     View = "view",
     Trigger = "trigger",

@@ -4,10 +4,13 @@
 //! schema of an earlier release. A step names each table that it changes in a line `-- Table: <name>`. These tables
 //! are locked beforehand. The step is skipped if one is missing, because its part is not installed.
 //!
+//! A step must not read or rewrite a whole table. `catch_up.rs` is for such work.
+//!
 //! The engines' steps are the files below `sql/extension/migrations/`. They run before the modules' steps, as each
 //! owner of tables with an engine. A table can arrive with any restore, so each step itself selects the tables of
 //! `current_user` that still have the earlier format.
 
+use super::catch_up;
 use super::definition::VERSION;
 use super::describe::{Description, Key, describe};
 use super::kind::Kind;
@@ -26,7 +29,7 @@ pub fn migrate_engines() {
     if catalog::values::<bool>(may_seal, &[]) == [true] {
         catalog::run("SELECT community_core.seal_audit_shape()");
     }
-    for step in steps("extension", "0") {
+    for step in steps("extension/migrations", "0") {
         for owner in engine_owners() {
             as_owner(owner, || run_step(&step));
         }
@@ -48,6 +51,25 @@ pub fn require_updated_extension() {
 /// Checks whether `schema` holds a module of another release.
 pub fn is_due(schema: &str) -> bool {
     registry::installed(schema).is_some_and(|installed| installed.version != VERSION)
+}
+
+/// Checks whether all due steps keep to the rule that an upgrade does not grow with the data.
+pub fn can_be_brief(schema: &str) -> bool {
+    registry::installed(schema)
+        .is_some_and(|installed| numbers(&installed.version) >= numbers("0.3.0"))
+}
+
+/// Queues the work that the due releases do after the commit.
+pub fn queue_catch_up(schema: &str) {
+    let steps = due_files(schema, "catch_up");
+    for step in steps.iter().filter(|step| has_its_tables(schema, step)) {
+        let name = step
+            .lines()
+            .next()
+            .unwrap_or_default()
+            .trim_start_matches("-- ");
+        catch_up::queue(schema, name, &Names::of(schema).fill(step));
+    }
 }
 
 /// Returns the tables that the due steps change.
@@ -72,12 +94,6 @@ pub fn migrate(schema: &str, expected: &Description, found: Description) -> Desc
     if moves.is_empty() && steps.is_empty() {
         return found;
     }
-    let private = format!("{schema}_private");
-    let exists = |table: &str| {
-        catalog::find(schema, table)
-            .or(catalog::find(&private, table))
-            .is_some()
-    };
     in_schema(schema, || {
         if expected.facts.iter().any(|(key, _)| key.is_private) {
             run(
@@ -86,7 +102,7 @@ pub fn migrate(schema: &str, expected: &Description, found: Description) -> Desc
             );
         }
         moves.iter().for_each(|statements| run_step(statements));
-        for step in steps.iter().filter(|step| named_tables(step).all(exists)) {
+        for step in steps.iter().filter(|step| has_its_tables(schema, step)) {
             run_step(&names.fill(step));
         }
     });
@@ -138,19 +154,26 @@ fn moves(
 }
 
 fn due_steps(schema: &str) -> Vec<String> {
+    due_files(schema, "migrations")
+}
+
+/// Returns the module's files in `folder` that belong to releases after the recorded one.
+fn due_files(schema: &str, folder: &str) -> Vec<String> {
     let Some(installed) = registry::installed(schema) else {
         return Vec::new();
     };
     if numbers(&installed.version) > numbers(VERSION) {
         error::raise(error::module::later_release(schema, &installed.version));
     }
-    steps(installed.module.name, &installed.version)
+    steps(
+        &format!("{}/{folder}", installed.module.name),
+        &installed.version,
+    )
 }
 
 /// Returns the steps of the releases after `version`, in order.
 fn steps(folder: &str, version: &str) -> Vec<String> {
-    let folder = format!("{folder}/migrations");
-    let mut releases = Vec::from_iter(sql_files::subfolders(&folder));
+    let mut releases = Vec::from_iter(sql_files::subfolders(folder));
     releases.retain(|release| numbers(release) > numbers(version));
     releases.sort_by_key(|release| numbers(release));
     let files = |release: &String| sql_files::below(&format!("{folder}/{release}"));
@@ -167,6 +190,15 @@ fn numbers(version: &str) -> Vec<u32> {
 fn named_tables(step: &str) -> impl Iterator<Item = &str> {
     step.lines()
         .filter_map(|line| line.strip_prefix("-- Table: "))
+}
+
+fn has_its_tables(schema: &str, step: &str) -> bool {
+    let private = format!("{schema}_private");
+    named_tables(step).all(|table| {
+        catalog::find(schema, table)
+            .or(catalog::find(&private, table))
+            .is_some()
+    })
 }
 
 fn run_step(step: &str) {

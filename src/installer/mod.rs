@@ -3,23 +3,28 @@
 //! extension. Objects of the application stay as they are. `community_state` is the only registry.
 
 mod adopt;
+mod catch_up;
 mod comments;
 mod counter_list;
 mod defaults;
 mod definition;
 mod describe;
 mod difference;
+mod existing;
 mod install;
 mod kind;
 mod migration;
+mod own_changes;
 mod placeholders;
 mod registry;
 mod remove;
 mod run_scripts;
+mod scope;
 mod statements;
 mod upgrade;
 mod value_list;
 
+pub use catch_up::is_possible as has_catch_up;
 pub use definition::VERSION;
 
 use crate::error::{self, required};
@@ -117,7 +122,9 @@ fn verify_module(
                 error::raise(error::module::needs_rehearsal(&schema));
             }
             let defined = registry::objects(&schema, registry::Origin::Module);
-            let found = difference::compare(&defined, &describe::describe(&schema));
+            let mut found = difference::compare(&defined, &describe::describe(&schema));
+            let pending = catch_up::pending(&schema);
+            found.retain(|difference| !pending.contains(&scope::validation(&difference.key)));
             found
                 .into_iter()
                 .map(move |difference| (schema.clone(), difference))
@@ -171,14 +178,14 @@ fn migrate_modules() -> TableIterator<
     TableIterator::new(rows)
 }
 
-/// Runs `work`, and returns the message of an ERROR.
+/// Runs `work`, and returns the message of an ERROR. Raises a lock timeout, which is about the whole call.
 fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, String> {
     let work = || {
         // Until a subtransaction has an id, its queries do not see the earlier changes of this statement.
         registry::run("SELECT", &[]);
         work()
     };
-    subtransaction::attempt(work).map_err(|failure| subtransaction::message(&failure))
+    subtransaction::attempt_unless_locked(work)
 }
 
 fn migrate(
@@ -195,6 +202,11 @@ fn migrate(
         VERSION.to_owned()
     };
     (module.name.to_owned(), schema, version, now, failure)
+}
+
+#[pg_extern]
+fn catch_up_batch() -> bool {
+    as_keeper(catch_up::run_batch)
 }
 
 #[pg_extern]
@@ -240,6 +252,7 @@ extension_sql_file!(
         modules,
         verify_module,
         migrate_modules,
+        catch_up_batch,
         install_chosen_modules,
         upgrade_modules,
         update_updated_at_column

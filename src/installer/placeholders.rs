@@ -56,6 +56,27 @@ pub fn in_schema<T>(schema: &str, work: impl FnOnce() -> T) -> T {
     )
 }
 
+/// Makes a name in PL/pgSQL mean the variable, even if the application adds a column of that name.
+const DIRECTIVE: &str = "#variable_conflict use_variable";
+
+/// Gives a CREATE FUNCTION in PL/pgSQL the directive, unless it has one. The lines keep their numbers.
+pub fn with_directive(function: &str) -> String {
+    match function.split_once(" $$") {
+        Some((head, body))
+            if head.contains("LANGUAGE plpgsql") && !body.contains("#variable_conflict") =>
+        {
+            format!("{head} $${DIRECTIVE} {body}")
+        }
+        _ => function.to_owned(),
+    }
+}
+
+/// Returns a definition without any such directive, which alone is no reason to replace the owner's function.
+pub fn without_directive(definition: &str) -> String {
+    let definition = definition.replace(&format!("{DIRECTIVE} "), "");
+    definition.replace("\n#variable_conflict use_column", "")
+}
+
 const TYPE_OF: &str = "@type_of:";
 
 /// Fills in `@type_of:table.column:default@`: the column's type where the table is there already,

@@ -41,6 +41,9 @@ pub fn create() {
     } else if !is_true(is_current) {
         run(include_str!("registry_of_0_2_0.sql"), &[]);
     }
+    if catalog::find_named(c"community_state", c"catch_up").is_none() {
+        run(include_str!("catch_up.sql"), &[]);
+    }
 }
 
 pub fn installed(schema: &str) -> Option<Installed> {
@@ -99,23 +102,25 @@ pub fn record(module: &Module, schema: &str, parts: usize, adopted: &[String]) {
             VERSION.into(),
             server_version().into(),
             adopted.to_vec().into(),
-module.fingerprint(parts).into(),
+            module.fingerprint(parts).into(),
         ],
     );
 }
 
-/// Checks whether this release, on this server version, recorded the schema's objects from the same topic files.
-pub fn is_recorded(module: &Module, schema: &str, parts: usize) -> bool {
-    let query =
-        "SELECT removed_at IS NULL AND (version, server_version, fingerprint) = ($2, $3, $4)
-                 FROM community_state.module WHERE schema = $1";
+/// Checks whether this release recorded the schema's objects from the same topic files.
+pub fn is_of_this_release(module: &Module, schema: &str, parts: usize) -> bool {
+    let query = "SELECT removed_at IS NULL AND (version, fingerprint) = ($2, $3) FROM community_state.module WHERE schema = $1";
     let arguments = [
         schema.into(),
         VERSION.into(),
-        server_version().into(),
         module.fingerprint(parts).into(),
     ];
     catalog::values::<bool>(query, &arguments) == [true]
+}
+
+/// Checks whether this major version of PostgreSQL wrote the recorded definitions.
+pub fn is_of_this_server(schema: &str) -> bool {
+    installed(schema).is_some_and(|installed| installed.server_version == server_version())
 }
 
 /// Notes that the tables stand without their rules.
@@ -198,7 +203,7 @@ pub fn record_objects(schema: &str, origin: Origin, objects: &Description) {
             column(|fact| &fact.0.relation).into(),
             column(|fact| &fact.0.name).into(),
             column(|fact| &fact.1).into(),
-Vec::from_iter(keys.map(|key| key.is_private)).into(),
+            Vec::from_iter(keys.map(|key| key.is_private)).into(),
         ],
     );
 }

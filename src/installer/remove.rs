@@ -7,6 +7,7 @@ use super::install::{bring_about, rehearsed, schema_exists};
 use super::kind::Kind;
 use super::placeholders::in_schema;
 use super::registry::{self, Origin, objects, record_objects, run};
+use super::scope::Scope;
 use super::{adopt, defaults, migration, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
@@ -90,7 +91,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             record_objects(schema, Origin::Before, &Description::default());
         } else if !installed.is_removed {
             // Functions get the definition again that they had without the part.
-            bring_about(module, schema, staying, None);
+            bring_about(module, schema, staying, None, &Scope::default());
         }
         record_objects(schema, Origin::Kept, &kept);
     });

@@ -3,12 +3,12 @@
 
 use super::adopt;
 use super::definition::Module;
-use super::describe::{Description, Key};
+use super::describe::Key;
+use super::existing::{Existing, RULES, code};
 use super::kind::Kind;
 use super::placeholders::{self, Names, search_path};
 use super::registry::run;
-use super::statements::qualified;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::parser::{Kind as Command, Statement, split};
 use crate::pg::subtransaction::{attempt, sql_error_code};
@@ -16,88 +16,6 @@ use pgrx::prelude::*;
 use std::collections::HashSet;
 
 const APP_ROLES: &str = "anon, authenticated, service_role";
-/// Functions that attach an engine. They lock the tables that they name.
-const ATTACHING: &[&str] = &[
-    "create_",
-    "audit_changes(",
-    "protect_columns(",
-    "declare_personal_data(",
-];
-/// Kinds of facts that a table has beside its structure.
-const RULES: &[Kind] = &[
-    Kind::Policy,
-    Kind::RowSecurity,
-    Kind::Grant,
-    Kind::Trigger,
-    Kind::TriggerState,
-];
-
-/// A schema that held something before.
-pub struct Existing<'a> {
-    pub expected: &'a Description,
-    /// Facts of `expected` that are missing or changed.
-    pub repairs: Vec<Key>,
-}
-
-impl Existing<'_> {
-    /// Checks whether a repair concerns the table, named as SQL names it: the whole of it, or `part` of it.
-    fn concerns(&self, table: &str, part: impl Fn(&Key) -> bool) -> bool {
-        let mut repairs = self.repairs.iter();
-        repairs
-            .any(|key| qualified(&key.relation) == table && (key.kind == Kind::Table || part(key)))
-    }
-
-    /// Checks whether a statement has nothing to do.
-    fn has(&self, statement: &Statement) -> bool {
-        match &statement.kind {
-            Command::CreateView(view) => !self.concerns(&quote_ident(view), |_| true),
-            Command::CreateFunction { function, .. } => {
-                let name = format!("{function}(");
-                !self
-                    .repairs
-                    .iter()
-                    .any(|key| key.kind == Kind::Function && key.name.starts_with(&name))
-            }
-            Command::ChangeTable(table) => {
-                !self.concerns(&quote_ident(table), |key| !RULES.contains(&key.kind))
-            }
-            Command::CreatePolicy { policy, table } => !self.concerns(&quote_ident(table), |key| {
-                key.kind == Kind::Policy && key.name == *policy
-            }),
-            Command::CreateTrigger { trigger, table } => !self.concerns(table, |key| {
-                matches!(key.kind, Kind::Trigger | Kind::TriggerState) && key.name == *trigger
-            }),
-            Command::Call => {
-                let mut repairs = self.repairs.iter();
-                ATTACHING
-                    .iter()
-                    .any(|call| statement.text.contains(&format!("community_core.{call}")))
-                    && !repairs.any(|key| may_repair(&statement.text, key))
-            }
-            _ => false,
-        }
-    }
-}
-
-/// Checks whether attaching an engine again may repair the object. An engine makes triggers, views and side tables, and
-/// fills columns that the call names. A description does not contain `k` and `band` of a benchmark: if they alone change,
-/// the benchmark needs another name.
-fn may_repair(call: &str, key: &Key) -> bool {
-    let mut names = call.split(|letter: char| letter != '_' && !letter.is_alphanumeric());
-    match key.kind {
-        Kind::Table | Kind::View | Kind::RowSecurity | Kind::Trigger | Kind::TriggerState => {
-            // No call names a table outside the schema.
-            key.relation.contains('.')
-                || names.any(|name| {
-                    let rest = key.relation.strip_prefix(name);
-                    !name.is_empty()
-                        && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
-                })
-        }
-        Kind::Column => names.any(|name| name == key.name) && call.contains(&key.relation),
-        _ => false,
-    }
-}
 
 /// A run of the files in one schema.
 pub struct Run<'a> {
@@ -167,27 +85,39 @@ impl Run<'_> {
                 );
             }
             for table in &tables {
-                let is_done = self.existing.as_ref().is_some_and(|existing| {
-                    !existing.concerns(&quote_ident(table), |key| {
-                        RULES.contains(&key.kind) || key.kind == Kind::Column
-                    })
-                });
-                if !is_done {
-                    let policies = self.existing.as_ref().map(|existing| {
-                        let policies = existing.expected.of_kind(Kind::Policy);
-                        let policies = policies.filter(|(key, _)| key.relation == *table);
-                        policies
-                            .map(|(key, _)| key.name.clone())
-                            .collect::<Vec<_>>()
-                    });
-                    let table = format!("{}.{}", names.identifier, quote_ident(table));
-                    let rules = include_str!("table_rules.sql");
-                    catalog::values::<String>(rules, &[table.into(), policies.into()])
-                        .iter()
-                        .for_each(|rule| run(rule, &[]));
-                }
+                self.add_table_rules(table);
             }
         });
+    }
+
+    /// Gives a table the rules that all tables have, but for those that the owner has changed.
+    fn add_table_rules(&self, table: &str) {
+        let (existing, name) = (self.existing.as_ref(), quote_ident(table));
+        let is_rule = |key: &Key| RULES.contains(&key.kind) || key.kind == Kind::Column;
+        if existing.is_some_and(|existing| !existing.concerns(&name, is_rule)) {
+            return;
+        }
+        let policies = existing.map(|existing| {
+            let policies = existing.expected.of_kind(Kind::Policy);
+            let policies = policies.filter(|(key, _)| key.relation == table);
+            Vec::from_iter(policies.map(|(key, _)| key.name.clone()))
+        });
+        let qualified = format!("{}.{name}", quote_ident(self.schema));
+        let rules: Vec<(String, Option<String>, String)> = catalog::rows(
+            include_str!("table_rules.sql"),
+            &[qualified.into(), policies.into()],
+            |row| Ok((row.required(1)?, row.get(2)?, row.required(3)?)),
+        );
+        for (kind, name, statement) in rules {
+            let is_changed = |key: &Key| {
+                key.relation == table
+                    && Some(key.kind) == Kind::named(&kind)
+                    && name.as_ref().is_none_or(|name| *name == key.name)
+            };
+            if !existing.is_some_and(|existing| existing.keeps(is_changed)) {
+                run(&statement, &[]);
+            }
+        }
     }
 
     fn run_statement(&self, statement: &Statement, routines: &mut HashSet<String>) {
@@ -223,7 +153,7 @@ impl Run<'_> {
                 } else {
                     self.signatures(function)
                 };
-                run(&statement.text, &[]);
+                run(&placeholders::with_directive(&statement.text), &[]);
                 let schema = if schema.is_empty() {
                     self.schema
                 } else {
@@ -245,9 +175,18 @@ impl Run<'_> {
                 }
                 run(&statement.text, &[]);
             }
-            _ if self.is_rehearsal && statement.text.starts_with("COMMENT ON ") => {}
+            _ if self.is_rehearsal && code(statement).starts_with("COMMENT ON ") => {}
             _ if self.existing.is_none() => run(&statement.text, &[]),
-            _ => unless_already_there(|| run(&statement.text, &[])),
+            _ => {
+                let is_upgrade = self
+                    .existing
+                    .as_ref()
+                    .is_some_and(|existing| existing.scope.is_upgrade);
+                run_if_possible(
+                    &statement.text,
+                    is_upgrade && code(statement).starts_with("COMMENT ON "),
+                );
+            }
         }
     }
 
@@ -299,13 +238,18 @@ fn column_type(schema: &str, table: &str, column: &str) -> Option<String> {
     catalog::values(query, &[schema.into(), table.into(), column.into()]).pop()
 }
 
-fn unless_already_there(work: impl FnOnce()) {
-    if let Err(failure) = attempt(work) {
+/// Runs a statement, unless its object exists already. An upgrade does not create every object, so it `may_miss` one.
+fn run_if_possible(statement: &str, may_miss: bool) {
+    if let Err(failure) = attempt(|| run(statement, &[])) {
         match sql_error_code(&failure) {
             PgSqlErrorCode::ERRCODE_DUPLICATE_TABLE
             | PgSqlErrorCode::ERRCODE_DUPLICATE_OBJECT
             | PgSqlErrorCode::ERRCODE_DUPLICATE_COLUMN
             | PgSqlErrorCode::ERRCODE_DUPLICATE_FUNCTION => {}
+            PgSqlErrorCode::ERRCODE_UNDEFINED_TABLE
+            | PgSqlErrorCode::ERRCODE_UNDEFINED_OBJECT
+            | PgSqlErrorCode::ERRCODE_UNDEFINED_FUNCTION
+                if may_miss => {}
             _ => failure.rethrow(),
         }
     }

@@ -54,6 +54,11 @@ pub fn mend(difference: &Difference) -> Option<String> {
                 role(&key.name)
             )
         }
+        (Kind::FunctionGrant, "missing") => format!(
+            "GRANT EXECUTE ON ROUTINE {} TO {}",
+            callable(&key.relation),
+            role(&key.name)
+        ),
         (Kind::ReplicaIdentity, _) => format!("ALTER TABLE {relation} REPLICA IDENTITY FULL"),
         _ => return None,
     })
@@ -113,6 +118,20 @@ pub fn callable(signature: &str) -> String {
         Some((name, arguments)) => format!("{}({arguments}", quote_ident(name)),
         None => quote_ident(signature),
     }
+}
+
+/// Returns the function and the arguments of a trigger that calls the extension.
+pub fn engine_call(trigger: &str) -> Option<(&str, &str)> {
+    trigger
+        .split_once(" EXECUTE FUNCTION community_core.")?
+        .1
+        .split_once('(')
+}
+
+/// Checks whether `name` is a whole word of `text`.
+pub fn mentions(text: &str, name: &str) -> bool {
+    let mut words = text.split(|letter: char| letter != '_' && !letter.is_alphanumeric());
+    text.contains(name) && words.any(|word| word == name)
 }
 
 /// `SELECT` in `SELECT to anon`, and `UPDATE (name)` in `UPDATE (name) to anon`.

@@ -3,12 +3,13 @@
 use super::adopt::Former;
 use super::definition::Module;
 use super::describe::{Description, Key, describe};
-use super::difference::compare;
 use super::install::{bring_about, defined, prepare};
 use super::kind::Kind;
 use super::migration;
+use super::own_changes::{Gap, OwnChanges};
 use super::placeholders::in_schema;
-use super::registry::{self, Origin, objects};
+use super::registry;
+use super::scope::Scope;
 use super::statements::qualified;
 use crate::error;
 use crate::pg::keeper::as_keeper;
@@ -22,6 +23,7 @@ pub struct Upgrade {
     schema: String,
     parts: usize,
     expected: Description,
+    scope: Scope,
     locks: Vec<(Oid, LOCKMODE)>,
 }
 
@@ -30,17 +32,36 @@ impl Upgrade {
         let module = registry::require(schema).module;
         let parts = prepare(module, schema).unwrap_or_default();
         let expected = defined(module, schema, parts);
+        let (ours, found) = (
+            Former::recorded(schema).without_theirs(expected.clone()),
+            describe(schema),
+        );
+        let gap = Gap {
+            is_other_release: !registry::is_of_this_release(module, schema, parts),
+            is_other_server: !registry::is_of_this_server(schema),
+        };
+        let mut scope = Scope::of_upgrade(OwnChanges::find(schema, &ours, gap));
+        if migration::can_be_brief(schema) {
+            scope.make_brief(schema, &ours, &found);
+        }
         Upgrade {
             module,
             schema: schema.to_owned(),
             parts,
-            locks: locks(schema, &expected),
+            locks: locks(schema, &ours, &found, &scope),
+            scope,
             expected,
         }
     }
 
     pub fn run(self) {
-        bring_about(self.module, &self.schema, self.parts, Some(self.expected));
+        bring_about(
+            self.module,
+            &self.schema,
+            self.parts,
+            Some(self.expected),
+            &self.scope,
+        );
     }
 }
 
@@ -52,12 +73,15 @@ pub fn lock<'a>(upgrades: impl Iterator<Item = &'a Upgrade>) {
 
 /// Returns the relations that will change and those to which new foreign keys refer, each with the strongest lock that
 /// it needs.
-fn locks(schema: &str, expected: &Description) -> Vec<(Oid, LOCKMODE)> {
-    let found = describe(schema);
-    let former = Former::recorded(schema);
-    let expected = former.without_theirs(expected.clone());
-    let obsolete = objects(schema, Origin::Module).without(&expected).facts;
-    let mut changes: Vec<_> = compare(&expected, &found)
+fn locks(
+    schema: &str,
+    expected: &Description,
+    found: &Description,
+    scope: &Scope,
+) -> Vec<(Oid, LOCKMODE)> {
+    let obsolete = scope.obsolete(schema, expected);
+    let mut changes: Vec<_> = scope
+        .differences(expected, found)
         .into_iter()
         .map(|difference| difference.key)
         .chain(obsolete.into_iter().map(|(key, _)| key))

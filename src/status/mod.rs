@@ -50,6 +50,9 @@ fn status() -> TableIterator<
             as_keeper(|| {
                 rows.extend(run_all(include_str!("modules.sql")));
                 rows.extend(run_all(include_str!("grants.sql")));
+                if crate::installer::has_catch_up() {
+                    rows.extend(run_all(include_str!("catch_up.sql")));
+                }
                 rows.extend(run_declared("queue", recurring::queue_checks));
                 rows.extend(run_declared("module", recurring::module_checks));
             });

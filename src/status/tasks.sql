@@ -6,6 +6,9 @@ FROM (
     FROM community_state.module m JOIN (@declared@) AS w (module, step, call) ON w.module = m.module
     WHERE m.removed_at IS NULL AND to_regproc(format('%I.%I', m.schema, split_part(w.call, '(', 1))) IS NOT NULL
     UNION ALL
+    SELECT 1, 999, 'SELECT FROM community_core.catch_up_batch() AS has_more WHERE has_more'
+    WHERE to_regproc('community_core.catch_up_batch') IS NOT NULL
+    UNION ALL
     SELECT 1, 1000, 'SELECT community_core.protect_side_tables()'
     UNION ALL
     SELECT 2, 1, format('SELECT community_core.refresh_benchmark(%L)', b.name) FROM community_core.benchmarks() b

@@ -182,7 +182,7 @@ mod tests {
             run(&format!(
                 "ALTER TABLE founders.cohorts DROP CONSTRAINT cohorts_status_check,
                  ADD CONSTRAINT cohorts_status_check {check};
-                 SELECT community_core.upgrade_modules()"
+                 SELECT community_core.install_module('founders')"
             ));
             assert_eq!(found("founders"), Vec::<String>::new());
             definition()

@@ -387,6 +387,10 @@ mod tests {
             "25006"
         );
         run("ALTER TABLE stuck.cohorts DROP CONSTRAINT cohorts_status_check");
+        // The earlier version lacked the constraint.
+        run(
+            "DELETE FROM community_state.module_object WHERE (schema, name) = ('stuck', 'cohorts_status_check')",
+        );
         run("INSERT INTO stuck.cohorts (name, status) VALUES ('odd', 'undead')");
         let row = Spi::get_two::<String, String>(
             "SELECT to_version, error FROM community_core.migrate_modules() WHERE schema = 'stuck'",

@@ -1,0 +1,175 @@
+//! Decides which statements of the topic files have work to do in a schema that held something before.
+
+use super::describe::{Description, Key};
+use super::kind::Kind;
+use super::scope::Scope;
+use super::statements::{engine_call, mentions, qualified};
+use crate::engines;
+use crate::pg::catalog::quote_ident;
+use crate::pg::parser::{Kind as Command, Statement};
+
+/// Starts of the names of the functions that attach an engine. They lock the tables that they name.
+const ATTACHING: &[&str] = &[
+    "create_",
+    "audit_changes(",
+    "protect_columns(",
+    "declare_personal_data(",
+];
+
+/// The calls that read all rows of their tables, each with the engine whose triggers it makes.
+const READING: &[(&str, &str)] = &[
+    ("create_counter(", "counter"),
+    ("create_sum(", "counter"),
+    ("create_average(", "counter"),
+    ("create_rollup(", "counter"),
+    ("create_audit_log(", "audit log"),
+    ("create_benchmark(", "benchmark"),
+    ("create_canonical_pair(", "canonical pair"),
+    ("create_mutual_choice(", "mutual choice"),
+];
+
+/// Kinds of facts that a table has beside its structure.
+pub const RULES: &[Kind] = &[
+    Kind::Policy,
+    Kind::RowSecurity,
+    Kind::Grant,
+    Kind::Trigger,
+    Kind::TriggerState,
+];
+
+pub struct Existing<'a> {
+    pub expected: &'a Description,
+    /// Facts of `expected` that are missing or changed, and within the scope.
+    pub repairs: Vec<Key>,
+    pub scope: &'a Scope,
+    /// The objects whose comments need no change, as COMMENT ON names them, each with the end of that statement.
+    pub commented: Vec<(String, String)>,
+}
+
+impl Existing<'_> {
+    /// Checks whether a repair concerns the table, named as SQL names it: the whole of it, or `part` of it.
+    pub fn concerns(&self, table: &str, part: impl Fn(&Key) -> bool) -> bool {
+        let mut repairs = self.repairs.iter();
+        repairs
+            .any(|key| qualified(&key.relation) == table && (key.kind == Kind::Table || part(key)))
+    }
+
+    /// Checks whether the owner's version of some object stays.
+    pub fn keeps(&self, is_meant: impl Fn(&Key) -> bool) -> bool {
+        self.scope.own.kept.iter().any(is_meant)
+    }
+
+    /// Checks whether a statement has nothing to do.
+    pub fn has(&self, statement: &Statement) -> bool {
+        let code = code(statement);
+        match &statement.kind {
+            Command::CreateTable { table, .. } => {
+                self.keeps(|key| key.kind == Kind::Table && key.relation == *table)
+                    && !self.concerns(&quote_ident(table), |_| true)
+            }
+            Command::CreateView(view) => !self.concerns(&quote_ident(view), |key| {
+                key.kind == Kind::View || !self.scope.is_upgrade
+            }),
+            Command::CreateFunction { function, .. } => {
+                let mut repairs = self.repairs.iter();
+                !repairs.any(|key| key.kind == Kind::Function && key.bare_name() == function)
+            }
+            Command::ChangeTable(table) => {
+                // Where the statement is skipped, the comparison finds what it would have changed.
+                let is_structure = |key: &Key| !RULES.contains(&key.kind);
+                let is_safe = !self.scope.is_brief
+                    && !self.keeps(|key| key.relation == *table && is_structure(key));
+                !self.concerns(&quote_ident(table), |key| is_safe && is_structure(key))
+            }
+            Command::CreatePolicy { policy, table } => !self.concerns(&quote_ident(table), |key| {
+                key.kind == Kind::Policy && key.name == *policy
+            }),
+            Command::CreateTrigger { trigger, table } => !self.concerns(table, |key| {
+                matches!(key.kind, Kind::Trigger | Kind::TriggerState) && key.name == *trigger
+            }),
+            Command::Call if ATTACHING.iter().any(|function| calls(code, function)) => {
+                !self.repairs.iter().any(|key| self.may_repair(code, key))
+            }
+            Command::Call if calls(code, "") && !calls(code, "publish_realtime(") => false,
+            Command::Other if code.starts_with("GRANT ") => self.keeps(|key| {
+                matches!(key.kind, Kind::Grant | Kind::FunctionGrant)
+                    && mentions(code, key.bare_name())
+            }),
+            Command::Other if code.starts_with("COMMENT ON ") => self.has_comment(code),
+            Command::Other if !code.starts_with("UPDATE ") => false,
+            // These fill and publish tables that the module adopts or creates.
+            Command::Call | Command::Other => {
+                let mut repairs = self.repairs.iter();
+                self.scope.is_brief
+                    && !repairs.any(|key| key.kind == Kind::Table && mentions(code, &key.relation))
+            }
+        }
+    }
+
+    /// COMMENT would wait for VACUUM and ANALYZE, even to write the same text.
+    fn has_comment(&self, code: &str) -> bool {
+        let object = code.split_whitespace().nth(3).unwrap_or_default();
+        let object = object
+            .rsplit_once("_private.")
+            .map_or(object, |(_, name)| name);
+        self.commented.iter().any(|(name, text)| {
+            code.ends_with(text)
+                && name
+                    .strip_suffix(object)
+                    .is_some_and(|schema| schema.ends_with('.'))
+        })
+    }
+
+    /// Checks whether attaching an engine again may repair the object. An engine makes triggers, views and side tables, and
+    /// fills columns that the call names. A description does not contain `k` and `band` of a benchmark: if they alone change,
+    /// the benchmark needs another name.
+    fn may_repair(&self, call: &str, key: &Key) -> bool {
+        let mut names = call.split(|letter: char| letter != '_' && !letter.is_alphanumeric());
+        match key.kind {
+            Kind::Trigger | Kind::TriggerState if self.is_of_other_engine(call, key) => false,
+            Kind::Table | Kind::View | Kind::RowSecurity | Kind::Trigger | Kind::TriggerState => {
+                // No call names a table outside the schema.
+                key.relation.contains('.')
+                    || names.any(|name| {
+                        let rest = key.relation.strip_prefix(name);
+                        !name.is_empty()
+                            && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
+                    })
+            }
+            Kind::Column => names.any(|name| name == key.name) && call.contains(&key.relation),
+            _ => false,
+        }
+    }
+
+    /// Checks whether the call would read its tables for a trigger that it does not make.
+    fn is_of_other_engine(&self, call: &str, trigger: &Key) -> bool {
+        let Some((_, engine)) = READING.iter().find(|(function, _)| calls(call, function)) else {
+            return false;
+        };
+        let definition = self.expected.get(&trigger.as_kind(Kind::Trigger));
+        match definition.and_then(engine_call) {
+            None | Some(("update_updated_at_column", _)) => true,
+            Some((function, _)) => {
+                let mut others = engines::all()
+                    .into_iter()
+                    .filter(|other| other.name != *engine);
+                others.any(|other| other.functions.contains(&function))
+            }
+        }
+    }
+}
+
+fn calls(code: &str, function: &str) -> bool {
+    code.contains(&format!("community_core.{function}"))
+}
+
+/// Returns the statement without the comment lines before it.
+pub fn code(statement: &Statement) -> &str {
+    let mut code = statement.text.as_str();
+    while code.starts_with("--") {
+        code = code
+            .split_once('\n')
+            .map_or("", |(_, rest)| rest.trim_start());
+    }
+    code
+}

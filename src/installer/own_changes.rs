@@ -1,0 +1,195 @@
+//! Tells the owner's changes from those of a release, so that an upgrade makes only the latter.
+//!
+//! The registry has the definition that the earlier release recorded. An object that differs from it was changed by the
+//! owner, and stays. If the release changes the same object, a warning names it. The release then replaces only code and
+//! structure, which its other code needs. Rights, policies, defaults and engine calls are always the owner's choice.
+
+use super::describe::{Description, Key, describe};
+use super::difference::{Difference, holds};
+use super::kind::Kind;
+use super::placeholders::{in_schema, without_directive};
+use super::registry::{Origin, objects, run};
+use super::statements::{self, mentions};
+use crate::error;
+use crate::pg::catalog::quote_ident;
+use pgrx::prelude::*;
+use std::collections::HashSet;
+
+/// The differences between the recorded definition and this library's.
+#[derive(Clone, Copy)]
+pub struct Gap {
+    /// The version or the topic files differ.
+    pub is_other_release: bool,
+    /// Another major version of PostgreSQL may write the same definition differently.
+    pub is_other_server: bool,
+}
+
+#[derive(Default)]
+pub struct OwnChanges {
+    /// The objects that stay as they are, or missing.
+    pub kept: HashSet<Key>,
+    /// The objects that both the owner and the release have changed, and that are worth a warning.
+    contested: Vec<Key>,
+    found: Description,
+}
+
+impl OwnChanges {
+    pub fn find(schema: &str, expected: &Description, gap: Gap) -> OwnChanges {
+        let (recorded, found) = (objects(schema, Origin::Module), describe(schema));
+        let (before, there) = (recorded.index(), found.index());
+        let is_changed = |key: &Key, wanted: &str| {
+            let is_same = |old: &&str| without_directive(old) == without_directive(wanted);
+            gap.is_other_release && !before.get(key).is_some_and(is_same)
+        };
+        let release = Vec::from_iter(
+            expected
+                .facts
+                .iter()
+                .filter(|(key, wanted)| is_changed(key, wanted)),
+        );
+        let is_needed = |key: &Key| match key.kind {
+            Kind::Table | Kind::Column | Kind::EnumType => gap.is_other_release,
+            Kind::Function | Kind::View => release
+                .iter()
+                .any(|(_, text)| mentions(text, key.bare_name())),
+            _ => false,
+        };
+        let (mut changes, mut restored) = (OwnChanges::default(), Vec::<&Key>::new());
+        for (key, wanted) in &expected.facts {
+            let is_part = |whole: &&Key| is_part_of(whole, key, wanted);
+            if holds(key, wanted, &there, &found) || restored.iter().any(is_part) {
+                continue;
+            }
+            let is_own = match before.get(key) {
+                Some(old) => !holds(key, old, &there, &found),
+                None => there
+                    .get(key)
+                    .is_some_and(|own| statements::engine_call(own).is_some()),
+            };
+            if !is_own || key.kind == Kind::SchemaGrant {
+                continue;
+            }
+            let (is_there, is_changed) = (there.contains_key(key), is_changed(key, wanted));
+            let is_replaced = match key.kind {
+                Kind::Function | Kind::View | Kind::EnumType | Kind::Column => is_changed,
+                Kind::Constraint => is_changed && is_there,
+                _ => {
+                    is_changed
+                        && is_there
+                        && gap.is_other_server
+                        && before.contains_key(key)
+                        && key.kind == Kind::Policy
+                }
+            };
+            let is_restored = !is_there && is_needed(key);
+            if is_restored {
+                restored.push(key);
+            } else if !is_replaced {
+                changes.kept.insert(key.clone());
+            }
+            if is_changed || is_restored {
+                changes.contested.push(key.clone());
+            }
+        }
+        changes.keep_whole_attachments(expected);
+        OwnChanges { found, ..changes }
+    }
+
+    /// The triggers of one attachment share their argument. A release adds none to an attachment that the owner changed.
+    fn keep_whole_attachments(&mut self, expected: &Description) {
+        let calls = expected
+            .of_kind(Kind::Trigger)
+            .filter_map(|(key, definition)| {
+                Some((key, (&key.relation, statements::engine_call(definition)?)))
+            });
+        let calls = Vec::from_iter(calls.filter(|(_, (_, (_, argument)))| argument.contains('{')));
+        let changed = calls.iter().filter(|(key, _)| self.kept.contains(key));
+        let changed =
+            Vec::from_iter(changed.map(|(_, (table, (_, argument)))| (*table, *argument)));
+        for (key, (table, (_, argument))) in calls {
+            if changed.contains(&(table, argument)) {
+                self.kept
+                    .extend([key.clone(), key.as_kind(Kind::TriggerState)]);
+            }
+        }
+    }
+
+    /// Undoes what engine calls and replaced triggers have done to the kept objects.
+    pub fn put_back(&self, schema: &str, expected: &Description) {
+        let is_at_risk =
+            |key: &&Key| matches!(key.kind, Kind::Trigger | Kind::TriggerState | Kind::Grant);
+        let mut keys = Vec::from_iter(self.kept.iter().filter(is_at_risk));
+        if keys.is_empty() {
+            return;
+        }
+        // An own engine call may have made more triggers than the module's call.
+        let (wanted, recorded) = (expected.index(), objects(schema, Origin::Module));
+        let tables = Vec::from_iter(
+            keys.iter()
+                .filter(|key| key.kind == Kind::Trigger)
+                .map(|key| &key.relation),
+        );
+        let recorded = recorded.index();
+        let triggers = self.found.of_kind(Kind::Trigger).map(|(key, _)| key);
+        keys.extend(triggers.filter(|key| {
+            tables.contains(&&key.relation)
+                && !wanted.contains_key(key)
+                && !recorded.contains_key(key)
+        }));
+        let before = self.found.index();
+        // Replacing a trigger enables it, so the states come last.
+        for is_state in [false, true] {
+            let now = describe(schema);
+            let now = now.index();
+            for key in keys
+                .iter()
+                .filter(|key| (key.kind == Kind::TriggerState) == is_state)
+            {
+                if let Some(statement) =
+                    reversal(key, before.get(key).copied(), now.get(key).copied())
+                {
+                    in_schema(schema, || run(&statement, &[]));
+                }
+            }
+        }
+    }
+
+    /// Names the objects that both the owner and the release have changed.
+    pub fn warn(&self, module: &str, schema: &str) {
+        for key in &self.contested {
+            let warning = match self.kept.contains(key) {
+                true => error::module::own_change_kept(&key.to_string(), module, schema),
+                false => error::module::own_change_replaced(&key.to_string(), schema),
+            };
+            warning.report(PgLogLevel::WARNING);
+        }
+    }
+}
+
+/// Checks whether the object was dropped together with a table or column.
+fn is_part_of(whole: &Key, key: &Key, definition: &str) -> bool {
+    whole.relation == key.relation
+        && match whole.kind {
+            Kind::Table => true,
+            Kind::Column => key.name == whole.name || mentions(definition, &whole.name),
+            _ => false,
+        }
+}
+
+/// Returns the statement that makes an object what it was.
+fn reversal(key: &Key, before: Option<&str>, now: Option<&str>) -> Option<String> {
+    match (before, now) {
+        _ if before == now => None,
+        (None, now) => statements::undo(key, now?),
+        (Some(definition), _) if key.kind == Kind::Trigger => Some(format!(
+            "CREATE OR REPLACE TRIGGER {}{definition}",
+            quote_ident(&key.name)
+        )),
+        (Some(definition), now) => statements::mend(&Difference {
+            key: key.clone(),
+            what: "changed",
+            expected: Some(definition.to_owned()),
+            actual: Some(now?.to_owned()),
+        }),
+    }
+}
