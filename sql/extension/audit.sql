@@ -36,8 +36,8 @@ $$Returns one row for each fault of a log, and none if it is intact.
 It takes no transaction id, so it runs on a standby.
 
 Arguments:
-- log: A log of the caller. NULL means all of them.
-- chain: The name of one chain. NULL means every chain.
+- log: A log that the caller owns or audits. NULL means all of them, with a warning for each other log.
+- chain: The name of one chain, which includes its lanes. NULL means every chain.
 - checkpoint: A text that `audit_checkpoint` returned earlier. A chain that does not continue it is a fault.
 
 Returns: The log, the chain, the entry's number in it (from 1) and its primary key, the kind of the fault, and a
@@ -58,9 +58,10 @@ $$Returns the present end of each chain, to be passed to `verify_audit` later.
 Store it where the database's administrators cannot change it.
 
 Arguments:
-- log: A log of the caller. NULL means all of them.
+- log: A log that the caller owns or audits. NULL means all of them, with a warning for each other log.
 
-Returns: One line of JSON for each chain, with log, chain, size and hash.
+Returns: One line of JSON for each chain and lane, with log, chain, size, hash and date, and the options `keep` and
+`hold` if they are set.
 
 Errors:
 - 42501: The caller does not own the table.
@@ -75,7 +76,7 @@ COMMENT ON FUNCTION erase_audit_subject(uuid) IS
 $$Erases a person from every audit log of the caller.
 
 The erasure adds a sealed record of itself, so every chain still verifies. Data of other people stays, and so do the
-rows that the person changed. A log that cannot be written to raises a warning.
+rows that the person changed. A log that cannot be written to, or that belongs to another role, raises a warning.
 
 Arguments:
 - person: The person's id. NULL erases nothing.
@@ -110,7 +111,7 @@ $$;
 COMMENT ON FUNCTION audit_logs() IS
 $$Lists the audit logs that the caller owns.
 
-Returns: The name, the number of chains and of sealed entries, and in `problem` anything that weakens the log's
+Returns: The name, the number of chains without their lanes, the number of sealed entries that were not cut, and in `problem` anything that weakens the log's
 protection.
 
 Errors: None.
@@ -123,13 +124,13 @@ COMMENT ON FUNCTION export_audit(regclass, text, bigint) IS
 $$Exports an audit log as JSON Lines, which `examples/verify_export` checks outside the database.
 
 Arguments:
-- log: A log of the caller.
-- chain: The name of one chain. NULL means every chain.
+- log: A log that the caller owns or audits.
+- chain: The name of one chain, which includes its lanes. NULL means every chain.
 - since: Exports only entries with a higher number.
 
 Errors:
 - 22004: `log` is NULL.
-- 22023: `since` is negative.
+- 22023: `since` is negative, or is positive for a chain with lanes.
 - 42501: The caller does not own the table.
 - 55000: The table is not an audit log.
 

@@ -12,7 +12,7 @@ setting. The end of an exclusion raises a warning.
 Arguments:
 - target: A table of the caller. Its owner needs INSERT on the log. Its partitions are recorded too.
 - log: A log made by `create_audit_log`. NULL means the table's present log, or else `audit_log` in its schema, which is
-  created if it is missing.
+  created if it is missing. The setting `community_core.side_schema` names another schema for a new one.
 - mapping: An object from log columns to their contents: `operation`, `table`, `schema`, `old`, `new`, `old.changed`,
   `new.changed`, `user`, `role`, `key`, `old.key`, `transaction`, `context`, `row.<column>` or `default.<text>`. NULL or
   `{}` fills the columns by their names.
@@ -77,6 +77,8 @@ $$;
 COMMENT ON FUNCTION audit_row_at(regclass, text, timestamptz, regclass) IS
 $$Returns the recorded columns of a row as they were at a given time.
 
+It warns if a gap in the recording or a cut of the log lies between that time and the entry that answers.
+
 Arguments:
 - target: A recorded table with a primary key.
 - key: The row's primary key as text, or a JSON array for a key of several columns.
@@ -94,6 +96,50 @@ Example:
 SELECT community_core.audit_row_at('customers', '42', now());
 $$;
 
+COMMENT ON FUNCTION audit_table_at(regclass, timestamptz) IS
+$$Returns the rows that a recorded table had at a given time, also those that are older than the recording.
+
+It undoes the later entries on the live rows. Excluded columns are left out. So are rows whose past was erased, with a
+warning that counts them.
+
+Arguments:
+- target: A recorded table with a primary key.
+- at: The time.
+
+Returns: One object for each row, in no particular order.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The table is not recorded or has no key, or its log lacks the times or the old rows.
+- 42501: The caller lacks SELECT on the table or the log, or row security filters one of them.
+- 55000: The recording started later, or a gap, TRUNCATE, cut or change of columns came later.
+
+Example:
+SELECT * FROM community_core.audit_table_at('customers', now());
+$$;
+
+COMMENT ON FUNCTION verify_recording(regclass) IS
+$$Lists the live rows of a recorded table that differ from their latest entry.
+
+It compares the columns that both have, and skips rows without entries.
+
+Arguments:
+- target: A recorded table with a primary key.
+
+Returns: The row's `key`, the key of its latest `entry`, and the `columns` that differ. If that entry removed the row,
+these are all columns.
+
+Errors:
+- 22004: `target` is NULL.
+- 22023: The table is not recorded or has no key, or its log lacks the new rows.
+- 42501: The caller lacks SELECT on the table or the log, or row security filters one of them.
+
+Example:
+SET session_replication_role = replica;
+UPDATE customers SET plan = 'free' WHERE id = 42;
+SELECT key, columns FROM community_core.verify_recording('customers');
+$$;
+
 COMMENT ON FUNCTION erase_audit_record(regclass, text, regclass) IS
 $$Erases the values of one row from its entries, and adds a sealed record of the erasure.
 
@@ -102,7 +148,8 @@ Key, time and actor stay. Delete the row first, because the deletion writes an e
 Arguments:
 - target: A recorded table with a primary key.
 - key: The row's primary key as text, or a JSON array for a key of several columns.
-- log: The log. It is needed only after the recording has ended.
+- log: One log to erase from. NULL means the table's log and those that it used before, with a warning for each of
+  another role.
 
 Returns: The number of entries that were `erased`, and of those `kept` because they were sealed without the option
 `erasable` of `audit_changes`.

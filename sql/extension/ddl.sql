@@ -15,7 +15,10 @@ CREATE EVENT TRIGGER community_core_after_ddl ON ddl_command_end
                  'ALTER FUNCTION', 'DROP FUNCTION', 'ALTER ROUTINE', 'DROP ROUTINE',
                  'ALTER INDEX', 'CREATE SCHEMA', 'ALTER EXTENSION')
     EXECUTE FUNCTION @extschema@.after_ddl();
+CREATE EVENT TRIGGER community_core_before_drop_trigger ON ddl_command_start
+    WHEN TAG IN ('DROP TRIGGER') EXECUTE FUNCTION @extschema@.before_ddl();
 ALTER EVENT TRIGGER community_core_before_ddl ENABLE ALWAYS;
+ALTER EVENT TRIGGER community_core_before_drop_trigger ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_after_ddl ENABLE ALWAYS;
 
 COMMENT ON FUNCTION before_ddl() IS

@@ -118,6 +118,9 @@ pub trait Kind: Argument {
     /// Runs after a statement changed the table, when all attachments have their present names.
     fn after_ddl(&self, _table: &Table) {}
 
+    /// Runs before a statement drops, disables or enables these triggers of the table, which can be a partition.
+    fn before_switch(&self, _table: &Table, _triggers: &[&str], _is_on: bool) {}
+
     /// Runs after each statement that can affect the attachment. Returns a change that only this engine can recognize.
     fn follow(&self, _step: &Step) -> Unseen {
         Unseen::Nothing

@@ -10,6 +10,7 @@ mod migration;
 mod options;
 mod scope;
 mod source_view;
+mod switches;
 mod watch;
 
 use crate::attachment::store::{self, Attachment, Unreadable};
@@ -27,7 +28,9 @@ use scope::Scope;
     sql = "CREATE FUNCTION before_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn before_ddl(call: pg_sys::FunctionCallInfo) {
-    Event::of(&call).inspect(migration::start);
+    Event::of(&call)
+        .inspect(migration::start)
+        .inspect(switches::start);
 }
 
 #[pg_extern(

@@ -26,8 +26,68 @@ errors! {
         "audit log {table} has {argument} {before}, which cannot become {given}",
         "Leave out {argument} to keep it, or start a new log.";
     conflict(log: &str) ERRCODE_T_R_SERIALIZATION_FAILURE,
-        "could not seal entries of audit log {log} because another transaction did so first",
-        "Run the transaction again, or use READ COMMITTED, where it waits.";
+        "could not erase from audit log {log} because another transaction has added entries to erase",
+        "Run the transaction again, or use READ COMMITTED.";
+    missing_side_table(table: &str, log: &str) ERRCODE_UNDEFINED_TABLE,
+        "table {table} of audit log {log} does not exist",
+        "Call community_core.create_audit_log('{log}') again.";
+    altered_side_table(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot write to table {table}: {reason}",
+        "Undo the change of this table, which the audit engine maintains.";
+    since_with_lanes(log: &str, chain: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "chain \"{chain}\" of audit log {log} has lanes, so one number cannot say where an export begins",
+        "Call community_core.export_audit_since with a checkpoint.";
+    not_in_checkpoint(log: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the checkpoint has no line about audit log {log}",
+        "Pass a text that community_core.audit_checkpoint returned for this log.";
+    log_left_out(log: &str, owner: &str, work: &str) ERRCODE_WARNING,
+        "audit log {log} was left out of the {work}, because it belongs to role {owner}",
+        "Run the call as {owner}.";
+    log_not_audited(log: &str, owner: &str, work: &str) ERRCODE_WARNING,
+        "audit log {log} was left out of the {work}, because it belongs to role {owner}",
+        "Ask {owner} to name your role in the log's option auditor.";
+    empty_note() ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"note\" must have 1 to 10,000 bytes of text",
+        "Say in a few sentences what happened.";
+    note_on_replica(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "audit log {log} is a logical replica, which seals no notes",
+        "Drop the subscription first.";
+    unsealed_gap(table: &str, detail: &str, reason: &str) ERRCODE_WARNING,
+        "the recording of {table} has a gap ({detail}), and no note of it could be sealed: {reason}",
+        "Repair the log, then describe the gap with community_core.seal_audit_note.";
+    cut_without_keep(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "audit log {log} has no sealed keep, so its entries stay",
+        "Set one, as in community_core.set_option('{log}', 'keep', '7 years').";
+    cut_on_hold(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "audit log {log} is on hold: {reason}",
+        "When the reason has ended, call community_core.set_option('{log}', 'hold', NULL).";
+    cut_too_recent(log: &str, keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "audit log {log} keeps its entries for {keep}, and argument \"before\" is more recent",
+        "Pass an earlier time, or NULL for the latest that keep allows.";
+    cut_of_fault(log: &str, fault: &str, detail: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot cut audit log {log}, because it has the fault \"{fault}\": {detail}",
+        "List the faults with community_core.verify_audit('{log}').";
+    cut_in_snapshot() ERRCODE_INVALID_TRANSACTION_STATE,
+        "an audit log can only be cut under READ COMMITTED",
+        "Set default_transaction_isolation to 'read committed' for this call.";
+    unknown_past(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "the rows of {table} at that time are unknown: {reason}",
+        "Ask for a later time, or list the changes of one row with community_core.audit_history.";
+    doubtful_past(table: &str, reason: &str) ERRCODE_WARNING,
+        "the row of {table} may have had other values at that time: {reason}",
+        "Compare the live rows with their entries by community_core.verify_recording('{table}').";
+    erased_past(table: &str, rows: i64) ERRCODE_WARNING,
+        "{rows} rows of {table} are left out, because their past values were erased",
+        "community_core.audit_history still lists when they were changed.";
+    filtered_rows(table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "row security hides rows of {table} from the current role",
+        "Run the call as the owner, or as a role with BYPASSRLS.";
+    unreadable_table(table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "permission denied for table {table}",
+        "Grant SELECT on {table}.";
+    recorded_secret(table: &str, column: &str) ERRCODE_WARNING,
+        "column \"{column}\" of {table} looks like a secret, and its values reach the audit log for good",
+        "To keep it out, call community_core.audit_changes again with the column in exclude.";
     wrong_mapping(reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the mapping is invalid: {reason}",
         "Map columns of the log to operation, table, schema, old, new, old.changed, new.changed, user, role, key, old.key, transaction, context or row.<column>.";

@@ -188,14 +188,6 @@ pub fn run(sql: &str) {
     with_settings(&settings, || Spi::run(sql)).unwrap_or_else(|failure| error::spi(failure));
 }
 
-/// Splits the arguments of a trigger, as `pg_trigger.tgargs` stores them: each ends with a zero byte.
-pub fn trigger_arguments(bytes: &[u8]) -> Vec<String> {
-    let ended = bytes.split_inclusive(|byte| *byte == 0);
-    ended
-        .map(|argument| String::from_utf8_lossy(&argument[..argument.len() - 1]).into_owned())
-        .collect()
-}
-
 /// Returns a type as SQL writes it, such as `numeric(5,2)`.
 pub fn type_name(type_oid: pg_sys::Oid, type_mod: i32) -> String {
     // SAFETY: format_type_extended returns a palloc'ed NUL-terminated string for any OID.

@@ -73,6 +73,10 @@ impl Event {
         )
     }
 
+    pub(super) fn tree(&self) -> *mut Node {
+        self.0
+    }
+
     /// Identifies the statement from its start to its end.
     pub fn id(&self) -> usize {
         self.0 as usize

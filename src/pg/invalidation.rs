@@ -39,6 +39,15 @@ pub fn announce_changed_type() {
     unsafe { pg_sys::CacheInvalidateRelcacheByRelid(TYPES_CHANGED) };
 }
 
+/// Tells all backends, at the commit, that their caches of a table are out of date.
+pub fn announce(table: pg_sys::Oid) {
+    // SAFETY: raises an ordinary ERROR for an OID that is no relation.
+    unsafe {
+        pg_sys::CacheInvalidateRelcacheByRelid(table);
+        pg_sys::CommandCounterIncrement();
+    }
+}
+
 fn listen() {
     // SAFETY: registers callbacks that live as long as the library, which is never unloaded.
     unsafe {

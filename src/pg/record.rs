@@ -26,6 +26,12 @@ impl Record<'_> {
         self.get(column).unwrap_or_default()
     }
 
+    /// Returns the value of a column that is never NULL.
+    pub fn required<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> T {
+        self.get(column)
+            .unwrap_or_else(|| error::raise(error::unexpected_null(column)))
+    }
+
     /// Returns the stored bytes of a `bytea`, `text` or `text[]`. NULL and values of other types have none.
     pub fn bytes(&self, column: usize) -> Option<&[u8]> {
         let i = column - 1;

@@ -81,6 +81,11 @@ impl Statement {
         self.run(client, 0, arguments, Some(&mut Receiver::new(&mut read)))
     }
 
+    /// Runs a query and passes each row to `read`. Takes no transaction id.
+    pub fn read(&self, arguments: &[DatumWithOid], mut read: impl FnMut(&Record)) {
+        Spi::connect(|client| self.run(client, 0, arguments, Some(&mut Receiver::new(&mut read))));
+    }
+
     /// Runs a query and returns what `read` makes of each row. Takes no transaction id.
     pub fn select<T>(
         &self,
@@ -142,7 +147,6 @@ impl Statement {
 
 /// Runs a statement once and passes each row to `read`, which must not write: parallel workers may be running. Holds one
 /// row at a time, and takes no transaction id.
-pub fn each_row(sql: &str, arguments: &[DatumWithOid], mut read: impl FnMut(&Record)) {
-    let statement = Statement::once(sql, arguments);
-    Spi::connect(|client| statement.run(client, 0, arguments, Some(&mut Receiver::new(&mut read))));
+pub fn each_row(sql: &str, arguments: &[DatumWithOid], read: impl FnMut(&Record)) {
+    Statement::once(sql, arguments).read(arguments, read);
 }

@@ -5,6 +5,17 @@ SELECT 'audit_protection', a.log, CASE WHEN a.problem IS NULL THEN 'ok' ELSE 'er
        CASE WHEN a.problem IS NOT NULL THEN format('SELECT * FROM community_core.verify_audit(%L), then create_audit_log again.', a.log) END
 FROM community_core.audit_logs() a ORDER BY a.log;
 
+-- A commit that waits for the head of a chain counts a scan of that table's TOAST table.
+SELECT 'audit_waits', a.log, CASE WHEN w.waits < 10000 THEN 'ok' ELSE 'warn' END, w.waits::numeric, 'commits',
+       format('%s of %s commits waited for another writer of their chain', w.waits, w.commits),
+       format('SELECT community_core.set_option(%L, ''lanes'', ''16'')', a.log)
+FROM (SELECT table_name, side_table FROM community_core.side_tables()) AS a (log, side)
+JOIN pg_class c ON c.relname = (parse_ident(a.side))[2]::name AND c.relnamespace = to_regnamespace(quote_ident((parse_ident(a.side))[1])),
+     LATERAL (SELECT pg_stat_get_numscans(c.reltoastrelid), pg_stat_get_tuples_updated(c.oid)) AS w (waits, commits)
+WHERE CASE WHEN w.waits >= greatest(20, w.commits / 10)
+           THEN EXISTS (SELECT FROM community_core.options(a.log::regclass) o WHERE (o.name, o.value) = ('lanes', '1')) END
+ORDER BY a.log;
+
 -- A partition that came later has no triggers: rows written into it by its own name are not recorded.
 SELECT 'audit_unrecorded', t.tgrelid::regclass::text, CASE count(c.oid) WHEN 0 THEN 'ok' ELSE 'error' END, count(c.oid)::numeric, 'partitions',
        coalesce('not recorded by its own name: ' || string_agg(c.oid::regclass::text, ', ' ORDER BY c.oid), 'every partition is recorded'),

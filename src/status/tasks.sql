@@ -15,6 +15,8 @@ FROM (
     UNION ALL
     SELECT 3, 1, 'CALL community_core.apply_retention()'
     UNION ALL
+    SELECT 3, 2, format('SELECT FROM community_core.cut_audit_batch(%L) WHERE has_more', log) FROM community_core.audit_logs_to_cut() AS log
+    UNION ALL
     SELECT 4, 1, format('SELECT * FROM community_core.verify_counters(%L)', c.parent)
     FROM (SELECT DISTINCT parent FROM community_core.counters()) c, parse_ident(c.parent) AS part, pg_tables p
     WHERE (p.schemaname, p.tablename) = (part[1]::name, part[2]::name) AND pg_has_role(p.tableowner, 'USAGE')

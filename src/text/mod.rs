@@ -3,12 +3,12 @@
 pub mod clean;
 pub mod excerpt;
 pub mod fold;
+pub mod holes;
 pub mod json;
 pub mod link;
 pub mod phone;
 pub mod query;
 pub mod redact;
-#[allow(dead_code)]
 pub mod secret;
 pub mod terms;
 pub mod words;

@@ -11,16 +11,18 @@
 //! - **commitment**: the salted hash that stands for a secret in the entry's hash, and stays when the secret is erased;
 //! - **order**: the sealed record of an erasure. A secret that is gone without one is a fault;
 //! - **note**: a sealed fact about the log itself, such as its shape or a former name;
-//! - **fill**: the value that older entries got when a column was added.
+//! - **fill**: the value that older entries got when a column was added;
+//! - **lane**: one of several chains that serve one value of `chain_by`, so that its writers commit side by side;
+//! - **cut**: the removal of a log's oldest entries. Their seals stay.
 //!
 //! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
-//! reads the past of a row from them. `follow` seals or refuses DDL.
+//! reads the past of a row from them.
 
-mod follow;
+mod access;
 mod history;
-mod kind;
-mod log;
+pub mod log;
 mod recording;
+mod source;
 pub mod spec;
 mod triggers;
 mod undo;
@@ -29,8 +31,14 @@ use crate::error::{self, required};
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
 use crate::pg::catalog;
 use crate::pg::subtransaction::{attempt, message};
+use access::{audited, owned};
 use log::checkpoint::{self, Checkpoint};
-use log::{Log, create, erase, export, personal, seal_shape, verify};
+use log::export::{Export, Since};
+use log::fault::Fault;
+use log::note::Event;
+use log::{
+    Log, create, cut, erase, find, key_sequence, options, personal, seal, seal_shape, verify,
+};
 use pgrx::prelude::*;
 
 #[pg_extern]
@@ -93,13 +101,15 @@ fn seal_audit_shape(log: default!(Option<Regclass>, "NULL")) {
 #[pg_extern]
 fn audit_before_ddl(target: Regclass) {
     catalog::require_owner(&target.open());
-    follow::before(target.oid());
+    log::follow::before(target.oid());
+    recording::follow::before(target.oid());
 }
 
 #[pg_extern]
 fn audit_after_ddl(target: Regclass) {
     catalog::require_owner(&target.open());
-    follow::after(target.oid());
+    log::follow::after(target.oid());
+    recording::follow::after(target.oid());
 }
 
 #[pg_extern(stable)]
@@ -119,26 +129,48 @@ fn verify_audit(
     ),
 > {
     let checkpoint = checkpoint.map(Checkpoint::parse);
-    let faults: Vec<_> = verify::verify(&owned(log), log.is_some(), chain, checkpoint)
-        .into_iter()
-        .map(|fault| {
-            let finding = fault.finding;
-            (
-                fault.log,
-                fault.chain,
-                finding.sequence,
-                finding.entry,
-                finding.fault,
-                finding.detail,
-            )
-        })
-        .collect();
-    TableIterator::new(faults)
+    let faults = verify::verify(
+        &audited(log, "verification"),
+        log.is_some(),
+        chain,
+        checkpoint,
+    );
+    TableIterator::new(faults.into_iter().map(Fault::into_row))
+}
+
+#[pg_extern(stable)]
+fn verify_audit_since(
+    checkpoint: Option<&str>,
+) -> TableIterator<
+    'static,
+    (
+        name!(log, String),
+        name!(chain, Option<String>),
+        name!(sequence, Option<i64>),
+        name!(entry, Option<String>),
+        name!(fault, &'static str),
+        name!(detail, String),
+    ),
+> {
+    let checkpoint = Checkpoint::parse(required(checkpoint, "checkpoint"));
+    // A log of the checkpoint that the caller may not verify is a fault, so the others need no warning.
+    let logs = Vec::from_iter(
+        find::all()
+            .into_iter()
+            .filter(|log| access::may_audit(*log)),
+    );
+    TableIterator::new(
+        verify::verify_since(&logs, &checkpoint)
+            .into_iter()
+            .map(Fault::into_row),
+    )
 }
 
 #[pg_extern(stable)]
 fn audit_checkpoint(log: default!(Option<Regclass>, "NULL")) -> String {
-    let marks = owned(log).into_iter().flat_map(checkpoint::take);
+    let marks = audited(log, "checkpoint")
+        .into_iter()
+        .flat_map(checkpoint::take);
     marks
         .map(|mark| crate::attachment::argument::write(&mark) + "\n")
         .collect()
@@ -148,7 +180,10 @@ fn audit_checkpoint(log: default!(Option<Regclass>, "NULL")) -> String {
 fn erase_audit_subject(
     person: pgrx::Uuid,
 ) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
-    TableIterator::new(erase::erase_from(owned(None), &person.to_string()))
+    TableIterator::new(erase::erase_from(
+        access::erasable(None),
+        &person.to_string(),
+    ))
 }
 
 #[pg_extern]
@@ -157,7 +192,7 @@ fn erase_audit_actor(
     log: default!(Option<Regclass>, "NULL"),
 ) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
     let person = personal::person(required(actor, "actor"));
-    TableIterator::new(erase::erase_from(owned(log), &person))
+    TableIterator::new(erase::erase_from(access::erasable(log), &person))
 }
 
 #[pg_extern]
@@ -186,22 +221,59 @@ fn export_audit(
     since: default!(Option<i64>, "0"),
 ) -> SetOfIterator<'static, String> {
     let since = required(since, "since");
-    let log = owned(Some(required(log, "log")))[0];
+    let log = audited(Some(required(log, "log")), "export")[0];
     if since < 0 {
         error::raise(error::audit::negative_sequence(since));
     }
-    SetOfIterator::new(export::Export::new(log, chain, since))
+    SetOfIterator::new(Export::new(log, chain.as_deref(), Since::Number(since)))
 }
 
-/// Returns the log, whose owner the caller must be, or every log that the caller owns.
-fn owned(log: Option<Regclass>) -> Vec<pg_sys::Oid> {
-    match log {
-        Some(log) => {
-            catalog::require_owner(&log.open());
-            vec![Log::open(log.oid()).table]
-        }
-        None => Log::all(false),
+#[pg_extern(stable)]
+fn export_audit_since(
+    log: Option<Regclass>,
+    checkpoint: Option<&str>,
+) -> SetOfIterator<'static, String> {
+    let log = audited(Some(required(log, "log")), "export")[0];
+    let sizes = Checkpoint::parse(required(checkpoint, "checkpoint")).sizes(log);
+    if sizes.is_empty() {
+        error::raise(error::audit::not_in_checkpoint(&log::table_name(log)));
     }
+    SetOfIterator::new(Export::new(log, None, Since::Sizes(sizes)))
+}
+
+#[pg_extern]
+fn seal_audit_note(log: Option<Regclass>, note: Option<&str>) {
+    let log = Log::open(owned(Some(required(log, "log")))[0]);
+    let text = required(note, "note");
+    if text.trim().is_empty() || text.len() > 10_000 {
+        error::raise(error::audit::empty_note());
+    }
+    if seal::is_replica(&log) {
+        error::raise(error::audit::note_on_replica(&log.name()));
+    }
+    key_sequence::advance(&log);
+    seal::note(
+        &log,
+        Event::Remark {
+            text: text.to_owned(),
+        },
+    );
+}
+
+#[pg_extern]
+fn cut_audit_batch(
+    log: Option<Regclass>,
+    before: default!(Option<TimestampWithTimeZone>, "NULL"),
+) -> TableIterator<'static, (name!(entries, i64), name!(has_more, bool))> {
+    TableIterator::once(cut::cut_batch(owned(Some(required(log, "log")))[0], before))
+}
+
+#[pg_extern(stable)]
+fn audit_logs_to_cut() -> SetOfIterator<'static, String> {
+    let due = owned(None)
+        .into_iter()
+        .filter(|log| options::is_due_for_cuts(*log));
+    SetOfIterator::new(Vec::from_iter(due.map(log::table_name)))
 }
 
 extension_sql_file!(
@@ -225,6 +297,13 @@ extension_sql_file!(
         seal_audit,
         audit_logs,
         export_audit,
+        export_audit_since,
+        verify_audit_since,
+        seal_audit_note,
+        cut_audit_batch,
+        audit_logs_to_cut,
+        history::audit_table_at,
+        history::verify_recording,
         triggers::audit_append,
         triggers::audit_append_only,
         triggers::audit_protect,
@@ -236,5 +315,15 @@ extension_sql_file!(
 extension_sql_file!(
     "../../../sql/extension/audit_recording.sql",
     name = "audit_recording",
+    requires = ["audit_comments"]
+);
+extension_sql_file!(
+    "../../../sql/extension/audit_cuts.sql",
+    name = "audit_cuts",
+    requires = ["audit_comments"]
+);
+extension_sql_file!(
+    "../../../sql/extension/audit_since.sql",
+    name = "audit_since",
     requires = ["audit_comments"]
 );

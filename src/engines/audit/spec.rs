@@ -1,5 +1,6 @@
 //! The arguments of the triggers of logs and recordings.
 
+use super::source::Source;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -18,6 +19,9 @@ pub struct AuditLog {
     pub times: Vec<String>,
 }
 
+/// The source of each column of a log.
+pub type Mapping = BTreeMap<String, Source>;
+
 /// The argument of the triggers that record the changes of a table.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Recording {
@@ -25,8 +29,7 @@ pub struct Recording {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub schema: Option<String>,
     pub log: String,
-    /// The source of each column of the log.
-    pub mapping: BTreeMap<String, String>,
+    pub mapping: Mapping,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exclude: Vec<String>,
     /// Excluded names whose columns were dropped or renamed. A new column of such a name is excluded.
@@ -35,4 +38,27 @@ pub struct Recording {
     /// `erase_audit_record` can erase the entries of one row.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub erasable: bool,
+}
+
+impl Recording {
+    /// Returns the first log column that one of the sources fills.
+    pub fn column_of(&self, sources: &[Source]) -> Option<&String> {
+        let filled = |wanted| self.mapping.iter().find(|(_, source)| *source == wanted);
+        sources.iter().find_map(filled).map(|(column, _)| column)
+    }
+
+    /// Checks whether the values of a column of the table reach the log, in an image or in a column of their own.
+    pub fn records(&self, column: &str) -> bool {
+        let has_it = |source: &Source| {
+            source.column() == Some(column) || source.is_image() && !self.excludes(column)
+        };
+        self.mapping.values().any(has_it)
+    }
+
+    pub fn excludes(&self, column: &str) -> bool {
+        self.exclude
+            .iter()
+            .chain(&self.absent)
+            .any(|name| name == column)
+    }
 }

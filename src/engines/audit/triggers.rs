@@ -3,10 +3,14 @@
 use super::log::erase;
 use super::log::seal;
 use super::log::unsealed;
-use super::log::{Log, Row};
+use super::log::{Log, Row, UTF8_CLIENT, find};
 use super::recording::capture;
+use super::recording::operation::Operation;
 use crate::error;
 use crate::pg::catalog::{self, qualified_name};
+use crate::pg::context::with_settings;
+use crate::pg::record::Record;
+use crate::pg::sent_rows::each_new_row;
 use crate::pg::transition_tables::{count_rows, with_transition_tables};
 use crate::pg::{row, transaction};
 use pgrx::Uuid;
@@ -24,23 +28,30 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     // The transaction may write about a person whom it has erased already.
     let (erased, mut named) = (unsealed::erased(log.table), BTreeSet::new());
     let mut items = Vec::new();
-    with_transition_tables(trigger, |client| {
-        log.as_owner(|| {
-            log.inserted
-                .each_sized(client, count_rows(trigger), &[], |row| {
-                    let item = seal::item(&log, Row::read(&log, row, 1), erasable);
-                    named.extend(
-                        item.secrets
-                            .iter()
-                            .filter_map(|secret| erased.get(secret.person.as_ref()?)),
-                    );
-                    items.push(item);
-                    if items.len() == unsealed::PORTION {
-                        seal::later(items.drain(..));
-                    }
-                });
-        });
-    });
+    let mut add = |row: Row| {
+        let item = seal::item(&log, row, erasable);
+        named.extend(
+            item.secrets
+                .iter()
+                .filter_map(|secret| erased.get(secret.person.as_ref()?)),
+        );
+        items.push(item);
+        if items.len() == unsealed::PORTION {
+            seal::later(items.drain(..));
+        }
+    };
+    match &log.direct {
+        Some(columns) => with_settings(&[UTF8_CLIENT], || {
+            each_new_row(trigger, columns, |values| add(Row::of(&log, values)))
+        }),
+        None => with_transition_tables(trigger, |client| {
+            let read = |row: &Record| add(Row::read(&log, row, 1));
+            log.as_owner(|| {
+                log.inserted
+                    .each_sized(client, count_rows(trigger), &[], read)
+            });
+        }),
+    }
     seal::later(items);
     for person in named {
         seal::changing(&log, || erase::erase_unsealed(&log, person, None));
@@ -75,7 +86,7 @@ fn audit_time<'a>(
 fn audit_append_only<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     let table = name(trigger);
     if !seal::is_changing(&table) {
-        error::raise(error::audit::append_only(&table, operation(trigger)));
+        error::raise(error::audit::append_only(&table, operation(trigger).name()));
     }
     Ok(None)
 }
@@ -85,7 +96,7 @@ fn audit_append_only<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     let table = name(trigger);
     if !seal::is_changing(&table) {
-        error::raise(error::audit::protected(&table, operation(trigger)));
+        error::raise(error::audit::protected(&table, operation(trigger).name()));
     }
     Ok(None)
 }
@@ -95,7 +106,7 @@ fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     let id = trigger.old().map(|old| old.get_by_name::<Uuid>("id"));
     if let Some(Ok(Some(person))) = id {
-        erase::erase_from(Log::all(true), &person.to_string());
+        erase::erase_from(find::all(), &person.to_string());
     }
     Ok(None)
 }
@@ -115,11 +126,11 @@ fn name(trigger: &PgTrigger) -> String {
     qualified_name(&relation(trigger))
 }
 
-fn operation(trigger: &PgTrigger) -> &'static str {
+fn operation(trigger: &PgTrigger) -> Operation {
     match trigger.op() {
-        Ok(PgTriggerOperation::Update) => "UPDATE",
-        Ok(PgTriggerOperation::Delete) => "DELETE",
-        Ok(PgTriggerOperation::Truncate) => "TRUNCATE",
-        _ => "INSERT",
+        Ok(PgTriggerOperation::Update) => Operation::Update,
+        Ok(PgTriggerOperation::Delete) => Operation::Delete,
+        Ok(PgTriggerOperation::Truncate) => Operation::Truncate,
+        _ => Operation::Insert,
     }
 }

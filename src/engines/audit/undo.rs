@@ -1,36 +1,22 @@
 //! Ends a recording or a log. Rows and seals stay, and a note records the end.
 
 use super::log::note::Event;
-use super::log::protection;
-use super::log::seal;
-use super::log::seal_shape;
-use super::log::{Log, table_name};
-use super::recording::{self, Identity};
+use super::log::{Log, protection, seal, seal_shape, statements, table_name};
+use super::recording::{self, gap, setup};
+use super::spec::Recording;
+use crate::attachment::store;
 use crate::error;
-use crate::pg::triggers::drop_triggers;
 use crate::pg::{catalog, latest_snapshot, side_table, table_lock};
 use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeMap;
 
 pub fn stop_recording(table: Oid) {
     lock(table);
-    let relation = catalog::open(table);
-    let Some(found) = recording::of(&relation) else {
+    let Some(found) = store::read::<Recording>(table) else {
         error::raise(error::audit::not_recorded(&table_name(table)))
     };
-    if let Some(Ok(log)) = recording::log_of(&relation, &found).map(Log::look_up) {
-        seal::note_of(
-            &relation,
-            &log,
-            Event::RecordingStopped {
-                table: Identity::of(&relation),
-            },
-        );
-    }
-    drop(relation);
-    for table in recording::with_partitions(table) {
-        drop_triggers(table, "audit_record");
-    }
+    setup::note_stop(&catalog::open(table), &found);
+    gap::quietly(|| store::remove(table, &found));
 }
 
 pub fn drop_log(table: Oid) {
@@ -49,10 +35,7 @@ pub fn drop_log(table: Oid) {
             .iter()
             .filter_map(|name| side_table::find(table, name)),
     );
-    let any_seal = format!(
-        "SELECT true FROM {} UNION ALL SELECT true FROM {} LIMIT 1",
-        log.seal, log.head
-    );
+    let any_seal = log.sql(statements::ANY_SEAL);
     let has_seals = || {
         latest_snapshot::reading(|| {
             log.as_owner(|| !catalog::values::<bool>(&any_seal, &[]).is_empty())
@@ -70,12 +53,7 @@ pub fn drop_log(table: Oid) {
             },
         );
     }
-    for guard in protection::guards(&log) {
-        catalog::run(&format!(
-            "DROP TRIGGER IF EXISTS {} ON {}",
-            guard.name, guard.table
-        ));
-    }
+    protection::remove(&log);
     for side in sides.iter().filter(|_| is_unused) {
         side_table::release(side.oid);
         catalog::run(&format!("DROP TABLE {}", side.name));

@@ -21,5 +21,5 @@ CREATE TABLE log (id serial PRIMARY KEY, record_id text, new_data jsonb);
 SELECT create_audit_log('log', erasable => '{new_data}'), audit_changes('pages_with_long_addresses', 'log');
 UPDATE pages_with_long_addresses SET title = 'third' WHERE title = 'other';
 SELECT test.equal(record_id, :'long' || 'x') FROM log;
-SELECT test.equal((erased, kept)::text, '(1,0)') FROM erase_audit_record('pages_with_long_addresses', :'long' || 'x');
+SELECT test.equal((erased, kept)::text, '(2,0)', 'an entry in each log') FROM erase_audit_record('pages_with_long_addresses', :'long' || 'x');
 SELECT test.equal(min(v::text), NULL) FROM verify_audit() v;

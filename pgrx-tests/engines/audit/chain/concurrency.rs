@@ -1,7 +1,7 @@
 //! Many writers, crashes, and conflicts: no fork, no gap.
 
 use super::{count, faults};
-use crate::claims::support::cluster::{Cluster, Database, send, sqlstate, wait_until_blocked};
+use crate::claims::support::cluster::{Cluster, Database, send, wait_until_blocked};
 use postgres::Client;
 
 fn make_log(client: &mut Client) {
@@ -11,21 +11,6 @@ fn make_log(client: &mut Client) {
              SELECT community_core.create_audit_log('log', '{org}')",
         )
         .expect("create the log");
-}
-
-/// Runs one transaction until it commits; how often it had to be tried.
-fn insist(client: &mut Client, isolation: &str, work: &str) -> usize {
-    for attempt in 1.. {
-        let begun = client.batch_execute(&format!("BEGIN ISOLATION LEVEL {isolation}; {work}"));
-        match begun.and_then(|()| client.batch_execute("COMMIT")) {
-            Ok(()) => return attempt,
-            Err(error) => {
-                assert_eq!(sqlstate::<()>(Err(error)), "40001");
-                client.batch_execute("ROLLBACK").expect("rollback");
-            }
-        }
-    }
-    unreachable!()
 }
 
 fn eight_writers(chains: i32, isolation: &str) {
@@ -56,7 +41,11 @@ fn eight_writers(chains: i32, isolation: &str) {
                     };
                     let work =
                         format!("INSERT INTO log (org, n) VALUES ({org}, {n}); {lost} {second}");
-                    insist(&mut connection, isolation, &work);
+                    connection
+                        .batch_execute(&format!(
+                            "BEGIN ISOLATION LEVEL {isolation}; {work}; COMMIT"
+                        ))
+                        .expect("no conflict and no deadlock");
                 }
             });
         }
@@ -99,7 +88,7 @@ fn eight_writers_under_repeatable_read_leave_no_fork_and_no_gap() {
 }
 
 #[test]
-fn a_conflict_under_repeatable_read_is_40001_and_says_what_to_do() {
+fn a_writer_under_repeatable_read_goes_on_behind_a_later_commit() {
     let database = Database::engines();
     let mut first = database.connect();
     make_log(&mut first);
@@ -113,14 +102,8 @@ fn a_conflict_under_repeatable_read_is_40001_and_says_what_to_do() {
     first
         .batch_execute("INSERT INTO log (org) VALUES (1)")
         .expect("get ahead");
-    let error = second.batch_execute("COMMIT").expect_err("a conflict");
-    let error = error.as_db_error().expect("an error of the database");
-    assert_eq!(error.code().code(), "40001");
-    assert!(
-        error.hint().is_some_and(|hint| hint.contains("again")),
-        "{:?}",
-        error.hint()
-    );
+    second.batch_execute("COMMIT").expect("no conflict");
+    assert_eq!(count(&mut first, "SELECT size FROM log_head"), 3);
     assert_eq!(faults(&mut first), Vec::<String>::new());
 }
 
@@ -164,6 +147,9 @@ fn a_log_outlives_crashes_of_a_backend_and_of_the_server() {
     let database = Database::with_modules(&cluster, "none");
     let mut client = database.connect();
     make_log(&mut client);
+    client
+        .batch_execute("SELECT community_core.set_option('log', 'lanes', '2')")
+        .expect("set the lanes");
     drop(client);
     for round in 0..2 {
         std::thread::scope(|scope| {

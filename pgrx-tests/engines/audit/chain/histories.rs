@@ -1,4 +1,4 @@
-//! Random transactions of several sessions. Every committed entry is sealed, and no honest entry is reported.
+//! Random transactions of several sessions, beside cuts and holds. Every committed entry is sealed, and no honest entry is reported.
 
 use super::{count, faults, run};
 use crate::claims::support::cluster::{Database, sqlstate};
@@ -82,6 +82,14 @@ fn random_transactions_leave_every_entry_sealed_and_none_reported() {
     let database = Database::engines();
     let mut client = database.connect();
     run(&mut client, TABLES);
+    let set = |name: &str, value: &str| {
+        format!(
+            "SELECT community_core.set_option(log, '{name}', {value}) FROM unnest('{{log,history}}'::regclass[]) AS log"
+        )
+    };
+    run(&mut client, &set("lanes", "'3'"));
+    run(&mut client, &set("keep", "'20 milliseconds'"));
+    let checkpoint = "CREATE TABLE kept AS SELECT community_core.audit_checkpoint() AS checkpoint";
     let sessions: Vec<u64> = (1..=5).collect();
     std::thread::scope(|scope| {
         let writers = sessions.iter().map(|seed| {
@@ -105,7 +113,18 @@ fn random_transactions_leave_every_entry_sealed_and_none_reported() {
             })
         });
         let writers: Vec<_> = writers.collect();
+        let mut dice = Dice(7);
         while !writers.iter().all(|writer| writer.is_finished()) {
+            let work = match dice.throw(8) {
+                0 => set("hold", "'a dispute'"),
+                1..=3 => set("hold", "NULL"),
+                _ => "SELECT community_core.cut_audit_batch(log::regclass) FROM community_core.audit_logs_to_cut() AS log".to_owned(),
+            };
+            let state = sqlstate(client.batch_execute(&work));
+            assert!(
+                ["", "00000", "40P01"].contains(&state.as_str()),
+                "{work}: {state}"
+            );
             assert_eq!(
                 count(
                     &mut client,
@@ -115,6 +134,13 @@ fn random_transactions_leave_every_entry_sealed_and_none_reported() {
             );
         }
     });
+    run(&mut client, &set("hold", "NULL"));
+    run(&mut client, checkpoint);
+    run(&mut client, "CALL community_core.cut_audit_log('log')");
+    let cuts = "SELECT count(*) FROM log_seal WHERE erasure ->> 'note' = 'cut'";
+    assert!(count(&mut client, cuts) > 0);
+    let since = "SELECT count(*) FROM kept, community_core.verify_audit_since(checkpoint)";
+    assert_eq!(count(&mut client, since), 0);
     assert_eq!(faults(&mut client), Vec::<String>::new());
     for log in ["log", "history"] {
         let unsealed =

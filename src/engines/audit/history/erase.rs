@@ -1,23 +1,79 @@
-//! Erases the values of one row from its entries.
+//! Erases the values of one row from its entries, in the table's log and in those that it used before.
 
+use super::reader::{self, Reader};
 use super::record::Record;
+use super::spelling;
 use crate::engines::audit::log::erase::{erase_sealed, erase_unsealed};
-use crate::engines::audit::log::{personal, seal};
+use crate::engines::audit::log::{Log, find, personal, seal};
+use crate::engines::audit::{access, recording};
+use crate::pg::catalog;
+use crate::pg::subtransaction::attempt;
+use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
-/// Erases the values of a record. Returns the number of entries that lost them, and of those that keep them.
-pub fn erase_record(record: &Record) -> (i64, i64) {
-    let log = &record.log;
+/// Returns the number of entries that lost their values, and of those that keep them. `log` limits this to one log.
+pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
+    let readers = match log {
+        Some(_) => vec![Reader::of(table, log)],
+        None => all_readers(table),
+    };
+    let mut sum = (0, 0);
+    for reader in readers {
+        if reader.is_present || log.is_some() {
+            catalog::require_owner(&catalog::open(reader.log.table));
+        } else if !access::owns(reader.log.table) {
+            access::warn_of_erasure(reader.log.table);
+            continue;
+        }
+        for record in spelling::as_in_log(spelling::as_in_table(Record::new(reader, key))) {
+            let (erased, kept) = erase(&record);
+            sum = (sum.0 + erased, sum.1 + kept);
+        }
+    }
+    sum
+}
+
+/// Returns readers for the present log, and for each whose notes say that the table has left it.
+fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
+    let present = recording::present_log(table);
+    let mut readers = Vec::from_iter(present.map(|_| Reader::of(table, None)));
+    let names = readers
+        .first()
+        .map(|reader| reader.timeline.aliases.clone())
+        .unwrap_or_default();
+    let tables = recording::with_partitions(table);
+    // A log that cannot be read stops no erasure from the others.
+    let has_left = |log: &Oid| {
+        attempt(|| {
+            reader::timeline(&Log::open(*log), &tables, &names)
+                .left
+                .is_some()
+        })
+        .unwrap_or(false)
+    };
+    let former = find::all()
+        .into_iter()
+        .filter(|log| Some(*log) != present)
+        .filter(has_left);
+    readers.extend(former.map(|log| Reader::new(table, Some(log), &names).into()));
+    match readers.is_empty() {
+        // This raises the error that the table is not recorded.
+        true => vec![Reader::of(table, None)],
+        false => readers,
+    }
+}
+
+fn erase(record: &Record) -> (i64, i64) {
+    let log = &record.reader.log;
     seal::changing(log, || {
         // Rows of other tables can have the same key.
         let own = BTreeSet::from_iter(record.changes().into_iter().map(|change| change.entry));
-        let erased = record
-            .ids()
-            .map(|id| personal::record(id))
-            .map(|owner| {
-                erase_sealed(log, &owner, Some(&own)) + erase_unsealed(log, &owner, Some(&own))
-            })
-            .sum();
+        let owners = record.key.ids.iter().map(|id| personal::record(id));
+        let erased = owners.map(|owner| {
+            erase_sealed(log, &owner, Some(&own)) + erase_unsealed(log, &owner, Some(&own))
+        });
+        let erased = erased.sum();
         let kept = record
             .changes()
             .into_iter()

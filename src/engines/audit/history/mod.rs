@@ -1,17 +1,24 @@
-//! The SQL functions about one row of a recorded table.
+//! Reads the past of a recorded table from its entries. This file has the SQL functions.
 
-pub mod erase;
-pub mod record;
-pub mod replay;
-pub mod spelling;
-pub mod trail;
+mod erase;
+mod image;
+mod key;
+mod reader;
+mod record;
+mod replay;
+mod spelling;
+mod statements;
+mod table;
+mod timeline;
+mod trail;
 
 use crate::error::required;
 use crate::pg::arguments::Regclass;
-use crate::pg::catalog;
 use crate::pg::jsonb_text::JsonbText;
+use image::Image;
 use pgrx::prelude::*;
-use record::{Image, Record};
+use reader::Reader;
+use record::Record;
 
 #[pg_extern(stable)]
 fn audit_history(
@@ -39,7 +46,7 @@ fn audit_history(
             change.entry,
             change.time,
             change.actor,
-            change.operation,
+            change.word,
             columns,
             change.old.map(jsonb),
             change.new.map(jsonb),
@@ -65,21 +72,46 @@ fn erase_audit_record(
     key: Option<&str>,
     log: default!(Option<Regclass>, "NULL"),
 ) -> TableIterator<'static, (name!(erased, i64), name!(kept, i64))> {
-    let record = find(target, key, log);
-    catalog::require_owner(&catalog::open(record.log.table));
-    let records = spelling::as_in_log(record);
-    let counts = records.iter().map(erase::erase_record);
-    TableIterator::once(counts.fold((0, 0), |sum, (erased, kept)| (sum.0 + erased, sum.1 + kept)))
-}
-
-fn find(target: Option<Regclass>, key: Option<&str>, log: Option<Regclass>) -> Record {
-    spelling::as_in_table(Record::find(
-        required(target, "target").oid(),
-        required(key, "key"),
+    let (target, key) = (required(target, "target"), required(key, "key"));
+    TableIterator::once(erase::erase_record(
+        target.oid(),
+        key,
         log.map(Regclass::oid),
     ))
 }
 
+#[pg_extern(stable)]
+fn audit_table_at(
+    target: Option<Regclass>,
+    at: Option<TimestampWithTimeZone>,
+) -> SetOfIterator<'static, JsonbText> {
+    SetOfIterator::new(
+        table::rows_at(required(target, "target").oid(), required(at, "at")).map(jsonb),
+    )
+}
+
+#[pg_extern(stable)]
+fn verify_recording(
+    target: Option<Regclass>,
+) -> TableIterator<
+    'static,
+    (
+        name!(key, String),
+        name!(entry, String),
+        name!(columns, Vec<String>),
+    ),
+> {
+    TableIterator::new(table::differences(required(target, "target").oid()))
+}
+
+fn find(target: Option<Regclass>, key: Option<&str>, log: Option<Regclass>) -> Record {
+    let (target, key) = (required(target, "target"), required(key, "key"));
+    spelling::as_in_table(Record::new(
+        Reader::of(target.oid(), log.map(Regclass::oid)),
+        key,
+    ))
+}
+
 fn jsonb(image: Image) -> JsonbText {
-    JsonbText(replay::json(&image))
+    JsonbText(image::json(&image))
 }

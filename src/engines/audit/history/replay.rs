@@ -1,10 +1,13 @@
 //! Puts the changes of a row in order, and replays them.
 
-use super::record::{Change, Image, Record};
+use super::image::{self, Image};
+use super::reader::{Change, Reader};
+use super::record::Record;
+use super::timeline::Kind;
 use super::trail::trail;
-use crate::attachment::argument;
-use crate::engines::audit::log::table_name;
-use crate::engines::audit::recording::column_of;
+use crate::engines::audit::log::{KeyType, table_name};
+use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::source::Source;
 use crate::error;
 use crate::pg::{catalog, keeper};
 use pgrx::prelude::*;
@@ -13,30 +16,36 @@ use std::collections::BTreeSet;
 /// Returns the changes of the row, the oldest first.
 pub fn changes(record: &Record) -> Vec<Change> {
     let mut changes = record.changes();
-    // A sequence numbers an entry while the row is locked. A time is only the start of a transaction.
-    let is_numbered = record.log.key_type() == "bigint";
+    order(&record.reader, &mut changes);
+    let mut listed: Vec<Change> = Vec::new();
+    for change in changes {
+        let removes =
+            |last: &Change| last.exists && is_in(&record.reader, change.table, last.new.as_ref());
+        if change.operation != Operation::Truncate || listed.last().is_some_and(removes) {
+            listed.push(change);
+        }
+    }
+    listed
+}
+
+/// Sorts the changes of one row, the oldest first.
+pub fn order(reader: &Reader, changes: &mut [Change]) {
+    // A sequence numbers an entry while the row is locked. A time can be only the start of a transaction.
+    let is_numbered = reader.log.key_type() == KeyType::Integer;
     match is_numbered {
         true => changes.sort_by_cached_key(|change| change.entry.parse::<i64>().ok()),
         false => changes.sort_by_key(microseconds),
     }
     let mut state = None;
     for transaction in changes.chunk_by_mut(|a, b| microseconds(a) == microseconds(b)) {
-        link(transaction, state.as_ref());
+        link(transaction, state);
         state = transaction
             .last()
-            .map(|last| last.new.clone().filter(|_| last.exists));
+            .map(|last| last.new.as_ref().filter(|_| last.exists));
     }
     if !is_numbered {
-        link(&mut changes, None);
+        link(changes, None);
     }
-    let mut listed: Vec<Change> = Vec::new();
-    for change in changes {
-        let removes = |last: &Change| last.exists && is_in(record, change.table, last.new.as_ref());
-        if change.operation != "TRUNCATE" || listed.last().is_some_and(removes) {
-            listed.push(change);
-        }
-    }
-    listed
 }
 
 fn microseconds(change: &Change) -> Option<i64> {
@@ -44,7 +53,10 @@ fn microseconds(change: &Change) -> Option<i64> {
 }
 
 /// Orders the changes so that each starts with the row that the one before has left, if their images allow it.
-fn link(changes: &mut [Change], start: Option<&Option<Image>>) {
+fn link(changes: &mut [Change], start: Option<Option<&Image>>) {
+    if changes.len() < 2 {
+        return;
+    }
     fn step(change: &Change) -> Option<[Option<&Image>; 2]> {
         let old = if change.existed {
             Some(change.old.as_ref()?)
@@ -59,67 +71,119 @@ fn link(changes: &mut [Change], start: Option<&Option<Image>>) {
         Some([old, new])
     }
     let steps: Option<Vec<_>> = changes.iter().map(step).collect();
-    let order = steps.and_then(|steps| trail(&steps, start.map(Option::as_ref)));
+    let order = steps.and_then(|steps| trail(&steps, start));
     if let Some(order) = order.filter(|order| !order.is_sorted()) {
         let ordered = Vec::from_iter(order.into_iter().map(|place| changes[place].clone()));
         changes.clone_from_slice(&ordered);
     }
 }
 
+/// Lists the columns by which the tables above partition $1 are partitioned.
+const PARTITION_KEYS: &str = "
+SELECT a.attname::text FROM pg_partition_ancestors($1) AS above (relid)
+JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.refobjid, d.deptype)
+                  = ('pg_class'::regclass, above.relid, 'pg_class'::regclass, above.relid, 'i')
+JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.objid, d.objsubid)";
+
 /// Checks whether the row lies in `table`, which is the record's table or one of its partitions.
-fn is_in(record: &Record, table: pg_sys::Oid, row: Option<&Image>) -> bool {
+fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
     let bounds =
         catalog::values::<String>("SELECT pg_get_partition_constraintdef($1)", &[table.into()])
             .pop();
-    let (Some(bounds), Some(row), false) = (bounds, row, table == record.table.oid()) else {
+    let (Some(bounds), Some(row), false) = (bounds, row, table == reader.table) else {
         return true;
     };
     // Other columns may have changed their types since.
     let mut row = row.clone();
-    row.retain(|name, _| bounds.contains(&catalog::quote_ident(name)));
+    let keys = catalog::values::<String>(PARTITION_KEYS, &[table.into()]);
+    row.retain(|name, _| keys.contains(name));
     let sql = format!(
         "SELECT {bounds} FROM jsonb_populate_record(NULL::{}, $1::jsonb)",
         table_name(table)
     );
-    let owner = catalog::owner(&record.table);
-    keeper::as_owner(owner, || {
-        catalog::values::<bool>(&sql, &[json(&row).into()])
+    keeper::as_owner(reader.owner, || {
+        catalog::values::<bool>(&sql, &[image::json(&row).into()])
     }) == [true]
+}
+
+pub fn require_time(reader: &Reader) {
+    if reader.time_column().is_none() {
+        let (what, column) = (
+            "when an entry was written",
+            "created_at timestamptz DEFAULT now()",
+        );
+        error::raise(error::audit::no_history(&reader.log.name(), what, column));
+    }
+}
+
+pub fn require_new_values(reader: &Reader) {
+    if !reader.has(Source::New) && !reader.has(Source::NewChanged) {
+        error::raise(error::audit::no_history(
+            &reader.log.name(),
+            "the new values of a row",
+            "new_data jsonb",
+        ));
+    }
 }
 
 /// Returns the row as it was at `time`, or None if the log knows none.
 pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
-    let has = |source| column_of(&record.recording, &[source]).is_some();
-    let refuse =
-        |what, column| error::raise(error::audit::no_history(&record.log.name(), what, column));
-    if record.time_column().is_none() {
-        refuse(
-            "when an entry was written",
-            "created_at timestamptz DEFAULT now()",
-        );
-    }
-    if !has("new") && !has("new.changed") {
-        refuse("the new values of a row", "new_data jsonb");
-    }
+    let (reader, time) = (&record.reader, time.into_inner());
+    require_time(reader);
+    require_new_values(reader);
     let changes = changes(record);
     // A row that is older than the recording starts as its first change found it.
-    let mut row = changes
+    let first = changes
         .first()
         .filter(|first| first.existed)
         .and_then(|first| first.old.clone());
-    for change in changes
-        .into_iter()
-        .take_while(|change| microseconds(change) <= Some(time.into_inner()))
+    let earlier = changes
+        .iter()
+        .take_while(|change| change.moment <= Some(time))
+        .count();
+    let row = replay(first, &changes[..earlier], reader.has(Source::New));
+    if let Some(known) = changes
+        .get(earlier.saturating_sub(1))
+        .and_then(|change| change.moment)
     {
-        let unchanged = row
-            .filter(|_| change.existed && !has("new"))
-            .unwrap_or_default();
-        row = change
-            .new
-            .filter(|_| change.exists)
-            .map(|new| unchanged.into_iter().chain(new).collect());
+        let between = known.min(time)..=known.max(time);
+        let doubt = reader.timeline.breaks.iter().find(|one| match one.kind {
+            Kind::Gap => between.contains(&one.at),
+            Kind::Cut => one.at > time,
+            Kind::Start | Kind::Border => false,
+        });
+        if let Some(doubt) = doubt {
+            error::audit::doubtful_past(&table_name(reader.table), &doubt.reason())
+                .report(PgLogLevel::WARNING);
+        }
     }
     row
+}
+
+/// Applies changes to a row. `is_whole`: the new images have all columns, and not only the changed ones.
+pub fn replay(row: Option<Image>, changes: &[Change], is_whole: bool) -> Option<Image> {
+    let start = if is_whole {
+        changes.len().saturating_sub(1)
+    } else {
+        0
+    };
+    changes[start..].iter().fold(row, |row, change| {
+        let mut row = row
+            .filter(|_| change.existed && !is_whole)
+            .unwrap_or_default();
+        row.extend(change.new.clone().filter(|_| change.exists)?);
+        Some(row)
+    })
+}
+
+/// Checks whether a JSON text has a string that an erasure has put in the place of an id.
+pub fn has_pseudonym(value: &str) -> bool {
+    let is_hash = |rest: &str| {
+        rest.split('"')
+            .next()
+            .is_some_and(|hash| hex::decode_to_slice(hash, &mut [0; 16]).is_ok())
+    };
+    value.split("\"erased ").skip(1).any(is_hash)
 }
 
 /// Returns the names of the columns in which the two images differ.
@@ -132,12 +196,4 @@ pub fn changed_columns(change: &Change) -> Vec<String> {
         .filter(|name| old.get(*name) != new.get(*name))
         .cloned()
         .collect()
-}
-
-/// Returns the image as a JSON object.
-pub fn json(image: &Image) -> String {
-    let pairs = image
-        .iter()
-        .map(|(name, value)| format!("{}:{value}", argument::write(name)));
-    format!("{{{}}}", Vec::from_iter(pairs).join(","))
 }

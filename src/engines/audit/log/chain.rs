@@ -1,5 +1,6 @@
 //! Checks the seals of one chain in their order. Contains no calls to PostgreSQL.
 
+use super::fault::{FaultKind, Finding};
 use super::hash::{Hash, START, link};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -29,16 +30,10 @@ pub struct Seal {
     pub order: Option<String>,
 }
 
-#[derive(Debug, PartialEq, Eq)]
-pub struct Finding {
-    pub sequence: Option<i64>,
-    pub entry: Option<String>,
-    pub fault: &'static str,
-    pub detail: String,
-}
-
 pub struct Chain {
     pub name: String,
+    /// The number of the seal behind which the check begins, until that seal is read.
+    awaited: Option<i64>,
     size: i64,
     /// The stored hash of the last seal, and the one that it should have.
     hash: Hash,
@@ -50,16 +45,32 @@ pub struct Chain {
 }
 
 impl Chain {
-    pub fn new(name: String) -> Chain {
+    /// Begins the check behind the seal with number `after`.
+    pub fn new(name: String, after: i64) -> Chain {
         Chain {
             name,
-            size: 0,
+            awaited: Some(after).filter(|after| *after > 0),
+            size: (after - 1).max(0),
             hash: START,
             expected: START,
             suspects: Vec::new(),
             erased: BTreeMap::new(),
             findings: Vec::new(),
         }
+    }
+
+    /// Takes the hash of the seal behind which the check begins. Returns false for any other seal.
+    pub fn begins_behind(&mut self, sequence: i64, hash: Hash) -> bool {
+        let is_start = self.awaited.take() == Some(sequence);
+        if is_start {
+            (self.size, self.hash, self.expected) = (sequence, hash, hash);
+        }
+        is_start
+    }
+
+    /// Checks whether a value is gone for which no order was seen.
+    pub fn awaits_orders(&self) -> bool {
+        !self.erased.is_empty()
     }
 
     /// Checks the next seal. `entry` returns the key of its entry, which only a finding needs.
@@ -74,7 +85,7 @@ impl Chain {
                 self.find(
                     seal.sequence,
                     None,
-                    "changed",
+                    FaultKind::Changed,
                     "the order or note is not what was sealed",
                 );
             }
@@ -86,7 +97,7 @@ impl Chain {
                 self.size + 1,
                 seal.sequence - 1
             );
-            self.find(self.size + 1, None, "missing seal", &detail);
+            self.find(self.size + 1, None, FaultKind::MissingSeal, &detail);
         }
         let (before, expected) = (self.hash, self.expected);
         (self.size, self.hash) = (seal.sequence, seal.hash);
@@ -107,6 +118,16 @@ impl Chain {
         }
     }
 
+    /// As [`Chain::finish`], for a range that ends before the chain does.
+    pub fn finish_at(mut self, until: i64) -> Vec<Finding> {
+        if self.size < until {
+            let detail = format!("the seals from {} to {until} are gone", self.size + 1);
+            self.find(self.size + 1, None, FaultKind::MissingSeal, &detail);
+        }
+        let end = (self.size, self.hash);
+        self.finish(Some(end))
+    }
+
     /// Returns what is wrong, when the last seal was taken. `head` is the stored size and hash of the chain.
     pub fn finish(mut self, head: Option<(i64, Hash)>) -> Vec<Finding> {
         for (place, (suspect, entry)) in self.suspects.iter().enumerate() {
@@ -123,7 +144,7 @@ impl Chain {
                 self.findings.push(Finding {
                     sequence: Some(suspect.sequence),
                     entry: entry.clone(),
-                    fault: "broken link",
+                    fault: FaultKind::BrokenLink,
                     detail: "the seal does not follow from the one before it".to_owned(),
                 });
             }
@@ -137,7 +158,7 @@ impl Chain {
             self.find(
                 sequence,
                 entry,
-                "erased",
+                FaultKind::Erased,
                 "a personal value is gone, and no sealed order says so",
             );
         }
@@ -145,25 +166,25 @@ impl Chain {
             None => self.find(
                 self.size,
                 None,
-                "missing head",
+                FaultKind::MissingHead,
                 "the head of the chain is gone",
             ),
             Some((size, _)) if size > self.size => {
                 let detail = format!("the chain had {size} entries and has {}", self.size);
-                self.find(self.size + 1, None, "truncated", &detail);
+                self.find(self.size + 1, None, FaultKind::Truncated, &detail);
             }
             Some((size, _)) if size < self.size => {
                 let detail = format!(
                     "the head of the chain knows {size} of {} entries",
                     self.size
                 );
-                self.find(size + 1, None, "broken head", &detail);
+                self.find(size + 1, None, FaultKind::BrokenHead, &detail);
             }
             Some((_, hash)) if hash != self.hash && hash != self.expected => {
                 self.find(
                     self.size,
                     None,
-                    "broken head",
+                    FaultKind::BrokenHead,
                     "the head does not have the hash of the last seal",
                 );
             }
@@ -182,13 +203,7 @@ impl Chain {
         )
     }
 
-    pub fn find(
-        &mut self,
-        sequence: i64,
-        entry: Option<String>,
-        fault: &'static str,
-        detail: &str,
-    ) {
+    pub fn find(&mut self, sequence: i64, entry: Option<String>, fault: FaultKind, detail: &str) {
         self.findings.push(Finding {
             sequence: Some(sequence),
             entry,

@@ -1,13 +1,15 @@
 //! Writes checkpoints, and compares logs with them.
 
-use super::fault::Fault;
-use super::hash::{START, from_bytes};
-use super::note;
+use super::cuts::{self, Cut, Cuts};
+use super::fault::{Fault, FaultKind};
+use super::hash::START;
+use super::note::{self, Event, Note, Terms};
+use super::scope::{Range, Scope};
 use super::shape::Shape;
-use super::{Log, table_name};
+use super::{Log, find, table_name};
 use crate::error;
-use crate::pg::catalog;
 use crate::pg::subtransaction::{attempt, message};
+use crate::pg::transaction;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use serde::{Deserialize, Serialize};
@@ -20,6 +22,11 @@ pub struct Mark {
     chain: String,
     size: i64,
     hash: String,
+    /// The day in UTC. Releases before 0.4.0 wrote none.
+    #[serde(default)]
+    date: Option<String>,
+    #[serde(flatten)]
+    terms: Terms,
 }
 
 /// The lines of a checkpoint, by the name of their log.
@@ -43,8 +50,8 @@ impl Checkpoint {
         Checkpoint(marks)
     }
 
-    /// Compares one log with the lines of its present and former names. Ignores the lines of other logs.
-    pub fn compare_one(&self, table: Oid, chain: Option<&str>) -> Vec<Fault> {
+    /// Returns the present and former names of a log that have lines about it.
+    fn names_of(&self, table: Oid) -> Vec<String> {
         let mut own = Vec::new();
         for name in names(table) {
             // Beside lines of a later name, those of a former one are about the log that has taken it.
@@ -55,6 +62,22 @@ impl Checkpoint {
                 own.push(name);
             }
         }
+        own
+    }
+
+    /// Returns the size that each chain of a log had. It is empty if no line is about the log.
+    pub fn sizes(&self, table: Oid) -> BTreeMap<String, i64> {
+        let mut sizes = BTreeMap::new();
+        for mark in self.names_of(table).iter().flat_map(|name| &self.0[name]) {
+            let size = sizes.entry(mark.chain.clone()).or_insert(0);
+            *size = mark.size.max(*size);
+        }
+        sizes
+    }
+
+    /// Compares one log with the lines of its present and former names. Ignores the lines of other logs.
+    pub fn compare_one(&self, table: Oid, chain: Option<&str>) -> Vec<Fault> {
+        let (mut own, scope) = (self.names_of(table), Scope::of_chain(chain));
         // Release 0.2.0 sealed no renames, so the hashes alone decide.
         if let ([], [(name, marks)]) = (&own[..], &Vec::from_iter(&self.0)[..])
             && marks
@@ -67,15 +90,14 @@ impl Checkpoint {
         if own.is_empty() {
             return vec![Fault::of_log(
                 table_name(table),
-                "checkpoint",
+                FaultKind::Checkpoint,
                 "the checkpoint has no line about this log",
             )];
         }
         if let Some(chain) = chain
-            && !own
-                .iter()
-                .flat_map(|name| &self.0[name])
-                .any(|mark| mark.chain == chain)
+            && !own.iter().flat_map(|name| &self.0[name]).any(|mark| {
+                scope.has_whole(&mark.chain) && (mark.chain != note::CHAIN || chain == note::CHAIN)
+            })
         {
             warning!(
                 "the checkpoint has no line about chain \"{chain}\", and proves nothing about it"
@@ -97,7 +119,7 @@ impl Checkpoint {
             let gone = |mark: &Mark| {
                 Fault::of_log(
                     name.clone(),
-                    "checkpoint",
+                    FaultKind::Checkpoint,
                     "the caller has no audit log of this name any more",
                 )
                 .in_chain(&mark.chain)
@@ -116,45 +138,92 @@ fn names(table: Oid) -> Vec<String> {
 
 /// Checks whether a log has this name now.
 pub fn is_taken(name: &str) -> bool {
-    Log::all(true)
+    find::all()
         .into_iter()
         .any(|table| table_name(table) == name)
 }
 
-/// Finds the chains that do not continue the lines. A log that cannot be read continues none.
+/// Finds the chains that do not continue the lines, and the cuts that these did not allow. A log that cannot be read
+/// continues none.
 fn broken(table: Oid, marks: &[Mark], chain: Option<&str>) -> Vec<Fault> {
-    let is_wanted =
-        |mark: &&Mark| mark.chain == note::CHAIN || chain.is_none_or(|chain| chain == mark.chain);
-    let wanted = marks.iter().filter(is_wanted);
-    let broken = attempt(|| {
-        let log = Log::open(table);
-        let sql = format!(
-            "SELECT hash FROM {} WHERE chain = $1 AND sequence = $2",
-            log.seal
-        );
-        let is_broken = |mark: &&Mark| {
-            let hash = match mark.size {
-                0 => Some(START.to_vec()),
-                size => catalog::values(&sql, &[mark.chain.as_str().into(), size.into()]).pop(),
-            };
-            hash.is_none() || hash != hex::decode(&mark.hash).ok()
-        };
-        log.as_owner(|| Vec::from_iter(wanted.clone().filter(is_broken)))
-    });
-    let fault = |mark: &Mark| {
+    let scope = Scope::of_chain(chain);
+    let wanted = marks.iter().filter(|mark| scope.has_whole(&mark.chain));
+    let fault = |mark: &Mark, notes: &[Note]| {
         let detail = format!(
-            "the chain does not continue the checkpoint of {} entries",
-            mark.size
+            "the chain does not continue the checkpoint of {} entries{}",
+            mark.size,
+            remark(mark, notes)
         );
-        Fault::of_log(table_name(table), "checkpoint", &detail)
+        Fault::of_log(table_name(table), FaultKind::Checkpoint, &detail)
             .in_chain(&mark.chain)
             .at(Some(mark.size), None)
     };
-    broken
-        .unwrap_or_else(|_| wanted.collect())
-        .into_iter()
-        .map(fault)
-        .collect()
+    let faults = attempt(|| {
+        let log = Log::open(table);
+        let notes = note::all(&log);
+        let is_broken = |mark: &&Mark| {
+            let hash = match mark.size {
+                0 => Some(START.to_vec()),
+                size => log.hash_at(&mark.chain, size),
+            };
+            hash.is_none() || hash != hex::decode(&mark.hash).ok()
+        };
+        let mut faults = Vec::from_iter(
+            wanted
+                .clone()
+                .filter(is_broken)
+                .map(|mark| fault(mark, &notes)),
+        );
+        let mut later = later_cuts(marks, &notes);
+        later.retain(|cut| scope.has_whole(&cut.range.chain));
+        faults.extend(cuts::forbidden(&log, &later, "the checkpoint"));
+        faults
+    });
+    faults.unwrap_or_else(|_| wanted.map(|mark| fault(mark, &[])).collect())
+}
+
+/// Returns the cuts since the checkpoint, as far as they removed entries that it covers, each with the checkpoint's terms.
+fn later_cuts(marks: &[Mark], notes: &[Note]) -> Vec<Cut> {
+    let mut by_chain = BTreeMap::<&str, Vec<&Mark>>::new();
+    for mark in marks {
+        by_chain.entry(&mark.chain).or_default().push(mark);
+    }
+    let of_chain = |chain: &str| by_chain.get(chain).into_iter().flatten();
+    // A text can hold the checkpoints of several days.
+    let known = |mark: &Mark| {
+        let sizes = of_chain(note::CHAIN)
+            .filter(|notes| (&notes.date, &notes.terms) == (&mark.date, &mark.terms));
+        sizes.map(|notes| notes.size).min().unwrap_or(0)
+    };
+    let mut later = Vec::new();
+    for cut in Cuts::of(notes).all {
+        for mark in of_chain(&cut.range.chain)
+            .filter(|mark| cut.range.after < mark.size && cut.note > known(mark))
+        {
+            let mut covered = cut.clone();
+            covered.range = Range {
+                until: cut.range.until.min(mark.size),
+                ..covered.range
+            };
+            covered.terms = mark.terms.clone();
+            later.push(covered);
+        }
+    }
+    later
+}
+
+/// Quotes the latest note of `seal_audit_note`, unless it is older than the line.
+fn remark(mark: &Mark, notes: &[Note]) -> String {
+    let quoted = notes.iter().rev().find_map(|note| match &note.event {
+        Event::Remark { text } => Some((note::day(note.at), &note.by, text)),
+        _ => None,
+    });
+    match quoted {
+        Some((day, by, text)) if mark.date.as_ref().is_none_or(|date| *date <= day) => {
+            format!("; on {day}, {by} sealed the note \"{text}\"")
+        }
+        _ => String::new(),
+    }
 }
 
 /// Returns the present end of each chain. A log that cannot be read has none, and a warning says why.
@@ -172,19 +241,22 @@ pub fn take(table: Oid) -> Vec<Mark> {
 
 /// An empty log has one line of size 0, so that the checkpoint names it.
 fn ends(log: &Log) -> Vec<Mark> {
-    let sql = format!(
-        "WITH ends AS (SELECT chain, size, hash FROM {} WHERE size > 0)
-         TABLE ends UNION ALL SELECT '', 0, NULL WHERE NOT EXISTS (TABLE ends) ORDER BY chain",
-        log.head
+    let mut ends = Scope::Whole.ends(log);
+    ends.retain(|_, (size, _)| *size > 0);
+    if ends.is_empty() {
+        ends.insert(String::new(), (0, START));
+    }
+    let (date, terms) = (
+        note::day(transaction::start()),
+        Cuts::of(&note::all(log)).terms,
     );
-    log.as_owner(|| {
-        catalog::rows(&sql, &[], |row| {
-            Ok(Mark {
-                log: log.name(),
-                chain: row.get(1)?.unwrap_or_default(),
-                size: row.get(2)?.unwrap_or_default(),
-                hash: hex::encode(from_bytes(row.get(3)?)),
-            })
-        })
-    })
+    let mark = |(chain, (size, hash))| Mark {
+        log: log.name(),
+        chain,
+        size,
+        hash: hex::encode(hash),
+        date: Some(date.clone()),
+        terms: terms.clone(),
+    };
+    ends.into_iter().map(mark).collect()
 }

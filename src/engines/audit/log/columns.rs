@@ -1,61 +1,96 @@
 //! Describes the columns of a log as they are sealed.
 
 use super::personal::{Column, Kind};
-use crate::pg::catalog;
+use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::sent_rows::Sending;
 use pgrx::pg_sys::{self, Oid};
 
-/// Types whose send function depends on OIDs, which differ after a restore, are hashed as text. So are those without one.
+/// The way in which the values of a column become the bytes that are hashed.
+pub enum Bytes {
+    /// 8 bytes for an integer of this type.
+    Integer(Oid),
+    /// The value's text, for a type without a send function, or with one that writes OIDs, which differ after a restore.
+    Text,
+    /// The result of a send function: its OID, and its name as SQL writes it.
+    Sent(Oid, String),
+}
+
+impl Bytes {
+    /// Returns SQL for the bytes of a column of row `l`.
+    pub fn sql(&self, column: &str) -> String {
+        let column = quote_ident(column);
+        match self {
+            Bytes::Integer(_) => format!("pg_catalog.int8send(l.{column}::pg_catalog.int8)"),
+            Bytes::Text => format!("pg_catalog.textsend(l.{column}::pg_catalog.text)"),
+            Bytes::Sent(_, function) => format!("{function}(l.{column})"),
+        }
+    }
+
+    /// Returns the way to get the bytes without SQL, if that runs no code of the owner.
+    pub fn direct(&self) -> Option<Sending> {
+        match self {
+            Bytes::Integer(type_oid) => Some(Sending::Integer(*type_oid)),
+            Bytes::Sent(function, _) if function.to_u32() < pg_sys::FirstGenbkiObjectId => {
+                Some(Sending::Function(*function))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// The fourth column says whether a column is hashed as text.
 const COLUMNS: &str = "
-SELECT a.attname::text, t.oid, a.attnum, CASE
-    WHEN p.proname IN ('int2send', 'int4send', 'int8send')
-        THEN format('pg_catalog.int8send(l.%I::pg_catalog.int8)', a.attname)
-    WHEN p.oid IS NULL OR p.proname = 'record_send' OR p.proname LIKE 'reg%send' OR t.typelem >= 10000
-         OR p.proname = 'array_send' AND (SELECT typsend::oid FROM pg_type WHERE oid = t.typelem) = 0
-         OR t.typtype = 'd' AND (SELECT typtype FROM pg_type WHERE oid = p.proargtypes[0]) = 'p'
-        THEN format('pg_catalog.textsend(l.%I::pg_catalog.text)', a.attname)
-    ELSE format('%I.%I(l.%I)', n.nspname, p.proname, a.attname) END
+SELECT a.attname::text, t.oid, a.attnum,
+       (p.oid IS NULL OR p.proname = 'record_send' OR p.proname LIKE 'reg%send' OR t.typelem >= 10000
+        OR p.proname = 'array_send' AND (SELECT typsend::oid FROM pg_type WHERE oid = t.typelem) = 0
+        OR t.typtype = 'd' AND (SELECT typtype FROM pg_type WHERE oid = p.proargtypes[0]) = 'p') IS TRUE,
+       p.oid, quote_ident(n.nspname) || '.' || quote_ident(p.proname)
 FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
 LEFT JOIN pg_proc p ON p.oid = t.typsend LEFT JOIN pg_namespace n ON n.oid = p.pronamespace
 WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated <> 'v'
 ORDER BY a.attname::text COLLATE \"C\"";
 
-/// Returns the columns in the order of their names, each with SQL for its bytes in row `l`.
-pub fn of(table: Oid) -> Vec<(Column, String)> {
+/// Returns the columns in the order of their names.
+pub fn of(table: Oid) -> Vec<(Column, Bytes)> {
     let rows = catalog::rows(COLUMNS, &[table.into()], |row| {
-        Ok((row.get(1)?, row.get(2)?, row.get(3)?, row.get(4)?))
+        let type_oid = row.required(2)?;
+        let bytes = match catalog::base_type(type_oid) {
+            base @ (pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID) => Bytes::Integer(base),
+            _ if row.required(4)? => Bytes::Text,
+            _ => Bytes::Sent(row.required(5)?, row.required(6)?),
+        };
+        Ok((row.required(1)?, type_oid, row.required(3)?, bytes))
     });
-    let columns = rows
-        .into_iter()
-        .filter_map(|(name, type_oid, number, bytes)| {
-            let kind = match type_oid? {
-                pg_sys::UUIDOID => Kind::Uuid,
-                pg_sys::TEXTOID | pg_sys::VARCHAROID => Kind::Text,
-                pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => Kind::Integer,
-                pg_sys::JSONBOID => Kind::Document(1),
-                pg_sys::JSONOID => Kind::Document(0),
-                _ => Kind::Other,
-            };
-            Some((
-                Column {
-                    name: name?,
-                    number: number?,
-                    type_name: sealed_type(type_oid?),
-                    kind,
-                },
-                bytes?,
-            ))
-        });
-    columns.collect()
+    let described = |(name, type_oid, number, bytes)| {
+        let kind = match type_oid {
+            pg_sys::UUIDOID => Kind::Uuid,
+            pg_sys::TEXTOID | pg_sys::VARCHAROID => Kind::Text,
+            pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => Kind::Integer,
+            pg_sys::JSONBOID => Kind::Document(1),
+            pg_sys::JSONOID => Kind::Document(0),
+            _ => Kind::Other,
+        };
+        (
+            Column {
+                name,
+                number,
+                type_name: sealed_type(type_oid),
+                kind,
+            },
+            bytes,
+        )
+    };
+    rows.into_iter().map(described).collect()
 }
 
 /// Returns a name that survives widening the type and renaming it. Digests cover these names, so they never change.
 fn sealed_type(type_oid: Oid) -> String {
     let found = catalog::rows(TYPE, &[catalog::base_type(type_oid).into()], |row| {
-        Ok((row.get::<Oid>(1)?, row.get::<String>(2)?))
+        Ok((row.get::<Oid>(1)?, row.required::<String>(2)?))
     });
     match found.into_iter().next().unwrap_or_default() {
         (Some(element), _) => format!("{}[]", sealed_type(element)),
-        (None, name) => name.unwrap_or_default(),
+        (None, name) => name,
     }
 }
 

@@ -1,7 +1,7 @@
 //! Makes a table an audit log: creates its side tables and triggers, and seals the rows that it has. A second call
 //! repairs what is missing.
 
-use super::entries::without_seal;
+use super::fault::FaultKind;
 use super::note::{self, Event};
 use super::protection;
 use super::seal;
@@ -9,10 +9,11 @@ use super::seal_shape;
 use super::unsealed;
 use super::verify;
 use super::{Log, Row};
+use super::{key_sequence, options, statements};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
-use crate::pg::catalog::{self, quote_ident};
-use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::catalog::{self, Required, quote_ident};
+
 use crate::pg::statement::Statement;
 use crate::pg::{keeper, latest_snapshot, side_table};
 use pgrx::PgRelation;
@@ -75,23 +76,13 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     log.attach_side_tables();
     log.as_owner(|| create_side_tables(&log));
     log.attach_side_tables();
-    with_settings(&[SAFE_SEARCH_PATH], || {
-        for guard in protection::guards(&log) {
-            catalog::run(&guard.definition.replacen("CREATE", "CREATE OR REPLACE", 1));
-            let enable = if guard.always {
-                "ENABLE ALWAYS"
-            } else {
-                "ENABLE"
-            };
-            catalog::run(&format!(
-                "ALTER TABLE {} {enable} TRIGGER {}",
-                guard.table, guard.name
-            ));
-        }
-    });
+    protection::install(&log);
     if !log.spec.erasable.is_empty() {
         erase_with_account(&name);
     }
+    // Only now are the side tables known.
+    let log = Log::open(table);
+    key_sequence::advance(&log);
     if is_new {
         seal_all(&log);
         // The transaction's snapshot hides rows that were committed before the lock.
@@ -104,6 +95,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
         seal::note(&log, Event::LogContinued);
     }
     seal_shape::seal(&log, BTreeMap::new());
+    options::seal_terms(&log);
     let unsealed = count_unsealed(&log) - unsealed::entries(table).len() as i64;
     if unsealed > 0 {
         warning!(
@@ -116,7 +108,7 @@ fn is_sealed_as_it_is(log: &Log) -> bool {
     let faults = verify::verify(&[log.table], true, None, None);
     faults
         .iter()
-        .all(|fault| fault.finding.fault == "protection")
+        .all(|fault| fault.finding.fault == FaultKind::Protection)
 }
 
 /// Returns the definition that `drop_audit_log` has sealed, if the table was a log before.
@@ -195,10 +187,15 @@ fn continued(
 /// Returns names for the tables of seals and heads. Tables that exist belong to this log, as far as anybody can tell.
 fn side_tables(log: Oid) -> [String; 2] {
     let names = catalog::rows(SIDE_TABLES, &[log.into()], |row| {
-        Ok([row.get::<String>(1)?, row.get::<String>(2)?])
+        Ok([row.required(1)?, row.required(2)?])
     });
-    let names = names.into_iter().next().unwrap_or_default();
-    names.map(Option::unwrap_or_default)
+    let no_name = || {
+        error::raise(error::audit::wrong_table(
+            &super::table_name(log),
+            "has no free names for its side tables",
+        ))
+    };
+    names.into_iter().next().unwrap_or_else(no_name)
 }
 
 /// An archived log keeps its side tables, and the new log of its old name gets others.
@@ -307,7 +304,7 @@ fn exists(table: &str) -> bool {
 
 /// Creates the tables of seals and heads if they are missing.
 fn create_side_tables(log: &Log) {
-    let (seal, head, key_type) = (&log.seal, &log.head, log.key_type());
+    let (seal, head, key_type) = (&log.seal, &log.head, log.key_type().sql());
     let [seal_name, head_name] = &log.spec.side_tables;
     let name = |table: &str, suffix: &str| quote_ident(&format!("{table}_{suffix}"));
     catalog::run(&format!(
@@ -350,12 +347,7 @@ FROM pg_class c, aclexplode(c.relacl) a WHERE c.oid = $1::regclass AND a.grantee
 /// Seals every entry that has no seal and waits for none, in the order in which they are stored. Returns their number.
 pub fn seal_all(log: &Log) -> i64 {
     const PORTION: usize = 10_000;
-    let unsealed = format!(
-        "SELECT {} FROM ONLY {} l WHERE {} ORDER BY l.ctid",
-        log.reader(),
-        log.name(),
-        without_seal(log)
-    );
+    let unsealed = log.sql(statements::TO_SEAL);
     let waiting = unsealed::entries(log.table);
     let mut items = Vec::new();
     let mut count = 0;
@@ -364,7 +356,7 @@ pub fn seal_all(log: &Log) -> i64 {
             Statement::new(unsealed, &[]).each(client, &[], |row| {
                 let row = Row::read(log, row, 1);
                 if !waiting.contains_key(&row.key) {
-                    items.push(seal::item(log, row, &log.erasable).into());
+                    items.push(seal::item(log, row, &log.erasable));
                     count += 1;
                 }
                 if items.len() == PORTION {
@@ -379,9 +371,12 @@ pub fn seal_all(log: &Log) -> i64 {
 
 fn count_unsealed(log: &Log) -> i64 {
     let count = format!(
-        "SELECT count(*) FROM {} l WHERE {}",
-        log.name(),
-        without_seal(log)
+        "SELECT count(*) FROM ({}) AS unsealed",
+        log.sql(statements::UNSEALED)
     );
-    log.as_owner(|| catalog::values(&count, &[]).pop().unwrap_or_default())
+    log.as_owner(|| {
+        catalog::values::<i64>(&count, &[None::<Vec<String>>.into()])
+            .iter()
+            .sum()
+    })
 }

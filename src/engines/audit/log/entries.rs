@@ -1,13 +1,15 @@
 //! Compares the entries of a log with their seals.
 
 use super::Log;
-use super::fault::Fault;
+use super::fault::{Fault, FaultKind};
 use super::hash::{Hash, from_bytes};
-use super::note::{CHAIN as NOTES, Fill};
+use super::note::Fill;
 use super::personal::Secret;
+use super::scope::Scope;
 use super::shape::Shape;
+use super::statements;
 use super::unsealed;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::record::Record;
 use crate::pg::statement::each_row;
@@ -27,7 +29,7 @@ impl Compared {
     pub fn has_changes(&self) -> bool {
         self.faults
             .iter()
-            .any(|fault| fault.finding.fault == "changed")
+            .any(|fault| fault.finding.fault == FaultKind::Changed)
     }
 }
 
@@ -60,32 +62,9 @@ impl Matched {
     }
 }
 
-/// SQL for the columns of row `l` that hold the time at which the transaction began.
-fn times(log: &Log) -> Vec<String> {
-    let exists = |name: &&String| log.columns.iter().any(|column| column.name == **name);
-    let times = log.spec.times.iter().filter(exists);
-    times
-        .map(|name| format!("l.{}", quote_ident(name)))
-        .collect()
-}
-
 /// Compares each entry with its seal, or with the digest that waits to be sealed.
-pub fn compare(log: &Log, shape: &Shape, only: Option<&str>) -> Compared {
-    let is_invented = times(log)
-        .into_iter()
-        .map(|time| format!(" OR s.written_at <> {time}"));
-    // Reads the children of the log too: their rows have no seals.
-    let sql = format!(
-        "SELECT coalesce(s.chain, {chain}), s.sequence, s.digest, s.personal::text, false{is_invented}, {key}, {values}
-         FROM {log} l LEFT JOIN {seal} s ON s.entry = {key} AND l.tableoid = $2
-         WHERE $1::text IS NULL OR coalesce(s.chain, {chain}) IN ($1, '{NOTES}')",
-        is_invented = is_invented.collect::<String>(),
-        values = log.sent.join(", "),
-        log = log.name(),
-        seal = log.seal,
-        key = log.key(),
-        chain = log.chain(),
-    );
+pub fn compare(log: &Log, shape: &Shape, scope: &Scope) -> Compared {
+    let (sql, arguments) = scope.query(log, statements::ENTRIES, statements::ENTRIES_OF_RANGES);
     let waiting = unsealed::entries(log.table);
     let mut compared = Compared::default();
     let mut varying = BTreeMap::<(usize, String), Vec<Hash>>::new();
@@ -97,22 +76,23 @@ pub fn compare(log: &Log, shape: &Shape, only: Option<&str>) -> Compared {
             .get(2)
             .filter(|sequence| compared.matched.insert(chain, *sequence));
         let mut report = |kind, detail| {
-            let fault = Fault::of_log(log.name(), kind, detail).in_chain(&found.value::<String>(1));
+            let fault =
+                Fault::of_log(log.name(), kind, detail).in_chain(&found.required::<String>(1));
             compared.faults.push(fault.at(sequence, found.text(6)));
         };
         let (secrets, sealed) = match sequence {
             Some(_) => (Secret::list(found.get(4)), from_bytes(found.bytes(3))),
             None => match found.text(6).and_then(|key| waiting.get(&key)) {
                 Some(item) => (item.secrets.clone(), item.digest),
-                None => return report("unsealed", "the entry has no seal of its own"),
+                None => return report(FaultKind::Unsealed, "the entry has no seal of its own"),
             },
         };
         let Some(younger) = shape.younger_columns(log, &values, &secrets, &sealed) else {
-            return report("changed", "the entry is not what was sealed");
+            return report(FaultKind::Changed, "the entry is not what was sealed");
         };
         if found.value(5) {
             report(
-                "invented time",
+                FaultKind::InventedTime,
                 "the entry has another time than that at which it was written",
             );
         }
@@ -122,13 +102,13 @@ pub fn compare(log: &Log, shape: &Shape, only: Option<&str>) -> Compared {
                     .chain_update(value)
                     .finalize();
                 varying
-                    .entry((place, found.value(1)))
+                    .entry((place, found.required(1)))
                     .or_default()
                     .push(hash.into());
             }
         }
     };
-    log.as_owner(|| in_parallel(|| each_row(&sql, &[only.into(), log.table.into()], read)));
+    log.as_owner(|| in_parallel(|| each_row(&sql, &arguments, read)));
     for ((place, chain), mut hashes) in varying {
         hashes.sort_unstable();
         let hash = hex::encode(Sha256::digest(hashes.as_flattened()));
@@ -138,32 +118,26 @@ pub fn compare(log: &Log, shape: &Shape, only: Option<&str>) -> Compared {
             .or_default()
             .insert(chain, hash);
     }
-    compare_varying_fills(log, shape, only, &mut compared);
+    compare_varying_fills(log, shape, scope, &mut compared);
     compared
 }
 
-fn compare_varying_fills(log: &Log, shape: &Shape, only: Option<&str>, compared: &mut Compared) {
+fn compare_varying_fills(log: &Log, shape: &Shape, scope: &Scope, compared: &mut Compared) {
     for (place, fill) in shape.fills.iter().enumerate() {
         let Some(Fill::Each(sealed)) = fill else {
             continue;
         };
         let now = compared.hashes.entry(place).or_default();
         for chain in BTreeSet::from_iter(sealed.keys().chain(now.keys())) {
-            if only.is_none_or(|only| only == chain) && sealed.get(chain) != now.get(chain) {
+            if scope.has_whole(chain) && sealed.get(chain) != now.get(chain) {
                 let detail = format!(
                     "column {} lacks the values with which it was added",
                     log.columns[place].name
                 );
                 compared
                     .faults
-                    .push(Fault::of_log(log.name(), "changed", &detail).in_chain(chain));
+                    .push(Fault::of_log(log.name(), FaultKind::Changed, &detail).in_chain(chain));
             }
         }
     }
-}
-
-/// SQL for the rows `l` that have no seal.
-pub fn without_seal(log: &Log) -> String {
-    let (seal, key, table) = (&log.seal, log.key(), log.table.to_u32());
-    format!("NOT EXISTS (SELECT FROM {seal} s WHERE s.entry = {key} AND l.tableoid = {table})")
 }

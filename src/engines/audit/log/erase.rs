@@ -4,12 +4,12 @@
 use super::chain::Order;
 use super::note;
 use super::personal::{Secret, Values, erase};
-use super::seal;
 use super::unsealed;
 use super::{Log, Row, table_name};
+use super::{seal, statements};
 use crate::attachment::argument;
 use crate::error;
-use crate::pg::catalog::{quote_ident, quote_literal};
+use crate::pg::catalog::{Required, quote_ident, quote_literal};
 use crate::pg::latest_snapshot;
 use crate::pg::record::Record;
 use crate::pg::subtransaction::{attempt, message, sql_error_code};
@@ -70,30 +70,25 @@ fn is_among(entry: &Option<String>, only: Only) -> bool {
 
 /// Erases the person from the entries that are sealed, and has the orders sealed.
 pub fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
-    let seal = &log.seal;
-    let of_person = format!(
-        "FROM {seal} WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? $1"
+    let store = log.sql(statements::STORE_PERSONAL);
+    let found = write(
+        &log.sql(statements::LOCK_PERSONAL),
+        &[person.into()],
+        |row| {
+            Ok((
+                row.required::<String>(1)?,
+                row.required::<i64>(2)?,
+                row.get::<String>(3)?,
+                row.get::<String>(4)?,
+            ))
+        },
     );
-    let find = format!(
-        "SELECT chain, sequence, entry::text, personal::text {of_person} ORDER BY chain, sequence FOR NO KEY UPDATE"
-    );
-    let store =
-        format!("UPDATE {seal} SET personal = $3::jsonb WHERE chain = $1 AND sequence = $2");
-    let found = write(&find, &[person.into()], |row| {
-        Ok((
-            row.get::<String>(1)?,
-            row.get::<i64>(2)?,
-            row.get::<String>(3)?,
-            row.get::<String>(4)?,
-        ))
-    });
     let (found, others): (Vec<_>, Vec<_>) = found
         .into_iter()
         .partition(|(_, _, entry, _)| is_among(entry, only));
     let mut orders: BTreeMap<String, Order> = BTreeMap::new();
     let count = found.len() as i64;
     for (chain, sequence, entry, secrets) in found {
-        let (chain, sequence) = (chain.unwrap_or_default(), sequence.unwrap_or_default());
         let mut secrets = Secret::list(secrets);
         let before = secrets.clone();
         erase_entry(log, entry.as_deref(), &mut secrets, person);
@@ -120,14 +115,14 @@ pub fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
         order.erased.insert(sequence, gone);
     }
     // The transaction's snapshot hides entries that were committed after it began.
-    let left = || latest_snapshot::execute(&format!("SELECT 1 {of_person}"), &[person.into()]);
+    let left = || latest_snapshot::execute(&log.sql(statements::FIND_PERSONAL), &[person.into()]);
     if latest_snapshot::is_needed() && Spi::connect_mut(|_| left()) > others.len() {
         error::raise(error::audit::conflict(&log.name()));
     }
     seal::later(
         orders
             .into_iter()
-            .map(|(chain, order)| seal::text_item(log, chain, argument::write(&order))),
+            .map(|(chain, order)| seal::text_item(log, &chain, argument::write(&order))),
     );
     count
 }
@@ -160,7 +155,6 @@ fn erase_entry(
     person: &str,
 ) -> Option<Values<'static>> {
     let read = || {
-        let keys: Vec<&str> = entry.into_iter().collect();
         let mut found = None;
         let read = |row: &Record| {
             let values = Row::read(log, row, 1).values.into_iter();
@@ -170,7 +164,7 @@ fn erase_entry(
                     .collect(),
             );
         };
-        Spi::connect_mut(|client| log.by_key.each(client, &[keys.into()], read));
+        Spi::connect_mut(|client| log.by_key.each(client, &[entry.into()], read));
         found
     };
     let values = read().unwrap_or_default();
@@ -187,7 +181,7 @@ fn erase_entry(
         log.name(),
         set.collect::<Vec<_>>().join(", "),
         log.key(),
-        log.key_type(),
+        log.key_type().sql(),
     );
     write(&update, &[entry.into()], |_| Ok(()));
     read()

@@ -1,6 +1,56 @@
 //! A row of the verifier's result.
 
-use super::chain::Finding;
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FaultKind {
+    Changed,
+    Shape,
+    UnknownChain,
+    Missing,
+    Unsealed,
+    InventedTime,
+    Erased,
+    MissingSeal,
+    BrokenLink,
+    Truncated,
+    MissingHead,
+    BrokenHead,
+    Checkpoint,
+    Cut,
+    Protection,
+    Unreadable,
+}
+
+impl FaultKind {
+    /// Returns the word by which both verifiers report it.
+    pub fn name(self) -> &'static str {
+        match self {
+            FaultKind::Changed => "changed",
+            FaultKind::Shape => "shape",
+            FaultKind::UnknownChain => "unknown chain",
+            FaultKind::Missing => "missing",
+            FaultKind::Unsealed => "unsealed",
+            FaultKind::InventedTime => "invented time",
+            FaultKind::Erased => "erased",
+            FaultKind::MissingSeal => "missing seal",
+            FaultKind::BrokenLink => "broken link",
+            FaultKind::Truncated => "truncated",
+            FaultKind::MissingHead => "missing head",
+            FaultKind::BrokenHead => "broken head",
+            FaultKind::Checkpoint => "checkpoint",
+            FaultKind::Cut => "cut",
+            FaultKind::Protection => "protection",
+            FaultKind::Unreadable => "unreadable",
+        }
+    }
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub struct Finding {
+    pub sequence: Option<i64>,
+    pub entry: Option<String>,
+    pub fault: FaultKind,
+    pub detail: String,
+}
 
 pub struct Fault {
     pub log: String,
@@ -8,8 +58,18 @@ pub struct Fault {
     pub finding: Finding,
 }
 
+/// The columns log, chain, sequence, entry, fault and detail.
+pub type FaultRow = (
+    String,
+    Option<String>,
+    Option<i64>,
+    Option<String>,
+    &'static str,
+    String,
+);
+
 impl Fault {
-    pub fn of_log(log: String, fault: &'static str, detail: &str) -> Fault {
+    pub fn of_log(log: String, fault: FaultKind, detail: &str) -> Fault {
         let finding = Finding {
             sequence: None,
             entry: None,
@@ -31,5 +91,15 @@ impl Fault {
     pub fn at(mut self, sequence: Option<i64>, entry: Option<String>) -> Fault {
         (self.finding.sequence, self.finding.entry) = (sequence, entry);
         self
+    }
+
+    pub fn into_row(self) -> FaultRow {
+        let Finding {
+            sequence,
+            entry,
+            fault,
+            detail,
+        } = self.finding;
+        (self.log, self.chain, sequence, entry, fault.name(), detail)
     }
 }

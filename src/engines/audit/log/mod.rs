@@ -1,38 +1,55 @@
-//! Reads an audit log's definition from its triggers and the catalog, and builds the SQL that reads its rows.
+//! The log itself: seals, verification, export, erasure and cuts.
+//!
+//! This file reads a log's definition from its triggers and the catalog.
 
 pub mod chain;
 pub mod checkpoint;
 pub mod columns;
 pub mod create;
+pub mod cut;
+pub mod cuts;
 pub mod entries;
 pub mod erase;
 pub mod export;
 pub mod fault;
+pub mod find;
+pub mod follow;
 pub mod hash;
+pub mod heads;
+pub mod key_sequence;
+mod kind;
+pub mod lane;
 pub mod note;
+pub mod options;
 pub mod personal;
 pub mod protection;
+pub mod scope;
 pub mod seal;
 pub mod seal_shape;
 pub mod shape;
+pub mod statements;
 pub mod unsealed;
 pub mod verify;
 
 use super::spec::AuditLog;
 use crate::attachment::argument;
+use crate::attachment::options as stored_options;
 use crate::error;
-use crate::pg::catalog::quote_qualified;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::{self, Required, quote_ident, quote_qualified};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
 use crate::pg::latest_snapshot;
 use crate::pg::record::Record;
 use crate::pg::row::Stored;
+use crate::pg::sent_rows::Sending;
 use crate::pg::side_table;
 use crate::pg::statement::Statement;
 use crate::pg::trigger_cache::{Known, Registry, Remembered};
+use crate::pg::utf8;
+use crate::text::holes;
+use columns::Bytes;
 use hash::{Hash, typed};
 use personal::{Column, Erasable, Kind, Secret, Values};
-use pgrx::pg_sys::{BYTEAOID, INT8OID, Oid, TEXTARRAYOID, TEXTOID, TIMESTAMPTZOID};
+use pgrx::pg_sys::{Oid, TEXTOID};
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
 use std::ffi::CStr;
@@ -49,6 +66,10 @@ pub struct Log {
     pub seal: String,
     /// The side table with one row for each chain.
     pub head: String,
+    /// The OIDs of both, unless they are missing.
+    sides: [Option<Oid>; 2],
+    /// The option `lanes`.
+    pub lanes: u8,
     /// In the order of their names, in which they are hashed.
     pub columns: Vec<Column>,
     types: Hash,
@@ -58,6 +79,8 @@ pub struct Log {
     pub erasable: Erasable,
     /// SQL for the bytes of each column of row `l`.
     pub sent: Vec<String>,
+    /// The number of each column and the way to get its bytes without SQL, if all have one.
+    pub direct: Option<Vec<(i16, Sending)>>,
     settings: Vec<(&'static CStr, &'static str)>,
     /// The columns of `spec.times`, once an entry was written.
     pub times: OnceCell<Vec<Stored>>,
@@ -65,16 +88,8 @@ pub struct Log {
     pub is_attached: Cell<bool>,
     /// Reads the rows that a statement inserted.
     pub inserted: Statement,
-    /// Reads the rows with these keys.
+    /// Reads the row with a key.
     pub by_key: Statement,
-    /// Locks the heads of these chains, in their order.
-    pub heads: Statement,
-    /// Makes heads for these chains, where there are none.
-    pub new_heads: Statement,
-    /// Stores the next seal of a chain, and its new head.
-    pub seal_one: Statement,
-    /// Stores the next seals of a chain, and its new head.
-    pub seals: Statement,
 }
 
 /// The catalog's description of a table that may be a log.
@@ -84,7 +99,26 @@ pub struct Found {
     log: Result<Log, String>,
 }
 
+/// The type that holds any key of a log.
+#[derive(Clone, Copy, PartialEq)]
+pub enum KeyType {
+    Uuid,
+    Text,
+    Integer,
+}
+
+impl KeyType {
+    pub fn sql(self) -> &'static str {
+        match self {
+            KeyType::Uuid => "uuid",
+            KeyType::Text => "text",
+            KeyType::Integer => "bigint",
+        }
+    }
+}
+
 /// A log as it is remembered.
+#[derive(Clone)]
 pub struct OpenLog(Rc<Known<Found>>);
 
 impl Deref for OpenLog {
@@ -105,19 +139,11 @@ pub struct Row<'a> {
     pub values: Values<'a>,
 }
 
-/// The triggers of the logs. A log whose own triggers are gone is still known by those on its side tables: these depend on
-/// it, or after a restore are only named after it. Its own triggers come first. $1 is a log, or NULL for all.
-const TRIGGERS: &str = "
-SELECT l.oid, t.tgargs, pg_has_role(l.relowner, 'USAGE')
-FROM pg_proc p JOIN pg_trigger t ON t.tgfoid = p.oid
-JOIN pg_class l ON l.relkind = 'r' AND l.oid = CASE WHEN p.proname <> 'audit_protect' THEN t.tgrelid ELSE coalesce(
-    (SELECT min(refobjid) FROM pg_depend
-     WHERE (classid, objid, refclassid, deptype) = ('pg_class'::regclass, t.tgrelid, 'pg_class'::regclass, 'i')),
-    (SELECT log.oid FROM pg_class side JOIN pg_class log USING (relnamespace)
-     WHERE side.oid = t.tgrelid AND right(side.relname, 5) = '_seal' AND log.relname = left(side.relname, -5)::name)) END
-WHERE p.proname IN ('audit_append', 'audit_append_only', 'audit_protect')
-  AND p.pronamespace = to_regnamespace('community_core') AND l.oid = coalesce($1, l.oid)
-ORDER BY l.oid, t.tgrelid <> l.oid";
+/// The name of the option.
+pub const LANES: &str = "lanes";
+
+/// The column with the time at which an entry was written, where other times are the start of its transaction.
+pub const HAPPENED_AT: &str = "happened_at";
 
 /// Reads the catalog's description of a table.
 const DESCRIPTION: &str = "
@@ -125,6 +151,9 @@ SELECT n.nspname::text, c.relname::text, c.relowner,
        (SELECT a.attname::text FROM pg_index i JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = i.indkey[0]
         WHERE i.indrelid = c.oid AND i.indisprimary AND i.indnkeyatts = 1)
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = $1";
+
+/// Send functions write text in the encoding of the client.
+pub const UTF8_CLIENT: (&CStr, &str) = (c"client_encoding", "UTF8");
 
 /// The settings on which the text of a date or a time depends.
 pub const DATE_SETTINGS: [(&CStr, &str); 2] = [(c"DateStyle", "ISO, MDY"), (c"TimeZone", "UTC")];
@@ -141,6 +170,10 @@ pub const TEXT_SETTINGS: [(&CStr, &str); 5] = [
 impl Remembered for Found {
     fn depends_on(&self, table: Oid) -> bool {
         table == self.table
+            || self
+                .log
+                .as_ref()
+                .is_ok_and(|log| log.sides.contains(&Some(table)) || log.sides.contains(&None))
     }
 }
 
@@ -149,17 +182,6 @@ thread_local! {
 }
 
 impl Log {
-    /// Returns the logs of the database, or those that the current user owns.
-    pub fn all(of_everybody: bool) -> Vec<Oid> {
-        let logs = catalog::rows(TRIGGERS, &[None::<Oid>.into()], |row| {
-            let is_own = row.get(3)? == Some(true);
-            Ok(row.get::<Oid>(1)?.filter(|_| of_everybody || is_own))
-        });
-        let mut logs: Vec<Oid> = logs.into_iter().flatten().collect();
-        logs.dedup();
-        logs
-    }
-
     /// Returns the log that the table is, or raises 55000.
     pub fn open(table: Oid) -> OpenLog {
         Log::look_up(table).unwrap_or_else(|name| error::raise(error::audit::not_a_log(&name)))
@@ -180,11 +202,10 @@ impl Log {
 
     fn read(table: Oid) -> Result<Log, String> {
         let found = catalog::rows(DESCRIPTION, &[table.into()], |row| {
-            let text = |place| row.get::<String>(place).map(Option::unwrap_or_default);
             Ok((
-                text(1)?,
-                text(2)?,
-                row.get::<Oid>(3)?,
+                row.required::<String>(1)?,
+                row.required::<String>(2)?,
+                row.required(3)?,
                 row.get::<String>(4)?,
             ))
         });
@@ -192,39 +213,44 @@ impl Log {
             return Err(table.to_u32().to_string());
         };
         let name = quote_qualified(&schema, &relation);
-        let triggers = catalog::rows(TRIGGERS, &[table.into()], |row| row.get::<Vec<u8>>(2));
-        let Some(arguments) = triggers.into_iter().flatten().next() else {
+        let Some(text) = find::argument_of(table) else {
             return Err(name);
         };
-        let mut spec: AuditLog = argument::read(
-            "audit_append",
-            &name,
-            &catalog::trigger_arguments(&arguments),
-        );
+        let mut spec: AuditLog = argument::read("audit_append", &name, &[text]);
         spec.key = key.unwrap_or(spec.key);
-        Ok(Log::new(
-            table,
-            owner.unwrap_or(Oid::INVALID),
-            schema,
-            relation,
-            spec,
-        ))
+        Ok(Log::new(table, owner, schema, relation, spec))
     }
 
     pub fn new(table: Oid, owner: Oid, schema: String, relation: String, spec: AuditLog) -> Log {
-        let (names, sent): (Vec<_>, Vec<_>) = columns::of(table).into_iter().unzip();
-        // Send functions write text in the encoding of the client.
-        let mut settings = vec![SAFE_SEARCH_PATH, (c"client_encoding", "UTF8")];
-        if sent
-            .iter()
-            .any(|bytes| bytes.ends_with("::pg_catalog.text)"))
-        {
+        let (names, bytes): (Vec<_>, Vec<_>) = columns::of(table).into_iter().unzip();
+        let described = || names.iter().zip(&bytes);
+        let sent = Vec::from_iter(described().map(|(column, bytes)| bytes.sql(&column.name)));
+        let is_naming = |name: &String| {
+            names
+                .iter()
+                .any(|column| column.name == *name && column.is_id())
+        };
+        let direct = Option::from_iter(
+            described().map(|(column, bytes)| Some((column.number, bytes.direct()?))),
+        )
+        .filter(|_| {
+            is_naming(&spec.key) && spec.chain_by.iter().all(is_naming) && !utf8::needs_conversion()
+        });
+        let mut settings = vec![SAFE_SEARCH_PATH, UTF8_CLIENT];
+        if bytes.iter().any(|bytes| matches!(bytes, Bytes::Text)) {
             settings.extend(DATE_SETTINGS.iter().chain(&TEXT_SETTINGS));
         }
-        let [seal, head] = spec.side_tables.each_ref().map(|name| {
-            let found = side_table::find(table, name);
-            found.map_or_else(|| quote_qualified(&schema, name), |side| side.name)
+        let found = spec
+            .side_tables
+            .each_ref()
+            .map(|name| (name, side_table::find(table, name)));
+        let sides = found
+            .each_ref()
+            .map(|(_, side)| side.as_ref().map(|side| side.oid));
+        let [seal, head] = found.map(|(name, side)| {
+            side.map_or_else(|| quote_qualified(&schema, name), |side| side.name)
         });
+        let lanes = stored_options::stored(table, LANES).and_then(|text| text.parse().ok());
         let is_typed = "SELECT true FROM pg_proc WHERE proname = 'seal_audit_shape' AND pronamespace = to_regnamespace('community_core')";
         let mut log = Log {
             types: personal::types(&names, &[]),
@@ -242,74 +268,65 @@ impl Log {
             spec,
             columns: names,
             sent,
+            direct,
+            sides,
+            lanes: lanes.unwrap_or(1).clamp(1, lane::MOST),
             settings,
             times: OnceCell::new(),
             is_attached: Cell::new(false),
             inserted: Statement::new(String::new(), &[]),
             by_key: Statement::new(String::new(), &[]),
-            heads: Statement::new(String::new(), &[]),
-            new_heads: Statement::new(String::new(), &[]),
-            seal_one: Statement::new(String::new(), &[]),
-            seals: Statement::new(String::new(), &[]),
         };
-        log.prepare();
+        log.inserted = Statement::new(log.sql(statements::INSERTED), &[]);
+        log.by_key = Statement::new(log.sql(statements::ENTRY), &[TEXTOID]);
         log
     }
 
-    fn prepare(&mut self) {
-        let (name, seal, head) = (self.name(), &self.seal, &self.head);
-        let (reader, key, key_type) = (self.reader(), self.key(), self.key_type());
-        self.inserted = Statement::new(format!("SELECT {reader} FROM entries l"), &[]);
-        self.by_key = Statement::new(
-            format!("SELECT {reader} FROM ONLY {name} l WHERE {key} = ANY ($1::{key_type}[])"),
-            &[TEXTARRAYOID],
-        );
-        self.heads = Statement::new(
-            format!(
-                "SELECT chain, size, hash FROM {head} WHERE chain = ANY ($1) ORDER BY chain FOR NO KEY UPDATE"
-            ),
-            &[TEXTARRAYOID],
-        );
-        self.new_heads = Statement::new(
-            format!(
-                "INSERT INTO {head} (chain, size, hash) SELECT chain, 0, decode(repeat('00', 32), 'hex')
-                 FROM unnest($1) chain ORDER BY chain COLLATE \"C\" ON CONFLICT (chain) DO NOTHING"
-            ),
-            &[TEXTARRAYOID],
-        );
-        self.seal_one = Statement::new(
-            format!(
-                "WITH next AS (
-                     UPDATE {head} SET size = size + 1, hash = sha256(array_send(ARRAY[
-                         hash, textsend($1), int8send(size + 1), timestamptz_send($2), $4]))
-                     WHERE chain = $1 RETURNING size, hash)
-                 INSERT INTO {seal} (chain, sequence, entry, written_at, digest, hash, personal, erasure)
-                 SELECT $1, size, $3::{key_type}, $2, $4, hash, $5::jsonb, $6::json FROM next"
-            ),
-            &[TEXTOID, TIMESTAMPTZOID, TEXTOID, BYTEAOID, TEXTOID, TEXTOID],
-        );
-        self.seals = Statement::new(
-            format!(
-                "WITH sealed AS (
-                     INSERT INTO {seal} (chain, sequence, entry, written_at, digest, hash, personal, erasure)
-                     SELECT $1, $2 + place + 1, entry::{key_type}, $3, substr($5, 32 * place + 1, 32),
-                            substr($6, 32 * place + 1, 32), personal::jsonb, erasure::json
-                     FROM (SELECT generate_series(0, cardinality($4) - 1), unnest($4), unnest($7), unnest($8))
-                          AS e (place, entry, personal, erasure))
-                 UPDATE {head} SET size = $2 + cardinality($4), hash = $9 WHERE chain = $1"
-            ),
-            &[
-                TEXTOID,
-                INT8OID,
-                TIMESTAMPTZOID,
-                TEXTARRAYOID,
-                BYTEAOID,
-                BYTEAOID,
-                TEXTARRAYOID,
-                TEXTARRAYOID,
-                BYTEAOID,
-            ],
-        );
+    /// Fills the holes of one of the [`statements`].
+    pub fn sql(&self, statement: &str) -> String {
+        holes::fill(statement, |hole| {
+            Some(match hole {
+                "log" => self.name(),
+                "oid" => self.table.to_u32().to_string(),
+                "seal" => self.seal.clone(),
+                "head" => self.head.clone(),
+                "key" => self.key(),
+                "key_type" => self.key_type().sql().to_owned(),
+                "chain" => self.chain(),
+                "values" => self.sent.join(", "),
+                "is_invented" => self.is_invented(),
+                "happened_at" if self.has_exact_times() => format!("l.{HAPPENED_AT}"),
+                "happened_at" => "NULL::timestamptz".to_owned(),
+                _ => return None,
+            })
+        })
+    }
+
+    /// Returns the tables of seals and of heads, or raises 42P01.
+    pub fn side_tables(&self) -> [Oid; 2] {
+        let missing = |name| error::raise(error::audit::missing_side_table(name, &self.name()));
+        [(self.sides[0], &self.seal), (self.sides[1], &self.head)]
+            .map(|(oid, name)| oid.unwrap_or_else(|| missing(name)))
+    }
+
+    pub fn has_exact_times(&self) -> bool {
+        self.type_of(HAPPENED_AT) == Some("timestamp with time zone")
+    }
+
+    /// Returns the type of a column as it is sealed.
+    pub fn type_of(&self, name: &str) -> Option<&str> {
+        Some(&self.columns[self.place(name)?].type_name)
+    }
+
+    /// Returns the stored hash of a seal.
+    pub fn hash_at(&self, chain: &str, sequence: i64) -> Option<Vec<u8>> {
+        self.as_owner(|| {
+            catalog::values(
+                &self.sql(statements::HASH),
+                &[chain.into(), sequence.into()],
+            )
+            .pop()
+        })
     }
 
     /// The log's name as SQL writes it.
@@ -345,7 +362,7 @@ impl Log {
 
     /// Checks whether the log has a row, also one that is newer than the transaction's snapshot.
     pub fn has_entries(&self) -> bool {
-        let sql = format!("SELECT true FROM ONLY {} LIMIT 1", self.name());
+        let sql = self.sql(statements::ANY_ENTRY);
         latest_snapshot::reading(|| {
             self.as_owner(|| !catalog::values::<bool>(&sql, &[]).is_empty())
         })
@@ -361,17 +378,28 @@ impl Log {
         format!("l.{}", quote_ident(&self.spec.key))
     }
 
-    /// The type that a column needs to hold any key of the log.
-    pub fn key_type(&self) -> &'static str {
+    pub fn key_type(&self) -> KeyType {
         match self.kind(&self.spec.key) {
-            Some(Kind::Uuid) => "uuid",
-            Some(Kind::Text) => "text",
-            _ => "bigint",
+            Some(Kind::Uuid) => KeyType::Uuid,
+            Some(Kind::Text) => KeyType::Text,
+            _ => KeyType::Integer,
         }
     }
 
+    /// SQL that checks whether entry `l` has another time than its seal `s`.
+    fn is_invented(&self) -> String {
+        let times = self
+            .spec
+            .times
+            .iter()
+            .filter(|name| self.place(name).is_some());
+        times.fold("false".to_owned(), |sql, name| {
+            format!("{sql} OR s.written_at <> l.{}", quote_ident(name))
+        })
+    }
+
     /// SQL for the chain of row `l`: its `chain_by` values, joined by slashes.
-    pub fn chain(&self) -> String {
+    fn chain(&self) -> String {
         let exists = |name: &&String| self.columns.iter().any(|column| column.name == **name);
         let values: Vec<String> = self
             .spec
@@ -384,16 +412,6 @@ impl Log {
             return "''::text".to_owned();
         }
         values.join(" || '/' || ")
-    }
-
-    /// SQL for what [`Row::read`] reads of row `l`.
-    pub fn reader(&self) -> String {
-        format!(
-            "{}::text, {}, {}",
-            self.key(),
-            self.chain(),
-            self.sent.join(", ")
-        )
     }
 
     /// Reads the bytes of each column, which a query has selected from column `first` on.
@@ -422,11 +440,26 @@ impl Log {
 }
 
 impl<'a> Row<'a> {
-    /// Reads what [`Log::reader`] selects, from column `first` on.
+    /// Makes a row of the values that [`Log::direct`] describes.
+    pub fn of(log: &Log, values: Values<'a>) -> Row<'a> {
+        let text = |name: &String| {
+            let id = log
+                .place(name)
+                .and_then(|place| log.columns[place].id(values[place].as_deref()));
+            id.unwrap_or_default()
+        };
+        Row {
+            key: text(&log.spec.key),
+            chain: Vec::from_iter(log.spec.chain_by.iter().map(text)).join("/"),
+            values,
+        }
+    }
+
+    /// Reads key, chain and values, from column `first` on.
     pub fn read(log: &Log, row: &'a Record, first: usize) -> Row<'a> {
         Row {
             key: row.value(first),
-            chain: row.value(first + 1),
+            chain: row.required(first + 1),
             values: log.values(row, first + 2),
         }
     }

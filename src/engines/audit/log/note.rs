@@ -1,9 +1,10 @@
 //! Notes: sealed facts about a log itself, such as its shape or a former name. They form a chain of their own.
 
 use super::Log;
-use crate::engines::audit::recording::Identity;
-use crate::engines::audit::spec::AuditLog;
+use crate::engines::audit::spec::{AuditLog, Mapping};
 use crate::pg::catalog;
+use crate::pg::statement::each_row;
+use pgrx::PgRelation;
 use pgrx::datum::datetime_support::clock_timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -19,6 +20,9 @@ pub struct Note {
     pub by: String,
     /// The clock, in microseconds since 2000. The seal has the start of the transaction.
     pub at: i64,
+    /// Its number in the chain of notes.
+    #[serde(skip)]
+    pub sequence: i64,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -49,10 +53,87 @@ pub enum Event {
     TableTruncated {
         table: Identity,
     },
-    RecordingStopped {
+    RecordingStarted {
         table: Identity,
     },
+    RecordingStopped {
+        table: Identity,
+        /// Lets a later erasure find the entries. Release 0.3.0 sealed none.
+        #[serde(default)]
+        mapping: Option<Mapping>,
+    },
+    /// The entries do not show all that happened to the table.
+    Gap {
+        table: Identity,
+        cause: Cause,
+        detail: String,
+    },
+    /// The option `keep` or `hold` was changed.
+    Terms(Terms),
+    Cut {
+        /// No removed entry was written later.
+        before: i64,
+        entries: i64,
+        /// The number of the last removed seal of each chain.
+        chains: BTreeMap<String, i64>,
+        /// For each column with a [`Fill::Each`], the new hashes of these chains.
+        fills: BTreeMap<String, BTreeMap<String, Option<String>>>,
+    },
+    /// The words of `seal_audit_note`.
+    Remark {
+        text: String,
+    },
 }
+
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Cause {
+    TriggersOff,
+    TriggersOn,
+    ValuesRewritten,
+    ColumnsChanged,
+    PartitionAttached,
+    TableDropped,
+}
+
+/// The options that allow or forbid a cut.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Terms {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keep: Option<String>,
+    /// The verifiers count with this, so they need no calendar.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub keep_microseconds: Option<i64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hold: Option<String>,
+}
+
+/// The names by which entries refer to a table and its rows.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Identity {
+    pub schema: String,
+    pub name: String,
+    /// The columns of the primary key.
+    pub key: Vec<String>,
+}
+
+impl Identity {
+    pub fn has_name_of(&self, other: &Identity) -> bool {
+        (&self.schema, &self.name) == (&other.schema, &other.name)
+    }
+
+    pub fn of(table: &PgRelation) -> Identity {
+        Identity {
+            schema: table.namespace().to_owned(),
+            name: table.name().to_owned(),
+            key: catalog::values(KEY, &[table.oid().into()]),
+        }
+    }
+}
+
+const KEY: &str = "
+SELECT a.attname::text FROM pg_constraint c JOIN pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = ANY (c.conkey)
+WHERE c.conrelid = $1 AND c.contype = 'p' ORDER BY array_position(c.conkey, a.attnum)";
 
 /// The values of a column in the entries that are older than the column, unless all are NULL.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -71,6 +152,7 @@ impl Note {
             log: log.name(),
             by: role(),
             at: clock_timestamp().into_inner(),
+            sequence: 0,
         }
     }
 }
@@ -88,12 +170,27 @@ pub fn all(log: &Log) -> Vec<Note> {
 
 /// Returns the notes in a table of seals. Call this as its owner.
 pub fn in_table(seal: &str) -> Vec<Note> {
-    let sql = format!("SELECT erasure::text FROM {seal} WHERE chain = $1 ORDER BY sequence");
-    let texts = catalog::values::<String>(&sql, &[CHAIN.into()]);
-    texts
-        .iter()
-        .filter_map(|text| serde_json::from_str(text).ok())
-        .collect()
+    let sql = format!(
+        "SELECT erasure::text, sequence FROM {seal} WHERE chain = $1 AND erasure IS NOT NULL ORDER BY sequence"
+    );
+    let mut notes = Vec::new();
+    each_row(&sql, &[CHAIN.into()], |row| {
+        // The verifier reports a text that was changed.
+        if let Some(Ok(note)) = row.text(1).as_deref().map(serde_json::from_str) {
+            notes.push(Note {
+                sequence: row.required(2),
+                ..note
+            });
+        }
+    });
+    notes
+}
+
+/// Returns the day of a time in UTC, as in `2031-05-17`.
+pub fn day(microseconds: i64) -> String {
+    let day =
+        "SELECT to_char(timestamp '2000-01-01' + make_interval(secs => $1 / 1e6), 'YYYY-MM-DD')";
+    catalog::values::<String>(day, &[microseconds.into()]).concat()
 }
 
 /// Returns the names that the log had before, the latest first.

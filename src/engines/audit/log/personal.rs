@@ -39,10 +39,19 @@ impl Column {
         (self.number, &self.name, &self.type_name) == (other.number, &other.name, &other.type_name)
     }
 
+    pub fn is_time(&self) -> bool {
+        ["timestamp with time zone", "timestamp without time zone"]
+            .contains(&self.type_name.as_str())
+    }
+
+    pub fn is_id(&self) -> bool {
+        matches!(self.kind, Kind::Uuid | Kind::Integer | Kind::Text)
+    }
+
     /// Returns the text of a value that can be an id.
-    fn id(&self, value: Option<&[u8]>) -> Option<String> {
+    pub fn id(&self, value: Option<&[u8]>) -> Option<String> {
         match self.kind {
-            Kind::Uuid => Some(Uuid::from_bytes(value?.try_into().ok()?).to_string()),
+            Kind::Uuid => Some(uuid::Uuid::from_slice(value?).ok()?.to_string()),
             Kind::Integer => Some(i64::from_be_bytes(value?.try_into().ok()?).to_string()),
             Kind::Text => Some(String::from_utf8_lossy(value?).into_owned()),
             _ => None,
@@ -52,7 +61,7 @@ impl Column {
 
 /// Returns the name under which secrets belong to the person with this id.
 pub fn person(id: &str) -> String {
-    uuid(id).map_or_else(|| format!("actor:{id}"), |id| id.to_string())
+    uuid(id).map_or_else(|| format!("actor:{id}"), |_| id.to_ascii_lowercase())
 }
 
 /// Returns the name under which secrets belong to the record with this key.
@@ -107,6 +116,13 @@ impl Secret {
 
     pub fn is_of(&self, person: &str) -> bool {
         self.person.as_deref() == Some(person)
+    }
+
+    /// Checks that a salt has 16 bytes. With any other length, bytes could move between the salt and the value unnoticed.
+    pub fn is_sound(&self) -> bool {
+        self.salt
+            .as_ref()
+            .is_none_or(|salt| hex::decode_to_slice(salt, &mut [0; 16]).is_ok())
     }
 
     /// Returns sha256(salt || value).
@@ -300,8 +316,8 @@ fn hide_ids<'a>(column: &Column, value: &'a [u8], secrets: &[Secret]) -> Cow<'a,
 
 fn hide(start: usize, value: &[u8], secret: &Secret) -> Vec<u8> {
     let pseudonym = secret.pseudonym();
-    // No erasure wrote a pseudonym that stands there already: without it, the hash differs.
-    let text = String::from_utf8_lossy(&value[start..]).replace(&pseudonym, "");
+    // No erasure wrote a pseudonym that stands there already. No document has a NUL, so the hash then differs.
+    let text = String::from_utf8_lossy(&value[start..]).replace(&pseudonym, "\0");
     let mut hidden = value[..start].to_vec();
     let mut rest = 0;
     for (place, _) in ids(&text, None).filter(|(_, id)| secret.is_of(&id.to_string())) {

@@ -2,54 +2,84 @@
 //! refuse changes, and have each entry sealed.
 
 use super::Log;
-use crate::attachment::argument;
+use super::find::PROTECT;
+use crate::attachment::trigger::{self, Definition};
+use crate::attachment::{argument, store};
 use crate::pg::catalog::{self, quote_literal};
+use crate::pg::lookup::Name;
 use pgrx::pg_sys::Oid;
 
 /// A trigger, as `pg_get_triggerdef` shows it.
-pub struct Guard {
-    pub name: &'static str,
-    pub table: String,
-    pub definition: String,
-    /// Fires also where session_replication_role is replica.
-    pub always: bool,
+struct Guard {
+    name: &'static str,
+    table: String,
+    definition: String,
+}
+
+pub const CHANGES: &str = "BEFORE DELETE OR UPDATE OR TRUNCATE";
+
+/// Creates or repairs the triggers. Those that refuse changes fire also where `session_replication_role` is `replica`.
+pub fn install(log: &Log) {
+    let always = |table: &str, trigger: &str| {
+        catalog::run(&format!(
+            "ALTER TABLE {table} ENABLE ALWAYS TRIGGER {trigger}"
+        ))
+    };
+    store::write(log.table, &log.spec);
+    always(&log.name(), "audit_append_only");
+    for side in [&log.seal, &log.head]
+        .into_iter()
+        .filter_map(|side| Name::parse(side))
+    {
+        Definition::per_statement(PROTECT, CHANGES, PROTECT)
+            .create(&side, &argument::write(&log.spec));
+        always(&side.to_string(), PROTECT);
+    }
+}
+
+/// Drops the triggers, and with them the log's options.
+pub fn remove(log: &Log) {
+    store::remove(log.table, &log.spec);
+    for side in [&log.seal, &log.head]
+        .into_iter()
+        .filter_map(|side| Name::parse(side))
+    {
+        trigger::drop(&side, PROTECT);
+    }
 }
 
 /// Returns the triggers that the log must have.
-pub fn guards(log: &Log) -> Vec<Guard> {
+fn guards(log: &Log) -> Vec<Guard> {
     let argument = quote_literal(&argument::write(&log.spec));
-    let guard = |name: &'static str, event: &str, table: String, level: &str, always| Guard {
+    let guard = |name: &'static str, event: &str, table: String, level: &str| Guard {
         definition: format!(
             "CREATE TRIGGER {name} {event} ON {table} {level} EXECUTE FUNCTION community_core.{name}({argument})"
         ),
         name,
         table,
-        always,
     };
-    let changes = "BEFORE DELETE OR UPDATE OR TRUNCATE";
-    let refuse = |name, table| guard(name, changes, table, "FOR EACH STATEMENT", true);
+
+    let refuse = |name, table| guard(name, CHANGES, table, "FOR EACH STATEMENT");
     let entries = "REFERENCING NEW TABLE AS entries FOR EACH STATEMENT";
     let mut guards = vec![
-        guard("audit_append", "AFTER INSERT", log.name(), entries, false),
+        guard("audit_append", "AFTER INSERT", log.name(), entries),
         refuse("audit_append_only", log.name()),
-        refuse("audit_protect", log.seal.clone()),
-        refuse("audit_protect", log.head.clone()),
+        refuse(PROTECT, log.seal.clone()),
+        refuse(PROTECT, log.head.clone()),
     ];
     if !log.spec.times.is_empty() {
         let each = "FOR EACH ROW";
-        guards.push(guard(
-            "audit_time",
-            "BEFORE INSERT",
-            log.name(),
-            each,
-            false,
-        ));
+        guards.push(guard("audit_time", "BEFORE INSERT", log.name(), each));
     }
     guards
 }
 
 /// Returns what weakens the protection of the log, in words.
 pub fn faults(log: &Log) -> Vec<String> {
+    log.as_owner(|| find_faults(log))
+}
+
+fn find_faults(log: &Log) -> Vec<String> {
     let found =
         |table: &str| catalog::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).pop();
     let tables = [

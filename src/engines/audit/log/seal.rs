@@ -1,29 +1,18 @@
 //! Seals entries. Each gets the next number of its chain, and a hash that covers it and the entry before it.
 //!
-//! Sealing is the last work of a transaction. It first locks the heads of its chains in a fixed order. So chains have
-//! no gaps and no forks, and transactions that write to several chains do not deadlock.
+//! Sealing is the last work of a transaction, so the heads of its chains are locked for a short time only.
 
 use super::chain::order_digest;
-use super::hash::{self, Hash};
+use super::heads::Heads;
 use super::note::{self, Event, Note};
 use super::personal::{Erasable, secrets};
-use super::unsealed::{self, Item};
-use super::{Log, Row};
+use super::unsealed::{self, Item, Wanted};
+use super::{Log, Row, lane, statements};
 use crate::attachment::argument;
-use crate::error;
-use crate::pg::catalog;
-use crate::pg::context::with_settings;
-use crate::pg::transaction;
-use pgrx::PgRelation;
-use pgrx::datum::{DatumWithOid, datetime_support};
-use pgrx::pg_sys::Oid;
-use pgrx::prelude::*;
-use pgrx::spi::SpiClient;
+use crate::pg::keeper::as_owner;
+use crate::pg::{catalog, invalidation, latest_snapshot, transaction};
+use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::RefCell;
-use std::collections::{BTreeMap, HashMap};
-use std::ffi::CStr;
-use std::panic::AssertUnwindSafe;
-use std::rc::Rc;
 
 thread_local! {
     /// The tables that the engine itself is changing.
@@ -43,12 +32,16 @@ pub fn changing<T>(log: &Log, work: impl FnOnce() -> T) -> T {
             CHANGING.set(std::mem::take(&mut self.0));
         }
     }
-    if !log.is_attached.replace(true) {
-        log.attach_side_tables();
-    }
+    attach(log);
     let tables = vec![log.name(), log.seal.clone(), log.head.clone()];
     let _restore = Restore(CHANGING.replace(tables));
     log.as_owner(work)
+}
+
+fn attach(log: &Log) {
+    if !log.is_attached.replace(true) {
+        log.attach_side_tables();
+    }
 }
 
 /// Makes an item of a row of the log.
@@ -57,6 +50,7 @@ pub fn item(log: &Log, row: Row, erasable: &Erasable) -> Item {
     Item {
         log: log.table,
         chain: row.chain,
+        lane: None,
         entry: Some(row.key),
         digest: log.digest(&row.values, &secrets),
         secrets,
@@ -64,11 +58,13 @@ pub fn item(log: &Log, row: Row, erasable: &Erasable) -> Item {
     }
 }
 
-/// Makes an item of an order or a note.
-pub fn text_item(log: &Log, chain: String, text: String) -> Item {
+/// Makes an item of an order or a note, for the chain or lane with this name.
+pub fn text_item(log: &Log, name: &str, text: String) -> Item {
+    let (chain, lane) = lane::split(name);
     Item {
         log: log.table,
-        chain,
+        chain: chain.to_owned(),
+        lane: Some(lane),
         entry: None,
         digest: order_digest(&text),
         secrets: Vec::new(),
@@ -76,27 +72,40 @@ pub fn text_item(log: &Log, chain: String, text: String) -> Item {
     }
 }
 
-/// Seals a note now. A logical replica seals none: it receives those of its publisher.
-pub fn note(log: &Log, event: Event) {
+/// Checks whether the log is a logical replica, which receives its seals from its publisher.
+pub fn is_replica(log: &Log) -> bool {
     let subscribed = "SELECT true FROM pg_subscription_rel WHERE srrelid = $1";
-    if catalog::values::<bool>(subscribed, &[log.table.into()]).is_empty() {
-        let item = text_item(
-            log,
-            note::CHAIN.to_owned(),
-            argument::write(&Note::new(log, event)),
-        );
-        seal(log, &[item.into()], Some(datetime_support::now()));
+    !catalog::values::<bool>(subscribed, &[log.table.into()]).is_empty()
+}
+
+/// Checks whether the log has seals. One without any can still take a dump's data, unless it gets a note.
+pub fn is_in_use(log: &Log) -> bool {
+    let sql = log.sql(statements::IS_IN_USE);
+    latest_snapshot::reading(|| log.as_owner(|| catalog::values::<bool>(&sql, &[]))) == [true]
+}
+
+/// Seals a note now, unless the log is a replica.
+pub fn note(log: &Log, event: Event) {
+    if !is_replica(log) {
+        let item = text_item(log, note::CHAIN, argument::write(&Note::new(log, event)));
+        seal(log, &[item], Some(transaction::start()));
+        // Readers of the past keep the notes in their caches.
+        invalidation::announce(log.table);
+    }
+}
+
+/// Keeps other transactions from sealing notes until this one ends.
+pub fn lock_notes(log: &Log) {
+    let wanted = Wanted::from([(note::CHAIN.to_owned(), [1].into())]);
+    if is_in_use(log) && !is_replica(log) {
+        sealing(log, wanted, |_| ());
     }
 }
 
 /// Seals a note about a recorded table, if the table's owner may write to the log.
-pub fn note_of(table: &PgRelation, log: &Log, event: Event) {
-    let arguments = [catalog::owner(table).into(), log.table.into()];
-    if catalog::values::<bool>(
-        "SELECT has_any_column_privilege($1, $2, 'INSERT')",
-        &arguments,
-    ) == [true]
-    {
+pub fn note_of(owner: Oid, log: &Log, event: Event) {
+    let may_insert = "SELECT has_any_column_privilege($1, $2, 'INSERT')";
+    if catalog::values::<bool>(may_insert, &[owner.into(), log.table.into()]) == [true] {
         note(log, event);
     }
 }
@@ -122,13 +131,11 @@ fn begin() {
 /// Seals what the transaction has written to the log so far.
 pub fn seal_waiting(log: &Log) {
     begin();
-    if let Some(chains) = unsealed::chains_of_portions(log.table) {
-        let chains = Vec::from_iter(chains.iter().map(String::as_str));
-        sealing(log, |client| drop(heads(log, client, &chains)));
-    }
-    for items in unsealed::portions(log.table, None) {
-        seal(log, &items, Some(datetime_support::now()));
-    }
+    sealing(log, unsealed::wanted(log.table), |heads| {
+        for item in unsealed::portions(log.table, None).flatten() {
+            heads.append(&item, Some(transaction::start()));
+        }
+    });
     unsealed::note_sealed(log.table);
 }
 
@@ -144,126 +151,24 @@ fn seal_noted() {
 }
 
 /// Seals the items now. `written_at` is None for entries that no transaction of now wrote.
-pub fn seal(log: &Log, items: &[Rc<Item>], written_at: Option<TimestampWithTimeZone>) {
-    sealing(log, |client| {
-        if let ([item], Some(time)) = (items, written_at)
-            && seal_one(log, client, item, time)
-        {
-            return;
-        }
-        seal_many(log, client, items, written_at);
+pub fn seal(log: &Log, items: &[Item], written_at: Option<TimestampTz>) {
+    let mut wanted = Wanted::new();
+    items.iter().for_each(|item| item.add_to(&mut wanted));
+    sealing(log, wanted, |heads| {
+        items.iter().for_each(|item| heads.append(item, written_at))
     });
 }
 
-fn sealing(log: &Log, work: impl FnOnce(&mut SpiClient)) {
-    let work = || Spi::connect_mut(work);
-    let name = log.name();
-    changing(log, || {
-        with_settings(&PLANNING, || {
-            PgTryBuilder::new(AssertUnwindSafe(work))
-                .catch_when(PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE, |_| {
-                    error::raise(error::audit::conflict(&name))
-                })
-                .execute();
-        });
+fn sealing(log: &Log, wanted: Wanted, work: impl FnOnce(&mut Heads)) {
+    if wanted.is_empty() {
+        return;
+    }
+    transaction::current();
+    attach(log);
+    // The owner can give the side tables constraints and triggers.
+    as_owner(log.owner, || {
+        let mut heads = Heads::lock(log, wanted);
+        work(&mut heads);
+        heads.store();
     });
-}
-
-/// The planner takes the table of heads for small and would read it from end to end, with the dead row of each commit.
-const PLANNING: [(&CStr, &str); 1] = [(c"enable_seqscan", "off")];
-
-/// Seals an item with one statement, in which PostgreSQL computes the hash. Returns false if the chain has no head yet.
-fn seal_one(log: &Log, client: &mut SpiClient, item: &Item, time: TimestampWithTimeZone) -> bool {
-    let arguments = [
-        item.chain.as_str().into(),
-        time.into(),
-        item.entry.as_deref().into(),
-        item.digest.to_vec().into(),
-        item.secrets_text().into(),
-        item.order.as_deref().into(),
-    ];
-    log.seal_one.execute(client, &arguments) == 1
-}
-
-fn seal_many(
-    log: &Log,
-    client: &mut SpiClient,
-    items: &[Rc<Item>],
-    written_at: Option<TimestampWithTimeZone>,
-) {
-    /// Seals are stored in portions, which bounds the memory for them.
-    const PORTION: usize = 10_000;
-    let mut chains: BTreeMap<&str, Vec<&Item>> = BTreeMap::new();
-    for item in items {
-        chains.entry(&item.chain).or_default().push(item);
-    }
-    let names: Vec<&str> = chains.keys().copied().collect();
-    let mut heads = heads(log, client, &names);
-    for (chain, items) in &chains {
-        let mut head = heads.remove(*chain).unwrap_or_default();
-        for portion in items.chunks(PORTION) {
-            head = store(log, client, chain, head, portion, written_at);
-        }
-    }
-}
-
-/// The end of a chain: its size, and the hash of its last entry.
-type Head = (i64, Hash);
-
-/// Locks the heads of the chains, whose names are sorted.
-fn heads(log: &Log, client: &mut SpiClient, chains: &[&str]) -> HashMap<String, Head> {
-    // New heads come first, or two transactions that lock the others could wait for each other.
-    if chains.len() > 1 {
-        log.new_heads.execute(client, &[chains.to_vec().into()]);
-    }
-    let heads = lock(log, client, chains);
-    if heads.len() == chains.len() {
-        return heads;
-    }
-    log.new_heads.execute(client, &[chains.to_vec().into()]);
-    lock(log, client, chains)
-}
-
-fn lock(log: &Log, client: &mut SpiClient, chains: &[&str]) -> HashMap<String, Head> {
-    let mut heads = HashMap::new();
-    log.heads.each(client, &[chains.to_vec().into()], |row| {
-        heads.insert(row.value(1), (row.value(2), hash::from_bytes(row.bytes(3))));
-    });
-    heads
-}
-
-/// Stores the next seals of a chain. Returns its new head.
-fn store(
-    log: &Log,
-    client: &mut SpiClient,
-    chain: &str,
-    before: Head,
-    items: &[&Item],
-    written_at: Option<TimestampWithTimeZone>,
-) -> Head {
-    let microseconds = written_at.map(|time| time.into_inner());
-    let (mut size, mut hash) = before;
-    let hashes = items.iter().map(|item| {
-        size += 1;
-        hash = hash::link(&hash, chain, size, microseconds, &item.digest);
-        hash
-    });
-    let hashes: Vec<u8> = hashes.flatten().collect();
-    let digests: Vec<u8> = items.iter().flat_map(|item| item.digest).collect();
-    let texts = |text: fn(&Item) -> Option<String>| -> Vec<Option<String>> {
-        items.iter().map(|item| text(item)).collect()
-    };
-    let arguments: [DatumWithOid; 9] = [
-        chain.into(),
-        before.0.into(),
-        written_at.into(),
-        Vec::from_iter(items.iter().map(|item| item.entry.as_deref())).into(),
-        digests.into(),
-        hashes.into(),
-        texts(Item::secrets_text).into(),
-        texts(|item| item.order.clone()).into(),
-        hash.to_vec().into(),
-    ];
-    log.seals.execute(client, &arguments);
-    (size, hash)
 }

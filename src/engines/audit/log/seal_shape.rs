@@ -3,6 +3,7 @@
 use super::Log;
 use super::entries;
 use super::note::{Event, Fill};
+use super::scope::Scope;
 use super::seal;
 use super::shape::Shape;
 use crate::pg::latest_snapshot;
@@ -30,7 +31,8 @@ pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> Shape {
     for (place, value) in &shape.unsealed {
         guess.fills[*place] = value.clone();
     }
-    let compare = |shape: &Shape| latest_snapshot::reading(|| entries::compare(log, shape, None));
+    let compare =
+        |shape: &Shape| latest_snapshot::reading(|| entries::compare(log, shape, &Scope::Whole));
     if guess.fills != shape.fills && !compare(&guess).has_changes() {
         shape = guess;
     }

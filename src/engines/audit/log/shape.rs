@@ -4,10 +4,13 @@
 //! Notes seal the fills, and the types for entries of release 0.2.0, whose digests cover none.
 
 use super::Log;
+use super::cuts::Cuts;
 use super::hash::{Hash, from_bytes, typed};
-use super::note::{self, Event, Fill};
+use super::note::{self, Event, Fill, Note};
 use super::personal::{Secret, Values, digest, types};
-use crate::pg::catalog::{self, quote_ident};
+use super::statements;
+use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::constant::is_constant;
 use crate::pg::statement::each_row;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -26,6 +29,7 @@ pub struct Shape {
     pub has_untyped_entries: bool,
     /// Differences between the table and its notes, in words.
     pub faults: Vec<String>,
+    pub cuts: Cuts,
     /// The hash of the types without the latest 0, 1, 2 … columns.
     types: Vec<Hash>,
 }
@@ -42,15 +46,22 @@ impl Shape {
             latest,
             ..Shape::default()
         };
-        shape.read_notes(log);
+        let notes = note::all(log);
+        shape.cuts = Cuts::of(&notes);
+        shape.read_notes(log, notes);
         log.as_owner(|| shape.read_oldest_entries(log));
         shape
     }
 
-    fn read_notes(&mut self, log: &Log) {
-        for note in note::all(log) {
-            let Event::Shape { columns, mut fills } = note.event else {
-                continue;
+    fn read_notes(&mut self, log: &Log, notes: Vec<Note>) {
+        for note in notes {
+            let (columns, mut fills) = match note.event {
+                Event::Shape { columns, fills } => (columns, fills),
+                Event::Cut { fills, .. } => {
+                    self.follow_cut(log, fills);
+                    continue;
+                }
+                _ => continue,
             };
             for (name, type_name) in columns {
                 if self.sealed.contains_key(&name) {
@@ -70,40 +81,53 @@ impl Shape {
         }
     }
 
+    /// Takes the hashes that volatile fills have in the entries that a cut has left.
+    fn follow_cut(&mut self, log: &Log, fills: BTreeMap<String, BTreeMap<String, Option<String>>>) {
+        for (name, chains) in fills {
+            if let Some(Some(Fill::Each(hashes))) =
+                log.place(&name).map(|place| &mut self.fills[place])
+            {
+                hashes.retain(|chain, _| !chains.contains_key(chain));
+                hashes.extend(
+                    chains
+                        .into_iter()
+                        .filter_map(|(chain, hash)| Some((chain, hash?))),
+                );
+            }
+        }
+    }
+
     /// Finds columns that were added without a note: under release 0.2.0, or while the event triggers were off. A value
     /// counts as their fill if the catalog agrees with the oldest entries.
     fn read_oldest_entries(&mut self, log: &Log) {
-        let sql = format!(
-            "SELECT s.digest, s.personal::text, {values} FROM (
-                 SELECT s.* FROM {head} h, LATERAL (SELECT * FROM {seal} WHERE chain = h.chain ORDER BY sequence LIMIT 4) s
-                 ORDER BY s.written_at NULLS FIRST, s.sequence LIMIT 100) s
-             JOIN ONLY {name} l ON {key} = s.entry",
-            values = log.sent.join(", "), head = log.head, seal = log.seal, name = log.name(), key = log.key(),
-        );
         let mut lacking_in_typed = 0;
-        each_row(&sql, &[], |row| {
-            let (values, secrets) = (log.values(row, 3), Secret::list(row.get(2)));
-            let sealed = from_bytes(row.bytes(1));
-            let Some((count, is_typed)) = self.find(log, &values, &secrets, &sealed, |_| true)
-            else {
-                return;
-            };
-            match is_typed {
-                true => lacking_in_typed = lacking_in_typed.max(count),
-                false => self.has_untyped_entries = true,
-            }
-            for &place in &self.latest[..count] {
-                let value = values[place]
-                    .as_ref()
-                    .map(|value| Fill::Same(hex::encode(value)));
-                let is_first = !self.unsealed.contains_key(&place);
-                if !self.sealed.contains_key(&log.columns[place].name)
-                    && (is_first || value.is_none())
-                {
-                    self.unsealed.insert(place, value);
+        each_row(
+            &log.sql(statements::OLDEST),
+            &self.cuts.arguments(),
+            |row| {
+                let (values, secrets) = (log.values(row, 3), Secret::list(row.get(2)));
+                let sealed = from_bytes(row.bytes(1));
+                let Some((count, is_typed)) = self.find(log, &values, &secrets, &sealed, |_| true)
+                else {
+                    return;
+                };
+                match is_typed {
+                    true => lacking_in_typed = lacking_in_typed.max(count),
+                    false => self.has_untyped_entries = true,
                 }
-            }
-        });
+                for &place in &self.latest[..count] {
+                    let value = values[place]
+                        .as_ref()
+                        .map(|value| Fill::Same(hex::encode(value)));
+                    let is_first = !self.unsealed.contains_key(&place);
+                    if !self.sealed.contains_key(&log.columns[place].name)
+                        && (is_first || value.is_none())
+                    {
+                        self.unsealed.insert(place, value);
+                    }
+                }
+            },
+        );
         for (&place, value) in &self.unsealed {
             if value.is_none() || *value != fill_in_catalog(log, place) {
                 continue;
@@ -144,6 +168,9 @@ impl Shape {
         sealed: &Hash,
         may_lack: impl Fn(usize) -> bool,
     ) -> Option<(usize, bool)> {
+        if !secrets.iter().all(Secret::is_sound) {
+            return None;
+        }
         let mut counts = (0..self.latest.len())
             .take_while(|count| *count == 0 || may_lack(self.latest[count - 1]));
         counts.find_map(|count| {
@@ -175,16 +202,19 @@ fn fill_in_catalog(log: &Log, place: usize) -> Option<Fill> {
 
 /// Returns the defaults that are constants, as SQL by the name of the column.
 pub fn constant_defaults(log: &Log) -> BTreeMap<String, String> {
-    let defaults = catalog::rows(CONSTANTS, &[log.table.into()], |row| {
-        Ok(row.get(1)?.zip(row.get(2)?))
+    let defaults = catalog::rows(DEFAULTS, &[log.table.into()], |row| {
+        Ok((
+            row.required(1)?,
+            row.required(2)?,
+            row.required::<String>(3)?,
+        ))
     });
-    defaults.into_iter().flatten().collect()
+    let constants = defaults
+        .into_iter()
+        .filter(|(_, _, tree)| is_constant(tree));
+    constants.map(|(name, sql, _)| (name, sql)).collect()
 }
 
-/// A constant is a literal, or a tree of literals, arrays and built-in cast functions.
-const CONSTANTS: &str = "
-SELECT a.attname::text, format('(%s)::%s', expression, format_type(a.atttypid, a.atttypmod))
-FROM pg_attribute a JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum, pg_get_expr(d.adbin, d.adrelid) expression
-WHERE a.attrelid = $1
-  AND (expression ~ '^(''([^'']|'''')*''::[^()]*([(][0-9, ]*[)])?|-?[0-9.]+|true|false)$'
-       OR d.adbin::text !~ '[{](?!CONST |ARRAY|RELABELTYPE |CASETESTEXPR |FUNCEXPR )|:funcformat [^12]|:funcid [0-9]{5}')";
+const DEFAULTS: &str = "
+SELECT a.attname::text, format('(%s)::%s', pg_get_expr(d.adbin, d.adrelid), format_type(a.atttypid, a.atttypmod)), d.adbin::text
+FROM pg_attribute a JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum WHERE a.attrelid = $1";

@@ -14,7 +14,7 @@ use pgrx::pg_sys::{Oid, TransactionId};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::BuildHasher;
 use std::rc::Rc;
 
@@ -22,6 +22,8 @@ use std::rc::Rc;
 pub struct Item {
     pub log: Oid,
     pub chain: String,
+    /// An order goes into the lane of its entries. Other items go into any.
+    pub lane: Option<u8>,
     /// The key of the entry. An order or a note has none.
     pub entry: Option<String>,
     pub digest: Hash,
@@ -30,7 +32,17 @@ pub struct Item {
     pub order: Option<String>,
 }
 
+/// Chains, each with the lanes that its orders need.
+pub type Wanted = BTreeMap<String, BTreeSet<u8>>;
+
 impl Item {
+    pub fn add_to(&self, wanted: &mut Wanted) {
+        match wanted.get_mut(&self.chain) {
+            Some(lanes) => lanes.extend(self.lane),
+            None => drop(wanted.insert(self.chain.clone(), self.lane.into_iter().collect())),
+        }
+    }
+
     pub fn names(&self, person: &str) -> bool {
         self.secrets.iter().any(|secret| secret.is_of(person))
     }
@@ -66,7 +78,7 @@ struct Noted {
     /// People who were erased from a log in this transaction. Entries that follow may still name them.
     erased: Vec<(TransactionId, (Oid, String))>,
     /// The chains of the spilled items, by log.
-    chains: FxHashMap<Oid, BTreeSet<String>>,
+    chains: FxHashMap<Oid, Wanted>,
 }
 
 thread_local! {
@@ -133,10 +145,7 @@ impl Noted {
             let extent = spool.append(argument::write(&stored).as_bytes());
             let mut people = BTreeSet::new();
             for (_, item) in self.items.drain(..PORTION) {
-                self.chains
-                    .entry(item.log)
-                    .or_default()
-                    .insert(item.chain.clone());
+                item.add_to(self.chains.entry(item.log).or_default());
                 people.extend(
                     item.secrets
                         .iter()
@@ -203,17 +212,14 @@ pub fn portions(log: Oid, person: Option<&str>) -> impl Iterator<Item = Vec<Rc<I
     portions.filter(|items| !items.is_empty())
 }
 
-/// Returns all chains of the log's items if these come in several portions.
-pub fn chains_of_portions(log: Oid) -> Option<BTreeSet<String>> {
+/// Returns the chains of the log's items.
+pub fn wanted(log: Oid) -> Wanted {
     read(|noted| {
-        let mut chains = noted.chains.get(&log)?.clone();
-        chains.extend(
-            noted
-                .portion(noted.spilled.len(), log, None)
-                .iter()
-                .map(|item| item.chain.clone()),
-        );
-        Some(chains)
+        let mut chains = noted.chains.get(&log).cloned().unwrap_or_default();
+        for item in noted.portion(noted.spilled.len(), log, None) {
+            item.add_to(&mut chains);
+        }
+        chains
     })
 }
 

@@ -1,23 +1,23 @@
 //! Verifies a log: its protection, its entries against their seals, and its seals against each other. All queries share
 //! one snapshot, so commits of other sessions cause no false faults.
 
-use super::chain::{Chain, Seal};
+use super::chain::{Chain, Seal, order_digest};
 use super::checkpoint::Checkpoint;
+use super::cuts::{self, Cuts};
 use super::entries::{self, Matched};
-use super::fault::Fault;
-use super::hash::{Hash, from_bytes};
+use super::fault::{Fault, FaultKind};
+use super::hash::from_bytes;
 use super::note::CHAIN as NOTES;
 use super::personal::Secret;
-use super::protection;
+use super::scope::{Range, Scope};
 use super::shape::Shape;
-use super::unsealed;
-use super::{Log, table_name};
+use super::{Log, lane, protection, statements, table_name, unsealed};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
 use crate::pg::subtransaction::{attempt, message, sql_error_code};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the faults of the logs. `is_chosen`: the caller named the one log.
 pub fn verify(
@@ -26,7 +26,8 @@ pub fn verify(
     chain: Option<&str>,
     checkpoint: Option<Checkpoint>,
 ) -> Vec<Fault> {
-    let mut faults = Vec::from_iter(logs.iter().flat_map(|table| verify_log(*table, chain)));
+    let of_log = |table: &Oid| verify_log(*table, |_| Scope::of_chain(chain));
+    let mut faults = Vec::from_iter(logs.iter().flat_map(of_log));
     let chosen = logs.first().copied().filter(|_| is_chosen);
     if let Some(chain) = chain
         && !logs
@@ -35,7 +36,12 @@ pub fn verify(
     {
         let log = chosen.map(table_name).unwrap_or_default();
         faults.push(
-            Fault::of_log(log, "unknown chain", "there is no chain of this name").in_chain(chain),
+            Fault::of_log(
+                log,
+                FaultKind::UnknownChain,
+                "there is no chain of this name",
+            )
+            .in_chain(chain),
         );
     }
     match (checkpoint, chosen) {
@@ -46,12 +52,51 @@ pub fn verify(
     faults
 }
 
+/// Returns the faults of what was sealed after the checkpoint, in those of the logs that it names.
+pub fn verify_since(logs: &[Oid], checkpoint: &Checkpoint) -> Vec<Fault> {
+    let mut faults = Vec::new();
+    for &table in logs {
+        let known = checkpoint.sizes(table);
+        let new = |(chain, _): (String, i64)| Range {
+            // The notes say how to read the entries, so all of them are checked.
+            after: known
+                .get(&chain)
+                .copied()
+                .filter(|_| chain != NOTES)
+                .unwrap_or(0),
+            until: i64::MAX,
+            chain,
+        };
+        if !known.is_empty() {
+            faults.extend(verify_ranges(table, |sizes| {
+                sizes.into_iter().map(new).collect()
+            }));
+        }
+    }
+    faults.extend(checkpoint.compare_all(logs, None));
+    faults
+}
+
+/// Returns the faults in some ranges of a log's chains. The work grows with the ranges, and not with the log.
+///
+/// `choose` gets the size of each chain and lane, the notes included, and returns at most one range of each. Ranges cannot
+/// show an entry without a seal, nor check the fill of a volatile default. The caller checks the user's rights.
+pub fn verify_ranges(
+    table: Oid,
+    choose: impl FnOnce(BTreeMap<String, i64>) -> Vec<Range>,
+) -> Vec<Fault> {
+    verify_log(table, |log| {
+        let sizes = Scope::Whole
+            .ends(log)
+            .into_iter()
+            .map(|(chain, (size, _))| (chain, size));
+        Scope::Ranges(choose(sizes.collect()))
+    })
+}
+
 fn has_chain(log: &Log, chain: &str) -> bool {
-    let sql = format!(
-        "SELECT true FROM {} WHERE chain = $1 UNION ALL SELECT true FROM {} WHERE chain = $1 LIMIT 1",
-        log.head, log.seal
-    );
-    !log.as_owner(|| catalog::values::<bool>(&sql, &[chain.into()]))
+    let sql = log.sql(statements::HAS_CHAIN);
+    !log.as_owner(|| catalog::values::<bool>(&sql, &[lane::with_lanes(chain).into()]))
         .is_empty()
         || unsealed::portions(log.table, None)
             .flatten()
@@ -59,83 +104,96 @@ fn has_chain(log: &Log, chain: &str) -> bool {
 }
 
 /// Returns the faults of a log. One that cannot be read has a single fault that says why.
-fn verify_log(table: Oid, chain: Option<&str>) -> Vec<Fault> {
+fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> Scope) -> Vec<Fault> {
     let faults = attempt(|| {
         let log = Log::open(table);
-        let shape = Shape::of(&log);
-        let mut faults = Vec::new();
-        for (kind, details) in [
-            ("protection", &protection::faults(&log)),
-            ("shape", &shape.faults),
-        ] {
-            faults.extend(
-                details
-                    .iter()
-                    .map(|detail| Fault::of_log(log.name(), kind, detail)),
+        let (shape, scope) = (Shape::of(&log), scope(&log));
+        if !shape.cuts.all.is_empty() && !matches!(scope, Scope::Ranges(_)) {
+            let seals: i64 = shape.cuts.ends.values().sum();
+            notice!(
+                "audit log {} was cut: its {seals} oldest seals have no entries",
+                log.name()
             );
         }
-        let mut compared = entries::compare(&log, &shape, chain);
-        faults.extend(compared.faults);
-        faults.extend(log.as_owner(|| links(&log, chain, &mut compared.matched)));
-        faults.sort_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
-        faults
+        faults(&log, &shape, &scope)
     });
     faults.unwrap_or_else(|failure| {
         vec![Fault::of_log(
             table_name(table),
-            "unreadable",
+            FaultKind::Unreadable,
             &message(&failure),
         )]
     })
 }
 
-/// Follows each chain from seal to seal, and finds the seals whose entry is gone.
-fn links(log: &Log, only: Option<&str>, matched: &mut Matched) -> Vec<Fault> {
-    let heads = format!(
-        "SELECT chain, size, hash FROM {} WHERE $1::text IS NULL OR chain IN ($1, '{NOTES}')",
-        log.head
-    );
-    let heads = catalog::rows(&heads, &[only.into()], |row| {
-        let head = (
-            row.get::<i64>(2)?.unwrap_or_default(),
-            from_bytes(row.get(3)?),
-        );
-        Ok((row.get::<String>(1)?.unwrap_or_default(), head))
-    });
-    let mut heads: BTreeMap<String, (i64, Hash)> = heads.into_iter().collect();
-    let waiting = Vec::from_iter(
-        unsealed::portions(log.table, None)
-            .flatten()
-            .filter(|item| item.order.is_some()),
-    );
+pub fn faults(log: &Log, shape: &Shape, scope: &Scope) -> Vec<Fault> {
     let mut faults = Vec::new();
-    let mut finish = |mut chain: Chain, head: Option<(i64, Hash)>| {
-        let waiting = waiting.iter().filter(|item| item.chain == chain.name);
-        let orders: Vec<_> = waiting.filter_map(|item| item.order.as_ref()).collect();
-        orders.iter().for_each(|order| chain.account_for(order));
-        let name = chain.name.clone();
-        faults.extend(chain.finish(head).into_iter().map(|finding| Fault {
-            log: log.name(),
-            chain: Some(name.clone()),
-            finding,
-        }));
+    for (kind, details) in [
+        (FaultKind::Protection, &protection::faults(log)),
+        (FaultKind::Shape, &shape.faults),
+    ] {
+        faults.extend(
+            details
+                .iter()
+                .map(|detail| Fault::of_log(log.name(), kind, detail)),
+        );
+    }
+    let mut compared = entries::compare(log, shape, scope);
+    faults.extend(compared.faults);
+    let ranges = ranges_by_chain(scope);
+    faults.extend(log.as_owner(|| links(log, scope, &shape.cuts, &mut compared.matched)));
+    let mut cuts = shape.cuts.all.clone();
+    cuts.retain(|cut| match ranges.get(cut.range.chain.as_str()) {
+        Some(range) => range.after < cut.range.until && cut.range.after < range.until,
+        None => scope.has_whole(&cut.range.chain),
+    });
+    faults.extend(cuts::forbidden(log, &cuts, "the log"));
+    faults.sort_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
+    faults
+}
+
+fn ranges_by_chain(scope: &Scope) -> BTreeMap<&str, &Range> {
+    match scope {
+        Scope::Ranges(ranges) => ranges
+            .iter()
+            .map(|range| (range.chain.as_str(), range))
+            .collect(),
+        _ => BTreeMap::new(),
+    }
+}
+
+/// Follows each chain from seal to seal, and finds the seals whose entry is gone.
+fn links(log: &Log, scope: &Scope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fault> {
+    let (mut heads, ranges) = (scope.ends(log), ranges_by_chain(scope));
+    let start = |name: String| {
+        let after = ranges.get(name.as_str()).map_or(0, |range| range.after);
+        Chain::new(name, after)
     };
-    let seals = format!(
-        "SELECT chain, sequence, written_at, digest, hash, entry,
-                personal::text, erasure::text, entry IS NOT NULL OR erasure IS NULL
-         FROM {} WHERE $1::text IS NULL OR chain IN ($1, '{NOTES}') ORDER BY chain, sequence",
-        log.seal,
-    );
-    let mut current: Option<Chain> = None;
-    each_row(&seals, &[only.into()], |row| {
-        let (name, sequence): (_, i64) = (row.bytes(1).unwrap_or_default(), row.value(2));
-        if let Some(chain) = current.take_if(|chain| chain.name.as_bytes() != name) {
-            let head = heads.remove(&chain.name);
-            finish(chain, head);
+    let (sql, arguments) = scope.query(log, statements::SEALS, statements::SEALS_OF_RANGES);
+    let (mut chains, mut cut) = (Vec::<Chain>::new(), 0);
+    each_row(&sql, &arguments, |row| {
+        let (name, sequence): (_, i64) = (row.bytes(1).unwrap_or_default(), row.required(2));
+        if chains
+            .last()
+            .is_none_or(|chain| chain.name.as_bytes() != name)
+        {
+            let chain = start(row.required(1));
+            cut = cuts.end(&chain.name);
+            chains.push(chain);
         }
-        let chain = current.get_or_insert_with(|| Chain::new(row.value(1)));
-        if row.value(9) && matched.insert(name, sequence) {
-            chain.find(sequence, row.text(6), "missing", "the entry is gone");
+        let Some(chain) = chains.last_mut() else {
+            return;
+        };
+        if chain.begins_behind(sequence, from_bytes(row.bytes(5))) {
+            return;
+        }
+        if row.required(9) && sequence > cut && matched.insert(name, sequence) {
+            chain.find(
+                sequence,
+                row.text(6),
+                FaultKind::Missing,
+                "the entry is gone",
+            );
         }
         let secrets = Secret::list(row.get(7)).into_iter();
         let seal = Seal {
@@ -148,32 +206,79 @@ fn links(log: &Log, only: Option<&str>, matched: &mut Matched) -> Vec<Fault> {
         };
         chain.take(seal, || row.text(6));
     });
-    if let Some(chain) = current {
-        let head = heads.remove(&chain.name);
-        finish(chain, head);
-    }
+    let mut chains = Vec::from_iter(
+        chains
+            .into_iter()
+            .map(|chain| (heads.remove(&chain.name), chain)),
+    );
     // A chain whose seals are all gone is truncated.
-    for (name, head) in heads {
-        finish(Chain::new(name), Some(head));
+    chains.extend(
+        heads
+            .into_iter()
+            .map(|(name, head)| (Some(head), start(name))),
+    );
+    let waiting = Vec::from_iter(
+        unsealed::portions(log.table, None)
+            .flatten()
+            .filter(|item| item.order.is_some()),
+    );
+    let mut faults = Vec::new();
+    for (head, mut chain) in chains {
+        let name = chain.name.clone();
+        let own = waiting
+            .iter()
+            .filter(|item| (item.chain.as_str(), item.lane.unwrap_or(1)) == lane::split(&name));
+        own.filter_map(|item| item.order.as_ref())
+            .for_each(|order| chain.account_for(order));
+        let until = ranges
+            .get(name.as_str())
+            .map_or(i64::MAX, |range| range.until);
+        let findings = match head {
+            Some((size, _)) if until < size => {
+                account_for_later_orders(log, &mut chain, until);
+                chain.finish_at(until)
+            }
+            _ => chain.finish(head),
+        };
+        faults.extend(findings.into_iter().map(|finding| Fault {
+            log: log.name(),
+            chain: Some(name.clone()),
+            finding,
+        }));
     }
     faults
+}
+
+/// The order to erase a value can lie anywhere behind its entry.
+fn account_for_later_orders(log: &Log, chain: &mut Chain, after: i64) {
+    if chain.awaits_orders() {
+        let arguments = [chain.name.clone().into(), after.into()];
+        each_row(&log.sql(statements::LATER_ORDERS), &arguments, |row| {
+            let order: String = row.required(1);
+            if order_digest(&order) == from_bytes(row.bytes(2)) {
+                chain.account_for(&order);
+            }
+        });
+    }
 }
 
 /// Returns the log's name, its number of chains and of sealed entries, and what weakens its protection.
 pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>) {
     let read = attempt(|| {
         let log = Log::open(table);
-        let sql = format!(
-            "SELECT count(*), coalesce(sum(size), 0)::bigint FROM {} WHERE size > 0 AND chain <> '{NOTES}'",
-            log.head
-        );
-        let sizes = log.as_owner(|| catalog::rows(&sql, &[], |row| Ok((row.get(1)?, row.get(2)?))));
-        let (chains, entries) = sizes.into_iter().next().unwrap_or_default();
-        let faults = [protection::faults(&log), Shape::of(&log).faults].concat();
+        let mut ends = Scope::Whole.ends(&log);
+        ends.retain(|chain, (size, _)| *size > 0 && chain != NOTES);
+        let chains = BTreeSet::from_iter(ends.keys().map(|name| lane::split(name).0));
+        let shape = Shape::of(&log);
+        let entries = ends
+            .iter()
+            .map(|(chain, (size, _))| size - shape.cuts.end(chain))
+            .sum();
+        let faults = [protection::faults(&log), shape.faults].concat();
         (
             log.name(),
-            chains,
-            entries,
+            Some(chains.len() as i64),
+            Some(entries),
             (!faults.is_empty()).then(|| faults.join("; ")),
         )
     });

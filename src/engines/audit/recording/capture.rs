@@ -1,18 +1,19 @@
 //! Records a statement's changes to a table in an audit log. One INSERT, run as the table's owner, writes an entry
 //! for each changed row.
 
-use super::entry_sql::{Entries, Variant, arguments};
+use super::entry_sql::{Entries, arguments};
+use super::images::Variant;
 use super::mapping;
+use super::operation::Operation;
 use super::unfit_json::{self, Probe};
-use super::{Identity, column_of};
 use crate::attachment::argument;
-use crate::engines::audit::log::note::Event;
+use crate::engines::audit::log::note::{Event, Identity};
 use crate::engines::audit::log::personal::{Erasable, Kind};
-use crate::engines::audit::log::seal;
-use crate::engines::audit::log::{DATE_SETTINGS, Log, TEXT_SETTINGS};
+use crate::engines::audit::log::{DATE_SETTINGS, Log, TEXT_SETTINGS, key_sequence, seal};
+use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
-use crate::pg::catalog;
+use crate::pg::catalog::{self, Required};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role, with_settings};
 use crate::pg::removal;
 use crate::pg::statement::Statement;
@@ -65,9 +66,9 @@ pub fn erasable_of(log: Oid) -> Option<Rc<Erasable>> {
 }
 
 /// Writes the entries of the statement that fired the trigger.
-pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: &'static str) {
+pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     let rows = count_rows(trigger);
-    if rows == 0 && operation != "TRUNCATE" {
+    if rows == 0 && operation != Operation::Truncate {
         return;
     }
     let recorder = RECORDERS.with(|recorders| {
@@ -90,7 +91,7 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: &'static str) 
             })
         })
     };
-    if operation != "TRUNCATE" {
+    if operation != Operation::Truncate {
         return write();
     }
     // The entry of a TRUNCATE names no row, which the log's constraints may refuse.
@@ -98,7 +99,7 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: &'static str) 
         Ok(()) => (),
         Err(failure) if is_about_values(&failure) => {
             seal::note_of(
-                table,
+                recorder.owner,
                 &Log::open(recorder.log),
                 Event::TableTruncated {
                     table: Identity::of(table),
@@ -110,14 +111,15 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: &'static str) 
 }
 
 impl Recorder {
-    fn write(&self, trigger: &PgTrigger, operation: &str, rows: i64) {
+    fn write(&self, trigger: &PgTrigger, operation: Operation, rows: i64) {
         let probes = self.probes.iter().filter(|_| rows > 0);
         let unfit = Vec::from_iter(probes.flat_map(|probe| probe.unfit(trigger, rows)));
         let variant = Variant {
             is_one_small: false,
             // Rows that a policy deletes by a cascade are removed, too.
             is_removal: removal::table().is_some_and(|table| {
-                operation == "DELETE" || operation == "UPDATE" && table == self.table
+                operation == Operation::Delete
+                    || operation == Operation::Update && table == self.table
             }),
             has_unfit_json: !unfit.is_empty(),
         };
@@ -127,7 +129,7 @@ impl Recorder {
                 variant.has_unfit_json.then_some(unfit),
             );
             let is_usual = variant == Variant::default();
-            let is_one = rows == 1 + i64::from(operation == "UPDATE");
+            let is_one = rows == 1 + i64::from(operation == Operation::Update);
             if is_usual && is_one && self.insert_one.execute(client, &arguments) == 1 {
                 return;
             }
@@ -150,7 +152,7 @@ impl Recorder {
         });
     }
 
-    fn new(trigger: &PgTrigger, table: &PgRelation, operation: &'static str) -> Recorder {
+    fn new(trigger: &PgTrigger, table: &PgRelation, operation: Operation) -> Recorder {
         let name = catalog::qualified_name(table);
         let texts = trigger.extra_args().unwrap_or_default();
         let recording: Recording = argument::read("audit_record", &name, &texts);
@@ -158,13 +160,14 @@ impl Recorder {
         if let Some(missing) = recording
             .exclude
             .iter()
-            .find(|column| operation != "TRUNCATE" && !catalog::has_column(table, column))
+            .find(|column| operation != Operation::Truncate && !catalog::has_column(table, column))
         {
             error::raise(error::audit::missing_excluded(&name, missing));
         }
         let log = super::log_of(table, &recording)
             .unwrap_or_else(|| error::raise(error::audit::not_a_log(&recording.log)));
         let log = Log::open(log);
+        key_sequence::advance_unused(&log);
         let people = People::of(table, &recording, &log);
         let entries = Entries::new(table, &recording, &people.owners, &log, operation);
         let statement = |is_one_small| {
@@ -216,12 +219,11 @@ impl People {
             return people;
         }
         let columns = catalog::rows(PEOPLE, &[table.oid().into()], |row| {
-            Ok((row.get::<String>(1)?, row.get::<bool>(2)?))
+            Ok((row.required::<String>(1)?, row.get::<bool>(2)?))
         });
         for (column, owns) in columns {
-            let column = column.unwrap_or_default();
             match owns {
-                _ if recording.exclude.contains(&column) || recording.absent.contains(&column) => {}
+                _ if recording.excludes(&column) => {}
                 Some(true) => people.owners.push(column),
                 _ => people.others.push(column),
             }
@@ -256,12 +258,11 @@ fn erasable(recording: &Recording, people: &People, log: &Log) -> Erasable {
         return erasable;
     }
     for field in mapping::fields(log) {
-        let source = recording
-            .mapping
-            .get(&field.name)
-            .map_or("", String::as_str);
-        let is_value = super::is_image(source) || source.starts_with("row.");
-        if source == "key" || source == "old.key" {
+        let Some(source) = recording.mapping.get(&field.name) else {
+            continue;
+        };
+        let is_value = source.is_image() || source.column().is_some();
+        if source.is_key() {
             erasable.record_keys.push(field.name);
         } else if is_value && field.is_nullable && !log.spec.chain_by.contains(&field.name) {
             erasable.record_values.push(field.name);
@@ -275,7 +276,7 @@ fn erasable(recording: &Recording, people: &People, log: &Log) -> Erasable {
 fn personal(recording: &Recording, people: &People, log: &Log) -> Vec<String> {
     let is_image = |column: &&String| {
         let source = recording.mapping.get(*column);
-        source.is_some_and(|source| super::is_image(source))
+        source.is_some_and(Source::is_image)
     };
     let erasable = &log.spec.erasable;
     let mut personal: Vec<String> = erasable
@@ -284,7 +285,9 @@ fn personal(recording: &Recording, people: &People, log: &Log) -> Vec<String> {
         .cloned()
         .collect();
     // An actor that is no uuid names a person only at the start of the list.
-    let actor = column_of(recording, &["user"]).filter(|actor| log.kind(actor) != Some(Kind::Uuid));
+    let actor = recording
+        .column_of(&[Source::User])
+        .filter(|actor| log.kind(actor) != Some(Kind::Uuid));
     if let Some(place) = personal.iter().position(|column| Some(column) == actor) {
         personal.rotate_left(place);
     }

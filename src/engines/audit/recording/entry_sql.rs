@@ -1,21 +1,23 @@
 //! Builds the INSERT that writes audit entries from a statement's transition tables, `old_rows` and `new_rows`.
-//! An image is a row's recorded columns as jsonb.
 
+use super::images::{self, Column, Variant, images};
 use super::mapping::{self, Field};
-use super::{Identity, is_image};
+use super::operation::Operation;
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::note::Identity;
+use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::claims;
 use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, pg_sys};
 
-/// Size limit in bytes. An entry stores only the hash and length of a larger value.
-const LARGE: usize = 1_000_000;
 /// The bytes of a key that fit into a B-tree entry beside a table's name. An indexed column gets the hash of a longer one.
 const LONG_KEY: usize = 2_500;
 /// The characters of a hashed key. A `varchar(n)` that holds them gets the hash of a key that it would cut.
 pub const HASH_LENGTH: i32 = 71;
+/// The column of a log that lists the keys in a bulk entry, so that an index finds the entry.
+pub const BULK_IDS: &str = "bulk_record_ids";
 const NULL: &str = "NULL";
 
 pub struct Entries {
@@ -23,8 +25,10 @@ pub struct Entries {
     log: String,
     chain_by: Vec<String>,
     /// The columns of the log that the entries fill, each with its source.
-    fields: Vec<(Field, String)>,
-    operation: &'static str,
+    fields: Vec<(Field, Source)>,
+    /// [`BULK_IDS`] as the type of its elements, if the log has it.
+    bulk_ids: Option<Field>,
+    operation: Operation,
     table: Identity,
     /// The recorded columns of the table.
     pub columns: Vec<Column>,
@@ -33,22 +37,14 @@ pub struct Entries {
     is_erasable: bool,
 }
 
-/// The special cases that a generated INSERT handles.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub struct Variant {
-    /// A single changed row. This INSERT starts faster, but writes nothing if the row has a value above `LARGE`.
-    pub is_one_small: bool,
-    /// Retention removes values, which the entries must not copy.
-    pub is_removal: bool,
-    /// Some values are recorded as text, because jsonb cannot hold them.
-    pub has_unfit_json: bool,
-}
-
 /// Returns the arguments of each INSERT: the actor as uuid, text and number, and the texts that jsonb cannot hold.
 pub fn arguments(has_other_actors: bool, unfit: Option<Vec<String>>) -> [DatumWithOid<'static>; 4] {
     let user = claims::user();
     let text = has_other_actors
-        .then(|| user.map(|user| user.to_string()).or_else(claims::subject))
+        .then(|| {
+            user.map(|user| uuid::Uuid::from_bytes(*user.as_bytes()).to_string())
+                .or_else(claims::subject)
+        })
         .flatten();
     let number = text.as_ref().and_then(|text| text.parse::<i64>().ok());
     [user.into(), text.into(), number.into(), unfit.into()]
@@ -60,22 +56,27 @@ impl Entries {
         recording: &Recording,
         owners: &[String],
         log: &Log,
-        operation: &'static str,
+        operation: Operation,
     ) -> Entries {
         let mapped = |field: Field| {
             let source = recording.mapping.get(&field.name)?.clone();
-            (!(source.starts_with("default.") && field.has_default)).then_some((field, source))
+            (!(matches!(source, Source::Default(_)) && field.has_default))
+                .then_some((field, source))
+        };
+        let fields = mapping::fields(log);
+        let is_bulk_ids = |field: &&Field| {
+            field.name == BULK_IDS
+                && field.base_type == pg_sys::TEXTARRAYOID
+                && !recording.mapping.contains_key(BULK_IDS)
         };
         Entries {
+            bulk_ids: fields.iter().find(is_bulk_ids).map(Field::of_elements),
             log: log.name(),
             chain_by: log.spec.chain_by.clone(),
-            fields: mapping::fields(log)
-                .into_iter()
-                .filter_map(mapped)
-                .collect(),
+            fields: fields.into_iter().filter_map(mapped).collect(),
             operation,
             table: Identity::of(table),
-            columns: columns(table, recording),
+            columns: images::columns(table.oid(), recording),
             owners: owners.to_vec(),
             is_erasable: recording.erasable,
         }
@@ -85,14 +86,14 @@ impl Entries {
     pub fn has_other_actors(&self) -> bool {
         self.fields
             .iter()
-            .any(|(field, source)| source == "user" && field.base_type != pg_sys::UUIDOID)
+            .any(|(field, source)| *source == Source::User && field.base_type != pg_sys::UUIDOID)
     }
 
     /// Returns SQL for all rows `r` of the transition tables.
     pub fn all_rows(&self) -> &'static str {
         match self.operation {
-            "INSERT" => "new_rows r",
-            "DELETE" => "old_rows r",
+            Operation::Insert => "new_rows r",
+            Operation::Delete => "old_rows r",
             _ => "(TABLE old_rows UNION ALL TABLE new_rows) r",
         }
     }
@@ -103,18 +104,22 @@ impl Entries {
             .fields
             .iter()
             .map(|(field, source)| self.value(field, source, variant));
-        format!("{} {}", self.insert_values(values), self.from(variant))
+        format!(
+            "{} {}",
+            self.insert_values(values, None),
+            self.from(variant)
+        )
     }
 
     /// Checks whether one entry can cover many rows. Erasure needs one entry per row. So does a log that stores no whole
     /// image, stores changed columns, or requires the row's key.
     pub fn can_combine(&self) -> bool {
-        let tells_apart = |(field, source): &(Field, String)| {
-            is_image(source) && source.ends_with(".changed")
-                || source == "key" && !field.is_nullable
+        let tells_apart = |(field, source): &(Field, Source)| {
+            matches!(source, Source::OldChanged | Source::NewChanged)
+                || *source == Source::Key && !field.is_nullable
         };
-        let has_image = |(field, source): &(Field, String)| {
-            is_image(source) && self.value(field, source, Variant::default()) != NULL
+        let has_image = |(field, source): &(Field, Source)| {
+            source.is_image() && self.value(field, source, Variant::default()) != NULL
         };
         self.owners.is_empty()
             && !self.is_erasable
@@ -144,12 +149,12 @@ impl Entries {
         let (mut values, mut of_rows, mut groups) = (Vec::new(), String::new(), String::new());
         for (field, source) in &self.fields {
             let (column, value) = (quote_ident(&field.name), self.value(field, source, variant));
-            if value == NULL || source == "key" || source == "old.key" {
+            if value == NULL || source.is_key() {
                 values.push(NULL.to_owned());
-            } else if is_image(source) {
+            } else if source.is_image() {
                 of_rows += &format!("{value} AS {column}, ");
                 values.push(format!("to_jsonb(array_agg({column}))"));
-            } else if source.starts_with("row.") {
+            } else if source.column().is_some() {
                 of_rows += &format!("{value} AS {column}, ");
                 groups += &format!("{column}::text, ");
                 values.push(format!("{column}::text"));
@@ -157,42 +162,59 @@ impl Entries {
                 values.push(value);
             }
         }
-        format!(
-            "{} FROM (SELECT {of_rows} row_number() OVER () / {portion} AS \"audit portion\" {}) rows
+        let bulk_ids = self.bulk_keys().map(|[new, old]| {
+            of_rows += &format!("({new})::text AS \"audit key\", ({old})::text AS \"audit old key\", ");
+            r#"array_agg("audit key") || array_agg("audit old key") FILTER (WHERE "audit old key" IS NOT NULL)"#
+        });
+        format!( "{} FROM (SELECT {of_rows} row_number() OVER () / {portion} AS \"audit portion\" {}) rows
              GROUP BY {groups} \"audit portion\"",
-            self.insert_values(values.into_iter()),
+            self.insert_values(values.into_iter(), bulk_ids),
             self.from(variant),
         )
     }
 
-    fn value(&self, field: &Field, source: &str, variant: Variant) -> String {
-        let row = if self.operation == "DELETE" { "o" } else { "n" };
-        match (source, source.split_once('.')) {
-            ("operation", _) => quote_literal(self.operation),
-            ("table", _) => quote_literal(&self.table.name),
-            ("schema", _) => quote_literal(&self.table.schema),
-            ("user", _) => match field.greatest_number() {
+    /// Returns SQL for the key and the former key of a row, if bulk entries list them.
+    fn bulk_keys(&self) -> Option<[String; 2]> {
+        let field = self.bulk_ids.as_ref()?;
+        let keys = [Source::Key, Source::OldKey]
+            .map(|source| self.value(field, &source, Variant::default()));
+        (keys[0] != NULL).then_some(keys)
+    }
+
+    fn value(&self, field: &Field, source: &Source, variant: Variant) -> String {
+        let row = if self.operation == Operation::Delete {
+            "o"
+        } else {
+            "n"
+        };
+        let is_update = self.operation == Operation::Update;
+        match source {
+            Source::Operation => quote_literal(self.operation.name()),
+            Source::Table => quote_literal(&self.table.name),
+            Source::Schema => quote_literal(&self.table.schema),
+            Source::User => match field.greatest_number() {
                 Some(most) => format!("CASE WHEN $3 BETWEEN -{most} AND {most} THEN $3 END"),
                 None if field.is_text => "$2".to_owned(),
                 None => "$1".to_owned(),
             },
-            ("role", _) => {
+            Source::Role => {
                 "coalesce(nullif(current_setting('role'), 'none'), session_user)".to_owned()
             }
-            ("transaction", _) => "pg_current_xact_id()::text".to_owned(),
-            ("context", _) => {
+            Source::Transaction if field.base_type == pg_sys::XID8OID => {
+                "pg_current_xact_id()".to_owned()
+            }
+            Source::Transaction => "pg_current_xact_id()::text".to_owned(),
+            Source::Context => {
                 "nullif(current_setting('community_core.audit_context'), '')".to_owned()
             }
-            (_, Some(("default", call))) if field.evaluates(call) => call.to_owned(),
-            (_, Some(("default", text))) => quote_literal(text),
-            _ if self.operation == "TRUNCATE" => NULL.to_owned(),
-            ("old" | "old.changed", _) => self.old_image(source == "old", variant),
-            ("new.changed", _) if self.operation == "UPDATE" => {
-                image_part("n", &self.is_changed("o"))
-            }
-            ("new" | "new.changed", _) if row == "n" => "n.\"audit image\"".to_owned(),
-            ("key", _) => self.key(field, row),
-            ("old.key", _) if self.operation == "UPDATE" && !variant.is_removal => {
+            Source::Default(call) if field.evaluates(call) => call.clone(),
+            Source::Default(text) => quote_literal(text),
+            _ if self.operation == Operation::Truncate => NULL.to_owned(),
+            Source::Old | Source::OldChanged => self.old_image(*source == Source::Old, variant),
+            Source::NewChanged if is_update => image_part("n", &self.is_changed("o")),
+            Source::New | Source::NewChanged if row == "n" => "n.\"audit image\"".to_owned(),
+            Source::Key => self.key(field, row),
+            Source::OldKey if is_update && !variant.is_removal => {
                 format!(
                     "nullif(({})::text, ({})::text)",
                     self.key(field, "o"),
@@ -206,7 +228,7 @@ impl Entries {
             {
                 NULL.to_owned()
             }
-            (_, Some(("row", name))) => self.column(row, name, field).unwrap_or(NULL.to_owned()),
+            Source::Row(name) => self.column(row, name, field).unwrap_or(NULL.to_owned()),
             _ => NULL.to_owned(),
         }
     }
@@ -261,13 +283,13 @@ impl Entries {
     fn old_image(&self, is_whole: bool, variant: Variant) -> String {
         let is_kept = "e.value = n.\"audit image\" -> e.key";
         match (self.operation, variant.is_removal, is_whole) {
-            ("INSERT", ..) => NULL.to_owned(),
-            ("DELETE", true, _) => image_part("o", &is_among(&self.table.key)),
-            ("UPDATE", true, true) => image_part("o", is_kept),
-            ("UPDATE", true, false) => {
+            (Operation::Insert, ..) => NULL.to_owned(),
+            (Operation::Delete, true, _) => image_part("o", &is_among(&self.table.key)),
+            (Operation::Update, true, true) => image_part("o", is_kept),
+            (Operation::Update, true, false) => {
                 image_part("o", &format!("{is_kept} AND {}", is_among(&self.owners)))
             }
-            ("UPDATE", false, false) => image_part("o", &self.is_changed("n")),
+            (Operation::Update, false, false) => image_part("o", &self.is_changed("n")),
             _ => "o.\"audit image\"".to_owned(),
         }
     }
@@ -284,15 +306,15 @@ impl Entries {
     fn from(&self, variant: Variant) -> String {
         // Both transition tables of an UPDATE have the rows in the same order.
         let place = match (self.operation, variant.is_one_small) {
-            ("UPDATE", false) => "row_number() OVER ()",
+            (Operation::Update, false) => "row_number() OVER ()",
             _ => "1",
         };
         let [old, new] =
             ["old_rows", "new_rows"].map(|table| images(table, &self.columns, place, variant));
         match self.operation {
-            "INSERT" => format!("FROM {new} n"),
-            "DELETE" => format!("FROM {old} o"),
-            "UPDATE" => format!(
+            Operation::Insert => format!("FROM {new} n"),
+            Operation::Delete => format!("FROM {old} o"),
+            Operation::Update => format!(
                 "FROM {old} o JOIN {new} n USING (\"audit place\") WHERE o.\"audit row\" *<> n.\"audit row\"
                  ORDER BY \"audit place\""
             ),
@@ -300,8 +322,12 @@ impl Entries {
         }
     }
 
-    fn insert_values(&self, values: impl Iterator<Item = String>) -> String {
-        let columns = Vec::from_iter(
+    fn insert_values(
+        &self,
+        values: impl Iterator<Item = String>,
+        bulk_ids: Option<&str>,
+    ) -> String {
+        let mut columns = Vec::from_iter(
             self.fields
                 .iter()
                 .map(|(field, _)| quote_ident(&field.name)),
@@ -309,6 +335,8 @@ impl Entries {
         let values = values
             .zip(&self.fields)
             .map(|(value, (field, _))| format!("({value})::{}", field.type_name));
+        let values = values.chain(bulk_ids.map(str::to_owned));
+        columns.extend(bulk_ids.map(|_| BULK_IDS.to_owned()));
         format!(
             "INSERT INTO {} ({}) SELECT {}",
             self.log,
@@ -336,104 +364,4 @@ fn image_part(row: &str, condition: &str) -> String {
 fn is_among(names: &[String]) -> String {
     let names = Vec::from_iter(names.iter().map(|name| quote_literal(name)));
     format!("e.key = ANY (ARRAY[{}]::text[])", names.join(", "))
-}
-
-/// Lists the columns of table $1 in jsonb key order, which saves `to_jsonb` a sort.
-const COLUMNS: &str = "
-SELECT a.attname::text, CASE
-    WHEN t.typlen > 0 OR a.atttypmod > 0 OR t.typname IN ('numeric', 'name') THEN NULL
-    WHEN t.typname IN ('text', 'varchar', 'bytea') THEN format('octet_length(r.%I)', a.attname)
-    ELSE format('pg_column_size(r.%I)', a.attname) END,
-    CASE t.typname WHEN 'bytea' THEN format('r.%I', a.attname)
-    ELSE format('convert_to(r.%I::text, ''UTF8'')', a.attname) END,
-    t.typlen < 0,
-    (WITH RECURSIVE parts (type) AS (
-         SELECT t.oid UNION
-         SELECT part FROM parts, unnest((
-             SELECT ARRAY[p.typelem, p.typbasetype] || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = p.typrelid)
-             FROM pg_type p WHERE p.oid = parts.type)) part)
-     SELECT format_type(t.oid, NULL) FROM parts WHERE type = 'json'::regtype),
-    t.oid
-FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
-WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY octet_length(a.attname), a.attname";
-
-pub struct Column {
-    name: String,
-    pub quoted: String,
-    /// SQL over row `r` for the value's size, unless the type limits it, and for the bytes to hash.
-    size: Option<String>,
-    bytes: String,
-    is_variable: bool,
-    greatest_number: Option<i64>,
-    /// The column's type, if it is or contains `json`.
-    pub json_type: Option<String>,
-}
-
-impl Column {
-    /// Returns SQL that checks whether the value of row `r` is recorded as its hash.
-    pub fn is_large(&self) -> String {
-        format!("{} > {LARGE}", self.size.as_deref().unwrap_or("0"))
-    }
-}
-
-/// Returns the recorded columns of the table.
-fn columns(table: &PgRelation, recording: &Recording) -> Vec<Column> {
-    let mut columns = catalog::rows(COLUMNS, &[table.oid().into()], |row| {
-        let name: String = row.get(1)?.unwrap_or_default();
-        Ok(Column {
-            quoted: quote_ident(&name),
-            name,
-            size: row.get(2)?,
-            bytes: row.get(3)?.unwrap_or_default(),
-            is_variable: row.get(4)?.unwrap_or_default(),
-            json_type: row.get(5)?,
-            greatest_number: row
-                .get(6)?
-                .map(catalog::base_type)
-                .and_then(mapping::greatest_number),
-        })
-    });
-    columns.retain(|column| {
-        !recording.exclude.contains(&column.name) && !recording.absent.contains(&column.name)
-    });
-    columns
-}
-
-/// Returns a subquery that adds an image to each row of a transition table.
-fn images(transition_table: &str, columns: &[Column], place: &str, variant: Variant) -> String {
-    let whole = Vec::from_iter(columns.iter().map(|column| format!("r.{}", column.quoted)));
-    let short = columns.iter().map(|column| {
-        let Column { quoted, bytes, .. } = column;
-        if column.size.is_none() {
-            return format!("r.{quoted}");
-        }
-        let as_text = match variant.has_unfit_json && column.json_type.is_some() {
-            true => format!("WHEN r.{quoted}::text IN (SELECT unnest($4)) THEN to_jsonb(r.{quoted}::text)"),
-            false => String::new(),
-        };
-        format!(
-            "CASE WHEN {} THEN jsonb_build_object('sha256', encode(sha256({bytes}), 'hex'), 'length', octet_length({bytes}))
-                  {as_text} ELSE to_jsonb(r.{quoted}) END AS {quoted}",
-            column.is_large(),
-        )
-    });
-    let (whole, short) = (whole.join(", "), Vec::from_iter(short).join(", "));
-    let sizes = Vec::from_iter(
-        columns
-            .iter()
-            .filter_map(|column| column.size.as_deref())
-            .chain(["0"]),
-    );
-    let is_large = format!("greatest({}) > {LARGE}", sizes.join(", "));
-    let (is_shortened, is_left_out) = match variant {
-        _ if variant.has_unfit_json => ("true", "false"),
-        _ if variant.is_one_small => ("false", is_large.as_str()),
-        _ => (is_large.as_str(), "false"),
-    };
-    format!(
-        r#"(SELECT r.*, CASE WHEN {is_shortened} THEN to_jsonb("audit short") ELSE to_jsonb("audit whole") END AS "audit image",
-                   "audit whole" AS "audit row", {place} AS "audit place"
-            FROM {transition_table} r, LATERAL (SELECT {whole}) "audit whole", LATERAL (SELECT {short}) "audit short"
-            WHERE NOT {is_left_out})"#
-    )
 }

@@ -1,15 +1,16 @@
 //! Reads and checks a mapping, which says what fills each column of a log.
 
-use super::{Identity, column_of, is_image};
+use super::operation::Operation;
 use crate::engines::audit::log::Log;
+use crate::engines::audit::log::note::Identity;
 use crate::engines::audit::log::personal::Kind;
-use crate::engines::audit::spec::Recording;
+use crate::engines::audit::source::Source;
+use crate::engines::audit::spec::{Mapping, Recording};
 use crate::error;
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
-use std::collections::BTreeMap;
 
 /// A column of the log, as an INSERT sees it.
 #[derive(Clone)]
@@ -32,6 +33,16 @@ pub struct Field {
 impl Field {
     pub fn is_required(&self) -> bool {
         !self.is_nullable && !self.has_default && !self.may_be_set
+    }
+
+    /// Describes the elements of an indexed `text[]`.
+    pub fn of_elements(&self) -> Field {
+        Field {
+            base_type: pg_sys::TEXTOID,
+            is_text: true,
+            is_indexed: true,
+            ..self.clone()
+        }
     }
 
     pub fn is_json(&self) -> bool {
@@ -78,14 +89,14 @@ pub fn greatest_number(base_type: Oid) -> Option<i64> {
 
 pub fn fields(log: &Log) -> Vec<Field> {
     catalog::rows(FIELDS, &[log.table.into()], |row| {
-        let name: String = row.get(1)?.unwrap_or_default();
+        let name: String = row.required(1)?;
         Ok(Field {
-            type_name: row.get(2)?.unwrap_or_default(),
-            base_type: row.get(3)?.map_or(Oid::INVALID, catalog::base_type),
-            is_text: row.get(4)?.unwrap_or_default(),
-            is_nullable: row.get(5)?.unwrap_or_default(),
-            has_default: row.get(6)?.unwrap_or_default(),
-            is_indexed: row.get(8)?.unwrap_or_default(),
+            type_name: row.required(2)?,
+            base_type: catalog::base_type(row.required(3)?),
+            is_text: row.required(4)?,
+            is_nullable: row.required(5)?,
+            has_default: row.required(6)?,
+            is_indexed: row.required(8)?,
             length: row.get(9)?,
             default: row.get(10)?,
             may_be_set: row.get(7)? == Some(true) || log.spec.times.contains(&name),
@@ -109,9 +120,12 @@ pub fn invalid(reason: &str) -> ! {
 }
 
 /// Reads the argument `mapping`. Returns None if the usual names count.
-pub fn parse(mapping: Option<Value>) -> Option<BTreeMap<String, String>> {
+pub fn parse(mapping: Option<Value>) -> Option<Mapping> {
     let pair = |(column, source)| match source {
-        Value::String(source) => (column, source),
+        Value::String(source) => (
+            column,
+            Source::try_from(source).unwrap_or_else(|reason| invalid(&reason)),
+        ),
         _ => invalid(&format!("{column} has no text as its source")),
     };
     match mapping? {
@@ -123,29 +137,31 @@ pub fn parse(mapping: Option<Value>) -> Option<BTreeMap<String, String>> {
 }
 
 /// Fills the columns of the log that have usual names.
-pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> BTreeMap<String, String> {
+pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> Mapping {
     let source = |field: Field| {
         let name = &field.name;
         let is_recorded = catalog::has_column(table, name) && !exclude.contains(name);
         let source = match name.as_str() {
             _ if *name == log.spec.key => return None,
-            "action" | "operation" => "operation",
-            "table_name" => "table",
-            "table_schema" | "schema_name" => "schema",
-            "old_data" | "old_record" | "old_row" => "old",
-            "new_data" | "new_record" | "new_row" => "new",
-            "user_id" | "actor_id" => "user",
-            "actor_role" | "role" => "role",
-            "record_id" | "entity_id" => "key",
-            "transaction_id" if field.base_type == pg_sys::XID8OID => "transaction",
-            "old_record_id" if field.is_nullable => "old.key",
+            "action" | "operation" => Source::Operation,
+            "table_name" => Source::Table,
+            "table_schema" | "schema_name" => Source::Schema,
+            "old_data" | "old_record" | "old_row" => Source::Old,
+            "new_data" | "new_record" | "new_row" => Source::New,
+            "user_id" | "actor_id" => Source::User,
+            "actor_role" | "role" => Source::Role,
+            "record_id" | "entity_id" => Source::Key,
+            "transaction_id" if field.base_type == pg_sys::XID8OID => Source::Transaction,
+            "old_record_id" if field.is_nullable => Source::OldKey,
             _ if is_recorded && (name.ends_with("_id") || log.spec.chain_by.contains(name)) => {
-                &format!("row.{name}")
+                Source::Row(name.clone())
             }
-            "context" if field.is_text && field.is_nullable && !field.has_default => "context",
+            "context" if field.is_text && field.is_nullable && !field.has_default => {
+                Source::Context
+            }
             _ => return None,
         };
-        Some((name.clone(), source.to_owned()))
+        Some((name.clone(), source))
     };
     fields(log).into_iter().filter_map(source).collect()
 }
@@ -164,11 +180,11 @@ pub fn check(table: &PgRelation, log: &Log, recording: &Recording) {
             error::raise(error::undefined_column(&log.name(), column))
         };
         check_source(table, recording, &key, field, source);
-        match source.as_str() {
-            "operation" => ["INSERT", "UPDATE", "DELETE"]
+        match source {
+            Source::Operation => Operation::ON_ROWS
                 .iter()
-                .for_each(|value| check_constant(log, field, value)),
-            "table" => check_constant(log, field, table.name()),
+                .for_each(|operation| check_constant(log, field, operation.name())),
+            Source::Table => check_constant(log, field, table.name()),
             _ => (),
         }
     }
@@ -200,9 +216,9 @@ pub fn unfit_for_string(
 ) -> Option<Field> {
     let is_key = Identity::of(table).key == [column];
     fields(log).into_iter().find(|field| {
-        let copies = |source: &String| match source.as_str() {
-            "key" | "old.key" => is_key && !field.is_json(),
-            _ => source.strip_prefix("row.") == Some(column),
+        let copies = |source: &Source| match source {
+            Source::Key | Source::OldKey => is_key && !field.is_json(),
+            _ => source.column() == Some(column),
         };
         !field.is_text && recording.mapping.get(&field.name).is_some_and(copies)
     })
@@ -213,42 +229,41 @@ fn check_source(
     recording: &Recording,
     key: &[String],
     field: &Field,
-    source: &str,
+    source: &Source,
 ) {
     let takes = |column: &str| field.is_text || !is_string(catalog::column(table, column).type_oid);
     let takes_json = field.is_text || field.is_json();
-    let (fits, is_null_at_times) = match (source, source.split_once('.')) {
-        (_, Some(("row", name))) if recording.exclude.iter().any(|excluded| excluded == name) => {
+    let (fits, is_null_at_times) = match source {
+        Source::Row(name) if recording.exclude.iter().any(|excluded| excluded == name) => {
             invalid(&format!("column {name} is excluded"))
         }
-        (_, Some(("row", name))) => (takes(name), false),
-        (_, Some(("default", _))) | ("operation" | "table" | "schema", _) => (true, false),
-        ("key" | "old.key", _) => match key {
+        Source::Row(name) => (takes(name), false),
+        Source::Default(_) | Source::Operation | Source::Table | Source::Schema => (true, false),
+        Source::Key | Source::OldKey => match key {
             [] => (true, true),
-            [column] => (field.is_json() || takes(column), source == "old.key"),
-            _ => (takes_json, source == "old.key"),
+            [column] => (field.is_json() || takes(column), *source == Source::OldKey),
+            _ => (takes_json, *source == Source::OldKey),
         },
-        ("user", _) => (
+        Source::User => (
             field.is_text
                 || field.base_type == pg_sys::UUIDOID
                 || field.greatest_number().is_some(),
             false,
         ),
-        ("role", _) => (
+        Source::Role => (
             field.is_text
                 || field.base_type.to_u32() >= pg_sys::FirstNormalObjectId
                 || field.base_type == pg_sys::REGROLEOID,
             false,
         ),
-        ("context", _) => (field.is_text, false),
-        ("transaction", _) => (
+        Source::Context => (field.is_text, false),
+        Source::Transaction => (
             field.is_text
                 || [pg_sys::XID8OID, pg_sys::INT8OID, pg_sys::NUMERICOID]
                     .contains(&field.base_type),
             false,
         ),
-        _ if is_image(source) => (takes_json, true),
-        _ => invalid(&format!("{source:?} is not a source")),
+        Source::Old | Source::New | Source::OldChanged | Source::NewChanged => (takes_json, true),
     };
     let Field {
         name, type_name, ..
@@ -266,30 +281,25 @@ fn check_source(
 }
 
 /// Raises 22023 for a column that is known to cut a key, a uuid or the table's name. What the recording has `kept` passes.
-pub fn check_lengths(
-    table: &PgRelation,
-    log: &Log,
-    recording: &Recording,
-    kept: &BTreeMap<String, String>,
-) {
+pub fn check_lengths(table: &PgRelation, log: &Log, recording: &Recording, kept: &Mapping) {
     let key = Identity::of(table).key;
     let uuid = |column: &str| {
         (catalog::base_type(catalog::column(table, column).type_oid) == pg_sys::UUIDOID)
             .then_some(36)
     };
     for (column, source) in &recording.mapping {
-        let needed = match (source.as_str(), &key[..]) {
+        let needed = match (source, &key[..]) {
             _ if kept.get(column) == Some(source) => None,
-            ("table", _) => Some(table.name().chars().count()),
-            ("schema", _) => Some(table.namespace().chars().count()),
-            ("key" | "old.key", [one]) => uuid(one).or_else(|| length(table.oid(), one)),
+            (Source::Table, _) => Some(table.name().chars().count()),
+            (Source::Schema, _) => Some(table.namespace().chars().count()),
+            (Source::Key | Source::OldKey, [one]) => uuid(one).or_else(|| length(table.oid(), one)),
             // A JSON array adds two characters to each value, and quotes to a uuid.
-            ("key" | "old.key", _) => Some(
+            (Source::Key | Source::OldKey, _) => Some(
                 key.iter()
                     .map(|part| uuid(part).map_or(3, |length| length + 4))
                     .sum(),
             ),
-            _ => source.strip_prefix("row.").and_then(uuid),
+            _ => source.column().and_then(uuid),
         };
         if let Some((needed, length)) = needed.zip(length(log.table, column))
             && length < needed
@@ -333,12 +343,14 @@ fn check_constant(log: &Log, field: &Field, value: &str) {
 fn check_erasable(log: &Log, recording: &Recording, key: &[String]) {
     let refuse =
         |reason: &str| error::raise(error::audit::records_not_erasable(&log.name(), reason));
-    let kind = column_of(recording, &["key"]).and_then(|column| log.kind(column));
+    let kind = recording
+        .column_of(&[Source::Key])
+        .and_then(|column| log.kind(column));
     if key.is_empty() || !matches!(kind, Some(Kind::Uuid | Kind::Text | Kind::Integer)) {
         refuse("no column records the primary key of the row");
     }
     for (column, source) in &recording.mapping {
-        if is_image(source) && !log.spec.erasable.contains(column) {
+        if source.is_image() && !log.spec.erasable.contains(column) {
             refuse(&format!("column {column} is not erasable"));
         }
     }

@@ -1,19 +1,23 @@
 //! Attaches the triggers that record the changes of a table, and creates the ready-made log.
 
-use super::Identity;
-use super::entry_sql::{Entries, Variant, arguments};
-use super::mapping;
-use crate::engines::audit::log::create;
-use crate::engines::audit::log::note::Event;
-use crate::engines::audit::log::seal;
-use crate::engines::audit::log::{Log, table_name};
+use super::entry_sql::{Entries, arguments};
+use super::images::Variant;
+use super::operation::Operation;
+use super::{gap, mapping};
+use crate::attachment::table::Table;
+use crate::attachment::{side_tables, store};
+use crate::engines::audit::log::note::{Cause, Event, Identity};
+use crate::engines::audit::log::{Log, create, seal};
+use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::quote_qualified;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::subtransaction::{attempt, is_about_values, message};
 use crate::pg::unpinned::{self, Write};
-use crate::pg::{keeper, table_lock};
+use crate::pg::{invalidation, keeper, latest_snapshot, table_lock};
+use crate::settings;
+use crate::text::secret::looks_secret;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;
@@ -29,7 +33,7 @@ pub fn attach(
     catalog::require_owner(&catalog::open(table));
     table_lock::lock_all(&[(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE)]);
     let relation = catalog::open(table);
-    let before = super::of(&relation);
+    let before = store::read::<Recording>(table);
     let log_before = before
         .as_ref()
         .and_then(|before| super::log_of(&relation, before));
@@ -74,13 +78,13 @@ pub fn attach(
         .as_ref()
         .filter(|_| log_before == Some(log.table))
         .map(|before| before.mapping.clone());
-    if let Some(before) = before {
+    if let Some(before) = before.clone() {
         let excluded = before.absent.into_iter().chain(before.exclude);
         recording.absent = excluded
             .filter(|name| !catalog::has_column(&relation, name))
             .collect();
         for (column, source) in before.mapping {
-            if source.starts_with("default.")
+            if matches!(source, Source::Default(_))
                 && log_before == Some(log.table)
                 && log.place(&column).is_some()
             {
@@ -92,33 +96,99 @@ pub fn attach(
     mapping::check_lengths(&relation, &log, &recording, &kept.unwrap_or_default());
     plan_inserts(&relation, &log, &recording).unwrap_or_else(|reason| mapping::invalid(&reason));
     unpinned::warn(log.table, Write::Insert);
-    if let Some(Ok(left)) = log_before
-        .filter(|before| *before != log.table)
-        .map(Log::look_up)
-    {
-        seal::note_of(
-            &relation,
-            &left,
-            Event::RecordingStopped {
-                table: Identity::of(&relation),
-            },
-        );
+    warn_of_secrets(&relation, &recording);
+    match before {
+        Some(before) if log_before == Some(log.table) => {
+            note_changes(&relation, &before, &recording)
+        }
+        _ => {
+            before.inspect(|before| note_stop(&relation, before));
+            note_start(&relation, &log);
+        }
     }
     drop(relation);
     // A partition is recorded for the statements that name it; the triggers of the table see the others.
     for table in super::with_partitions(table) {
-        let relation = catalog::open(table);
-        catalog::require_owner(&relation);
-        recording.schema = (log.schema != relation.namespace()).then(|| log.schema.clone());
-        drop(relation);
-        super::store(&table_name(table), &recording);
+        catalog::require_owner(&catalog::open(table));
+    }
+    gap::quietly(|| store::write(table, &recording));
+}
+
+fn warn_of_secrets(table: &PgRelation, recording: &Recording) {
+    let descriptor = table.tuple_desc();
+    for name in descriptor
+        .iter()
+        .filter(|column| !column.is_dropped())
+        .map(|column| column.name())
+    {
+        if looks_secret(name) && recording.records(name) {
+            error::audit::recorded_secret(&qualified_name(table), name).report(PgLogLevel::WARNING);
+        }
+    }
+}
+
+/// Seals that a recording starts. An empty log of an empty table gets no note, so that it can still take a dump's data.
+fn note_start(table: &PgRelation, log: &Log) {
+    let any_row = format!("SELECT true FROM {} LIMIT 1", qualified_name(table));
+    let owner = catalog::owner(table);
+    let read = || {
+        latest_snapshot::reading(|| {
+            keeper::as_owner(owner, || catalog::values::<bool>(&any_row, &[]))
+        })
+    };
+    if seal::is_in_use(log) || attempt(read).is_ok_and(|rows| !rows.is_empty()) {
+        seal::note_of(
+            owner,
+            log,
+            Event::RecordingStarted {
+                table: Identity::of(table),
+            },
+        );
+    }
+    // Readers of the log's other tables check whether they are still alone in it.
+    invalidation::announce(log.table);
+}
+
+/// Seals into its log that a recording ends.
+pub fn note_stop(table: &PgRelation, recording: &Recording) {
+    if let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up) {
+        let event = Event::RecordingStopped {
+            table: Identity::of(table),
+            mapping: Some(recording.mapping.clone()),
+        };
+        seal::note_of(catalog::owner(table), &log, event);
+    }
+}
+
+/// Seals that a repeated call ends a gap, or changes which columns are recorded.
+fn note_changes(relation: &PgRelation, before: &Recording, now: &Recording) {
+    let table = Table::existing(relation.oid());
+    if !super::is_on(table.oid) {
+        gap::seal(
+            &table,
+            now,
+            Cause::TriggersOn,
+            "the triggers of the recording were restored",
+        );
+    }
+    let descriptor = relation.tuple_desc();
+    if descriptor
+        .iter()
+        .any(|column| before.excludes(column.name()) != now.excludes(column.name()))
+    {
+        gap::seal(
+            &table,
+            now,
+            Cause::ColumnsChanged,
+            "other columns were excluded",
+        );
     }
 }
 
 /// Plans the INSERTs as the table's owner, so that PostgreSQL reports missing casts and privileges now.
 pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Result<(), String> {
     let rows = format!("(SELECT * FROM ONLY {})", qualified_name(table));
-    for operation in ["INSERT", "UPDATE", "DELETE"] {
+    for operation in Operation::ON_ROWS {
         let insert = Entries::new(table, recording, &[], log, operation).insert(Variant::default());
         let sql = format!("EXPLAIN WITH old_rows AS {rows}, new_rows AS {rows} {insert}");
         let plan = || {
@@ -134,16 +204,22 @@ pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Res
     Ok(())
 }
 
-/// Returns the log `audit_log` in the table's schema. A new one belongs to the table's owner, who alone may read it.
+/// Returns the log `audit_log` in the table's schema, or else in the side schema if one is set. A new one belongs to the
+/// table's owner, who alone may read it.
 fn ready_made_log(table: &PgRelation) -> Oid {
     const NAME: &str = "audit_log";
-    if let Some(log) = catalog::find(table.namespace(), NAME) {
+    let is_wanted = |log: &Oid| settings::side_schema().is_none() || Log::look_up(*log).is_ok();
+    if let Some(log) = catalog::find(table.namespace(), NAME).filter(is_wanted) {
         return log;
     }
-    let name = quote_qualified(table.namespace(), NAME);
+    let schema = side_tables::schema_for(&Table::existing(table.oid()));
+    if let Some(log) = catalog::find(&schema, NAME) {
+        return log;
+    }
+    let name = quote_qualified(&schema, NAME);
     catalog::run(&include_str!("ready_made_log.sql").replace("@log@", &name));
     create::revoke_all(&name);
-    let log = catalog::find(table.namespace(), NAME).unwrap_or(Oid::INVALID);
+    let log = catalog::find(&schema, NAME).unwrap_or(Oid::INVALID);
     let erasable = ["actor_id", "context", "old_data", "new_data"].map(str::to_owned);
     create::create(
         log,

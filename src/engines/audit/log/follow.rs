@@ -1,22 +1,17 @@
-//! Follows DDL on a log or a recorded table: seals what has changed, or refuses a change that would alter entries.
+//! Follows DDL on a log: seals what has changed, or refuses a change that would alter entries.
 
-use super::log::Log;
-use super::log::create;
-use super::log::entries;
-use super::log::note::{Event, Fill};
-use super::log::personal::Column;
-use super::log::seal;
-use super::log::seal_shape;
-use super::log::shape::constant_defaults;
-use super::recording::mapping;
-use super::recording::setup;
-use super::recording::{self, Identity};
+use super::note::{Event, Fill};
+use super::personal::Column;
+use super::scope::Scope;
+use super::shape::constant_defaults;
+use super::{KeyType, Log, create, entries, seal, seal_shape};
+use crate::engines::audit::recording::follow::{require_casts, types};
+use crate::engines::audit::recording::{self, mapping};
+use crate::engines::audit::source::Source;
 use crate::error;
 use crate::pg::context::message_start;
-use crate::pg::lookup::{self, Name};
 use crate::pg::subtransaction::{attempt, message};
 use crate::pg::{catalog, keeper, latest_snapshot, table_lock};
-use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -26,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 struct Description {
     name: String,
     key: String,
-    key_type: &'static str,
+    key_type: KeyType,
     columns: Vec<Column>,
     /// Facts on which the bytes of the entries depend. The entries are compared again if one no longer holds.
     storage: BTreeSet<String>,
@@ -39,10 +34,7 @@ struct Description {
 
 struct Before {
     message: pg_sys::TimestampTz,
-    log: Option<Description>,
-    identity: Identity,
-    key: Vec<i16>,
-    partitions: Vec<(Oid, Name)>,
+    log: Description,
     types: Vec<Oid>,
 }
 
@@ -50,172 +42,35 @@ thread_local! {
     static BEFORE: RefCell<HashMap<Oid, Before>> = RefCell::default();
 }
 
-/// Remembers the table as it is. Writes nothing, so that a restore stays undisturbed.
+/// Remembers the log as it is. Writes nothing, so that a restore stays undisturbed.
 pub fn before(table: Oid) {
-    let relation = catalog::open(table);
-    let before = latest_snapshot::reading(|| Before {
+    let Ok(log) = Log::look_up(table) else {
+        return;
+    };
+    let before = Before {
         message: message_start(),
-        log: Log::look_up(table).ok().map(|log| describe(&log)),
-        identity: Identity::of(&relation),
-        key: key_numbers(table),
-        partitions: partitions(table),
-        types: types(&relation),
-    });
+        log: latest_snapshot::reading(|| describe(&log)),
+        types: types(&catalog::open(table)),
+    };
     BEFORE.with_borrow_mut(|all| {
         all.retain(|_, earlier| earlier.message == before.message);
         all.insert(table, before);
     });
 }
 
-/// Compares the table with what `before` has remembered.
+/// Compares the log with what `before` has remembered.
 pub fn after(table: Oid) {
     let before = BEFORE.with_borrow_mut(|all| all.remove(&table));
-    let Some(before) = before.filter(|before| before.message == message_start()) else {
+    let (Some(before), Ok(log)) = (
+        before.filter(|before| before.message == message_start()),
+        Log::look_up(table),
+    ) else {
         return;
     };
-    if let (Some(before), Ok(log)) = (&before.log, Log::look_up(table)) {
-        follow_log(&log, before);
-    }
-    let relation = catalog::open(table);
-    let is_retyped = |(now, before): (Oid, Oid)| now != before && now != Oid::INVALID;
-    if types(&relation)
-        .into_iter()
-        .zip(before.types.iter().copied())
-        .any(is_retyped)
-    {
-        require_casts(&relation);
-        require_room_for_strings(&relation, &before.types);
+    follow_log(&log, &before.log);
+    if recording::follow::is_retyped(&before.types, &types(&catalog::open(table))) {
         for (recorded, _) in recording::tables_of(table) {
             require_casts(&catalog::open(recorded));
-        }
-    }
-    follow_recording(&relation, before);
-}
-
-/// Seals the former names of a recorded table and its partitions. Refuses another key for erasable entries.
-fn follow_recording(relation: &PgRelation, before: Before) {
-    let Some(found) = recording::of(relation) else {
-        return;
-    };
-    let used_log = || {
-        let log = Log::look_up(recording::log_of(relation, &found)?).ok()?;
-        log.has_entries().then_some(log)
-    };
-    let (table, key) =
-        latest_snapshot::reading(|| (Identity::of(relation), key_numbers(relation.oid())));
-    let types = types(relation);
-    let is_converted = |number: &i16| {
-        let place = usize::from(number.unsigned_abs()) - 1;
-        before
-            .types
-            .get(place)
-            .zip(types.get(place))
-            .is_some_and(|(former, now)| former != now && !keeps_text(*former, *now))
-    };
-    let is_key_lost = !before.key.is_empty() && (key != before.key || key.iter().any(is_converted));
-    if found.erasable && is_key_lost && (key.is_empty() || used_log().is_some()) {
-        error::raise(error::audit::erasable_key(&catalog::qualified_name(
-            relation,
-        )));
-    }
-    let former = before.identity;
-    let identity = |name: &Name| Identity {
-        schema: name.schema.clone(),
-        name: name.relation.clone(),
-        key: former.key.clone(),
-    };
-    let present: HashMap<_, _> = partitions(relation.oid()).into_iter().collect();
-    let mut events = Vec::new();
-    for (partition, name) in &before.partitions {
-        match present.get(partition) {
-            Some(now) if now == name => (),
-            Some(now) => events.push(Event::TableRenamed {
-                former: identity(name),
-                table: identity(now),
-            }),
-            None => events.push(Event::PartitionLeft {
-                partition: identity(name),
-                table: former.clone(),
-            }),
-        }
-    }
-    if key == before.key && former.key != table.key || !former.has_name_of(&table) {
-        events.push(Event::TableRenamed { former, table });
-    }
-    if !events.is_empty()
-        && let Some(log) = used_log()
-    {
-        for event in events {
-            seal::note_of(relation, &log, event);
-        }
-    }
-}
-
-/// Checks whether a value can have the same text in its new type, as a wider number or a string has.
-fn keeps_text(former: Oid, now: Oid) -> bool {
-    let sql = "SELECT true FROM pg_type f, pg_type n WHERE (f.oid, n.oid) = ($1, $2) AND n.typcategory IN (f.typcategory, 'S')";
-    !catalog::values::<bool>(sql, &[former.into(), now.into()]).is_empty()
-}
-
-fn key_numbers(table: Oid) -> Vec<i16> {
-    let key = "SELECT unnest(conkey) FROM pg_constraint WHERE conrelid = $1 AND contype = 'p'";
-    catalog::values(key, &[table.into()])
-}
-
-fn partitions(table: Oid) -> Vec<(Oid, Name)> {
-    let named = |partition| Some((partition, Name::of(partition)?));
-    lookup::partitions(table)
-        .into_iter()
-        .filter_map(named)
-        .collect()
-}
-
-/// Returns the type of each column. A dropped one has none.
-fn types(table: &PgRelation) -> Vec<Oid> {
-    table
-        .tuple_desc()
-        .iter()
-        .map(|column| column.atttypid)
-        .collect()
-}
-
-/// Refuses types with which a recorded table could no longer write its entries.
-fn require_casts(table: &PgRelation) {
-    if let Some(found) = recording::of(table)
-        && let Some(Ok(log)) = recording::log_of(table, &found).map(Log::look_up)
-        && let Err(reason) = setup::plan_inserts(table, &log, &found)
-    {
-        error::raise(error::audit::unfit_type(
-            &catalog::qualified_name(table),
-            &reason,
-        ));
-    }
-}
-
-/// Refuses to make a column a string if the log copies it into another type.
-fn require_room_for_strings(table: &PgRelation, former_types: &[Oid]) {
-    let Some(found) = recording::of(table) else {
-        return;
-    };
-    let Some(Ok(log)) = recording::log_of(table, &found).map(Log::look_up) else {
-        return;
-    };
-    for (column, &former) in table.tuple_desc().iter().zip(former_types) {
-        if !column.attisdropped
-            && mapping::is_string(column.atttypid)
-            && !mapping::is_string(former)
-            && let Some(field) = mapping::unfit_for_string(table, &log, &found, column.name())
-        {
-            let reason = format!(
-                "column {} of type {} cannot hold every value of {}",
-                field.name,
-                field.type_name,
-                column.name()
-            );
-            error::raise(error::audit::unfit_type(
-                &catalog::qualified_name(table),
-                &reason,
-            ));
         }
     }
 }
@@ -346,7 +201,8 @@ fn follow_columns(log: &Log, before: &[Column], may_differ: bool) {
         );
     }
     let shape = seal_shape::seal(log, added);
-    if may_differ && latest_snapshot::reading(|| entries::compare(log, &shape, None).has_changes())
+    if may_differ
+        && latest_snapshot::reading(|| entries::compare(log, &shape, &Scope::Whole).has_changes())
     {
         refuse(log, "entries would differ from their seals");
     }
@@ -392,8 +248,8 @@ fn keep_recordings_working(log: &Log, column: &str, default: Option<&String>) {
         };
         found
             .mapping
-            .insert(column.to_owned(), format!("default.{text}"));
-        keeper::as_owner(owner, || recording::store(&name, &found));
+            .insert(column.to_owned(), Source::Default(text));
+        keeper::as_owner(owner, || recording::rewrite(table, &found));
     }
 }
 

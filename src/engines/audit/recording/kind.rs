@@ -1,83 +1,18 @@
-//! Describes audit logs and recordings.
+//! Describes a recording.
 
-use super::follow;
-use super::spec::{AuditLog, Recording};
-use crate::attachment::kind::{Engine, Kind, Loss};
+use super::{follow, gap};
+use crate::attachment::kind::{Engine, Kind, Loss, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, are_comparable};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
+use crate::engines::audit::log::note::Cause;
+use crate::engines::audit::source::Source;
+use crate::engines::audit::spec::Recording;
 use crate::error::audit as errors;
 use crate::pg::catalog::latest;
 use crate::pg::lookup::Name;
 use crate::pg::unpinned::Write;
-
-impl Kind for AuditLog {
-    fn engine() -> &'static Engine {
-        static ENGINE: Engine = Engine::of::<AuditLog>(
-            "audit log",
-            &["audit_append", "audit_append_only", "audit_time"],
-        );
-        &ENGINE
-    }
-
-    fn triggers(&self) -> Vec<Definition> {
-        let per_statement = |name, events| Definition::per_statement(name, events, name);
-        let mut triggers = vec![
-            per_statement("audit_append", "AFTER INSERT").referencing("NEW TABLE AS entries"),
-            per_statement("audit_append_only", "BEFORE DELETE OR UPDATE OR TRUNCATE"),
-        ];
-        if !self.times.is_empty() {
-            triggers.push(Definition::per_row(
-                "audit_time",
-                "BEFORE INSERT",
-                "audit_time",
-            ));
-        }
-        triggers
-    }
-
-    fn names(&mut self, names: &mut Names) {
-        names.side_tables(&self.side_tables);
-    }
-
-    fn problems(&self, check: &mut Check) -> Option<()> {
-        let log = check.table;
-        if log.is_part() || log.inherits() {
-            check.refuse(errors::wrong_table(&log.name.to_string(), "inherits"));
-        }
-        let sides = self.side_tables.iter();
-        let sides = Vec::from_iter(sides.filter_map(|side| Table::named(&log.beside(&None, side))));
-        for table in [log].into_iter().chain(&sides) {
-            if !table.survives_a_crash() {
-                check.refuse(errors::wrong_table(
-                    &table.name.to_string(),
-                    "does not survive a crash",
-                ));
-            }
-        }
-        for side in &sides {
-            check.has_trigger(side, "audit_protect");
-        }
-        Some(())
-    }
-
-    fn undo(&self, table: &Table) -> String {
-        format!("drop_audit_log({})", table.literal())
-    }
-
-    fn side_tables(&self) -> &[String] {
-        &self.side_tables
-    }
-
-    fn before_ddl(&self, table: &Table) {
-        follow::before(table.oid);
-    }
-
-    fn after_ddl(&self, table: &Table) {
-        follow::after(table.oid);
-    }
-}
 
 const HAS_CAST: &str = "
 SELECT true FROM pg_cast WHERE (castsource, casttarget) = ($1, $2)
@@ -101,9 +36,8 @@ impl Kind for Recording {
         let log = names.beside(&mut self.schema, &mut self.log);
         names.keys(log, &mut self.mapping);
         for source in self.mapping.values_mut() {
-            if let Some(mut column) = source.strip_prefix("row.").map(str::to_owned) {
-                names.own_column(&mut column);
-                *source = format!("row.{column}");
+            if let Source::Row(column) = source {
+                names.own_column(column);
             }
         }
         // An excluded name waits in `absent` while no column has it.
@@ -120,21 +54,11 @@ impl Kind for Recording {
         check.stands_alone();
         check.may_insert(&log);
         check.has_trigger(&log, "audit_append");
-        let has_image = self
-            .mapping
-            .values()
-            .any(|source| super::recording::is_image(source));
-        check.are_stored(|name, _| {
-            let is_copied = self
-                .mapping
-                .values()
-                .any(|source| source.strip_prefix("row.") == Some(name));
-            is_copied || has_image && !self.exclude.iter().any(|excluded| excluded == name)
-        });
+        check.are_stored(|name, _| self.records(name));
         for (column, source) in &self.mapping {
             let column = log.column(column)?;
             check.is_assignable(&column);
-            let Some(source) = source.strip_prefix("row.") else {
+            let Some(source) = source.column() else {
                 continue;
             };
             let source = table.column(source)?;
@@ -177,6 +101,31 @@ impl Kind for Recording {
 
     fn after_ddl(&self, table: &Table) {
         follow::after(table.oid);
+    }
+
+    fn before_switch(&self, table: &Table, triggers: &[&str], is_on: bool) {
+        let (cause, state) = match is_on {
+            true => (Cause::TriggersOn, "on"),
+            false => (Cause::TriggersOff, "off"),
+        };
+        gap::seal(
+            table,
+            self,
+            cause,
+            &format!(
+                "the recording was switched {state} for {}",
+                triggers.join(", ")
+            ),
+        );
+    }
+
+    fn follow(&self, step: &Step) -> Unseen {
+        follow::step(self, step);
+        Unseen::Nothing
+    }
+
+    fn clean_up(&self, table: &Table) {
+        gap::seal(table, self, Cause::TableDropped, "the table was dropped");
     }
 
     /// A schema tool drops a log that it does not know. The recording must not end unnoticed because of that.

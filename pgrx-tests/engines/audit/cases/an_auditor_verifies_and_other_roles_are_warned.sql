@@ -1,0 +1,29 @@
+-- modules: none
+SET search_path = public, community_core;
+SELECT :'DBNAME' || '_auditor' AS auditor \gset
+CREATE ROLE :"auditor";
+CREATE SCHEMA books;
+CREATE TABLE books.payouts (id int PRIMARY KEY);
+CREATE TABLE salaries (id int PRIMARY KEY);
+SELECT audit_changes('books.payouts'), audit_changes('salaries');
+INSERT INTO books.payouts VALUES (1);
+SELECT test.fails($$SELECT set_option('audit_log', 'auditor', 'no such role')$$, '22023');
+SELECT set_option('books.audit_log', 'auditor', :'auditor');
+SELECT 'books.audit_log'::regclass::oid AS log \gset
+GRANT EXECUTE ON FUNCTION erase_audit_actor TO :"auditor";
+\set said `psql -XAtq -c 'SET ROLE ':auditor -c "SELECT count(*) FROM community_core.verify_audit()" -c "SELECT community_core.erase_audit_actor('7')" 2>&1`
+SELECT test.equal(ARRAY(SELECT array_to_string(regexp_matches(:'said', 'log (\S+) was left out of the (\w+)', 'g'), ' ')),
+    '{public.audit_log verification,books.audit_log erasure,public.audit_log erasure}', :'said');
+SET ROLE :"auditor";
+SELECT test.equal(min(detail), NULL) FROM verify_audit(:log, checkpoint => audit_checkpoint(:log));
+SELECT test.equal(min(detail), NULL) FROM verify_audit_since(audit_checkpoint(:log));
+SELECT test.equal(count(*), 3) FROM export_audit(:log);
+SELECT test.fails($$SELECT export_audit('audit_log')$$, '42501');
+SELECT test.fails(format($$SELECT erase_audit_actor('7', %s)$$, :log), '42501');
+RESET ROLE;
+SELECT set_option('books.audit_log', 'auditor', NULL);
+SET ROLE :"auditor";
+SELECT test.fails(format('SELECT verify_audit(%s)', :log), '42501');
+RESET ROLE;
+DROP OWNED BY :"auditor";
+DROP ROLE :"auditor";

@@ -1,0 +1,13 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE patients (id int PRIMARY KEY, name text);
+CREATE TABLE first_log (id serial PRIMARY KEY, patient int, after jsonb);
+SELECT create_audit_log('first_log', erasable => '{after}');
+SELECT audit_changes('patients', 'first_log', '{"patient": "key", "after": "new"}', erasable => true);
+INSERT INTO patients VALUES (5, 'Odile'), (6, 'Ada');
+SELECT stop_audit_changes('patients'), audit_changes('patients', erasable => true);
+ALTER TABLE patients RENAME TO people;
+DELETE FROM people WHERE id = 5;
+SELECT test.equal((erased, kept), (2::int8, 0::int8)) FROM erase_audit_record('people', '5');
+SELECT test.equal(array_agg(after ->> 'name' ORDER BY id), '{NULL,Ada}') FROM first_log;
+SELECT test.equal(min(detail), NULL) FROM verify_audit();

@@ -1,0 +1,43 @@
+-- Cuts audit logs. It is a procedure, because only a procedure can commit between batches.
+
+CREATE PROCEDURE cut_audit_log(log regclass, before timestamptz DEFAULT NULL)
+LANGUAGE plpgsql AS $$
+DECLARE
+    is_unfinished boolean;
+BEGIN
+    LOOP
+        SELECT b.has_more INTO is_unfinished FROM community_core.cut_audit_batch(log, before) AS b;
+        COMMIT;
+        EXIT WHEN NOT is_unfinished;
+    END LOOP;
+END;
+$$;
+
+COMMENT ON PROCEDURE cut_audit_log(regclass, timestamptz) IS
+$$Deletes the oldest entries of an audit log, as far as its option `keep` allows.
+
+Each transaction verifies up to 10,000 entries, deletes them, and seals a note of it. Each chain is cut up to its first
+younger entry. The seals stay, so older checkpoints still match. `maintain` does this for every log with `keep`.
+
+Arguments:
+- log: A log of the caller.
+- before: Entries of transactions that began before this time go. NULL means the time that `maintain` would choose.
+
+Errors:
+- 22004: `log` is NULL.
+- 22023: `before` is more recent than `keep` allows.
+- 25000: The isolation level is not READ COMMITTED.
+- 2D000: The call is inside a transaction block.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log, has no `keep`, is on `hold`, or has a fault in the part to cut.
+
+Example:
+SELECT community_core.set_option('staff_actions', 'keep', '7 years');
+CALL community_core.cut_audit_log('staff_actions', now() - interval '8 years');
+SELECT count(*) AS younger_entries FROM staff_actions;
+$$;
+
+COMMENT ON FUNCTION cut_audit_batch(regclass, timestamptz) IS
+'Internal. Does one batch of cut_audit_log in the caller''s transaction. Returns the number of deleted entries, and whether to commit and call again.';
+COMMENT ON FUNCTION audit_logs_to_cut() IS
+'Internal. Lists the audit logs of the caller that have the option keep and no hold. For maintain().';

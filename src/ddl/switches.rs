@@ -1,0 +1,33 @@
+//! Tells an engine that a statement drops, disables or enables its triggers.
+
+use crate::attachment::{store, trigger};
+use crate::engines;
+use crate::pg::ddl_command::Event;
+use crate::pg::table_lock::lock_all;
+use crate::pg::trigger_command::{Switch, TriggerCommand};
+use crate::pg::{catalog, lookup};
+use crate::settings;
+
+pub fn start(event: &Event) {
+    let Some(command) = TriggerCommand::of(event).filter(|_| settings::follows_ddl()) else {
+        return;
+    };
+    // The statement itself refuses other roles.
+    let is_owner = |owner| catalog::has_privileges_of(catalog::current_user(), owner);
+    if !lookup::owner(command.table).is_some_and(is_owner) {
+        return;
+    }
+    lock_all(&[(command.table, command.lock)]);
+    for Switch { trigger, is_on } in &command.switches {
+        let mut switched = trigger::on(&[command.table]);
+        switched.retain(|one| {
+            one.is_enabled != *is_on && trigger.as_ref().is_none_or(|name| *name == one.name)
+        });
+        for attachment in store::group(&engines::all(), switched).0 {
+            let names = Vec::from_iter(attachment.triggers.iter().map(|one| one.name.as_str()));
+            attachment
+                .spec
+                .before_switch(&attachment.table, &names, *is_on);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+//! Reads the key of a row from the caller's text, and spells it as entries do.
+
+use crate::engines::audit::log::note::Identity;
+use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS};
+use crate::engines::audit::recording::entry_sql::{HASH_LENGTH, hashed_if};
+use crate::error;
+use crate::pg::catalog::{self, Column, Required};
+use crate::pg::context::with_settings;
+use crate::pg::statement::Statement;
+use crate::pg::{claims, keeper};
+use pgrx::PgRelation;
+use pgrx::pg_sys::{self, Oid};
+use serde_json::Value;
+
+pub struct Key {
+    /// The caller's text for each column.
+    pub texts: Vec<String>,
+    /// The key as the source `key` writes it. A long one is followed by the hash that an indexed or short column has instead.
+    pub ids: Vec<String>,
+    /// The values as images have them.
+    pub values: Vec<Value>,
+}
+
+pub struct KeyReader {
+    table: String,
+    owner: Oid,
+    pub columns: Vec<Column>,
+    /// For each column whose equal values can have several spellings: its COLLATE clause, or an empty text.
+    pub loose: Vec<Option<String>>,
+    convert: Statement,
+}
+
+/// Types whose length or precision can cut or round a value to the key of another row.
+const LIMITED: [Oid; 5] = [
+    pg_sys::VARCHAROID,
+    pg_sys::BPCHAROID,
+    pg_sys::NUMERICOID,
+    pg_sys::TIMESTAMPOID,
+    pg_sys::TIMESTAMPTZOID,
+];
+
+const LOOSE: &str = "
+SELECT coalesce('COLLATE ' || c.oid::regcollation, '') FROM pg_type t LEFT JOIN pg_collation c ON c.oid = $3
+WHERE t.oid = $1 AND t.typtype = 'b'
+  AND (t.oid = 'numeric'::regtype AND $2 < 0 OR t.typname = 'citext' OR t.typcategory = 'S' AND NOT c.collisdeterministic)";
+
+impl KeyReader {
+    /// Raises 22023 for a table without a primary key.
+    pub fn of(table: &PgRelation) -> KeyReader {
+        let name = catalog::qualified_name(table);
+        let columns = Vec::from_iter(
+            Identity::of(table)
+                .key
+                .iter()
+                .map(|column| catalog::column(table, column)),
+        );
+        if columns.is_empty() {
+            error::raise(error::audit::no_key(&name));
+        }
+        let loose = |column: &Column| {
+            let arguments = [
+                catalog::base_type(column.type_oid).into(),
+                column.type_mod.into(),
+                column.collation.into(),
+            ];
+            catalog::values(LOOSE, &arguments).pop()
+        };
+        KeyReader {
+            table: name,
+            owner: catalog::owner(table),
+            loose: columns.iter().map(loose).collect(),
+            convert: Statement::new(conversion(&columns), &[pg_sys::TEXTARRAYOID]),
+            columns,
+        }
+    }
+
+    pub fn read(&self, text: &str) -> Key {
+        let texts = self.split(text);
+        if let Some((id, value)) = self.read_plain(text) {
+            return Key {
+                texts,
+                ids: vec![id],
+                values: vec![value],
+            };
+        }
+        let read = || {
+            self.convert.select(&[texts.clone().into()], |row| {
+                Ok((
+                    row.required::<String>(1)?,
+                    row.required::<String>(2)?,
+                    row.required::<String>(3)?,
+                ))
+            })
+        };
+        let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
+        let (id, hashed, array) =
+            keeper::as_owner(self.owner, || with_settings(&settings, read)).remove(0);
+        let mut ids = vec![id, hashed];
+        ids.dedup();
+        let values =
+            serde_json::from_str(&array).unwrap_or_else(|_| error::raise(error::too_deep()));
+        Key { texts, ids, values }
+    }
+
+    /// Reads the usual keys without a query.
+    fn read_plain(&self, text: &str) -> Option<(String, Value)> {
+        let [column] = &self.columns[..] else {
+            return None;
+        };
+        let number: i64 = match column.type_oid {
+            pg_sys::INT4OID => text.parse::<i32>().ok()?.into(),
+            pg_sys::INT8OID => text.parse().ok()?,
+            pg_sys::UUIDOID => {
+                let id = claims::uuid(text).map(|_| text.to_ascii_lowercase())?;
+                return Some((id.clone(), id.into()));
+            }
+            pg_sys::TEXTOID if text.len() <= HASH_LENGTH as usize => {
+                return Some((text.to_owned(), text.into()));
+            }
+            _ => return None,
+        };
+        Some((number.to_string(), number.into()))
+    }
+
+    fn split(&self, text: &str) -> Vec<String> {
+        let wrong = || {
+            let names = Vec::from_iter(self.columns.iter().map(|column| column.name.as_str()));
+            error::raise(error::audit::wrong_key(
+                &self.table,
+                text,
+                &names.join(", "),
+            ))
+        };
+        if self.columns.len() == 1 {
+            return vec![text.to_owned()];
+        }
+        let values: Vec<Value> = serde_json::from_str(text).unwrap_or_default();
+        let texts = Vec::from_iter(
+            values
+                .iter()
+                .map(|value| value.as_str().map_or(value.to_string(), str::to_owned)),
+        );
+        match texts.len() == self.columns.len() && !texts.iter().any(|text| text.contains('\0')) {
+            true => texts,
+            false => wrong(),
+        }
+    }
+}
+
+/// Returns the query that reads the texts $1 with the types of the key. It returns the key as entries spell it, its hash if
+/// it is long, and its values.
+fn conversion(columns: &[Column]) -> String {
+    let value = |(number, column): (usize, &Column)| {
+        let (text, base) = (format!("$1[{number}]"), catalog::base_type(column.type_oid));
+        let stored = format!(
+            "{text}::{}",
+            catalog::type_name(column.type_oid, column.type_mod)
+        );
+        if !LIMITED.contains(&base) {
+            return stored;
+        }
+        let base = catalog::type_name(base, -1);
+        format!(
+            "CASE {text}::{base} WHEN {stored}::{base} THEN {stored}::{base} ELSE {text}::{base} END"
+        )
+    };
+    let values = Vec::from_iter((1..).zip(columns).map(value));
+    let array = format!("jsonb_build_array({})", values.join(", "));
+    let id = if let [value] = &values[..] {
+        value
+    } else {
+        &array
+    };
+    let hashed = hashed_if(&format!("length(({id})::text) > {HASH_LENGTH}"), id);
+    format!("SELECT ({id})::text, {hashed}, {array}::text")
+}

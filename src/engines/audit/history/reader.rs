@@ -1,0 +1,405 @@
+//! Per-backend cache of what reading a table's entries needs: its names, the columns of its log, and prepared statements.
+
+use super::image::{self, Image};
+use super::key::KeyReader;
+use super::statements;
+use super::timeline::{Alias, Timeline};
+use crate::attachment::store;
+use crate::engines::audit::log::note::{self, Identity};
+use crate::engines::audit::log::personal::Kind;
+use crate::engines::audit::log::{HAPPENED_AT, Log, OpenLog, table_name};
+use crate::engines::audit::recording::entry_sql::BULK_IDS;
+use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::recording::{self, mapping};
+use crate::engines::audit::source::Source;
+use crate::engines::audit::spec::Recording;
+use crate::error;
+use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::record::Record;
+use crate::pg::statement::Statement;
+use crate::pg::transaction;
+use crate::pg::trigger_cache::{Registry, Remembered};
+use crate::text::holes;
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+/// An entry about a row, or the row's part of a bulk entry.
+#[derive(Clone)]
+pub struct Change {
+    pub entry: String,
+    /// The start of its transaction.
+    pub time: Option<TimestampWithTimeZone>,
+    /// The time from which it counts when the past is read, in microseconds.
+    pub moment: Option<i64>,
+    pub actor: Option<String>,
+    pub operation: Operation,
+    /// The entry's own word for the operation.
+    pub word: String,
+    pub transaction: Option<String>,
+    pub context: Option<String>,
+    pub old: Option<Image>,
+    pub new: Option<Image>,
+    /// A row had this key before the change, and after it.
+    pub existed: bool,
+    pub exists: bool,
+    /// The table or partition that the statement named.
+    pub table: Oid,
+}
+
+pub struct Reader {
+    pub table: Oid,
+    pub owner: Oid,
+    tables: Vec<Oid>,
+    pub log: OpenLog,
+    pub recording: Recording,
+    /// The table is recorded in this log now.
+    pub is_present: bool,
+    pub timeline: Timeline,
+    pub key: KeyReader,
+    /// The present and former names of the key's columns.
+    pub key_names: Vec<Vec<String>>,
+    pub keyed: Statement,
+    pub has_unkeyed: Statement,
+    pub unkeyed: Statement,
+}
+
+impl Remembered for Rc<Reader> {
+    fn depends_on(&self, table: Oid) -> bool {
+        table == self.log.table || self.tables.contains(&table)
+    }
+}
+
+thread_local! {
+    static READERS: &'static Registry<Rc<Reader>> = Registry::leak();
+}
+
+const IS: &str = "OPERATOR(pg_catalog.=)";
+
+impl Reader {
+    /// `log` is needed where the table is no longer recorded in it.
+    pub fn of(table: Oid, log: Option<Oid>) -> Rc<Reader> {
+        // Opening the table takes in the news of its changes.
+        drop(catalog::open(table));
+        if log.is_some() && log != recording::present_log(table) {
+            return Reader::new(table, log, &[]).into();
+        }
+        let new = || Rc::new(Reader::new(table, None, &[]));
+        READERS.with(|readers| Rc::clone(&**readers.get(table, new)))
+    }
+
+    /// `former` are names that the table is known to have had.
+    pub fn new(table: Oid, log: Option<Oid>, former: &[Alias]) -> Reader {
+        let relation = catalog::open(table);
+        let present = recording::present_log(table);
+        let Some(log) = log.or(present).map(Log::open) else {
+            error::raise(error::audit::not_recorded(&table_name(table)))
+        };
+        let tables = recording::with_partitions(table);
+        let timeline = timeline(&log, &tables, former);
+        let is_present = present == Some(log.table);
+        let recording = store::read::<Recording>(table)
+            .filter(|_| is_present)
+            .unwrap_or_else(|| {
+                let mut mapping = timeline
+                    .left
+                    .clone()
+                    .flatten()
+                    .unwrap_or_else(|| mapping::usual(&relation, &log, &[]));
+                mapping.retain(|column, _| log.place(column).is_some());
+                Recording {
+                    log: log.relation.clone(),
+                    mapping,
+                    ..Recording::default()
+                }
+            });
+        if recording.column_of(&[Source::Table]).is_none()
+            && recording::tables_of(log.table)
+                .iter()
+                .any(|(other, _)| !tables.contains(other))
+        {
+            let what = "to which of its tables an entry belongs";
+            error::raise(error::audit::no_history(
+                &log.name(),
+                what,
+                "table_name text",
+            ));
+        }
+        let key = KeyReader::of(&relation);
+        let names = timeline
+            .aliases
+            .iter()
+            .map(|alias| alias.identity.key.clone());
+        let key_names = BTreeSet::from_iter(names.filter(|names| names.len() == key.columns.len()));
+        let unprepared = || Statement::new(String::new(), &[]);
+        let mut reader = Reader {
+            table,
+            owner: catalog::owner(&relation),
+            tables,
+            log,
+            recording,
+            is_present,
+            timeline,
+            key,
+            key_names: key_names.into_iter().collect(),
+            keyed: unprepared(),
+            has_unkeyed: unprepared(),
+            unkeyed: unprepared(),
+        };
+        let types = [
+            vec![pg_sys::TEXTARRAYOID],
+            vec![pg_sys::JSONBOID; reader.key_names.len()],
+        ]
+        .concat();
+        [reader.keyed, reader.has_unkeyed, reader.unkeyed] = [
+            statements::KEYED,
+            statements::HAS_UNKEYED,
+            statements::UNKEYED,
+        ]
+        .map(|statement| Statement::new(reader.sql(statement, None), &types));
+        reader
+    }
+
+    pub fn has(&self, source: Source) -> bool {
+        self.recording.column_of(&[source]).is_some()
+    }
+
+    /// Returns the log's column with the time of an entry.
+    pub fn time_column(&self) -> Option<&String> {
+        let times = self
+            .log
+            .columns
+            .iter()
+            .filter(|column| column.is_time() && self.is_clock(&column.name));
+        let first =
+            times.min_by_key(|column| (!self.log.spec.times.contains(&column.name), column.number));
+        first.map(|column| &column.name)
+    }
+
+    /// Checks whether a column of the log gets nothing of the row.
+    fn is_clock(&self, column: &str) -> bool {
+        let is_call = |source: &Source| matches!(source, Source::Default(text) if mapping::CALLS.contains(&text.as_str()));
+        self.recording.mapping.get(column).is_none_or(is_call)
+    }
+
+    /// Fills the holes of one of the [`statements`].
+    pub fn sql(&self, statement: &str, images: Option<&str>) -> String {
+        let [old, new] = [
+            [Source::Old, Source::OldChanged],
+            [Source::New, Source::NewChanged],
+        ]
+        .map(|sources| format!("{}::pg_catalog.jsonb", self.column(&sources)));
+        let is_array = |image| format!("pg_catalog.jsonb_typeof({image}) {IS} 'array'");
+        let id = |source| {
+            self.id(source)
+                .map_or("NULL".to_owned(), |(column, _)| column)
+        };
+        holes::fill(statement, |hole| {
+            Some(match hole {
+                "log" => self.log.name(),
+                "facts" => self.facts(),
+                "time" => self.time(),
+                "moment" => self.moment(),
+                "operation" => self.column(&[Source::Operation]),
+                "id" => id(Source::Key),
+                "old_id" => id(Source::OldKey),
+                "bulk_ids"
+                    if self.log.type_of(BULK_IDS) == Some("text[]") && self.is_clock(BULK_IDS) =>
+                {
+                    format!("l.{BULK_IDS}::pg_catalog.text[]")
+                }
+                "bulk_ids" => "NULL::pg_catalog.text[]".to_owned(),
+                "is_wanted" => self.is_wanted(),
+                "is_of_table" => self.is_of_table(),
+                "old" => old.clone(),
+                "new" => new.clone(),
+                "old_is_array" => is_array(&old),
+                "new_is_array" => is_array(&new),
+                "had_key" => self.has_key("r.before", ""),
+                "has_key" => self.has_key("r.after", ""),
+                "is_in_bulk" => {
+                    let [old, new] = [&old, &new]
+                        .map(|image| self.has_key(image, "pg_catalog.jsonb_build_array"));
+                    format!("({old} OR {new})")
+                }
+                "key_before" => self.key_of("r.before"),
+                "key_after" => self.key_of("r.after"),
+                "images" => images?.to_owned(),
+                _ => return None,
+            })
+        })
+    }
+
+    fn column(&self, sources: &[Source]) -> String {
+        self.recording
+            .column_of(sources)
+            .map_or("NULL".to_owned(), |name| of_log(name))
+    }
+
+    fn time(&self) -> String {
+        format!(
+            "{}::pg_catalog.timestamptz",
+            self.time_column()
+                .map_or("NULL".to_owned(), |name| of_log(name))
+        )
+    }
+
+    fn moment(&self) -> String {
+        match self.log.has_exact_times() && self.is_clock(HAPPENED_AT) {
+            true => format!("coalesce(l.{HAPPENED_AT}, {})", self.time()),
+            false => self.time(),
+        }
+    }
+
+    /// Returns SQL for the first columns that [`Reader::change`] reads.
+    fn facts(&self) -> String {
+        let sources = [
+            Source::User,
+            Source::Operation,
+            Source::Transaction,
+            Source::Context,
+            Source::Table,
+            Source::Schema,
+        ];
+        let others = sources.map(|source| self.column(&[source])).join(", ");
+        format!(
+            "{}, {}, {}, {others}",
+            self.log.key(),
+            self.time(),
+            self.moment()
+        )
+    }
+
+    /// Returns the log's column for a key, if it can be compared with one, and a type that holds every such key.
+    fn id(&self, source: Source) -> Option<(String, &'static str)> {
+        let name = self.recording.column_of(&[source])?;
+        let type_name = match (self.log.kind(name)?, self.key.columns.len()) {
+            (Kind::Text, _) => "text",
+            (Kind::Uuid, 1) => "uuid",
+            (Kind::Integer, 1) => "int8",
+            _ => return None,
+        };
+        Some((of_log(name), type_name))
+    }
+
+    fn is_wanted(&self) -> String {
+        let test = |source| match self.id(source) {
+            Some((column, type_name)) => {
+                format!("{column} {IS} ANY ($1::pg_catalog.{type_name}[])")
+            }
+            None => "false".to_owned(),
+        };
+        [Source::Key, Source::OldKey].map(test).join(" OR ")
+    }
+
+    fn is_of_table(&self) -> String {
+        let column = self.recording.column_of(&[Source::Table]);
+        let Some(column) = column.filter(|name| self.log.kind(name) == Some(Kind::Text)) else {
+            return "true".to_owned();
+        };
+        let names = Vec::from_iter(
+            self.timeline
+                .aliases
+                .iter()
+                .map(|alias| quote_literal(&alias.identity.name)),
+        );
+        format!("{} {IS} ANY (ARRAY[{}])", of_log(column), names.join(", "))
+    }
+
+    /// Returns SQL that checks whether an image has the key under its present or former names. `wrap` is applied to the key.
+    fn has_key(&self, image: &str, wrap: &str) -> String {
+        let tests = (2..self.key_names.len() + 2)
+            .map(|number| format!("{image} OPERATOR(pg_catalog.@>) {wrap}(${number})"));
+        format!("({})", Vec::from_iter(tests).join(" OR "))
+    }
+
+    /// Returns SQL for the key in an image, as text.
+    fn key_of(&self, image: &str) -> String {
+        let part = |place: usize| {
+            let names = self
+                .key_names
+                .iter()
+                .map(|names| format!("{image} -> {}", quote_literal(&names[place])));
+            format!("coalesce({})", Vec::from_iter(names).join(", "))
+        };
+        match &Vec::from_iter((0..self.key.columns.len()).map(part))[..] {
+            [one] => format!("({one} #>> '{{}}')"),
+            parts => format!(
+                "CASE WHEN {} IS NOT NULL THEN jsonb_build_array({})::text END",
+                part(0),
+                parts.join(", ")
+            ),
+        }
+    }
+
+    /// Reads a row of the statements, unless it is about another table that had the name.
+    pub fn change(&self, row: &Record) -> Option<Change> {
+        let time = row.get::<TimestampWithTimeZone>(2);
+        let start = time.map(TimestampWithTimeZone::into_inner);
+        let (name, schema) = (row.text(8), row.text(9));
+        let alias = self.timeline.aliases.iter().find(|alias| {
+            name.as_ref()
+                .is_none_or(|name| *name == alias.identity.name)
+                && schema
+                    .as_ref()
+                    .is_none_or(|schema| *schema == alias.identity.schema)
+                && start.is_none_or(|start| start <= alias.until)
+        })?;
+        let [old, new] = [10, 11].map(|place| image::parse(&row.text(place)?));
+        let is_about_row = row.get(12) == Some(true);
+        let inferred = match (&old, &new) {
+            _ if !is_about_row => Operation::Truncate,
+            (None, Some(_)) => Operation::Insert,
+            (Some(_), None) => Operation::Delete,
+            _ => Operation::Update,
+        };
+        let word = row.text(5).map_or(inferred.name().to_owned(), |text| {
+            text.trim_end().to_owned()
+        });
+        let operation = Operation::parse(&word);
+        let is_moved =
+            |from: usize, to: usize| row.get(from) == Some(true) && row.get(to) == Some(false);
+        (is_about_row || operation == Operation::Truncate && alias.table != Oid::INVALID).then(
+            || Change {
+                entry: row.text(1).unwrap_or_default(),
+                time,
+                // The caller's own transaction counts from its start, so that `now()` includes its writes.
+                moment: start
+                    .filter(|start| *start == transaction::start())
+                    .or(row.get(3).map(TimestampWithTimeZone::into_inner)),
+                actor: row.text(4),
+                transaction: row.text(6),
+                context: row.text(7),
+                existed: operation != Operation::Insert && !is_moved(14, 13),
+                exists: is_about_row && operation != Operation::Delete && !is_moved(13, 14),
+                operation,
+                word,
+                old,
+                new,
+                table: alias.table,
+            },
+        )
+    }
+}
+
+fn of_log(column: &str) -> String {
+    format!("l.{}", quote_ident(column))
+}
+
+/// Reads the timeline of a table and its partitions. `former` are names that they had when they were in another log.
+pub fn timeline(log: &Log, tables: &[Oid], former: &[Alias]) -> Timeline {
+    let present = |&table: &Oid| Alias {
+        table,
+        identity: Identity::of(&catalog::open(table)),
+        until: i64::MAX,
+    };
+    let former = former
+        .iter()
+        .filter(|alias| alias.until < i64::MAX)
+        .cloned();
+    Timeline::of(
+        note::all(log),
+        tables.iter().map(present).chain(former).collect(),
+    )
+}

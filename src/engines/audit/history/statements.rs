@@ -1,0 +1,50 @@
+//! The statements that read a recording's entries. [`super::reader`] fills the holes in angle brackets. Those about one row
+//! qualify every name: they run under the caller's search path, which the log's policies may need.
+//!
+//! `$1` has the texts by which entries can name the row. Each further argument is the key as a part of an image.
+
+/// Reads the entries that name the row.
+pub const KEYED: &str = "
+SELECT <facts>, r.before, r.after, true, <had_key>, <has_key>
+FROM ONLY <log> l, LATERAL (SELECT <old>, <new>) r (before, after)
+WHERE (<is_wanted>) AND <id> IS NOT NULL AND <is_of_table>";
+
+/// Checks whether [`UNKEYED`] can find anything. It starts much faster, and reads no image.
+pub const HAS_UNKEYED: &str = "
+SELECT EXISTS (SELECT FROM ONLY <log> l WHERE <id> IS NULL AND <bulk_ids> IS NULL AND <is_of_table>)
+    OR EXISTS (SELECT FROM (SELECT * FROM ONLY <log> l WHERE <bulk_ids> OPERATOR(pg_catalog.&&) $1 OFFSET 0) l WHERE <is_of_table>)";
+
+/// Reads the row's part of bulk entries, the entries that have its key in their images only, and each TRUNCATE.
+pub const UNKEYED: &str = "
+SELECT <facts>, r.before, r.after, <had_key> OR <has_key>, <had_key>, <has_key>
+FROM (SELECT * FROM ONLY <log> l WHERE <id> IS NULL AND <bulk_ids> IS NULL
+      UNION ALL (SELECT * FROM ONLY <log> l WHERE <bulk_ids> OPERATOR(pg_catalog.&&) $1 OFFSET 0)) l
+LEFT JOIN LATERAL ROWS FROM (
+    pg_catalog.jsonb_array_elements(CASE WHEN <is_in_bulk> AND <old_is_array> THEN <old> END),
+    pg_catalog.jsonb_array_elements(CASE WHEN <is_in_bulk> AND <new_is_array> THEN <new> END)) bulk (before, after) ON true,
+LATERAL (SELECT coalesce(bulk.before, <old>), coalesce(bulk.after, <new>)) r (before, after)
+WHERE <is_of_table> AND (<had_key> OR <has_key> OR <old> IS NULL AND <new> IS NULL)";
+
+/// Reads the changes of all rows after the time $1, ordered by their keys. A change of the key appears under both.
+pub const BY_KEY: &str = "
+SELECT <facts>, r.before, r.after, k.key IS NOT NULL OR <operation>::text <> 'TRUNCATE',
+       keys.old = k.key, keys.new = k.key, convert_to(k.key, 'UTF8') AS sorted
+FROM ONLY <log> l
+LEFT JOIN LATERAL ROWS FROM (
+    jsonb_array_elements(CASE WHEN <old_is_array> THEN <old> END),
+    jsonb_array_elements(CASE WHEN <new_is_array> THEN <new> END)) bulk (before, after) ON true,
+LATERAL (SELECT coalesce(bulk.before, <old>), coalesce(bulk.after, <new>)) r (before, after),
+LATERAL (SELECT coalesce(<key_before>, <old_id>::text, <id>::text) COLLATE \"C\",
+                coalesce(<key_after>, <id>::text) COLLATE \"C\" OFFSET 0) keys (old, new),
+LATERAL (SELECT coalesce(keys.old, keys.new) UNION ALL SELECT keys.new WHERE keys.new <> keys.old) k (key)
+WHERE <is_of_table> AND ($1::timestamptz IS NULL OR <moment> > $1)
+ORDER BY sorted NULLS FIRST";
+
+/// Reads the images of the live rows, in the order of [`BY_KEY`].
+pub const LIVE: &str = "
+SELECT convert_to(<key_after>, 'UTF8') AS sorted, r.after
+FROM (SELECT \"audit image\" FROM <images> i) r (after) ORDER BY sorted";
+
+/// Checks whether the table has an entry of a transaction that had begun at the time $1.
+pub const HAS_EARLIER: &str =
+    "SELECT true FROM ONLY <log> l WHERE <is_of_table> AND <time> <= $1 LIMIT 1";

@@ -1,0 +1,140 @@
+//! Locks the heads of chains, and appends seals to them. Writes both side tables without SPI.
+//!
+//! A transaction takes its chains in the order of their names, and the lanes of a chain in the order of their numbers. So
+//! chains have no gaps and no forks, and writers of several chains do not deadlock.
+
+use super::hash::{self, Hash, START};
+use super::note::CHAIN as NOTES;
+use super::unsealed::{Item, Wanted};
+use super::{Log, lane};
+use crate::pg::direct_table::{DirectTable, Field, IfBusy, Place};
+use pgrx::pg_sys::TimestampTz;
+use std::cell::Cell;
+use std::collections::BTreeMap;
+
+/// The locked end of a lane.
+struct Head {
+    lane: u8,
+    name: String,
+    place: Place,
+    size: i64,
+    hash: Hash,
+    is_changed: bool,
+}
+
+pub struct Heads {
+    seals: DirectTable<8>,
+    heads: DirectTable<3>,
+    /// The locked lanes of each chain. Entries go into the first.
+    chains: BTreeMap<String, Vec<Head>>,
+}
+
+thread_local! {
+    /// The later lane that this backend has found free most recently.
+    static LAST_FREE: Cell<u8> = const { Cell::new(2) };
+}
+
+impl Heads {
+    /// Locks the lanes that orders need, or else one lane, of each chain.
+    pub fn lock(log: &Log, wanted: Wanted) -> Heads {
+        let [seals, heads] = log.side_tables();
+        let mut locked = Heads {
+            heads: DirectTable::open(heads, [c"chain", c"size", c"hash"]),
+            seals: DirectTable::open(
+                seals,
+                [
+                    c"chain",
+                    c"sequence",
+                    c"entry",
+                    c"written_at",
+                    c"digest",
+                    c"hash",
+                    c"personal",
+                    c"erasure",
+                ],
+            ),
+            chains: BTreeMap::new(),
+        };
+        for (chain, needed) in wanted {
+            let wait = |lane| locked.lock_lane(&chain, lane, IfBusy::Wait);
+            let mut lanes = Vec::from_iter(needed.into_iter().filter_map(wait));
+            if lanes.is_empty() {
+                lanes.extend(locked.lock_any(&chain, if chain == NOTES { 1 } else { log.lanes }));
+            }
+            locked.chains.insert(chain, lanes);
+        }
+        locked
+    }
+
+    /// Takes the first lane, or else a free one. Waits only if all are busy.
+    fn lock_any(&self, chain: &str, lanes: u8) -> Option<Head> {
+        let start = LAST_FREE.get().clamp(2, lanes.max(2));
+        for lane in [1].into_iter().chain(start..=lanes).chain(2..start) {
+            if let Some(head) = self.lock_lane(chain, lane, IfBusy::Skip) {
+                if lane > 1 {
+                    LAST_FREE.set(lane);
+                }
+                return Some(head);
+            }
+        }
+        self.heads.count_wait();
+        let queue = 1 + (std::process::id() % u32::from(lanes)) as u8;
+        self.lock_lane(chain, queue, IfBusy::Wait)
+    }
+
+    fn lock_lane(&self, chain: &str, lane: u8, if_busy: IfBusy) -> Option<Head> {
+        let name = lane::name(chain, lane);
+        let empty = [Field::Text(&name), Field::Number(0), Field::Bytes(&START)];
+        let place = self.heads.lock(&name, if_busy, empty)?;
+        Some(Head {
+            lane,
+            place,
+            size: self.heads.get(1),
+            hash: hash::from_bytes(Some(&self.heads.get::<Vec<u8>>(2))),
+            is_changed: false,
+            name,
+        })
+    }
+
+    /// Seals an item of one of the locked chains. `written_at` is None for entries that no transaction of now wrote.
+    pub fn append(&mut self, item: &Item, written_at: Option<TimestampTz>) {
+        let is_fit = |head: &&mut Head| item.lane.is_none_or(|lane| lane == head.lane);
+        let mut lanes = self.chains.get_mut(&item.chain).into_iter().flatten();
+        let Some(head) = lanes.find(is_fit) else {
+            unreachable!("the lane of each item is locked")
+        };
+        head.size += 1;
+        head.hash = hash::link(&head.hash, &head.name, head.size, written_at, &item.digest);
+        head.is_changed = true;
+        let secrets = item.secrets_text();
+        self.seals.insert([
+            Field::Text(&head.name),
+            Field::Number(head.size),
+            item.entry.as_deref().map_or(Field::Null, Field::Text),
+            written_at.map_or(Field::Null, Field::Time),
+            Field::Bytes(&item.digest),
+            Field::Bytes(&head.hash),
+            secrets.as_deref().map_or(Field::Null, Field::Text),
+            item.order.as_deref().map_or(Field::Null, Field::Text),
+        ]);
+    }
+
+    /// Stores the new ends of the lanes. They stay locked until the transaction ends.
+    pub fn store(self) {
+        for head in self
+            .chains
+            .values()
+            .flatten()
+            .filter(|head| head.is_changed)
+        {
+            let row = [
+                Field::Text(&head.name),
+                Field::Number(head.size),
+                Field::Bytes(&head.hash),
+            ];
+            self.heads.update(head.place, row);
+        }
+        self.seals.close();
+        self.heads.close();
+    }
+}

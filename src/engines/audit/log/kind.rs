@@ -1,0 +1,83 @@
+//! Describes an audit log.
+
+use super::find::PROTECT;
+use super::follow;
+use super::options::OPTIONS;
+use super::protection::CHANGES;
+use crate::attachment::kind::{Engine, Kind};
+use crate::attachment::names::Names;
+use crate::attachment::problem::Check;
+use crate::attachment::table::Table;
+use crate::attachment::trigger::Definition;
+use crate::engines::audit::spec::AuditLog;
+use crate::error::audit as errors;
+
+impl Kind for AuditLog {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine {
+            options: &OPTIONS,
+            ..Engine::of::<AuditLog>(
+                "audit log",
+                &["audit_append", "audit_append_only", "audit_time"],
+            )
+        };
+        &ENGINE
+    }
+
+    fn triggers(&self) -> Vec<Definition> {
+        let per_statement = |name, events| Definition::per_statement(name, events, name);
+        let mut triggers = vec![
+            per_statement("audit_append", "AFTER INSERT").referencing("NEW TABLE AS entries"),
+            per_statement("audit_append_only", CHANGES),
+        ];
+        if !self.times.is_empty() {
+            triggers.push(Definition::per_row(
+                "audit_time",
+                "BEFORE INSERT",
+                "audit_time",
+            ));
+        }
+        triggers
+    }
+
+    fn names(&mut self, names: &mut Names) {
+        names.side_tables(&self.side_tables);
+    }
+
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        let log = check.table;
+        if log.is_part() || log.inherits() {
+            check.refuse(errors::wrong_table(&log.name.to_string(), "inherits"));
+        }
+        let sides = self.side_tables.iter();
+        let sides = Vec::from_iter(sides.filter_map(|side| Table::named(&log.beside(&None, side))));
+        for table in [log].into_iter().chain(&sides) {
+            if !table.survives_a_crash() {
+                check.refuse(errors::wrong_table(
+                    &table.name.to_string(),
+                    "does not survive a crash",
+                ));
+            }
+        }
+        for side in &sides {
+            check.has_trigger(side, PROTECT);
+        }
+        Some(())
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        format!("drop_audit_log({})", table.literal())
+    }
+
+    fn side_tables(&self) -> &[String] {
+        &self.side_tables
+    }
+
+    fn before_ddl(&self, table: &Table) {
+        follow::before(table.oid);
+    }
+
+    fn after_ddl(&self, table: &Table) {
+        follow::after(table.oid);
+    }
+}

@@ -1,0 +1,60 @@
+//! Names the lanes of a chain. Each lane is sealed as a chain of its own. Contains no calls to PostgreSQL.
+//!
+//! The first lane has the name of the chain, and the second is `~lane 2 of <chain>`. If the name of a chain reads like that
+//! of a lane, its first lane is `~lane 1 of <chain>`. So no two chains share a lane.
+
+/// The most lanes of a chain.
+pub const MOST: u8 = 64;
+
+pub fn name(chain: &str, lane: u8) -> String {
+    match lane {
+        1 if parse(chain).is_none() => chain.to_owned(),
+        _ => format!("~lane {lane} of {chain}"),
+    }
+}
+
+/// Returns the chain and the number of a lane.
+pub fn split(name: &str) -> (&str, u8) {
+    parse(name).unwrap_or((name, 1))
+}
+
+/// Returns a name and all names that lanes of such a chain can have.
+pub fn with_lanes(chain: &str) -> Vec<String> {
+    let mut names = Vec::from_iter((1..=MOST).map(|lane| name(chain, lane)));
+    if names[0] != chain {
+        names.push(chain.to_owned());
+    }
+    names
+}
+
+fn parse(name: &str) -> Option<(&str, u8)> {
+    let first = prefix(name)?;
+    // Only the name of a later lane needs the prefix of a first lane.
+    let mut inner = first;
+    while inner.1 == 1 {
+        inner = prefix(inner.0)?;
+    }
+    Some(first)
+}
+
+fn prefix(name: &str) -> Option<(&str, u8)> {
+    let (digits, chain) = name.strip_prefix("~lane ")?.split_once(" of ")?;
+    let lane: u8 = digits.parse().ok()?;
+    ((1..=MOST).contains(&lane) && lane.to_string() == digits).then_some((chain, lane))
+}
+
+#[cfg(test)]
+mod names_of_lanes {
+    use super::*;
+    use proptest::prelude::*;
+
+    proptest! {
+        #[test]
+        fn a_name_belongs_to_one_lane_of_one_chain(chain in "(~lane [0-3]{1,2} of ){0,3}[a~]{0,2}", lane in 1..=MOST.min(3)) {
+            let named = name(&chain, lane);
+            prop_assert_eq!(split(&named), (chain.as_str(), lane));
+            let (base, number) = split(&chain);
+            prop_assert_eq!(name(base, number), chain);
+        }
+    }
+}

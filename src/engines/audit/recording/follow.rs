@@ -1,0 +1,293 @@
+//! Follows DDL on a recorded table: seals its former names and the gaps in its entries, or refuses a change after which it
+//! could not be recorded.
+
+use super::{gap, mapping, setup};
+use crate::attachment::kind::Step;
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::audit::log::note::{Cause, Event, Identity};
+use crate::engines::audit::log::{Log, OpenLog, seal};
+use crate::engines::audit::spec::Recording;
+use crate::error;
+use crate::pg::catalog::{self, Column};
+use crate::pg::context::message_start;
+use crate::pg::ddl_command::Action;
+use crate::pg::latest_snapshot;
+use crate::pg::lookup::{self, Name};
+use pgrx::PgRelation;
+use pgrx::pg_sys::{self, Oid};
+use std::cell::RefCell;
+use std::collections::HashMap;
+
+struct Before {
+    message: pg_sys::TimestampTz,
+    /// The recorded columns.
+    columns: Vec<Column>,
+    /// The columns whose values the statement computes anew.
+    rewritten: Vec<String>,
+    identity: Identity,
+    key: Vec<i16>,
+    partitions: Vec<(Oid, Name)>,
+    types: Vec<Oid>,
+}
+
+thread_local! {
+    static BEFORE: RefCell<HashMap<Oid, Before>> = RefCell::default();
+}
+
+/// Remembers the table as it is. Writes nothing, so that a restore stays undisturbed.
+pub fn before(table: Oid) {
+    let Some(found) = store::read::<Recording>(table) else {
+        return;
+    };
+    let relation = catalog::open(table);
+    let before = latest_snapshot::reading(|| Before {
+        message: message_start(),
+        columns: recorded_columns(&relation, &found),
+        rewritten: Vec::new(),
+        identity: Identity::of(&relation),
+        key: key_numbers(table),
+        partitions: partitions(table),
+        types: types(&relation),
+    });
+    BEFORE.with_borrow_mut(|all| {
+        all.retain(|_, earlier| earlier.message == before.message);
+        all.insert(table, before);
+    });
+}
+
+/// Seals the gaps that only the statement itself shows.
+pub fn step(recording: &Recording, step: &Step) {
+    if !step.relations.contains(&step.table.oid) {
+        return;
+    }
+    match &step.command.action {
+        Action::Attach => gap::seal(
+            step.table,
+            recording,
+            Cause::PartitionAttached,
+            "a partition was attached",
+        ),
+        Action::RenameLabel(label) => gap::seal(
+            step.table,
+            recording,
+            Cause::ValuesRewritten,
+            &format!("the label {label} of an enum was renamed"),
+        ),
+        _ => BEFORE.with_borrow_mut(|all| {
+            if let Some(before) = all.get_mut(&step.table.oid) {
+                before.rewritten = step.command.rewritten.clone();
+            }
+        }),
+    }
+}
+
+/// Compares the table with what `before` has remembered.
+pub fn after(table: Oid) {
+    let before = BEFORE.with_borrow_mut(|all| all.remove(&table));
+    let before = before.filter(|before| before.message == message_start());
+    let (Some(before), Some(found)) = (before, store::read::<Recording>(table)) else {
+        return;
+    };
+    let relation = catalog::open(table);
+    if is_retyped(&before.types, &types(&relation)) {
+        require_casts(&relation);
+        require_room_for_strings(&relation, &before.types);
+    }
+    let change = change_of_columns(&before, &recorded_columns(&relation, &found));
+    follow_recording(&relation, &found, before);
+    if let Some((cause, detail)) = change {
+        gap::seal(&Table::existing(table), &found, cause, &detail);
+    }
+}
+
+pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {
+    before
+        .iter()
+        .zip(now)
+        .any(|(before, now)| now != before && *now != Oid::INVALID)
+}
+
+fn recorded_columns(table: &PgRelation, recording: &Recording) -> Vec<Column> {
+    let descriptor = table.tuple_desc();
+    let recorded = descriptor
+        .iter()
+        .filter(|column| !column.is_dropped() && !recording.excludes(column.name()));
+    recorded
+        .map(|column| catalog::column(table, column.name()))
+        .collect()
+}
+
+/// Describes how the recorded columns differ from those before the statement.
+fn change_of_columns(before: &Before, now: &[Column]) -> Option<(Cause, String)> {
+    let (mut cause, mut details) = (Cause::ColumnsChanged, Vec::new());
+    for former in &before.columns {
+        let name = &former.name;
+        match now.iter().find(|column| column.number == former.number) {
+            None => details.push(format!("column {name} was dropped")),
+            Some(column) if column.name != *name => {
+                details.push(format!("column {name} was renamed to {}", column.name))
+            }
+            Some(column) if before.rewritten.contains(name) || !keeps_values(former, column) => {
+                cause = Cause::ValuesRewritten;
+                details.push(format!("the values of column {name} were converted"));
+            }
+            Some(_) => (),
+        }
+    }
+    let added = now.iter().filter(|column| {
+        !before
+            .columns
+            .iter()
+            .any(|former| former.number == column.number)
+    });
+    details.extend(added.map(|column| format!("column {} was added", column.name)));
+    (!details.is_empty()).then(|| (cause, details.join(", ")))
+}
+
+/// Checks whether each value has the same image in its new type, as in another integer type or a longer string.
+fn keeps_values(former: &Column, now: &Column) -> bool {
+    let are_among =
+        |types: &[Oid]| types.contains(&former.type_oid) && types.contains(&now.type_oid);
+    let is_longer = now.type_mod < 0 || (0..=now.type_mod).contains(&former.type_mod);
+    (former.type_oid, former.type_mod) == (now.type_oid, now.type_mod)
+        || are_among(&[pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID])
+        || are_among(&[pg_sys::TEXTOID, pg_sys::VARCHAROID]) && is_longer
+}
+
+/// Seals the former names of a recorded table and its partitions. Refuses another key for erasable entries.
+fn follow_recording(relation: &PgRelation, found: &Recording, before: Before) {
+    let used_log = || {
+        let log = Log::look_up(super::log_of(relation, found)?).ok()?;
+        log.has_entries().then_some(log)
+    };
+    let (table, key) =
+        latest_snapshot::reading(|| (Identity::of(relation), key_numbers(relation.oid())));
+    let types = types(relation);
+    let is_converted = |number: &i16| {
+        let place = usize::from(number.unsigned_abs()) - 1;
+        before
+            .types
+            .get(place)
+            .zip(types.get(place))
+            .is_some_and(|(former, now)| former != now && !keeps_text(*former, *now))
+    };
+    let is_key_lost = !before.key.is_empty() && (key != before.key || key.iter().any(is_converted));
+    if found.erasable && is_key_lost && (key.is_empty() || used_log().is_some()) {
+        error::raise(error::audit::erasable_key(&catalog::qualified_name(
+            relation,
+        )));
+    }
+    let former = before.identity;
+    let identity = |name: &Name| Identity {
+        schema: name.schema.clone(),
+        name: name.relation.clone(),
+        key: former.key.clone(),
+    };
+    let present: HashMap<_, _> = partitions(relation.oid()).into_iter().collect();
+    let mut events = Vec::new();
+    for (partition, name) in &before.partitions {
+        match present.get(partition) {
+            Some(now) if now == name => (),
+            Some(now) => events.push(Event::TableRenamed {
+                former: identity(name),
+                table: identity(now),
+            }),
+            None => events.push(Event::PartitionLeft {
+                partition: identity(name),
+                table: former.clone(),
+            }),
+        }
+    }
+    let is_renamed = key == before.key && former.key != table.key || !former.has_name_of(&table);
+    events.extend(is_renamed.then_some(Event::TableRenamed { former, table }));
+    for event in events {
+        match event {
+            Event::PartitionLeft { .. } => gap::try_to_seal(
+                &Table::existing(relation.oid()),
+                found,
+                event,
+                "a partition left the table",
+            ),
+            // Without this note, the entries under the former name would be lost to the table.
+            _ => {
+                let has_past = |log: &OpenLog| log.has_entries() || seal::is_in_use(log);
+                if let Some(log) = super::log_of(relation, found)
+                    .and_then(|log| Log::look_up(log).ok())
+                    .filter(has_past)
+                {
+                    seal::note_of(catalog::owner(relation), &log, event);
+                }
+            }
+        }
+    }
+}
+
+/// Checks whether a value can have the same text in its new type, as a wider number or a string has.
+fn keeps_text(former: Oid, now: Oid) -> bool {
+    let sql = "SELECT true FROM pg_type f, pg_type n WHERE (f.oid, n.oid) = ($1, $2) AND n.typcategory IN (f.typcategory, 'S')";
+    !catalog::values::<bool>(sql, &[former.into(), now.into()]).is_empty()
+}
+
+fn key_numbers(table: Oid) -> Vec<i16> {
+    let key = "SELECT unnest(conkey) FROM pg_constraint WHERE conrelid = $1 AND contype = 'p'";
+    catalog::values(key, &[table.into()])
+}
+
+fn partitions(table: Oid) -> Vec<(Oid, Name)> {
+    let named = |partition| Some((partition, Name::of(partition)?));
+    lookup::partitions(table)
+        .into_iter()
+        .filter_map(named)
+        .collect()
+}
+
+/// Returns the type of each column. A dropped one has none.
+pub fn types(table: &PgRelation) -> Vec<Oid> {
+    table
+        .tuple_desc()
+        .iter()
+        .map(|column| column.atttypid)
+        .collect()
+}
+
+/// Refuses types with which a recorded table could no longer write its entries.
+pub fn require_casts(table: &PgRelation) {
+    if let Some(found) = store::read::<Recording>(table.oid())
+        && let Some(Ok(log)) = super::log_of(table, &found).map(Log::look_up)
+        && let Err(reason) = setup::plan_inserts(table, &log, &found)
+    {
+        error::raise(error::audit::unfit_type(
+            &catalog::qualified_name(table),
+            &reason,
+        ));
+    }
+}
+
+/// Refuses to make a column a string if the log copies it into another type.
+fn require_room_for_strings(table: &PgRelation, former_types: &[Oid]) {
+    let Some(found) = store::read::<Recording>(table.oid()) else {
+        return;
+    };
+    let Some(Ok(log)) = super::log_of(table, &found).map(Log::look_up) else {
+        return;
+    };
+    for (column, &former) in table.tuple_desc().iter().zip(former_types) {
+        if !column.attisdropped
+            && mapping::is_string(column.atttypid)
+            && !mapping::is_string(former)
+            && let Some(field) = mapping::unfit_for_string(table, &log, &found, column.name())
+        {
+            let reason = format!(
+                "column {} of type {} cannot hold every value of {}",
+                field.name,
+                field.type_name,
+                column.name()
+            );
+            error::raise(error::audit::unfit_type(
+                &catalog::qualified_name(table),
+                &reason,
+            ));
+        }
+    }
+}

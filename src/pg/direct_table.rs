@@ -1,0 +1,341 @@
+//! Writes an engine's own side table without SPI. Indexes, constraints, row triggers and logical replication work as for
+//! SQL. Statement triggers, defaults and privileges do not apply.
+
+use crate::error;
+use crate::pg::advisory_lock::{self, Of};
+use crate::pg::catalog;
+use pgrx::pg_sys::{self, Datum, Oid};
+use pgrx::{FromDatum, IntoDatum, PgMemoryContexts, PgRelation};
+use rustc_hash::FxBuildHasher;
+use std::ffi::{CStr, CString};
+use std::hash::BuildHasher;
+use std::ptr::null_mut;
+
+/// The value of a column.
+#[derive(Clone, Copy)]
+pub enum Field<'a> {
+    Null,
+    /// Is read by the input function of the column's type.
+    Text(&'a str),
+    Bytes(&'a [u8]),
+    Number(i64),
+    Time(pg_sys::TimestampTz),
+}
+
+/// The place of a row version that this transaction has locked.
+#[derive(Clone, Copy)]
+pub struct Place(pg_sys::ItemPointerData);
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum IfBusy {
+    Wait,
+    Skip,
+}
+
+enum Attempt {
+    Locked(Place),
+    Busy,
+    Missing,
+    /// Another transaction has ended meanwhile, so the row must be looked up again.
+    Stale,
+}
+
+/// An open table. After an ERROR, the abort releases what [`DirectTable::close`] would.
+pub struct DirectTable<const COLUMNS: usize> {
+    relation: pg_sys::Relation,
+    /// The place and type of each column that the caller writes.
+    columns: [(usize, Oid); COLUMNS],
+    state: *mut pg_sys::EState,
+    target: *mut pg_sys::ResultRelInfo,
+    /// The row that is written, and the one that was read last.
+    new: *mut pg_sys::TupleTableSlot,
+    found: *mut pg_sys::TupleTableSlot,
+}
+
+const WRITING: pg_sys::LOCKMODE = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
+
+impl<const COLUMNS: usize> DirectTable<COLUMNS> {
+    /// Opens an ordinary table to write these columns. The first one is the key of [`DirectTable::lock`].
+    pub fn open(table: Oid, names: [&CStr; COLUMNS]) -> Self {
+        // SAFETY: the relation stays open and locked until `close`. All other objects lie in the executor state's memory.
+        // A result relation with index 0 needs no range table.
+        unsafe {
+            let relation = pg_sys::table_open(table, WRITING);
+            let described = PgRelation::from_pg(relation);
+            if !described.is_table() {
+                error::raise(error::not_a_table(&catalog::qualified_name(&described)));
+            }
+            let descriptor = described.tuple_desc();
+            let columns = names.map(|name| {
+                let is_named = |column: &&pg_sys::FormData_pg_attribute| {
+                    CStr::from_ptr(column.attname.data.as_ptr()) == name
+                };
+                match descriptor.iter().find(is_named) {
+                    Some(column) => (column.attnum as usize - 1, column.atttypid),
+                    None => error::raise(error::undefined_column(
+                        &catalog::qualified_name(&described),
+                        &name.to_string_lossy(),
+                    )),
+                }
+            });
+            let state = pg_sys::CreateExecutorState();
+            (*state).es_output_cid = pg_sys::GetCurrentCommandId(true);
+            let caller = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
+            let target = pg_sys::palloc0(size_of::<pg_sys::ResultRelInfo>()).cast();
+            pg_sys::InitResultRelInfo(target, relation, 0, null_mut(), 0);
+            pg_sys::ExecOpenIndices(target, false);
+            pg_sys::MakePerTupleExprContext(state);
+            let virtual_row = &raw const pg_sys::TTSOpsVirtual;
+            let new = pg_sys::ExecInitExtraTupleSlot(state, (*relation).rd_att, virtual_row);
+            let found = pg_sys::table_slot_create(relation, &raw mut (*state).es_tupleTable);
+            pg_sys::MemoryContextSwitchTo(caller);
+            DirectTable {
+                relation,
+                columns,
+                state,
+                target,
+                new,
+                found,
+            }
+        }
+    }
+
+    /// Closes the table, and keeps its lock. Later commands see what was written.
+    pub fn close(self) {
+        // SAFETY: `open` made each of these, and nothing uses them afterwards.
+        unsafe {
+            pg_sys::ExecCloseIndices(self.target);
+            pg_sys::ExecCloseResultRelations(self.state);
+            pg_sys::ExecResetTupleTable((*self.state).es_tupleTable, false);
+            pg_sys::FreeExecutorState(self.state);
+            pg_sys::table_close(self.relation, pg_sys::NoLock as pg_sys::LOCKMODE);
+            pg_sys::CommandCounterIncrement();
+        }
+    }
+
+    pub fn insert(&self, row: [Field; COLUMNS]) {
+        // SAFETY: `write` has filled the slot with a row of the table.
+        self.write(row, || unsafe {
+            pg_sys::ExecSimpleRelationInsert(self.target, self.state, self.new)
+        });
+    }
+
+    /// Replaces a locked row, at most once.
+    pub fn update(&self, place: Place, row: [Field; COLUMNS]) {
+        // SAFETY: only the place of the old row is read. The row is locked, so no recheck needs the empty `EPQState`.
+        self.write(row, || unsafe {
+            pg_sys::ExecClearTuple(self.found);
+            (*self.found).tts_tid = place.0;
+            let mut recheck = pg_sys::EPQState::default();
+            pg_sys::ExecSimpleRelationUpdate(
+                self.target,
+                self.state,
+                &mut recheck,
+                self.found,
+                self.new,
+            );
+        });
+    }
+
+    fn write(&self, row: [Field; COLUMNS], store: impl FnOnce()) {
+        pgrx::check_for_interrupts!();
+        // SAFETY: the slot has a value and a flag for each column, and each value has its column's type. The values lie in
+        // the memory of one row, which is reset when they are stored.
+        unsafe {
+            let memory = (*(*self.state).es_per_tuple_exprcontext).ecxt_per_tuple_memory;
+            let caller = pg_sys::MemoryContextSwitchTo(memory);
+            pg_sys::ExecClearTuple(self.new);
+            let width = (*(*self.relation).rd_att).natts as usize;
+            std::slice::from_raw_parts_mut((*self.new).tts_isnull, width).fill(true);
+            for (field, (place, type_oid)) in row.into_iter().zip(self.columns) {
+                if let Some(value) = self.datum(field, type_oid) {
+                    *(*self.new).tts_values.add(place) = value;
+                    *(*self.new).tts_isnull.add(place) = false;
+                }
+            }
+            pg_sys::ExecStoreVirtualTuple(self.new);
+            pg_sys::AfterTriggerBeginQuery();
+            store();
+            pg_sys::AfterTriggerEndQuery(self.state);
+            pg_sys::ExecClearTuple(self.new);
+            pg_sys::MemoryContextSwitchTo(caller);
+            PgMemoryContexts::For(memory).reset();
+        }
+    }
+
+    fn datum(&self, field: Field, type_oid: Oid) -> Option<Datum> {
+        match (field, type_oid) {
+            (Field::Null, _) => None,
+            (Field::Text(text), pg_sys::TEXTOID) => text.into_datum(),
+            (Field::Text(text), _) => {
+                let text = CString::new(text).unwrap_or_default();
+                let (mut function, mut parameter) = (Oid::INVALID, Oid::INVALID);
+                // SAFETY: an input function reads a NUL-terminated string and returns a value of its type.
+                unsafe {
+                    pg_sys::getTypeInputInfo(type_oid, &mut function, &mut parameter);
+                    let text = text.as_ptr().cast_mut();
+                    Some(pg_sys::OidInputFunctionCall(function, text, parameter, -1))
+                }
+            }
+            (Field::Bytes(bytes), pg_sys::BYTEAOID) => bytes.into_datum(),
+            (Field::Number(number), pg_sys::INT8OID)
+            | (Field::Time(number), pg_sys::TIMESTAMPTZOID) => number.into_datum(),
+            _ => self.refuse("a column has another type"),
+        }
+    }
+
+    fn refuse(&self, reason: &str) -> ! {
+        // SAFETY: the relation is open.
+        let table = unsafe { PgRelation::from_pg(self.relation) };
+        let name = catalog::qualified_name(&table);
+        error::raise(error::audit::altered_side_table(&name, reason))
+    }
+
+    /// Locks the latest version of the row with this text as its primary key, which is inserted as `initial` if there is
+    /// none. Returns `None` if it skips a row that another transaction holds.
+    ///
+    /// This uses no MVCC snapshot. So it neither fails under REPEATABLE READ, nor takes a predicate lock.
+    pub fn lock(&self, key: &str, if_busy: IfBusy, initial: [Field; COLUMNS]) -> Option<Place> {
+        loop {
+            pgrx::check_for_interrupts!();
+            match self.try_lock(key, if_busy) {
+                Attempt::Locked(place) => return Some(place),
+                Attempt::Busy => return None,
+                Attempt::Missing => self.insert_once(key, initial),
+                Attempt::Stale => (),
+            }
+        }
+    }
+
+    /// Counts a wait where all sessions can see it: as a sequential scan of the table's TOAST table, which nothing else scans.
+    /// An extension without shared memory has no counter of its own.
+    pub fn count_wait(&self) {
+        let reading = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
+        // SAFETY: the TOAST table is open while the scan begins and ends. The scan reads no row.
+        unsafe {
+            let toast = (*(*self.relation).rd_rel).reltoastrelid;
+            if toast != Oid::INVALID {
+                let toast = pg_sys::table_open(toast, reading);
+                let snapshot = &raw mut pg_sys::SnapshotSelfData;
+                pg_sys::table_endscan(pg_sys::table_beginscan(toast, snapshot, 0, null_mut()));
+                pg_sys::table_close(toast, reading);
+            }
+        }
+    }
+
+    /// Returns a column of the row that was just locked. `column` counts among those of `open`.
+    pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> T {
+        let (place, type_oid) = self.columns[column];
+        // SAFETY: `lock` has left a row of the table in the slot. `try_from_datum` compares the column's type with T.
+        let value = unsafe {
+            pg_sys::slot_getsomeattrs_int(self.found, (*(*self.relation).rd_att).natts);
+            let is_null = *(*self.found).tts_isnull.add(place);
+            T::try_from_datum(*(*self.found).tts_values.add(place), is_null, type_oid)
+        };
+        match value {
+            Ok(Some(value)) => value,
+            _ => self.refuse("a column is NULL or has another type"),
+        }
+    }
+
+    /// Inserts the row unless another transaction does. That one's row is visible to `scan` as soon as it is written, so the
+    /// lock is short, and a transaction can insert any number of rows.
+    fn insert_once(&self, key: &str, row: [Field; COLUMNS]) {
+        // SAFETY: the relation is open.
+        let table = unsafe { (*self.relation).rd_id };
+        let turn = Of::Row(table, FxBuildHasher.hash_one(key) as u32);
+        advisory_lock::take(turn, pg_sys::ExclusiveLock);
+        // A scan can miss a row that moves to another page at that moment.
+        if (0..3).all(|_| self.scan(key, |_, _| ()).is_none()) {
+            self.insert(row);
+            // SAFETY: makes the row visible to this transaction's next lock.
+            unsafe {
+                pg_sys::CommandCounterIncrement();
+                (*self.state).es_output_cid = pg_sys::GetCurrentCommandId(true);
+            }
+        }
+        advisory_lock::release(turn, pg_sys::ExclusiveLock);
+    }
+
+    fn try_lock(&self, key: &str, if_busy: IfBusy) -> Attempt {
+        let lock = |mut place: pg_sys::ItemPointerData, seen: &mut pg_sys::SnapshotData| {
+            // The snapshot names the running transactions that have written this version, or are replacing it.
+            let is_uncommitted = seen.xmin != pg_sys::InvalidTransactionId;
+            if if_busy == IfBusy::Skip
+                && (is_uncommitted || seen.xmax != pg_sys::InvalidTransactionId)
+            {
+                return Attempt::Busy;
+            }
+            let policy = match if_busy {
+                IfBusy::Wait => pg_sys::LockWaitPolicy::LockWaitBlock,
+                IfBusy::Skip => pg_sys::LockWaitPolicy::LockWaitSkip,
+            };
+            // SAFETY: the scan keeps the page of this version pinned. The lock leaves the latest version in the slot.
+            unsafe {
+                if is_uncommitted {
+                    let purpose = pg_sys::XLTW_Oper::XLTW_Lock;
+                    pg_sys::XactLockTableWait(seen.xmin, self.relation, &mut place, purpose);
+                    return Attempt::Stale;
+                }
+                match pg_sys::table_tuple_lock(
+                    self.relation,
+                    &mut place,
+                    seen,
+                    self.found,
+                    (*self.state).es_output_cid,
+                    pg_sys::LockTupleMode::LockTupleNoKeyExclusive,
+                    policy,
+                    pg_sys::TUPLE_LOCK_FLAG_FIND_LAST_VERSION as u8,
+                    &mut pg_sys::TM_FailureData::default(),
+                ) {
+                    pg_sys::TM_Result::TM_Ok => Attempt::Locked(Place((*self.found).tts_tid)),
+                    pg_sys::TM_Result::TM_WouldBlock => Attempt::Busy,
+                    pg_sys::TM_Result::TM_Deleted | pg_sys::TM_Result::TM_Updated => Attempt::Stale,
+                    _ => self.refuse("a row was written twice in one command"),
+                }
+            }
+        };
+        self.scan(key, lock).unwrap_or(Attempt::Missing)
+    }
+
+    /// Passes the place of the row to `read`, also if it is uncommitted. The scan runs backwards, because the latest version
+    /// usually lies last. So the dead versions that a long snapshot keeps cost nothing.
+    fn scan<T>(
+        &self,
+        key: &str,
+        read: impl FnOnce(pg_sys::ItemPointerData, &mut pg_sys::SnapshotData) -> T,
+    ) -> Option<T> {
+        let (place, type_oid) = self.columns[0];
+        // SAFETY: `open` has filled `rd_pkindex` and locked the indexes. A primary key is a B-tree, whose first column is
+        // checked to be the text that the scan key compares. Snapshot and key outlive the scan.
+        unsafe {
+            let index = (*self.relation).rd_pkindex;
+            if index == Oid::INVALID || type_oid != pg_sys::TEXTOID {
+                self.refuse("its primary key is missing");
+            }
+            let index = pg_sys::index_open(index, pg_sys::NoLock as pg_sys::LOCKMODE);
+            let number = place as i16 + 1;
+            if *(*(*index).rd_index).indkey.values.as_ptr() != number {
+                self.refuse("it has another primary key");
+            }
+            let mut equal = pg_sys::ScanKeyData::default();
+            let (strategy, function) = (pg_sys::BTEqualStrategyNumber as u16, pg_sys::F_TEXTEQ);
+            let key = key.into_datum()?;
+            pg_sys::ScanKeyInit(&mut equal, number, strategy, function.into(), key);
+            equal.sk_collation = *(*index).rd_indcollation;
+            let mut dirty = pg_sys::SnapshotData {
+                snapshot_type: pg_sys::SnapshotType::SNAPSHOT_DIRTY,
+                ..Default::default()
+            };
+            let dirty = &raw mut dirty;
+            let scan =
+                pg_sys::systable_beginscan_ordered(self.relation, index, dirty, 1, &mut equal);
+            let backwards = pg_sys::ScanDirection::BackwardScanDirection;
+            let found = pg_sys::systable_getnext_ordered(scan, backwards).as_ref();
+            let result = found.map(|row| read(row.t_self, &mut *dirty));
+            pg_sys::systable_endscan_ordered(scan);
+            pg_sys::index_close(index, pg_sys::NoLock as pg_sys::LOCKMODE);
+            result
+        }
+    }
+}
