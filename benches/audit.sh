@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Measures the audit engine beside what it stands in for, on the same rows: inserts, single rows of 8 clients, verifying,
-# erasing, and loading a module's table by COPY. The extension must be installed as a release build.
-# usage: benches/audit.sh        PG_CONFIG says which PostgreSQL; ROWS, ENTRIES, LOADED, ROUNDS and SECONDS_EACH scale it
+# Measures a table that is recorded with the one call, with an actor set: writes and histories beside a plain trigger, and
+# beside itself after a backfill, under a long snapshot and at ten times the size. It needs a release build.
+# usage: benches/audit.sh        PG_CONFIG says which PostgreSQL; ROWS, ENTRIES, WRITES, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=scripts/report.sh
@@ -9,91 +9,113 @@ cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
-rows=${ROWS:-50000} entries=${ENTRIES:-1000000} loaded=${LOADED:-200000} rounds=${ROUNDS:-5}
+rows=${ROWS:-200000} entries=${ENTRIES:-1000000} writes=${WRITES:-20000} rounds=${ROUNDS:-3}
+few=$((rows / 10))
 trap stop_cluster EXIT
-start_cluster "$bin" shared_buffers=512MB max_wal_size=8GB checkpoint_timeout=1h autovacuum=off
+start_cluster "$bin" shared_buffers=512MB max_wal_size=8GB checkpoint_timeout=1h autovacuum=off max_prepared_transactions=1
 export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
 PGOPTIONS+=' -c request.jwt.claims={"sub":"00000000-0000-4000-8000-000000000001"}'
+without_flush="$PGOPTIONS -c synchronous_commit=off"
 "$bin/createdb" bench
 sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
-# Prints the seconds that a statement takes, its commit included.
-seconds() {
-    sql -c CHECKPOINT -c 'SELECT extract(epoch FROM clock_timestamp()) AS began' -c "$1" \
-        -c 'SELECT extract(epoch FROM clock_timestamp())' | awk 'NR == 1 { began = $1 } END { printf "%.4f\n", $1 - began }'
+# Prints the milliseconds of the second statement, its commit included, on a connection that has run the first.
+milliseconds() { sql -c "$1" -c '\timing on' -c "$2" | awk '/^Time/ { print $2 }'; }
+# Prints the average milliseconds of a script that one client runs so many times.
+latency() {
+    PGOPTIONS=$without_flush "$bin/pgbench" -n -M prepared -t "$1" -f "$2" | awk '/^tps/ { print 1000 / $3 }'
 }
-sql -c "SET community_core.modules = 'tenancy'" -c 'CREATE EXTENSION community_core' -v rows="$rows" -f benches/audit.sql
+# Prints the most private memory, in MB, that the backend has while it runs the statement.
+megabytes() {
+    sql -c 'SELECT pg_backend_pid()' -c "$1" | {
+        read -r backend
+        while grep -s RssAnon "/proc/$backend/status"; do sleep 0.02; done
+    } | awk '$2 > most { most = $2 } END { print most / 1024 }'
+}
+sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/audit.sql
+
+# Each client updates rows of its own.
+for rival in plain chained laned; do
+    printf '%s\n' "\\set id 1 + :client_id + 8 * random(0, $((few / 8 - 1)))" \
+        "UPDATE $rival.accounts SET cents = cents + 1 WHERE id = :id" >"$cluster/write.$rival.sql"
+done
+printf '%s\n' "\\set id random(1, $few)" "SELECT * FROM community_core.audit_history('chained.accounts', :id::text)" \
+    >"$cluster/history.chained.sql"
+printf '%s\n' "\\set id random(1, $few)" \
+    "SELECT id, created_at, actor_id, operation, old_data, new_data, transaction_id, context FROM plain.audit_log
+     WHERE table_name = 'accounts' AND record_id = :id::text ORDER BY id" >"$cluster/history.plain.sql"
 
 for _ in $(seq "$rounds"); do
-    sql -c 'CALL make_tables()'
-    for rival in bare plain chained; do
-        seconds "INSERT INTO $rival.target SELECT * FROM source" >>"$cluster/insert.$rival"
+    sql -c "CALL make_rivals($few)" -c CHECKPOINT
+    for rival in plain chained; do
+        for _ in 1 2 3; do
+            milliseconds SELECT "UPDATE $rival.accounts SET cents = cents + 1"
+        done | median >>"$cluster/update.$rival"
+        sql -c "SELECT bytes_of_log('$rival') / (3 * $few)" >>"$cluster/bytes.$rival"
+        sql -c "ANALYZE $rival.audit_log"
+        latency 5000 "$cluster/history.$rival.sql" >>"$cluster/history.$rival"
     done
-done
-
-row="(gen_random_uuid(), md5(:client_id::text)::uuid, 'customer', 'customer@example.org', repeat(md5(random()::text), 8), 12.50, 1, true, now())"
-for rival in bare plain chained; do
-    echo "INSERT INTO $rival.target VALUES $row;" >"$cluster/single.$rival.sql"
-done
-echo "INSERT INTO chained.log (organization_id, user_id, action, table_name, record_id, new_data)
-    SELECT organization_id, auth.uid(), 'INSERT', 'target', id, to_jsonb(r)
-    FROM (VALUES $row) AS r (id, organization_id, name, email, notes, amount, visits, active, created_at);" >"$cluster/single.log.sql"
-for _ in $(seq "$rounds"); do
-    sql -c 'CALL make_tables()'
-    for rival in bare plain chained log; do
+    sql -c "CALL make_rivals($few)"
+    for rival in plain chained laned; do
         sql -c CHECKPOINT
-        steady_throughput 8 "$cluster/single.$rival.sql" >>"$cluster/single.$rival"
+        SECONDS_EACH=${SECONDS_EACH:-2} steady_throughput 8 "$cluster/write.$rival.sql" >>"$cluster/eight.$rival"
+        SECONDS_EACH=${SECONDS_EACH:-2} PGOPTIONS=$without_flush steady_throughput 1 "$cluster/write.$rival.sql" >>"$cluster/one.$rival"
     done
 done
+[ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ]
 
-sql -c 'CALL make_tables()'
-for _ in $(seq $((entries / 2 / rows))); do
-    sql -c 'INSERT INTO chained.target SELECT gen_random_uuid(), organization_id, name, email, notes, amount, visits, active,
-                created_at FROM source'
-done
-sql -c 'VACUUM (ANALYZE) chained.log' -c 'VACUUM (ANALYZE) chained.log_seal'
-for _ in $(seq "$rounds"); do
-    seconds "SELECT count(*) FROM community_core.verify_audit('chained.log')" >>"$cluster/verify"
-    seconds 'SELECT count(sha256(log::text::bytea)) FROM chained.log' >>"$cluster/hash"
-done
-[ "$(sql -c "SELECT count(*) FROM community_core.verify_audit('chained.log')")" = 0 ]
+# A prepared transaction keeps the dead rows, as the snapshot of a dump does.
+sql -c "CALL make_table('chained', $few)"
+latency "$((writes / 4))" "$cluster/write.chained.sql" >"$cluster/snapshot.without"
+sql -c "BEGIN; SELECT FROM pg_current_xact_id(); PREPARE TRANSACTION 'dump'" >/dev/null
+latency "$writes" "$cluster/write.chained.sql" >/dev/null
+latency "$((writes / 4))" "$cluster/write.chained.sql" >"$cluster/snapshot.with"
+sql -c "ROLLBACK PREPARED 'dump'"
 
-sql -c "CALL make_people('small', $((entries / 10)))" -c "CALL make_people('large', $entries)" -c 'VACUUM ANALYZE'
-# Each log has an owner of its own, so that an erasure is about one of them.
-for log in small large; do
-    sql -c "CREATE ROLE $log" -c "GRANT USAGE ON SCHEMA community_core TO $log" -c "GRANT CREATE ON SCHEMA public TO $log" \
-        -c "GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO $log" \
-        -c "ALTER TABLE $log OWNER TO $log" -c "SELECT FROM community_core.create_audit_log('$log')"
+sql -c "CALL make_rivals($rows)" -c "CALL make_table('uuids', $rows, 'md5(i::text)::uuid')"
+milliseconds SELECT 'UPDATE plain.accounts SET cents = 1' >"$cluster/backfill.plain"
+for schema in chained uuids; do
+    key=$([ $schema = uuids ] && echo 80000000-0000-4000-8000-000000000000 || echo 0)
+    echo "SELECT * FROM community_core.audit_history('$schema.accounts', '$key')" >"$cluster/untouched.sql"
+    sql -c "INSERT INTO $schema.accounts VALUES ('$key', 'untouched', 0)"
+    for _ in $(seq "$rounds"); do latency 3000 "$cluster/untouched.sql"; done >"$cluster/before.$schema"
+    milliseconds SELECT "UPDATE $schema.accounts SET cents = 1 WHERE id <> '$key'" >"$cluster/backfill.$schema"
+    sql -c "ANALYZE $schema.audit_log"
+    for _ in $(seq "$rounds"); do latency 3000 "$cluster/untouched.sql"; done >"$cluster/after.$schema"
 done
-for round in $(seq "$((rounds * 4))"); do
+
+for size in "$few" "$rows"; do
+    sql -c "CALL make_table('past', $size)"
+    moment=$(sql -c 'SELECT now()')
+    sql -c 'UPDATE past.accounts SET cents = 1 WHERE id % 4 = 0'
+    megabytes "SELECT count(*) FROM community_core.audit_table_at('past.accounts', '$moment')" >"$cluster/past.$size"
+    megabytes "SELECT count(*) FROM community_core.verify_recording('past.accounts')" >"$cluster/compare.$size"
+done
+
+sql -c "CALL make_log('small', $((entries / 10)))" -c "CALL make_log('large', $entries)" -c 'ANALYZE small, large, small_seal, large_seal'
+for _ in $(seq "$((rounds * 3))"); do
     for log in small large; do
-        PGOPTIONS="-c role=$log" sql -c 'SELECT count(*) FROM community_core.audit_logs()' -c '\timing on' \
-            -c "SELECT entries FROM community_core.erase_audit_subject(md5('$round')::uuid)" |
-            awk '/^Time/ { print $2 }' >>"$cluster/erase.$log"
-    done
-done
-
-sql -c "INSERT INTO tenancy.organizations (id, name, slug) SELECT md5(i::text)::uuid, 'O', 'o' || i FROM generate_series(0, 7) i" \
-    -c 'CREATE TABLE loaded (LIKE tenancy.revenue INCLUDING ALL, FOREIGN KEY (organization_id) REFERENCES tenancy.organizations,
-            FOREIGN KEY (customer_id, organization_id) REFERENCES tenancy.customers (id, organization_id))' \
-    -c "COPY (SELECT md5((i % 8)::text)::uuid, i / 100.0, date '2026-01-01' + i % 365 FROM generate_series(1, $loaded) i)
-        TO '$cluster/data/revenue'"
-for _ in $(seq "$rounds"); do
-    for table in loaded tenancy.revenue; do
-        seconds "COPY $table (organization_id, amount, date) FROM '$cluster/data/revenue'" >>"$cluster/copy.$table"
+        since="SELECT count(*) FROM checkpoints c, community_core.verify_audit_since(checkpoint) WHERE c.log = '$log'"
+        milliseconds "$since" "$since" >>"$cluster/since.$log"
     done
 done
 
 failed=0
+# row WORK AGAINST UNIT OURS OTHER [MUST [AIM]]
+row() { report_rounds audit "$1" "$2" "$3" "$cluster/$4" "$cluster/$5" "${@:6}" || failed=1; }
+plain='row trigger, no seals'
 report_heading
-report_rounds audit "$rows inserts" 'row trigger, no chain' s "$cluster/insert.chained" "$cluster/insert.plain" '<= 1.0' || failed=1
-report_rounds audit '8 clients, 8 chains' 'row trigger, no chain' tps "$cluster/single.chained" "$cluster/single.plain" '>= 0.8' ||
-    failed=1
-report_rounds audit "$rows inserts" "row trigger without actor or owner's rights" s "$cluster/insert.chained" "$cluster/insert.bare"
-report_rounds audit '8 clients, 8 chains' "row trigger without actor or owner's rights" tps "$cluster/single.chained" "$cluster/single.bare"
-report_rounds audit '8 clients, 8 chains, into the log itself' 'row trigger, no chain' tps "$cluster/single.log" "$cluster/single.plain"
-report_rounds audit "verify $((entries / 2)) entries" 'hash of each' s "$cluster/verify" "$cluster/hash" '<= 1.5' || failed=1
-report_rounds audit "erase one of $entries" "of $((entries / 10))" ms "$cluster/erase.large" "$cluster/erase.small" '<= 1.5' ||
-    failed=1
-report_rounds audit "COPY of $loaded revenue rows" 'a table without triggers' s "$cluster/copy.tenancy.revenue" "$cluster/copy.loaded" '<= 2.0' ||
-    failed=1
+row '8 clients, 16 lanes' "$plain" tps eight.laned eight.plain '>= 0.7' '>= 0.85'
+row '8 clients, no lanes' "$plain" tps eight.chained eight.plain
+row '1 client without flush, 16 lanes' "$plain" tps one.laned one.plain '>= 0.7' '>= 0.9'
+row '1 client without flush, no lanes' "$plain" tps one.chained one.plain '>= 0.7' '>= 0.9'
+row "one row's history" 'a query of a plain log' ms history.chained history.plain '<= 3' '<= 1.5'
+row "UPDATE of $few rows" "$plain" ms update.chained update.plain '<= 1.5' '<= 1.1'
+row "UPDATE of $rows rows" "$plain" ms backfill.chained backfill.plain '<= 1.5' '<= 1.1'
+row 'entry of a narrow row on disk' "$plain" bytes bytes.chained bytes.plain '' '<= 1.4'
+row "history after an UPDATE of $rows other rows" 'before it' ms after.chained before.chained '<= 2'
+row 'the same with uuid keys' 'before it' ms after.uuids before.uuids '<= 2'
+row "commit after $writes under a long snapshot" 'without one' ms snapshot.with snapshot.without '<= 2'
+row "verify 1000 new entries behind $entries" "behind $((entries / 10))" ms since.large since.small '<= 1.5'
+row "memory of audit_table_at, $rows rows" "$few rows" MB "past.$rows" "past.$few" '<= 2'
+row "memory of verify_recording, $rows rows" "$few rows" MB "compare.$rows" "compare.$few" '<= 2'
 exit "$failed"
