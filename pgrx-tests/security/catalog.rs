@@ -18,7 +18,7 @@ mod tests {
 
     /// Exactly `allowed` offend, as far as their modules are installed, and the page on security names each.
     fn offenders(query: &str, allowed: &[&str]) {
-        let page = include_str!("../../docs/security.md");
+        let page = include_str!("../../docs/details/security.md");
         for exception in allowed {
             // Arguments, roles and commands are left out.
             let words = exception
@@ -29,7 +29,7 @@ mod tests {
             for name in words.filter(|word| word.contains(['.', '_'])) {
                 assert!(
                     page.contains(&format!("`{name}`")),
-                    "docs/security.md does not justify {name}"
+                    "docs/details/security.md does not justify {name}"
                 );
             }
         }
