@@ -1,8 +1,10 @@
 -- Messages that the database adds to linkup_reminders, and the reminders of a LinkUp that moves.
 
 CREATE OR REPLACE FUNCTION notice_types() RETURNS text[]
-LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-    SELECT '{moved, moved_up, place_offered, place_canceled, participant_left, canceled, expired, waitlist_closed}'::text[]
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN '{moved, moved_up, place_offered, place_canceled, participant_left, canceled, expired, waitlist_closed}'::text[];
+END;
 $$;
 COMMENT ON FUNCTION notice_types() IS
     'Returns the types of the reminders that the database adds, which are due at once. Immutable. For triggers.';
@@ -81,7 +83,7 @@ CREATE OR REPLACE TRIGGER linkups_follow_move AFTER UPDATE OF event_time, venue 
     EXECUTE FUNCTION follow_move();
 
 CREATE OR REPLACE FUNCTION @private@.is_outdated(reminder linkup_reminders, at timestamptz) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_variable
 BEGIN
     -- News that a place is lost stays true. A reminder that is scheduled after the meeting, as for feedback, stays too.
@@ -110,7 +112,7 @@ GRANT EXECUTE ON FUNCTION due_reminders(int, timestamptz) TO service_role;
 
 -- Reads the locked LinkUps by their index, because the completed ones grow without end.
 CREATE OR REPLACE FUNCTION @private@.drop_outdated_reminders(completed_id uuid, at timestamptz) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET enable_seqscan = off SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_variable
 DECLARE
     linkup_ids CONSTANT uuid[] := CASE WHEN completed_id IS NOT NULL THEN ARRAY[completed_id]

@@ -20,24 +20,25 @@ DECLARE
     is_gone boolean;
     is_held boolean;
 BEGIN
-    SELECT t.space_id, NOT t.is_there INTO place, is_gone FROM @schema@.money_target_space(kind, target) t;
+    -- Does not call money_target_space: a function that runs under two roles in one request is planned again each time.
     CASE
-        WHEN is_gone THEN
-            NULL;
         WHEN kind IN ('post', 'question') THEN
             -- An author can restore a deleted post for a day. A question's bounty goes to an answer, so it needs no author.
-            SELECT p.state = 'deleted' AND p.deleted_at <= now() - interval '1 day',
+            SELECT p.space_id, p.state = 'deleted' AND p.deleted_at <= now() - interval '1 day',
                    (p.state = 'published' OR (p.state IN ('quarantined', 'removed') AND p.hidden_until <= now())) IS NOT TRUE
-                   OR (kind = 'post' AND p.author_id IS NULL) OR @private@.is_barred(p.author_id, place)
-            INTO is_gone, is_held FROM @schema@.posts p WHERE p.id = target;
+                   OR (kind = 'post' AND p.author_id IS NULL) OR @private@.is_barred(p.author_id, p.space_id)
+            INTO place, is_gone, is_held FROM @schema@.posts p WHERE p.id = target;
         WHEN kind = 'event' THEN
-            is_gone := (SELECT e.status = 'cancelled' FROM @schema@.events e WHERE e.id = target);
+            SELECT e.space_id, e.status = 'cancelled' INTO place, is_gone FROM @schema@.events e WHERE e.id = target;
         WHEN kind = 'workshop' THEN
-            is_gone := (SELECT w.status = 'cancelled' FROM @schema@.workshops w WHERE w.id = target);
+            SELECT w.space_id, w.status = 'cancelled' INTO place, is_gone FROM @schema@.workshops w WHERE w.id = target;
+        WHEN kind = 'profile' THEN
+            SELECT @private@.is_barred(p.id, NULL) INTO is_held FROM @schema@.profiles p WHERE p.id = target;
         ELSE
-            is_held := kind = 'profile' AND @private@.is_barred(target, NULL);
+            SELECT s.id INTO place FROM @schema@.spaces s WHERE s.id = target;
     END CASE;
-    RETURN CASE WHEN is_gone THEN 'target_gone' WHEN is_held THEN 'target' WHEN @private@.is_barred(payer_id, place) THEN 'payer' END;
+    RETURN CASE WHEN NOT FOUND OR is_gone THEN 'target_gone' WHEN is_held THEN 'target'
+                WHEN @private@.is_barred(payer_id, place) THEN 'payer' END;
 END;
 $$;
 COMMENT ON FUNCTION @private@.money_obstacle(uuid, text, uuid) IS
