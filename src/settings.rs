@@ -3,6 +3,7 @@
 
 use crate::error;
 use crate::pg::claims;
+use crate::pg::limited::Short;
 use pgrx::guc::{GucContext, GucFlags, GucRegistry, GucSetting};
 use pgrx::prelude::*;
 use std::ffi::{CStr, CString};
@@ -212,7 +213,8 @@ pub fn is_anonymous_guest() -> bool {
 }
 
 #[pg_extern(stable, parallel_safe, strict)]
-fn consent_gated(category: &str) -> bool {
+fn consent_gated(category: Short) -> bool {
+    let category = &*category;
     let gates = words(&CONSENT_GATES);
     // A misspelled gate would stand open in silence.
     if let Some(unknown) = gates
@@ -225,18 +227,18 @@ fn consent_gated(category: &str) -> bool {
 }
 
 #[pg_extern(stable, parallel_safe, strict)]
-fn forum_setting(name: &str) -> i32 {
-    module_setting(&FORUM, name)
+fn forum_setting(name: Short) -> i32 {
+    module_setting(&FORUM, &name)
 }
 
 #[pg_extern(stable, parallel_safe, strict)]
-fn linkup_setting(name: &str) -> i32 {
-    module_setting(&LINKUP, name)
+fn linkup_setting(name: Short) -> i32 {
+    module_setting(&LINKUP, &name)
 }
 
 #[pg_extern(stable, parallel_safe, strict)]
-fn spaces_setting(name: &str) -> i32 {
-    module_setting(&SPACES, name)
+fn spaces_setting(name: Short) -> i32 {
+    module_setting(&SPACES, &name)
 }
 
 fn module_setting(settings: &[ModuleSetting], name: &str) -> i32 {

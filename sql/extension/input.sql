@@ -72,6 +72,7 @@ Arguments:
 - value: The text. NULL gives NULL.
 
 Errors:
+- 22001: `value` has more than 4 MB.
 - 22023: The rule is unknown.
 
 Example:
@@ -85,7 +86,8 @@ ASCII.
 Arguments:
 - address: The address. NULL gives NULL.
 
-Errors: None.
+Errors:
+- 22001: `address` has more than 64 kB.
 
 Example:
 SELECT community_core.email_spellings('ada@xn--bcher-kva.example');

@@ -8,6 +8,7 @@ Arguments:
 - document: JSON text. NULL is a fault.
 
 Errors:
+- 22001: `document` has more than 4 MB.
 - 22004: `kind` is NULL.
 - 22023: The kind is unknown.
 

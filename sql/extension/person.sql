@@ -164,6 +164,7 @@ Arguments:
 - mark: The replacement.
 
 Errors:
+- 22001: `content` or a list has more than 4 MB, a list more than 10,000 elements, or `mark` more than 100 bytes.
 - 22004: `kind` or `mark` is NULL.
 - 22023: The kind is unknown.
 

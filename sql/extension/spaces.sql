@@ -36,7 +36,8 @@ Arguments:
 - config: JSON text. Every type also takes `action` (`refuse` or `hold`), `message`, and `content` (a list of `post`,
   `answer` and `comment`). NULL gives NULL.
 
-Errors: None.
+Errors:
+- 22001: `config` has more than 4 MB.
 
 Example:
 SELECT community_core.automod_config_fault('rate_limit', '{"count": 5}');

@@ -34,51 +34,75 @@ Example:
 SELECT line FROM string_to_table(community_core.metrics(), E'\n') AS line WHERE line LIKE '# % community_core_level %';
 $$;
 
--- A procedure, because only a procedure can commit between tasks. A COMMIT ends the setting of search_path, so it is set again
--- after each: no operator of another role may run with the caller's rights.
+-- A procedure, because only a procedure can commit between tasks. It names no operator, so the caller's search path is harmless.
 CREATE PROCEDURE @extschema@.maintain(time_limit interval DEFAULT '10 minutes')
 LANGUAGE plpgsql AS $$
-DECLARE
-    task     text;
-    tasks    text[];
-    deadline timestamptz;
-    outcome  jsonb;
 BEGIN
-    PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
-    deadline := clock_timestamp() + time_limit;
-    tasks := ARRAY(SELECT @extschema@.maintenance_tasks());
-    FOREACH task IN ARRAY tasks LOOP
-        EXIT WHEN clock_timestamp() > deadline;
-        IF task = 'CALL @extschema@.apply_retention()' THEN
-            -- It commits after each batch, and records in its own logs what it did.
-            CALL @extschema@.apply_retention(counts => outcome);
-        ELSE
-            WHILE @extschema@.run_maintenance_batch(task) AND (clock_timestamp() > deadline) IS NOT TRUE LOOP
-                COMMIT;
-                PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
-            END LOOP;
-        END IF;
+    -- Inside a transaction block, this fails before the run takes its lock.
+    COMMIT;
+    PERFORM @extschema@.begin_maintenance(time_limit);
+    LOOP
         COMMIT;
-        PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
+        EXIT WHEN NOT @extschema@.continue_maintenance();
     END LOOP;
 END;
 $$;
 
 COMMENT ON PROCEDURE @extschema@.maintain(interval) IS
-$$Does all recurring work, with one transaction for each task.
+$$Does the recurring work that is due, with one transaction for each task or batch.
 
 It ends expired offers, holds and sanctions, runs refreshes and applies retention. Then it checks counters and audit
-logs, beginning with those that were checked longest ago. A task that fails becomes a row of `status()`.
+logs: the new rows, and enough of the others to cover them in a day. A task that fails or never finishes becomes a row of
+`status()`. While another session runs it, the call returns at once with a notice.
 
 Arguments:
-- time_limit: No further task starts after this time.
+- time_limit: The running step is rolled back after this time. The next call begins with the tasks that were not reached.
+  NULL means no limit.
 
 Errors:
 - 2D000: The call is inside a transaction block.
+- 25006: The server is a standby.
 
 Example:
 CALL community_core.maintain();
 SELECT count(*) AS errors FROM community_core.status() WHERE level = 'error';
+$$;
+
+COMMENT ON FUNCTION begin_maintenance(interval) IS
+'Internal. Takes the lock of maintain() and plans its run, unless another session has the lock. For maintain().';
+COMMENT ON FUNCTION continue_maintenance() IS
+'Internal. Does the next step of the run that begin_maintenance planned. Returns false when the run is over. For maintain(), which commits between two calls.';
+
+CREATE FUNCTION @extschema@.note_lost_commits(note text) RETURNS TABLE (audit_logs bigint, benchmarks bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF (note ~ '\S') IS NOT TRUE THEN
+        RAISE EXCEPTION 'the note is empty'
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Say what happened and when, for example the time of the failover.';
+    END IF;
+    benchmarks := @extschema@.rest_benchmarks();
+    SELECT count(@extschema@.seal_audit_note(l.log::regclass, note)) INTO audit_logs FROM @extschema@.audit_logs() l;
+    RETURN NEXT;
+END;
+$$;
+
+COMMENT ON FUNCTION @extschema@.note_lost_commits(text) IS
+$$Records that a failover or a recovery has lost commits.
+
+It seals the note in each audit log of the caller. A checkpoint that covers lost entries still fails, and its verdict quotes
+the note. The caller's benchmarks publish nothing for 30 days, because readers may have seen figures that the database has
+forgotten.
+
+Arguments:
+- note: What happened and when, in at most 10,000 bytes. It can never be erased, so name no person.
+
+Returns: The number of logs that got the note, and of benchmarks that rest.
+
+Errors:
+- 22023: The note is empty or too long.
+
+Example:
+SELECT * FROM community_core.note_lost_commits('Promoted db2 at 03:12 UTC; about 4 seconds of commits are lost.');
 $$;
 
 COMMENT ON FUNCTION status() IS
@@ -119,9 +143,9 @@ SELECT * FROM community_core.maintenance_tasks();
 $$;
 
 COMMENT ON FUNCTION run_maintenance_task(text) IS
-'Internal. Runs one of maintenance_tasks() and records when it ended and what it found, a failure included. For maintain(). Returns whether all was well. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_task(''SELECT * FROM community_core.verify_audit()'')';
+'Internal. Runs one of maintenance_tasks() and records when it ended and what it found, a failure included. Returns whether all was well. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_task(''SELECT * FROM community_core.verify_audit()'')';
 COMMENT ON FUNCTION run_maintenance_batch(text) IS
-'Internal. As run_maintenance_task, but returns whether the task works in batches and has more to do. For maintain(), which then commits and calls again. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_batch(''SELECT * FROM community_core.verify_audit()'')';
+'Internal. As run_maintenance_task, but returns whether the task works in batches and has more to do. For maintain() of earlier releases. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_batch(''SELECT * FROM community_core.verify_audit()'')';
 
 COMMENT ON FUNCTION side_tables() IS
 $$Lists the tables that engines keep beside the caller's tables.

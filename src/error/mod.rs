@@ -74,6 +74,12 @@ errors! {
     not_a_condition(oid: u32) ERRCODE_INVALID_PARAMETER_VALUE,
         "the function with OID {oid} is not a condition on a uuid",
         "Name a STABLE function that takes one uuid and returns boolean.";
+    argument_too_large(size: usize, limit: usize, unit: &str) ERRCODE_STRING_DATA_RIGHT_TRUNCATION,
+        "an argument has {size} {unit}, and the limit is {limit}",
+        "Pass a shorter value.";
+    out_of_memory(bytes: usize) ERRCODE_OUT_OF_MEMORY,
+        "out of memory: the call may need {bytes} more bytes",
+        "Pass less data to one call.";
     too_deep() ERRCODE_STATEMENT_TOO_COMPLEX,
         "a JSON document is nested deeper than 127 levels",
         "Pass a flatter document.";

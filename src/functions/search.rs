@@ -3,10 +3,15 @@
 //! Indexes store the results of `search_vector`. A release that changes them must rebuild those indexes.
 
 use crate::error::required;
+use crate::pg::limited::{Short, Start};
 use crate::pg::text_search::{Language, Query, Vector};
 use crate::pg::utf8::{self, Utf8};
 use crate::text::{excerpt, query, terms};
 use pgrx::prelude::*;
+
+type Document = Start<{ terms::DOCUMENT_CHARACTERS }>;
+type Search = Start<{ query::QUERY_CHARACTERS }>;
+type Passages = Start<{ excerpt::SEARCHED_CHARACTERS }>;
 
 /// Shares of the 1 MB that a `tsvector` can have.
 const TITLE_BYTES: usize = 20_000;
@@ -14,14 +19,14 @@ const BODY_BYTES: usize = 700_000;
 
 #[pg_extern(immutable, parallel_safe, cost = 100)]
 fn search_vector(
-    language: Option<Utf8>,
-    title: Option<Utf8>,
-    body: Option<Utf8>,
+    language: Option<Short>,
+    title: Option<Document>,
+    body: Option<Document>,
     has_names: default!(Option<bool>, false),
 ) -> Vector {
-    let language = Language::named(&required(language, "language").0);
-    let tokens = |text: Option<Utf8>, bytes| {
-        text.map(|text| terms::document(&text.0, bytes))
+    let language = Language::named(&required(language, "language"));
+    let tokens = |text: Option<Document>, bytes| {
+        text.map(|text| terms::document(&text, bytes))
             .unwrap_or_default()
     };
     let (title, body) = (tokens(title, TITLE_BYTES), tokens(body, BODY_BYTES));
@@ -44,10 +49,10 @@ fn search_vector(
 }
 
 #[pg_extern(immutable, parallel_safe, strict, cost = 100)]
-fn search_query(language: Utf8, query: Utf8, has_names: default!(bool, false)) -> Option<Query> {
-    let (language, simple) = (Language::named(&language.0), Language::named("simple"));
+fn search_query(language: Short, query: Search, has_names: default!(bool, false)) -> Option<Query> {
+    let (language, simple) = (Language::named(&language), Language::named("simple"));
     let text = query::write(
-        &query.0,
+        &query,
         &|tokens| language.lexemes(tokens),
         &|tokens| simple.lexemes(tokens),
         has_names,
@@ -56,14 +61,14 @@ fn search_query(language: Utf8, query: Utf8, has_names: default!(bool, false)) -
 }
 
 #[pg_extern(immutable, parallel_safe, strict, cost = 1000)]
-fn search_excerpt(language: Utf8, body: Utf8, query: Utf8, is_html: default!(bool, false)) -> Utf8 {
-    let language = Language::named(&language.0);
-    let passage = excerpt::excerpt(
-        &body.0,
-        &query.0,
-        &|tokens| language.lexemes(tokens),
-        is_html,
-    );
+fn search_excerpt(
+    language: Short,
+    body: Passages,
+    query: Search,
+    is_html: default!(bool, false),
+) -> Utf8 {
+    let language = Language::named(&language);
+    let passage = excerpt::excerpt(&body, &query, &|tokens| language.lexemes(tokens), is_html);
     Utf8(if utf8::needs_conversion() {
         passage.replace('⟦', "[").replace('⟧', "]")
     } else {

@@ -212,6 +212,12 @@ fn catch_up_batch() -> bool {
 #[pg_extern]
 fn install_chosen_modules() {
     with_ordinary_objects(|| install::install_chosen(&settings::modules()));
+    // PostgreSQL hides notices while the extension's script runs.
+    crate::pg::transaction::before_commit(|| {
+        notice!(
+            "community_core needs a schedule: run CALL community_core.maintain() every ten minutes"
+        );
+    });
 }
 
 #[pg_extern]

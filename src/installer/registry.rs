@@ -44,6 +44,7 @@ pub fn create() {
     if catalog::find_named(c"community_state", c"catch_up").is_none() {
         run(include_str!("catch_up.sql"), &[]);
     }
+    crate::status::progress::create();
 }
 
 pub fn installed(schema: &str) -> Option<Installed> {

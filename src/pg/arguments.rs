@@ -28,8 +28,7 @@ impl Regclass {
 
     /// Opens the relation for reading.
     pub fn open(self) -> PgRelation {
-        // SAFETY: relation_open raises an ERROR for a relation that was dropped meanwhile. PgRelation releases the lock.
-        unsafe { PgRelation::with_lock(self.0, pg_sys::AccessShareLock as pg_sys::LOCKMODE) }
+        super::catalog::open_relation(self.0, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
     }
 }
 

@@ -52,11 +52,27 @@ pub fn open(table: pg_sys::Oid) -> PgRelation {
     open_table(table, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
 }
 
+/// Opens a relation, or returns `None` if it was dropped, also while this session waited for the lock.
+pub fn try_open(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> Option<PgRelation> {
+    // SAFETY: any OID is acceptable. The first lock keeps the relation from being dropped until the second is taken, which
+    // PgRelation gives back when it is dropped.
+    unsafe {
+        let first = pg_sys::try_relation_open(oid, lock);
+        first.as_ref()?;
+        let relation = PgRelation::with_lock(oid, lock);
+        pg_sys::relation_close(first, lock);
+        Some(relation)
+    }
+}
+
+/// As [`try_open`], but raises 42P01.
+pub fn open_relation(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> PgRelation {
+    try_open(oid, lock).unwrap_or_else(|| error::raise(error::undefined_relation(oid.to_u32())))
+}
+
 /// Opens an ordinary or partitioned table with `lock`, or raises 42809.
 pub fn open_table(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> PgRelation {
-    // SAFETY: relation_open raises an ordinary ERROR for an OID that is no relation. PgRelation
-    // gives the lock back when it is dropped.
-    let relation = unsafe { PgRelation::with_lock(oid, lock) };
+    let relation = open_relation(oid, lock);
     if !(relation.is_table() || relation.is_partitioned_table()) {
         error::raise(error::not_a_table(&qualified_name(&relation)));
     }

@@ -6,6 +6,9 @@ use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::ffi::CStr;
 
+/// Longer claims count as malformed. Parsed, they would take many times their size.
+const MOST_BYTES: usize = 1024 * 1024;
+
 /// Returns the person who is asking: the claim `sub` if it is a uuid.
 pub fn user() -> Option<Uuid> {
     // Every policy and most functions ask, and the claims stay the same text during a request.
@@ -45,7 +48,8 @@ fn claims_text<'a>() -> Option<&'a str> {
         if value.is_null() {
             return None;
         }
-        CStr::from_ptr(value).to_str().ok()
+        let text = CStr::from_ptr(value).to_bytes();
+        (text.len() <= MOST_BYTES).then(|| str::from_utf8(text).ok())?
     }
 }
 

@@ -16,6 +16,7 @@ pub mod constant;
 pub mod context;
 pub mod cursor;
 pub mod ddl_command;
+pub mod deadline;
 pub mod direct_table;
 pub mod expression;
 #[cfg(any(test, feature = "pg_test"))]
@@ -24,7 +25,9 @@ pub mod invalidation;
 pub mod jsonb_text;
 pub mod keeper;
 pub mod latest_snapshot;
+pub mod limited;
 pub mod lookup;
+pub mod maintenance_lock;
 pub mod memoized;
 pub mod operators;
 pub mod parser;

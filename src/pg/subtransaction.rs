@@ -63,7 +63,7 @@ pub fn rehearse<T>(work: impl FnOnce() -> T) -> T {
     run(false, work).unwrap_or_else(|error| error.rethrow())
 }
 
-fn run<T>(keep: bool, work: impl FnOnce() -> T) -> Result<T, CaughtError> {
+pub(super) fn run<T>(keep: bool, work: impl FnOnce() -> T) -> Result<T, CaughtError> {
     let surroundings = Surroundings::enter();
     let result = PgTryBuilder::new(AssertUnwindSafe(|| Ok(work())))
         .catch_others(Err)

@@ -1,53 +1,57 @@
-//! Runs the tasks of `maintain`. Each task is a statement. `community_state.maintenance` records when it last ran and
-//! what it found.
+//! The SQL functions behind `maintain`. The procedure only commits; [`Run`] decides what happens between its commits.
 
-use super::recurring;
+use super::outcome::Outcome;
+use super::progress;
+use super::run::Run;
+use super::task::{self, Task};
 use crate::error::required;
 use crate::pg::keeper::as_keeper;
 use crate::pg::subtransaction::{attempt, message};
+use pgrx::datum::Interval;
 use pgrx::prelude::*;
+use std::cell::Cell;
+
+thread_local! {
+    /// The run of this session, between two of its transactions.
+    static RUN: Cell<Option<Run>> = const { Cell::new(None) };
+}
+
+#[pg_extern]
+fn begin_maintenance(time_limit: Option<Interval>) {
+    RUN.take();
+    RUN.set(Run::begin(time_limit));
+}
+
+#[pg_extern]
+fn continue_maintenance() -> bool {
+    let run = RUN.take().and_then(Run::step);
+    let goes_on = run.is_some();
+    RUN.set(run);
+    goes_on
+}
 
 #[pg_extern(stable)]
 fn maintenance_tasks() -> SetOfIterator<'static, String> {
-    SetOfIterator::new(as_keeper(recurring::tasks))
+    let tasks = as_keeper(|| Task::all(|failure| failure.rethrow()));
+    SetOfIterator::new(tasks.into_iter().map(|task| task.statement))
 }
 
 #[pg_extern]
 fn run_maintenance_task(task: Option<&str>) -> bool {
-    run(required(task, "task")).is_some()
+    !matches!(run_alone(required(task, "task")), Outcome::Problem(_))
 }
 
 #[pg_extern]
 fn run_maintenance_batch(task: Option<&str>) -> bool {
-    let task = required(task, "task");
-    run(task).is_some_and(|rows| rows > 0 && task.ends_with(" WHERE has_more"))
+    matches!(run_alone(required(task, "task")), Outcome::HasMore)
 }
 
-/// Runs and records a task. Returns the number of its rows if all was well.
-fn run(task: &str) -> Option<usize> {
+/// Runs and records a statement outside a run.
+fn run_alone(statement: &str) -> Outcome {
     as_keeper(|| {
-        let rows = attempt(|| {
-            Spi::connect_mut(|client| client.update(task, None, &[]).map(|rows| rows.len()))
-                .unwrap_or_else(|failure| crate::error::spi(failure))
-        });
-        let count = rows.as_ref().ok().copied();
-        let problem = match rows {
-            // A verifier returns one row for each fault.
-            Ok(rows) if task.starts_with("SELECT * FROM community_core.verify_") && rows > 0 => {
-                Some(format!("{rows} faults"))
-            }
-            Ok(_) => None,
-            Err(failure) => Some(message(&failure)),
-        };
-        let is_well = problem.is_none();
-        let record = "INSERT INTO community_state.maintenance AS m (task, finished_at, problem) VALUES ($1, clock_timestamp(), $2)
-                      ON CONFLICT (task) DO UPDATE SET finished_at = excluded.finished_at, problem = excluded.problem";
-        Spi::connect_mut(|client| {
-            client
-                .update(record, None, &[task.into(), problem.into()])
-                .map(|_| ())
-        })
-        .unwrap_or_else(|failure| crate::error::spi(failure));
-        count.filter(|_| is_well)
+        let outcome = attempt(|| task::execute(statement));
+        let outcome = outcome.unwrap_or_else(|failure| Outcome::Problem(message(&failure)));
+        progress::finish(statement, outcome.problem());
+        outcome
     })
 }

@@ -2,8 +2,13 @@
 //! (`maintain`). Each check is a query. It runs as the owner of the objects that it reads, and never waits for a lock.
 
 mod maintenance;
+mod outcome;
+pub mod progress;
 mod recurring;
+mod run;
 mod side_tables;
+mod task;
+mod verification;
 
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
@@ -49,6 +54,10 @@ fn status() -> TableIterator<
         if catalog::values::<bool>(IS_KEEPER, &[]) == [true] {
             as_keeper(|| {
                 rows.extend(run_all(include_str!("modules.sql")));
+                rows.extend(run_all(include_str!("maintenance.sql")));
+                if progress::exists() {
+                    rows.extend(run_all(include_str!("late_tasks.sql")));
+                }
                 rows.extend(run_all(include_str!("grants.sql")));
                 if crate::installer::has_catch_up() {
                     rows.extend(run_all(include_str!("catch_up.sql")));
@@ -152,6 +161,8 @@ extension_sql_file!(
     requires = [
         status,
         library_version,
+        maintenance::begin_maintenance,
+        maintenance::continue_maintenance,
         maintenance::maintenance_tasks,
         maintenance::run_maintenance_task,
         maintenance::run_maintenance_batch,

@@ -43,16 +43,6 @@ SELECT 'rules', p.schema, CASE WHEN count(m.kind) = 0 THEN 'ok' ELSE 'error' END
 FROM (SELECT DISTINCT schema, module FROM place) p LEFT JOIN missing m ON m.schema = p.schema
 GROUP BY p.schema, p.module ORDER BY p.schema;
 
-SELECT 'maintenance', 'all', CASE WHEN max(m.finished_at) > now() - interval '26 hours' THEN 'ok' ELSE 'warn' END,
-       round(extract(epoch FROM now() - max(m.finished_at)), 0), 'seconds',
-       coalesce('last run at ' || max(m.finished_at), 'never run'),
-       CASE WHEN max(m.finished_at) > now() - interval '26 hours' THEN NULL ELSE 'CALL community_core.maintain()' END
-FROM community_state.maintenance m;
-
--- A task goes with its table, and never runs again to clear its problem.
-SELECT 'maintenance', m.task, 'error', 1::numeric, 'tasks', m.problem, m.task
-FROM community_state.maintenance m WHERE m.problem IS NOT NULL AND m.task = ANY (ARRAY(SELECT community_core.maintenance_tasks())) ORDER BY m.task;
-
 -- DROP EXTENSION … CASCADE leaves tables of the application's without their triggers. Side tables, and comments on counters, tell.
 SELECT 'triggers_lost', c.oid::regclass::text, 'error', 1::numeric, 'tables', 'nothing is counted, logged or matched here since the extension was dropped',
        'Call the function again that set the engine up, such as create_counter or create_average.'

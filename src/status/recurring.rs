@@ -3,30 +3,33 @@
 use crate::pg::catalog;
 use crate::sql_files;
 
-/// Returns the statements that `maintain` runs, in order.
-pub fn tasks() -> Vec<String> {
+/// Returns the queries that list the statements of `maintain`.
+pub fn task_queries() -> String {
     with_declared(include_str!("tasks.sql"), "jobs.sql")
 }
 
 /// Returns one check of `status` for each queue.
 pub fn queue_checks() -> Vec<String> {
-    with_declared(include_str!("queues.sql"), "queues.sql")
+    catalog::values(
+        &with_declared(include_str!("queues.sql"), "queues.sql"),
+        &[],
+    )
 }
 
 /// Returns the checks of `status` that modules define as functions.
 pub fn module_checks() -> Vec<String> {
-    with_declared(include_str!("module_checks.sql"), "checks.sql")
+    catalog::values(
+        &with_declared(include_str!("module_checks.sql"), "checks.sql"),
+        &[],
+    )
 }
 
-/// Runs `query`, in which `@declared@` stands for the rows of every module's `file`, after the module's name.
-fn with_declared(query: &str, file: &str) -> Vec<String> {
+/// Replaces `@declared@` by the rows of every module's `file`, after the module's name.
+fn with_declared(query: &str, file: &str) -> String {
     let rows = |module: String| {
         let rows = sql_files::text(&format!("{module}/recurring"), file)?;
         Some(format!("SELECT '{module}', * FROM ({rows}) AS declared"))
     };
     let declared = Vec::from_iter(sql_files::subfolders("").into_iter().filter_map(rows));
-    catalog::values(
-        &query.replace("@declared@", &declared.join(" UNION ALL ")),
-        &[],
-    )
+    query.replace("@declared@", &declared.join(" UNION ALL "))
 }

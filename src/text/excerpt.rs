@@ -6,7 +6,7 @@ use super::words::{is_unspaced, words};
 use std::collections::{HashMap, HashSet};
 use std::ops::Range;
 
-const SEARCHED_CHARACTERS: usize = 20_000;
+pub const SEARCHED_CHARACTERS: usize = 20_000;
 const WORDS: usize = 30;
 const WORDS_BEFORE: usize = 5;
 

@@ -3,7 +3,7 @@
 use super::terms::{readings, start};
 use super::words::{is_unspaced, is_word_character};
 
-const QUERY_CHARACTERS: usize = 500;
+pub const QUERY_CHARACTERS: usize = 500;
 const QUOTES: [char; 4] = ['"', '“', '”', '„'];
 /// Marks the lexemes of a name, which their start finds.
 pub const NAME_MARK: char = '^';

@@ -9,7 +9,7 @@ use unicode_normalization::UnicodeNormalization;
 
 /// PostgreSQL ignores words of 2 kB.
 const WORD_BYTES: usize = 200;
-const DOCUMENT_CHARACTERS: usize = 400_000;
+pub const DOCUMENT_CHARACTERS: usize = 400_000;
 
 /// Returns the first `characters` characters.
 pub fn start(text: &str, characters: usize) -> &str {

@@ -22,6 +22,7 @@ mod access;
 mod history;
 pub mod log;
 mod recording;
+pub mod slices;
 mod source;
 pub mod spec;
 mod triggers;

@@ -3,11 +3,13 @@
 use super::figures::windows;
 use crate::error::{self, required};
 use crate::pg::aggregate::{state, with_state};
+use crate::pg::limited::{self, MB};
 use crate::settings;
 use pgrx::datum::Uuid;
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, Internal, pg_sys};
 use rustc_hash::FxHashMap;
+use std::cell::Cell;
 
 /// A value and when it was observed. Of two values of a person the larger pair counts: the latest value, or the largest
 /// without a time. So the order of rows does not matter.
@@ -18,6 +20,17 @@ struct People {
     k: usize,
     fraction: Option<f64>,
     observed: FxHashMap<Uuid, Observed>,
+}
+
+/// Looks for free memory after every so many rows, of whichever group. A `numeric` has at most 72 kB.
+fn require_room_for_next_rows() {
+    const ROWS: usize = 512;
+    thread_local! {
+        static ADDED: Cell<usize> = const { Cell::new(0) };
+    }
+    if ADDED.replace(ADDED.get() + 1).is_multiple_of(ROWS) {
+        limited::require_room(48 * MB);
+    }
 }
 
 fn add(
@@ -38,6 +51,12 @@ fn add(
         let (Some(subject), Some(value)) = (subject, value) else {
             return;
         };
+        require_room_for_next_rows();
+        if people.observed.try_reserve(1).is_err() {
+            error::raise(error::out_of_memory(
+                people.observed.len() * size_of::<Observed>(),
+            ));
+        }
         let observed = (observed_at, value);
         let known = people.observed.entry(subject);
         let known = known.or_insert_with(|| observed.clone());
@@ -47,15 +66,17 @@ fn add(
     })
 }
 
-fn values(people: &People) -> Option<Vec<AnyNumeric>> {
-    let values = people.observed.values().map(|(_, value)| value.clone());
+fn values(people: &People) -> Option<Vec<&AnyNumeric>> {
+    limited::require_room(2 * size_of::<usize>() * people.observed.len());
+    let values = people.observed.values().map(|(_, value)| value);
     (people.observed.len() >= people.k).then(|| values.collect())
 }
 
-fn mean(values: &[AnyNumeric]) -> AnyNumeric {
+fn mean(values: &[&AnyNumeric]) -> AnyNumeric {
     let sum = values
         .iter()
-        .cloned()
+        .inspect(|_| limited::require_room(0))
+        .map(|value| (*value).clone())
         .fold(AnyNumeric::default(), |sum, value| sum + value);
     sum / values.len() as i64
 }
@@ -140,11 +161,14 @@ fn k_anonymous_avg_result(people: Internal) -> Option<AnyNumeric> {
 fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
     let people: &People = state(&people)?;
     let mut values = values(people)?;
-    values.sort_unstable();
+    values.sort_unstable_by(|a, b| {
+        pgrx::check_for_interrupts!();
+        a.cmp(b)
+    });
     let mut windows = windows(values.len() as i64, people.fraction?, people.k as i64)?.to_vec();
     windows.dedup();
     let places = windows.into_iter().flatten();
     Some(mean(&Vec::from_iter(
-        places.map(|place| values[place as usize].clone()),
+        places.map(|place| values[place as usize]),
     )))
 }

@@ -10,6 +10,7 @@
 
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
+use crate::pg::limited::Short;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, AnyNumeric, JsonB};
 
@@ -88,7 +89,7 @@ fn rest_benchmarks() -> i64 {
 
 #[pg_extern(stable, parallel_restricted)]
 fn benchmark(
-    name: &str,
+    name: Short,
 ) -> TableIterator<
     'static,
     (
@@ -102,7 +103,7 @@ fn benchmark(
         name!(released_at, Option<TimestampWithTimeZone>),
     ),
 > {
-    TableIterator::new(read::groups(name).into_iter().map(|(dimensions, group)| {
+    TableIterator::new(read::groups(&name).into_iter().map(|(dimensions, group)| {
         // As numeric, 0.3 has one digit.
         let values = group.values.map(|value| AnyNumeric::try_from(value?).ok());
         let [average, median, p25, p75, p90] = values;
@@ -135,7 +136,7 @@ fn benchmarks() -> TableIterator<
 
 #[pg_extern(stable, parallel_restricted)]
 fn benchmark_coverage(
-    name: &str,
+    name: Short,
 ) -> TableIterator<
     'static,
     (
@@ -146,14 +147,14 @@ fn benchmark_coverage(
         name!(published, Option<i64>),
     ),
 > {
-    TableIterator::new(read::coverage(name))
+    TableIterator::new(read::coverage(&name))
 }
 
 #[pg_extern(stable, parallel_restricted)]
 fn benchmark_position(
-    name: &str,
+    name: Short,
 ) -> TableIterator<'static, (name!(dimensions, JsonB), name!(position, &'static str))> {
-    TableIterator::new(position::position(name))
+    TableIterator::new(position::position(&name))
 }
 
 #[pg_extern(stable, parallel_restricted)]

@@ -321,8 +321,8 @@ impl Group {
         )
     }
 
-    /// Key, name, stored and actual figure of each difference.
-    pub fn differences(&self) -> String {
+    /// Key, name, stored and actual figure of each difference in some parents.
+    pub fn differences(&self, parents: &str) -> String {
         let keys = self.keys(|i, _| format!("w.k{i}"));
         let key = match self.keys.len() {
             1 => keys.clone(),
@@ -336,7 +336,7 @@ impl Group {
             "SELECT {key}::text, v.name, v.stored, v.actual \
              FROM {} CROSS JOIN LATERAL (VALUES {figures}) AS v(name, stored, actual) \
              WHERE v.stored IS DISTINCT FROM v.actual ORDER BY {keys}, v.name",
-            self.compared(&self.all_parents())
+            self.compared(parents)
         )
     }
 

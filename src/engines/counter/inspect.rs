@@ -27,16 +27,20 @@ pub fn each(parent: Option<pg_sys::Oid>, mut work: impl FnMut(&Group)) {
     });
     let caller = catalog::current_user();
     for child in of_parent.unwrap_or_else(children) {
-        let mut spec = counters_of(child);
-        if spec.counters.is_empty() {
+        if counters_of(child).counters.is_empty() {
             continue;
         }
-        let child = open(child);
+        let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
+        let Some(child) = catalog::try_open(child, lock) else {
+            continue;
+        };
+        let mut spec = counters_of(child.oid());
         spec.counters.retain(|counter| {
             find_table(&counter.parent).is_some_and(|table| {
                 // A trigger that was created by hand gives no right to the parent.
                 parent.is_none_or(|parent| parent == table)
-                    && catalog::owner(&open(table)) == catalog::owner(&child)
+                    && catalog::try_open(table, lock)
+                        .is_some_and(|table| catalog::owner(&table) == catalog::owner(&child))
             })
         });
         if !catalog::is_owner(&child, caller) || spec.partition_of.is_some() {

@@ -215,13 +215,27 @@ fn verify_counters(
 > {
     let mut all = Vec::new();
     inspect::each(parent.map(Regclass::oid), |group| {
-        all.extend(catalog::rows(&group.differences(), &[], |row| {
-            let key = row.get::<String>(1)?.unwrap_or_default();
-            let counter = row.get::<String>(2)?.unwrap_or_default();
-            Ok((group.parent.clone(), key, counter, row.get(3)?, row.get(4)?))
-        }));
+        all.extend(catalog::rows(
+            &group.differences(&group.all_parents()),
+            &[],
+            |row| {
+                let key = row.get::<String>(1)?.unwrap_or_default();
+                let counter = row.get::<String>(2)?.unwrap_or_default();
+                Ok((group.parent.clone(), key, counter, row.get(3)?, row.get(4)?))
+            },
+        ));
     });
     TableIterator::new(all)
+}
+
+/// Counts the rows that `verify_counters` returns for the parents `p` that meet a condition. `maintain` checks slices with it.
+pub fn count_differences(parent: pg_sys::Oid, condition: &str) -> usize {
+    let mut count = 0;
+    inspect::each(Some(parent), |group| {
+        let parents = format!("{} WHERE {condition}", group.all_parents());
+        count += catalog::rows(&group.differences(&parents), &[], |_| Ok(())).len();
+    });
+    count
 }
 
 #[pg_extern(stable, parallel_unsafe)]

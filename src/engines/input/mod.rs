@@ -18,6 +18,7 @@ use crate::attachment::store;
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass};
 use crate::pg::catalog;
+use crate::pg::limited::{Long, Short};
 use crate::pg::refusal::refusing_trigger;
 use crate::pg::utf8::Utf8;
 use crate::text::clean;
@@ -76,13 +77,13 @@ fn value_rules(
 }
 
 #[pg_extern(immutable, parallel_safe, strict)]
-fn clean_value(rule: Utf8, value: Utf8) -> Option<Utf8> {
-    Rule::parse(&rule.0).clean(&value.0).ok().map(Utf8)
+fn clean_value(rule: Short, value: Long) -> Option<Utf8> {
+    Rule::parse(&rule).clean(&value).ok().map(Utf8)
 }
 
 #[pg_extern(immutable, parallel_safe, strict)]
-fn email_spellings(address: Utf8) -> Vec<Utf8> {
-    clean::email_spellings(&address.0)
+fn email_spellings(address: Short) -> Vec<Utf8> {
+    clean::email_spellings(&address)
         .into_iter()
         .map(Utf8)
         .collect()

@@ -14,6 +14,8 @@ use crate::error::{self, person as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::expression::Expression;
+use crate::pg::limited::{self, List, Long, Short, Text};
+use crate::pg::utf8::Utf8;
 use crate::text::redact::{Kind, Redactor};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, Uuid};
@@ -112,35 +114,42 @@ fn export_person_as_text(
     TableIterator::new(export::export(person))
 }
 
+/// A mark replaces every match, so a long one would multiply the text.
+type Mark = Text<100>;
+
 #[pg_extern(immutable, parallel_safe)]
 fn redact(
-    content: Option<&str>,
-    names: Option<Vec<Option<String>>>,
-    contacts: default!(Option<Vec<Option<String>>>, "'{}'"),
-    kind: default!(Option<&str>, "'own'"),
-    mark: default!(Option<&str>, "'…'"),
-) -> Option<String> {
-    Some(redactor(names, contacts, kind, mark).text(content?))
+    content: Option<Long>,
+    names: Option<List>,
+    contacts: default!(Option<List>, "'{}'"),
+    kind: default!(Option<Short>, "'own'"),
+    mark: default!(Option<Mark>, "'…'"),
+) -> Option<Utf8> {
+    Some(Utf8(
+        redactor(names, contacts, kind, mark.as_deref()).text(&content?),
+    ))
 }
 
 #[pg_extern(immutable, parallel_safe)]
 fn redact_document_text(
-    content: Option<&str>,
-    names: Option<Vec<Option<String>>>,
-    contacts: Option<Vec<Option<String>>>,
-    kind: Option<&str>,
-    mark: Option<&str>,
-) -> Option<String> {
-    Some(redactor(names, contacts, kind, mark).json(content?))
+    content: Option<Long>,
+    names: Option<List>,
+    contacts: Option<List>,
+    kind: Option<Short>,
+    mark: Option<Mark>,
+) -> Option<Utf8> {
+    Some(Utf8(
+        redactor(names, contacts, kind, mark.as_deref()).json(&content?),
+    ))
 }
 
 fn redactor<'a>(
-    names: Option<Vec<Option<String>>>,
-    contacts: Option<Vec<Option<String>>>,
-    kind: Option<&str>,
+    names: Option<List>,
+    contacts: Option<List>,
+    kind: Option<Short>,
     mark: Option<&'a str>,
 ) -> Redactor<'a> {
-    let kind = match required(kind, "kind") {
+    let kind = match &*required(kind, "kind") {
         "own" => Kind::Own,
         "shared" => Kind::Shared,
         "record" => Kind::Record,
@@ -152,8 +161,14 @@ fn redactor<'a>(
         )),
     };
     let [names, contacts] =
-        [names, contacts].map(|list| Vec::from_iter(list.into_iter().flatten().flatten()));
-    Redactor::new(&names, &contacts, kind, required(mark, "mark"))
+        [names, contacts].map(|list| list.map(|list| list.0).unwrap_or_default());
+    Redactor::new(
+        &names,
+        &contacts,
+        kind,
+        required(mark, "mark"),
+        limited::require_room,
+    )
 }
 
 #[pg_extern]

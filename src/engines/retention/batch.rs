@@ -1,6 +1,7 @@
 //! Applies a policy to a batch of rows. It locks the oldest rows that are due, and treats them in one statement. If a
 //! row fails, for example because another table refers to it, the batch is split, so that only that row stays.
 
+use super::idle;
 use super::policy::{self, Policy};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
@@ -272,6 +273,10 @@ pub fn apply(
         ]
         .map(quote_ident)
         .join(".");
+        let is_idle = outcome.last.is_none() && outcome.failure.is_none();
+        if is_idle && idle::is_logged(&log, policy, cutoff) {
+            return outcome;
+        }
         let sql = format!(
             "INSERT INTO {log} (run_id, table_name, policy, cutoff, rows, failure) VALUES ($1, $2, $3, $4, $5, $6)"
         );

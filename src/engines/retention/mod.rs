@@ -5,6 +5,7 @@
 
 mod batch;
 mod create;
+mod idle;
 mod kind;
 mod policy;
 pub mod spec;

@@ -7,15 +7,18 @@
 mod document;
 
 use crate::error::{self, required};
+use crate::pg::limited::{Long, Short};
+use crate::pg::utf8::Utf8;
 use pgrx::prelude::*;
 
 #[pg_extern(immutable, parallel_safe)]
-fn linkup_document_fault(kind: Option<&str>, document: Option<&str>) -> Option<String> {
-    let kind = required(kind, "kind");
-    document::fault(kind, document.unwrap_or("null")).unwrap_or_else(|| {
+fn linkup_document_fault(kind: Option<Short>, document: Option<Long>) -> Option<Utf8> {
+    let kind = &*required(kind, "kind");
+    let fault = document::fault(kind, document.as_deref().unwrap_or("null")).unwrap_or_else(|| {
         let known = document::KINDS.join(", ");
         error::raise(error::linkup::unknown_document(kind, &known))
-    })
+    });
+    fault.map(Utf8)
 }
 
 extension_sql_file!(

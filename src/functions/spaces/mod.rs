@@ -6,6 +6,7 @@ mod card;
 mod signature;
 
 use crate::error;
+use crate::pg::limited::Long;
 use pgrx::Uuid;
 use pgrx::prelude::*;
 
@@ -15,8 +16,8 @@ fn uuid_v7() -> Uuid {
 }
 
 #[pg_extern(immutable, parallel_safe, strict)]
-fn automod_config_fault(rule_type: &str, config: &str) -> Option<String> {
-    automod::rule(rule_type, config).err()
+fn automod_config_fault(rule_type: &str, config: Long) -> Option<String> {
+    automod::rule(rule_type, &config).err()
 }
 
 #[pg_extern(immutable, parallel_safe, strict)]

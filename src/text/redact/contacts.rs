@@ -100,7 +100,7 @@ pub fn spellings(number: &[Token]) -> Option<Vec<String>> {
     )
 }
 
-/// Finds the numbers in `known`, and with `any` every number in international form.
+/// Finds the numbers in `known`, which is sorted, and with `any` every number in international form.
 pub fn numbers(tokens: &[Token], known: &[String], any: bool) -> Vec<Range<usize>> {
     let mut found = Vec::new();
     for first in (0..tokens.len()).filter(|place| tokens[*place].is_digits()) {
@@ -110,7 +110,7 @@ pub fn numbers(tokens: &[Token], known: &[String], any: bool) -> Vec<Range<usize
         let mut longest_first = readings.iter().rev();
         let number = longest_first
             .clone()
-            .find(|(_, digits)| known.contains(digits));
+            .find(|(_, digits)| known.binary_search(digits).is_ok());
         let number = number.or_else(|| {
             longest_first.find(|(end, digits)| any && is_international(tokens, start..*end, digits))
         });

@@ -26,6 +26,12 @@ pub enum Kind {
     Evidence,
 }
 
+/// Runs before each long step, with the bytes that the step may allocate. It can end the work with an error.
+pub type Guard = fn(usize);
+
+/// The most memory that one byte of text takes as tokens, their matches and their marks.
+const BYTES_PER_BYTE: usize = 160;
+
 pub struct Redactor<'a> {
     names: Vec<Name>,
     /// Addresses and ids.
@@ -35,12 +41,25 @@ pub struct Redactor<'a> {
     numbers: Vec<String>,
     kind: Kind,
     mark: &'a str,
+    guard: Guard,
 }
 
 impl<'a> Redactor<'a> {
     /// `contacts` are addresses, phone numbers and ids. `mark` replaces each match.
-    pub fn new(names: &[String], contacts: &[String], kind: Kind, mark: &'a str) -> Self {
+    pub fn new(
+        names: &[String],
+        contacts: &[String],
+        kind: Kind,
+        mark: &'a str,
+        guard: Guard,
+    ) -> Self {
         let is_short = |text: &&String| text.chars().nth(LONGEST_IDENTIFIER).is_none();
+        let bytes = names
+            .iter()
+            .chain(contacts)
+            .filter(is_short)
+            .map(String::len);
+        guard(2 * BYTES_PER_BYTE * bytes.sum::<usize>());
         let (mut keys, mut numbers) = (Vec::new(), Vec::new());
         for contact in contacts
             .iter()
@@ -52,6 +71,7 @@ impl<'a> Redactor<'a> {
                 None => keys.push(contact),
             }
         }
+        numbers.sort_unstable();
         let encoded = contacts
             .iter()
             .filter(is_short)
@@ -71,10 +91,12 @@ impl<'a> Redactor<'a> {
             numbers,
             kind,
             mark,
+            guard,
         }
     }
 
     pub fn text(&self, text: &str) -> String {
+        (self.guard)(BYTES_PER_BYTE * text.len());
         let tokens = tokens(text);
         let mut runs = self.matches(text, &tokens);
         runs.sort_by_key(|run| run.start);
@@ -90,20 +112,26 @@ impl<'a> Redactor<'a> {
     }
 
     fn matches(&self, text: &str, tokens: &[Token]) -> Vec<Range<usize>> {
-        let mut runs = match self.kind {
-            Kind::Evidence => names::in_evidence(&self.names, text, tokens),
-            kind => self
-                .names
-                .iter()
-                .flat_map(|name| name.find(text, tokens, kind == Kind::Record))
-                .collect(),
+        let mut runs = Vec::new();
+        // Each name or key can match at every token.
+        let mut add = |found: Vec<Range<usize>>| {
+            (self.guard)(3 * size_of::<Range<usize>>() * (runs.len() + tokens.len()));
+            runs.extend(found);
         };
-        runs.extend(self.keys.iter().flat_map(|key| occurrences(tokens, key)));
-        runs.extend(
-            self.encoded
-                .iter()
-                .flat_map(|address| contacts::encoded(tokens, address)),
-        );
+        if self.kind == Kind::Evidence {
+            let names = self.names.iter().inspect(|_| (self.guard)(0));
+            add(names::in_evidence(names, text, tokens));
+        } else {
+            for name in &self.names {
+                add(name.find(text, tokens, self.kind == Kind::Record));
+            }
+        }
+        for key in &self.keys {
+            add(occurrences(tokens, key));
+        }
+        for address in &self.encoded {
+            add(contacts::encoded(tokens, address));
+        }
         let addresses = contacts::addresses(tokens);
         // A part of a longer address is another person's.
         runs.retain(|run| {
@@ -125,6 +153,7 @@ impl<'a> Redactor<'a> {
     pub fn json(&self, mut rest: &str) -> String {
         let mut redacted = String::with_capacity(rest.len());
         while let Some(start) = rest.find(|c: char| c == '"' || c == '-' || c.is_ascii_digit()) {
+            (self.guard)(2 * redacted.len());
             redacted.push_str(&rest[..start]);
             let (value, after) = rest[start..].split_at(scalar_length(&rest[start..]));
             let is_key = after.trim_start().starts_with(':');

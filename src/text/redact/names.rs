@@ -82,10 +82,14 @@ impl Name {
 }
 
 /// Finds the names that evidence can lose. An author can choose the words of a threat as names, so in doubt they stay.
-pub fn in_evidence(names: &[Name], text: &str, tokens: &[Token]) -> Vec<Range<usize>> {
+pub fn in_evidence<'a>(
+    names: impl Iterator<Item = &'a Name>,
+    text: &str,
+    tokens: &[Token],
+) -> Vec<Range<usize>> {
     let all = word_count(tokens);
     let (mut found, mut gone, mut taken) = (Vec::new(), BTreeSet::new(), 0);
-    for name in names.iter().filter(|name| !name.reads_like_a_sentence()) {
+    for name in names.filter(|name| !name.reads_like_a_sentence()) {
         let runs = name.find(text, tokens, false);
         let mut after = gone.clone();
         after.extend(

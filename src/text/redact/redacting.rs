@@ -15,7 +15,7 @@ proptest! {
         let text = format!("{before}{name} {contact}");
         let (names, contacts) = ([name], [contact]);
         for kind in [Kind::Own, Kind::Shared, Kind::Record, Kind::Evidence] {
-            let redactor = Redactor::new(&names, &contacts, kind, "…");
+            let redactor = Redactor::new(&names, &contacts, kind, "…", drop);
             let redacted: Value = serde_json::from_str(&redactor.json(&json!({&text: [&text, -1]}).to_string()))?;
             prop_assert_eq!(redacted, json!({&text: [redactor.text(&text), -1]}));
         }
@@ -23,7 +23,7 @@ proptest! {
 
     #[test]
     fn the_name_goes_and_every_other_byte_stays(before in TEXT, after in TEXT) {
-        let redactor = Redactor::new(&["Zoë Quill".to_owned()], &[], Kind::Shared, "…");
+        let redactor = Redactor::new(&["Zoë Quill".to_owned()], &[], Kind::Shared, "…", drop);
         prop_assert_eq!(redactor.text(&format!("{before}, ZOE\u{308}\nquill, {after}")), format!("{before}, …, {after}"));
     }
 }

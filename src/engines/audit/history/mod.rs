@@ -15,6 +15,7 @@ mod trail;
 use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::jsonb_text::JsonbText;
+use crate::pg::limited::Short;
 use image::Image;
 use pgrx::prelude::*;
 use reader::Reader;
@@ -23,7 +24,7 @@ use record::Record;
 #[pg_extern(stable)]
 fn audit_history(
     target: Option<Regclass>,
-    key: Option<&str>,
+    key: Option<Short>,
     log: default!(Option<Regclass>, "NULL"),
 ) -> TableIterator<
     'static,
@@ -59,7 +60,7 @@ fn audit_history(
 #[pg_extern(stable)]
 fn audit_row_at(
     target: Option<Regclass>,
-    key: Option<&str>,
+    key: Option<Short>,
     at: Option<TimestampWithTimeZone>,
     log: default!(Option<Regclass>, "NULL"),
 ) -> Option<JsonbText> {
@@ -104,11 +105,11 @@ fn verify_recording(
     TableIterator::new(table::differences(required(target, "target").oid()))
 }
 
-fn find(target: Option<Regclass>, key: Option<&str>, log: Option<Regclass>) -> Record {
+fn find(target: Option<Regclass>, key: Option<Short>, log: Option<Regclass>) -> Record {
     let (target, key) = (required(target, "target"), required(key, "key"));
     spelling::as_in_table(Record::new(
         Reader::of(target.oid(), log.map(Regclass::oid)),
-        key,
+        &key,
     ))
 }
 

@@ -66,8 +66,8 @@ pub const OLDEST: &str = "
 SELECT s.digest, s.personal::text, <values> FROM (
     SELECT s.* FROM <head> h LEFT JOIN unnest($1, $2) AS cut (chain, until) ON cut.chain = h.chain, LATERAL (
         SELECT * FROM <seal> WHERE chain = h.chain AND sequence > coalesce(cut.until, 0) ORDER BY sequence LIMIT 4) s
-    ORDER BY s.written_at NULLS FIRST, s.sequence LIMIT 100) s
-JOIN ONLY <log> l ON <key> = s.entry";
+    ORDER BY s.written_at NULLS FIRST, s.sequence LIMIT 100) s,
+LATERAL (SELECT * FROM ONLY <log> l WHERE <key> = s.entry OFFSET 0) l";
 
 /// Locks the seals with values of person $1.
 pub const LOCK_PERSONAL: &str = "

@@ -1,0 +1,150 @@
+//! Arguments with a limit, for the functions that app roles can reach. `docs/details/argument-limits.md` lists them.
+//!
+//! Rust aborts the backend when an allocation fails, and PostgreSQL then restarts all sessions. So the size of an argument
+//! is read from its header, before it is decompressed or copied.
+
+use super::utf8::{self, Utf8};
+use crate::error;
+use pgrx::callconv::{Arg, ArgAbi};
+use pgrx::pgrx_sql_entity_graph::metadata::{
+    ArgumentError, ReturnsError, ReturnsRef, SqlMappingRef, SqlTranslatable, TypeOrigin,
+};
+use pgrx::{Array, FromDatum, pg_sys};
+use std::ops::Deref;
+
+pub const KB: usize = 1024;
+pub const MB: usize = 1024 * KB;
+const MOST_ELEMENTS: usize = 10_000;
+
+/// A `text` of at most so many bytes. A longer one raises 22001.
+pub struct Text<const BYTES: usize>(String);
+
+/// A name, a key or an address.
+pub type Short = Text<{ 64 * KB }>;
+
+/// Prose or a document.
+pub type Long = Text<{ 4 * MB }>;
+
+/// The start of a `text`, with at least so many characters. The rest is never read, so no text is too long.
+pub struct Start<const CHARACTERS: usize>(String);
+
+/// The elements of a `text[]` of at most 4 MB and 10,000 elements, without the NULLs.
+pub struct List(pub Vec<String>);
+
+/// # Safety
+/// `datum` is of a type with variable length.
+unsafe fn size(datum: pg_sys::Datum) -> usize {
+    // SAFETY: as the caller promises.
+    unsafe { pg_sys::toast_raw_datum_size(datum) - pg_sys::VARHDRSZ }
+}
+
+fn require_at_most(limit: usize, size: usize, unit: &str) {
+    if size > limit {
+        error::raise(error::argument_too_large(size, limit, unit));
+    }
+}
+
+impl<const BYTES: usize> FromDatum for Text<BYTES> {
+    unsafe fn from_polymorphic_datum(
+        datum: pg_sys::Datum,
+        is_null: bool,
+        _type: pg_sys::Oid,
+    ) -> Option<Self> {
+        if is_null {
+            return None;
+        }
+        // SAFETY: the datum is a text.
+        unsafe {
+            require_at_most(BYTES, size(datum), "bytes");
+            Utf8::from_datum(datum, false).map(|text| Text(text.0))
+        }
+    }
+}
+
+impl<const CHARACTERS: usize> FromDatum for Start<CHARACTERS> {
+    unsafe fn from_polymorphic_datum(
+        datum: pg_sys::Datum,
+        is_null: bool,
+        _type: pg_sys::Oid,
+    ) -> Option<Self> {
+        if is_null {
+            return None;
+        }
+        // A character has at most four bytes in every encoding.
+        let bytes = 4 * CHARACTERS as i32;
+        // SAFETY: the datum is a text. The slice has four more bytes than are kept, so the last character is whole.
+        unsafe {
+            if size(datum) <= bytes as usize + 4 {
+                return Utf8::from_datum(datum, false).map(|text| Start(text.0));
+            }
+            let slice = pg_sys::pg_detoast_datum_slice(datum.cast_mut_ptr(), 0, bytes + 4);
+            let slice = <&[u8]>::from_datum(slice.into(), false)?;
+            let end = pg_sys::pg_mbcliplen(slice.as_ptr().cast(), slice.len() as i32, bytes);
+            Some(Start(utf8::from_server(&slice[..end as usize])))
+        }
+    }
+}
+
+impl FromDatum for List {
+    unsafe fn from_polymorphic_datum(
+        datum: pg_sys::Datum,
+        is_null: bool,
+        _type: pg_sys::Oid,
+    ) -> Option<List> {
+        if is_null {
+            return None;
+        }
+        // SAFETY: the datum is a text[], whose elements are stored as those of a bytea[] are.
+        let array = unsafe {
+            require_at_most(4 * MB, size(datum), "bytes");
+            Array::<&[u8]>::from_datum(datum, false)?
+        };
+        require_at_most(MOST_ELEMENTS, array.len(), "elements");
+        Some(List(
+            array.iter().flatten().map(utf8::from_server).collect(),
+        ))
+    }
+}
+
+macro_rules! argument {
+    ($type:ident $(<$limit:ident>)?, $sql:literal) => {
+        // SAFETY: the argument's SQL type is what `from_polymorphic_datum` reads.
+        unsafe impl<'fcx $(, const $limit: usize)?> ArgAbi<'fcx> for $type$(<$limit>)? {
+            unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> Self {
+                // SAFETY: as the trait promises.
+                error::required(unsafe { arg.unbox_arg_using_from_datum() }, $sql)
+            }
+        }
+
+        // SAFETY: as above.
+        unsafe impl$(<const $limit: usize>)? SqlTranslatable for $type$(<$limit>)? {
+            const TYPE_IDENT: &'static str = concat!("community_core::limited::", stringify!($type));
+            const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;
+            const ARGUMENT_SQL: Result<SqlMappingRef, ArgumentError> = Ok(SqlMappingRef::literal($sql));
+            const RETURN_SQL: Result<ReturnsRef, ReturnsError> = Ok(ReturnsRef::One(SqlMappingRef::literal($sql)));
+        }
+
+        $(impl<const $limit: usize> Deref for $type<$limit> {
+            type Target = str;
+
+            fn deref(&self) -> &str {
+                &self.0
+            }
+        })?
+    };
+}
+
+argument!(Text<BYTES>, "text");
+argument!(Start<CHARACTERS>, "text");
+argument!(List, "text[]");
+
+/// Raises a pending cancel, or 53200 unless `bytes` of memory can be had. Long loops call this before they allocate more.
+pub fn require_room(bytes: usize) {
+    pgrx::check_for_interrupts!();
+    let mut room = Vec::<u8>::new();
+    if room.try_reserve_exact(bytes).is_err() {
+        error::raise(error::out_of_memory(bytes));
+    }
+    // The compiler would leave an unused allocation out.
+    std::hint::black_box(room);
+}

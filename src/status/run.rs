@@ -1,0 +1,165 @@
+//! One call of `maintain`: its lock, its deadline, and the order of its steps.
+//!
+//! Each step is a transaction. A task with more to do goes to the end of the queue, so a backlog holds up no other task.
+//! The start of a task is committed before its first step, so even a cancelled call leaves a trace.
+
+use super::outcome::Outcome;
+use super::progress;
+use super::task::{Occasion, Task};
+use super::verification::SLICE;
+use crate::error;
+use crate::pg::catalog::{self, Required};
+use crate::pg::deadline::Deadline;
+use crate::pg::keeper::as_keeper;
+use crate::pg::maintenance_lock;
+use crate::pg::subtransaction::{message, sql_error_code};
+use pgrx::datum::Interval;
+use pgrx::pg_sys::panic::CaughtError;
+use pgrx::prelude::*;
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+/// A step waits this long for a lock, or a quarter of the time that is left.
+const LONGEST_WAIT: Duration = Duration::from_secs(2);
+/// Steps grow until they take about this long.
+const LONGEST_STEP: Duration = Duration::from_secs(10);
+const FEWEST_ROWS: i64 = 100;
+
+pub struct Run {
+    occasion: Occasion,
+    deadline: Deadline,
+    queue: VecDeque<Turn>,
+}
+
+struct Turn {
+    task: Task,
+    /// The size of the next step.
+    rows: i64,
+    is_started: bool,
+}
+
+impl Run {
+    /// Returns `None` if another session is running.
+    pub fn begin(time_limit: Option<Interval>) -> Option<Run> {
+        let clock = "SELECT gen_random_uuid(), now, now + $1 FROM clock_timestamp() AS now";
+        let read = |row: spi::SpiHeapTupleData| {
+            let (id, start) = (row.required(1)?, row.required(2)?);
+            Ok((Occasion { id, start }, Deadline::at(row.get(3)?)))
+        };
+        let (occasion, deadline) = catalog::rows(clock, &[time_limit.into()], read).pop()?;
+        if !as_keeper(maintenance_lock::try_take) {
+            notice!("maintain() is running in another session, so this call does nothing");
+            return None;
+        }
+        limit_waits(deadline);
+        let queue = plan(deadline);
+        let mut run = Run {
+            occasion,
+            deadline,
+            queue,
+        };
+        run.start_next();
+        Some(run)
+    }
+
+    /// Does the next step. Returns `None` in place of a step when the run is over.
+    pub fn step(mut self) -> Option<Run> {
+        let Some(mut turn) = self.queue.pop_front() else {
+            maintenance_lock::release();
+            return None;
+        };
+        if self.deadline.time_left().is_zero() {
+            let tasks = self.queue.len() + 1;
+            notice!(
+                "maintain() has reached its time limit, and leaves {tasks} tasks to its next call"
+            );
+            maintenance_lock::release();
+            return None;
+        }
+        limit_waits(self.deadline);
+        let (occasion, clock) = (self.occasion, Instant::now());
+        let result = self
+            .deadline
+            .attempt(|| turn.task.step(occasion, turn.rows));
+        let statement = turn.task.statement.as_str();
+        match result {
+            Ok(Outcome::HasMore) => {
+                if 4 * clock.elapsed() < self.deadline.time_left().min(LONGEST_STEP) {
+                    turn.rows = (2 * turn.rows).min(1000 * SLICE);
+                }
+                self.queue.push_back(turn);
+            }
+            Ok(outcome) => as_keeper(|| progress::finish(statement, outcome.problem())),
+            Err(failure) => match obstacle(&failure) {
+                Some(obstacle) => {
+                    as_keeper(|| progress::give_up(statement, obstacle));
+                    notice!("maintain() did not finish {statement}: {obstacle}");
+                }
+                None => as_keeper(|| progress::finish(statement, Some(&message(&failure)))),
+            },
+        }
+        self.start_next();
+        Some(self)
+    }
+
+    fn start_next(&mut self) {
+        if let Some(turn) = self.queue.front_mut()
+            && !turn.is_started
+            && !self.deadline.time_left().is_zero()
+        {
+            as_keeper(|| progress::start(&turn.task.statement, self.occasion.start));
+            turn.is_started = true;
+        }
+    }
+}
+
+/// Orders the tasks. Those that the last run did not reach come first. A task that did not finish comes last, and on every
+/// third try first, in case it needs the time of a whole run. Its steps shrink with each try.
+fn plan(deadline: Deadline) -> VecDeque<Turn> {
+    let mut is_complete = true;
+    let tasks = as_keeper(|| {
+        Task::all(|failure| {
+            warning!("maintain() leaves out some tasks: {}", message(&failure));
+            is_complete = false;
+        })
+    });
+    let tasks = Vec::from_iter(tasks.into_iter().flat_map(Task::parts));
+    let statements = Vec::from_iter(tasks.iter().map(|task| task.statement.clone()));
+    let known = as_keeper(|| progress::list(statements, is_complete));
+    let of = |task: &Task| known.get(&task.statement).copied().unwrap_or_default();
+    let mut tasks = tasks;
+    tasks.sort_by_cached_key(|task| {
+        let progress::Tries { last, unfinished } = of(task);
+        (last, unfinished % 3 != 2, unfinished > 0)
+    });
+    // Even a slow server does five rows in a millisecond.
+    let rows = (5 * deadline.time_left().as_millis()).min(SLICE as u128) as i64;
+    let turn = |task: Task| Turn {
+        rows: (rows >> of(&task).unfinished.clamp(0, 8)).max(FEWEST_ROWS),
+        task,
+        is_started: false,
+    };
+    tasks.into_iter().map(turn).collect()
+}
+
+/// Sets `lock_timeout` and a safe search path for the transaction, its commit included.
+fn limit_waits(deadline: Deadline) {
+    let wait = (deadline.time_left() / 4).min(LONGEST_WAIT).as_millis();
+    let set = "SELECT pg_catalog.set_config('lock_timeout', $1, true),
+                      pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true)";
+    Spi::run_with_args(set, &[wait.max(20).to_string().into()])
+        .unwrap_or_else(|failure| error::spi(failure));
+}
+
+/// Returns the reason for an error that says nothing against the task itself.
+fn obstacle(failure: &CaughtError) -> Option<&'static str> {
+    use PgSqlErrorCode::*;
+    match sql_error_code(failure) {
+        ERRCODE_QUERY_CANCELED => Some("the time limit was reached"),
+        ERRCODE_LOCK_NOT_AVAILABLE => Some("another session held a lock"),
+        ERRCODE_T_R_DEADLOCK_DETECTED | ERRCODE_T_R_SERIALIZATION_FAILURE => {
+            Some("it conflicted with another transaction")
+        }
+        _ => None,
+    }
+}

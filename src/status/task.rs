@@ -1,0 +1,192 @@
+//! Lists the tasks of `maintain`, and does one step of a task. A task is known by a statement that does its work by hand.
+
+use super::outcome::Outcome;
+use super::recurring;
+use super::verification::{self, chains::Chains, pages::Pages};
+use crate::engines::audit;
+use crate::error;
+use crate::pg::catalog::{self, Required, quote_literal};
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::keeper::as_keeper;
+use crate::pg::parser;
+use crate::pg::subtransaction::{attempt, sql_error_code};
+use pgrx::Uuid;
+use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::panic::CaughtError;
+use pgrx::prelude::*;
+
+pub struct Task {
+    pub statement: String,
+    work: Work,
+}
+
+enum Work {
+    Statement,
+    Retention {
+        table: Oid,
+        policy: String,
+        /// The last row of the batch before.
+        after: Option<String>,
+    },
+    Counters {
+        parent: String,
+        children: Vec<String>,
+    },
+    Log(Oid),
+}
+
+/// The facts that all steps of a run share.
+#[derive(Clone, Copy)]
+pub struct Occasion {
+    pub id: Uuid,
+    pub start: TimestampWithTimeZone,
+}
+
+const RETENTION: &str = "CALL community_core.apply_retention()";
+const RETENTION_BATCH: i64 = 10_000;
+const LAST_PHASE: (i32, i32) = (i32::MAX, 0);
+
+const PARENTS: &str = "
+SELECT c.parent, c.children
+FROM (SELECT parent, array_agg(DISTINCT child) AS children FROM community_core.counters() GROUP BY parent) c,
+     parse_ident(c.parent) AS part, pg_tables p
+WHERE (p.schemaname, p.tablename) = (part[1]::name, part[2]::name) AND pg_has_role(p.tableowner, 'USAGE')";
+
+type Placed = ((i32, i32), Task);
+
+impl Task {
+    /// Returns the keeper's tasks in their order. `skip` gets the error of each query that could not list its tasks.
+    pub fn all(mut skip: impl FnMut(CaughtError)) -> Vec<Task> {
+        let mut tasks = Vec::new();
+        let mut add = |list: &dyn Fn() -> Vec<Placed>| match attempt(list) {
+            Ok(listed) => tasks.extend(listed),
+            // Before ALTER EXTENSION UPDATE, the functions of this release are missing.
+            Err(failure)
+                if sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_UNDEFINED_FUNCTION => {}
+            Err(failure) => skip(failure),
+        };
+        for query in parser::split(&recurring::task_queries()) {
+            add(&|| statements(&query.text));
+        }
+        add(&counter_verifications);
+        add(&log_verifications);
+        tasks.sort_by(|(a, one), (b, other)| (a, &one.statement).cmp(&(b, &other.statement)));
+        tasks.into_iter().map(|(_, task)| task).collect()
+    }
+
+    /// Replaces the task of retention by one for each policy of the caller, so that no policy holds up another.
+    pub fn parts(self) -> Vec<Task> {
+        if self.statement != RETENTION {
+            return vec![self];
+        }
+        let policies = "SELECT target, table_name, policy FROM community_core.retention_policies()";
+        catalog::rows(policies, &[], |row| {
+            let (name, policy) = (row.required::<String>(2)?, row.required::<String>(3)?);
+            Ok(Task {
+                statement: format!("{RETENTION} -- {name} {policy}").replace(['\n', '\r'], " "),
+                work: Work::Retention {
+                    table: row.required(1)?,
+                    policy,
+                    after: None,
+                },
+            })
+        })
+    }
+
+    /// Does the task, or about `rows` rows of it if it works in batches.
+    pub fn step(&mut self, occasion: Occasion, rows: i64) -> Outcome {
+        let statement = self.statement.as_str();
+        let verify = |sliced: Option<Outcome>| sliced.unwrap_or_else(|| execute(statement));
+        match &mut self.work {
+            Work::Statement => as_keeper(|| execute(statement)),
+            Work::Retention {
+                table,
+                policy,
+                after,
+            } => apply_retention(*table, policy, after, occasion, rows.min(RETENTION_BATCH)),
+            Work::Counters { parent, children } => as_keeper(|| {
+                let pages = Pages::of(parent, children);
+                verify(pages.and_then(|pages| verification::step(statement, &pages, rows)))
+            }),
+            Work::Log(log) => {
+                as_keeper(|| verify(verification::step(statement, &Chains::of(*log), rows)))
+            }
+        }
+    }
+}
+
+fn statements(query: &String) -> Vec<Placed> {
+    catalog::rows(query, &[], |row| {
+        let (statement, work) = (row.required(3)?, Work::Statement);
+        let place = (row.required(1)?, row.required(2)?);
+        Ok((place, Task { statement, work }))
+    })
+}
+
+fn verification_of(function: &str, table: &str, work: Work) -> Placed {
+    let table = quote_literal(table);
+    let statement = format!("SELECT * FROM community_core.{function}({table})");
+    (LAST_PHASE, Task { statement, work })
+}
+
+fn counter_verifications() -> Vec<Placed> {
+    catalog::rows(PARENTS, &[], |row| {
+        let (name, children) = (row.required::<String>(1)?, row.required(2)?);
+        let parent = name.clone();
+        let work = Work::Counters { parent, children };
+        Ok(verification_of("verify_counters", &name, work))
+    })
+}
+
+fn log_verifications() -> Vec<Placed> {
+    let task = |(log, name): (Oid, String)| verification_of("verify_audit", &name, Work::Log(log));
+    audit::slices::own_logs().into_iter().map(task).collect()
+}
+
+/// Runs the statement of a task.
+pub fn execute(statement: &str) -> Outcome {
+    let rows =
+        Spi::connect_mut(|client| client.update(statement, None, &[]).map(|rows| rows.len()));
+    match rows.unwrap_or_else(|failure| error::spi(failure)) {
+        0 => Outcome::Done,
+        // A verifier returns one row for each fault.
+        faults if statement.starts_with("SELECT * FROM community_core.verify_") => {
+            Outcome::faults(faults)
+        }
+        _ if statement.ends_with(" WHERE has_more") => Outcome::HasMore,
+        _ => Outcome::Done,
+    }
+}
+
+/// Runs as the caller: the engine changes to the owner of the table.
+fn apply_retention(
+    table: Oid,
+    policy: &str,
+    after: &mut Option<String>,
+    occasion: Occasion,
+    rows: i64,
+) -> Outcome {
+    let batch = "SELECT last, failure, $1::regclass::text
+                 FROM community_core.apply_retention_batch($1::regclass, $2, $3::int, $4, $5, $6)";
+    let arguments = [
+        table.into(),
+        policy.into(),
+        rows.into(),
+        occasion.start.into(),
+        occasion.id.into(),
+        after.take().into(),
+    ];
+    let run = || Spi::get_three_with_args::<String, String, String>(batch, &arguments);
+    let (last, failure, name) =
+        with_settings(&[SAFE_SEARCH_PATH], run).unwrap_or_else(|failure| error::spi(failure));
+    if let (Some(failure), Some(name)) = (&failure, name) {
+        warning!("retention policy {policy} of {name}: {failure}");
+    }
+    *after = last;
+    match (after, failure) {
+        // Single rows that stay are a matter of the check retention_due.
+        (Some(_), _) => Outcome::HasMore,
+        (None, Some(failure)) => Outcome::Problem(failure),
+        (None, None) => Outcome::Done,
+    }
+}

@@ -1,0 +1,80 @@
+//! Verifies a large table a slice at a time. Each run checks the new rows, and enough of the others to cover them in a day.
+//!
+//! The first verification covers the whole table, in as many steps and runs as it needs. A slice with a fault is checked
+//! again in each run. Once it passes, the whole table must pass before the task is well again.
+
+pub mod chains;
+pub mod pages;
+pub mod walk;
+
+use super::outcome::Outcome;
+use super::progress;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use walk::Walk;
+
+/// The fewest rows that a run checks. A table of this size is checked whole.
+pub const SLICE: i64 = 5_000;
+const DAY_SECONDS: f64 = 86_400.0;
+
+#[derive(Default, Serialize, Deserialize)]
+struct Cursor<Place> {
+    place: Place,
+    /// The rows that slices covered since the task last finished.
+    done: i64,
+    /// A whole round passed after the last fault.
+    has_passed: bool,
+}
+
+/// Checks up to `limit` new rows and `limit` others. Returns `None` for a table that is to be checked whole.
+pub fn step<W: Walk>(task: &str, walk: &W, limit: i64) -> Option<Outcome> {
+    let rows = walk.rows();
+    if rows <= SLICE {
+        progress::forget_slices(task);
+        return None;
+    }
+    let stored = progress::slices(task);
+    let mut marks = read(&stored.marks).unwrap_or_else(|| walk.end());
+    let mut cursor: Cursor<W::Place> = read(&stored.place).unwrap_or_default();
+    let due = if cursor.has_passed {
+        share(rows, stored.seconds)
+    } else {
+        rows
+    };
+
+    let mut check = || {
+        let has_more_new = walk.check_new(&mut marks, limit)?;
+        if cursor.done < due {
+            let limit = limit.min(due - cursor.done);
+            cursor.done += walk.check_next(&mut cursor.place, limit)?.max(1);
+        }
+        Ok(has_more_new || cursor.done < due)
+    };
+    let result = check();
+    let round = stored.seconds * rows as f64 / cursor.done.clamp(1, rows) as f64;
+    let (outcome, round) = match result {
+        Ok(true) => (Outcome::HasMore, Some(round as i64)),
+        Ok(false) => {
+            (cursor.done, cursor.has_passed) = (0, true);
+            (Outcome::Done, Some(round as i64))
+        }
+        Err(walk::Faults(count)) => {
+            (cursor.done, cursor.has_passed) = (0, false);
+            (Outcome::faults(count), None)
+        }
+    };
+    let marks = Some(json!(marks)).filter(|marks| Some(marks) != stored.marks.as_ref());
+    progress::save_slices(task, marks, json!(cursor), round);
+    Some(outcome)
+}
+
+fn read<T: DeserializeOwned>(stored: &Option<Value>) -> Option<T> {
+    T::deserialize(stored.as_ref()?).ok()
+}
+
+/// Returns the rows that a run must check, if runs come every `seconds`.
+fn share(rows: i64, seconds: f64) -> i64 {
+    let runs_a_day = (DAY_SECONDS / seconds).floor().max(1.0);
+    ((rows as f64 / runs_a_day).ceil() as i64).max(SLICE)
+}

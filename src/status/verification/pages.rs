@@ -1,0 +1,168 @@
+//! Walks through the parents of counters in the order of their pages, which needs neither a key nor an index.
+//!
+//! A slice is the share of the pages that holds about so many parents, or whose parents have so many children. A range of
+//! a partitioned table takes the same pages of each partition.
+
+use super::walk::{Faults, Walk};
+use crate::attachment::table::Table;
+use crate::engines::counter;
+use crate::pg::catalog::{self, Required};
+use crate::pg::context::with_settings;
+
+/// Finds the pages of the largest partition and of all, the partitions with pages, and the rows of a page by the statistics.
+const SIZE: &str = "
+SELECT coalesce(max(pages), 0), coalesce(sum(pages), 0)::bigint, count(*) FILTER (WHERE pages > 0),
+       coalesce(sum(reltuples) FILTER (WHERE reltuples > 0) / nullif(sum(relpages), 0), 0)::float8
+FROM pg_class c, LATERAL (SELECT pg_relation_size(c.oid) / current_setting('block_size')::int) AS size (pages)
+WHERE c.relkind = 'r' AND c.oid = ANY ($1 || ARRAY(SELECT relid::oid FROM pg_partition_tree($1)))";
+
+/// The page and the item of a `ctid`.
+type Tid = (i64, i64);
+
+struct Size {
+    pages: i64,
+    rows_of_page: f64,
+    rows: i64,
+}
+
+impl Size {
+    /// Estimates the rows. Statistics can be missing or old, so it also counts one page.
+    fn of(table: &Table) -> Size {
+        let read = |row: pgrx::spi::SpiHeapTupleData| {
+            Ok((
+                row.required(1)?,
+                row.required(2)?,
+                row.required(3)?,
+                row.required(4)?,
+            ))
+        };
+        let (pages, all_pages, partitions, by_statistics): (i64, i64, i64, f64) =
+            catalog::rows(SIZE, &[table.oid.into()], read)
+                .pop()
+                .unwrap_or_default();
+        let middle = all_pages / partitions.max(1) / 2;
+        let range = between((middle, 0), Some((middle + 1, 0)));
+        let count = format!("SELECT count(*) FROM {} AS p WHERE {range}", table.name);
+        let counted = by_ranges(|| catalog::values::<i64>(&count, &[])).pop();
+        let rows_of_page =
+            by_statistics.max(counted.unwrap_or(0) as f64 / partitions.max(1) as f64);
+        Size {
+            pages,
+            rows_of_page,
+            // The last page of a partition may be almost empty.
+            rows: (rows_of_page * (all_pages - partitions).max(1) as f64) as i64,
+        }
+    }
+}
+
+pub struct Pages {
+    parent: Table,
+    size: Size,
+    /// The rows of the largest table, be it the parent or a child.
+    rows: i64,
+}
+
+impl Pages {
+    /// Returns `None` if the parent is gone.
+    pub fn of(parent: &str, children: &[String]) -> Option<Pages> {
+        let parent = Table::parse(parent)?;
+        let size = Size::of(&parent);
+        let children = children.iter().filter_map(|child| Table::parse(child));
+        let children = children.filter(|child| child.owner == parent.owner);
+        let rows = children
+            .map(|child| Size::of(&child).rows)
+            .fold(size.rows, i64::max);
+        Some(Pages { parent, size, rows })
+    }
+
+    fn pages_per_row(&self) -> f64 {
+        self.size.pages.max(1) as f64 / self.rows as f64
+    }
+
+    /// Maps a place to a `ctid`. A later place never has an earlier `ctid`, so slices leave no gaps.
+    fn tid(&self, place: f64) -> Tid {
+        (
+            place as i64,
+            (place.fract() * self.size.rows_of_page) as i64,
+        )
+    }
+
+    /// Returns the `ctid` behind the last row of a range, if the range has rows.
+    fn behind_last(&self, range: &str) -> Option<Tid> {
+        let last = format!(
+            "SELECT max(p.ctid)::text FROM {} AS p WHERE {range}",
+            self.parent.name
+        );
+        let last = by_ranges(|| catalog::values::<String>(&last, &[])).pop()?;
+        let (page, item) = last.trim_matches(['(', ')']).split_once(',')?;
+        Some((page.parse().ok()?, item.parse::<i64>().ok()? + 1))
+    }
+
+    fn check(&self, range: &str) -> Result<(), Faults> {
+        Faults::unless_zero(by_ranges(|| {
+            counter::count_differences(self.parent.oid, range)
+        }))
+    }
+}
+
+impl Walk for Pages {
+    type Marks = Tid;
+    /// A page with a fraction.
+    type Place = f64;
+
+    fn rows(&self) -> i64 {
+        self.rows
+    }
+
+    fn end(&self) -> Tid {
+        let last_page = ((self.size.pages - 1).max(0), 0);
+        self.behind_last(&between(last_page, None))
+            .unwrap_or(last_page)
+    }
+
+    fn check_new(&self, mark: &mut Tid, limit: i64) -> Result<bool, Faults> {
+        if mark.0 >= self.size.pages {
+            // VACUUM has shortened the table.
+            *mark = self.end();
+        }
+        let until = mark.0 + 1 + (limit as f64 * self.pages_per_row()) as i64;
+        let until = (until < self.size.pages).then_some((until, 0));
+        let range = between(*mark, until);
+        let behind_last = self.behind_last(&range);
+        if behind_last.is_some() {
+            self.check(&range)?;
+        }
+        *mark = until.or(behind_last).unwrap_or(*mark);
+        Ok(until.is_some())
+    }
+
+    fn check_next(&self, place: &mut f64, limit: i64) -> Result<i64, Faults> {
+        let (from, per_row) = (*place, self.pages_per_row());
+        let left = ((self.size.pages as f64 - from) / per_row).max(0.0);
+        let until = (limit as f64 + 0.5 < left).then_some(from + limit as f64 * per_row);
+        self.check(&between(self.tid(from), until.map(|until| self.tid(until))))?;
+        *place = until.unwrap_or(0.0);
+        Ok(until.map_or(left as i64, |_| limit))
+    }
+}
+
+/// Returns the condition on row `p` for a range without its end.
+fn between(from: Tid, until: Option<Tid>) -> String {
+    let until = until.map(|(page, item)| format!(" AND p.ctid < '({page},{item})'"));
+    format!(
+        "p.ctid >= '({},{})'{}",
+        from.0,
+        from.1,
+        until.unwrap_or_default()
+    )
+}
+
+/// Keeps the planner from reading a whole table or index for a slice.
+fn by_ranges<T>(work: impl FnOnce() -> T) -> T {
+    let settings = [
+        (c"enable_seqscan", "off"),
+        (c"cpu_index_tuple_cost", "10"),
+        (c"jit", "off"),
+    ];
+    with_settings(&settings, work)
+}
