@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures CREATE EXTENSION with all modules, beside restoring the same schemas from a dump. Then it measures status() with
-# 1,000,000 rows in each table that it reads. Loading them takes ten minutes and 15 GB of disk.
+# Measures CREATE EXTENSION with all modules, beside restoring the same schemas from a dump. Then it measures status() and
+# an idle maintain() with 1,000,000 rows in each table, beside a tenth of that. Loading them takes twelve minutes and 17 GB of disk.
 # usage: benches/operations.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -26,15 +26,28 @@ for _ in $(seq "$rounds"); do
     times -c 'CREATE EXTENSION community_core' >>"$cluster/create"
 done
 
-echo "loading $rows rows into each table that status() reads" >&2
-psql -v rows="$rows" -f benches/operations.sql
+# Each database has the same tables, with a tenth of the rows in the small one.
+for size in small large; do
+    [ $size = large ] && count=$rows || count=$((rows / 10))
+    echo "loading $count rows into each table that status() and maintain() read" >&2
+    psql -d postgres -c "CREATE DATABASE modules_$size TEMPLATE bench" -c "CREATE DATABASE own_$size"
+    psql -d modules_$size -v rows="$count" -f benches/operations.sql
+    psql -d own_$size -v rows="$count" -f benches/maintenance.sql
+done
+
 status='SELECT * FROM community_core.status()'
 for _ in $(seq $((3 * rounds))); do
-    times -c "$status" -c "$status" | paste -s >>"$cluster/status"
+    for size in small large; do
+        times -d modules_$size -c "$status" -c "$status" | tail -n 1 >>"$cluster/status_$size"
+        times -d own_$size -c "$status" -c "$status" | tail -n 1 >>"$cluster/own_status_$size"
+        times -d own_$size -c 'CALL community_core.maintain()' >>"$cluster/idle_$size"
+    done
 done
 
 report_heading
 report_rounds operations 'CREATE EXTENSION' 'restoring its dump' ms "$cluster/create" "$cluster/restore" ''
-report_limit operations 'status(), first call of a session' ms "$(cut -f 1 "$cluster/status" | median)" 100 || failed=1
-report_limit operations 'status(), later calls' ms "$(cut -f 2 "$cluster/status" | median)" 100 || failed=1
+growth() { report_rounds operations "$1" 'a tenth of the rows' ms "$cluster/$2_large" "$cluster/$2_small" '<= 1.5'; }
+growth 'status(), all modules' status || failed=1
+growth "status(), an application's tables" own_status || failed=1
+growth 'an idle maintain()' idle || failed=1
 exit "${failed:-0}"
