@@ -4,19 +4,41 @@ CREATE OR REPLACE FUNCTION @private@.is_outdated(news notifications, at timestam
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
-    deadline CONSTANT jsonb := news.payload -> CASE news.type
-        WHEN 'event.reminder' THEN 'start_at' WHEN 'event.place_offered' THEN 'reserved_until' WHEN 'event.moved' THEN 'end_at' END;
+    deadline CONSTANT jsonb := news.payload -> CASE
+        WHEN news.type = 'event.reminder' THEN 'start_at'
+        WHEN news.type = 'event.place_offered' THEN 'reserved_until'
+        WHEN news.type IN ('event.moved', 'workshop.moved', 'workshop.link_changed', 'workshop.session_added') THEN 'end_at' END;
 BEGIN
-    -- The application can write any payload, so a deadline that is no time raises no error.
-    RETURN jsonb_path_match_tz(deadline, '$.datetime() <= $at.datetime()', jsonb_build_object('at', at), silent => true) IS TRUE
-        OR @private@.is_closed_account(news.profile_id)
-        OR (news.type = 'space.invited' AND EXISTS (
-            SELECT FROM @schema@.space_members m
-            WHERE m.space_id = news.space_id AND m.profile_id = news.profile_id AND m.status <> 'pending'));
+    -- The application can write any payload, so a deadline that is no time raises no error, and no id is cast.
+    IF jsonb_path_match_tz(deadline, '$.datetime() <= $at.datetime()', jsonb_build_object('at', at), silent => true)
+       OR @private@.is_closed_account(news.profile_id) THEN
+        RETURN true;
+    END IF;
+    CASE news.type
+        WHEN 'space.invited' THEN
+            RETURN @private@.is_barred(news.profile_id, news.space_id) OR EXISTS (
+                SELECT FROM @schema@.space_members m
+                WHERE m.space_id = news.space_id AND m.profile_id = news.profile_id AND m.status <> 'pending');
+        WHEN 'event.place_offered' THEN
+            RETURN EXISTS (
+                SELECT FROM @schema@.event_tickets t
+                WHERE t.profile_id = news.profile_id AND t.status IN ('unpaid', 'booked') AND t.event_id::text = news.payload ->> 'event_id');
+        WHEN 'event.link_changed' THEN
+            RETURN EXISTS (
+                SELECT FROM @schema@.events e
+                WHERE e.space_id = news.space_id AND e.end_at <= at AND e.id::text = news.payload ->> 'event_id');
+        WHEN 'pledge.held' THEN
+            RETURN EXISTS (
+                SELECT FROM @schema@.pledges p
+                WHERE p.profile_id = news.profile_id AND p.id::text = news.payload ->> 'pledge_id'
+                  AND p.obstacle IS DISTINCT FROM news.payload ->> 'obstacle');
+        ELSE
+            RETURN false;
+    END CASE;
 END;
 $$;
 COMMENT ON FUNCTION @private@.is_outdated(notifications, timestamptz) IS
-    'Internal. Checks whether an unsent notification has lost its point: its time has passed, its invitation is accepted, or its account is soft-deleted. Stable.';
+    'Internal. Checks whether an unsent notification has lost its point: its time has passed, its matter is settled, or its account is soft-deleted. Stable.';
 
 CREATE OR REPLACE FUNCTION due_notifications(how_many int, at timestamptz DEFAULT now()) RETURNS SETOF notifications
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -29,7 +51,7 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     ORDER BY n.id LIMIT due_notifications.how_many;
 $$;
 COMMENT ON FUNCTION due_notifications(int, timestamptz) IS
-    'Returns at most how_many e-mails and pushes to send, the oldest first. Leaves out reminders and offers whose time has passed, accepted invitations, and soft-deleted accounts. It claims nothing: send each row, then set its delivery_status. at: the time to go by. Stable. Example: SELECT id, channel FROM due_notifications(100)';
+    'Returns at most how_many e-mails and pushes to send, the oldest first. Leaves out news whose time has passed, accepted offers and invitations, past obstacles of pledges, and soft-deleted accounts. It claims nothing: send each row, then set its delivery_status. at: the time to go by. Stable. Example: SELECT id, channel FROM due_notifications(100)';
 GRANT EXECUTE ON FUNCTION due_notifications(int, timestamptz) TO service_role;
 
 -- Reads only the head of each channel, because an application without a worker keeps all its rows pending.
