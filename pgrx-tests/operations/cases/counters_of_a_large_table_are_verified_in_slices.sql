@@ -22,6 +22,7 @@ INSERT INTO likes VALUES (29999);
 CALL community_core.maintain();
 SELECT test.equal((TABLE problem), NULL);
 
+ANALYZE posts, likes;
 SELECT pg_stat_force_next_flush();
 CREATE TABLE before AS TABLE reads;
 CALL community_core.maintain();
