@@ -228,7 +228,9 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let (place, type_oid) = self.columns[column];
         // SAFETY: `lock` has left a row of the table in the slot. `try_from_datum` compares the column's type with T.
         let value = unsafe {
-            pg_sys::slot_getsomeattrs_int(self.found, (*(*self.relation).rd_att).natts);
+            if (*self.found).tts_nvalid as usize <= place {
+                pg_sys::slot_getsomeattrs_int(self.found, place as i32 + 1);
+            }
             let is_null = *(*self.found).tts_isnull.add(place);
             T::try_from_datum(*(*self.found).tts_values.add(place), is_null, type_oid)
         };
@@ -306,14 +308,15 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         read: impl FnOnce(pg_sys::ItemPointerData, &mut pg_sys::SnapshotData) -> T,
     ) -> Option<T> {
         let (place, type_oid) = self.columns[0];
-        // SAFETY: `open` has filled `rd_pkindex` and locked the indexes. A primary key is a B-tree, whose first column is
+        // SAFETY: `open` has opened and locked the indexes. A primary key is a B-tree, whose first column is
         // checked to be the text that the scan key compares. Snapshot and key outlive the scan.
         unsafe {
-            let index = (*self.relation).rd_pkindex;
-            if index == Oid::INVALID || type_oid != pg_sys::TEXTOID {
-                self.refuse("its primary key is missing");
-            }
-            let index = pg_sys::index_open(index, pg_sys::NoLock as pg_sys::LOCKMODE);
+            let mut indexes = (0..(*self.target).ri_NumIndices as usize)
+                .map(|i| *(*self.target).ri_IndexRelationDescs.add(i));
+            let primary = indexes.find(|index| (*(**index).rd_index).indisprimary);
+            let Some(index) = primary.filter(|_| type_oid == pg_sys::TEXTOID) else {
+                self.refuse("its primary key is missing")
+            };
             let number = place as i16 + 1;
             if *(*(*index).rd_index).indkey.values.as_ptr() != number {
                 self.refuse("it has another primary key");
@@ -334,7 +337,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             let found = pg_sys::systable_getnext_ordered(scan, backwards).as_ref();
             let result = found.map(|row| read(row.t_self, &mut *dirty));
             pg_sys::systable_endscan_ordered(scan);
-            pg_sys::index_close(index, pg_sys::NoLock as pg_sys::LOCKMODE);
+
             result
         }
     }

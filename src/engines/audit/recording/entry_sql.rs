@@ -305,9 +305,9 @@ impl Entries {
     /// Returns the FROM clause for the changed rows, with the aliases `o` (old) and `n` (new).
     fn from(&self, variant: Variant) -> String {
         // Both transition tables of an UPDATE have the rows in the same order.
-        let place = match (self.operation, variant.is_one_small) {
-            (Operation::Update, false) => "row_number() OVER ()",
-            _ => "1",
+        let (place, order) = match (self.operation, variant.is_one_small) {
+            (Operation::Update, false) => ("row_number() OVER ()", "ORDER BY \"audit place\""),
+            _ => ("1", ""),
         };
         let [old, new] =
             ["old_rows", "new_rows"].map(|table| images(table, &self.columns, place, variant));
@@ -315,8 +315,7 @@ impl Entries {
             Operation::Insert => format!("FROM {new} n"),
             Operation::Delete => format!("FROM {old} o"),
             Operation::Update => format!(
-                "FROM {old} o JOIN {new} n USING (\"audit place\") WHERE o.\"audit row\" *<> n.\"audit row\"
-                 ORDER BY \"audit place\""
+                "FROM {old} o JOIN {new} n USING (\"audit place\") WHERE o.\"audit row\" *<> n.\"audit row\" {order}"
             ),
             _ => String::new(),
         }
