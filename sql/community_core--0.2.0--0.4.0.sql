@@ -36,7 +36,7 @@ END
 $$;
 SELECT pg_catalog.set_config('search_path', '@extschema@, pg_temp', true);
 ALTER ROUTINE @extschema@.audit_changes("target" regclass, "log" regclass, "mapping" jsonb, "exclude" text[]) RENAME TO "audit_changes replaced";
-ALTER ROUTINE @extschema@.create_retention_policy("target" regclass, "age_column" TEXT, "keep" interval, "action" TEXT, "columns" jsonb, "summary" regclass, "condition" TEXT, "log" TEXT) RENAME TO "create_retention_policy replaced";
+ALTER ROUTINE @extschema@.create_retention_policy("target" regclass, "age_column" text, "keep" interval, "action" text, "columns" jsonb, "summary" regclass, "condition" text, "log" text) RENAME TO "create_retention_policy replaced";
 CREATE OR REPLACE FUNCTION publish_realtime(VARIADIC tables regclass[]) RETURNS bigint
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -129,7 +129,7 @@ LANGUAGE c
 AS 'MODULE_PATHNAME', 'audit_checkpoint_wrapper';
 CREATE OR REPLACE FUNCTION "audit_history"(
 	"target" regclass,
-	"key" TEXT,
+	"key" text,
 	"log" regclass DEFAULT NULL
 ) RETURNS TABLE (
 	"entry" TEXT,
@@ -154,18 +154,29 @@ CREATE OR REPLACE FUNCTION "audit_logs"() RETURNS TABLE (
 STRICT STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'audit_logs_wrapper';
+CREATE OR REPLACE FUNCTION "audit_logs_to_cut"() RETURNS SETOF TEXT
+STRICT STABLE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'audit_logs_to_cut_wrapper';
 CREATE OR REPLACE FUNCTION "audit_row_at"(
 	"target" regclass,
-	"key" TEXT,
+	"key" text,
 	"at" timestamp with time zone,
 	"log" regclass DEFAULT NULL
 ) RETURNS jsonb
 STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'audit_row_at_wrapper';
+CREATE OR REPLACE FUNCTION "audit_table_at"(
+	"target" regclass,
+	"at" timestamp with time zone
+) RETURNS SETOF jsonb
+STABLE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'audit_table_at_wrapper';
 CREATE OR REPLACE FUNCTION "automod_config_fault"(
 	"rule_type" TEXT,
-	"config" TEXT
+	"config" text
 ) RETURNS TEXT
 IMMUTABLE STRICT PARALLEL SAFE
 LANGUAGE c
@@ -199,7 +210,10 @@ CREATE EVENT TRIGGER community_core_after_ddl ON ddl_command_end
                  'ALTER FUNCTION', 'DROP FUNCTION', 'ALTER ROUTINE', 'DROP ROUTINE',
                  'ALTER INDEX', 'CREATE SCHEMA', 'ALTER EXTENSION')
     EXECUTE FUNCTION @extschema@.after_ddl();
+CREATE EVENT TRIGGER community_core_before_drop_trigger ON ddl_command_start
+    WHEN TAG IN ('DROP TRIGGER') EXECUTE FUNCTION @extschema@.before_ddl();
 ALTER EVENT TRIGGER community_core_before_ddl ENABLE ALWAYS;
+ALTER EVENT TRIGGER community_core_before_drop_trigger ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_after_ddl ENABLE ALWAYS;
 COMMENT ON FUNCTION before_ddl() IS
 'Event trigger function. Notes the objects that the engines of the affected tables name. Errors: 0A000 DETACH PARTITION CONCURRENTLY, 2BP01 the statement breaks an engine.';
@@ -222,8 +236,13 @@ Errors: None.
 Example:
 SELECT engine, name, undo, problem FROM community_core.attachments('likes');
 $$;
+CREATE OR REPLACE FUNCTION "begin_maintenance"(
+	"time_limit" interval
+) RETURNS void
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'begin_maintenance_wrapper';
 CREATE OR REPLACE FUNCTION "benchmark"(
-	"name" TEXT
+	"name" text
 ) RETURNS TABLE (
 	"dimensions" jsonb,
 	"contributors" bigint,
@@ -254,7 +273,7 @@ STRICT STABLE PARALLEL RESTRICTED
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'benchmark_accuracy_wrapper';
 CREATE OR REPLACE FUNCTION "benchmark_coverage"(
-	"name" TEXT
+	"name" text
 ) RETURNS TABLE (
 	"dimensions" jsonb,
 	"reason" TEXT,
@@ -266,7 +285,7 @@ STRICT STABLE PARALLEL RESTRICTED
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'benchmark_coverage_wrapper';
 CREATE OR REPLACE FUNCTION "benchmark_position"(
-	"name" TEXT
+	"name" text
 ) RETURNS TABLE (
 	"dimensions" jsonb,
 	"position" TEXT
@@ -284,6 +303,10 @@ CREATE OR REPLACE FUNCTION "benchmarks"() RETURNS TABLE (
 STRICT STABLE PARALLEL RESTRICTED
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'benchmarks_wrapper';
+CREATE OR REPLACE FUNCTION "catch_up_batch"() RETURNS bool
+STRICT
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'catch_up_batch_wrapper';
 CREATE OR REPLACE FUNCTION "clean_value"(
 	"rule" text,
 	"value" text
@@ -292,11 +315,15 @@ IMMUTABLE STRICT PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'clean_value_wrapper';
 CREATE OR REPLACE FUNCTION "consent_gated"(
-	"category" TEXT
+	"category" text
 ) RETURNS bool
 STRICT STABLE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'consent_gated_wrapper';
+CREATE OR REPLACE FUNCTION "continue_maintenance"() RETURNS bool
+STRICT
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'continue_maintenance_wrapper';
 CREATE OR REPLACE FUNCTION "counter_drift"(
 	"parents" INT DEFAULT 100
 ) RETURNS TABLE (
@@ -420,6 +447,15 @@ CREATE OR REPLACE FUNCTION "create_value_rules"(
 ) RETURNS void
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'create_value_rules_wrapper';
+CREATE OR REPLACE FUNCTION "cut_audit_batch"(
+	"log" regclass,
+	"before" timestamp with time zone DEFAULT NULL
+) RETURNS TABLE (
+	"entries" bigint,
+	"has_more" bool
+)
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'cut_audit_batch_wrapper';
 CREATE OR REPLACE FUNCTION "declare_personal_data"(
 	"target" regclass,
 	"column_name" TEXT,
@@ -526,6 +562,13 @@ CREATE OR REPLACE FUNCTION "export_audit"(
 STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'export_audit_wrapper';
+CREATE OR REPLACE FUNCTION "export_audit_since"(
+	"log" regclass,
+	"checkpoint" TEXT
+) RETURNS SETOF TEXT
+STABLE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'export_audit_since_wrapper';
 CREATE OR REPLACE FUNCTION "export_person_as_text"(
 	"person" uuid
 ) RETURNS TABLE (
@@ -536,7 +579,7 @@ STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'export_person_as_text_wrapper';
 CREATE OR REPLACE FUNCTION "forum_setting"(
-	"name" TEXT
+	"name" text
 ) RETURNS INT
 STRICT STABLE PARALLEL SAFE
 LANGUAGE c
@@ -648,9 +691,9 @@ STRICT STABLE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'library_version_wrapper';
 CREATE OR REPLACE FUNCTION "linkup_document_fault"(
-	"kind" TEXT,
-	"document" TEXT
-) RETURNS TEXT
+	"kind" text,
+	"document" text
+) RETURNS text
 IMMUTABLE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'linkup_document_fault_wrapper';
@@ -662,6 +705,7 @@ Arguments:
 - document: JSON text. NULL is a fault.
 
 Errors:
+- 22001: `document` has more than 4 MB.
 - 22004: `kind` is NULL.
 - 22023: The kind is unknown.
 
@@ -669,7 +713,7 @@ Example:
 SELECT community_core.linkup_document_fault('boundaries', '{"no_thanks": "bars"}');
 $$;
 CREATE OR REPLACE FUNCTION "linkup_setting"(
-	"name" TEXT
+	"name" text
 ) RETURNS INT
 STRICT STABLE PARALLEL SAFE
 LANGUAGE c
@@ -777,22 +821,22 @@ VOLATILE PARALLEL UNSAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'recount_counters_wrapper';
 CREATE OR REPLACE FUNCTION "redact"(
-	"content" TEXT,
-	"names" TEXT[],
-	"contacts" TEXT[] DEFAULT '{}',
-	"kind" TEXT DEFAULT 'own',
-	"mark" TEXT DEFAULT '…'
-) RETURNS TEXT
+	"content" text,
+	"names" text[],
+	"contacts" text[] DEFAULT '{}',
+	"kind" text DEFAULT 'own',
+	"mark" text DEFAULT '…'
+) RETURNS text
 IMMUTABLE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'redact_wrapper';
 CREATE OR REPLACE FUNCTION "redact_document_text"(
-	"content" TEXT,
-	"names" TEXT[],
-	"contacts" TEXT[],
-	"kind" TEXT,
-	"mark" TEXT
-) RETURNS TEXT
+	"content" text,
+	"names" text[],
+	"contacts" text[],
+	"kind" text,
+	"mark" text
+) RETURNS text
 IMMUTABLE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'redact_document_text_wrapper';
@@ -1019,6 +1063,12 @@ CREATE OR REPLACE FUNCTION "seal_audit"(
 ) RETURNS bigint
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'seal_audit_wrapper';
+CREATE OR REPLACE FUNCTION "seal_audit_note"(
+	"log" regclass,
+	"note" TEXT
+) RETURNS void
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'seal_audit_note_wrapper';
 CREATE OR REPLACE FUNCTION "seal_audit_shape"(
 	"log" regclass DEFAULT NULL
 ) RETURNS void
@@ -1112,7 +1162,7 @@ STRICT STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'side_tables_wrapper';
 CREATE OR REPLACE FUNCTION "spaces_setting"(
-	"name" TEXT
+	"name" text
 ) RETURNS INT
 STRICT STABLE PARALLEL SAFE
 LANGUAGE c
@@ -1221,46 +1271,68 @@ SELECT line FROM string_to_table(community_core.metrics(), E'\n') AS line WHERE 
 $$;
 CREATE OR REPLACE PROCEDURE @extschema@.maintain(time_limit interval DEFAULT '10 minutes')
 LANGUAGE plpgsql AS $$
-DECLARE
-    task     text;
-    tasks    text[];
-    deadline timestamptz;
-    outcome  jsonb;
 BEGIN
-    PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
-    deadline := clock_timestamp() + time_limit;
-    tasks := ARRAY(SELECT @extschema@.maintenance_tasks());
-    FOREACH task IN ARRAY tasks LOOP
-        EXIT WHEN clock_timestamp() > deadline;
-        IF task = 'CALL @extschema@.apply_retention()' THEN
-            -- It commits after each batch, and records in its own logs what it did.
-            CALL @extschema@.apply_retention(counts => outcome);
-        ELSE
-            WHILE @extschema@.run_maintenance_batch(task) AND (clock_timestamp() > deadline) IS NOT TRUE LOOP
-                COMMIT;
-                PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
-            END LOOP;
-        END IF;
+    -- Inside a transaction block, this fails before the run takes its lock.
+    COMMIT;
+    PERFORM @extschema@.begin_maintenance(time_limit);
+    LOOP
         COMMIT;
-        PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
+        EXIT WHEN NOT @extschema@.continue_maintenance();
     END LOOP;
 END;
 $$;
 COMMENT ON PROCEDURE @extschema@.maintain(interval) IS
-$$Does all recurring work, with one transaction for each task.
+$$Does the recurring work that is due, with one transaction for each task or batch.
 
 It ends expired offers, holds and sanctions, runs refreshes and applies retention. Then it checks counters and audit
-logs, beginning with those that were checked longest ago. A task that fails becomes a row of `status()`.
+logs: the new rows, and enough of the others to cover them in a day. A task that fails or never finishes becomes a row of
+`status()`. While another session runs it, the call returns at once with a notice.
 
 Arguments:
-- time_limit: No further task starts after this time.
+- time_limit: The running step is rolled back after this time. The next call begins with the tasks that were not reached.
+  NULL means no limit.
 
 Errors:
 - 2D000: The call is inside a transaction block.
+- 25006: The server is a standby.
 
 Example:
 CALL community_core.maintain();
 SELECT count(*) AS errors FROM community_core.status() WHERE level = 'error';
+$$;
+COMMENT ON FUNCTION begin_maintenance(interval) IS
+'Internal. Takes the lock of maintain() and plans its run, unless another session has the lock. For maintain().';
+COMMENT ON FUNCTION continue_maintenance() IS
+'Internal. Does the next step of the run that begin_maintenance planned. Returns false when the run is over. For maintain(), which commits between two calls.';
+CREATE OR REPLACE FUNCTION @extschema@.note_lost_commits(note text) RETURNS TABLE (audit_logs bigint, benchmarks bigint)
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF (note ~ '\S') IS NOT TRUE THEN
+        RAISE EXCEPTION 'the note is empty'
+            USING ERRCODE = 'invalid_parameter_value', HINT = 'Say what happened and when, for example the time of the failover.';
+    END IF;
+    benchmarks := @extschema@.rest_benchmarks();
+    SELECT count(@extschema@.seal_audit_note(l.log::regclass, note)) INTO audit_logs FROM @extschema@.audit_logs() l;
+    RETURN NEXT;
+END;
+$$;
+COMMENT ON FUNCTION @extschema@.note_lost_commits(text) IS
+$$Records that a failover or a recovery has lost commits.
+
+It seals the note in each audit log of the caller. A checkpoint that covers lost entries still fails, and its verdict quotes
+the note. The caller's benchmarks publish nothing for 30 days, because readers may have seen figures that the database has
+forgotten.
+
+Arguments:
+- note: What happened and when, in at most 10,000 bytes. It can never be erased, so name no person.
+
+Returns: The number of logs that got the note, and of benchmarks that rest.
+
+Errors:
+- 22023: The note is empty or too long.
+
+Example:
+SELECT * FROM community_core.note_lost_commits('Promoted db2 at 03:12 UTC; about 4 seconds of commits are lost.');
 $$;
 COMMENT ON FUNCTION status() IS
 $$Lists the checks that an administrator watches, one row each.
@@ -1297,9 +1369,9 @@ Example:
 SELECT * FROM community_core.maintenance_tasks();
 $$;
 COMMENT ON FUNCTION run_maintenance_task(text) IS
-'Internal. Runs one of maintenance_tasks() and records when it ended and what it found, a failure included. For maintain(). Returns whether all was well. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_task(''SELECT * FROM community_core.verify_audit()'')';
+'Internal. Runs one of maintenance_tasks() and records when it ended and what it found, a failure included. Returns whether all was well. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_task(''SELECT * FROM community_core.verify_audit()'')';
 COMMENT ON FUNCTION run_maintenance_batch(text) IS
-'Internal. As run_maintenance_task, but returns whether the task works in batches and has more to do. For maintain(), which then commits and calls again. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_batch(''SELECT * FROM community_core.verify_audit()'')';
+'Internal. As run_maintenance_task, but returns whether the task works in batches and has more to do. For maintain() of earlier releases. Volatile. Errors: 22004, 42501. Example: SELECT community_core.run_maintenance_batch(''SELECT * FROM community_core.verify_audit()'')';
 COMMENT ON FUNCTION side_tables() IS
 $$Lists the tables that engines keep beside the caller's tables.
 
@@ -1373,6 +1445,19 @@ CREATE OR REPLACE FUNCTION "verify_audit"(
 STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'verify_audit_wrapper';
+CREATE OR REPLACE FUNCTION "verify_audit_since"(
+	"checkpoint" TEXT
+) RETURNS TABLE (
+	"log" TEXT,
+	"chain" TEXT,
+	"sequence" bigint,
+	"entry" TEXT,
+	"fault" TEXT,
+	"detail" TEXT
+)
+STABLE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'verify_audit_since_wrapper';
 CREATE OR REPLACE FUNCTION "verify_counters"(
 	"parent" regclass DEFAULT NULL
 ) RETURNS TABLE (
@@ -1399,6 +1484,16 @@ CREATE OR REPLACE FUNCTION "verify_module"(
 STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'verify_module_wrapper';
+CREATE OR REPLACE FUNCTION "verify_recording"(
+	"target" regclass
+) RETURNS TABLE (
+	"key" TEXT,
+	"entry" TEXT,
+	"columns" TEXT[]
+)
+STABLE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'verify_recording_wrapper';
 CREATE OR REPLACE FUNCTION "webhook_signature"(
 	"secret" TEXT,
 	"timestamp" bigint,
@@ -1441,7 +1536,8 @@ Arguments:
 - config: JSON text. Every type also takes `action` (`refuse` or `hold`), `message`, and `content` (a list of `post`,
   `answer` and `comment`). NULL gives NULL.
 
-Errors: None.
+Errors:
+- 22001: `config` has more than 4 MB.
 
 Example:
 SELECT community_core.automod_config_fault('rate_limit', '{"count": 5}');
@@ -1544,8 +1640,8 @@ $$Returns one row for each fault of a log, and none if it is intact.
 It takes no transaction id, so it runs on a standby.
 
 Arguments:
-- log: A log of the caller. NULL means all of them.
-- chain: The name of one chain. NULL means every chain.
+- log: A log that the caller owns or audits. NULL means all of them, with a warning for each other log.
+- chain: The name of one chain, which includes its lanes. NULL means every chain.
 - checkpoint: A text that `audit_checkpoint` returned earlier. A chain that does not continue it is a fault.
 
 Returns: The log, the chain, the entry's number in it (from 1) and its primary key, the kind of the fault, and a
@@ -1565,9 +1661,10 @@ $$Returns the present end of each chain, to be passed to `verify_audit` later.
 Store it where the database's administrators cannot change it.
 
 Arguments:
-- log: A log of the caller. NULL means all of them.
+- log: A log that the caller owns or audits. NULL means all of them, with a warning for each other log.
 
-Returns: One line of JSON for each chain, with log, chain, size and hash.
+Returns: One line of JSON for each chain and lane, with log, chain, size, hash and date, and the options `keep` and
+`hold` if they are set.
 
 Errors:
 - 42501: The caller does not own the table.
@@ -1581,7 +1678,7 @@ COMMENT ON FUNCTION erase_audit_subject(uuid) IS
 $$Erases a person from every audit log of the caller.
 
 The erasure adds a sealed record of itself, so every chain still verifies. Data of other people stays, and so do the
-rows that the person changed. A log that cannot be written to raises a warning.
+rows that the person changed. A log that cannot be written to, or that belongs to another role, raises a warning.
 
 Arguments:
 - person: The person's id. NULL erases nothing.
@@ -1614,7 +1711,7 @@ $$;
 COMMENT ON FUNCTION audit_logs() IS
 $$Lists the audit logs that the caller owns.
 
-Returns: The name, the number of chains and of sealed entries, and in `problem` anything that weakens the log's
+Returns: The name, the number of chains without their lanes, the number of sealed entries that were not cut, and in `problem` anything that weakens the log's
 protection.
 
 Errors: None.
@@ -1626,13 +1723,13 @@ COMMENT ON FUNCTION export_audit(regclass, text, bigint) IS
 $$Exports an audit log as JSON Lines, which `examples/verify_export` checks outside the database.
 
 Arguments:
-- log: A log of the caller.
-- chain: The name of one chain. NULL means every chain.
+- log: A log that the caller owns or audits.
+- chain: The name of one chain, which includes its lanes. NULL means every chain.
 - since: Exports only entries with a higher number.
 
 Errors:
 - 22004: `log` is NULL.
-- 22023: `since` is negative.
+- 22023: `since` is negative, or is positive for a chain with lanes.
 - 42501: The caller does not own the table.
 - 55000: The table is not an audit log.
 
@@ -1703,6 +1800,45 @@ Errors:
 Example:
 SELECT * FROM community_core.erase_audit_actor('7');
 $$;
+CREATE OR REPLACE PROCEDURE cut_audit_log(log regclass, before timestamptz DEFAULT NULL)
+LANGUAGE plpgsql AS $$
+DECLARE
+    is_unfinished boolean;
+BEGIN
+    LOOP
+        SELECT b.has_more INTO is_unfinished FROM community_core.cut_audit_batch(log, before) AS b;
+        COMMIT;
+        EXIT WHEN NOT is_unfinished;
+    END LOOP;
+END;
+$$;
+COMMENT ON PROCEDURE cut_audit_log(regclass, timestamptz) IS
+$$Deletes the oldest entries of an audit log, as far as its option `keep` allows.
+
+Each transaction verifies up to 10,000 entries, deletes them, and seals a note of it. Each chain is cut up to its first
+younger entry. The seals stay, so older checkpoints still match. `maintain` does this for every log with `keep`.
+
+Arguments:
+- log: A log of the caller.
+- before: Entries of transactions that began before this time go. NULL means the time that `maintain` would choose.
+
+Errors:
+- 22004: `log` is NULL.
+- 22023: `before` is more recent than `keep` allows.
+- 25000: The isolation level is not READ COMMITTED.
+- 2D000: The call is inside a transaction block.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log, has no `keep`, is on `hold`, or has a fault in the part to cut.
+
+Example:
+SELECT community_core.set_option('staff_actions', 'keep', '7 years');
+CALL community_core.cut_audit_log('staff_actions', now() - interval '8 years');
+SELECT count(*) AS younger_entries FROM staff_actions;
+$$;
+COMMENT ON FUNCTION cut_audit_batch(regclass, timestamptz) IS
+'Internal. Does one batch of cut_audit_log in the caller''s transaction. Returns the number of deleted entries, and whether to commit and call again.';
+COMMENT ON FUNCTION audit_logs_to_cut() IS
+'Internal. Lists the audit logs of the caller that have the option keep and no hold. For maintain().';
 COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
 $$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
 
@@ -1715,7 +1851,7 @@ setting. The end of an exclusion raises a warning.
 Arguments:
 - target: A table of the caller. Its owner needs INSERT on the log. Its partitions are recorded too.
 - log: A log made by `create_audit_log`. NULL means the table's present log, or else `audit_log` in its schema, which is
-  created if it is missing.
+  created if it is missing. The setting `community_core.side_schema` names another schema for a new one.
 - mapping: An object from log columns to their contents: `operation`, `table`, `schema`, `old`, `new`, `old.changed`,
   `new.changed`, `user`, `role`, `key`, `old.key`, `transaction`, `context`, `row.<column>` or `default.<text>`. NULL or
   `{}` fills the columns by their names.
@@ -1776,6 +1912,8 @@ $$;
 COMMENT ON FUNCTION audit_row_at(regclass, text, timestamptz, regclass) IS
 $$Returns the recorded columns of a row as they were at a given time.
 
+It warns if a gap in the recording or a cut of the log lies between that time and the entry that answers.
+
 Arguments:
 - target: A recorded table with a primary key.
 - key: The row's primary key as text, or a JSON array for a key of several columns.
@@ -1792,6 +1930,48 @@ Errors:
 Example:
 SELECT community_core.audit_row_at('customers', '42', now());
 $$;
+COMMENT ON FUNCTION audit_table_at(regclass, timestamptz) IS
+$$Returns the rows that a recorded table had at a given time, also those that are older than the recording.
+
+It undoes the later entries on the live rows. Excluded columns are left out. So are rows whose past was erased, with a
+warning that counts them.
+
+Arguments:
+- target: A recorded table with a primary key.
+- at: The time.
+
+Returns: One object for each row, in no particular order.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The table is not recorded or has no key, or its log lacks the times or the old rows.
+- 42501: The caller lacks SELECT on the table or the log, or row security filters one of them.
+- 55000: The recording started later, or a gap, TRUNCATE, cut or change of columns came later.
+
+Example:
+SELECT * FROM community_core.audit_table_at('customers', now());
+$$;
+COMMENT ON FUNCTION verify_recording(regclass) IS
+$$Lists the live rows of a recorded table that differ from their latest entry.
+
+It compares the columns that both have, and skips rows without entries.
+
+Arguments:
+- target: A recorded table with a primary key.
+
+Returns: The row's `key`, the key of its latest `entry`, and the `columns` that differ. If that entry removed the row,
+these are all columns.
+
+Errors:
+- 22004: `target` is NULL.
+- 22023: The table is not recorded or has no key, or its log lacks the new rows.
+- 42501: The caller lacks SELECT on the table or the log, or row security filters one of them.
+
+Example:
+SET session_replication_role = replica;
+UPDATE customers SET plan = 'free' WHERE id = 42;
+SELECT key, columns FROM community_core.verify_recording('customers');
+$$;
 COMMENT ON FUNCTION erase_audit_record(regclass, text, regclass) IS
 $$Erases the values of one row from its entries, and adds a sealed record of the erasure.
 
@@ -1800,7 +1980,8 @@ Key, time and actor stay. Delete the row first, because the deletion writes an e
 Arguments:
 - target: A recorded table with a primary key.
 - key: The row's primary key as text, or a JSON array for a key of several columns.
-- log: The log. It is needed only after the recording has ended.
+- log: One log to erase from. NULL means the table's log and those that it used before, with a warning for each of
+  another role.
 
 Returns: The number of entries that were `erased`, and of those `kept` because they were sealed without the option
 `erasable` of `audit_changes`.
@@ -1812,6 +1993,65 @@ Errors:
 
 Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');
+$$;
+COMMENT ON FUNCTION verify_audit_since(text) IS
+$$Verifies what was sealed after a checkpoint, and that the chains continue it.
+
+The time depends on the number of new entries, and not on the size of the logs. It does not read older entries, and does
+not look for entries without a seal.
+
+Arguments:
+- checkpoint: A text that `audit_checkpoint` returned earlier. The caller must own or audit the logs that it names.
+
+Returns: One row for each fault, as `verify_audit` does.
+
+Errors:
+- 22004: `checkpoint` is NULL.
+- 22023: The checkpoint is invalid or empty.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+INSERT INTO staff_actions VALUES (3, NULL, 'refund');
+SELECT count(*) AS faults FROM community_core.verify_audit_since(:'checkpoint');
+$$;
+COMMENT ON FUNCTION export_audit_since(regclass, text) IS
+$$Exports what was sealed after a checkpoint, in the format of `export_audit`.
+
+Each chain and lane begins behind its line of the checkpoint, or at its start if it has none.
+
+Arguments:
+- log: A log that the caller owns or audits.
+- checkpoint: A text that `audit_checkpoint` returned earlier.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The checkpoint is invalid, or has no line about the log.
+- 42501: The caller neither owns nor audits the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+SELECT count(*) AS lines FROM community_core.export_audit_since('staff_actions', :'checkpoint');
+$$;
+COMMENT ON FUNCTION seal_audit_note(regclass, text) IS
+$$Seals a note in your own words into an audit log, such as the reason why commits were lost.
+
+A checkpoint that the log does not continue still fails, and both verifiers quote the latest note since its date. The call
+also moves the sequence of the log's key behind its entries, as a logical copy needs. A note cannot be erased.
+
+Arguments:
+- log: A log of the caller.
+- note: The text, of at most 10,000 bytes.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The note is empty or too long.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log, or is still subscribed to another one.
+
+Example:
+SELECT community_core.seal_audit_note('staff_actions', 'The standby was promoted, and lacked the last 3 seconds.');
+SELECT erasure ->> 'text' AS note FROM staff_actions_seal WHERE chain = '~notes';
 $$;
 CREATE OR REPLACE FUNCTION "benchmark_changed"()
 	RETURNS TRIGGER
@@ -2156,6 +2396,7 @@ Arguments:
 - value: The text. NULL gives NULL.
 
 Errors:
+- 22001: `value` has more than 4 MB.
 - 22023: The rule is unknown.
 
 Example:
@@ -2168,7 +2409,8 @@ ASCII.
 Arguments:
 - address: The address. NULL gives NULL.
 
-Errors: None.
+Errors:
+- 22001: `address` has more than 64 kB.
 
 Example:
 SELECT community_core.email_spellings('ada@xn--bcher-kva.example');
@@ -2687,6 +2929,7 @@ Arguments:
 - mark: The replacement.
 
 Errors:
+- 22001: `content` or a list has more than 4 MB, a list more than 10,000 elements, or `mark` more than 100 bytes.
 - 22004: `kind` or `mark` is NULL.
 - 22023: The kind is unknown.
 
@@ -3126,6 +3369,9 @@ $$;
 COMMENT ON FUNCTION migrate_modules() IS
 $$Brings every installed module to this version of the extension, and records its definition again.
 
+It changes only what the release changed. Rights, policies, defaults and engine calls that you changed stay as they are.
+A warning names each object that both you and the release have changed. `catch_up()` does the work that grows with the data.
+
 Returns: One row for each module. A module that fails stays as it was, and its row has the error.
 
 Errors:
@@ -3134,6 +3380,30 @@ Errors:
 Example:
 SELECT module, schema, error FROM community_core.migrate_modules();
 $$;
+CREATE OR REPLACE PROCEDURE @extschema@.catch_up()
+LANGUAGE plpgsql AS $$
+BEGIN
+    WHILE @extschema@.catch_up_batch() LOOP
+        COMMIT;
+    END LOOP;
+END;
+$$;
+COMMENT ON PROCEDURE @extschema@.catch_up() IS
+$$Does the recounts and backfills that an upgrade has left, while other sessions read and write.
+
+It commits after each batch, so an interrupted call loses nothing and the next one goes on. `maintain()` does the same
+work, and `status()` lists what is left.
+
+Errors:
+- 2D000: Work is left, and the call is inside a transaction block.
+- 42501: The caller does not own the modules.
+
+Example:
+CALL community_core.catch_up();
+SELECT count(*) AS steps FROM community_core.status() WHERE check_name = 'catch_up';
+$$;
+COMMENT ON FUNCTION catch_up_batch() IS
+'Internal. Does one batch of catch_up(), and returns false if none was left. Volatile. Errors: 42501. Example: SELECT community_core.catch_up_batch()';
 COMMENT ON FUNCTION install_chosen_modules() IS
 'Internal. The last step of CREATE EXTENSION: installs the modules that the setting community_core.modules names, unless schema community_state exists. Volatile. Errors: those of install_module. Example: SELECT community_core.install_chosen_modules()';
 COMMENT ON FUNCTION upgrade_modules() IS
@@ -3146,7 +3416,7 @@ DECLARE
     app_functions CONSTANT text[] := ARRAY[
         'request_claims', 'request_user', 'is_service', 'consent_gated', 'benchmark', 'benchmark_coverage', 'benchmark_position',
         'clean_value', 'email_spellings', 'search_vector', 'search_query', 'search_excerpt',
-        'audit_history', 'audit_row_at',
+        'audit_history', 'audit_row_at', 'audit_table_at', 'verify_recording',
         'k_anonymous_count', 'k_anonymous_avg', 'k_anonymous_percentile',
         'linkup_setting', 'linkup_document_fault', 'forum_setting', 'spaces_setting', 'uuid_v7',
         'export_person', 'export_person_as_text',
@@ -3181,4 +3451,4 @@ $$;
 GRANT EXECUTE ON FUNCTION @extschema@.search_vector(text, text, text, boolean) TO PUBLIC;
 SELECT @extschema@.upgrade_modules();
 DROP ROUTINE @extschema@."audit_changes replaced"("target" regclass, "log" regclass, "mapping" jsonb, "exclude" text[]);
-DROP ROUTINE @extschema@."create_retention_policy replaced"("target" regclass, "age_column" TEXT, "keep" interval, "action" TEXT, "columns" jsonb, "summary" regclass, "condition" TEXT, "log" TEXT);
+DROP ROUTINE @extschema@."create_retention_policy replaced"("target" regclass, "age_column" text, "keep" interval, "action" text, "columns" jsonb, "summary" regclass, "condition" text, "log" text);
