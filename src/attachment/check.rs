@@ -33,6 +33,14 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut Check)) {
     }
 }
 
+/// Checks whether each name in `spec` stands for an object.
+pub fn is_resolved(table: Oid, spec: &dyn Kind) -> bool {
+    let (table, memory) = (Table::existing(table), &mut Memory::default());
+    let mut names = Names::following(&table, &table, memory);
+    spec.boxed().names(&mut names);
+    names.errors.is_empty()
+}
+
 /// Returns the problems of one part, without warnings, as if `without_index` were dropped.
 pub fn damage(part: &Attachment, without_index: Option<Oid>) -> Vec<Problem> {
     let mut check = start(&part.table, without_index, false);
@@ -89,7 +97,8 @@ fn run(check: &mut Check, engine: &Engine, spec: &dyn Kind, is_creating: bool) {
 
 /// Finds missing and disabled triggers, on the table and on its partitions.
 fn triggers(check: &mut Check, part: &Attachment) {
-    let wanted = part.spec.triggers();
+    let mut wanted = part.spec.triggers();
+    wanted.retain(|one| !one.is_optional || part.triggers.iter().any(|own| own.name == one.name));
     for definition in &wanted {
         let found = part.triggers.iter().find(|one| one.name == definition.name);
         let is_enabled = found.map(|trigger| trigger.is_enabled);

@@ -2,9 +2,12 @@
 //! privilege for it.
 
 use super::store::Attachment;
+use super::table::Table;
 use super::trigger::{self, Trigger};
+use crate::pg::keeper::as_owner;
 use crate::pg::lookup::{self, Name};
-use crate::pg::{alter, catalog};
+use crate::pg::subtransaction::attempt_unless_locked;
+use crate::pg::{alter, catalog, latest_snapshot};
 use pgrx::pg_sys::Oid;
 
 /// Returns the triggers of a partition that stand for those of the attachment: inherited ones and copied ones.
@@ -63,6 +66,15 @@ pub fn adopt(attachment: &Attachment, partition: Oid) {
             table.name
         );
     }
+}
+
+/// Checks whether a table that the statement attached or detached has no rows. A dropped one may have had some.
+pub fn is_empty(partition: Oid) -> bool {
+    Table::of(partition).is_some_and(|table| {
+        let any = format!("SELECT true FROM {} LIMIT 1", table.name);
+        let read = || latest_snapshot::reading(|| catalog::values::<bool>(&any, &[]));
+        attempt_unless_locked(|| as_owner(table.owner, read)).is_ok_and(|rows| rows.is_empty())
+    })
 }
 
 /// Drops the copies on a table that is a partition no longer.

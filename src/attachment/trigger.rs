@@ -104,6 +104,8 @@ pub struct Definition {
     /// The transition tables, as after REFERENCING.
     transitions: Option<&'static str>,
     pub is_per_row: bool,
+    /// Attachments of earlier releases lack the trigger, and work without it.
+    pub is_optional: bool,
 }
 
 impl Definition {
@@ -121,6 +123,7 @@ impl Definition {
             events,
             transitions: None,
             is_per_row: false,
+            is_optional: false,
         }
     }
 
@@ -144,6 +147,17 @@ impl Definition {
             after("delete", "AFTER DELETE").referencing("OLD TABLE AS old_rows"),
             after("truncate", "AFTER TRUNCATE"),
         ]
+    }
+
+    /// As [`Definition::for_all_writes`], with the trigger that tells [`crate::pg::open_statements`] of each start.
+    pub fn around_all_writes(function: &'static str) -> Vec<Definition> {
+        let events = "BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE";
+        let mut all = Definition::for_all_writes(function);
+        all.push(Definition {
+            is_optional: true,
+            ..Definition::per_statement(&format!("{function}_start"), events, function)
+        });
+        all
     }
 
     /// Creates or replaces the trigger, which also enables it.

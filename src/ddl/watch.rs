@@ -206,7 +206,10 @@ impl Watch {
                 partitions::write_on(now, *partition);
             }
         }
-        let has_other_rows = present != self.partitions && command.action != Action::CreateTable;
+        let added = present.iter().filter(|one| !self.partitions.contains(one));
+        let removed = self.partitions.iter().filter(|one| !present.contains(one));
+        let has_other_rows = command.action != Action::CreateTable
+            && !added.chain(removed).copied().all(partitions::is_empty);
         if self.source.follow_partitions() || has_other_rows {
             self.unseen = Unseen::Values;
         }

@@ -18,7 +18,7 @@ errors! {
         "Give the same number of columns on both sides, in the same order.";
     counter_type(column: &str, parent: &str, found: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{column}\" of {parent} has type {found} and cannot hold the figure",
-        "Use an ordinary column of type integer, bigint, smallint or numeric.";
+        "Use an ordinary column. A count or a sum needs type integer, bigint, smallint or numeric.";
     counter_default(column: &str, parent: &str, quoted: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "column \"{column}\" of {parent} does not start at 0",
         "ALTER TABLE {parent} ALTER COLUMN {quoted} SET DEFAULT 0";
@@ -27,9 +27,33 @@ errors! {
         "Give the counter a column of its own.";
     average_not_null(column: &str, parent: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "column \"{column}\" of {parent} is NOT NULL and has no default for parents without children",
-        "Give it a default, or drop NOT NULL.";
-    value_type(column: &str, child: &str, found: &str) ERRCODE_DATATYPE_MISMATCH,
-        "column \"{column}\" of {child} has type {found} and cannot be summed exactly",
+        "Give it a constant default, or drop NOT NULL.";
+    value_unordered(value: &str, found: &str) ERRCODE_DATATYPE_MISMATCH,
+        "{value} has type {found}, whose values cannot be sorted",
+        "Cast the value to a type that a btree index accepts.";
+    value_does_not_fit(column: &str, parent: &str, found: &str, value: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column \"{column}\" of {parent} has type {found} and cannot hold values of type {value}",
+        "Change the column's type to {value}.";
+    unknown_aggregate(aggregate: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "a rollup cannot keep \"{aggregate}\"",
+        "Use count(*), count(x), count(DISTINCT x), sum(x), avg(x), min(x), max(x), first(x ORDER BY y) or last(x ORDER BY y).";
+    no_single_key(found: usize, child: &str, parent: &str) ERRCODE_INVALID_FOREIGN_KEY,
+        "{child} has {found} matching foreign keys to {parent}, not one",
+        "Name the columns with child_key, and with parent_key unless they refer to the primary key.";
+    child_is_partition(child: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "{child} is part of another table, whose statements do not fire its triggers",
+        "Name the partitioned table as the child, and choose its rows with a filter.";
+    no_such_rollup(column: &str, parent: &str) ERRCODE_UNDEFINED_OBJECT,
+        "column \"{column}\" of {parent} is not a rollup",
+        "SELECT * FROM community_core.rollups()";
+    missing_index(rollup: &str, child: &str, statement: &str) ERRCODE_WARNING,
+        "{child} has no index for the rollup {rollup}: {statement}",
+        "Run that statement, so that the rollup need not read more rows than it uses.";
+    second_writer(trigger: &str, table: &str, rollup: &str) ERRCODE_WARNING,
+        "trigger {trigger} on {table} seems to write {rollup} too",
+        "Remove that write, or run DROP TRIGGER {trigger} ON {table}.";
+    value_type(value: &str, found: &str) ERRCODE_DATATYPE_MISMATCH,
+        "{value} has type {found} and cannot be summed exactly",
         "Use a column of type integer, bigint, smallint or numeric.";
     counted_already(column: &str, parent: &str, child: &str, key: &str) ERRCODE_DUPLICATE_OBJECT,
         "column \"{column}\" of {parent} already counts rows of {child} by {key}",

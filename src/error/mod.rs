@@ -86,6 +86,12 @@ errors! {
     misplaced_trigger(table: &str) ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "table {table} has a community_core trigger without its transition table",
         "Drop the trigger and call the function that creates it.";
+    endless_changes(table: &str) ERRCODE_STATEMENT_TOO_COMPLEX,
+        "the changes to {table} keep causing further changes to it",
+        "Remove the cycle from its rows or from its triggers.";
+    altered_with_held_rows(table: &str) ERRCODE_OBJECT_IN_USE,
+        "a column of {table} was altered while changes to its rows waited for the commit",
+        "Write the rows and alter the table in separate transactions.";
     invalid_trigger(trigger: &str, table: &str, reason: &str) ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "trigger {trigger} on {table} has invalid arguments: {reason}",
         "Drop the trigger and call the function that creates it.";

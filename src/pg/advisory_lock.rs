@@ -6,15 +6,15 @@ use pgrx::pg_sys;
 #[derive(Clone, Copy)]
 pub enum Of {
     /// Children without a parent in this table: RowExclusive for sessions that write such children, Share for sessions
-    /// that insert parents. Each mode excludes the other and not itself.
-    Orphans(pg_sys::Oid),
+    /// that insert parents. Each mode excludes the other and not itself. The number stands for some of the keys.
+    Orphans(pg_sys::Oid, u32),
     /// The queue of the sessions that wait for one row of this table.
     Row(pg_sys::Oid, u32),
 }
 
 fn tag(of: Of) -> pg_sys::LOCKTAG {
     let (kind, table, row) = match of {
-        Of::Orphans(table) => (3, table, 0),
+        Of::Orphans(table, keys) => (3, table, keys),
         Of::Row(table, row) => (4, table, row),
     };
     pg_sys::LOCKTAG {

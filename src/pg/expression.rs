@@ -15,6 +15,7 @@ pub struct Expression {
     /// The name of PostgreSQL's own aggregate of which the whole expression is a call, without DISTINCT.
     pub aggregate: Option<String>,
     pub type_oid: pg_sys::Oid,
+    pub type_mod: i32,
     /// The numbers of the columns that it reads.
     pub columns: Vec<i16>,
     /// The value changes only if one of the columns does.
@@ -53,7 +54,7 @@ impl Expression {
 
             let columns = tree::columns(node);
             let (sql, stored) = (
-                deparse(node, table.oid()),
+                deparse(node, table.oid(), true),
                 pg_sys::nodeToString(node.cast()),
             );
             let reads_more = query.hasSubLinks
@@ -67,6 +68,7 @@ impl Expression {
                 labels: tree::take_labels(node),
                 aggregate: aggregate(node),
                 type_oid: pg_sys::exprType(node),
+                type_mod: pg_sys::exprTypmod(node),
                 is_immutable: !reads_more && !pg_sys::contain_mutable_functions(node),
                 columns,
             }
@@ -76,7 +78,19 @@ impl Expression {
     /// Writes the expression with the names that its objects have now. Raises an error for most dropped objects.
     pub fn with_present_names(&self, table: pg_sys::Oid) -> String {
         // SAFETY: nodeToString wrote the tree of an analyzed expression.
-        unsafe { deparse(pg_sys::stringToNode(self.tree.as_ptr()).cast(), table) }
+        unsafe { deparse(pg_sys::stringToNode(self.tree.as_ptr()).cast(), table, true) }
+    }
+
+    /// Writes the expression as in the definition of an index.
+    pub fn without_alias(&self, table: pg_sys::Oid) -> String {
+        // SAFETY: nodeToString wrote the tree of an analyzed expression.
+        unsafe {
+            deparse(
+                pg_sys::stringToNode(self.tree.as_ptr()).cast(),
+                table,
+                false,
+            )
+        }
     }
 }
 
@@ -90,11 +104,15 @@ const PORTABLE: [(&CStr, &str); 4] = [
 
 /// # Safety
 /// `node` is an analyzed expression over the table.
-unsafe fn deparse(node: *mut pg_sys::Node, table: pg_sys::Oid) -> String {
+pub(super) unsafe fn deparse(
+    node: *mut pg_sys::Node,
+    table: pg_sys::Oid,
+    has_alias: bool,
+) -> String {
     // SAFETY: as the caller says. The result is NUL-terminated.
     with_settings(&PORTABLE, || unsafe {
         let context = pg_sys::deparse_context_for(c"t".as_ptr(), table);
-        CStr::from_ptr(pg_sys::deparse_expression(node, context, true, false))
+        CStr::from_ptr(pg_sys::deparse_expression(node, context, has_alias, false))
             .to_string_lossy()
             .into_owned()
     })

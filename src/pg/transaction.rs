@@ -55,6 +55,12 @@ pub fn before_commit(work: fn()) {
     WAITING.with_borrow_mut(|waiting| waiting.get_or_insert_default().push_back(work));
 }
 
+/// As [`before_commit`], ahead of the work that is waiting. It is for work that writes the application's tables.
+pub fn first_before_commit(work: fn()) {
+    before_commit(work);
+    WAITING.with_borrow_mut(|waiting| waiting.get_or_insert_default().rotate_right(1));
+}
+
 fn run_waiting() {
     while let Some(work) = WAITING.with_borrow_mut(|waiting| waiting.as_mut()?.pop_front()) {
         // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives the call. Memory that

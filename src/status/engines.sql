@@ -54,9 +54,15 @@ SELECT 'counter_drift', d.parent || '.' || d.counter, CASE d.wrong WHEN 0 THEN '
        CASE WHEN d.wrong > 0 THEN format('SELECT community_core.recount_counters(%L)', d.parent) END
 FROM community_core.counter_drift() d ORDER BY d.parent, d.counter;
 
-SELECT 'counter_problem', c.parent || '.' || c.counter, 'error', 1::numeric, 'counters', c.problem,
-       coalesce(substring(c.problem FROM 'ALTER FUNCTION [^;]*'), 'Call its create_counter, create_sum or create_average again: it repairs.')
-FROM community_core.counters() c WHERE c.problem IS NOT NULL ORDER BY c.parent, c.counter;
+SELECT f.check_name, r.parent || '.' || r.column_name, f.level, 1::numeric, 'counters', f.detail, f.hint
+FROM community_core.rollups() r, LATERAL (
+    SELECT 'counter_problem', 'error', r.problem, coalesce(substring(r.problem FROM 'ALTER FUNCTION [^;]*'), r.definition)
+    WHERE r.problem IS NOT NULL
+    UNION ALL
+    SELECT 'rollup_not_validated', 'warn', 'the rows from before the rollup have not been counted',
+           format('CALL community_core.validate_rollups(%L)', r.parent)
+    WHERE NOT r.validated) AS f (check_name, level, detail, hint)
+ORDER BY f.check_name, r.parent, r.column_name;
 
 SELECT 'side_table', s.side_table, CASE s.problem WHEN 'missing' THEN 'error' ELSE 'warn' END, 1::numeric, 'tables',
        format(CASE s.problem WHEN 'missing' THEN 'does not exist, and %s needs it' ELSE 'a schema tool could drop it, and %s needs it' END, s.table_name),

@@ -1,18 +1,17 @@
 //! Creates and drops counters.
 
-use super::group::is_zero;
-use super::recount::{correct_all, require_latest};
-use super::registry::{self, children_of, counters_of};
-use super::resolve::{default_of, find_table, groups};
-use super::spec::{COUNTER_COMMENT, Children, Counter, CounterKind, Counters};
+use super::recount::{self, require_latest};
+use super::registry::{self, counters_of};
+use super::resolve::{constant_default, find_table, groups};
+use super::spec::{COUNTER_COMMENT, Children, Counter, Counters};
+use super::{advice, maintain};
 use crate::attachment::{check, store};
 use crate::error::{self, counter as errors};
 use crate::pg::catalog::{self, open, qualified_name, quote_ident, run};
-use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
-use crate::pg::expression::Expression;
+use crate::pg::keeper::as_owner;
 use crate::pg::upkeep::upkeep;
+use pgrx::pg_sys;
 use pgrx::prelude::*;
-use pgrx::{PgRelation, pg_sys};
 
 /// PostgreSQL refuses to alter a table that is open, so tables are opened only while they are read.
 pub fn name_of(table: pg_sys::Oid) -> String {
@@ -28,23 +27,34 @@ fn lock(child: pg_sys::Oid, parent: pg_sys::Oid) {
     ));
 }
 
-/// Attaches counters to a child, in the place of those of the same columns, and counts them. The counters have one parent.
-pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, mut counters: Vec<Counter>) {
-    for table in [child, parent] {
-        catalog::require_owner(&open(table));
-    }
-    for filter in counters.iter_mut().filter_map(|one| one.filter.as_mut()) {
-        *filter = Expression::resolve(filter, &open(child)).sql;
-    }
+/// The function that a user called.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Call {
+    /// `create_counter`, `create_sum` or `create_average`.
+    Counter,
+    Rollup,
+}
+
+/// Attaches counters to a child, in the place of those of the same columns, and counts those that are not pending. The
+/// counters have one parent, and the caller owns both tables.
+pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Counter>, call: Call) {
+    let owner = catalog::owner(&open(child));
     let new = Counters {
         counters,
         partition_of: None,
     };
     check::require(child, &new);
     let counters = &new.counters;
-    for counter in counters {
-        require_zero_default(counter, child, &open(parent));
-    }
+    as_owner(owner, || {
+        for counter in counters {
+            require_zero_default(counter, child, parent, call);
+            advice::warn_of_writers(counter, child, parent);
+            if call == Call::Rollup {
+                advice::warn_of_missing_index(counter, child);
+            }
+        }
+    });
+    maintain::flush(child);
     lock(child, parent);
     let mut spec = counters_of(child);
     for new in counters {
@@ -59,29 +69,59 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, mut counters: Vec<Counter
     // Attaching a counter again must not look like a change.
     spec.counters
         .sort_by(|a, b| (&a.parent, &a.column).cmp(&(&b.parent, &b.column)));
-    write_triggers(child, parent, spec);
+    write_triggers(child, parent, &spec);
     for counter in counters {
         replace_comment(parent, &counter.column, None, Some(COUNTER_COMMENT));
     }
-    let owner = catalog::owner(&open(child));
-    as_role_restricted(owner, || {
-        with_settings(&[SAFE_SEARCH_PATH], || {
-            let groups = groups(&new, &open(child));
-            Spi::connect_mut(|client| {
-                for group in groups {
-                    upkeep(|| correct_all(client, &group, None));
-                    require_latest(&group, &group.all_parents(), &[]);
-                }
-            });
-        });
+    as_owner(owner, || {
+        count(child, &new);
+        tell_of_recounts(child, counters, spec);
     });
 }
 
-/// Takes away the counter of a column.
-pub fn drop(child: pg_sys::Oid, key: &[String], parent: pg_sys::Oid, column: &str) {
+/// Corrects the figures of new counters, and says how many parents had others.
+fn count(child: pg_sys::Oid, new: &Counters) {
+    let titles = Vec::from_iter(new.counters.iter().map(Counter::title)).join(" and ");
+    if let Some(pending) = new.counters.iter().find(|counter| counter.pending) {
+        let parent = catalog::quote_literal(&pending.parent);
+        return notice!(
+            "replaced 0 stored figures of {titles} so far; CALL community_core.validate_rollups({parent}) counts the rows"
+        );
+    }
+    let (groups, mut replaced) = (groups(new, &open(child)), 0);
+    for group in groups {
+        maintain::before_recount(child);
+        Spi::connect_mut(|client| {
+            replaced += upkeep(|| recount::correct(client, &group, &group.all_parents(), None));
+            require_latest(client, &group, || group.wrong(&group.all_parents()));
+        });
+    }
+    let figures = if replaced == 1 { "figure" } else { "figures" };
+    notice!("replaced {replaced} stored {figures} of {titles}");
+}
+
+fn tell_of_recounts(child: pg_sys::Oid, new: &[Counter], mut all: Counters) {
+    // A counter that a migration has broken must not keep another one from being created.
+    all.counters.retain(|one| {
+        let is_beside = |new: &Counter| {
+            (&new.parent, &new.key, &new.filter) == (&one.parent, &one.key, &one.filter)
+        };
+        new.iter().any(is_beside) && check::is_resolved(child, &Counters::of(one.clone()))
+    });
+    all.counters
+        .iter_mut()
+        .for_each(|counter| counter.pending = false);
+    let groups = groups(&all, &open(child));
+    new.iter()
+        .for_each(|counter| advice::tell_of_recounts(counter, &groups));
+}
+
+/// Takes away the counter of a column. `key` are the child's columns, if the caller names them.
+pub fn drop(child: pg_sys::Oid, key: Option<&[String]>, parent: pg_sys::Oid, column: &str) {
     for table in [child, parent] {
         catalog::require_owner(&open(table));
     }
+    maintain::flush(child);
     lock(child, parent);
     let (child_name, parent_name) = (name_of(child), name_of(parent));
     let mut spec = counters_of(child);
@@ -89,12 +129,12 @@ pub fn drop(child: pg_sys::Oid, key: &[String], parent: pg_sys::Oid, column: &st
     spec.counters.retain(|counter| {
         counter.parent != parent_name
             || counter.column != column
-            || !counter.key.iter().map(|(child, _)| child).eq(key)
+            || key.is_some_and(|key| !counter.key.iter().map(|(child, _)| child).eq(key))
     });
     if spec.counters.len() == before {
         error::raise(errors::no_such_counter(column, &parent_name, &child_name));
     }
-    write_triggers(child, parent, spec);
+    write_triggers(child, parent, &spec);
     remove_comment(parent, column);
 }
 
@@ -113,48 +153,56 @@ fn replace_comment(table: pg_sys::Oid, column: &str, old: Option<&str>, new: Opt
 }
 
 /// Creates or drops the triggers of a child, its partitions and one of its parents.
-fn write_triggers(child: pg_sys::Oid, parent: pg_sys::Oid, spec: Counters) {
+fn write_triggers(child: pg_sys::Oid, parent: pg_sys::Oid, spec: &Counters) {
     let (child_name, parent_name) = (name_of(child), name_of(parent));
     let is_counted = spec.counters.iter().any(|one| one.parent == parent_name);
-    store::write(child, &spec);
+    store::write(child, spec);
     let mut children = registry::named_children(parent);
     children.retain(|name| *name != child_name && find_table(name).is_some());
     if is_counted {
         children.push(child_name);
         children.sort_unstable();
     }
-    store::write(parent, &Children { children });
+    let protects = |child: &String| {
+        let counters = find_table(child)
+            .map(counters_of)
+            .unwrap_or_default()
+            .counters;
+        counters
+            .iter()
+            .any(|one| one.parent == parent_name && one.protect)
+    };
+    let protect = children.iter().any(protects);
+    store::write(parent, &Children { children, protect });
 }
 
 /// Two counters of one column would undo each other.
 fn refuse_second_counter(new: &Counter, child: pg_sys::Oid, parent: pg_sys::Oid) {
-    for other in children_of(parent) {
-        let other_name = name_of(other);
-        for old in counters_of(other).counters {
-            let is_same = other == child && old.key == new.key;
-            if !is_same && old.parent == new.parent && old.column == new.column {
-                let key: Vec<_> = old.key.iter().map(|(child, _)| child.as_str()).collect();
-                error::raise(errors::counted_already(
-                    &new.column,
-                    &new.parent,
-                    &other_name,
-                    &key.join(", "),
-                ));
-            }
+    for (other, old) in registry::of_parent(parent) {
+        if old.column == new.column && (other != child || old.key != new.key) {
+            let key = Vec::from_iter(old.key.iter().map(|(child, _)| child.as_str())).join(", ");
+            error::raise(errors::counted_already(
+                &new.column,
+                &new.parent,
+                &name_of(other),
+                &key,
+            ));
         }
     }
 }
 
 /// Refuses a new count or sum whose column does not start at 0. A running one corrects each new parent, so it works
-/// with any default, and without one, as Django leaves it.
-fn require_zero_default(counter: &Counter, child: pg_sys::Oid, parent: &PgRelation) {
+/// with any default. `create_rollup` also accepts a column without one, as Django leaves it.
+fn require_zero_default(counter: &Counter, child: pg_sys::Oid, parent: pg_sys::Oid, call: Call) {
+    let is_same = |old: &Counter| old.parent == counter.parent && old.column == counter.column;
+    if !counter.kind.starts_at_zero() || counters_of(child).counters.iter().any(is_same) {
+        return;
+    }
     let name = &counter.column;
-    let default = default_of(parent, &catalog::column(parent, name));
-    let is_same = |old: &Counter| old.parent == counter.parent && old.column == *name;
-    if counter.kind != CounterKind::Average
-        && !default.as_deref().is_some_and(is_zero)
-        && !counters_of(child).counters.iter().any(is_same)
-    {
+    let is_zero = constant_default(&open(parent), name).and_then(|default| {
+        catalog::values(&format!("SELECT ({default})::numeric = 0"), &[]).pop()
+    });
+    if !is_zero.unwrap_or(call == Call::Rollup) {
         error::raise(errors::counter_default(
             name,
             &counter.parent,

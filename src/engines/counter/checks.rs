@@ -1,12 +1,14 @@
 //! Finds the problems of a counter.
 
-use super::spec::{Counter, CounterKind, PARENT};
+use super::resolve::{default_of, plain_type_name};
+use super::spec::{Counter, CounterKind, PARENT, PROTECT};
 use crate::attachment::names::parse;
 use crate::attachment::problem::{Check, are_comparable};
-use crate::attachment::table::Table;
+use crate::attachment::table::{Column, Table};
 use crate::error::counter as errors;
-use crate::pg::lookup;
+use crate::pg::expression::Expression;
 use crate::pg::unpinned::Write;
+use crate::pg::{catalog, lookup, operators};
 use pgrx::pg_sys::{self, Oid};
 
 const EXACT: [Oid; 4] = [
@@ -36,6 +38,9 @@ pub fn counter(check: &mut Check, counter: &Counter) -> Option<()> {
     key(check, counter, &parent)?;
     filter(check, counter, &parent);
     check.has_trigger(&parent, PARENT);
+    if counter.protect {
+        check.has_trigger(&parent, PROTECT);
+    }
     check.writes(
         &parent,
         Write::Update(std::slice::from_ref(&counter.column)),
@@ -43,31 +48,85 @@ pub fn counter(check: &mut Check, counter: &Counter) -> Option<()> {
     Some(())
 }
 
+/// Finds the kind of a type, such as numbers or times.
+const CATEGORY: &str = "SELECT typcategory::text FROM pg_type WHERE oid = $1";
+
 fn figure(check: &mut Check, counter: &Counter, parent: &Table) -> Option<()> {
     let (name, column) = (&counter.column, parent.column(&counter.column)?);
     let is_average = counter.kind == CounterKind::Average;
-    let fits =
-        EXACT.contains(&column.base_type) || is_average && FLOATING.contains(&column.base_type);
+    let fits = counter.kind.picks()
+        || EXACT.contains(&column.base_type)
+        || is_average && FLOATING.contains(&column.base_type);
     if !fits || column.is_generated {
         check.refuse(errors::counter_type(name, &column.table, &column.type_name));
     }
     if counter.key.iter().any(|(_, key)| key == name) {
         check.refuse(errors::counter_in_key(name, &column.table));
     }
-    if is_average && column.not_null && !column.has_default {
+    if !counter.kind.starts_at_zero() && column.not_null && !has_start(parent, &column) {
         check.refuse(errors::average_not_null(name, &column.table));
     }
-    if let Some(value) = &counter.value {
-        let value = check.table.column(value)?;
-        if !EXACT.contains(&value.base_type) {
-            check.refuse(errors::value_type(
-                &value.name,
-                &value.table,
-                &value.type_name,
+    for key in &counter.order {
+        expression(check, &key.expression);
+    }
+    argument(check, counter, &column)
+}
+
+/// Checks whether the column has a constant default.
+fn has_start(parent: &Table, column: &Column) -> bool {
+    let default = || default_of(parent.oid, column.number).unwrap_or_default();
+    column.has_default && parse(parent, default).is_ok_and(|default| default.is_immutable)
+}
+
+fn argument(check: &mut Check, counter: &Counter, column: &Column) -> Option<()> {
+    let Some(sql) = counter.argument() else {
+        return Some(());
+    };
+    let (title, base, type_name) = match &counter.value {
+        Some(name) => {
+            let value = check.table.column(name)?;
+            let title = format!("column \"{name}\" of {}", value.table);
+            (title, value.base_type, value.type_name)
+        }
+        None => {
+            let base = catalog::base_type(expression(check, &sql)?.type_oid);
+            (format!("\"{sql}\""), base, plain_type_name(base, -1))
+        }
+    };
+    match counter.kind {
+        CounterKind::Sum | CounterKind::Average if !EXACT.contains(&base) => {
+            check.refuse(errors::value_type(&title, &type_name));
+        }
+        CounterKind::Distinct | CounterKind::Min | CounterKind::Max
+            if operators::equal(base, base).is_none() =>
+        {
+            check.refuse(errors::value_unordered(&title, &type_name));
+        }
+        _ => (),
+    }
+    if counter.kind.picks() && base != column.base_type {
+        let category = |of: Oid| catalog::latest::<String>(CATEGORY, &[of.into()]).concat();
+        let cast = || format!("({sql})::{}", catalog::type_name(column.base_type, -1));
+        if ![category(base), "S".to_owned()].contains(&category(column.base_type))
+            || !parse(check.table, cast).is_ok_and(|cast| cast.is_immutable)
+        {
+            let figure = (&column.name, &column.table, &column.type_name);
+            check.refuse(errors::value_does_not_fit(
+                figure.0, figure.1, figure.2, &type_name,
             ));
         }
     }
     Some(())
+}
+
+/// Checks that triggers can compute an expression, and always get the same result.
+fn expression(check: &mut Check, sql: &str) -> Option<Expression> {
+    let parsed = parse(check.table, || sql.to_owned()).ok()?;
+    if !parsed.is_immutable {
+        check.refuse(errors::filter_not_immutable(sql));
+    }
+    check.are_stored(|_, number| parsed.columns.contains(&number));
+    Some(parsed)
 }
 
 /// Checks that the parent's key is unique at the end of each row.
@@ -93,14 +152,11 @@ fn key(check: &mut Check, counter: &Counter, parent: &Table) -> Option<()> {
 
 fn filter(check: &mut Check, counter: &Counter, parent: &Table) {
     let Some(sql) = &counter.filter else { return };
-    let Ok(filter) = parse(check.table, || sql.clone()) else {
+    let Some(filter) = expression(check, sql) else {
         return;
     };
-    if crate::pg::catalog::base_type(filter.type_oid) != pg_sys::BOOLOID {
+    if catalog::base_type(filter.type_oid) != pg_sys::BOOLOID {
         check.refuse(errors::filter_not_boolean(sql));
-    }
-    if !filter.is_immutable {
-        check.refuse(errors::filter_not_immutable(sql));
     }
     let figure = lookup::column_number(parent.oid, &counter.column);
     if check.table.oid == parent.oid
@@ -108,5 +164,4 @@ fn filter(check: &mut Check, counter: &Counter, parent: &Table) {
     {
         check.refuse(errors::filter_by_counter(sql, &counter.column));
     }
-    check.are_stored(|_, number| filter.columns.contains(&number));
 }

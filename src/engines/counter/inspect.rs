@@ -1,15 +1,19 @@
 //! Compares stored figures with a recount, and reports what keeps a counter from working.
 
 use super::group::Group;
-use super::recount::{correct_all, require_latest};
+use super::maintain;
+use super::recount::{self, require_latest};
 use super::registry::{self, counters_of};
 use super::resolve::{find_table, groups};
 use super::spec::{Counter, Counters};
 use crate::attachment::check;
 use crate::attachment::kind::Kind;
 use crate::attachment::store::{self, Attachment};
-use crate::pg::catalog::{self, open, qualified_name};
-use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
+use crate::attachment::table::Table;
+use crate::pg::catalog::{self, open};
+use crate::pg::keeper::as_owner;
+use crate::pg::lookup::{self, Name};
+use crate::pg::table_lock::lock_all;
 use crate::pg::upkeep::upkeep;
 use pgrx::prelude::*;
 
@@ -19,53 +23,88 @@ fn children() -> Vec<pg_sys::Oid> {
     all.map(|one| one.table.oid).collect()
 }
 
-/// Calls `work` as their owner for the counters of `parent`, or of each parent that the caller owns.
-pub fn each(parent: Option<pg_sys::Oid>, mut work: impl FnMut(&Group)) {
+/// Returns the children of `parent`, or of each parent that the caller owns, with their counters for it. Takes no lock.
+pub fn of_caller(parent: Option<pg_sys::Oid>) -> Vec<(Table, Counters)> {
     let of_parent = parent.map(|parent| {
         catalog::require_owner(&open(parent));
         registry::children_of(parent)
     });
-    let caller = catalog::current_user();
-    for child in of_parent.unwrap_or_else(children) {
-        if counters_of(child).counters.is_empty() {
-            continue;
-        }
-        let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
-        let Some(child) = catalog::try_open(child, lock) else {
-            continue;
-        };
-        let mut spec = counters_of(child.oid());
+    let mut all = Vec::new();
+    for child in of_parent
+        .unwrap_or_else(children)
+        .into_iter()
+        .filter_map(Table::of)
+    {
+        let mut spec = counters_of(child.oid);
         spec.counters.retain(|counter| {
-            find_table(&counter.parent).is_some_and(|table| {
-                // A trigger that was created by hand gives no right to the parent.
-                parent.is_none_or(|parent| parent == table)
-                    && catalog::try_open(table, lock)
-                        .is_some_and(|table| catalog::owner(&table) == catalog::owner(&child))
+            // A trigger that was created by hand gives no right to the parent.
+            Table::parse(&counter.parent).is_some_and(|table| {
+                parent.is_none_or(|parent| parent == table.oid) && table.owner == child.owner
             })
         });
-        if !catalog::is_owner(&child, caller) || spec.partition_of.is_some() {
-            continue;
+        let is_callers = catalog::has_privileges_of(catalog::current_user(), child.owner);
+        if is_callers && spec.partition_of.is_none() && !spec.counters.is_empty() {
+            all.push((child, spec));
         }
-        as_role_restricted(catalog::owner(&child), || {
-            with_settings(&[SAFE_SEARCH_PATH], || {
-                groups(&spec, &child).iter().for_each(&mut work);
+    }
+    all
+}
+
+/// Locks the tables of some counters for reading. Returns false if another session has dropped one of them.
+pub fn lock(child: &Table, spec: &Counters) -> bool {
+    let parents = spec
+        .counters
+        .iter()
+        .map(|counter| find_table(&counter.parent));
+    let Some(tables) = [Some(child.oid)]
+        .into_iter()
+        .chain(parents)
+        .collect::<Option<Vec<_>>>()
+    else {
+        return false;
+    };
+    let mode = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
+    lock_all(&Vec::from_iter(tables.iter().map(|table| (*table, mode))));
+    tables.into_iter().all(lookup::is_table)
+}
+
+/// Calls `work` as their owner for the counters of [`of_caller`] that `is_wanted` accepts.
+pub fn each(
+    parent: Option<pg_sys::Oid>,
+    is_wanted: fn(&Counter) -> bool,
+    mut work: impl FnMut(&Group),
+) {
+    for (child, mut spec) in of_caller(parent) {
+        spec.counters.retain(is_wanted);
+        if !spec.counters.is_empty() && lock(&child, &spec) {
+            maintain::flush(child.oid);
+            as_owner(child.owner, || {
+                groups(&spec, &open(child.oid)).iter().for_each(&mut work)
             });
-        });
+        }
     }
 }
 
 /// Sets wrong figures right, and returns the number of parents.
 pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
     let mut corrected = 0;
-    each(parent, |group| {
-        let left = at_most.map(|at_most| (at_most - corrected).max(0));
-        Spi::connect_mut(|client| {
-            corrected += upkeep(|| correct_all(client, group, left));
-            if at_most.is_none_or(|at_most| corrected < at_most) {
-                require_latest(group, &group.all_parents(), &[]);
-            }
-        });
-    });
+    each(
+        parent,
+        |_| true,
+        |group| {
+            let (left, parents) = (
+                at_most.map(|at_most| (at_most - corrected).max(0)),
+                group.all_parents(),
+            );
+            maintain::before_recount(group.child_oid);
+            Spi::connect_mut(|client| {
+                corrected += upkeep(|| recount::correct(client, group, &parents, left));
+                if at_most.is_none_or(|at_most| corrected < at_most) {
+                    require_latest(client, group, || group.wrong(&parents));
+                }
+            });
+        },
+    );
     corrected
 }
 
@@ -77,7 +116,7 @@ pub struct Attached {
 }
 
 pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<Attached> {
-    let parent_name = parent.map(|parent| qualified_name(&open(parent)));
+    let parent_name = parent.map(|parent| Name::of(parent).unwrap_or_default().to_string());
     let children = parent.map_or_else(children, registry::children_of);
     let all = store::on(&[Counters::engine()], &children);
     let describe = |part: Attachment| {
@@ -85,11 +124,13 @@ pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<Attached> {
         let is_wanted = parent_name
             .as_ref()
             .is_none_or(|parent| *parent == counter.parent);
-        is_wanted.then(|| Attached {
+        let attached = is_wanted.then(|| Attached {
             child: part.table.name.to_string(),
             problem: check::report(&part),
             counter,
-        })
+        });
+        // A table that another session has dropped meanwhile has no problem.
+        attached.filter(|one| one.problem.is_none() || part.reload().is_some())
     };
     all.iter()
         .flat_map(Attachment::parts)

@@ -1,7 +1,7 @@
 //! Describes the counters of a child table, and the trigger on their parents.
 
-use super::spec::{CHILD, Children, Counters, PARENT};
-use super::{attach, checks, inspect};
+use super::spec::{CHILD, Children, CounterKind, Counters, PARENT, PROTECT};
+use super::{attach, checks, inspect, maintain, registry};
 use crate::attachment::kind::{Engine, Kind, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
@@ -26,7 +26,7 @@ impl Kind for Counters {
     fn triggers(&self) -> Vec<Definition> {
         match self.counters.is_empty() {
             true => Vec::new(),
-            false => Definition::for_all_writes(CHILD),
+            false => Definition::around_all_writes(CHILD),
         }
     }
 
@@ -41,8 +41,14 @@ impl Kind for Counters {
                 names.own_column(reference);
                 names.column(parent, key);
             }
-            if let Some(filter) = &mut counter.filter {
-                names.expression(filter);
+            let order = counter.order.iter_mut().map(|key| &mut key.expression);
+            for sql in counter
+                .filter
+                .iter_mut()
+                .chain(&mut counter.expression)
+                .chain(order)
+            {
+                names.expression(sql);
             }
         }
     }
@@ -62,6 +68,9 @@ impl Kind for Counters {
             };
             let [parent, column] =
                 [&counter.parent, &counter.column].map(|name| quote_literal(name));
+            if counter.protect || counter.kind.picks() || counter.kind == CounterKind::Distinct {
+                return format!("drop_rollup({parent}, {column})");
+            }
             format!(
                 "drop_counter({}, {key}, {parent}, {column})",
                 table.literal()
@@ -71,17 +80,11 @@ impl Kind for Counters {
     }
 
     fn label(&self, _table: &Table) -> Option<String> {
-        let counter = self.counters.first()?;
-        Some(format!("{}.{}", counter.parent, counter.column))
+        Some(self.counters.first()?.title())
     }
 
     fn parts(&self) -> Vec<Box<dyn Kind>> {
-        let part = |counter| -> Box<dyn Kind> {
-            Box::new(Counters {
-                counters: vec![counter],
-                partition_of: None,
-            })
-        };
+        let part = |counter| -> Box<dyn Kind> { Box::new(Counters::of(counter)) };
         self.counters.iter().cloned().map(part).collect()
     }
 
@@ -96,6 +99,10 @@ impl Kind for Counters {
 
     fn is_of_partition(&self) -> bool {
         self.partition_of.is_some()
+    }
+
+    fn before_ddl(&self, table: &Table) {
+        maintain::flush(table.oid);
     }
 
     /// In a filter, a vacant label may have passed to another value, and a cast to text sees the new label.
@@ -142,8 +149,22 @@ impl Kind for Children {
     }
 
     fn triggers(&self) -> Vec<Definition> {
-        let trigger = Definition::per_row(PARENT, "AFTER INSERT OR UPDATE", PARENT);
-        Vec::from_iter((!self.children.is_empty()).then_some(trigger))
+        if self.children.is_empty() {
+            return Vec::new();
+        }
+        let mut triggers = vec![Definition::per_row(
+            PARENT,
+            "AFTER INSERT OR UPDATE",
+            PARENT,
+        )];
+        if self.protect {
+            triggers.push(Definition::per_row(
+                PROTECT,
+                "BEFORE INSERT OR UPDATE",
+                PARENT,
+            ));
+        }
+        triggers
     }
 
     /// A dropped child leaves the list.
@@ -164,6 +185,12 @@ impl Kind for Children {
 
     fn undo(&self, table: &Table) -> String {
         format!("counters({})", table.literal())
+    }
+
+    fn before_ddl(&self, table: &Table) {
+        registry::children_of(table.oid)
+            .into_iter()
+            .for_each(maintain::flush);
     }
 
     fn catch_up(&self, table: &Table, _unseen: Unseen, done: &mut Vec<Name>) {

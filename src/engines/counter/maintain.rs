@@ -1,257 +1,281 @@
-//! The work of the child's trigger: it updates the parents of the rows that a statement wrote. It adds the changes to
-//! the figures, or recounts where adding would be wrong.
+//! The work of the child's triggers: they decide when the written rows are applied to the parents.
+//!
+//! Rows are applied when the last open statement on the child ends, or right before the commit. Until then
+//! [`crate::pg::held_rows`] keeps them, together with the parents that need a recount.
 
-use super::group::{Event, Group, lock};
-use super::recount::{correct_all, require_latest, was_counted};
-use super::resolve::{find_table, groups, is_always_referenced, is_partition};
+use super::changes::{self, new_parents_name, row_names};
+use super::recount::{self, counted, require_latest, was_counted};
+use super::registry::{counters_of, is_tracked};
+use super::resolve::{find_table, groups, is_partition};
 use super::spec::Counters;
+use super::target::Target;
 use crate::attachment::argument;
-use crate::error::{self, counter as errors};
-use crate::pg::advisory_lock::{self, Of};
-use crate::pg::catalog::{self, Column, qualified_name};
+use crate::error;
+use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::as_role_safely;
+use crate::pg::held_rows::Purpose;
+use crate::pg::row_set::Changes;
 use crate::pg::statement::Statement;
-use crate::pg::transition_tables::{count_rows, with_first_row, with_transition_tables};
-use crate::pg::trigger_cache::{Registry, Remembered};
+use crate::pg::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::upkeep::upkeep;
-use crate::pg::{latest_snapshot, operators};
+use crate::pg::{open_statements, transaction};
 use pgrx::PgRelation;
-use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
-use pgrx::spi::SpiClient;
+use std::rc::Rc;
+
+const ENGINE: &str = "counter";
+
+static AT_ONCE: Purpose = Purpose {
+    engine: ENGINE,
+    apply: |children| apply_held(children, false),
+};
+
+static AT_COMMIT: Purpose = Purpose {
+    engine: ENGINE,
+    apply: |children| apply_held(children, true),
+};
 
 thread_local! {
-    static PLANS: &'static Registry<Plan> = Registry::leak();
+    static BY_TRIGGER: &'static Registry<Plan> = Registry::leak();
+    /// Held rows have the columns of the child itself, also if they were written to a partition.
+    static BY_CHILD: &'static Registry<Plan> = Registry::leak();
 }
 
-/// The work of one trigger.
+/// The rollups of one child.
 struct Plan {
-    event: Event,
-    parents: Vec<Parent>,
-    tables: Vec<pg_sys::Oid>,
-}
-
-/// The work on one table of parents.
-struct Parent {
-    table: pg_sys::Oid,
-    event: Event,
-    /// A child can come before its parent.
-    child_first: bool,
-    single: Option<Single>,
-    lock: Statement,
-    updates: Vec<Update>,
-}
-
-/// The work on the figures of one group.
-struct Update {
-    group: Group,
-    add: Statement,
-    correct: Statement,
-    orphans: Statement,
-}
-
-/// The work where a statement wrote one row, whose parent needs no lock in advance.
-struct Single {
-    key: Vec<Column>,
-    add: Statement,
-    try_lock: Statement,
+    child: Oid,
+    owner: Oid,
+    is_tracked: bool,
+    targets: Vec<Target>,
+    /// The columns that the rollups read.
+    reads: Vec<String>,
+    tables: Vec<Oid>,
 }
 
 impl Remembered for Plan {
-    fn depends_on(&self, table: pg_sys::Oid) -> bool {
+    fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
-pub fn child_changed(trigger: &PgTrigger, table: &PgRelation) {
-    as_role_safely(catalog::owner(table), || {
-        let trigger_oid = trigger.trigger().tgoid;
-        let plan = PLANS.with(|plans| plans.get(trigger_oid, || Plan::of(trigger, table)));
-        with_transition_tables(trigger, |client| upkeep(|| plan.run(client, trigger)));
+fn purpose(at_commit: bool) -> &'static Purpose {
+    if at_commit { &AT_COMMIT } else { &AT_ONCE }
+}
+
+pub fn child_changed(trigger: &PgTrigger) {
+    let identity = catalog::trigger_identity(trigger);
+    let plan = BY_TRIGGER.with(|plans| {
+        plans.get(identity.oid, || {
+            Plan::of_trigger(trigger, &identity.relation)
+        })
+    });
+    let (child, is_start) = (plan.child, open_statements::is_start(trigger));
+    match (trigger.op(), is_start) {
+        _ if plan.targets.is_empty() => (),
+        (Ok(PgTriggerOperation::Truncate), true) => flush(child),
+        (Ok(PgTriggerOperation::Truncate), false) => plan.recount(),
+        (_, true) => open_statements::start(ENGINE, child, trigger),
+        (_, false) => {
+            open_statements::end(ENGINE, child, trigger);
+            let changes = Changes::of(trigger);
+            if plan.targets(true).next().is_some() {
+                AT_COMMIT.hold(child, &changes, &plan.reads);
+            }
+            if plan.targets(false).next().is_some() {
+                AT_ONCE.after_statement(child, &changes, &plan.reads, || {
+                    apply(&[(&plan, &changes)], false);
+                });
+            }
+        }
+    }
+}
+
+/// Has the new row of a parent's trigger recounted, as soon as all changes to the child are known.
+pub fn recount_parent(
+    child: Oid,
+    at_commit: bool,
+    parent: Oid,
+    trigger: &PgTrigger,
+    key: &[String],
+) {
+    purpose(at_commit).hold_other(child, parent, trigger, key);
+    if !at_commit && !open_statements::is_open(ENGINE, child) {
+        AT_ONCE.drain(&[child]);
+    }
+}
+
+/// Checks whether children may have left a parent, and that change has yet to be applied.
+pub fn may_subtract(child: Oid, at_commit: bool) -> bool {
+    open_statements::may_remove_rows(ENGINE, child) || purpose(at_commit).holds_old_rows(child)
+}
+
+/// Applies all held rows of a child now.
+pub fn flush(child: Oid) {
+    while AT_ONCE.holds(child) || AT_COMMIT.holds(child) {
+        pgrx::check_for_interrupts!();
+        note_open_statements(child);
+        AT_ONCE.drain(&[child]);
+        AT_COMMIT.drain(&[child]);
+    }
+}
+
+/// Makes sure that no change to the child is added to a figure that a recount is about to compute.
+pub fn before_recount(child: Oid) {
+    flush(child);
+    note_open_statements(child);
+    if !is_tracked(child) {
+        counted(child, false);
+    }
+}
+
+fn note_open_statements(child: Oid) {
+    if open_statements::is_open(ENGINE, child) {
+        counted(child, false);
+        counted(child, true);
+    }
+}
+
+fn apply_held(children: &[(Oid, Changes)], at_commit: bool) {
+    let plan = |child: Oid| -> Rc<Known<Plan>> {
+        let new = || Plan::of(&counters_of(child), &catalog::open(child));
+        BY_CHILD.with(|plans| plans.get(child, new))
+    };
+    let plans = Vec::from_iter(children.iter().map(|(child, _)| plan(*child)));
+    let all = plans.iter().zip(children);
+    apply(
+        &Vec::from_iter(all.map(|(plan, (_, changes))| (&***plan, changes))),
+        at_commit,
+    );
+}
+
+/// Applies the changes of some children, one table of parents after another.
+fn apply(children: &[(&Plan, &Changes)], at_commit: bool) {
+    transaction::current();
+    let mut steps = Vec::new();
+    for &(plan, changes) in children {
+        steps.extend(
+            plan.targets(at_commit)
+                .map(|target| (plan, changes, target)),
+        );
+    }
+    steps.sort_by_key(|(_, _, target)| &target.first().parent);
+    Spi::connect_mut(|client| {
+        for (plan, changes) in children {
+            for (name, rows) in row_names(plan.child)
+                .iter()
+                .zip([&changes.old, &changes.new])
+            {
+                rows.iter().for_each(|rows| rows.register(client, name));
+            }
+            for rows in &changes.others {
+                rows.register(client, &new_parents_name(plan.child, rows.table.oid()));
+            }
+        }
+        let place = |(plan, _, target): &(&Plan, &Changes, &Target)| {
+            (plan.owner, target.first().parent_oid)
+        };
+        for same in steps.chunk_by(|a, b| place(a) == place(b)) {
+            as_role_safely(same[0].0.owner, || {
+                // Several children of one parent lock its rows in one order.
+                let deltas = || {
+                    same.iter()
+                        .flat_map(|(_, changes, target)| target.deltas(changes))
+                };
+                if same.len() > 1 && deltas().next().is_some() {
+                    Statement::new(changes::lock(&Vec::from_iter(deltas())), &[])
+                        .execute(client, &[]);
+                }
+                for (plan, changes, target) in same {
+                    let can_add = !was_counted(plan.child, at_commit)
+                        && (plan.is_tracked || !target.counts_distinct());
+                    upkeep(|| target.apply(client, changes, can_add));
+                    // The parent's triggers may have written children, which a recount has seen.
+                    if target.recounts(changes)
+                        && (!plan.is_tracked || purpose(at_commit).holds(plan.child))
+                    {
+                        counted(plan.child, at_commit);
+                    }
+                }
+            });
+        }
     });
 }
 
-/// The event of a trigger that `create_counter` made; for others 39P01.
-fn event(trigger: &PgTrigger, table: &str) -> Event {
+/// Raises 39P01 unless `create_counter` could have made the trigger.
+fn require_own(trigger: &PgTrigger, table: &str) {
     let old = matches!(trigger.old_transition_table_name(), Ok(Some("old_rows")));
     let new = matches!(trigger.new_transition_table_name(), Ok(Some("new_rows")));
     match (trigger.op(), old, new) {
-        (Ok(PgTriggerOperation::Insert), false, true) => Event::Insert,
-        (Ok(PgTriggerOperation::Update), true, true) => Event::Update,
-        (Ok(PgTriggerOperation::Delete), true, false) => Event::Delete,
-        (Ok(PgTriggerOperation::Truncate), false, false) => Event::Truncate,
+        _ if open_statements::is_start(trigger) => (),
+        (Ok(PgTriggerOperation::Insert), false, true)
+        | (Ok(PgTriggerOperation::Update), true, true)
+        | (Ok(PgTriggerOperation::Delete), true, false)
+        | (Ok(PgTriggerOperation::Truncate), false, false) => (),
         _ => error::raise(error::misplaced_trigger(table)),
     }
 }
 
 impl Plan {
-    fn of(trigger: &PgTrigger, table: &PgRelation) -> Plan {
-        let name = qualified_name(table);
-        let arguments = trigger.extra_args().unwrap_or_default();
-        let spec: Counters = argument::read(trigger.name().unwrap_or_default(), &name, &arguments);
-        let mut plan = Plan {
-            event: event(trigger, &name),
-            parents: Vec::new(),
-            tables: vec![table.oid()],
-        };
-        let root = spec.partition_of.as_deref().map(find_table);
-        let child = match root {
-            None => table.oid(),
-            Some(Some(root)) if is_partition(table.oid(), root) => root,
-            // A detached partition has no rows of the partitioned table.
-            Some(_) => return plan,
-        };
-        let child = catalog::open(child);
-        plan.tables.push(child.oid());
-        let mut groups = groups(&spec, &child).into_iter().peekable();
-        while let Some(first) = groups.next() {
-            let parent = first.parent_oid;
-            let mut same = vec![first];
-            while let Some(group) = groups.next_if(|group| group.parent_oid == parent) {
-                same.push(group);
+    fn of_trigger(trigger: &PgTrigger, table: &PgRelation) -> Plan {
+        let spec: Counters = argument::of(trigger);
+        require_own(trigger, &qualified_name(table));
+        let mut plan = match spec.partition_of.as_deref().map(find_table) {
+            None => Plan::of(&spec, table),
+            Some(Some(root)) if is_partition(table.oid(), root) => {
+                Plan::as_owner(catalog::owner(table), &spec, &catalog::open(root))
             }
-            plan.tables.push(parent);
-            plan.parents.push(Parent::of(same, plan.event, table));
-        }
+            // A detached partition has no rows of the partitioned table.
+            Some(_) => Plan::of(&Counters::default(), table),
+        };
+        plan.tables.push(table.oid());
         plan
     }
 
-    fn run(&self, client: &mut SpiClient, trigger: &PgTrigger) {
-        if self.event == Event::Truncate {
-            let updates = self.parents.iter().flat_map(|parent| &parent.updates);
-            updates.for_each(|update| {
-                correct_all(client, &update.group, None);
+    fn of(spec: &Counters, child: &PgRelation) -> Plan {
+        Plan::as_owner(catalog::owner(child), spec, child)
+    }
+
+    fn as_owner(owner: Oid, spec: &Counters, child: &PgRelation) -> Plan {
+        let mut plan = Plan {
+            child: child.oid(),
+            owner,
+            is_tracked: is_tracked(child.oid()),
+            targets: Vec::new(),
+            reads: Vec::new(),
+            tables: vec![child.oid()],
+        };
+        for group in as_role_safely(owner, || groups(spec, child)) {
+            plan.reads.extend(group.reads.iter().cloned());
+            plan.tables.push(group.parent_oid);
+            let place = (group.parent_oid, group.at_commit);
+            match plan.targets.last_mut() {
+                Some(last) if (last.first().parent_oid, last.first().at_commit) == place => {
+                    last.groups.push(group)
+                }
+                _ => plan.targets.push(Target::new(vec![group])),
+            }
+        }
+        plan.reads.sort_unstable();
+        plan.reads.dedup();
+        plan
+    }
+
+    fn targets(&self, at_commit: bool) -> impl Iterator<Item = &Target> {
+        let all = self.targets.iter();
+        all.filter(move |target| target.first().at_commit == at_commit)
+    }
+
+    /// Recounts all parents after TRUNCATE, which also removes rows that the transaction does not see.
+    fn recount(&self) {
+        for group in self.targets.iter().flat_map(|target| &target.groups) {
+            before_recount(self.child);
+            as_role_safely(self.owner, || {
+                Spi::connect_mut(|client| {
+                    upkeep(|| recount::correct(client, group, &group.all_parents(), None));
+                    require_latest(client, group, || group.wrong(&group.all_parents()));
+                });
             });
-            return;
         }
-        let rows = count_rows(trigger);
-        if rows > 0 {
-            let parents = self.parents.iter();
-            parents.for_each(|parent| parent.maintain(client, trigger, rows));
-        }
-    }
-}
-
-impl Parent {
-    fn of(groups: Vec<Group>, event: Event, table: &PgRelation) -> Parent {
-        let statement = |sql| Statement::new(sql, &[]);
-        Parent {
-            table: groups[0].parent_oid,
-            event,
-            child_first: !groups.iter().all(is_always_referenced),
-            single: match groups.as_slice() {
-                [group] if group.is_exact() => Single::of(group, event, table),
-                _ => None,
-            },
-            lock: statement(lock(&groups, event)),
-            updates: groups
-                .into_iter()
-                .map(|group| Update {
-                    add: statement(group.add(event)),
-                    correct: statement(group.correct(&group.changed_parents(event))),
-                    orphans: statement(group.orphans(event)),
-                    group,
-                })
-                .collect(),
-        }
-    }
-
-    fn maintain(&self, client: &mut SpiClient, trigger: &PgTrigger, rows: i64) {
-        let can_add = !was_counted();
-        if let (true, 1, Some(single)) = (can_add, rows, &self.single)
-            && with_first_row(trigger, &single.key, |key| {
-                // A child with a NULL in its key has no parent.
-                key.is_none_or(|key| single.add(client, self.table, &key))
-            })
-        {
-            return;
-        }
-        let mut has_parents = self.lock.execute_sized(client, rows) > 0;
-        if self.child_first && self.wait_for_parents(client, rows) {
-            has_parents = self.lock.execute_sized(client, rows) > 0;
-        }
-        if !has_parents {
-            return;
-        }
-        for Update {
-            group,
-            add,
-            correct,
-            ..
-        } in &self.updates
-        {
-            if can_add && group.is_exact() {
-                add.execute_sized(client, rows);
-                continue;
-            }
-            correct.execute_sized(client, rows);
-            // Another session may have written a child that left the parent's average as it was.
-            require_latest(group, &group.changed_parents(self.event), &[]);
-        }
-    }
-
-    /// Waits for transactions that insert parents, if some of the changed children have none.
-    fn wait_for_parents(&self, client: &mut SpiClient, rows: i64) -> bool {
-        let orphans = self.updates.iter().map(|update| &update.orphans);
-        let missing: usize = orphans
-            .clone()
-            .map(|orphans| orphans.execute_sized(client, rows))
-            .sum();
-        if missing == 0 {
-            return false;
-        }
-        advisory_lock::take(Of::Orphans(self.table), pg_sys::RowExclusiveLock);
-        if latest_snapshot::is_needed() {
-            let still_missing: usize = orphans
-                .map(|orphans| latest_snapshot::execute(orphans.sql(), &[]))
-                .sum();
-            if still_missing < missing {
-                error::raise(errors::parent_is_newer(&self.updates[0].group.parent));
-            }
-        }
-        true
-    }
-}
-
-impl Single {
-    fn of(group: &Group, event: Event, table: &PgRelation) -> Option<Single> {
-        let add = group.add_one(event)?;
-        let key = group.keys.iter();
-        // A partition may have its columns in another order than the partitioned table.
-        let key: Vec<_> = key
-            .map(|key| catalog::column(table, &key.child_column.name))
-            .collect();
-        let types: Vec<_> = key.iter().map(|column| column.type_oid).collect();
-        let try_lock = format!(
-            "SELECT 1 {} FOR NO KEY UPDATE SKIP LOCKED",
-            group.one_parent()
-        );
-        Some(Single {
-            key,
-            add: Statement::new(add, &types),
-            try_lock: Statement::new(try_lock, &types),
-        })
-    }
-
-    /// Adds to the parent, and returns whether that was possible.
-    ///
-    /// If another session waits for the same parent, this one queues on an advisory lock. Each commit then wakes one
-    /// session instead of all. A session that has the parent locked already does not queue behind those that wait for it.
-    fn add(&self, client: &mut SpiClient, parent: pg_sys::Oid, key: &[DatumWithOid]) -> bool {
-        let hashes = key.iter().zip(&self.key);
-        let hash = hashes.fold(0_u32, |hash, (value, column)| {
-            hash.rotate_left(5) ^ operators::hash(value, column.collation)
-        });
-        let (queue, mode) = (Of::Row(parent, hash), pg_sys::ExclusiveLock);
-        let mut is_first = advisory_lock::try_take(queue, mode);
-        if !is_first && self.try_lock.execute(client, key) == 0 {
-            advisory_lock::take(queue, mode);
-            is_first = true;
-        }
-        let added = self.add.execute(client, key) > 0;
-        if is_first {
-            advisory_lock::release(queue, mode);
-        }
-        added
     }
 }

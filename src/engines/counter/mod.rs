@@ -1,40 +1,49 @@
-//! The counter engine: a count, sum or average stored in a parent equals what a recount of its children would give, after
-//! every commit.
+//! The counter engine: a rollup, such as a count, sum or maximum stored in a parent, equals what a recount of its children
+//! would give, after every commit.
 //!
-//! Statement triggers on the child see the rows that a statement wrote. They lock the parents in the order of their keys,
-//! and bring all figures of each parent up to date with one UPDATE. The triggers' argument lists the counters; nothing
-//! else records them.
+//! Statement triggers on the child see the rows that statements write. When the last open statement ends, or right before
+//! the commit, they lock the parents in the order of their keys and bring the figures up to date. The triggers' argument
+//! lists the rollups; nothing else records them. [`rollups`] has the functions for all aggregates.
 
+mod advice;
 mod attach;
+mod changes;
 mod checks;
+mod figure;
 mod group;
+mod indexes;
 mod inspect;
 mod kind;
 mod maintain;
 mod new_parent;
+mod orphans;
 mod recount;
 mod registry;
+mod request;
 mod resolve;
+mod rollups;
 pub mod spec;
+mod target;
+mod validate;
 
 use self::spec::{Counter, CounterKind};
 use crate::error::{self, counter as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog;
+use crate::pg::expression::Expression;
 use pgrx::prelude::*;
 
 type TriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError>;
 
 #[pg_trigger]
 fn maintain_counter<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
-    maintain::child_changed(trigger, &trigger.relation()?);
+    maintain::child_changed(trigger);
     Ok(None)
 }
 
 #[pg_trigger]
 fn maintain_new_parent<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
-    new_parent::parent_changed(trigger);
-    Ok(None)
+    Ok(new_parent::parent_changed(trigger))
 }
 
 /// An ordinary or partitioned table.
@@ -42,6 +51,10 @@ fn table(argument: Option<Regclass>, name: &str) -> pg_sys::Oid {
     let table = required(argument, name).oid();
     catalog::open(table);
     table
+}
+
+fn is_validated(counter: &Counter) -> bool {
+    !counter.pending
 }
 
 /// A column of a parent that `create` completes with the key and the parent's name.
@@ -52,12 +65,11 @@ fn figure(
     filter: Option<String>,
 ) -> Counter {
     Counter {
-        parent: String::new(),
         column,
         kind,
-        key: Vec::new(),
         value,
         filter,
+        ..Counter::default()
     }
 }
 
@@ -94,16 +106,21 @@ fn create(
     let (child, parent) = (table(child, "child"), table(parent, "parent"));
     let Texts(child_key) = required(child_key, "child_key");
     let Texts(parent_key) = required(parent_key, "parent_key");
-    if child_key.len() != parent_key.len() || child_key.is_empty() {
-        error::raise(errors::key_lengths(child_key.len(), parent_key.len()));
+    let (key, parent_name) = (
+        request::pairs(child_key, parent_key),
+        attach::name_of(parent),
+    );
+    for table in [child, parent] {
+        catalog::require_owner(&catalog::open(table));
     }
-    let parent_name = attach::name_of(parent);
-    let key: Vec<_> = child_key.into_iter().zip(parent_key).collect();
     for counter in &mut counters {
         counter.parent.clone_from(&parent_name);
         counter.key.clone_from(&key);
+        if let Some(filter) = &mut counter.filter {
+            *filter = Expression::resolve(filter, &catalog::open(child)).sql;
+        }
     }
-    attach::create(child, parent, counters);
+    attach::create(child, parent, counters, attach::Call::Counter);
 }
 
 #[pg_extern(volatile, parallel_unsafe)]
@@ -156,7 +173,7 @@ fn create_average(
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn drop_counter(child: Regclass, child_keys: Texts, parent: Regclass, counter: String) {
-    attach::drop(child.oid(), &child_keys.0, parent.oid(), &counter);
+    attach::drop(child.oid(), Some(&child_keys.0), parent.oid(), &counter);
 }
 
 #[pg_extern(stable, parallel_unsafe)]
@@ -180,19 +197,14 @@ fn counters(
     let attached = inspect::attached(parent.map(Regclass::oid)).into_iter();
     TableIterator::new(attached.map(|one| {
         let (child_key, parent_key): (Vec<_>, Vec<_>) = one.counter.key.into_iter().unzip();
-        let kind = match one.counter.kind {
-            CounterKind::Count => "count",
-            CounterKind::Sum => "sum",
-            CounterKind::Average => "average",
-        };
         (
             one.child,
             child_key.join(", "),
             one.counter.parent,
             parent_key.join(", "),
             one.counter.column,
-            kind.to_owned(),
-            one.counter.value,
+            one.counter.kind.name().to_owned(),
+            one.counter.value.or(one.counter.expression),
             one.counter.filter,
             one.problem,
         )
@@ -214,16 +226,13 @@ fn verify_counters(
     ),
 > {
     let mut all = Vec::new();
-    inspect::each(parent.map(Regclass::oid), |group| {
-        all.extend(catalog::rows(
-            &group.differences(&group.all_parents()),
-            &[],
-            |row| {
-                let key = row.get::<String>(1)?.unwrap_or_default();
-                let counter = row.get::<String>(2)?.unwrap_or_default();
-                Ok((group.parent.clone(), key, counter, row.get(3)?, row.get(4)?))
-            },
-        ));
+    inspect::each(parent.map(Regclass::oid), is_validated, |group| {
+        let differences = group.differences(&group.all_parents());
+        all.extend(catalog::rows(&differences, &[], |row| {
+            let key = row.get::<String>(1)?.unwrap_or_default();
+            let counter = row.get::<String>(2)?.unwrap_or_default();
+            Ok((group.parent.clone(), key, counter, row.get(3)?, row.get(4)?))
+        }));
     });
     TableIterator::new(all)
 }
@@ -231,7 +240,7 @@ fn verify_counters(
 /// Counts the rows that `verify_counters` returns for the parents `p` that meet a condition. `maintain` checks slices with it.
 pub fn count_differences(parent: pg_sys::Oid, condition: &str) -> usize {
     let mut count = 0;
-    inspect::each(Some(parent), |group| {
+    inspect::each(Some(parent), is_validated, |group| {
         let parents = format!("{} WHERE {condition}", group.all_parents());
         count += catalog::rows(&group.differences(&parents), &[], |_| Ok(())).len();
     });
@@ -256,7 +265,7 @@ fn counter_drift(
         error::raise(errors::bad_sample(parents));
     }
     let mut all = Vec::new();
-    inspect::each(None, |group| {
+    inspect::each(None, is_validated, |group| {
         // As a constant, the share tells the planner how small the sample is.
         // It has about 100 children for each of the parents at most.
         let share = "SELECT 100::float8 * $3 / greatest(p.reltuples::float8, c.reltuples / 100, $3)

@@ -1,158 +1,195 @@
-//! The work of the parent's trigger: it counts the children of a parent that is new or has a new key.
+//! The work of the parent's triggers. One protects the figures from clients. The other has a parent recounted that is new
+//! or has a new key. Neither locks a child unless it needs that recount.
 
-use super::group::Group;
-use super::recount::{counted, require_latest};
+use super::maintain;
 use super::registry::{children_of, counters_of};
-use super::resolve::{default_of, find_table, groups, is_always_referenced, is_partition};
-use crate::pg::advisory_lock::{self, Of};
+use super::resolve::{find_table, is_always_referenced, is_partition, start_of};
+use super::spec::Counter;
 use crate::pg::catalog::{self, stored};
-use crate::pg::column_default::{ColumnDefault, Evaluator, OwnMemory};
+use crate::pg::column_default::OwnMemory;
+use crate::pg::column_value;
 use crate::pg::context::as_role_safely;
 use crate::pg::row::{Row, Stored, is_same};
-use crate::pg::statement::Statement;
 use crate::pg::trigger_cache::{Registry, Remembered};
-use crate::pg::upkeep::upkeep;
-use pgrx::PgRelation;
+use crate::pg::upkeep::is_upkeep;
+use pgrx::pg_sys::{Datum, Oid};
 use pgrx::prelude::*;
-use pgrx::spi::SpiClient;
+use pgrx::{AllocatedByPostgres, PgRelation};
 
 thread_local! {
     static PLANS: &'static Registry<Plan> = Registry::leak();
 }
 
-/// The work of a parent's trigger.
+/// The rollups of the trigger's table. Columns are those of that table, which may be a partition.
 struct Plan {
-    owner: pg_sys::Oid,
-    tables: Vec<pg_sys::Oid>,
-    recounts: Vec<Recount>,
-}
-
-struct Recount {
-    group: Group,
-    child_first: bool,
-    /// The parent's key in the trigger's table.
-    key: Vec<Stored>,
-    /// The figures in the trigger's table, each with its default.
-    figures: Vec<(Stored, ColumnDefault)>,
-    /// The defaults are the figures of a parent without children.
-    starts_at_defaults: bool,
-    correct: Statement,
-    correct_without_key: Statement,
+    tables: Vec<Oid>,
+    links: Vec<Link>,
     /// Holds the values; declared last, so that it is freed last.
     _memory: OwnMemory,
 }
 
+/// The rollups that have the same child and timing.
+struct Link {
+    child: Oid,
+    parent: Oid,
+    at_commit: bool,
+    /// A child can come before its parent.
+    child_first: bool,
+    /// The columns of all keys.
+    key: Vec<Stored>,
+    key_names: Vec<String>,
+    figures: Vec<Figure>,
+}
+
+struct Figure {
+    column: Stored,
+    /// The figure of a parent without children.
+    start: Option<Datum>,
+    is_protected: bool,
+}
+
 impl Remembered for Plan {
-    fn depends_on(&self, table: pg_sys::Oid) -> bool {
+    fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
-/// Gives a parent that is new, or has a new key, the figures of the children that refer to it.
-pub fn parent_changed(trigger: &PgTrigger) {
+pub fn parent_changed<'a>(
+    trigger: &'a PgTrigger<'a>,
+) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
     let identity = catalog::trigger_identity(trigger);
-    let plan = PLANS.with(|plans| plans.get(identity.oid, || Plan::of(&identity.relation)));
-    let (old, Some(new)) = Row::old_and_new(trigger) else {
-        return;
-    };
-    let recounts = plan.recounts.iter();
-    let needed: Vec<_> = recounts
-        .filter(|recount| recount.is_needed(old.as_ref(), &new))
-        .collect();
-    if needed.is_empty() {
-        return;
+    let table = &identity.relation;
+    let new_plan = || as_role_safely(catalog::owner(table), || Plan::of(table));
+    let plan = PLANS.with(|plans| plans.get(identity.oid, new_plan));
+    let (old, new) = Row::old_and_new(trigger);
+    let mut new = new?;
+    if identity.is_before {
+        if !is_upkeep() {
+            plan.protect(old.as_ref(), &mut new);
+        }
+        return Some(new.into_result());
     }
-    as_role_safely(plan.owner, || {
-        Spi::connect_mut(|client| {
-            upkeep(|| needed.iter().for_each(|recount| recount.run(client, &new)))
-        });
-    });
+    for link in plan
+        .links
+        .iter()
+        .filter(|link| link.needs_recount(old.as_ref(), &new))
+    {
+        maintain::recount_parent(
+            link.child,
+            link.at_commit,
+            link.parent,
+            trigger,
+            &link.key_names,
+        );
+    }
+    None
 }
 
 impl Plan {
     fn of(table: &PgRelation) -> Plan {
-        let mut plan = Plan {
-            owner: catalog::owner(table),
-            tables: vec![table.oid()],
-            recounts: Vec::new(),
-        };
+        let (mut tables, mut links, memory) = (vec![table.oid()], Vec::new(), OwnMemory::new());
         for child in children_of(table.oid()) {
-            plan.tables.push(child);
-            let child = catalog::open(child);
-            let mut spec = counters_of(child.oid());
-            spec.counters.retain(|counter| {
-                find_table(&counter.parent).is_some_and(|parent| {
-                    parent == table.oid() || is_partition(table.oid(), parent)
-                })
-            });
+            tables.push(child);
+            let mut spec = counters_of(child);
             if spec.partition_of.is_some() {
                 continue;
             }
-            for group in groups(&spec, &child) {
-                plan.recounts.push(Recount::of(group, table));
+            let place = |counter: &Counter| (counter.parent.clone(), counter.at_commit);
+            spec.counters.sort_by_key(place);
+            for same in spec.counters.chunk_by(|a, b| place(a) == place(b)) {
+                let is_own =
+                    |parent: &Oid| *parent == table.oid() || is_partition(table.oid(), *parent);
+                if let Some(parent) = find_table(&same[0].parent).filter(is_own) {
+                    tables.push(parent);
+                    links.push(Link::of(
+                        child,
+                        &catalog::open(parent),
+                        same,
+                        table,
+                        &memory,
+                    ));
+                }
             }
         }
-        plan
-    }
-}
-
-impl Recount {
-    fn of(group: Group, table: &PgRelation) -> Recount {
-        // A partition may have its columns in another order than the partitioned table.
-        let own = |name: &str| catalog::column(table, name);
-        let keys = group.keys.iter();
-        let keys: Vec<_> = keys.map(|key| own(&key.parent_column.name)).collect();
-        let types: Vec<_> = keys.iter().map(|column| column.type_oid).collect();
-        let memory = OwnMemory::new();
-        let figures = group.figures.iter();
-        Recount {
-            child_first: !is_always_referenced(&group),
-            starts_at_defaults: figures.clone().all(|figure| {
-                let default = default_of(table, &own(&figure.name));
-                figure.starts_at(&default.unwrap_or_else(|| "NULL".to_owned()))
-            }),
-            figures: figures
-                .map(|figure| {
-                    let column = own(&figure.name);
-                    let start = memory.within(|| ColumnDefault::of(table, column.number));
-                    (stored(&column), start)
-                })
-                .collect(),
-            correct: Statement::new(group.correct(&group.one_parent()), &types),
-            correct_without_key: Statement::new(group.correct(&group.parents_without_key()), &[]),
-            key: keys.iter().map(stored).collect(),
-            group,
+        Plan {
+            tables,
+            links,
             _memory: memory,
         }
     }
 
-    /// Checks whether a parent can have wrong figures. A new one that children cannot have come before is right as long
-    /// as it starts at the columns' defaults.
-    fn is_needed(&self, old: Option<&Row>, new: &Row) -> bool {
-        if let Some(old) = old {
-            let mut key = self.key.iter();
-            return key.any(|key| !is_same(*key, old.value(*key), new.value(*key)));
-        }
-        self.child_first || !self.starts_at_defaults || {
-            let evaluator = Evaluator::new();
-            let mut figures = self.figures.iter();
-            figures.any(|(figure, start)| {
-                !is_same(*figure, new.value(*figure), evaluator.value(start))
-            })
+    /// Gives a new parent the figures of one without children, and an updated one those that it had.
+    fn protect(&self, old: Option<&Row>, new: &mut Row) {
+        let figures = self.links.iter().flat_map(|link| &link.figures);
+        let kept = figures.filter(|figure| figure.is_protected).map(|figure| {
+            (
+                figure.column,
+                old.map_or(figure.start, |old| old.value(figure.column)),
+            )
+        });
+        let changed = kept.filter(|(column, value)| !is_same(*column, new.value(*column), *value));
+        new.replace(&Vec::from_iter(changed));
+    }
+}
+
+impl Link {
+    fn of(
+        child: Oid,
+        parent: &PgRelation,
+        counters: &[Counter],
+        table: &PgRelation,
+        memory: &OwnMemory,
+    ) -> Link {
+        let keys = counters.iter().flat_map(|counter| &counter.key);
+        let mut key_names = Vec::from_iter(keys.map(|(_, key)| key.clone()));
+        key_names.sort_unstable();
+        key_names.dedup();
+        let figure = |counter: &Counter| {
+            let column = catalog::column(table, &counter.column);
+            let (base, modifier) = column_value::base_type(column.type_oid, column.type_mod);
+            let start = start_of(counter, parent).and_then(|start| {
+                let text = format!(
+                    "SELECT ({start})::{}::text",
+                    catalog::type_name(base, modifier)
+                );
+                catalog::values::<String>(&text, &[]).pop()
+            });
+            Figure {
+                column: stored(&column),
+                start: start.map(|text| column_value::parse(&text, &column, memory)),
+                is_protected: counter.protect,
+            }
+        };
+        Link {
+            child,
+            parent: parent.oid(),
+            at_commit: counters[0].at_commit,
+            child_first: !counters
+                .iter()
+                .all(|one| is_always_referenced(child, parent.oid(), &one.key)),
+            key: key_names
+                .iter()
+                .map(|name| stored(&catalog::column(table, name)))
+                .collect(),
+            key_names,
+            figures: counters.iter().map(figure).collect(),
         }
     }
 
-    fn run(&self, client: &mut SpiClient, new: &Row) {
-        counted();
-        let Some(key) = new.arguments(&self.key) else {
-            self.correct_without_key.execute(client, &[]);
-            return;
-        };
-        if self.child_first {
-            let orphans = Of::Orphans(self.group.parent_oid);
-            advisory_lock::take(orphans, pg_sys::ShareLock);
+    /// Checks whether a parent can have wrong figures. A new one that children cannot have come before is right if it
+    /// starts without any, unless changes to a former parent of its key have yet to be applied.
+    fn needs_recount(&self, old: Option<&Row>, new: &Row) -> bool {
+        let differs = |column: Stored, value| !is_same(column, new.value(column), value);
+        match old {
+            Some(old) => self.key.iter().any(|key| differs(*key, old.value(*key))),
+            None => {
+                self.child_first
+                    || self
+                        .figures
+                        .iter()
+                        .any(|figure| differs(figure.column, figure.start))
+                    || maintain::may_subtract(self.child, self.at_commit)
+            }
         }
-        self.correct.execute(client, &key);
-        require_latest(&self.group, &self.group.one_parent(), &key);
     }
 }

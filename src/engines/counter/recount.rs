@@ -1,49 +1,67 @@
 //! Recounts figures.
 //!
-//! A recount includes rows whose triggers have not run yet, such as those of an UPDATE that cascades from a parent's
-//! new key. Adding them again would count them twice. So after a recount, triggers recount too, until the client sends
-//! its next message.
+//! A recount includes the rows whose changes have yet to be applied, and adding those would count them twice. So a recount
+//! normally waits until no change is left. Where it cannot, the child's triggers recount too for a while.
 
 use super::group::Group;
 use crate::error::{self, counter as errors};
 use crate::pg::context::message_start;
-use crate::pg::latest_snapshot;
 use crate::pg::statement::Statement;
-use pgrx::datum::DatumWithOid;
+use crate::pg::{latest_snapshot, transaction};
 use pgrx::prelude::*;
 use pgrx::spi::SpiClient;
-use std::cell::Cell;
+use std::cell::RefCell;
+
+/// A child and a timing, with the start of the period in which they were recounted.
+type Mark = (pg_sys::Oid, bool, pg_sys::TimestampTz);
 
 thread_local! {
-    /// The start of the client's message in which figures were last counted.
-    static COUNTED: Cell<i64> = const { Cell::new(0) };
+    static COUNTED: RefCell<Vec<Mark>> = RefCell::default();
 }
 
-/// Notes that figures were counted, so that triggers that have yet to run count too.
-pub fn counted() {
-    COUNTED.set(message_start());
+/// Changes are applied within the client's message, or else within the transaction.
+fn period(at_commit: bool) -> pg_sys::TimestampTz {
+    match at_commit {
+        true => transaction::start(),
+        false => message_start(),
+    }
 }
 
-pub fn was_counted() -> bool {
-    COUNTED.get() == message_start()
+/// Notes a recount that can include changes that have yet to be applied.
+pub fn counted(child: pg_sys::Oid, at_commit: bool) {
+    if !was_counted(child, at_commit) {
+        COUNTED.with_borrow_mut(|marks| {
+            marks.retain(|(_, at_commit, start)| *start == period(*at_commit));
+            marks.push((child, at_commit, period(at_commit)));
+        });
+    }
 }
 
-/// Sets wrong figures right, of at most so many parents, and returns of how many.
-pub fn correct_all(client: &mut SpiClient, group: &Group, at_most: Option<i64>) -> i64 {
-    let lock = Statement::new(group.lock_wrong(), &[pg_sys::INT8OID]);
+pub fn was_counted(child: pg_sys::Oid, at_commit: bool) -> bool {
+    COUNTED.with_borrow(|marks| marks.contains(&(child, at_commit, period(at_commit))))
+}
+
+/// Sets the figures of at most so many of `parents` right, and returns of how many.
+pub fn correct(client: &mut SpiClient, group: &Group, parents: &str, at_most: Option<i64>) -> i64 {
+    let lock = Statement::new(group.lock_wrong(parents), &[pg_sys::INT8OID]);
     let mut places: Option<Vec<String>> = None;
     lock.each(client, &[at_most.into()], |row| places = row.get(1));
     let Some(places) = places else {
         return 0;
     };
-    counted();
-    let correct = group.correct(&group.parents_at());
-    Statement::new(correct, &[pg_sys::TEXTARRAYOID]).execute(client, &[places.into()]) as i64
+    let (correct, places) = (group.correct(&group.parents_at()), [places.into()]);
+    // Planning for the actual places tells the planner how many there are.
+    Statement::once(&correct, &places).execute(client, &places) as i64
 }
 
-/// Raises 40001 if children of some parents were committed that this transaction does not see.
-pub fn require_latest(group: &Group, parents: &str, key: &[DatumWithOid]) {
-    if latest_snapshot::is_needed() && latest_snapshot::execute(&group.wrong(parents), key) > 0 {
-        error::raise(errors::children_are_newer(&group.child));
+/// Raises 40001 if children were committed that this transaction does not see. `wrong` returns the wrong parents. In a
+/// tree, some of those only wait for the change of the level below, and the transaction's own snapshot shows them too.
+pub fn require_latest(client: &mut SpiClient, group: &Group, wrong: impl FnOnce() -> String) {
+    if latest_snapshot::is_needed() {
+        let wrong = wrong();
+        let latest = latest_snapshot::execute(&wrong, &[]);
+        if latest > 0 && latest != Statement::new(wrong, &[]).execute(client, &[]) {
+            error::raise(errors::children_are_newer(&group.child));
+        }
     }
 }

@@ -2,8 +2,8 @@
 //! counters, and that of a parent's trigger lists its children.
 
 use super::resolve::find_table;
-use super::spec::{Children, Counters};
-use crate::attachment::store;
+use super::spec::{CHILD, Children, Counter, Counters};
+use crate::attachment::{store, trigger};
 use crate::pg::catalog::latest;
 use pgrx::pg_sys::Oid;
 
@@ -13,6 +13,29 @@ const REFERENCING: &str =
 /// The counters of a child table.
 pub fn counters_of(child: Oid) -> Counters {
     store::read(child).unwrap_or_default()
+}
+
+/// Checks whether the child's statements announce their start. Counters of earlier releases lack that trigger.
+pub fn is_tracked(child: Oid) -> bool {
+    let name = format!("{CHILD}_start");
+    let triggers = trigger::on(&[child]);
+    triggers
+        .iter()
+        .any(|one| one.name == name && one.is_enabled)
+}
+
+/// Returns the counters of a parent, each with its child. Takes no lock.
+pub fn of_parent(parent: Oid) -> Vec<(Oid, Counter)> {
+    let mut all = Vec::new();
+    for child in children_of(parent) {
+        let spec = counters_of(child);
+        if spec.partition_of.is_none() {
+            let counters = spec.counters.into_iter();
+            let own = counters.filter(|counter| find_table(&counter.parent) == Some(parent));
+            all.extend(own.map(|counter| (child, counter)));
+        }
+    }
+    all
 }
 
 /// The tables that count towards a parent: those its trigger names, and those that refer to it. Foreign keys still lead

@@ -1,57 +1,84 @@
-//! Looks up the tables, columns and operators that the counters in a trigger's argument name.
+//! Looks up the tables, columns and operators that the counters in a trigger's argument name, and chooses how each figure
+//! is maintained. It runs as the tables' owner, because parsing an expression can run the owner's code.
 
-use super::group::{Figure, Group, Identity, Key};
-use super::spec::{Counter, CounterKind, Counters};
+use super::figure::{Figure, Method};
+use super::group::{Group, Identity, Key};
+use super::indexes;
+use super::spec::{Counter, CounterKind, Counters, Sort};
 use crate::error::{self, counter as errors};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
+use crate::pg::column_value::base_type;
+use crate::pg::expression::Expression;
+use crate::pg::lookup::{self, Name};
 use crate::pg::operators;
-use pgrx::{PgRelation, pg_sys};
+use pgrx::PgRelation;
+use pgrx::pg_sys::{self, Oid};
 
-/// The counters of a child, grouped by parent and key, in the order in which parents are locked.
+const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
+const FRACTIONS: [Oid; 3] = [pg_sys::NUMERICOID, pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
+
+/// The counters of a child, grouped by parent, timing and key, in the order in which parents are locked.
 pub fn groups(spec: &Counters, child: &PgRelation) -> Vec<Group> {
-    let mut sorted: Vec<_> = spec.counters.iter().collect();
-    sorted.sort_by_key(|counter| (&counter.parent, &counter.key));
-    let same = |a: &&Counter, b: &&Counter| a.parent == b.parent && a.key == b.key;
-    sorted
-        .chunk_by(same)
-        .map(|counters| group(counters, child))
-        .collect()
+    fn place<'a>(counter: &&'a Counter) -> (&'a String, bool, &'a [(String, String)]) {
+        (&counter.parent, counter.at_commit, &counter.key)
+    }
+    let mut sorted = Vec::from_iter(&spec.counters);
+    sorted.sort_by_key(place);
+    let same = sorted.chunk_by(|a, b| place(a) == place(b));
+    same.map(|counters| group(counters, child)).collect()
 }
 
 fn group(counters: &[&Counter], child: &PgRelation) -> Group {
-    let (parent, key) = (&counters[0].parent, &counters[0].key);
-    let child_name = qualified_name(child);
-    let Some(parent) = find_table(parent) else {
-        error::raise(errors::parent_missing(parent, &child_name))
+    let (first, child_name) = (counters[0], qualified_name(child));
+    let Some(parent) = find_table(&first.parent) else {
+        error::raise(errors::parent_missing(&first.parent, &child_name))
     };
     let parent = catalog::open(parent);
-    let keys: Vec<_> = key
+    let keys = first.key.iter();
+    let keys =
+        Vec::from_iter(keys.map(|(reference, key)| self::key(child, reference, &parent, key)));
+    let mut reads = Vec::from_iter(first.key.iter().map(|(reference, _)| reference.clone()));
+    let figures = counters
         .iter()
-        .map(|(reference, key)| self::key(child, reference, &parent, key, &child_name))
-        .collect();
+        .map(|counter| figure(counter, child, &parent, &mut reads));
+    let mut figures = Vec::from_iter(figures);
+    for i in 0..figures.len() {
+        if let Some(method) = quotient(counters[i], counters, &figures, child) {
+            figures[i].method = method;
+        }
+    }
+    let is_served = |(counter, figure): (&&Counter, &Figure)| {
+        !matches!(figure.method, Method::Look | Method::Distinct(_))
+            || indexes::has_key(counter, child)
+    };
     Group {
         parent_oid: parent.oid(),
         child_oid: child.oid(),
         parent: qualified_name(&parent),
-        child: child_name.clone(),
+        child: child_name,
+        at_commit: first.at_commit,
+        child_first: !is_always_referenced(child.oid(), parent.oid(), &first.key),
+        is_indexed: counters.iter().zip(&figures).all(is_served),
         identity: identity(&parent, &keys),
         keys,
-        figures: counters
-            .iter()
-            .map(|counter| figure(counter, child, &parent, &child_name))
-            .collect(),
+        figures,
+        reads,
     }
 }
 
-/// The columns of the parent's primary key, or else those of the counter's key.
-fn identity(parent: &PgRelation, keys: &[Key]) -> Vec<Identity> {
-    let mut columns = catalog::values::<String>(
+pub fn primary_key(table: Oid) -> Vec<String> {
+    catalog::values(
         "SELECT a.attname::text FROM pg_index AS i, unnest(i.indkey) WITH ORDINALITY AS k(number, place)
              JOIN pg_attribute AS a ON a.attnum = k.number
          WHERE i.indrelid = $1 AND i.indisprimary AND i.indimmediate AND k.place <= i.indnkeyatts
            AND a.attrelid = i.indrelid ORDER BY k.place",
-        &[parent.oid().into()],
-    );
+        &[table.into()],
+    )
+}
+
+/// The columns of the parent's primary key, or else those of the counter's key.
+fn identity(parent: &PgRelation, keys: &[Key]) -> Vec<Identity> {
+    let mut columns = primary_key(parent.oid());
     if columns.is_empty() {
         let own = keys.iter().map(|key| key.parent_column.name.clone());
         columns = own.collect();
@@ -67,16 +94,18 @@ fn identity(parent: &PgRelation, keys: &[Key]) -> Vec<Identity> {
     identity.collect()
 }
 
-fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str, of: &str) -> Key {
-    let (key, reference) = (column(parent, key, of), column(child, reference, of));
-    let Some(equals) = operators::equal(key.type_oid, reference.type_oid) else {
-        error::raise(errors::keys_do_not_compare(
-            &reference.name,
-            of,
-            &type_name(&reference),
-            &qualified_name(parent),
-            &type_name(&key),
-        ))
+fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> Key {
+    let (key, reference) = (column(parent, key, child), column(child, reference, child));
+    let equal = |a: &Column, b: &Column| {
+        operators::equal(a.type_oid, b.type_oid).unwrap_or_else(|| {
+            error::raise(errors::keys_do_not_compare(
+                &reference.name,
+                &qualified_name(child),
+                &plain_type_name(reference.type_oid, reference.type_mod),
+                &qualified_name(parent),
+                &plain_type_name(key.type_oid, key.type_mod),
+            ))
+        })
     };
     // Equal keys are one group of children only if they compare as the parent's do.
     let collation = if key.collation == reference.collation || key.collation == pg_sys::InvalidOid {
@@ -86,99 +115,208 @@ fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str, of: 
         let names = catalog::values::<String>(name, &[key.collation.into()]);
         format!(" COLLATE {}", names.concat())
     };
+    let hash = |column: &Column| match catalog::base_type(column.type_oid) {
+        base if INTEGERS.contains(&base) => Some(("hashint8", "bigint")),
+        pg_sys::TEXTOID | pg_sys::VARCHAROID => Some(("hashtext", "text")),
+        pg_sys::UUIDOID => Some(("uuid_hash", "uuid")),
+        pg_sys::NUMERICOID => Some(("hash_numeric", "numeric")),
+        _ => None,
+    };
     Key {
         parent: quote_ident(&key.name),
         child: quote_ident(&reference.name) + &collation,
-        equals,
+        equals: equal(&key, &reference),
+        parents_equal: equal(&key, &key),
+        children_equal: equal(&reference, &reference),
+        hash: hash(&key).filter(|own| Some(*own) == hash(&reference)),
         parent_column: key,
         child_column: reference,
     }
 }
 
-fn figure(counter: &Counter, child: &PgRelation, parent: &PgRelation, of: &str) -> Figure {
-    let found = column(parent, &counter.column, of);
-    let value = counter.value.as_ref().map(|name| column(child, name, of));
-    let argument = value.as_ref().map_or("*".to_owned(), |value| {
-        format!("t.{}", quote_ident(&value.name))
-    });
-    let filter = counter.filter.as_ref();
-    let filter = filter.map_or(String::new(), |filter| format!(" FILTER (WHERE {filter})"));
-    let aggregate = |function: &str| format!("{function}({argument}){filter}");
-    let (function, changes, is_exact) = match counter.kind {
-        CounterKind::Count => ("count", vec![aggregate("count")], true),
-        CounterKind::Sum => {
-            let is_exact = value.as_ref().is_some_and(|value| holds(&found, value));
-            ("sum", vec![aggregate("sum")], is_exact)
-        }
-        CounterKind::Average => ("avg", vec![aggregate("sum"), aggregate("count")], false),
+/// Adds the columns of the child that the figure reads to `reads`.
+fn figure(
+    counter: &Counter,
+    child: &PgRelation,
+    parent: &PgRelation,
+    reads: &mut Vec<String>,
+) -> Figure {
+    let (kind, found) = (counter.kind, column(parent, &counter.column, child));
+    let (base, modifier) = base_type(found.type_oid, found.type_mod);
+    counter
+        .value
+        .iter()
+        .for_each(|name| drop(column(child, name, child)));
+    let mut resolve = |sql: &String| {
+        let expression = Expression::resolve(sql, child);
+        let numbers = expression.columns.iter();
+        reads.extend(numbers.filter_map(|number| lookup::column_name(child.oid(), *number)));
+        base_type(expression.type_oid, expression.type_mod)
     };
-    let start = match counter.kind {
-        CounterKind::Average => default_of(parent, &found).unwrap_or_else(|| "NULL".to_owned()),
-        _ => "0".to_owned(),
-    };
-    let base = value.map(|value| catalog::base_type(value.type_oid));
+    let argument = counter.argument();
+    let value_type = argument
+        .as_ref()
+        .map(&mut resolve)
+        .unwrap_or((pg_sys::INT8OID, -1));
+    let value = argument.map_or("*".to_owned(), |sql| format!("({sql})"));
+    let order = order(counter, &value, child);
+    let order_inputs = order.iter().map(|key| &key.expression);
+    for sql in order_inputs.clone().chain(&counter.filter) {
+        resolve(sql);
+    }
+    let skips_null = matches!(
+        kind,
+        CounterKind::Distinct | CounterKind::Min | CounterKind::Max
+    );
+    let conditions = counter.filter.iter().map(|filter| format!("({filter})"));
+    let conditions = conditions.chain(skips_null.then(|| format!("{value} IS DISTINCT FROM NULL")));
+    let is_reversed = matches!(kind, CounterKind::Max | CounterKind::Last);
     Figure {
         name: counter.column.clone(),
         column: quote_ident(&counter.column),
-        type_name: catalog::type_name(found.type_oid, found.type_mod),
-        aggregate: aggregate(function),
-        start,
-        changes,
-        is_exact,
-        is_numeric_sum: counter.kind == CounterKind::Sum && base == Some(pg_sys::NUMERICOID),
+        type_name: catalog::type_name(base, modifier),
+        is_number: INTEGERS.contains(&base) || FRACTIONS.contains(&base),
+        // The value of one certain child is copied as it is spelled.
+        equals: operators::equal(base, base).filter(|_| counter.order.is_empty()),
+        kind,
+        method: match kind {
+            _ if counter.pending => Method::Look,
+            CounterKind::Count => Method::Add { is_numeric: false },
+            CounterKind::Sum if scale((base, modifier)) >= scale(value_type) => Method::Add {
+                is_numeric: value_type.0 == pg_sys::NUMERICOID,
+            },
+            CounterKind::Distinct => {
+                operators::equal(value_type.0, value_type.0).map_or(Method::Look, Method::Distinct)
+            }
+            _ => Method::Look,
+        },
+        condition: conditions.reduce(|all, one| format!("{all} AND {one}")),
+        order: Vec::from_iter(order.iter().map(|key| key.sql(is_reversed))).join(", "),
+        inputs: [&value].into_iter().chain(order_inputs).cloned().collect(),
+        start: start_of(counter, parent),
+        value,
     }
 }
 
-/// Checks whether a column holds sums of values without rounding them.
-fn holds(sum: &Column, value: &Column) -> bool {
-    let scale = |column: &Column| match (catalog::base_type(column.type_oid), column.type_mod) {
-        (pg_sys::NUMERICOID, modifier) if modifier >= 0 => {
-            // The last 11 bits of the modifier, a signed number.
+/// Returns the order in which a figure picks its child. The child's primary key breaks ties, or else the value's text.
+fn order(counter: &Counter, value: &str, child: &PgRelation) -> Vec<Sort> {
+    let ascending = |expression: String| Sort {
+        expression,
+        descending: false,
+        nulls_first: false,
+    };
+    match counter.kind {
+        CounterKind::Min | CounterKind::Max => vec![ascending(value.to_owned())],
+        CounterKind::First | CounterKind::Last => {
+            let key = primary_key(child.oid());
+            let mut ties =
+                Vec::from_iter(key.iter().map(|name| format!("t.{}", quote_ident(name))));
+            if ties.is_empty() {
+                ties.push(format!("{value}::text COLLATE \"C\""));
+            }
+            counter
+                .order
+                .iter()
+                .cloned()
+                .chain(ties.into_iter().map(ascending))
+                .collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Finds the sum and the count that an average is the quotient of.
+fn quotient(
+    average: &Counter,
+    all: &[&Counter],
+    figures: &[Figure],
+    child: &PgRelation,
+) -> Option<Method> {
+    if average.kind != CounterKind::Average || average.pending {
+        return None;
+    }
+    let is_never_null = average
+        .value
+        .as_ref()
+        .is_some_and(|name| catalog::column(child, name).not_null);
+    let find = |kind: CounterKind| {
+        all.iter().zip(figures).position(|(other, figure)| {
+            let argument = other.argument();
+            other.kind == kind
+                && matches!(figure.method, Method::Add { .. })
+                && other.filter == average.filter
+                && (argument == average.argument() || argument.is_none() && is_never_null)
+        })
+    };
+    Some(Method::Divide {
+        sum: find(CounterKind::Sum)?,
+        count: find(CounterKind::Count)?,
+    })
+}
+
+/// Returns the number of digits that values of a type have after the point.
+fn scale(of: (Oid, i32)) -> i32 {
+    match of {
+        // The last 11 bits of the modifier, a signed number.
+        (pg_sys::NUMERICOID, modifier @ 0..) => {
             (((modifier - pg_sys::VARHDRSZ as i32) & 0x7ff) ^ 1024) - 1024
         }
         (pg_sys::NUMERICOID, _) => i32::MAX,
         _ => 0,
-    };
-    scale(sum) >= scale(value)
+    }
 }
 
 /// The column, or 42703 that names the child whose counters need it.
-fn column(table: &PgRelation, name: &str, child: &str) -> Column {
+fn column(table: &PgRelation, name: &str, child: &PgRelation) -> Column {
     if !catalog::has_column(table, name) {
-        error::raise(errors::column_missing(name, &qualified_name(table), child));
+        error::raise(errors::column_missing(
+            name,
+            &qualified_name(table),
+            &qualified_name(child),
+        ));
     }
     catalog::column(table, name)
 }
 
-pub fn type_name(column: &Column) -> String {
-    catalog::type_name(column.type_oid, column.type_mod).replace("pg_catalog.", "")
+pub fn plain_type_name(type_oid: Oid, type_mod: i32) -> String {
+    catalog::type_name(type_oid, type_mod).replace("pg_catalog.", "")
 }
 
-/// The column's default as SQL.
-pub fn default_of(table: &PgRelation, column: &Column) -> Option<String> {
-    let defaults = catalog::values::<String>(
-        "SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = $1 AND adnum = $2",
-        &[table.oid().into(), column.number.into()],
-    );
-    defaults
-        .into_iter()
-        .find(|default| !default.starts_with("NULL"))
+/// Returns the default of a column, or else that of its domain, as SQL.
+pub fn default_of(table: Oid, column: i16) -> Option<String> {
+    let default = "SELECT coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0))
+        FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
+        WHERE attrelid = $1 AND attnum = $2 AND attgenerated = ''";
+    catalog::latest(default, &[table.into(), column.into()]).pop()
+}
+
+/// Returns the column's default if it is a constant.
+pub fn constant_default(parent: &PgRelation, column: &str) -> Option<String> {
+    let default = default_of(parent.oid(), catalog::column(parent, column).number)?;
+    Expression::resolve(&default, parent)
+        .is_immutable
+        .then_some(default)
+}
+
+/// Returns the figure of a parent without children, unless it is NULL.
+pub fn start_of(counter: &Counter, parent: &PgRelation) -> Option<String> {
+    match counter.kind.starts_at_zero() {
+        true => Some("0".to_owned()),
+        false => constant_default(parent, &counter.column),
+    }
 }
 
 /// The table with a qualified, quoted name.
-pub fn find_table(name: &str) -> Option<pg_sys::Oid> {
-    let parts = catalog::values::<String>("SELECT unnest(parse_ident($1))", &[name.into()]);
-    match parts.as_slice() {
-        [schema, table] => catalog::find(schema, table),
-        _ => None,
-    }
+pub fn find_table(name: &str) -> Option<Oid> {
+    Name::parse(name)?.find()
 }
 
 /// Checks whether a foreign key lets no child be without its parent at the end of a statement. With a partitioned
 /// parent, a child can refer to a row that its REPEATABLE READ transaction does not see.
-pub fn is_always_referenced(group: &Group) -> bool {
-    let pairs = group.keys.iter();
-    let pairs = pairs.map(|key| format!("{} {}", quote_ident(&key.child_column.name), key.parent));
+pub fn is_always_referenced(child: Oid, parent: Oid, key: &[(String, String)]) -> bool {
+    let pairs = key
+        .iter()
+        .map(|(child, parent)| format!("{} {}", quote_ident(child), quote_ident(parent)));
     let found = catalog::values::<bool>(
         "SELECT true FROM pg_constraint AS f JOIN pg_class AS parent ON parent.oid = f.confrelid
          WHERE f.contype = 'f' AND f.conrelid = $1 AND f.confrelid = $2 AND f.convalidated AND NOT f.condeferrable
@@ -187,16 +325,12 @@ pub fn is_always_referenced(group: &Group) -> bool {
                 FROM ROWS FROM (unnest(f.conkey), unnest(f.confkey)) AS k(child, parent)
                 JOIN pg_attribute AS c ON c.attrelid = f.conrelid AND c.attnum = k.child
                 JOIN pg_attribute AS p ON p.attrelid = f.confrelid AND p.attnum = k.parent) @> $3",
-        &[
-            group.child_oid.into(),
-            group.parent_oid.into(),
-            pairs.collect::<Vec<_>>().into(),
-        ],
+        &[child.into(), parent.into(), Vec::from_iter(pairs).into()],
     );
     !found.is_empty()
 }
 
-pub fn is_partition(table: pg_sys::Oid, root: pg_sys::Oid) -> bool {
+pub fn is_partition(table: Oid, root: Oid) -> bool {
     let ancestors =
         "SELECT true FROM pg_partition_ancestors($1) AS a(oid) WHERE a.oid = $2 AND a.oid <> $1";
     !catalog::values::<bool>(ancestors, &[table.into(), root.into()]).is_empty()

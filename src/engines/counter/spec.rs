@@ -1,12 +1,17 @@
 //! The arguments of the triggers on a child and on a parent.
 
+use crate::pg::catalog::quote_ident;
 use serde::{Deserialize, Serialize};
+use std::ops::Not;
 
-/// The function of a child's triggers. Their names add the event: insert, update, delete or truncate.
+/// The function of a child's triggers. Their names add the event: start, insert, update, delete or truncate.
 pub const CHILD: &str = "maintain_counter";
 
 /// The name of a parent's trigger and of its function.
 pub const PARENT: &str = "maintain_new_parent";
+
+/// The parent's trigger for `protect`. Row triggers fire in the order of their names, and this one has the last word.
+pub const PROTECT: &str = "zz_protect_rollups";
 
 /// The comment on a counter's column. It tells `status()` which columns nothing maintains after DROP EXTENSION … CASCADE.
 pub const COUNTER_COMMENT: &str = "Maintained by community_core.";
@@ -20,32 +25,148 @@ pub struct Counters {
     pub partition_of: Option<String>,
 }
 
-/// A column of a parent that counts, sums or averages its children. Tables are qualified and quoted as in SQL.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+/// A rollup: a column of a parent that aggregates its children. Tables are qualified and quoted as in SQL, and
+/// expressions read the child as `t`, with each operator qualified.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Counter {
     pub parent: String,
     pub column: String,
     pub kind: CounterKind,
     /// Columns of the child, each with the column of the parent that it refers to.
     pub key: Vec<(String, String)>,
-    /// The column of the child that is summed or averaged; for a count, the column that must not be NULL.
+    /// The aggregate's argument, if it is a column of the child.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
-    /// A condition over the child's columns, with each operator qualified.
+    /// Any other argument.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub expression: Option<String>,
+    /// The order of `first` and `last`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub order: Vec<Sort>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub filter: Option<String>,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub protect: bool,
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub at_commit: bool,
+    /// The existing rows have not been counted yet.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub pending: bool,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Sort {
+    pub expression: String,
+    pub descending: bool,
+    pub nulls_first: bool,
+}
+
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CounterKind {
+    #[default]
     Count,
     Sum,
     Average,
+    Distinct,
+    Min,
+    Max,
+    First,
+    Last,
 }
 
 /// The tables whose rows a parent counts: the argument of `maintain_new_parent`.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub struct Children {
     pub children: Vec<String>,
+    /// One of their rollups protects its column.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub protect: bool,
+}
+
+impl Counters {
+    pub fn of(counter: Counter) -> Counters {
+        Counters {
+            counters: vec![counter],
+            partition_of: None,
+        }
+    }
+}
+
+impl CounterKind {
+    /// Returns the name in `counters()`.
+    pub fn name(self) -> &'static str {
+        match self {
+            CounterKind::Average => "average",
+            CounterKind::Distinct => "distinct",
+            _ => self.function(),
+        }
+    }
+
+    pub fn function(self) -> &'static str {
+        match self {
+            CounterKind::Count | CounterKind::Distinct => "count",
+            CounterKind::Sum => "sum",
+            CounterKind::Average => "avg",
+            CounterKind::Min => "min",
+            CounterKind::Max => "max",
+            CounterKind::First => "first",
+            CounterKind::Last => "last",
+        }
+    }
+
+    /// Checks whether the figure is the value of one child.
+    pub fn picks(self) -> bool {
+        use CounterKind::{First, Last, Max, Min};
+        matches!(self, Min | Max | First | Last)
+    }
+
+    pub fn starts_at_zero(self) -> bool {
+        !self.picks() && self != CounterKind::Average
+    }
+}
+
+impl Sort {
+    /// Writes the key as in ORDER BY.
+    pub fn sql(&self, is_reversed: bool) -> String {
+        let descending = self.descending != is_reversed;
+        let nulls = match (descending, self.nulls_first != is_reversed) {
+            (false, true) => " NULLS FIRST",
+            (true, false) => " NULLS LAST",
+            _ => "",
+        };
+        let direction = if descending { " DESC" } else { "" };
+        format!("{}{direction}{nulls}", self.expression)
+    }
+}
+
+impl Counter {
+    /// Returns the aggregate's argument as an expression, unless it is `*`.
+    pub fn argument(&self) -> Option<String> {
+        let column = self
+            .value
+            .as_ref()
+            .map(|name| format!("t.{}", quote_ident(name)));
+        column.or_else(|| self.expression.clone())
+    }
+
+    /// Returns the aggregate as `create_rollup` takes it.
+    pub fn aggregate(&self) -> String {
+        let distinct = if self.kind == CounterKind::Distinct {
+            "DISTINCT "
+        } else {
+            ""
+        };
+        let argument = self.argument().unwrap_or("*".to_owned());
+        let order = match Vec::from_iter(self.order.iter().map(|key| key.sql(false))).join(", ") {
+            none if none.is_empty() => none,
+            keys => format!(" ORDER BY {keys}"),
+        };
+        format!("{}({distinct}{argument}{order})", self.kind.function())
+    }
+
+    /// Returns the column with its table, for messages.
+    pub fn title(&self) -> String {
+        format!("{}.{}", self.parent, self.column)
+    }
 }

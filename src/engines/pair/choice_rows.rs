@@ -4,16 +4,16 @@
 
 use super::setup::require_one_table;
 use super::spec::MutualChoice;
-use crate::attachment::argument;
+use crate::attachment::{argument, store};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
-use crate::pg::context::{SAFE_SEARCH_PATH, as_role, with_settings};
+use crate::pg::context::{SAFE_SEARCH_PATH, as_role_safely, with_settings};
+use crate::pg::held_rows::Purpose;
+use crate::pg::row_set::Changes;
 use crate::pg::statement::Statement;
-use crate::pg::transition_tables::{count_rows, with_transition_tables};
 use crate::pg::trigger_cache::{Registry, Remembered};
-use crate::pg::{lookup, operators, side_table};
+use crate::pg::{latest_snapshot, lookup, open_statements, operators, side_table};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
-use std::slice;
 
 /// The names of a mutual choice, as SQL writes them.
 pub struct Names {
@@ -135,13 +135,19 @@ fn forget(names: &Names) -> String {
     )
 }
 
-/// The statements of one trigger.
+/// The statements of one table of choices.
 struct Maintenance {
     tables: Vec<pg_sys::Oid>,
     owner: pg_sys::Oid,
-    statements: Vec<Statement>,
-    /// Takes the place of the others if one row was inserted, as most often.
-    for_one: Option<Statement>,
+    /// The columns of the choices that the statements read.
+    reads: Vec<String>,
+    truncate: String,
+    /// Takes the place of `insert` if one row was inserted, as most often.
+    insert_one: Statement,
+    insert: Statement,
+    update: Statement,
+    delete: Statement,
+    forget: Statement,
 }
 
 impl Remembered for Maintenance {
@@ -151,25 +157,26 @@ impl Remembered for Maintenance {
 }
 
 thread_local! {
-    static CACHE: &'static Registry<Maintenance> = Registry::leak();
+    static BY_TRIGGER: &'static Registry<Maintenance> = Registry::leak();
+    static BY_TABLE: &'static Registry<Maintenance> = Registry::leak();
 }
 
+/// A yes that a trigger withdraws at once must make no match, so nested statements are applied together.
+static WHOLE_STATEMENTS: Purpose = Purpose {
+    engine: "mutual choice",
+    apply: apply_held,
+};
+
 impl Maintenance {
-    fn of(trigger: &PgTrigger, choices: &PgRelation) -> Maintenance {
-        let (name, table) = (trigger.name().unwrap_or_default(), qualified_name(choices));
-        let choice: MutualChoice =
-            argument::read(name, &table, &trigger.extra_args().unwrap_or_default());
+    fn of(choice: &MutualChoice, choices: &PgRelation) -> Maintenance {
         let [side] = &choice.side_tables;
         let found = side_table::find(choices.oid(), side);
         let mut tables = vec![choices.oid()];
         tables.extend(found.as_ref().map(|side| side.oid));
         // PostgreSQL itself says that a missing table does not exist.
         let beside = format!("{}.{}", quote_ident(choices.namespace()), quote_ident(side));
-        let mut names = Names::new(
-            &choice,
-            choices,
-            found.as_ref().map_or(beside, |side| side.name.clone()),
-        );
+        let state = found.as_ref().map_or(beside, |side| side.name.clone());
+        let mut names = with_settings(&[SAFE_SEARCH_PATH], || Names::new(choice, choices, state));
         for (column, number) in names.key.iter_mut().zip(1..) {
             if let Some(name) = found
                 .as_ref()
@@ -178,62 +185,95 @@ impl Maintenance {
                 *column = quote_ident(&name);
             }
         }
-        let data = trigger.trigger_data();
-        let (has_old, has_new) = (!data.tg_oldtable.is_null(), !data.tg_newtable.is_null());
         let said = source(&names, "new_rows", "true");
         let unsaid = source(&names, "old_rows", "false");
-        let for_one = (has_new && !has_old).then(|| upsert(&names, &said, true));
-        let statements = match (has_old, has_new) {
-            (false, false) => vec![format!("DELETE FROM {} WHERE true", names.state)],
-            (false, true) => {
-                require_one_table(choices);
-                vec![upsert(&names, &said, false)]
-            }
-            (true, false) => vec![set_flags(&names, &unsaid, false), forget(&names)],
-            (true, true) => {
-                require_one_table(choices);
-                let columns = names.of_choices.join(", ");
-                // A yes before and after the statement is no change.
-                let changes = format!(
-                    "SELECT {columns}, bool_or(yes) AS yes FROM ({said} UNION ALL {unsaid}) AS changes
-                     GROUP BY {columns} HAVING count(*) = 1"
-                );
-                vec![upsert(&names, &changes, false), forget(&names)]
-            }
-        };
+        let columns = names.of_choices.join(", ");
+        // A yes that was given as often as it was withdrawn is no change.
+        let balance = "sum(CASE WHEN yes THEN 1 ELSE -1 END)";
+        let changes = format!(
+            "SELECT {columns}, {balance} > 0 AS yes FROM ({said} UNION ALL {unsaid}) AS changes
+             GROUP BY {columns} HAVING {balance} <> 0"
+        );
+        let statement = |sql| Statement::new(sql, &[]);
         Maintenance {
             tables,
             owner: catalog::owner(choices),
-            statements: statements
-                .into_iter()
-                .map(|sql| Statement::new(sql, &[]))
+            reads: choice
+                .choice_key()
+                .chain([&choice.choice])
+                .cloned()
                 .collect(),
-            for_one: for_one.map(|sql| Statement::new(sql, &[])),
+            truncate: format!("DELETE FROM {} WHERE true", names.state),
+            insert_one: statement(upsert(&names, &said, true)),
+            insert: statement(upsert(&names, &said, false)),
+            update: statement(upsert(&names, &changes, false)),
+            delete: statement(set_flags(&names, &unsaid, false)),
+            forget: statement(forget(&names)),
         }
     }
-}
 
-pub fn maintain(trigger: &PgTrigger) {
-    let rows = count_rows(trigger);
-    if rows == 0 && !matches!(trigger.op(), Ok(PgTriggerOperation::Truncate)) {
-        return;
-    }
-    let identity = catalog::trigger_identity(trigger);
-    let choices = &identity.relation;
-    let maintenance = CACHE.with(|cache| {
-        cache.get(identity.oid, || {
-            with_settings(&[SAFE_SEARCH_PATH], || Maintenance::of(trigger, choices))
-        })
-    });
-    let for_one = maintenance.for_one.as_ref().filter(|_| rows == 1);
-    let statements = for_one.map_or(&maintenance.statements[..], slice::from_ref);
-    as_role(maintenance.owner, || {
-        with_settings(&[SAFE_SEARCH_PATH], || {
-            with_transition_tables(trigger, |client| {
+    fn apply(&self, changes: &Changes) {
+        let rows = changes.count();
+        let statements: &[&Statement] = match (&changes.old, &changes.new) {
+            (None, _) if rows == 1 => &[&self.insert_one],
+            (None, _) => &[&self.insert],
+            (Some(_), None) => &[&self.delete, &self.forget],
+            (Some(_), Some(_)) => &[&self.update, &self.forget],
+        };
+        as_role_safely(self.owner, || {
+            Spi::connect_mut(|client| {
+                changes
+                    .old
+                    .iter()
+                    .for_each(|rows| rows.register(client, "old_rows"));
+                changes
+                    .new
+                    .iter()
+                    .for_each(|rows| rows.register(client, "new_rows"));
                 for statement in statements {
                     statement.execute_sized(client, rows);
                 }
             });
         });
+    }
+}
+
+fn apply_held(tables: &[(pg_sys::Oid, Changes)]) {
+    for (table, changes) in tables {
+        let new = || {
+            let choice = store::read(*table).unwrap_or_default();
+            Maintenance::of(&choice, &catalog::open(*table))
+        };
+        BY_TABLE.with(|cache| cache.get(*table, new)).apply(changes);
+    }
+}
+
+pub fn maintain(trigger: &PgTrigger) {
+    let identity = catalog::trigger_identity(trigger);
+    let (choices, engine) = (&identity.relation, WHOLE_STATEMENTS.engine);
+    if open_statements::is_start(trigger) {
+        return open_statements::start(engine, choices.oid(), trigger);
+    }
+    open_statements::end(engine, choices.oid(), trigger);
+    let changes = Changes::of(trigger);
+    let is_truncate = matches!(trigger.op(), Ok(PgTriggerOperation::Truncate));
+    if changes.count() == 0 && !is_truncate && !WHOLE_STATEMENTS.holds(choices.oid()) {
+        return;
+    }
+    let new = || {
+        if !trigger.trigger_data().tg_newtable.is_null() {
+            require_one_table(choices);
+        }
+        Maintenance::of(&argument::of(trigger), choices)
+    };
+    let maintenance = BY_TRIGGER.with(|cache| cache.get(identity.oid, new));
+    if is_truncate {
+        // TRUNCATE also removes the choices that the transaction's snapshot does not show.
+        return as_role_safely(maintenance.owner, || {
+            latest_snapshot::run(&maintenance.truncate)
+        });
+    }
+    WHOLE_STATEMENTS.after_statement(choices.oid(), &changes, &maintenance.reads, || {
+        maintenance.apply(&changes);
     });
 }

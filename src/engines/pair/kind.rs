@@ -64,7 +64,7 @@ impl Kind for MutualChoice {
     }
 
     fn triggers(&self) -> Vec<Definition> {
-        Definition::for_all_writes("maintain_mutual_choice")
+        Definition::around_all_writes("maintain_mutual_choice")
     }
 
     fn names(&mut self, names: &mut Names) {

@@ -1,0 +1,152 @@
+-- Validates rollups. It is a procedure, because only a procedure can commit between batches.
+
+CREATE PROCEDURE validate_rollups(parent regclass DEFAULT NULL)
+LANGUAGE plpgsql AS $$
+DECLARE
+    step      record;
+    place     text[];
+    checked   bigint := 0;
+    corrected bigint := 0;
+    failures  int := 0;
+    told      timestamptz := '-infinity';
+BEGIN
+    LOOP
+        COMMIT;
+        SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+        -- No operator of another role may run with the caller's rights. A COMMIT ends both settings.
+        PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
+        -- Writers queue behind a step that waits, so the step gives way and tries again.
+        PERFORM set_config('lock_timeout', (10 + 5 * least(failures, 98))::text, true);
+        BEGIN
+            SELECT * INTO step FROM community_core.validate_rollups_step(parent, place);
+            EXIT WHEN NOT FOUND;
+        EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+            failures := failures + 1;
+            IF failures = 100 THEN
+                RAISE EXCEPTION 'validate_rollups cannot get a lock that another transaction holds'
+                    USING ERRCODE = 'lock_not_available', HINT = 'Call it again when that transaction has ended.';
+            END IF;
+            PERFORM pg_sleep(0.01 * least(failures, 30));
+            CONTINUE;
+        END;
+        failures := 0;
+        place := step.next;
+        checked := checked + step.checked;
+        corrected := corrected + step.corrected;
+        IF place IS NULL THEN
+            RAISE NOTICE 'validated %: replaced % stored figures in % parents', step.rollups, corrected, checked;
+            checked := 0;
+            corrected := 0;
+        ELSIF cardinality(place) > 1 AND told < clock_timestamp() - interval '1 second' THEN
+            RAISE NOTICE 'validating %: % parents so far', step.rollups, checked;
+            told := clock_timestamp();
+        END IF;
+    END LOOP;
+END
+$$;
+
+COMMENT ON FUNCTION create_rollup(regclass, text, text, regclass, text[], text[], text, boolean, boolean, boolean) IS
+$$Keeps a column of a parent table equal to an aggregate over its child rows.
+
+A NOTICE says how many stored figures it replaced. A WARNING names a missing index, or a trigger that writes the column
+too. Calling it again repairs or changes the rollup.
+
+Arguments:
+- parent: The table that stores the figure.
+- column: The parent's column for the figure. Without children, a count or a sum is 0. Any other figure is then the
+  column's default if that is a constant, or else NULL.
+- aggregate: `count(*)`, `count(x)`, `count(DISTINCT x)`, `sum(x)`, `avg(x)`, `min(x)`, `max(x)`, `first(x ORDER BY y)` or
+  `last(x ORDER BY y)`. `x` and `y` are immutable expressions over the child's columns.
+- child: The table whose rows are aggregated.
+- child_key, parent_key: The columns by which a child refers to its parent. NULL means those of the one foreign key
+  between the tables. Without a foreign key, `parent_key` defaults to the primary key.
+- filter: A condition on the child's columns. Only rows for which it is true count. NULL counts all rows.
+- protect: Ignore the values that an INSERT or UPDATE gives the column, the owner's too.
+- at_commit: Apply a transaction's changes right before it commits. Until then the transaction reads the old figure.
+- validate: Count the existing rows now, while writers wait. With false, `validate_rollups` counts them later.
+
+Errors:
+- 0A000: The aggregate is not in the list, the child is a partition, or a table takes part in inheritance.
+- 22004: A required argument is NULL.
+- 22023: The column's default is not 0 for a count or a sum, or a NOT NULL column has no constant default.
+- 40001: Under REPEATABLE READ, another transaction has written newer rows.
+- 42501: The caller does not own both tables.
+- 42703: A column does not exist.
+- 42710: The column already aggregates other rows.
+- 42804: A column or a value has the wrong type.
+- 42830: The tables do not have exactly one foreign key, or the parent's key is not unique.
+- 42P17: An expression is not immutable.
+
+Example:
+SELECT community_core.create_rollup('topics', 'last_reply_at', 'max(created_at)', 'replies');
+INSERT INTO replies VALUES (3, 2, 7, '2026-02-01');
+SELECT id, last_reply_at FROM topics ORDER BY id;
+$$;
+
+COMMENT ON FUNCTION compare_rollup(regclass, text, text, regclass, text[], text[], text) IS
+$$Returns the parents whose stored figure `create_rollup` would replace.
+
+It changes nothing and blocks no writer.
+
+Arguments:
+- parent, column, aggregate, child, child_key, parent_key, filter: As for `create_rollup`.
+
+Returns: The parent's key, the stored figure and the actual one, as texts.
+
+Errors: Those of `create_rollup` about its arguments.
+
+Example:
+SELECT * FROM community_core.compare_rollup('topics', 'last_reply_at', 'max(created_at)', 'replies');
+$$;
+
+COMMENT ON FUNCTION drop_rollup(regclass, text) IS
+$$Stops keeping and protecting a rollup, a counter, a sum or an average, and leaves its last value.
+
+Arguments:
+- parent, column: The table and the column that store the figure.
+
+Errors:
+- 22004: An argument is NULL.
+- 42501: The caller does not own the table.
+- 42704: The column is not a rollup.
+
+Example:
+SELECT community_core.drop_rollup('topics', 'reply_count');
+SELECT count(*) FROM community_core.rollups('topics');
+$$;
+
+COMMENT ON FUNCTION rollups(regclass) IS
+$$Lists the rollups of a table, including its counters, sums and averages.
+
+Arguments:
+- parent: The table that stores the figures. NULL means all tables.
+
+Returns: The arguments of each rollup. Expressions call the child `t`. `problem` is NULL, or the reason why the rollup
+cannot work. `definition` is the statement that creates it again, which restores its triggers and its figures.
+
+Errors: None.
+
+Example:
+SELECT column_name, aggregate, child, protect, at_commit, validated FROM community_core.rollups('topics');
+$$;
+
+COMMENT ON PROCEDURE validate_rollups(regclass) IS
+$$Counts the existing rows of the rollups that were created with `validate => false`, while other sessions go on writing.
+
+It commits after each 1,000 parents and reports its progress in NOTICEs. After an interruption, call it again.
+
+Arguments:
+- parent: The table that stores the figures. NULL means each table that the caller owns.
+
+Errors:
+- 2D000: The call is inside a transaction block.
+- 42501: The caller does not own the table.
+- 55P03: Another transaction has held a lock for about a minute.
+
+Example:
+CALL community_core.validate_rollups('topics');
+SELECT id, reply_count FROM topics ORDER BY id;
+$$;
+
+COMMENT ON FUNCTION validate_rollups_step(regclass, text[]) IS
+'Internal. Takes one step of validate_rollups, in a transaction of its own. after is NULL, or next of the step before. Returns no row when all rollups are validated.';

@@ -1,0 +1,314 @@
+//! The SQL that applies written children to their parents. `d` is the change for one parent: its key and the amounts of
+//! each figure (`d0_0`, …). The other aliases are those of [`super::group`].
+
+use super::figure::{Figure, Method};
+use super::group::{Group, each};
+use pgrx::pg_sys::Oid;
+
+/// Returns the names under which SQL reads the old and the new rows of a child.
+pub fn row_names(child: Oid) -> [String; 2] {
+    ["old", "new"].map(|side| format!("{side}_{}", child.to_u32()))
+}
+
+/// Returns the name under which SQL reads the parents that are new or have a new key.
+pub fn new_parents_name(child: Oid, parent: Oid) -> String {
+    format!("parents_{}_{}", child.to_u32(), parent.to_u32())
+}
+
+/// The sets of rows that there are. At least the old or the new rows exist.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub struct Sets {
+    pub has_old: bool,
+    pub has_new: bool,
+    /// New parents are recounted, so their children's changes are left out.
+    pub has_new_parents: bool,
+}
+
+/// The changes to one group.
+#[derive(Clone, Copy)]
+pub struct Delta<'a>(pub &'a Group, pub Sets);
+
+impl Delta<'_> {
+    /// Returns the sets of children, each with its sign.
+    fn sides(self) -> Vec<(String, &'static str)> {
+        let [old, new] = row_names(self.0.child_oid);
+        let new = self.1.has_new.then_some((new, ""));
+        new.into_iter()
+            .chain(self.1.has_old.then_some((old, "-")))
+            .collect()
+    }
+
+    fn has_both_sides(self) -> bool {
+        self.1.has_old && self.1.has_new
+    }
+
+    fn amounts(self, i: usize) -> Vec<(String, String)> {
+        let amounts = self.0.figures[i].amounts(self.has_both_sides()).into_iter();
+        amounts
+            .enumerate()
+            .map(|(j, amount)| (format!("d{i}_{j}"), amount))
+            .collect()
+    }
+
+    fn refers_to_child(self) -> String {
+        self.0.refers(|_, key| format!("t.{}", key.child))
+    }
+
+    fn refers_to(self, alias: &str) -> String {
+        self.0.refers(|i, _| format!("{alias}.k{i}"))
+    }
+
+    /// Returns `FROM` and `WHERE` of the children of `p`.
+    fn children(self) -> String {
+        format!(
+            "FROM {} AS t WHERE {}",
+            self.0.child,
+            self.refers_to_child()
+        )
+    }
+
+    /// Returns `FROM` and `WHERE` of the children in one set whose changes count.
+    fn written(self, rows: &str) -> String {
+        let group = self.0;
+        let mut counts = each(&group.keys, " AND ", |_, key| {
+            format!("t.{} IS NOT NULL", key.child)
+        });
+        if self.1.has_new_parents {
+            let parents = new_parents_name(group.child_oid, group.parent_oid);
+            counts += &format!(
+                " AND NOT EXISTS (SELECT FROM {parents} AS p WHERE {})",
+                self.refers_to_child()
+            );
+        }
+        format!("FROM {rows} AS t WHERE {counts}")
+    }
+
+    /// Returns `d`. Parents whose figures cannot change are left out.
+    fn changes(self) -> String {
+        let group = self.0;
+        let amounts = Vec::from_iter((0..group.figures.len()).flat_map(|i| self.amounts(i)));
+        let children = group.keys(|_, key| format!("t.{}", key.child));
+        let parts = each(&self.sides(), " UNION ALL ", |_, (rows, sign)| {
+            let keys = group.keys(|i, key| format!("t.{} AS k{i}", key.child));
+            let amounts = each(&amounts, ", ", |_, (name, amount)| {
+                format!("{sign}{amount} AS {name}")
+            });
+            format!(
+                "SELECT {keys}, {amounts} {} GROUP BY {children}",
+                self.written(rows)
+            )
+        });
+        let keys = group.keys(|i, _| format!("t.k{i}"));
+        let (sum, grouped) = match self.has_both_sides() {
+            true => ("sum", format!("GROUP BY {keys} HAVING")),
+            false => ("", "WHERE".to_owned()),
+        };
+        let sums = each(&amounts, ", ", |_, (name, _)| {
+            format!("COALESCE({sum}(t.{name}), 0) AS {name}")
+        });
+        let any = each(&amounts, " OR ", |_, (name, _)| {
+            format!("{sum}(t.{name}) <> 0")
+        });
+        format!("(SELECT {keys}, {sums} FROM ({parts}) AS t {grouped} {any}) AS d")
+    }
+
+    /// Returns a row if any figure can change.
+    pub fn any(self) -> String {
+        format!("SELECT 1 FROM {} LIMIT 1", self.changes())
+    }
+
+    /// Returns `FROM` and `WHERE` of the changed parents.
+    pub fn parents(self) -> String {
+        format!(
+            "{}, {} WHERE {}",
+            self.0.all_parents(),
+            self.changes(),
+            self.refers_to("d")
+        )
+    }
+
+    /// Returns the hash of each changed key that no parent has.
+    pub fn orphans(self) -> String {
+        let hash = hash(self.0, |i| format!("d.k{i}"));
+        let (changes, all, refers) = (self.changes(), self.0.all_parents(), self.refers_to("d"));
+        format!("SELECT {hash} FROM {changes} WHERE NOT EXISTS (SELECT {all} WHERE {refers})")
+    }
+
+    /// Brings the figures up to date. The parents are locked.
+    pub fn apply(self) -> String {
+        let group = self.0;
+        if group.only_adds() {
+            let set = group.figures(|i, figure| format!("{} = {}", figure.column, self.next(i)));
+            let (changes, refers) = (self.changes(), self.refers_to("d"));
+            return format!(
+                "UPDATE {} AS p SET {set} FROM {changes} WHERE {refers}",
+                group.parent
+            );
+        }
+        let distinct = each(&group.figures, "", |i, figure| match &figure.method {
+            Method::Distinct(equals) => {
+                let refers = self.refers_to(&format!("e{i}"));
+                format!(
+                    " LEFT JOIN ({}) AS e{i} ON {refers}",
+                    self.distinct(figure, equals)
+                )
+            }
+            _ => String::new(),
+        });
+        group.store(&self.compared(&distinct, |i| self.next(i)))
+    }
+
+    /// Returns a row for each changed parent on which a second look at its children finds another figure.
+    pub fn wrong(self) -> String {
+        let again = |i: usize| match self.0.figures[i].method {
+            Method::Look | Method::Distinct(_) => self.look(i),
+            _ => self.0.figures[i].stored(),
+        };
+        format!(
+            "SELECT 1 FROM {} WHERE {}",
+            self.compared("", again),
+            self.0.is_wrong()
+        )
+    }
+
+    /// Returns `w` for the changed parents.
+    fn compared(self, joins: &str, actual: impl Fn(usize) -> String) -> String {
+        let group = self.0;
+        let figures = group.figures(|i, figure| {
+            format!(
+                "{} AS s{i}, {} AS a{i}",
+                figure.stored(),
+                figure.cast(&actual(i))
+            )
+        });
+        let (identity, all) = (group.identity(), group.all_parents());
+        let (changes, refers) = (self.changes(), self.refers_to("d"));
+        format!(
+            "(SELECT {identity}, {figures} {all} JOIN {changes} ON {refers}{joins} OFFSET 0) AS w"
+        )
+    }
+
+    /// Returns a figure after the change.
+    fn next(self, i: usize) -> String {
+        let figure = &self.0.figures[i];
+        let added = |i: usize| self.0.figures[i].plus(&format!("d.d{i}_0"));
+        match figure.method {
+            Method::Add { is_numeric: false } => added(i),
+            Method::Add { is_numeric: true } => {
+                let (sum, look) = (added(i), figure.look(&self.children()));
+                format!("CASE WHEN {sum} - ({sum}) = 0 THEN {sum} ELSE {look} END")
+            }
+            Method::Divide { sum, count } => {
+                let (sum, count) = (
+                    format!("({})::numeric", added(sum)),
+                    format!("({})::bigint", added(count)),
+                );
+                // Trailing zeros of the stored sum must not give the quotient more digits than avg() has.
+                format!(
+                    "CASE WHEN {count} = 0 THEN {} WHEN scale({sum}) <= scale(trim_scale({sum}) / {count}) THEN {} ELSE {} END",
+                    figure.start(),
+                    figure.cast(&format!("{sum} / {count}")),
+                    figure.look(&self.children())
+                )
+            }
+            Method::Distinct(_) => figure.plus(&format!("COALESCE(e{i}.n, 0)")),
+            Method::Look => self.look(i),
+        }
+    }
+
+    /// Reads the children of `p` if the figure can have changed.
+    fn look(self, i: usize) -> String {
+        let figure = &self.0.figures[i];
+        let is_changed = each(&self.amounts(i), " OR ", |_, (name, _)| {
+            format!("d.{name} <> 0")
+        });
+        let look = figure.look(&self.children());
+        format!(
+            "CASE WHEN {is_changed} THEN {look} ELSE {} END",
+            figure.stored()
+        )
+    }
+
+    /// Returns the change `n` in the number of distinct values for each key. A value is new if only the added children
+    /// have it, and gone if no child has it.
+    fn distinct(self, figure: &Figure, equals: &str) -> String {
+        let (group, value, condition) = (self.0, &figure.value, figure.and_condition());
+        let own_keys = group.keys(|i, key| format!("t.{} AS k{i}", key.child));
+        let parts = each(&self.sides(), " UNION ALL ", |_, (rows, sign)| {
+            format!(
+                "SELECT {own_keys}, {value} AS v, {sign}1 AS n {}{condition}",
+                self.written(rows)
+            )
+        });
+        let keys = group.keys(|i, _| format!("x.k{i}"));
+        let is_sibling = each(&group.keys, " AND ", |i, key| {
+            format!("t.{} {} x.k{i}", key.child, key.children_equal)
+        });
+        format!(
+            "SELECT {keys}, sum(CASE WHEN greatest(x.n, 0) = (SELECT count(*) FROM (SELECT FROM {} AS t \
+                 WHERE {is_sibling} AND {value} {equals} x.v{condition} LIMIT greatest(x.n, 0) + 1) AS found) \
+                 THEN sign(x.n)::int ELSE 0 END) AS n \
+             FROM (SELECT {keys}, x.v, sum(x.n) AS n FROM ({parts}) AS x GROUP BY {keys}, x.v HAVING sum(x.n) <> 0) AS x \
+             GROUP BY {keys}",
+            group.child
+        )
+    }
+
+    /// Adds one inserted or deleted child to the parent whose key is `$1`, …. The parent is not locked, so a sum that
+    /// would have to be recounted is left alone. So is a parent whose figures do not change.
+    pub fn add_one(self) -> Option<String> {
+        let (group, sides) = (self.0, self.sides());
+        let [(rows, sign)] = &sides[..] else {
+            return None;
+        };
+        let amount = |figure: &Figure| match figure.aggregate().as_str() {
+            "count(*)" => format!("{sign}1"),
+            amount => format!("COALESCE((SELECT {sign}{amount} FROM {rows} AS t), 0)"),
+        };
+        let set = group
+            .figures(|_, figure| format!("{} = {}", figure.column, figure.plus(&amount(figure))));
+        let any = each(&group.figures, " OR ", |_, figure| {
+            format!("{} <> 0", amount(figure))
+        });
+        let mut is_it = group.refers(|i, _| format!("${}", i + 1));
+        for figure in &group.figures {
+            if figure.method == (Method::Add { is_numeric: true }) {
+                is_it += &format!(" AND {0} - ({0}) = 0", figure.plus(&amount(figure)));
+            }
+        }
+        Some(format!(
+            "UPDATE {} AS p SET {set} WHERE {is_it} AND ({any})",
+            group.parent
+        ))
+    }
+}
+
+/// Returns a number that equal keys of parents and children share.
+pub fn hash(group: &Group, column: impl Fn(usize) -> String) -> String {
+    each(&group.keys, " # ", |i, key| match key.hash {
+        Some((function, type_name)) => format!("{function}({}::{type_name})", column(i)),
+        None => "0".to_owned(),
+    })
+}
+
+/// Locks the changed parents, all of one table, in the order of their keys. Returns their number.
+pub fn lock(deltas: &[Delta]) -> String {
+    let first = deltas[0].0;
+    let parents = match deltas {
+        [only] => only.parents(),
+        _ => {
+            let changed = each(deltas, " UNION ", |_, delta| {
+                format!("SELECT {} {}", first.identity(), delta.parents())
+            });
+            format!(
+                "{}, ({changed}) AS d WHERE {}",
+                first.all_parents(),
+                first.is_same("d")
+            )
+        }
+    };
+    let order = first.in_order();
+    format!(
+        "SELECT count(*) FROM (SELECT 1 {parents} ORDER BY {order} FOR NO KEY UPDATE OF p) AS p"
+    )
+}

@@ -1,0 +1,312 @@
+//! Applies the written rows of one child to one table of parents. It locks the parents in order, and updates each group.
+
+use super::changes::{self, Delta, Sets, new_parents_name};
+use super::figure::Method;
+use super::group::{Group, each};
+use super::orphans::{self, Writer};
+use super::recount::require_latest;
+use crate::error::{self, counter as errors};
+use crate::pg::advisory_lock::{self, Of};
+use crate::pg::catalog::{self, Column};
+use crate::pg::context::with_settings;
+use crate::pg::row_set::{Changes, RowSet};
+use crate::pg::statement::Statement;
+use crate::pg::{latest_snapshot, operators};
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::{self, Oid};
+use pgrx::spi::SpiClient;
+use rustc_hash::FxHashMap;
+use std::cell::{OnceCell, RefCell};
+use std::rc::Rc;
+
+/// The groups of one child that have the same parent and timing.
+pub struct Target {
+    pub groups: Vec<Group>,
+    work: RefCell<FxHashMap<Sets, Rc<Work>>>,
+    renewals: OnceCell<Vec<Renewal>>,
+}
+
+/// The statements for one combination of sets.
+struct Work {
+    single: Option<Single>,
+    lock: Statement,
+    /// One for each group.
+    updates: Vec<Update>,
+}
+
+struct Update {
+    apply: Statement,
+    correct: Statement,
+    orphans: Statement,
+}
+
+/// The statements for one inserted or deleted child, whose parent needs no lock in advance.
+struct Single {
+    key: Vec<Column>,
+    add: Statement,
+    try_lock: Statement,
+    /// Finds out whether the child counts, unless every child does.
+    any_change: Option<Statement>,
+}
+
+/// The statements that recount one group for new parents.
+struct Renewal {
+    parents: String,
+    hashes: Statement,
+    correct: Statement,
+    correct_without_key: Option<Statement>,
+}
+
+fn statement(sql: String) -> Statement {
+    Statement::new(sql, &[])
+}
+
+impl Target {
+    pub fn new(groups: Vec<Group>) -> Target {
+        Target {
+            groups,
+            work: RefCell::default(),
+            renewals: OnceCell::new(),
+        }
+    }
+
+    /// Returns a group, for the names and the timing that all of them have.
+    pub fn first(&self) -> &Group {
+        &self.groups[0]
+    }
+
+    fn new_parents<'a>(&self, changes: &'a Changes) -> Option<&'a RowSet> {
+        let mut others = changes.others.iter();
+        others.find(|rows| rows.table.oid() == self.first().parent_oid)
+    }
+
+    fn sets(&self, changes: &Changes) -> Sets {
+        Sets {
+            has_old: changes.old.is_some(),
+            has_new: changes.new.is_some(),
+            has_new_parents: self.new_parents(changes).is_some(),
+        }
+    }
+
+    pub fn deltas(&self, changes: &Changes) -> Vec<Delta<'_>> {
+        let groups = self.groups.iter().filter(|_| changes.count() > 0);
+        groups
+            .map(|group| Delta(group, self.sets(changes)))
+            .collect()
+    }
+
+    /// Checks whether applying the changes can compute a figure from the children that later changes add to.
+    pub fn recounts(&self, changes: &Changes) -> bool {
+        self.new_parents(changes).is_some() || self.counts_distinct()
+    }
+
+    pub fn counts_distinct(&self) -> bool {
+        let is_distinct = |method: &Method| matches!(method, Method::Distinct(_));
+        self.groups.iter().any(|group| group.has(is_distinct))
+    }
+
+    /// The changes are registered with `client`. Without `can_add`, the changed parents are recounted.
+    pub fn apply(&self, client: &mut SpiClient, changes: &Changes, can_add: bool) {
+        if let Some(rows) = changes.new.as_ref().or(changes.old.as_ref()) {
+            let mut apply = || self.apply_children(client, changes, rows, can_add);
+            match self.groups.iter().all(Group::only_adds) {
+                true => apply(),
+                // Values are compared as texts, which must have all digits.
+                false => with_settings(&[(c"extra_float_digits", "1")], apply),
+            }
+        }
+        if let Some(parents) = self.new_parents(changes) {
+            let renewals = self
+                .renewals
+                .get_or_init(|| self.groups.iter().map(Renewal::of).collect());
+            for (renewal, group) in renewals.iter().zip(&self.groups) {
+                renewal.run(client, group, parents.count());
+            }
+        }
+    }
+
+    fn apply_children(
+        &self,
+        client: &mut SpiClient,
+        changes: &Changes,
+        some: &RowSet,
+        can_add: bool,
+    ) {
+        let (sets, rows) = (self.sets(changes), changes.count());
+        let new = || Rc::new(Work::of(&self.deltas(changes), some));
+        let work = Rc::clone(self.work.borrow_mut().entry(sets).or_insert_with(new));
+        if let (true, 1, Some(single)) = (can_add, rows, &work.single)
+            && some.with_first_row(&single.key, |key| {
+                // A child with a NULL in its key has no parent.
+                key.is_none_or(|key| single.add(client, self.first().parent_oid, &key))
+            })
+        {
+            return;
+        }
+        if self.lock(client, &work, rows) == 0 {
+            return;
+        }
+        for (update, group) in work.updates.iter().zip(&self.groups) {
+            let delta = Delta(group, sets);
+            if !can_add || group.reads_children() && !group.is_indexed {
+                update.correct.execute_sized(client, rows);
+                require_latest(client, group, || group.wrong(&delta.parents()));
+                continue;
+            }
+            update.apply.execute_sized(client, rows);
+            if group.reads_children() {
+                // Another session may have written a child that left the parent as it was.
+                require_latest(client, group, || delta.wrong());
+            }
+        }
+    }
+
+    /// Locks the changed parents, and returns their number. It waits for transactions that insert missing ones.
+    fn lock(&self, client: &mut SpiClient, work: &Work, rows: i64) -> i64 {
+        let lock = |client: &mut SpiClient| {
+            let mut locked = 0;
+            work.lock
+                .each_sized(client, rows, &[], |row| locked = row.value(1));
+            locked
+        };
+        let locked = lock(client);
+        let is_complete = locked == rows * self.groups.len() as i64;
+        if is_complete || !self.groups.iter().any(|group| group.child_first) {
+            return locked;
+        }
+        for (Update { orphans, .. }, group) in work.updates.iter().zip(&self.groups) {
+            if !group.child_first {
+                continue;
+            }
+            let missing = orphans::lock(client, Writer::Children, group.parent_oid, orphans, rows);
+            if missing > 0
+                && latest_snapshot::is_needed()
+                && latest_snapshot::execute(orphans.sql(), &[]) < missing
+            {
+                error::raise(errors::parent_is_newer(&group.parent));
+            }
+        }
+        lock(client)
+    }
+}
+
+impl Work {
+    fn of(deltas: &[Delta], rows: &RowSet) -> Work {
+        let update = |delta: &Delta| Update {
+            apply: statement(delta.apply()),
+            correct: statement(delta.0.correct(&delta.parents())),
+            orphans: statement(delta.orphans()),
+        };
+        Work {
+            single: match deltas {
+                [delta] if delta.0.only_adds() && !delta.1.has_new_parents => {
+                    Single::of(*delta, rows)
+                }
+                _ => None,
+            },
+            lock: statement(changes::lock(deltas)),
+            updates: deltas.iter().map(update).collect(),
+        }
+    }
+}
+
+impl Renewal {
+    fn of(group: &Group) -> Renewal {
+        let (all, new) = (
+            group.all_parents(),
+            new_parents_name(group.child_oid, group.parent_oid),
+        );
+        let is_it = each(&group.keys, " AND ", |_, key| {
+            format!("p.{0} {1} n.{0}", key.parent, key.parents_equal)
+        });
+        let parents = format!("{all} WHERE EXISTS (SELECT FROM {new} AS n WHERE {is_it})");
+        let hash = changes::hash(group, |i| format!("p.{}", group.keys[i].parent));
+        let lacks_key = group.lacks_key();
+        let without_key = format!(
+            "{all} WHERE {lacks_key} AND EXISTS (SELECT FROM {new} AS p WHERE {lacks_key})"
+        );
+        let can_lack_key = group.keys.iter().any(|key| !key.parent_column.not_null);
+        Renewal {
+            hashes: statement(format!(
+                "SELECT {hash} FROM {new} AS p WHERE NOT {lacks_key}"
+            )),
+            correct: statement(group.correct(&parents)),
+            correct_without_key: can_lack_key.then(|| statement(group.correct(&without_key))),
+            parents,
+        }
+    }
+
+    /// The transaction has written the parents, so they are locked.
+    fn run(&self, client: &mut SpiClient, group: &Group, rows: i64) {
+        if group.child_first {
+            orphans::lock(
+                client,
+                Writer::Parents,
+                group.parent_oid,
+                &self.hashes,
+                rows,
+            );
+        }
+        for correct in [&self.correct].into_iter().chain(&self.correct_without_key) {
+            correct.execute_sized(client, rows);
+        }
+        require_latest(client, group, || group.wrong(&self.parents));
+    }
+}
+
+impl Single {
+    fn of(delta: Delta, rows: &RowSet) -> Option<Single> {
+        let (group, add) = (delta.0, delta.add_one()?);
+        // A partition may have its columns in another order than the partitioned table.
+        let key = group
+            .keys
+            .iter()
+            .map(|key| catalog::column(&rows.table, &key.child_column.name));
+        let key = Vec::from_iter(key);
+        let types = Vec::from_iter(key.iter().map(|column| column.type_oid));
+        let (all, is_it) = (
+            group.all_parents(),
+            group.refers(|i, _| format!("${}", i + 1)),
+        );
+        let try_lock = format!("SELECT 1 {all} WHERE {is_it} FOR NO KEY UPDATE SKIP LOCKED");
+        let counts_all = group
+            .figures
+            .iter()
+            .any(|figure| figure.aggregate() == "count(*)");
+        Some(Single {
+            key,
+            add: Statement::new(add, &types),
+            try_lock: Statement::new(try_lock, &types),
+            any_change: (!counts_all).then(|| statement(delta.any())),
+        })
+    }
+
+    /// Adds to the parent, and returns whether the work is done.
+    ///
+    /// If another session waits for the same parent, this one queues on an advisory lock. Each commit then wakes one
+    /// session instead of all. A session that has the parent locked already does not queue behind those that wait for it.
+    fn add(&self, client: &mut SpiClient, parent: Oid, key: &[DatumWithOid]) -> bool {
+        let changes_nothing = |client: &mut SpiClient| {
+            let any_change = self.any_change.as_ref();
+            any_change.is_some_and(|any| any.execute_sized(client, 1) == 0)
+        };
+        let hashes = key.iter().zip(&self.key);
+        let hash = hashes.fold(0_u32, |hash, (value, column)| {
+            hash.rotate_left(5) ^ operators::hash(value, column.collation)
+        });
+        let (queue, mode) = (Of::Row(parent, hash), pg_sys::ExclusiveLock);
+        let mut is_first = advisory_lock::try_take(queue, mode);
+        if !is_first && changes_nothing(client) {
+            return true;
+        }
+        if !is_first && self.try_lock.execute(client, key) == 0 {
+            advisory_lock::take(queue, mode);
+            is_first = true;
+        }
+        let added = self.add.execute(client, key) > 0;
+        if is_first {
+            advisory_lock::release(queue, mode);
+        }
+        added || changes_nothing(client)
+    }
+}

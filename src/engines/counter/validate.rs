@@ -1,0 +1,160 @@
+//! Counts the existing rows of rollups that were created with `validate => false`, one range of parents at a time.
+//!
+//! Until then each write recounts its parents, so a parent that is right stays right.
+
+use super::group::{Group, each};
+use super::registry::counters_of;
+use super::resolve::groups;
+use super::spec::{Counter, Counters};
+use super::{inspect, maintain, recount};
+use crate::attachment::kind::Argument;
+use crate::attachment::table::Table;
+use crate::attachment::{partitions, store};
+use crate::pg::catalog::{self, open, quote_literal};
+use crate::pg::keeper::as_owner;
+use crate::pg::operators;
+use crate::pg::upkeep::upkeep;
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+
+/// The number of parents in a batch. Their writers wait while it is corrected.
+const BATCH: i64 = 1000;
+
+pub struct Step {
+    /// The rollups that the step worked on.
+    pub title: String,
+    pub checked: i64,
+    pub corrected: i64,
+    /// The place to go on from: the rollups' description, then the last key. After the last batch it has no key, and the
+    /// next step marks the rollups as validated and returns `None` here.
+    pub next: Option<Vec<String>>,
+}
+
+/// Takes the next step for the first pending group of `parent`, or of any parent of the caller's. A place that belongs to
+/// other rollups means the beginning.
+pub fn step(parent: Option<Oid>, after: &[String]) -> Option<Step> {
+    let (child, spec) = inspect::of_caller(parent)
+        .into_iter()
+        .find_map(|(child, mut spec)| {
+            let first = spec.counters.iter().find(|one| one.pending)?.clone();
+            let place = |one: &Counter| {
+                (
+                    one.pending,
+                    one.parent.clone(),
+                    one.key.clone(),
+                    one.at_commit,
+                )
+            };
+            spec.counters.retain(|one| place(one) == place(&first));
+            inspect::lock(&child, &spec).then_some((child, spec))
+        })?;
+    let mut step = Step {
+        title: Vec::from_iter(spec.counters.iter().map(Counter::title)).join(" and "),
+        checked: 0,
+        corrected: 0,
+        next: None,
+    };
+    let description = format!("{} {}", child.oid.to_u32(), spec.text());
+    let last = after
+        .split_first()
+        .filter(|(first, _)| **first == description);
+    if let Some((_, [])) = last {
+        mark(&child, &spec);
+        return Some(step);
+    }
+    maintain::before_recount(child.oid);
+    as_owner(child.owner, || {
+        for group in groups(&spec, &open(child.oid)) {
+            let end = batch(&group, last.map(|(_, key)| key), &mut step);
+            step.next = Some([description.clone()].into_iter().chain(end).collect());
+        }
+    });
+    Some(step)
+}
+
+/// Corrects the parents after a key. Returns the last key, or none at the end of the table.
+fn batch(group: &Group, after: Option<&[String]>, step: &mut Step) -> Vec<String> {
+    let (all, lacks_key) = (group.all_parents(), group.lacks_key());
+    let mut range = format!("{all} WHERE NOT {lacks_key}");
+    if let Some(key) = after.filter(|key| key.len() == group.keys.len()) {
+        range += &format!(" AND {}", compare(group, key, true));
+    }
+    let order = group.keys(|_, key| format!("p.{}", key.parent));
+    let texts = group.keys(|_, key| format!("p.{}::text", key.parent));
+    let end = format!(
+        "SELECT ARRAY[{texts}] {range} ORDER BY {order} OFFSET {} LIMIT 1",
+        BATCH - 1
+    );
+    let end = catalog::values::<Vec<String>>(&end, &[]).pop();
+    let ranges = match &end {
+        Some(key) => vec![format!("{range} AND {}", compare(group, key, false))],
+        None => vec![range, format!("{all} WHERE {lacks_key}")],
+    };
+    for parents in ranges {
+        step.checked += catalog::values::<i64>(&format!("SELECT count(*) {parents}"), &[])
+            .iter()
+            .sum::<i64>();
+        Spi::connect_mut(|client| {
+            step.corrected += upkeep(|| recount::correct(client, group, &parents, None));
+            recount::require_latest(client, group, || group.wrong(&parents));
+        });
+    }
+    end.unwrap_or_default()
+}
+
+/// Checks whether the key of `p` comes after `key`, or else whether it does not. An index can evaluate either.
+fn compare(group: &Group, key: &[String], is_after: bool) -> String {
+    let parts = group.keys.iter().zip(key).map(|(own, text)| {
+        let column = &own.parent_column;
+        let type_name = catalog::type_name(catalog::base_type(column.type_oid), -1);
+        let less = operators::less(column.type_oid, column.type_oid).unwrap_or_default();
+        (
+            format!("{}::{type_name}", quote_literal(text)),
+            less,
+            format!("p.{}", own.parent),
+        )
+    });
+    let parts = Vec::from_iter(parts);
+    if parts.iter().all(|(_, less, _)| less == "<") {
+        let values = each(&parts, ", ", |_, part| part.0.clone());
+        let columns = each(&parts, ", ", |_, part| part.2.clone());
+        return format!(
+            "({values}) {} ({columns})",
+            if is_after { "<" } else { ">=" }
+        );
+    }
+    // A comparison of rows would not find the operators of an extension's type.
+    let follows = parts
+        .iter()
+        .rev()
+        .fold("false".to_owned(), |rest, (value, less, column)| {
+            format!("({value} {less} {column} OR NOT {column} {less} {value} AND {rest})")
+        });
+    if is_after {
+        follows
+    } else {
+        format!("NOT {follows}")
+    }
+}
+
+/// Marks rollups as validated, while no transaction is writing the child.
+fn mark(child: &Table, validated: &Counters) {
+    as_owner(child.owner, || {
+        catalog::run(&format!(
+            "LOCK TABLE {} IN SHARE ROW EXCLUSIVE MODE",
+            child.name
+        ))
+    });
+    let mut spec = counters_of(child.oid);
+    for counter in spec
+        .counters
+        .iter_mut()
+        .filter(|one| validated.counters.contains(one))
+    {
+        counter.pending = false;
+    }
+    for mut attachment in store::attachments::<Counters>(child.oid) {
+        attachment.spec = spec.boxed();
+        partitions::write(&attachment);
+    }
+}

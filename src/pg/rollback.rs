@@ -1,0 +1,48 @@
+//! Tells state in the backend's memory when the subtransactions that made it are rolled back.
+
+use pgrx::pg_guard;
+use pgrx::pg_sys::{self, SubTransactionId, SubXactEvent, XactEvent};
+use std::ffi::c_void;
+
+/// Drops the state of the given subtransaction and of all later ones. It must not call PostgreSQL.
+pub struct Forget(pub fn(SubTransactionId));
+
+/// Returns the number of the running subtransaction. Later ones have greater numbers, and it takes no transaction id.
+pub fn subtransaction() -> SubTransactionId {
+    // SAFETY: reads the state of the transaction.
+    unsafe { pg_sys::GetCurrentSubTransactionId() }
+}
+
+/// Calls `forget` at each rollback of a subtransaction from now on, and with 0 at each end of a transaction.
+pub fn tell(forget: &'static Forget) {
+    let argument = std::ptr::from_ref(forget).cast_mut().cast();
+    // SAFETY: the callbacks and their argument live as long as the library, which is never unloaded.
+    unsafe {
+        pg_sys::RegisterXactCallback(Some(transaction_event), argument);
+        pg_sys::RegisterSubXactCallback(Some(subtransaction_event), argument);
+    }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn transaction_event(event: XactEvent::Type, forget: *mut c_void) {
+    if matches!(
+        event,
+        XactEvent::XACT_EVENT_COMMIT | XactEvent::XACT_EVENT_ABORT | XactEvent::XACT_EVENT_PREPARE
+    ) {
+        // SAFETY: `tell` registered this argument.
+        unsafe { ((*forget.cast::<Forget>()).0)(0) };
+    }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn subtransaction_event(
+    event: SubXactEvent::Type,
+    own: SubTransactionId,
+    _parent: SubTransactionId,
+    forget: *mut c_void,
+) {
+    if event == SubXactEvent::SUBXACT_EVENT_ABORT_SUB {
+        // SAFETY: `tell` registered this argument.
+        unsafe { ((*forget.cast::<Forget>()).0)(own) };
+    }
+}
