@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # The counter engine beside a PL/pgSQL row trigger and a statement trigger written by hand, on tables as communities have
 # them: a key, a foreign key that cascades, and its index.
-# usage: benches/counter.sh        PG_CONFIG says which PostgreSQL; ROUNDS, CHILDREN and SECONDS_EACH scale it
+# usage: benches/counter.sh        PG_CONFIG says which PostgreSQL; ROUNDS, CHILDREN, ATTACHED, SIBLINGS and SECONDS_EACH scale it
 # Each round measures one after the other, and gives a ratio.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-rounds=${ROUNDS:-5}
+rounds=${ROUNDS:-3}
+export PGOPTIONS='-c client_min_messages=warning'
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
@@ -18,7 +19,7 @@ psql() { "$bin/psql" -X -q -v ON_ERROR_STOP=1 -d postgres "$@"; }
 
 psql -c "SET community_core.modules = 'none'; CREATE EXTENSION community_core" 2>/dev/null
 variants='engine per_row statement'
-for variant in $variants; do
+for variant in $variants at_commit; do
     psql -c "CREATE SCHEMA $variant" -c "SET search_path = $variant" -f - <<'SQL'
 CREATE TABLE posts (id int PRIMARY KEY, body text, likes int NOT NULL DEFAULT 0);
 CREATE TABLE likes (id bigserial PRIMARY KEY, post_id int NOT NULL REFERENCES posts ON DELETE CASCADE);
@@ -28,6 +29,7 @@ SQL
 done
 psql -o /dev/null <<'SQL'
 SELECT community_core.create_counter('engine.likes', 'post_id', 'engine.posts', 'likes');
+SELECT community_core.create_rollup('at_commit.posts', 'likes', 'count(*)', 'at_commit.likes', at_commit => true);
 CREATE FUNCTION per_row.count() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
     UPDATE per_row.posts SET likes = likes + 1 WHERE id = NEW.post_id;
     RETURN NULL;
@@ -72,6 +74,36 @@ throughput() {
     done
 }
 
+# Transactions a second of 16 clients that like one post and then stay open for 5 ms.
+open_throughput() {
+    printf '%s\n' BEGIN\; "INSERT INTO $1.likes (post_id) VALUES (1);" '\sleep 5 ms' COMMIT\; >"$cluster/open.sql"
+    PGDATABASE=postgres steady_throughput 16 "$cluster/open.sql"
+}
+
+# The number of deadlocks in 800 transactions that each like two of five posts.
+deadlocks() {
+    local like="INSERT INTO $1.likes (post_id) VALUES (1 + floor(random() * 5));"
+    printf '%s\n' BEGIN\; "$like" "$like" COMMIT\; >"$cluster/two.sql"
+    "$bin/pgbench" -n -c 8 -t 100 -f "$cluster/two.sql" postgres | sed -n 's/^number of failed transactions: \([0-9]*\).*/\1/p'
+}
+
+# Milliseconds of a writer's slowest INSERT while the statements in the arguments attach a counter.
+longest_wait() {
+    psql -c "UPDATE live.posts SET likes = 0" -c "VACUUM ANALYZE live.posts" -c "TRUNCATE live.done" -c CHECKPOINT
+    PGAPPNAME=writer psql -At -c "CALL live.write()" &
+    until [ "$(psql -At -c "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'writer' AND query ~ '^CALL'")" = 1 ]; do sleep 0.05; done
+    psql -o /dev/null "$@" -c "INSERT INTO live.done VALUES (true)"
+    wait $!
+    psql -o /dev/null -c "SELECT community_core.drop_rollup('live.posts', 'likes')"
+}
+
+# Microseconds of one INSERT under topic `$1`. Each is rolled back, so that the topic keeps its size.
+one_insert() {
+    printf '%s\n' BEGIN\; "INSERT INTO sized.replies (topic_id, x) VALUES ($1, floor(random() * 1000000));" ROLLBACK\; >"$cluster/one.sql"
+    psql -c "VACUUM sized.topics, sized.replies"
+    "$bin/pgbench" -n -M prepared -t 500 -f "$cluster/one.sql" postgres | awk '/^tps/ { print 1000000 / $3 }'
+}
+
 measure() {
     local name=$1 rounds=$2 variants=$3 round variant
     shift 3
@@ -93,6 +125,57 @@ measure bulk "$rounds" "$variants" insert "SELECT 1 + n % 10000 FROM generate_se
 measure spread "$rounds" 'engine per_row' throughput 4 'random(1, 10000)'
 measure hot "$rounds" 'engine per_row' throughput 16 1
 measure busy "$rounds" 'engine per_row' throughput 16 1 "$(($(nproc) / 2))"
+measure open "$rounds" 'at_commit per_row' open_throughput
+deadlocked=$(deadlocks at_commit)
+
+attached=${ATTACHED:-2000000} siblings=${SIBLINGS:-100000}
+psql -v attached="$attached" -v siblings="$siblings" <<'SQL'
+CREATE SCHEMA live;
+CREATE TABLE live.posts AS SELECT n AS id, 0 AS likes FROM generate_series(1, :attached / 10) AS n;
+CREATE TABLE live.likes AS SELECT 1 + n % (:attached / 10) AS post_id FROM generate_series(1, :attached) AS n;
+ALTER TABLE live.posts ADD PRIMARY KEY (id), ALTER likes SET DEFAULT 0;
+ALTER TABLE live.likes ADD FOREIGN KEY (post_id) REFERENCES live.posts;
+CREATE INDEX ON live.likes (post_id);
+CREATE TABLE live.done (done boolean);
+CREATE PROCEDURE live.write(INOUT longest numeric DEFAULT 0) LANGUAGE plpgsql AS $$
+DECLARE
+    posts CONSTANT int := (SELECT max(id) FROM live.posts);
+    start timestamptz;
+BEGIN
+    WHILE NOT EXISTS (SELECT FROM live.done) LOOP
+        start := clock_timestamp();
+        INSERT INTO live.likes VALUES (1 + floor(random() * posts));
+        longest := greatest(longest, 1000 * extract(epoch FROM clock_timestamp() - start));
+        COMMIT;
+        PERFORM pg_sleep(0.001);
+    END LOOP;
+END $$;
+CREATE SCHEMA sized;
+CREATE TABLE sized.topics (id int PRIMARY KEY, figure numeric DEFAULT 0, total bigint DEFAULT 0, number int DEFAULT 0);
+CREATE TABLE sized.replies (id serial PRIMARY KEY, topic_id int NOT NULL REFERENCES sized.topics, x int);
+INSERT INTO sized.topics VALUES (1), (2);
+INSERT INTO sized.replies (topic_id, x) SELECT CASE WHEN n <= 100 THEN 2 ELSE 1 END, n FROM generate_series(1, :siblings + 100) AS n;
+CREATE INDEX ON sized.replies (topic_id, x);
+VACUUM ANALYZE live.likes, sized.topics, sized.replies;
+SQL
+longest_wait -c "SELECT community_core.create_counter('live.likes', 'post_id', 'live.posts', 'likes')" >"$cluster/attach.locked"
+longest_wait -c "SELECT community_core.create_rollup('live.posts', 'likes', 'count(*)', 'live.likes', validate => false)" \
+    -c "CALL community_core.validate_rollups('live.posts')" >"$cluster/attach.online"
+
+# The average comes last, because it gets a sum and a count beside it.
+aggregates=('count(*)' 'count(x)' 'count(DISTINCT x)' 'sum(x)' 'min(x)' 'max(x)' 'first(id ORDER BY x)' 'last(id ORDER BY x)' 'avg(x)')
+rollup() { psql -o /dev/null -c "SELECT community_core.create_rollup('sized.topics', '$1', '$2', 'sized.replies')"; }
+for aggregate in "${aggregates[@]}"; do
+    if [ "$aggregate" = 'avg(x)' ]; then
+        rollup total 'sum(x)'
+        rollup number 'count(x)'
+    fi
+    rollup figure "$aggregate"
+    for _ in $(seq "$rounds"); do
+        one_insert 1 >>"$cluster/$aggregate.many"
+        one_insert 2 >>"$cluster/$aggregate.few"
+    done
+done
 
 report_heading
 compare bulk engine statement "${CHILDREN:-200000} children, 10000 parents" 'the trigger by hand' ms '<= 1.05' '<= 0.95'
@@ -100,6 +183,12 @@ compare bulk engine per_row "${CHILDREN:-200000} children, 10000 parents" 'PL/pg
 compare spread engine per_row 'one child per transaction, 4 clients' 'PL/pgSQL row trigger' tps '>= 0.95' '>= 1.1'
 compare hot engine per_row '16 clients, one parent' 'PL/pgSQL row trigger' tps '>= 2' '>= 3'
 compare busy engine per_row '16 clients, one parent, half of the cores busy' 'PL/pgSQL row trigger' tps '>= 2' '>= 3'
+compare open at_commit per_row '16 clients, one parent, open 5 ms, at_commit' 'PL/pgSQL row trigger' tps '>= 8' '>= 12'
+report_row counter 'two likes on 5 parents, at_commit: deadlocked' 'all of the load' transactions "$deadlocked" 800 '' '<= 0' || failed=1
+compare attach online locked "longest wait while attaching to $attached rows" create_counter ms '<= 0.02' '<= 0.005'
+for aggregate in "${aggregates[@]}"; do
+    compare "$aggregate" many few "one insert under $aggregate, $siblings siblings" '100 siblings' us '<= 1.5' '<= 1'
+done
 differences=$(psql -At -c "SELECT count(*) FROM community_core.verify_counters()")
 echo "differences between the counters and a recount: $differences"
 [ "$differences" = 0 ] && [ "$failed" = 0 ]

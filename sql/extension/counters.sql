@@ -109,7 +109,8 @@ $$;
 COMMENT ON FUNCTION create_average(regclass, text, text, regclass, text, text, text, text) IS
 $$Keeps a column of a parent table equal to the average of a column of its child rows.
 
-Without values the average is the column's default. Each change reads the parent's children again, so index `child_key`.
+Without values the average is the column's default. Each change reads the parent's children again, unless the parent also
+keeps their sum and their count.
 
 Arguments:
 - child, child_key, parent, filter, parent_key: As for `create_counter`.
@@ -173,7 +174,7 @@ SELECT count(*) FROM community_core.counters('members');
 $$;
 
 COMMENT ON FUNCTION counters(regclass) IS
-$$Lists the counters, sums and averages of a table.
+$$Lists the counters, sums, averages and other rollups of a table.
 
 Arguments:
 - parent: The table that stores the figures. NULL means all tables.
@@ -189,6 +190,8 @@ $$;
 
 COMMENT ON FUNCTION verify_counters(regclass) IS
 $$Returns one row for each figure that differs from a recount, and none if all are right.
+
+It skips rollups that are not validated. `stored` and `actual` are NULL for a figure that is not a number.
 
 Arguments:
 - parent: The table that stores the figures. NULL means each table that the caller owns.
@@ -237,4 +240,4 @@ $$;
 COMMENT ON FUNCTION maintain_counter() IS
 'Trigger function of a counter''s child. create_counter attaches it.';
 COMMENT ON FUNCTION maintain_new_parent() IS
-'Trigger function of a counter''s parent, for rows that are new or have a new key. create_counter attaches it.';
+'Trigger function of a counter''s parent, which protects figures and recounts rows that are new or have a new key. create_counter attaches it.';

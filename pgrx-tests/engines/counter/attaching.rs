@@ -34,7 +34,7 @@ mod tests {
                 "SELECT string_agg(tgname, ' ' ORDER BY tgname) FROM pg_trigger
                   WHERE tgrelid = 's.likes'::regclass AND NOT tgisinternal"
             ),
-            "maintain_counter_delete maintain_counter_insert maintain_counter_truncate maintain_counter_update"
+            "maintain_counter_delete maintain_counter_insert maintain_counter_start maintain_counter_truncate maintain_counter_update"
         );
     }
 

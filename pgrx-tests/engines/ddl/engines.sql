@@ -6,6 +6,11 @@ INSERT INTO test.engine VALUES
  $$SELECT community_core.create_sum('app.item', 'who', 'amount', 'app.other', 'part', filter => 'state = ''live'' AND app.is_valid(whom)')$$,
  $$INSERT INTO app.other (id) VALUES (41); UPDATE app.item SET who = 41 WHERE id = 11;
    SELECT test.holds(bool_and(part = (SELECT coalesce(sum(amount), 0) FROM app.item WHERE who = o.id AND state = 'live'))) FROM app.other o$$),
+('rollup', true, '(id int PRIMARY KEY, part int); INSERT INTO app.other SELECT generate_series(1, 40)',
+ $$SELECT community_core.create_rollup('app.other', 'part', 'last(amount + 1 ORDER BY whom)', 'app.item', '{who}', '{id}',
+       filter => 'state = ''live'' AND app.is_valid(whom)', at_commit => true)$$,
+ $$UPDATE app.other SET part = -1;
+   SELECT test.holds(bool_and(part IS NOT DISTINCT FROM (SELECT max(amount + 1) FROM app.item WHERE who = o.id AND state = 'live'))) FROM app.other o$$),
 ('log', false, NULL,
  $$SELECT community_core.create_audit_log('app.item')$$,
  $$SELECT test.equal(count(*), 0) FROM community_core.verify_audit('app.item');

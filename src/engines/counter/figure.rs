@@ -125,14 +125,15 @@ impl Figure {
     /// Computes the figure of `p` from its children, which a `FROM` and `WHERE` give.
     pub fn look(&self, children: &str) -> String {
         let children = format!("{children}{}", self.and_condition());
-        let result = match self.kind.picks() {
-            true => format!(
-                "SELECT {} {children} ORDER BY {} LIMIT 1",
-                self.value, self.order
-            ),
-            false => format!("SELECT {} {children}", self.aggregate()),
-        };
-        self.or_start(&result, &format!("EXISTS (SELECT {children})"))
+        if !self.kind.picks() {
+            return self.or_start(&format!("SELECT {} {children}", self.aggregate()), "true");
+        }
+        let (value, order) = (&self.value, &self.order);
+        format!(
+            "(SELECT {} FROM (SELECT) AS one \
+              LEFT JOIN (SELECT {value} AS v, true AS is_found {children} ORDER BY {order} LIMIT 1) AS f ON true)",
+            self.or_start("f.v", "f.is_found")
+        )
     }
 
     /// Compares two figures.

@@ -6,8 +6,10 @@ use crate::pg::expression::Expression;
 use crate::pg::lookup;
 use pgrx::PgRelation;
 
+/// A column ends in ` NULLS` if neither direction of the index has its NULLs where a plain ORDER BY has them.
 const INDEXES: &str = "
-SELECT ARRAY(SELECT pg_get_indexdef(indexrelid, place, false) FROM generate_series(1, indnkeyatts) AS place),
+SELECT ARRAY(SELECT pg_get_indexdef(indexrelid, place, false) || CASE WHEN indoption[place - 1] IN (1, 2) THEN ' NULLS' ELSE '' END
+             FROM generate_series(1, indnkeyatts) AS place),
        pg_get_expr(indpred, indrelid)
 FROM pg_index WHERE indrelid = $1 AND indisvalid";
 
@@ -86,7 +88,8 @@ pub fn missing(counter: &Counter, child: &PgRelation) -> Option<String> {
         let mut sort = sort.clone();
         sort.expression = written(&sort.expression);
         columns.push(sort.sql(false));
-        sorted.push(sort.expression);
+        let is_plain = sort.descending == sort.nulls_first;
+        sorted.push(sort.expression + if is_plain { "" } else { " NULLS" });
     }
     let bare = |sql: &String| sql.replace(['(', ')'], "");
     let serves = |index: &Vec<String>| {

@@ -1,0 +1,22 @@
+-- modules: none
+GRANT CREATE ON SCHEMA public TO pg_database_owner;
+SET ROLE pg_database_owner;
+CREATE TABLE member (org int, name text, posts int NOT NULL DEFAULT 0 CHECK (posts >= 0), best int, UNIQUE (org, name));
+CREATE TABLE post (org int, author text, score int, FOREIGN KEY (org, author) REFERENCES member (org, name));
+CREATE INDEX ON post (org, author, score);
+INSERT INTO member SELECT n % 2, n FROM generate_series(1, 1200) n;
+INSERT INTO member VALUES (NULL, NULL, 5);
+INSERT INTO post SELECT org, name, n FROM member, generate_series(1, 2) n;
+SELECT community_core.create_rollup('member', 'posts', 'count(*)', 'post', validate => false);
+SELECT community_core.create_rollup('member', 'best', 'max(score)', 'post', validate => false);
+
+DELETE FROM post WHERE author = '7' AND score = 2;
+SELECT test.equal((posts, best), (1, 1), 'a write recounts its parent') FROM member WHERE name = '7';
+SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
+SELECT test.equal(count(*), 2) FROM community_core.status() WHERE check_name = 'rollup_not_validated';
+
+SET default_transaction_isolation = 'repeatable read';
+CALL community_core.validate_rollups(NULL);
+CALL community_core.validate_rollups('member');
+SELECT test.equal(sum(posts), 2399), test.equal(sum(best), 2399), test.holds(count(DISTINCT xmin::text) > 2) FROM member;
+SELECT test.equal(count(*), 2) FROM community_core.rollups('member') WHERE validated AND problem IS NULL;

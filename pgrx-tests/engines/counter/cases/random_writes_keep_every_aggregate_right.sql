@@ -1,0 +1,3 @@
+-- modules: none
+\set at_commit false
+\ir ../random_writes.sql

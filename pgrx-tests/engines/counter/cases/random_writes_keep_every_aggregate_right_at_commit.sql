@@ -1,0 +1,3 @@
+-- modules: none
+\set at_commit true
+\ir ../random_writes.sql
