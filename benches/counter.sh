@@ -105,9 +105,9 @@ one_insert() {
 }
 
 measure() {
-    local name=$1 rounds=$2 variants=$3 round variant
+    local name=$1 rounds=$2 variants=$3 variant
     shift 3
-    for round in $(seq "$rounds"); do
+    for _ in $(seq "$rounds"); do
         for variant in $variants; do
             fresh "$variant"
             "$1" "$variant" "${@:2}" >>"$cluster/$name.$variant"
