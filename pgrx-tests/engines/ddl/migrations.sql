@@ -35,7 +35,7 @@ INSERT INTO test.migration VALUES
 (NULL, 'ALTER TABLE app.item ALTER made TYPE app.moment, ALTER yes TYPE app.flag', '{}', '{benchmark}'),
 (NULL, 'ALTER TABLE app.item ALTER made TYPE timestamptz', '{}', '{log, benchmark}'),
 (NULL, 'ALTER TABLE app.item ALTER note DROP DEFAULT, ALTER note TYPE json USING to_json(note)', '{}', '{log, rules, retention}'),
-(NULL, 'ALTER FUNCTION app.is_valid VOLATILE', '{}', '{counter}'),
+(NULL, 'ALTER FUNCTION app.is_valid VOLATILE', '{}', '{counter, rollup}'),
 (NULL, 'ALTER TABLE app.item SET UNLOGGED', '{}', '{log}'),
 (NULL, 'ALTER TABLE IF EXISTS app.retention_log ADD remark text', '{}', '{}'),
 ('other', 'ALTER TABLE app.other ALTER part TYPE app.number USING part::int', '{}', '{benchmark}'),
