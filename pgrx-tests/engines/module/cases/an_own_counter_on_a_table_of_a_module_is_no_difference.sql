@@ -15,7 +15,7 @@ COMMIT;
 
 -- A changed or missing counter of the module is still a difference.
 SELECT community_core.create_counter('forum.community_post_replies', 'post_id', 'forum.community_posts', 'replies_count');
-SELECT test.equal(count(*), 4, 'the filter is gone') FROM community_core.verify_module('forum');
+SELECT test.equal(count(*), 5, 'the filter is gone') FROM community_core.verify_module('forum');
 SELECT community_core.drop_counter('forum.community_post_likes', 'post_id', 'forum.community_posts', 'likes_count');
 SELECT test.equal(count(*), 1) FROM community_core.verify_module('forum') WHERE name = 'maintain_new_parent';
 SELECT community_core.install_module('forum');
