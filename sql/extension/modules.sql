@@ -5,7 +5,7 @@ $$Installs a module in a schema, or repairs it if it is installed already.
 
 Everything happens in the caller's transaction. A table that exists under a name of the module is adopted with its rows,
 and the roles that could use it keep their access to all rows. If objects prevent the installation, one error names them
-all.
+all. A warning names each danger to the application. `plan_module` lists both beforehand.
 
 Arguments:
 - module: `founders`, `forum`, `spaces`, `linkup` or `tenancy`.
@@ -17,18 +17,43 @@ Returns: The schema.
 Errors:
 - 22004: `module` is NULL.
 - 22023: The module or part is unknown, or the schema is reserved.
+- 23502, 23503, 23505, 23514: Stored rows break a rule of the module.
 - 42501: Another role can create objects in the schema.
 - 42710, 42804, 42809: Objects are in the way.
-- 55000: The schema holds another module.
+- 55000: The schema holds another module, or schema `auth` lacks something that the module needs.
 
 Example:
 SELECT community_core.install_module('founders', schema => 'tenant_a');
 $$;
 
+COMMENT ON FUNCTION plan_module(text, text, text) IS
+$$Lists what `install_module` would add, replace, overwrite or be stopped by, and changes nothing.
+
+It reads the tables that would be adopted. It installs the module in a scratch schema and rolls that back, so it needs the
+primary, and writes to `auth.users` wait for that moment.
+
+Arguments:
+- module, schema, part: As for `install_module`.
+
+Returns: One row for each object. `effect` is `stop` for an obstacle, `warn` for a danger to the application, `overwrite` for
+stored values that change, `replace` or `add`. `kind`, `relation` and `name` name the object as in `verify_module`. The row
+of a new table stands for its parts, too.
+
+Errors:
+- 22004: `module` is NULL.
+- 22023: The module or part is unknown, or the schema is reserved.
+
+Example:
+CREATE SCHEMA app;
+CREATE TABLE app.cohorts (id integer PRIMARY KEY);
+SELECT effect, detail FROM community_core.plan_module('founders', 'app') WHERE effect = 'stop';
+$$;
+
 COMMENT ON FUNCTION remove_module(text, boolean, text) IS
 $$Removes the triggers, policies, views and functions of a module, and on request its tables.
 
-Adopted tables stay as they were before. A notice says what is dropped.
+Adopted tables stay as they were before. Other tables lose the defaults, CHECKs and indexes that call a function of the
+module or of the extension, so they work without both. Their ids are random from then on. A notice says what is dropped.
 
 Arguments:
 - schema: A schema that holds a module.

@@ -98,7 +98,6 @@ SELECT community_core.create_counter('community_post_replies', 'post_id',
 -- One error for what does not exist and for what belongs to another: it tells nothing of deleted content.
 CREATE OR REPLACE FUNCTION delete_post(post_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     deleted timestamptz;
 BEGIN

@@ -61,6 +61,7 @@ CREATE OR REPLACE TRIGGER user_goal_history_keep_times
 CREATE OR REPLACE FUNCTION start_goal(goal_id uuid) RETURNS user_goal_history
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
+<<own>>
 DECLARE
     person CONSTANT uuid := @schema@.require_user();
     entry  @schema@.user_goal_history;
@@ -69,7 +70,7 @@ BEGIN
         RAISE EXCEPTION 'there is no goal %', coalesce(start_goal.goal_id::text, 'NULL')
             USING ERRCODE = 'foreign_key_violation', HINT = 'Give the id of a row of track_goals.';
     ELSIF EXISTS (SELECT FROM @schema@.user_goal_history h
-                  WHERE h.user_id = person AND h.goal_id = start_goal.goal_id AND h.status = 'paused') THEN
+                  WHERE h.user_id = own.person AND h.goal_id = start_goal.goal_id AND h.status = 'paused') THEN
         RAISE EXCEPTION 'goal % is paused', start_goal.goal_id
             USING ERRCODE = 'check_violation', HINT = 'Go on with it by resume_goal.';
     END IF;
@@ -78,7 +79,7 @@ BEGIN
     RETURNING * INTO entry;
     IF NOT FOUND THEN
         SELECT h.* INTO entry FROM @schema@.user_goal_history h
-        WHERE h.user_id = person AND h.goal_id = start_goal.goal_id AND h.status = 'active';
+        WHERE h.user_id = own.person AND h.goal_id = start_goal.goal_id AND h.status = 'active';
     END IF;
     RETURN entry;
 END;

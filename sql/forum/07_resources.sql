@@ -118,14 +118,14 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
                 THEN c.file_url END, c.file_size, c.format, c.difficulty, c.tags,
            c.download_count, c.rating, c.is_popular, c.is_new, c.created_at, c.updated_at, c.published_at
     FROM (
-        SELECT r.id, pg_catalog.ts_rank(words, wanted) AS rank
+        SELECT r.id, pg_catalog.ts_rank(s.words, s.wanted) AS rank
         FROM @schema@.community_resources r,
              LATERAL (SELECT community_core.search_vector('english', r.title, r.description),
-                             (SELECT community_core.search_query('english', query))) AS s (words, wanted)
-        WHERE words @@ wanted) AS found
+                             (SELECT community_core.search_query('english', search_resources.query))) AS s (words, wanted)
+        WHERE s.words @@ s.wanted) AS found
     JOIN @schema@.resource_catalog c ON c.id = found.id
     ORDER BY found.rank DESC, c.published_at DESC, c.id DESC
-    LIMIT LEAST(page_size, 100);
+    LIMIT LEAST(search_resources.page_size, 100);
 $$;
 COMMENT ON FUNCTION search_resources(text, integer) IS
     'The published resources that match a query as a search engine takes it ("exact words", or, -without), best first; a word in the title weighs more. Only the first 500 characters of the query count. page_size: at most 100. NULL query: no rows. Stable. Example: SELECT id, title FROM search_resources(''pricing template'')';

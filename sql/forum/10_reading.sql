@@ -20,7 +20,6 @@ SELECT community_core.protect_columns('last_visits');
 -- As the owner, like the feed. The newest thousand of each are enough: a page has at most a hundred posts.
 CREATE OR REPLACE FUNCTION unread_posts(page_size integer DEFAULT 50) RETURNS SETOF community_posts
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
-#variable_conflict use_column
 BEGIN
     RETURN QUERY
     WITH visit AS (

@@ -140,7 +140,6 @@ GRANT SELECT ON report_cases TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION set_case_status(report_id uuid, status text, notes text) RETURNS reports
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     handled @schema@.reports;
 BEGIN

@@ -59,8 +59,9 @@ CREATE INDEX consent_audit_log_user_id_changed_at_idx
 CREATE POLICY consent_audit_log_select_own ON consent_audit_log
     FOR SELECT TO authenticated USING (user_id = (SELECT auth.uid()));
 
--- An adopted table's foreign key would delete entries.
-ALTER TABLE consent_audit_log DROP CONSTRAINT IF EXISTS consent_audit_log_user_id_fkey;
+-- An adopted table's foreign key would delete entries, and NOT NULL would stop an erasure.
+ALTER TABLE consent_audit_log DROP CONSTRAINT IF EXISTS consent_audit_log_user_id_fkey,
+    ALTER user_id DROP NOT NULL, ALTER ip_address DROP NOT NULL, ALTER user_agent DROP NOT NULL;
 -- Also the service does not date an entry back.
 SELECT community_core.protect_columns('consent_audit_log', maintained => '{changed_at}');
 SELECT community_core.create_audit_log(

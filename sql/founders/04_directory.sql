@@ -226,8 +226,8 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     WHERE (SELECT @schema@.may_act_as() AND NOT community_core.is_anonymous_guest())
       AND (d.is_listed OR NOT (SELECT community_core.consent_gated('directory')))
       AND @schema@.member_words(d.display_name, d.bio, d.achievements)
-          @@ (SELECT community_core.search_query('simple', query, has_names => true))
-    ORDER BY d.display_name, d.user_id LIMIT LEAST(page_size, 100);
+          @@ (SELECT community_core.search_query('simple', search_members.query, has_names => true))
+    ORDER BY d.display_name, d.user_id LIMIT LEAST(search_members.page_size, 100);
 $$;
 COMMENT ON FUNCTION search_members(text, integer) IS
     'The members in the directory whose name, bio or achievements have the words of a query ("exact words", or, -without), by name. The start of a name is enough. Only the first 500 characters of the query count. page_size: at most 100. NULL query: no rows. Stable. Example: SELECT display_name FROM search_members(''climate -policy'')';

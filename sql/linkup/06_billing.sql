@@ -109,20 +109,20 @@ RETURNS TABLE (subscription text, stripe_event_id text, state subscription_state
                ends_at timestamptz, cancels boolean, cancel_at timestamptz, age bigint)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     WITH event AS MATERIALIZED (
-        SELECT e.event_type, e.stripe_event_id, o.object ->> 'id' AS subscription, terms,
+        SELECT e.event_type, e.stripe_event_id, o.object ->> 'id' AS subscription, t.terms,
                -- previous_attributes may list items without their unchanged period.
-               jsonb_strip_nulls(jsonb_build_object('ends_at', terms -> 'ends_at'))
+               jsonb_strip_nulls(jsonb_build_object('ends_at', t.terms -> 'ends_at'))
                    || @schema@.subscription_terms(o.object || (e.payload #> '{data,previous_attributes}')) AS previous_terms,
                to_timestamp((e.payload ->> 'created')::float8) AS told_at,
-               to_timestamp((terms ->> 'ends_at')::float8) AS ends_at,
-               to_timestamp(CASE jsonb_typeof(terms -> 'cancel_at') WHEN 'number' THEN (terms ->> 'cancel_at')::float8 END) AS cancel_at,
-               CASE WHEN e.event_type = 'customer.subscription.deleted' OR terms ->> 'status' = 'incomplete_expired' THEN 'canceled'
-                    WHEN terms ->> 'status' IN ('trialing', 'active', 'past_due', 'canceled', 'unpaid')
-                        THEN (terms ->> 'status')::@schema@.subscription_state
+               to_timestamp((t.terms ->> 'ends_at')::float8) AS ends_at,
+               to_timestamp(CASE jsonb_typeof(t.terms -> 'cancel_at') WHEN 'number' THEN (t.terms ->> 'cancel_at')::float8 END) AS cancel_at,
+               CASE WHEN e.event_type = 'customer.subscription.deleted' OR t.terms ->> 'status' = 'incomplete_expired' THEN 'canceled'
+                    WHEN t.terms ->> 'status' IN ('trialing', 'active', 'past_due', 'canceled', 'unpaid')
+                        THEN (t.terms ->> 'status')::@schema@.subscription_state
                     ELSE 'none' END AS state
-        FROM @schema@.stripe_events e, LATERAL (SELECT e.payload #> '{data,object}') o (object), @schema@.subscription_terms(o.object) terms
-        WHERE e.payload #>> '{data,object,customer}' = customer AND e.event_type LIKE 'customer.subscription.%'
-          AND (e.processed_at IS NOT NULL OR e.id = event_id)
+        FROM @schema@.stripe_events e, LATERAL (SELECT e.payload #> '{data,object}') o (object), @schema@.subscription_terms(o.object) t (terms)
+        WHERE e.payload #>> '{data,object,customer}' = subscription_history.customer AND e.event_type LIKE 'customer.subscription.%'
+          AND (e.processed_at IS NOT NULL OR e.id = subscription_history.event_id)
     ), visit AS MATERIALIZED (
         SELECT e.subscription, e.told_at, step.terms,
                coalesce(sum(step.sign) FILTER (WHERE e.previous_terms IS NOT NULL OR e.event_type = 'customer.subscription.created'), 0) AS balance,
@@ -203,7 +203,6 @@ COMMENT ON FUNCTION apply_stripe_event(stripe_events) IS
 CREATE OR REPLACE FUNCTION ingest_stripe_event(event_id text, event_type text, payload jsonb)
 RETURNS stripe_events
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     event   @schema@.stripe_events;
     failure text;

@@ -134,7 +134,6 @@ CREATE OR REPLACE TRIGGER user_blocks_announce AFTER INSERT ON user_blocks
 
 CREATE OR REPLACE FUNCTION is_blocked(user_id uuid, other_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 BEGIN
     RETURN EXISTS (SELECT FROM @schema@.user_blocks b
                    WHERE (b.blocker_user_id, b.blocked_user_id) IN ((user_id, other_id), (other_id, user_id)));

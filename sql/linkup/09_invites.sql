@@ -2,7 +2,6 @@
 
 CREATE OR REPLACE FUNCTION invite_filters(user_id uuid, region_id uuid, present_ids uuid[]) RETURNS jsonb
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
-#variable_conflict use_column
 BEGIN
     RETURN (
         SELECT pg_catalog.jsonb_build_object(

@@ -28,7 +28,6 @@ CREATE OR REPLACE FUNCTION accept_invite(
     invite_id uuid, selected_option text DEFAULT NULL, response_message_sid text DEFAULT NULL)
 RETURNS invite_state
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     invite  @schema@.linkup_invites := @schema@.invite_for_answer(invite_id);
     linkup  @schema@.linkups;
@@ -88,7 +87,6 @@ COMMENT ON FUNCTION accept_invite(uuid, text, text) IS
 CREATE OR REPLACE FUNCTION decline_invite(invite_id uuid, response_message_sid text DEFAULT NULL)
 RETURNS invite_state
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
-#variable_conflict use_column
 DECLARE
     invite @schema@.linkup_invites := @schema@.invite_for_answer(invite_id);
 BEGIN

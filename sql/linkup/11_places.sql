@@ -44,7 +44,6 @@ COMMENT ON FUNCTION offer_ends_at(linkups) IS
 
 CREATE OR REPLACE FUNCTION free_places(linkup linkups, invite_id uuid DEFAULT NULL) RETURNS bigint
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 BEGIN
     RETURN (
         SELECT linkup.max_size - pg_catalog.cardinality(@schema@.present_user_ids(linkup.id)) - pg_catalog.count(*)

@@ -63,7 +63,6 @@ COMMENT ON FUNCTION linkup_for_move(uuid) IS
 CREATE OR REPLACE FUNCTION broadcast(linkup_id uuid, acceptance_window_ends_at timestamptz DEFAULT NULL)
 RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     linkup @schema@.linkups := @schema@.linkup_for_move(linkup_id);
     ends   CONSTANT timestamptz := coalesce(broadcast.acceptance_window_ends_at, linkup.acceptance_window_ends_at);
@@ -101,7 +100,6 @@ COMMENT ON FUNCTION broadcast(uuid, timestamptz) IS
 
 CREATE OR REPLACE FUNCTION lock_linkup(linkup_id uuid, expected_lock_version int) RETURNS linkups
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     linkup  @schema@.linkups := @schema@.linkup_for_move(linkup_id);
     invite  @schema@.linkup_invites;
@@ -178,9 +176,9 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT @schema@.remind(i.linkup_id, i.invited_user_id, CASE i.state WHEN 'pending' THEN 'waitlist_closed' ELSE 'expired' END, i.id)
     FROM @schema@.linkup_invites i
     WHERE i.linkup_id = close_linkup.linkup_id
-      AND (i.state = 'pending' AND i.waitlisted_at IS NOT NULL OR i.state = 'accepted' AND pending_to = 'expired');
+      AND (i.state = 'pending' AND i.waitlisted_at IS NOT NULL OR i.state = 'accepted' AND close_linkup.pending_to = 'expired');
     UPDATE @schema@.linkup_invites i
-    SET state = CASE i.state WHEN 'pending' THEN pending_to ELSE 'closed' END, closed_at = now()
+    SET state = CASE i.state WHEN 'pending' THEN close_linkup.pending_to ELSE 'closed' END, closed_at = now()
     WHERE i.linkup_id = close_linkup.linkup_id AND i.state IN ('pending', 'accepted');
     UPDATE @schema@.linkup_participants p SET status = 'canceled', left_at = now()
     WHERE p.linkup_id = close_linkup.linkup_id AND p.status = 'confirmed'

@@ -40,7 +40,8 @@ CREATE INDEX admin_audit_log_admin_user_id_idx ON admin_audit_log (admin_user_id
 CREATE UNIQUE INDEX admin_audit_log_backfill_key ON admin_audit_log
     ((payload ->> 'name'), (payload ->> 'chunk')) WHERE action = 'backfill';
 -- With an adopted table's constraints, deleting an admin would change entries, and payloads could not be erased.
-ALTER TABLE admin_audit_log DROP CONSTRAINT IF EXISTS admin_audit_log_admin_user_id_fkey, ALTER COLUMN payload DROP NOT NULL;
+ALTER TABLE admin_audit_log DROP CONSTRAINT IF EXISTS admin_audit_log_admin_user_id_fkey, ALTER COLUMN payload DROP NOT NULL,
+    ALTER reason DROP NOT NULL, ALTER target_id DROP NOT NULL;
 -- Reason and payload belong to the user whose row was changed, or who is the target.
 SELECT community_core.create_audit_log('admin_audit_log',
     erasable => '{payload.user_id,reason,payload,target_id,reason,payload}');

@@ -113,7 +113,6 @@ CREATE OR REPLACE TRIGGER stripe_events_forget_customer BEFORE INSERT ON stripe_
 
 CREATE OR REPLACE FUNCTION erase_user(user_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     person @schema@.users;
     gone   CONSTANT text := 'deleted:' || erase_user.user_id;

@@ -20,7 +20,6 @@ CREATE OR REPLACE TRIGGER profiles_complete
 
 CREATE OR REPLACE FUNCTION ensure_profile(person uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 BEGIN
     INSERT INTO @schema@.profiles (id)
     SELECT person WHERE NOT EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = person)

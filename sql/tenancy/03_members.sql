@@ -97,7 +97,6 @@ COMMENT ON FUNCTION lock_administered_organization(uuid, uuid) IS
 
 CREATE OR REPLACE FUNCTION set_member_role(member_id uuid, role text, organization_id uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     administered uuid := @schema@.lock_administered_organization(organization_id, member_id);
 BEGIN
@@ -137,13 +136,14 @@ COMMENT ON FUNCTION remove_member(uuid, uuid) IS
 CREATE OR REPLACE FUNCTION invite_member(email text, role text DEFAULT 'member', organization_id uuid DEFAULT NULL) RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
+<<own>>
 DECLARE
     administered uuid := @schema@.lock_administered_organization(organization_id);
     address text := coalesce(community_core.clean_value('email', invite_member.email), invite_member.email);
     invitation uuid;
 BEGIN
     IF EXISTS (SELECT FROM @schema@.organization_members m JOIN auth.users u ON u.id = m.user_id
-               WHERE m.organization_id = administered AND lower(address) = ANY (community_core.email_spellings(lower(u.email)))) THEN
+               WHERE m.organization_id = own.administered AND lower(own.address) = ANY (community_core.email_spellings(lower(u.email)))) THEN
         RAISE EXCEPTION '% is a member of your organization already', address
             USING ERRCODE = 'check_violation',
                   HINT = 'Change the role with set_member_role.';

@@ -21,7 +21,7 @@ COMMENT ON COLUMN audit_logs.action IS 'INSERT, UPDATE or DELETE.';
 COMMENT ON COLUMN audit_logs.record_id IS 'The id of the row that was changed.';
 -- An adopted table's constraints would delete entries with their organization, and prevent an erasure.
 ALTER TABLE audit_logs DROP CONSTRAINT IF EXISTS audit_logs_organization_id_fkey, DROP CONSTRAINT IF EXISTS audit_logs_user_id_fkey,
-    ALTER COLUMN user_id DROP NOT NULL;
+    ALTER COLUMN user_id DROP NOT NULL, ALTER old_data DROP NOT NULL, ALTER new_data DROP NOT NULL;
 CREATE INDEX idx_audit_logs_org_id ON audit_logs (organization_id, created_at DESC);
 CREATE INDEX audit_logs_record_id_idx ON audit_logs (record_id, created_at);
 

@@ -56,6 +56,9 @@ pub fn still_referenced(schema: &str, by: &[String]) -> ErrorReport {
 }
 
 errors! {
+    danger(detail: &str) ERRCODE_WARNING,
+        "{detail}",
+        "Check your application against this. plan_module lists all effects before an installation.";
     own_change_kept(object: &str, module: &str, schema: &str) ERRCODE_WARNING,
         "{object} in schema \"{schema}\" stays as you left it, although this release changes it",
         "Compare both with verify_module; install_module('{module}', '{schema}') undoes all changes that it lists.";
@@ -70,7 +73,7 @@ errors! {
         "Follow the instructions at the top of scripts/upgrade-from-9ff1082.";
     foreign_auth(missing: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "schema auth exists, but lacks {missing}, which the modules need",
-        "Rename your schema auth; community_core then creates its own.";
+        "Create what is missing. Rename your schema auth if community_core is to create its own.";
     unknown_kind(kind: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "community_state.module_object has an object of the unknown kind \"{kind}\"",
         "Install the release of community_core that wrote this database, or a later one.";

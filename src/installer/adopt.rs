@@ -1,8 +1,13 @@
 //! Adopts tables that existed before a module, with their rows. Roles keep their access to them, and removing the
 //! module takes its rules off them. Added columns go only together with the module's data.
 
+use super::dangers::Adoption;
+use super::definition::Module;
 use super::describe::{Description, Key};
+use super::difference::compare;
+use super::finding::Finding;
 use super::kind::Kind;
+use super::obstacles;
 use super::registry::{Origin, objects, run};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
@@ -10,14 +15,13 @@ use crate::pg::subtransaction::{attempt, message};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
-/// A trigger that maintains `updated_at`. The application's own trigger of this name takes its place.
-const UPDATED_AT: &str = "_set_updated_at";
-
 /// The tables of the module in `schema` that were there before it, as they were.
 pub struct Former {
     pub facts: Description,
     /// Tables that this installation adopts.
     pub adopted: Vec<String>,
+    /// The objects that the registry knew before.
+    known: HashSet<Key>,
 }
 
 impl Former {
@@ -26,16 +30,12 @@ impl Former {
         Former {
             facts: objects(schema, Origin::Before),
             adopted: Vec::new(),
+            known: HashSet::new(),
         }
     }
 
-    /// Finds the tables to adopt, or raises an error that names everything that is in the way.
-    pub fn of(
-        schema: &str,
-        expected: &Description,
-        found: &Description,
-        untouched: &HashSet<Key>,
-    ) -> Former {
+    /// Finds the tables to adopt.
+    pub fn of(schema: &str, expected: &Description, found: &Description) -> Former {
         let (made, kept) = (
             objects(schema, Origin::Module),
             objects(schema, Origin::Kept),
@@ -45,11 +45,6 @@ impl Former {
             .into_iter()
             .flat_map(|known| known.facts.iter().map(|(key, _)| key.clone()))
             .collect();
-        let obstacles = obstacles(expected, found, &ours, untouched);
-        if let Some((code, _)) = obstacles.first() {
-            let all: Vec<_> = obstacles.iter().map(|(_, text)| text.as_str()).collect();
-            error::raise(error::module::obstacles(*code, schema, &all));
-        }
         let wanted = expected.index();
         let tables = found
             .of_kind(Kind::Table)
@@ -60,7 +55,44 @@ impl Former {
             .iter()
             .filter(|(key, _)| adopted.contains(&key.relation));
         facts.facts.extend(theirs.cloned());
-        Former { facts, adopted }
+        Former {
+            facts,
+            adopted,
+            known: ours,
+        }
+    }
+
+    /// Returns the obstacles to an installation, and then its dangers.
+    pub fn survey(
+        &self,
+        module: &Module,
+        schema: &str,
+        parts: usize,
+        expected: &Description,
+        found: &Description,
+    ) -> Vec<Finding> {
+        let mut findings = obstacles::among_objects(expected, found, &self.known);
+        findings.extend(obstacles::in_auth(module, parts));
+        if self.adopted.is_empty() {
+            return findings;
+        }
+        let ours = self.without_theirs(expected.clone());
+        // With its columns in place, a comparison lists their rules, too.
+        let mut with_columns = found.clone();
+        with_columns
+            .facts
+            .extend(ours.of_kind(Kind::Column).cloned());
+        let mut new = compare(&ours, &with_columns);
+        new.retain(|difference| self.adopted.contains(&difference.key.relation));
+        findings.extend(obstacles::in_rows(schema, &ours, found, &new));
+        let adoption = Adoption {
+            schema,
+            tables: &self.adopted,
+            expected,
+            found,
+        };
+        findings.extend(adoption.dangers(&new));
+        findings
     }
 
     /// Returns `expected` without an adopted table's own triggers and the objects that it defines differently.
@@ -100,66 +132,6 @@ pub fn restore_superseded(schema: &str) {
             warning!("{} is not restored: {}", key.name, message(&failure));
         }
     }
-}
-
-/// Returns what is in the way of the module, each with its SQLSTATE.
-fn obstacles(
-    expected: &Description,
-    found: &Description,
-    ours: &HashSet<Key>,
-    untouched: &HashSet<Key>,
-) -> Vec<(PgSqlErrorCode, String)> {
-    let there = found.index();
-    let relation = |kind: Kind, key: &Key| {
-        there
-            .get(&Key {
-                kind,
-                ..key.clone()
-            })
-            .copied()
-    };
-    let mut obstacles = Vec::new();
-    for (key, wanted) in &expected.facts {
-        let name = if key.name.is_empty() {
-            &key.relation
-        } else {
-            &key.name
-        };
-        let obstacle = match (key.kind, there.get(key)) {
-            _ if untouched.contains(key) => continue,
-            (Kind::Table, _) if relation(Kind::View, key).is_some() => (
-                PgSqlErrorCode::ERRCODE_WRONG_OBJECT_TYPE,
-                format!("{name} is a view, not a table"),
-            ),
-            (Kind::Table, Some(found)) if found.contains("owned by another") => (
-                PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE,
-                format!("table {name} belongs to another role"),
-            ),
-            (Kind::Column, Some(found)) if found != wanted => (
-                PgSqlErrorCode::ERRCODE_DATATYPE_MISMATCH,
-                format!(
-                    "column {name} of table {} has type {found}, not {wanted}",
-                    key.relation
-                ),
-            ),
-            (Kind::View, _) if relation(Kind::Table, key).is_some() => (
-                PgSqlErrorCode::ERRCODE_WRONG_OBJECT_TYPE,
-                format!("{name} is a table, not a view"),
-            ),
-            (Kind::Trigger, Some(_)) if name.ends_with(UPDATED_AT) => continue,
-            (kind @ (Kind::Function | Kind::View | Kind::Policy | Kind::Trigger), Some(_))
-                if !ours.contains(key) =>
-            {
-                (
-                    PgSqlErrorCode::ERRCODE_DUPLICATE_OBJECT,
-                    format!("a {kind} {name} exists"),
-                )
-            }
-            _ => continue,
-        };
-        obstacles.push(obstacle);
-    }
-    obstacles
 }
 
 /// Raises an error if the current role cannot create objects in `schema`, or if another ordinary role can.
@@ -246,18 +218,4 @@ pub const KEPT_ACCESS: [&str; 4] = [
     "insert_as_before",
     "update_as_before",
     "delete_as_before",
-];
-
-/// Tables whose secret column a module keeps in a second table, and the statement that brings the values back.
-pub const MOVED_COLUMNS: [(&str, &str, &str); 2] = [
-    (
-        "community_resources",
-        "resource_files",
-        "UPDATE community_resources SET file_url = f.file_url FROM resource_files f WHERE f.resource_id = id",
-    ),
-    (
-        "linkup_invites",
-        "linkup_invite_explanations",
-        "UPDATE linkup_invites SET explainability = e.explainability FROM linkup_invite_explanations e WHERE e.invite_id = id",
-    ),
 ];

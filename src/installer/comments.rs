@@ -6,14 +6,14 @@ use super::registry::{Origin, objects, record_objects, run};
 use crate::pg::catalog::{self, quote_literal};
 
 /// Runs `work`, which sets the module's comments, and puts back those that the application wrote. `work` gets the
-/// comments of relations and columns that are the module's already: the object, and the quoted text.
+/// comments of relations and columns that are the module's already: the object without quotes, and the quoted text.
 pub fn keep(schema: &str, work: impl FnOnce(Vec<(String, String)>)) {
     let (before, recorded) = (comments(schema), objects(schema, Origin::Comment));
     let (recorded, found) = (recorded.index(), before.index());
     let is_set = |key: &&&Key| found.contains_key(**key) && !key.relation.contains('(');
     let quoted = |key: &&Key| {
         (
-            key.relation.clone(),
+            key.relation.replace('"', ""),
             format!("'{}'", recorded[*key].replace('\'', "''")),
         )
     };

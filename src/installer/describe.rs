@@ -30,11 +30,16 @@ impl std::fmt::Display for Key {
 impl Key {
     /// Stands for a schema that was there before its module.
     pub fn schema() -> Key {
+        Key::of(Kind::Schema, "", "")
+    }
+
+    /// Returns the key of an object that is not private.
+    pub fn of(kind: Kind, relation: &str, name: &str) -> Key {
         Key {
-            kind: Kind::Schema,
+            kind,
             is_private: false,
-            relation: String::new(),
-            name: String::new(),
+            relation: relation.to_owned(),
+            name: name.to_owned(),
         }
     }
 

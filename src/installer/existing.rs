@@ -3,7 +3,8 @@
 use super::describe::{Description, Key};
 use super::kind::Kind;
 use super::scope::Scope;
-use super::statements::{engine_call, mentions, qualified};
+use super::statements::qualified;
+use super::wording::{engine_call, mentions};
 use crate::engines;
 use crate::pg::catalog::quote_ident;
 use crate::pg::parser::{Kind as Command, Statement};
@@ -87,6 +88,9 @@ impl Existing<'_> {
             Command::CreateTrigger { trigger, table } => !self.concerns(table, |key| {
                 matches!(key.kind, Kind::Trigger | Kind::TriggerState) && key.name == *trigger
             }),
+            Command::Call if self.scope.is_brief && engine_read_by(code) == Some("counter") => {
+                !self.creates_table_of(code)
+            }
             Command::Call if ATTACHING.iter().any(|function| calls(code, function)) => {
                 !self.repairs.iter().any(|key| self.may_repair(code, key))
             }
@@ -98,20 +102,25 @@ impl Existing<'_> {
             Command::Other if code.starts_with("COMMENT ON ") => self.has_comment(code),
             Command::Other if !code.starts_with("UPDATE ") => false,
             // These fill and publish tables that the module adopts or creates.
-            Command::Call | Command::Other => {
-                let mut repairs = self.repairs.iter();
-                self.scope.is_brief
-                    && !repairs.any(|key| key.kind == Kind::Table && mentions(code, &key.relation))
-            }
+            Command::Call | Command::Other => self.scope.is_brief && !self.creates_table_of(code),
         }
+    }
+
+    fn creates_table_of(&self, code: &str) -> bool {
+        let mut repairs = self.repairs.iter();
+        repairs.any(|key| key.kind == Kind::Table && mentions(code, &key.relation))
     }
 
     /// COMMENT would wait for VACUUM and ANALYZE, even to write the same text.
     fn has_comment(&self, code: &str) -> bool {
-        let object = code.split_whitespace().nth(3).unwrap_or_default();
+        let object = code
+            .split_whitespace()
+            .nth(3)
+            .unwrap_or_default()
+            .replace('"', "");
         let object = object
             .rsplit_once("_private.")
-            .map_or(object, |(_, name)| name);
+            .map_or(object.as_str(), |(_, name)| name);
         self.commented.iter().any(|(name, text)| {
             code.ends_with(text)
                 && name
@@ -143,7 +152,7 @@ impl Existing<'_> {
 
     /// Checks whether the call would read its tables for a trigger that it does not make.
     fn is_of_other_engine(&self, call: &str, trigger: &Key) -> bool {
-        let Some((_, engine)) = READING.iter().find(|(function, _)| calls(call, function)) else {
+        let Some(engine) = engine_read_by(call) else {
             return false;
         };
         let definition = self.expected.get(&trigger.as_kind(Kind::Trigger));
@@ -152,11 +161,18 @@ impl Existing<'_> {
             Some((function, _)) => {
                 let mut others = engines::all()
                     .into_iter()
-                    .filter(|other| other.name != *engine);
+                    .filter(|other| other.name != engine);
                 others.any(|other| other.functions.contains(&function))
             }
         }
     }
+}
+
+fn engine_read_by(call: &str) -> Option<&'static str> {
+    READING
+        .iter()
+        .find(|(function, _)| calls(call, function))
+        .map(|(_, engine)| *engine)
 }
 
 fn calls(code: &str, function: &str) -> bool {

@@ -7,12 +7,13 @@ use super::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
 use super::describe::{Description, Key, describe};
 use super::difference::{Difference, compare};
 use super::existing::Existing;
+use super::finding::{self, refuse_obstacles};
 use super::kind::Kind;
 use super::placeholders::{Names, in_schema};
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::run_scripts::Run;
 use super::scope::Scope;
-use super::{comments, defaults, migration, statements};
+use super::{comments, defaults, migration, obstacles, recount, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::as_keeper;
@@ -29,13 +30,14 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
     let wanted = part.map(|part| module.parts_through(part));
     as_keeper(|| {
         check_schema_name(module, schema);
-        let installed = prepare(module, schema);
-        let parts = match (installed, wanted) {
-            (Some(installed), wanted) => installed.max(wanted.unwrap_or_default()),
-            (None, wanted) => wanted.unwrap_or(module.part_names().len()),
-        };
+        let parts = wanted_parts(module, prepare(module, schema), wanted);
         bring_about(module, schema, parts, None, &Scope::default());
     });
+}
+
+/// Returns the number of parts that the schema is to have.
+pub fn wanted_parts(module: &Module, installed: Option<usize>, wanted: Option<usize>) -> usize {
+    installed.max(wanted).unwrap_or(module.part_names().len())
 }
 
 /// Returns the number of installed parts, or None where the module is not installed.
@@ -102,7 +104,10 @@ pub fn bring_about(
             .iter()
             .all(|(key, _)| key.kind == Kind::SchemaGrant)
     {
-        // Nothing is in the way, and nothing has to be kept: the files tell what the module defines.
+        // Nothing has to be kept: the files tell what the module defines.
+        if schema != IDENTITY_SCHEMA {
+            refuse_obstacles(schema, &obstacles::in_auth(module, parts));
+        }
         registry::record(module, schema, parts, &[]);
         comments::keep(schema, |_| {
             Run {
@@ -121,7 +126,11 @@ pub fn bring_about(
 
     let expected = expected.unwrap_or_else(|| defined(module, schema, parts));
     let found = migration::migrate(schema, &expected, found);
-    let mut former = Former::of(schema, &expected, &found, &scope.own.kept);
+    let mut former = Former::of(schema, &expected, &found);
+    let mut findings = former.survey(module, schema, parts, &expected, &found);
+    findings.retain(|finding| scope.is_concerned_by(&finding.key));
+    refuse_obstacles(schema, &findings);
+    finding::warn(&findings);
     former.facts.facts.extend(was_there.facts);
     let expected = former.without_theirs(expected);
     let is_new = registry::installed(schema).is_none();
@@ -154,6 +163,9 @@ pub fn bring_about(
                 is_rehearsal: false,
             }
             .run(module, parts, schema);
+            if scope.is_brief {
+                recount::replace_triggers(schema, &expected, scope);
+            }
             scope.own.put_back(schema, &expected);
         }
         let kinds = [Kind::Default, Kind::NotNull, Kind::View, Kind::Function];
@@ -293,7 +305,7 @@ fn mend(schema: &str, difference: &Difference, scope: &Scope) -> Option<(PgSqlEr
     Some((code, message(&failure)))
 }
 
-fn check_schema_name(module: &Module, schema: &str) {
+pub fn check_schema_name(module: &Module, schema: &str) {
     let reserved = [
         "",
         "auth",

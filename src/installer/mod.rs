@@ -6,16 +6,22 @@ mod adopt;
 mod catch_up;
 mod comments;
 mod counter_list;
+mod dangers;
 mod defaults;
 mod definition;
 mod describe;
 mod difference;
 mod existing;
+mod finding;
 mod install;
 mod kind;
+mod leave;
 mod migration;
+mod obstacles;
 mod own_changes;
 mod placeholders;
+mod plan;
+mod recount;
 mod registry;
 mod remove;
 mod run_scripts;
@@ -23,6 +29,7 @@ mod scope;
 mod statements;
 mod upgrade;
 mod value_list;
+mod wording;
 
 pub use catch_up::is_possible as has_catch_up;
 pub use definition::VERSION;
@@ -50,6 +57,45 @@ fn install_module(
     }
     install::install(module, schema, part);
     schema.to_owned()
+}
+
+#[pg_extern]
+fn plan_module(
+    module: Option<&str>,
+    schema: default!(Option<&str>, "NULL"),
+    part: default!(Option<&str>, "NULL"),
+) -> TableIterator<
+    'static,
+    (
+        name!(effect, &'static str),
+        name!(kind, String),
+        name!(relation, Option<String>),
+        name!(name, Option<String>),
+        name!(detail, Option<String>),
+    ),
+> {
+    let module = definition::find(required(module, "module"));
+    migration::require_updated_extension();
+    let findings = plan::plan(module, schema.unwrap_or(module.home()), part);
+    TableIterator::new(findings.into_iter().map(
+        |finding::Finding {
+             effect,
+             key,
+             detail,
+         }| {
+            (
+                effect.name(),
+                key.kind.to_string(),
+                filled(key.relation),
+                filled(key.name),
+                filled(detail),
+            )
+        },
+    ))
+}
+
+fn filled(text: String) -> Option<String> {
+    (!text.is_empty()).then_some(text)
 }
 
 #[pg_extern]
@@ -111,7 +157,6 @@ fn verify_module(
         name!(actual, Option<String>),
     ),
 > {
-    let filled = |text: String| (!text.is_empty()).then_some(text);
     let rows = as_keeper(|| {
         let schemas = schema.map_or_else(registry::schemas, |schema| vec![schema.to_owned()]);
         let differences = schemas.into_iter().flat_map(|schema| {
@@ -254,6 +299,7 @@ extension_sql_file!(
     name = "module_comments",
     requires = [
         install_module,
+        plan_module,
         remove_module,
         modules,
         verify_module,

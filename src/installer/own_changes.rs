@@ -9,7 +9,8 @@ use super::difference::{Difference, holds};
 use super::kind::Kind;
 use super::placeholders::{in_schema, without_directive};
 use super::registry::{Origin, objects, run};
-use super::statements::{self, mentions};
+use super::statements;
+use super::wording::{engine_call, mentions};
 use crate::error;
 use crate::pg::catalog::quote_ident;
 use pgrx::prelude::*;
@@ -62,9 +63,7 @@ impl OwnChanges {
             }
             let is_own = match before.get(key) {
                 Some(old) => !holds(key, old, &there, &found),
-                None => there
-                    .get(key)
-                    .is_some_and(|own| statements::engine_call(own).is_some()),
+                None => there.get(key).is_some_and(|own| engine_call(own).is_some()),
             };
             if !is_own || key.kind == Kind::SchemaGrant {
                 continue;
@@ -99,9 +98,7 @@ impl OwnChanges {
     fn keep_whole_attachments(&mut self, expected: &Description) {
         let calls = expected
             .of_kind(Kind::Trigger)
-            .filter_map(|(key, definition)| {
-                Some((key, (&key.relation, statements::engine_call(definition)?)))
-            });
+            .filter_map(|(key, definition)| Some((key, (&key.relation, engine_call(definition)?))));
         let calls = Vec::from_iter(calls.filter(|(_, (_, (_, argument)))| argument.contains('{')));
         let changed = calls.iter().filter(|(key, _)| self.kept.contains(key));
         let changed =

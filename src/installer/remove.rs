@@ -8,7 +8,7 @@ use super::kind::Kind;
 use super::placeholders::in_schema;
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::scope::Scope;
-use super::{adopt, defaults, migration, statements};
+use super::{adopt, dangers, defaults, leave, migration, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::as_keeper;
@@ -129,11 +129,13 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         of_kinds(&[Kind::Trigger, Kind::Policy])
             .iter()
             .for_each(|statement| run(statement, &[]));
-        for (table, secrets, statement) in adopt::MOVED_COLUMNS {
+        for (table, _, secrets, statement) in dangers::MOVED_COLUMNS {
             if adopted.contains(&table) && tables.iter().any(|(key, _)| key.relation == secrets) {
                 run(statement, &[]);
             }
         }
+        leave::drop_options(schema, own);
+        leave::drop_calls(own, &ours);
         // A function may return rows of a view or a table, and be called by a view or a default.
         let functions = of_kinds(&[Kind::Function]);
         functions

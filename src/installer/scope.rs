@@ -86,6 +86,11 @@ impl Scope {
         facts
     }
 
+    /// Checks whether a finding about the object counts. A function of `auth` is the owner's matter in an upgrade.
+    pub fn is_concerned_by(&self, object: &Key) -> bool {
+        !(self.own.kept.contains(object) || self.is_upgrade && object.name.starts_with("auth."))
+    }
+
     pub fn is_unvalidated(&self, constraint: &Key) -> bool {
         self.unvalidated.contains(constraint)
     }

@@ -83,7 +83,7 @@ pub fn undo(key: &Key, definition: &str) -> Option<String> {
         Kind::View => format!("DROP VIEW {relation}"),
         Kind::Function => format!("DROP ROUTINE IF EXISTS {}", callable(&key.name)),
         Kind::EnumType => format!("DROP TYPE {name}"),
-        Kind::Index => format!("DROP INDEX {name}"),
+        Kind::Index => format!("DROP INDEX IF EXISTS {name}"),
         Kind::Constraint => change(&format!("DROP CONSTRAINT IF EXISTS {name}")),
         Kind::Column => change(&format!("DROP COLUMN {name}")),
         Kind::NotNull => change(&format!("ALTER {name} DROP NOT NULL")),
@@ -118,20 +118,6 @@ pub fn callable(signature: &str) -> String {
         Some((name, arguments)) => format!("{}({arguments}", quote_ident(name)),
         None => quote_ident(signature),
     }
-}
-
-/// Returns the function and the arguments of a trigger that calls the extension.
-pub fn engine_call(trigger: &str) -> Option<(&str, &str)> {
-    trigger
-        .split_once(" EXECUTE FUNCTION community_core.")?
-        .1
-        .split_once('(')
-}
-
-/// Checks whether `name` is a whole word of `text`.
-pub fn mentions(text: &str, name: &str) -> bool {
-    let mut words = text.split(|letter: char| letter != '_' && !letter.is_alphanumeric());
-    text.contains(name) && words.any(|word| word == name)
 }
 
 /// `SELECT` in `SELECT to anon`, and `UPDATE (name)` in `UPDATE (name) to anon`.

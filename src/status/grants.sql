@@ -1,6 +1,6 @@
--- Grants to app roles that the module did not make, and that row security does not limit.
--- Columns: check_name, object, level, value, unit, detail, hint.
+-- Access that gets around the rules of a module. Columns: check_name, object, level, value, unit, detail, hint.
 
+-- Grants to app roles that the module did not make, and that row security does not limit.
 SELECT 'grant', found.schema, 'warn', count(*)::numeric, 'grants',
        'these get around the module''s rules: ' || left(string_agg(found.what || ' TO ' || found.role, ', ' ORDER BY found.what, found.role), 1000),
        min(format('REVOKE %s FROM %s', found.what, found.role))
@@ -44,3 +44,16 @@ FROM (
     WHERE p.nspname = p.schema AND m.roleid IN (p.nspowner, 'pg_read_all_data'::regrole, 'pg_write_all_data'::regrole)
 ) AS found
 GROUP BY found.schema;
+
+-- Permissive policies add up. So one that a table had before its module opens rows that the module's policies hide.
+SELECT 'policy', format('%I ON %s', p.polname, c.oid::regclass), 'warn', 1::numeric, 'policies',
+       'this policy from before the module opens rows that the module''s policies would hide or protect',
+       format('DROP POLICY %I ON %s, or rename it if it is meant.', p.polname, c.oid::regclass)
+FROM community_state.module m JOIN pg_namespace n ON n.nspname = m.schema
+JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = ANY (m.adopted) JOIN pg_policy p ON p.polrelid = c.oid AND p.polpermissive
+CROSS JOIN LATERAL (SELECT bool_or(o.origin = 'before' AND o.name = p.polname), bool_or(o.origin = 'module' AND o.name !~ '_all_service_role$')
+                    FROM community_state.module_object o WHERE (o.schema, o.kind, o.relation) = (m.schema, 'policy', c.relname::text)
+) AS known (is_former, has_rules)
+WHERE m.removed_at IS NULL AND known.has_rules AND (known.is_former OR p.polname ~ '_as_before$')
+  AND p.polroles && ARRAY[0, 'anon'::regrole, 'authenticated'::regrole]::oid[]
+ORDER BY 2;

@@ -171,7 +171,6 @@ COMMENT ON FUNCTION open_event(uuid) IS
 CREATE OR REPLACE FUNCTION book_ticket(event_id uuid, coupon text DEFAULT NULL, ticket_type text DEFAULT NULL)
 RETURNS event_tickets
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     event    CONSTANT @schema@.events := @schema@.open_event(event_id);
     discount @schema@.event_coupons;

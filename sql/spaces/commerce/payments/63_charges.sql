@@ -118,7 +118,6 @@ COMMENT ON FUNCTION fail_donation(uuid, text, boolean) IS
 CREATE OR REPLACE FUNCTION refund_donation(donation_id uuid, idempotency_key text, amount numeric DEFAULT NULL)
 RETURNS donations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     original @schema@.donations;
     refund   @schema@.donations;

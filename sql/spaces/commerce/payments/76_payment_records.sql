@@ -22,7 +22,6 @@ COMMENT ON COLUMN key_rotations.finished_at IS 'The time at which the last row u
 CREATE OR REPLACE FUNCTION rotate_keys(table_name text, new_version int, how_many int DEFAULT 500)
 RETURNS TABLE (id uuid, key_version int, pii_ciphertext bytea, pii_iv bytea, pii_tag bytea)
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     chunk CONSTANT text := pg_catalog.format(
         'SELECT t.id, t.key_version, t.pii_ciphertext, t.pii_iv, t.pii_tag FROM %s.%I t
@@ -59,7 +58,6 @@ CREATE OR REPLACE FUNCTION store_rotated(
     table_name text, new_version int, ids uuid[], old_ivs bytea[], ciphertexts bytea[], ivs bytea[], tags bytea[])
 RETURNS bigint
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     stored bigint;
 BEGIN

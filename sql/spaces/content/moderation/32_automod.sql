@@ -62,7 +62,6 @@ CREATE OR REPLACE TRIGGER automod_rules_check_config
 CREATE OR REPLACE FUNCTION automod_fact(rule_type text, config jsonb, author_id uuid, space_id uuid, except_id uuid DEFAULT NULL)
 RETURNS float8
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
 DECLARE
     author CONSTANT uuid := automod_fact.author_id;
     place  CONSTANT uuid := automod_fact.space_id;

@@ -103,7 +103,6 @@ CREATE OR REPLACE FUNCTION @private@.search_matches(query text, space_id uuid)
 RETURNS TABLE (kind text, id uuid, rank real)
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 300
 SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan SET jit = off AS $$
-#variable_conflict use_column
 DECLARE
     place     CONSTANT uuid := search_matches.space_id;
     languages text[];

@@ -152,7 +152,6 @@ CREATE POLICY webhook_deliveries_select_owners ON webhook_deliveries
 
 CREATE OR REPLACE FUNCTION emit_event(space_id uuid, event_type text, payload jsonb) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET timezone = 'UTC' AS $$
-#variable_conflict use_column
 DECLARE
     body CONSTANT jsonb := pg_catalog.jsonb_build_object(
         'id', pg_catalog.gen_random_uuid(), 'type', emit_event.event_type, 'space_id', emit_event.space_id,

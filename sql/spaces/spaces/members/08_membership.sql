@@ -92,6 +92,7 @@ GRANT EXECUTE ON FUNCTION create_space(text, text, text, text, text) TO authenti
 CREATE OR REPLACE FUNCTION join_space(space_id uuid) RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
+<<own>>
 DECLARE
     member CONSTANT uuid := @schema@.require_signed_in();
     openness text;
@@ -99,13 +100,13 @@ DECLARE
 BEGIN
     SELECT s.visibility INTO openness FROM @schema@.spaces s WHERE s.id = join_space.space_id;
     IF EXISTS (SELECT FROM @schema@.active_sanctions s
-               WHERE s.profile_id = member AND s.type = 'space_ban' AND s.space_id = join_space.space_id) THEN
+               WHERE s.profile_id = own.member AND s.type = 'space_ban' AND s.space_id = join_space.space_id) THEN
         outcome := 'banned';
     ELSE
         -- An invitation is a pending membership with invited_by or invited_at.
         UPDATE @schema@.space_members m SET status = 'active', joined_at = now()
-        WHERE m.space_id = join_space.space_id AND m.profile_id = member AND m.status = 'pending'
-          AND (num_nonnulls(m.invited_by, m.invited_at) > 0 OR openness = 'public');
+        WHERE m.space_id = join_space.space_id AND m.profile_id = own.member AND m.status = 'pending'
+          AND (num_nonnulls(m.invited_by, m.invited_at) > 0 OR own.openness = 'public');
         IF openness <> 'private' THEN
             INSERT INTO @schema@.space_members (space_id, profile_id, status)
             VALUES (join_space.space_id, member, CASE openness WHEN 'public' THEN 'active' ELSE 'pending' END)
@@ -113,7 +114,7 @@ BEGIN
         END IF;
         SELECT CASE WHEN m.banned_until <= now() THEN 'active' ELSE m.status END
         INTO outcome FROM @schema@.space_members m
-        WHERE m.space_id = join_space.space_id AND m.profile_id = member;
+        WHERE m.space_id = join_space.space_id AND m.profile_id = own.member;
     END IF;
     IF outcome = 'banned' THEN
         RAISE EXCEPTION 'person % is banned from space %', member, join_space.space_id

@@ -55,6 +55,8 @@ COMMENT ON FUNCTION refuse_direct_entry() IS 'Trigger: refuses (42501) an entry 
 CREATE OR REPLACE TRIGGER audit_logs_refuse_direct_entry
     BEFORE INSERT ON audit_logs FOR EACH STATEMENT EXECUTE FUNCTION refuse_direct_entry();
 
+-- In an adopted table, NOT NULL would stop an erasure.
+ALTER TABLE audit_logs ALTER actor_id DROP NOT NULL, ALTER entity_id DROP NOT NULL, ALTER metadata DROP NOT NULL;
 SELECT community_core.create_audit_log('@schema@.audit_logs', chain_by => '{space_id}',
                                        erasable => '{actor_id,entity_id,metadata}');
 

@@ -1,0 +1,65 @@
+//! Frees the tables that outlive their module of everything that needs the module or the extension.
+
+use super::definition::IDENTITY_SCHEMA;
+use super::describe::{Description, Key};
+use super::kind::Kind;
+use super::registry::{self, run};
+use super::statements;
+use super::wording::mentions;
+use crate::attachment::table::Table;
+use crate::attachment::trigger;
+use crate::pg::catalog::{self, quote_ident};
+
+/// Drops the defaults, CHECKs and indexes of `ours` that call such a function. Ids get PostgreSQL's own default.
+/// An installation brings everything back.
+pub fn drop_calls(own: &Description, ours: &[&(Key, String)]) {
+    let functions = Vec::from_iter(own.of_kind(Kind::Function).map(|(key, _)| key.bare_name()));
+    let is_our_auth = registry::installed(IDENTITY_SCHEMA).is_some();
+    let calls = |definition: &str| {
+        let has =
+            |name: &&str| mentions(definition, name) && definition.contains(&format!("{name}("));
+        definition.contains("community_core.")
+            || is_our_auth && definition.contains("auth.uid()")
+            || functions.iter().any(has)
+    };
+    for (key, definition) in ours {
+        let is_expression = match key.kind {
+            Kind::Default => !definition.starts_with("stored "),
+            Kind::Constraint => definition.starts_with("CHECK"),
+            kind => kind == Kind::Index,
+        };
+        if key.kind == Kind::Default && definition.ends_with("uuid_v7()") {
+            let (table, column) = (quote_ident(&key.relation), quote_ident(&key.name));
+            run(
+                &format!(
+                    "ALTER TABLE {table} ALTER {column} SET DEFAULT pg_catalog.gen_random_uuid()"
+                ),
+                &[],
+            );
+        } else if is_expression
+            && calls(definition)
+            && let Some(statement) = statements::undo(key, definition)
+        {
+            run(&statement, &[]);
+        }
+    }
+}
+
+/// Drops the options of those tables of `own` that have no engine left.
+pub fn drop_options(schema: &str, own: &Description) {
+    let private = format!("{schema}_private");
+    let find = |(key, _): &(Key, String)| {
+        catalog::find(
+            if key.is_private { &private } else { schema },
+            &key.relation,
+        )
+    };
+    let triggers = trigger::on(&Vec::from_iter(own.of_kind(Kind::Table).filter_map(find)));
+    for triggers in triggers.chunk_by(|one, other| one.table == other.table) {
+        if let [only] = triggers
+            && only.function == "stored_options"
+        {
+            trigger::drop(&Table::existing(only.table).name, &only.name);
+        }
+    }
+}
