@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# Measures the longest wait of a request during the update from 0.3.0, with 100,000 rows in each table and with 10,000.
+# usage: benches/upgrade.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
+set -euo pipefail
+cd "$(dirname "$0")/.."
+. scripts/cluster.sh
+. scripts/report.sh
+bin=$("${PG_CONFIG:?}" --bindir)
+rows=${ROWS:-100000} rounds=${ROUNDS:-3}
+trap stop_cluster EXIT
+start_cluster "$bin" fsync=off full_page_writes=off max_wal_size=8GB shared_buffers=512MB autovacuum=off
+export PGOPTIONS='-c client_min_messages=warning'
+psql() { "$bin/psql" -qX -o /dev/null -v ON_ERROR_STOP=1 "$@"; }
+stored() { tar -xzOf pgrx-tests/releases/0.3.0.tar.gz "./$1"; }
+
+stored install.sql >"$("$PG_CONFIG" --sharedir)/extension/community_core--0.3.0.sql"
+psql -d postgres -c 'CREATE DATABASE site'
+stored database.sql | psql -d site
+# The site's rows take the place of the stored ones. The benchmark's tables hold its definition.
+psql -d site -f pgrx-tests/support/assertions.sql -f - <<'SQL'
+SET session_replication_role = replica;
+SELECT format('DELETE FROM %I.%I', schemaname, tablename) FROM pg_tables
+WHERE replace(schemaname, '_private', '') IN (SELECT schema FROM community_core.modules()) AND tablename !~ '^irs_by_group' \gexec
+SQL
+
+cat >"$cluster/requests.sql" <<'SQL'
+\set person random(1, 20)
+UPDATE auth.users SET updated_at = now() WHERE id = test.id(:person);
+SELECT count(*) FROM spaces.post_tags JOIN spaces.posts p ON p.id = post_id WHERE p.id = test.id(:person);
+INSERT INTO forum.community_posts (author_id, content) VALUES (test.id(:person), 'Hello');
+\sleep 10 ms
+SQL
+
+# Prints the milliseconds of the slowest request while a copy of the site is updated.
+longest_wait() {
+    psql -d postgres -c 'DROP DATABASE IF EXISTS bench WITH (FORCE)' -c 'CREATE DATABASE bench TEMPLATE site STRATEGY FILE_COPY'
+    rm -f "$cluster"/waits.*
+    "$bin/pgbench" -n -c 2 -T 3600 -f "$cluster/requests.sql" -l --log-prefix "$cluster/waits" bench >"$cluster/pgbench" 2>&1 &
+    local requests=$!
+    psql -d bench -c 'SELECT pg_sleep(1)' -c 'ALTER EXTENSION community_core UPDATE' -c 'CALL community_core.catch_up()' -c 'SELECT pg_sleep(1)'
+    # This signal ends pgbench as if its time were over. A failed request makes it exit with an error.
+    kill -ALRM "$requests"
+    wait "$requests" || { cat "$cluster/pgbench" >&2; return 1; }
+    awk '$3 > longest { longest = $3 } END { print longest / 1000 }' "$cluster"/waits.*
+}
+
+for size in $((rows / 10)) "$rows"; do
+    psql -d site -v size="$size" -f pgrx-tests/requests/site/all.sql
+    for _ in $(seq "$rounds"); do longest_wait >>"$cluster/$size"; done
+done
+
+report_heading
+report_rounds upgrade 'longest wait of a request, update from 0.3.0' 'a tenth of the rows' ms "$cluster/$rows" "$cluster/$((rows / 10))" '<= 1.5'
