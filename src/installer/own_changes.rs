@@ -52,7 +52,7 @@ impl OwnChanges {
             Kind::Table | Kind::Column | Kind::EnumType => gap.is_other_release,
             Kind::Function | Kind::View => release
                 .iter()
-                .any(|(_, text)| mentions(text, key.bare_name())),
+                .any(|(other, text)| other != key && mentions(text, key.bare_name())),
             _ => false,
         };
         let (mut changes, mut restored) = (OwnChanges::default(), Vec::<&Key>::new());
@@ -70,8 +70,8 @@ impl OwnChanges {
             }
             let (is_there, is_changed) = (there.contains_key(key), is_changed(key, wanted));
             let is_replaced = match key.kind {
-                Kind::Function | Kind::View | Kind::EnumType | Kind::Column => is_changed,
-                Kind::Constraint => is_changed && is_there,
+                Kind::EnumType | Kind::Column => is_changed,
+                Kind::Function | Kind::View | Kind::Constraint => is_changed && is_there,
                 _ => {
                     is_changed
                         && is_there
