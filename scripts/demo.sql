@@ -13,7 +13,40 @@ SELECT module, schema, version, tables FROM community_core.modules();
 SELECT kind, relation, name, difference FROM community_core.verify_module();
 
 \echo
-\echo '== 2,000 founders arrive'
+\echo '== A rollup on your own tables: the number of replies, and the day of the last one'
+CREATE TABLE topics (id bigint PRIMARY KEY, title text, replies integer NOT NULL DEFAULT 0, last_reply_on date);
+CREATE TABLE replies (topic_id bigint REFERENCES topics, written_on date);
+CREATE INDEX ON replies (topic_id, written_on);
+\set ECHO queries
+SELECT community_core.create_rollup('topics', 'replies', 'count(*)', 'replies') \g /dev/null
+SELECT community_core.create_rollup('topics', 'last_reply_on', 'max(written_on)', 'replies') \g /dev/null
+\set ECHO none
+INSERT INTO topics (id, title) VALUES (1, 'Hello');
+INSERT INTO replies VALUES (1, '2026-03-01'), (1, '2026-03-02'), (1, '2026-03-09');
+\echo 'Three replies arrive:'
+TABLE topics;
+DELETE FROM replies WHERE written_on = '2026-03-09';
+\echo 'The last reply is deleted. An ORM then saves a new title with the stale count of 3:'
+UPDATE topics SET title = 'Hello, world', replies = 3 RETURNING *;
+
+\echo
+\echo '== The history of a row in your own table'
+CREATE TABLE accounts (id bigint PRIMARY KEY, name text, plan text);
+\set ECHO queries
+SELECT community_core.audit_changes('accounts') \g /dev/null
+\set ECHO none
+INSERT INTO accounts VALUES (42, 'Ada', 'free');
+SELECT now() AS before_upgrade \gset
+BEGIN;
+SET LOCAL request.jwt.claims = '{"sub": "7"}';
+UPDATE accounts SET plan = 'paid' WHERE id = 42;
+COMMIT;
+\echo 'Account 42 is created, and user 7 changes its plan:'
+SELECT operation, actor, changed_columns, new_data FROM community_core.audit_history('accounts', '42');
+SELECT community_core.audit_row_at('accounts', '42', :'before_upgrade') AS "the row before that change";
+
+\echo
+\echo '== The module founders: 2,000 founders arrive'
 SELECT setseed(0.2026) \g /dev/null
 INSERT INTO auth.users (id, email)
 SELECT ('00000000-0000-4000-8000-' || lpad(n::text, 12, '0'))::uuid, 'founder' || n || '@example.org'
