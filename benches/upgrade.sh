@@ -16,11 +16,12 @@ stored() { tar -xzOf pgrx-tests/releases/0.3.0.tar.gz "./$1"; }
 stored install.sql >"$("$PG_CONFIG" --sharedir)/extension/community_core--0.3.0.sql"
 psql -d postgres -c 'CREATE DATABASE site'
 stored database.sql | psql -d site
-# The site's rows take the place of the stored ones. The benchmark's tables hold its definition.
+# The site's rows take the place of the stored ones. The engines' own tables and the logs stay.
 psql -d site -f pgrx-tests/support/assertions.sql -f - <<'SQL'
 SET session_replication_role = replica;
 SELECT format('DELETE FROM %I.%I', schemaname, tablename) FROM pg_tables
-WHERE replace(schemaname, '_private', '') IN (SELECT schema FROM community_core.modules()) AND tablename !~ '^irs_by_group' \gexec
+WHERE replace(schemaname, '_private', '') IN (SELECT schema FROM community_core.modules())
+  AND tablename !~ '^irs_by_group|_(head|seal|mutual)$' AND to_regclass(format('%I.%I', schemaname, tablename || '_seal')) IS NULL \gexec
 SQL
 
 cat >"$cluster/requests.sql" <<'SQL'
