@@ -33,6 +33,9 @@ document=$(samples document plain)
 compare 'refresh after 1,000 changes' 'a materialized view' ms "$(samples refresh ours)" "$document" '<= 0.0125' '<= 0.001'
 compare 'the same with 1,000 blocks renewed jointly' 'a materialized view' ms \
     "$(samples renewal ours)" "$document" '<= 0.05' '<= 0.0125'
+# The view has only one dimension to group by, which favours it.
+compare 'refresh after 1,000 changes, with four skewed dimensions' 'a materialized view' ms \
+    "$(samples skewed ours)" "$document" '<= 0.05' '<= 0.0125'
 compare 'first build' 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5' '<= 1.0'
 compare '20,000 score inserts with the queue' 'without' ms \
     "$(samples insert ours)" "$(samples insert plain)" '<= 1.15' '<= 1.05'

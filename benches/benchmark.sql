@@ -120,3 +120,22 @@ SELECT format('ALTER TABLE consent_preferences %s TRIGGER benchmark_irs_by_stage
        'UPDATE consent_preferences SET enabled = true WHERE NOT enabled',
        'VACUUM consent_preferences'
 FROM generate_series(1, 2 * :rounds), (VALUES ('DISABLE', 'plain'), ('ENABLE', 'ours')) AS v (change, side) \gexec
+
+-- The same people in four skewed dimensions. Most of the 9,600 possible combinations are rare, so people need wider labels.
+SELECT community_core.drop_benchmark('irs_by_stage');
+CREATE TABLE traits AS
+SELECT id, floor(4 * random() ^ 3)::integer AS level, floor(40 * random() ^ 14)::integer AS country,
+       floor(20 * random() ^ 3)::integer AS title, floor(3 * random() ^ 8)::integer AS size
+FROM profiles;
+ALTER TABLE traits ADD PRIMARY KEY (id);
+SELECT community_core.create_benchmark('irs_by_traits',
+    'SELECT t.id AS subject, s.overall_score AS value, s.created_at AS observed_at, t.level, t.country, t.title, t.size
+     FROM public.traits t JOIN public.investor_readiness_scores s ON s.user_id = t.id',
+    dimensions => '{level,country,title,size}', consent => 'public.consent_preferences',
+    watch => '{"public.traits": "id", "public.investor_readiness_scores": "user_id"}', minimum => 0, maximum => 100);
+ANALYZE traits;
+SELECT community_core.refresh_benchmark('irs_by_traits');
+VACUUM ANALYZE irs_by_traits_people, irs_by_traits_blocks, irs_by_traits_groups;
+SELECT 'CALL change_scores(1000)',
+       $$CALL measure('skewed', 'ours', 'SELECT community_core.refresh_benchmark(''irs_by_traits'')')$$
+FROM generate_series(1, :rounds) \gexec

@@ -455,7 +455,14 @@ mod tests {
              WHERE grantee <> owner AND (grantee = 0 OR is_grantable
                  OR privilege_type IN ('TRUNCATE', 'REFERENCES', 'TRIGGER', 'CREATE', 'MAINTAIN'))",
             // Indexes call this pure function as any role that writes a row.
-            &["community_core.search_vector(text,text,text,boolean) 0 EXECUTE"],
+            // The readers of benchmarks check SELECT on the view.
+            &[
+                "community_core.benchmark(text) 0 EXECUTE",
+                "community_core.benchmark_coverage(text) 0 EXECUTE",
+                "community_core.benchmark_position(text) 0 EXECUTE",
+                "community_core.benchmark_shares(text) 0 EXECUTE",
+                "community_core.search_vector(text,text,text,boolean) 0 EXECUTE",
+            ],
         );
     }
 

@@ -63,8 +63,8 @@ CREATE AGGREGATE k_anonymous_percentile(subject uuid, value numeric, fraction do
 COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer) IS
 $$Returns the mean of the k values around a percentile, from the largest value of each person.
 
-The median is the average if fewer than k people lie outside its window. Other windows move outward until they are clear
-of the median's.
+The median is NULL if fewer than k people lie outside its window. Other windows move outward until they are clear of the
+median's.
 
 Arguments:
 - subject: The person.

@@ -3,12 +3,15 @@
 COMMENT ON FUNCTION create_benchmark(text, text, text[], text, integer, regclass, jsonb, double precision, double precision, integer) IS
 $$Creates a benchmark, or repairs or changes the one of that name.
 
-With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days.
+With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days. So they do
+if the source gains or loses the column `series`. The call warns if another benchmark publishes the same column.
 
 Arguments:
-- name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to that of the consent table.
+- name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to `community_core.side_schema`, or else to
+  that of the consent table.
 - source: A SELECT that returns `subject` (a uuid, an integer or a text), `value` (a number), `observed_at timestamptz`
-  and a column for each dimension. The latest value of each subject counts.
+  and a column for each dimension. The latest value of each subject counts. With a column `series`, such as a question,
+  each series has values and figures of its own, and rows without a series do not count.
 - dimensions: Up to 4 columns of the source to group by.
 - consent_category: The category in the consent table.
 - k: The fewest people in a figure, at least `community_core.min_k`.
@@ -58,6 +61,8 @@ $$;
 COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
 $$Brings a benchmark up to date with the changes since the last refresh.
 
+It says how many people the source has in several groups, if there are any.
+
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 - full: Reads the whole source again.
@@ -84,9 +89,10 @@ The block of a person who withdraws is hidden in the same transaction.
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
-Returns: `dimensions` holds the values of the group, and is empty for everybody. `contributors` is rounded down, and the
-figures are rounded. A quantile is NULL if fewer than k people lie beyond it. `released_at` is the day (UTC) on which
-the oldest values in the figure were current.
+Returns: `dimensions` holds the series and the values of the group, and has no values for everybody. `contributors` is
+rounded down, and the figures are rounded. A quantile is NULL if fewer than k people lie beyond it, and the median if
+fewer than k lie outside its window. `released_at` is the day (UTC) on which the oldest values in the figure were
+current.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
@@ -111,9 +117,10 @@ $$Returns the reason why each group of a benchmark is not published.
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
-Returns: `reason` is NULL for a published group, or else says that people are too few or rest. `back_on` is the day by
-which enough people have rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and
-the groups with too few people.
+Returns: `reason` is NULL for a published group. With `people rest`, `back_on` is the day by which enough people have
+rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and the groups with another
+reason: `too few people`, `equal values`, `a value dominates`, `people are in wider groups`,
+`waiting for the monthly deal`, `below min_coverage`, or `this transaction has withdrawn a member`.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
@@ -121,6 +128,22 @@ Errors:
 
 Example:
 SELECT dimensions, reason, people FROM community_core.benchmark_coverage('public.by_stage') ORDER BY dimensions;
+$$;
+
+COMMENT ON FUNCTION benchmark_shares(text) IS
+$$Returns the share of each published group's people that is in its figure.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: The missing people are rounded down to a multiple of k, and `share` is then rounded down to tenths.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT dimensions, share FROM community_core.benchmark_shares('public.by_stage') ORDER BY dimensions;
 $$;
 
 COMMENT ON FUNCTION benchmark_position(text) IS
@@ -131,7 +154,8 @@ The caller is the claim `sub` of the request. A caller without consent or value 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
-Returns: Top quarter, upper half, lower half or bottom quarter. The groups with the most dimensions come first.
+Returns: Top quarter, upper half, lower half or bottom quarter. Without a median, the average divides the halves. The
+groups with the most dimensions come first.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.

@@ -44,4 +44,8 @@ $$;
 -- Indexes call this pure function as the role that writes the row, which may be any role of the application.
 GRANT EXECUTE ON FUNCTION @extschema@.search_vector(text, text, text, boolean) TO PUBLIC;
 
+-- These check SELECT on the benchmark's view, so that grant is enough for any role.
+GRANT EXECUTE ON FUNCTION @extschema@.benchmark(text), @extschema@.benchmark_coverage(text), @extschema@.benchmark_position(text),
+    @extschema@.benchmark_shares(text) TO PUBLIC;
+
 SELECT @extschema@.install_chosen_modules();

@@ -14,18 +14,18 @@ SELECT community_core.create_benchmark(
 
 CREATE OR REPLACE VIEW benchmark_stage_aggregates WITH (security_barrier, security_invoker) AS
 SELECT stage, contributors AS founder_count, average::numeric(5,2) AS avg_irs_score,
-       median AS median_irs_score
+       coalesce(median, average) AS median_irs_score
 FROM irs_by_group
 WHERE stage IS NOT NULL AND industry IS NULL;
 COMMENT ON VIEW benchmark_stage_aggregates IS
-    'Investor readiness by stage, of at least five consenting founders with a score. founder_count is rounded down to a multiple of five.';
+    'Investor readiness by stage, of at least five consenting founders with a score. founder_count is rounded down to a multiple of five. With ten founders or fewer, median_irs_score is the average.';
 CREATE OR REPLACE VIEW benchmark_industry_aggregates WITH (security_barrier, security_invoker) AS
 SELECT industry, contributors AS founder_count, average::numeric(5,2) AS avg_irs_score,
-       median AS median_irs_score
+       coalesce(median, average) AS median_irs_score
 FROM irs_by_group
 WHERE industry IS NOT NULL AND stage IS NULL;
 COMMENT ON VIEW benchmark_industry_aggregates IS
-    'Investor readiness by industry, of at least five consenting founders with a score. founder_count is rounded down to a multiple of five.';
+    'Investor readiness by industry, of at least five consenting founders with a score. founder_count is rounded down to a multiple of five. With ten founders or fewer, median_irs_score is the average.';
 GRANT SELECT ON irs_by_group, benchmark_stage_aggregates, benchmark_industry_aggregates
     TO authenticated, service_role;
 
@@ -55,5 +55,5 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     FROM community_core.benchmark_coverage($name$@schema@.irs_by_group$name$) AS known;
 $$;
 COMMENT ON FUNCTION benchmark_coverage() IS
-    'Returns why a stage or an industry has no figure. stage, industry: the group; NULL is any. reason: NULL if there is one, else people rest; back_on: the day from which on enough have rested. A group without a row has too few people. Stable. Errors: 42501 not signed in. Example: SELECT reason, back_on FROM benchmark_coverage() WHERE stage = ''seed'' AND industry IS NULL';
+    'Returns why a stage or an industry has no figure. stage, industry: the group; NULL is any. reason: NULL if there is one, else people rest; back_on: the day from which on enough have rested. A group without a row has too few people, or cannot be published yet. Stable. Errors: 42501 not signed in. Example: SELECT reason, back_on FROM benchmark_coverage() WHERE stage = ''seed'' AND industry IS NULL';
 GRANT EXECUTE ON FUNCTION benchmark_coverage() TO authenticated, service_role;

@@ -49,6 +49,12 @@ errors! {
     name_is_taken(name: &str, table: &str) ERRCODE_DUPLICATE_OBJECT,
         "table {table} already belongs to a benchmark {name} in another schema",
         "Choose another name.";
+    several_groups(name: &str, people: i64) ERRCODE_WARNING,
+        "the source of benchmark {name} has {people} people in several groups, and each of them counts in one",
+        "If each row is a separate answer, name the question or round \"series\". If it is one value, choose one group in the source.";
+    same_column(name: &str, others: &str) ERRCODE_WARNING,
+        "benchmark {name} publishes the same column as {others}, and comparing them can reveal one person's value",
+        "Keep one benchmark, with the dimensions of both, or with a series for each question.";
     changing_fraction() ERRCODE_INVALID_PARAMETER_VALUE,
         "argument \"fraction\" of k_anonymous_percentile must be the same in every row",
         "Pass a constant between 0 and 1.";

@@ -13,6 +13,7 @@ pub mod check;
 pub mod claims;
 pub mod column_default;
 pub mod column_order;
+pub mod column_origin;
 pub mod column_value;
 pub mod constant;
 pub mod context;

@@ -8,7 +8,7 @@ FROM (SELECT b.name FROM community_core.benchmarks() b, parse_ident(b.name) AS p
 CROSS JOIN LATERAL (
     -- Small combinations of several dimensions differ by chance.
     SELECT count(*) AS groups FROM community_core.benchmark_accuracy(b.name, false) a
-    WHERE a.is_far AND (a.people >= 100 OR (SELECT count(*) FROM jsonb_object_keys(a.dimensions)) <= 1)) AS far
+    WHERE a.is_far AND (a.people >= 100 OR (SELECT count(*) FROM jsonb_object_keys(a.dimensions - 'series')) <= 1)) AS far
 ORDER BY b.name;
 
 SELECT DISTINCT 'benchmark_source', c.oid::regclass::text, 'error', 1::numeric, 'benchmarks',

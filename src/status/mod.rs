@@ -68,6 +68,9 @@ fn status() -> TableIterator<
         }
         for owner in engine_owners() {
             rows.extend(as_owner(owner, || run_all(include_str!("engines.sql"))));
+            rows.extend(as_owner(owner, || {
+                guarded("benchmark_source", benchmark_warnings)
+            }));
             if catalog::values::<bool>(MAY_COMPARE, &[owner.into()]) == [true] {
                 rows.extend(as_owner(owner, || run_all(include_str!("benchmarks.sql"))));
             }
@@ -90,6 +93,22 @@ const MAY_COMPARE: &str =
 /// The same holds for this function and the caller.
 const MAY_LIST: &str =
     "SELECT has_function_privilege(to_regproc('community_core.attachments'), 'EXECUTE')";
+
+fn benchmark_warnings() -> Vec<Row> {
+    let warnings = crate::engines::benchmark::checks::warnings().into_iter();
+    let rows = warnings.map(|one| {
+        (
+            one.check.to_owned(),
+            Some(one.benchmark),
+            "warn".to_owned(),
+            Some(one.count.into()),
+            Some(one.unit.to_owned()),
+            Some(one.report.message().to_owned()),
+            one.report.hint().map(str::to_owned),
+        )
+    });
+    rows.collect()
+}
 
 fn run_all(checks: &str) -> Vec<Row> {
     let checks = parser::split(checks).into_iter();

@@ -45,7 +45,7 @@ mod tests {
         community(&[50, 60, 70, 80, 90]);
         run(READER);
         run("SET LOCAL ROLE benchmark_reader");
-        assert_eq!(published(), "seed 5 70 70");
+        assert_eq!(published(), "seed 5 70");
         for part in [
             "benchmark",
             "people",
@@ -133,7 +133,7 @@ mod tests {
              SET LOCAL ROLE community_owner",
         );
         community(&[50, 60, 70, 80, 90]);
-        assert_eq!(published(), "seed 5 70 70");
+        assert_eq!(published(), "seed 5 70");
         run("UPDATE consent_preferences SET enabled = false WHERE user_id = person(0)");
         assert_eq!(published(), "nothing");
         run("SELECT community_core.drop_benchmark('figures.irs_by_stage')");

@@ -85,7 +85,7 @@ mod tests {
         );
         assert_eq!(
             text(
-                "SELECT community_core.k_anonymous_percentile(person, value, 0.5, 5) = 54.4 FROM observed"
+                "SELECT community_core.k_anonymous_percentile(person, value, 0.5, 5) IS NULL FROM observed"
             )
             .as_deref(),
             Some("true")

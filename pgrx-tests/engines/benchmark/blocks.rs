@@ -27,7 +27,7 @@ mod tests {
     fn whoever_withdraws_takes_the_block_along_in_the_same_transaction_and_the_others_stay() {
         for withdrawal in WITHDRAWALS {
             community(&[50, 60, 70, 80, 90, 40, 30, 20, 10, 0]);
-            assert_eq!(published(), "seed 10 45 45");
+            assert_eq!(published(), "seed 10 45");
             run(withdrawal);
             let people = "SELECT contributors FROM irs_by_stage WHERE stage = 'seed'";
             assert_eq!(text(people), "5", "{withdrawal}");
@@ -66,7 +66,7 @@ mod tests {
              UPDATE consent_preferences SET category = 'benchmarks';
              INSERT INTO consent_preferences VALUES (person(0), 'other', true);
              DELETE FROM consent_preferences WHERE category = 'other'");
-        assert_eq!(published(), "seed 5 70 70");
+        assert_eq!(published(), "seed 5 70");
     }
 
     #[pg_test]
@@ -81,7 +81,7 @@ mod tests {
         assert_eq!(published(), "nothing");
         pass("irs_by_stage", 30);
         refresh();
-        assert_eq!(published(), "seed 5 70 70");
+        assert_eq!(published(), "seed 5 70");
     }
 
     #[pg_test]
@@ -112,7 +112,7 @@ mod tests {
         assert_eq!(published(), "nothing", "they rest");
         pass("irs_by_stage", 1);
         refresh();
-        assert_eq!(published(), "seed 5 60 60");
+        assert_eq!(published(), "seed 5 60");
     }
 
     #[pg_test]
@@ -165,7 +165,7 @@ mod tests {
             text(
                 "SELECT string_agg(concat_ws(' ', coalesce(stage, '*'), coalesce(industry, '*'), contributors), '; ') FROM irs"
             ),
-            "seed * 5; * * 5"
+            "seed * 6; * * 6"
         );
     }
 

@@ -12,7 +12,7 @@ mod tests {
         run("SELECT join_in(4, 'seed', 'fintech', 90)");
         assert_eq!(published(), "nothing");
         refresh();
-        assert_eq!(published(), "seed 5 70 70");
+        assert_eq!(published(), "seed 5 70");
     }
 
     #[pg_test]
@@ -38,7 +38,7 @@ mod tests {
              UPDATE consent_preferences SET enabled = category = 'benchmarks';
              DELETE FROM consent_preferences WHERE category = 'directory'",
         );
-        assert_eq!(published(), "seed 5 70 70");
+        assert_eq!(published(), "seed 5 70");
         run("UPDATE consent_preferences SET category = 'directory' WHERE user_id = person(0)");
         assert_eq!(published(), "nothing");
     }
@@ -60,7 +60,7 @@ mod tests {
         community(&[50, 60, 70, 80]);
         run("SELECT join_in(4, 'seed', 'fintech', 1e-400)");
         refresh();
-        assert_eq!(published(), "seed 5 52 52");
+        assert_eq!(published(), "seed 5 52");
     }
 
     #[pg_test]
@@ -108,7 +108,7 @@ mod tests {
     fn what_is_shown_is_rounded_and_tells_neither_the_number_of_people_nor_a_persons_own_value() {
         // 61.857…, seven people, and 61 in the middle.
         community(&[40, 50, 60, 61, 70, 72, 80]);
-        assert_eq!(published(), "seed 5 62 62");
+        assert_eq!(published(), "seed 5 62");
     }
 
     #[pg_test]
@@ -124,7 +124,12 @@ mod tests {
         assert_eq!(published(), "nothing", "who has 80 would know all others");
         run("SELECT join_in(5, 'seed', 'fintech', 80)");
         refresh();
-        assert_eq!(published(), "seed 5 71 71");
+        assert_eq!(published(), "nothing", "the row would tell the last value");
+        run(
+            "SELECT join_in(number, 'seed', 'fintech', 10 * number) FROM generate_series(6, 8) AS number",
+        );
+        refresh();
+        assert_eq!(published(), "seed 5 70");
     }
 
     #[pg_test]
@@ -146,10 +151,7 @@ mod tests {
         };
         assert_eq!(earning("{10,20,30,40,90000}"), "nothing");
         assert_eq!(earning("{10,20,30,50000,90000}"), "nothing");
-        assert_eq!(
-            earning("{10000,20000,30000,50000,90000}"),
-            "(5,40000,40000)"
-        );
+        assert_eq!(earning("{10000,20000,30000,50000,90000}"), "(5,40000,)");
     }
 
     #[pg_test]
@@ -181,7 +183,7 @@ mod tests {
         run("SELECT join_in(4, 'seed', 'fintech', NULL);
              INSERT INTO scores VALUES (person(4), 10, NULL), (person(4), 40, NULL), (person(0), 100, NULL)");
         refresh();
-        assert_eq!(published(), "seed 5 60 60");
+        assert_eq!(published(), "seed 5 60");
     }
 
     #[pg_test]
@@ -191,7 +193,7 @@ mod tests {
              INSERT INTO scores VALUES (person(4), 40, '2020-01-02'), (person(4), 90, '2020-01-02'),
                                        (person(4), 20, '2020-01-02'), (person(4), 100, '2020-01-01')");
         refresh();
-        assert_eq!(published(), "seed 5 70 70");
+        assert_eq!(published(), "seed 5 70");
     }
 
     #[pg_test]
@@ -229,7 +231,7 @@ mod tests {
             .nth(1)
             .expect("the creation");
         run(&format!("SELECT community_core{again}"));
-        assert_eq!(published(), "seed 5 70 70");
+        assert_eq!(published(), "seed 5 70");
         run("DROP TRIGGER benchmark_irs_by_stage_update ON consent_preferences");
         run("UPDATE consent_preferences SET enabled = false WHERE user_id = person(0)");
         run(&format!("SELECT community_core{again}"));
@@ -272,7 +274,7 @@ mod tests {
              UPDATE consent_preferences SET enabled = false WHERE user_id = person(0);
              ALTER TABLE consent_preferences ENABLE TRIGGER USER");
         refresh();
-        assert_eq!(published(), "seed 5 70 70");
+        assert_eq!(published(), "seed 5 70");
         run("SELECT community_core.refresh_benchmark('irs_by_stage', full => true)");
         assert_eq!(published(), "nothing");
     }

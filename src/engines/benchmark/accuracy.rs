@@ -3,7 +3,7 @@
 use super::anonymous;
 use super::figures::Histogram;
 use super::name::Name;
-use super::read::{Benchmark, Label, groups_of};
+use super::read::{Benchmark, Label};
 use crate::pg::record::Record;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::BTreeMap;
@@ -12,8 +12,8 @@ use std::collections::BTreeMap;
 const NOW: &str = "
 SELECT dimensions, array_agg(value), array_agg(count) FROM (
     SELECT dimensions, value, count(*)
-    FROM (SELECT DISTINCT ON (subject) dimensions COLLATE \"C\", value FROM <source>
-          ORDER BY subject, observed_at DESC NULLS LAST, value DESC) AS latest
+    FROM (SELECT DISTINCT ON (<key>) dimensions COLLATE \"C\", value FROM <source>
+          ORDER BY <key>, <latest_first>) AS latest
     GROUP BY dimensions, value) AS bin
 GROUP BY dimensions";
 
@@ -23,7 +23,7 @@ SELECT dimensions, array_agg(bucket), array_agg(count) FROM (
     <present>
     UNION ALL
     SELECT moved.dimensions, released, count
-    FROM <groups> AS wider JOIN <blocks> ON label = wider.dimensions JOIN <people> AS person ON subject = ANY (members),
+    FROM <groups> AS wider JOIN <blocks> ON label = wider.dimensions JOIN <people> AS person ON subject = ANY (members) <in_series>,
         LATERAL (VALUES (label, -1), (person.dimensions, 1)) AS moved (dimensions, count)
     WHERE num_nulls(VARIADIC wider.dimensions) > 0 AND person.dimensions <> label) AS bin
 GROUP BY dimensions";
@@ -38,7 +38,7 @@ pub fn accuracy(name: &str, full: bool) -> Vec<Accuracy> {
     Benchmark::open(&name, |benchmark| {
         let figures = benchmark.figures().into_iter();
         let figures = BTreeMap::from_iter(figures.map(|group| (group.label.clone(), group)));
-        let groups = true_values(&name, full)
+        let groups = true_values(&benchmark, full)
             .into_iter()
             .filter_map(|(label, bins)| {
                 let truth = Histogram::new(bins);
@@ -73,7 +73,8 @@ fn number(value: f64) -> Number {
     AnyNumeric::try_from(value).ok()
 }
 
-fn true_values(name: &Name, full: bool) -> BTreeMap<Label, Vec<(f64, i64)>> {
+fn true_values(benchmark: &Benchmark, full: bool) -> BTreeMap<Label, Vec<(f64, i64)>> {
+    let name = &benchmark.name;
     let read = |row: &Record| {
         (
             row.value::<Label>(1),
@@ -87,7 +88,7 @@ fn true_values(name: &Name, full: bool) -> BTreeMap<Label, Vec<(f64, i64)>> {
     };
     let mut groups: BTreeMap<Label, Vec<_>> = BTreeMap::new();
     for (label, values, counts) in combinations {
-        for group in groups_of(&label) {
+        for group in benchmark.groups_of(&label) {
             let bins = values.iter().copied().zip(counts.iter().copied());
             groups.entry(group).or_default().extend(bins);
         }

@@ -156,7 +156,7 @@ fn k_anonymous_avg_result(people: Internal) -> Option<AnyNumeric> {
     Some(mean(&values(state(&people)?)?))
 }
 
-/// The mean of the k values around the percentile, NULL if fewer than k people lie beyond it.
+/// The mean of the k values around the percentile, NULL if fewer than k people lie beyond it or outside the median's window.
 #[pg_extern(immutable, parallel_safe)]
 fn k_anonymous_percentile_result(people: Internal) -> Option<AnyNumeric> {
     let people: &People = state(&people)?;

@@ -2,12 +2,16 @@
 
 use super::deal::{self, Value};
 use super::name::Name;
-use super::statements as sql;
 use super::subject::IdType;
+use super::{options, statements as sql};
 use crate::pg::record::Record;
 use pgrx::datum::DatumWithOid;
+use rustc_hash::FxHashMap;
 use std::cell::OnceCell;
 use std::iter::zip;
+
+/// The question or round, in a benchmark with series.
+pub type Series = Option<String>;
 
 pub struct Blocks<'a> {
     pub name: &'a Name,
@@ -15,21 +19,41 @@ pub struct Blocks<'a> {
     /// The minimum block size. It is at least 3, because two people could each derive the other's value.
     pub k: i64,
     pub is_bounded: bool,
-    /// The bucket of more than half of the benchmark's people. Most refreshes never need it.
-    pub usual: OnceCell<Option<f64>>,
+    shows_unanimous: bool,
+    /// The bucket of more than half of the people of each series. Most refreshes never need it.
+    pub usual: OnceCell<FxHashMap<Series, f64>>,
 }
 
 impl Blocks<'_> {
+    /// Reads the rules of a benchmark that the transaction has locked against other refreshes.
+    pub fn open(name: &Name) -> Option<Blocks<'_>> {
+        let rules = "SELECT greatest(<k>, 3), step IS NOT NULL FROM <benchmark>";
+        let read = |row: &Record| (row.value(1), row.value(2));
+        let (k, is_bounded) = name.rows(rules, &[], read).pop()?;
+        Some(Blocks {
+            name,
+            id_type: name.id_type(),
+            k,
+            is_bounded,
+            shows_unanimous: options::shows_unanimous(name),
+            usual: OnceCell::new(),
+        })
+    }
+
     /// Checks whether a block with these values may be published.
-    pub fn is_fit(&self, values: &[Value]) -> bool {
-        let find_usual = || {
-            self.name
-                .indexed_rows(sql::USUAL, &[], |row| row.value(1))
-                .pop()
-        };
-        let is_usual = |bucket| *self.usual.get_or_init(find_usual) == Some(bucket);
+    pub fn is_fit(&self, series: &Series, values: &[Value]) -> bool {
         (self.is_bounded || deal::is_balanced(values.iter().map(|value| value.exact)))
-            && deal::shared_bucket(values).is_none_or(is_usual)
+            && !self.are_too_equal(series, values)
+    }
+
+    /// Checks whether all values, or all but one, are equal and not the usual answer, and the options forbid that.
+    pub fn are_too_equal(&self, series: &Series, values: &[Value]) -> bool {
+        let find_usual = || {
+            let read = |row: &Record| (row.text(1), row.value(2));
+            FxHashMap::from_iter(self.name.indexed_rows(sql::USUAL, &[], read))
+        };
+        let is_rare = |bucket| self.usual.get_or_init(find_usual).get(series) != Some(&bucket);
+        !self.shows_unanimous && deal::shared_bucket(values).is_some_and(is_rare)
     }
 
     pub fn retire(&self, blocks: Vec<i32>) {
@@ -74,4 +98,10 @@ pub fn values(row: &Record, column: usize) -> Vec<Value> {
     pairs
         .map(|(exact, bucket)| Value { exact, bucket })
         .collect()
+}
+
+/// Reads an array of buckets.
+pub fn buckets(row: &Record, column: usize) -> Vec<Value> {
+    let buckets = row.value::<Vec<f64>>(column).into_iter();
+    buckets.map(Value::rounded).collect()
 }

@@ -1,11 +1,13 @@
 //! Creates a benchmark: its tables, its definition, its triggers, and the view that readers use.
 
 use super::definition::Definition;
+use super::labels::MOST_DIMENSIONS;
 use super::name::{Name, SOURCE, TABLES, with_settings};
 use super::spec::Holds;
 use super::subject::IdType;
 use super::triggers::{self, Watched};
-use super::{report, views};
+use super::{checks, report, series, views};
+use crate::attachment::{side_tables, table::Table};
 use crate::pg::catalog::{self, quote_ident, run};
 use crate::pg::context::as_role_restricted;
 use crate::pg::side_table;
@@ -13,10 +15,10 @@ use crate::{error, settings};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
-/// More dimensions would mean more than sixteen groups around each person.
-const MOST_DIMENSIONS: usize = 4;
-
-const MIGRATION: &str = include_str!("../../../sql/extension/migrations/0.3.0/20_benchmark.sql");
+const MIGRATIONS: [&str; 2] = [
+    include_str!("../../../sql/extension/migrations/0.3.0/20_benchmark.sql"),
+    include_str!("../../../sql/extension/migrations/0.4.0/20_benchmark.sql"),
+];
 
 pub fn create(definition: &Definition) {
     check(definition);
@@ -35,7 +37,7 @@ pub fn create(definition: &Definition) {
     tables.extend(watched(definition, &consent, id_type));
     let home = &tables[0].schema;
     let name = Name {
-        schema: schema.unwrap_or_else(|| home.clone()),
+        schema: schema.unwrap_or_else(|| default_schema(&table, &consent)),
         table,
     };
     if name.oid("").is_some() && name.owner().is_none() {
@@ -43,20 +45,24 @@ pub fn create(definition: &Definition) {
     }
     as_role_restricted(tables[0].owner, || {
         columns.require_category(&consent, definition.category);
+        let definition = &Definition {
+            has_series: series::is_in_source(definition.source, &definition.dimensions),
+            ..definition.clone()
+        };
         let types = source_types(definition, &name, id_type);
         let exists = name.oid("benchmark").is_some();
         with_settings(|| {
             if !exists {
                 run(&name.sql(&include_str!("tables.sql").replace("<id>", &id_type.name())));
-            } else if !name.is_migrated() {
-                run(MIGRATION);
+            } else if !name.is_current() {
+                MIGRATIONS.into_iter().for_each(run);
             }
         });
         // Locks the application's tables and the view before the benchmark's tables, as writers and readers do.
         let missed_changes =
             with_settings(|| triggers::create(definition.category, &columns, &name, &tables));
         with_settings(|| {
-            views::create_published(&name, &definition.dimensions, &types[3..]);
+            views::create_published(&name, &definition.label_columns(), &types[3..]);
             definition.store(&name, id_type);
         });
         // The author's search path applies to the source and to nothing else.
@@ -74,12 +80,25 @@ pub fn create(definition: &Definition) {
                 // People may have withdrawn while a trigger was missing.
                 run(&name.sql(report::SUSPEND));
             }
+            checks::warn_of_overlap(&name, tables.iter().map(|table| table.oid));
         });
     });
     if name.schema == *home {
         for part in name.tables() {
             side_table::bind(part, consent.oid());
         }
+    }
+}
+
+/// Returns the schema of a benchmark whose name has none. An existing benchmark stays beside its consent table.
+fn default_schema(name: &str, consent: &PgRelation) -> String {
+    let beside = Name {
+        schema: consent.namespace().to_owned(),
+        table: name.to_owned(),
+    };
+    match beside.owner() {
+        Some(_) => beside.schema,
+        None => side_tables::schema_for(&Table::existing(consent.oid())),
     }
 }
 
@@ -174,10 +193,11 @@ fn require_type(table: &str, column: &str, found: pg_sys::Oid, wanted: pg_sys::O
     }
 }
 
-/// Checks the columns of the source, and returns their types: subject, time, value, then the dimensions.
+/// Checks the columns of the source, and returns their types: subject, time, value, then those of the label.
 fn source_types(definition: &Definition, name: &Name, id_type: IdType) -> Vec<pg_sys::Oid> {
     let fixed = ["subject", "observed_at", "value"].into_iter();
-    let dimensions = definition.dimensions.iter().map(String::as_str);
+    let label = definition.label_columns();
+    let dimensions = label.iter().map(String::as_str);
     let columns: Vec<String> = fixed.chain(dimensions).map(quote_ident).collect();
     let (list, source) = (columns.join(", "), definition.source);
     let statement = format!("SELECT {list} FROM (\n{source}\n) AS source LIMIT 0");

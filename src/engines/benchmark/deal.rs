@@ -9,6 +9,16 @@ pub struct Value {
     pub bucket: f64,
 }
 
+impl Value {
+    /// Returns a value of which only the bucket is known.
+    pub fn rounded(bucket: f64) -> Value {
+        Value {
+            exact: bucket,
+            bucket,
+        }
+    }
+}
+
 /// Returns a sort key that orders items at random.
 pub fn lot(seed: u64, item: impl Hash) -> u64 {
     BuildHasherDefault::<DefaultHasher>::default().hash_one((seed, item))
@@ -79,10 +89,7 @@ mod tests {
     fn all_people_enter_the_most_blocks_that_are_fit_or_none_do() {
         for rare in 0..=50 {
             let answers = (0..100).map(|person| f64::from(person < rare));
-            let values = Vec::from_iter(answers.map(|exact| Value {
-                exact,
-                bucket: exact,
-            }));
+            let values = Vec::from_iter(answers.map(Value::rounded));
             let blocks = evenly(&values, 5, 7, |block| shared_bucket(block).is_none());
             assert_eq!(blocks.len(), (rare / 2).min(20), "{rare} rare answers");
             let mut dealt = blocks.concat();

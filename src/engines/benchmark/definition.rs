@@ -1,10 +1,9 @@
 //! The definition of a benchmark. It is the one row of `<name>_benchmark`, and also that table's column defaults, which
 //! outlast TRUNCATE and a schema-only dump.
 
-use super::figures;
 use super::name::Name;
-use super::rest;
 use super::subject::IdType;
+use super::{figures, rest, series};
 use crate::error;
 use crate::pg::catalog::{self, run};
 use crate::pg::subtransaction::attempt;
@@ -12,6 +11,7 @@ use pgrx::prelude::*;
 use std::collections::BTreeMap;
 
 /// The arguments of `create_benchmark`.
+#[derive(Clone)]
 pub struct Definition<'a> {
     pub name: &'a str,
     pub source: &'a str,
@@ -24,6 +24,8 @@ pub struct Definition<'a> {
     pub minimum: Option<f64>,
     pub maximum: Option<f64>,
     pub band: i32,
+    /// The source has the column `series`.
+    pub has_series: bool,
 }
 
 /// Waits for a running refresh, and checks whether the existing blocks contradict the new definition.
@@ -55,6 +57,12 @@ impl Definition<'_> {
         Some(figures::step(self.minimum?, self.maximum?))
     }
 
+    /// Returns the source's columns that make up a label: the series, then the dimensions.
+    pub fn label_columns(&self) -> Vec<String> {
+        let series = self.has_series.then(|| series::COLUMN.to_owned());
+        series.into_iter().chain(self.dimensions.clone()).collect()
+    }
+
     /// Stores the definition. Blocks that were formed under another one retire.
     pub fn store(&self, name: &Name, id_type: IdType) {
         let arguments = [
@@ -67,10 +75,15 @@ impl Definition<'_> {
         ];
         // Takes the strongest lock first: a later upgrade of the lock could deadlock.
         run(&name.sql("LOCK TABLE <benchmark>"));
-        if name.rows(IS_OTHER, &arguments, |row| row.value::<bool>(1)) == [true] {
+        let is_other = name.rows(IS_OTHER, &arguments, |row| row.value::<bool>(1));
+        let switches_series = self.has_series != name.has_series();
+        if is_other == [true] || (switches_series && !is_other.is_empty()) {
             rest::start_over(name);
             let name = name.view();
             notice!("benchmark {name} has a new definition: its published people rest for 30 days");
+        }
+        if switches_series {
+            series::switch(name);
         }
         for clauses in name.rows(WRITE, &arguments, |row| row.value::<String>(1)) {
             run(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));

@@ -76,14 +76,10 @@ impl Histogram {
         sizes.sum::<f64>() / self.people() as f64
     }
 
-    /// Returns the mean of the values around a quantile. If these are all values, it is `average`, the mean before rounding.
-    pub fn quantile(&self, fraction: f64, k: i64, average: f64) -> Option<f64> {
+    /// Returns the mean of the values around a quantile.
+    pub fn quantile(&self, fraction: f64, k: i64) -> Option<f64> {
         let [one, other] = windows(self.people(), fraction, k)?;
-        Some(match one == (0..self.people()) {
-            true => average,
-            false if one == other => self.mean(one),
-            false => (self.mean(one) + self.mean(other)) / 2.0,
-        })
+        Some((self.mean(one) + self.mean(other)) / 2.0)
     }
 }
 
@@ -96,17 +92,13 @@ pub fn windows(people: i64, fraction: f64, k: i64) -> Option<[Range<i64>; 2]> {
 }
 
 /// Returns the places of the k values around a quantile. The median has one more if k cannot lie evenly around the
-/// middle, and all if fewer than k would lie outside. Another quantile has none if fewer than k people lie beyond it.
+/// middle, and none if fewer than k would lie outside. Another quantile has none if fewer than k people lie beyond it.
 /// Its window moves outward until it is clear of the median's.
 fn window(people: i64, fraction: f64, k: i64) -> Option<Range<i64>> {
     let outside = (people - k) / 2;
-    let median = if 2 * outside < k {
-        0..people
-    } else {
-        outside..people - outside
-    };
+    let median = (2 * outside >= k).then_some(outside..people - outside)?;
     if fraction == 0.5 {
-        return (people >= k).then_some(median);
+        return Some(median);
     }
     let centred = ((people - 1) as f64 * fraction - (k - 1) as f64 / 2.0) as i64;
     let start = match fraction < 0.5 {
@@ -140,18 +132,15 @@ mod tests {
     #[test]
     fn a_quantile_is_the_mean_of_k_values_around_it() {
         let histogram = Histogram::new((1..=49).rev().map(|value| (value.into(), 1)).collect());
-        assert_eq!(histogram.quantile(0.5, 5, 25.0), Some(25.0));
-        assert_eq!(histogram.quantile(0.25, 5, 25.0), Some(13.0));
+        assert_eq!(histogram.quantile(0.5, 5), Some(25.0));
+        assert_eq!(histogram.quantile(0.25, 5), Some(13.0));
         assert_eq!(
-            histogram.quantile(0.9, 5, 25.0),
+            histogram.quantile(0.9, 5),
             None,
             "fewer than five are above"
         );
         let fewer = Histogram::new(vec![(7.0, 5), (7.0, -1), (9.0, 2)]);
-        assert_eq!(
-            (fewer.people(), fewer.quantile(0.5, 5, 7.7)),
-            (6, Some(7.7))
-        );
+        assert_eq!((fewer.people(), fewer.quantile(0.5, 5)), (6, None));
     }
 
     #[test]

@@ -9,6 +9,16 @@ hit AS (
         SELECT block FROM <people> AS person
         WHERE person.subject = withdrawn.subject AND block IS NOT NULL AND released <> ALL (kept) OFFSET 0) AS person)";
 
+/// The same with series. `present` describes the person in each series after the change, and is NULL without consent.
+const HIT_IN_SERIES: &str = "
+hit AS (
+    SELECT withdrawn.*, block FROM (SELECT DISTINCT * FROM withdrawn) AS withdrawn CROSS JOIN LATERAL (
+        SELECT block FROM <people> AS person JOIN <blocks> USING (block)
+        WHERE person.subject = withdrawn.subject AND (NOT present -> series -> 'buckets' @> to_jsonb(released) OR EXISTS (
+            SELECT FROM generate_subscripts(label, 1) AS place
+            WHERE label[place] IS NOT NULL AND label[place] IS DISTINCT FROM present -> series -> 'dimensions' ->> (place - 1)))
+        OFFSET 0) AS person)";
+
 /// A withdrawal that began before the last refresh committed may have shown readers the old sum of its block. Then that
 /// block's changes no longer cover the other blocks of a joint renewal. These are hidden too, unless they have k changes
 /// of their own. Without a range one of these changes could dominate, so they are hidden in any case.
@@ -22,7 +32,12 @@ WHERE renewed && early.blocks
 /// Replaces `<hidden>` by the WITH queries `hit` and `hidden`. They read the statement's WITH query `withdrawn`.
 pub fn expand(name: &Name, statement: &str) -> String {
     let uncovered = if name.is_migrated() { UNCOVERED } else { "" };
-    let queries = format!("{HIT}, hidden AS (SELECT DISTINCT block FROM hit {uncovered})");
+    let hit = if name.has_series() {
+        HIT_IN_SERIES
+    } else {
+        HIT
+    };
+    let queries = format!("{hit}, hidden AS (SELECT DISTINCT block FROM hit {uncovered})");
     statement.replace("<hidden>", &queries)
 }
 

@@ -1,6 +1,7 @@
 //! Describes the triggers that a benchmark has on one table, and keeps its own relations in step with that table.
 
 use super::name::{SOURCE, TABLES};
+use super::options::OPTIONS;
 use super::refresh;
 use super::spec::{Benchmark, Holds};
 use crate::attachment::kind::{Engine, Kind, Loss, Step, Unseen};
@@ -34,6 +35,7 @@ impl Kind for Benchmark {
             is_copied: true,
             acts_as_owner: true,
             names_bare_tables: true,
+            options: &OPTIONS,
             cost_of_undo: Some(
                 "Dropping the benchmark forgets who was published in the last 30 days, so a new one within that time can reveal their values.",
             ),

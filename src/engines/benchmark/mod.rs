@@ -2,11 +2,12 @@
 //!
 //! People enter the figures in blocks. A block's members never change. They are at least k people who were in no
 //! published figure during the last 30 days. Every published count and average is a sum over whole blocks. So no linear
-//! combination of those that were readable within 30 days describes fewer than k people. `docs/benchmarks.md` has the proof.
+//! combination of those that were readable within 30 days describes fewer than k people. `docs/details/benchmark-privacy.md` has the proof.
 //!
 //! [`create`] makes the tables and views of a benchmark, and [`triggers`] its triggers. The triggers run [`report`], which
 //! reports changed people to the next refresh, and hides the blocks of people who withdrew. [`refresh`] retires blocks,
-//! [`renewal`] publishes changed values, and [`form`] makes new blocks. [`read`] adds them up.
+//! [`renewal`] publishes changed values, and [`waiting`] deals people into new blocks, under the labels that [`labels`]
+//! chooses. [`read`] adds the blocks up.
 
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
@@ -18,26 +19,33 @@ mod accuracy;
 mod aggregate;
 mod anonymous;
 mod blocks;
+pub mod checks;
 mod consent;
+mod coverage;
 mod create;
 mod deal;
 mod definition;
 mod figures;
+mod first;
 mod form;
 mod hidden;
 mod kind;
+mod labels;
 mod name;
+mod options;
 mod position;
 mod read;
 mod refresh;
 mod renewal;
 mod report;
 mod rest;
+mod series;
 pub mod spec;
 mod statements;
 mod subject;
 mod triggers;
 mod views;
+mod waiting;
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn create_benchmark(
@@ -69,6 +77,7 @@ fn create_benchmark(
         minimum,
         maximum,
         band: band.unwrap_or(k),
+        has_series: false,
     });
 }
 
@@ -147,7 +156,14 @@ fn benchmark_coverage(
         name!(published, Option<i64>),
     ),
 > {
-    TableIterator::new(read::coverage(&name))
+    TableIterator::new(coverage::coverage(&name))
+}
+
+#[pg_extern(stable, parallel_restricted)]
+fn benchmark_shares(
+    name: Short,
+) -> TableIterator<'static, (name!(dimensions, JsonB), name!(share, AnyNumeric))> {
+    TableIterator::new(coverage::shares(&name))
 }
 
 #[pg_extern(stable, parallel_restricted)]
@@ -190,7 +206,7 @@ extension_sql_file! {
     "../../../sql/extension/benchmarks.sql",
     name = "benchmark_comments",
     requires = [
-        create_benchmark, drop_benchmark, refresh_benchmark, rest_benchmarks, benchmark, benchmarks, benchmark_coverage, benchmark_position,
+        create_benchmark, drop_benchmark, refresh_benchmark, rest_benchmarks, benchmark, benchmarks, benchmark_coverage, benchmark_shares, benchmark_position,
         benchmark_accuracy, benchmark_changed, k_anonymous_count_step, k_anonymous_avg_step, k_anonymous_avg_latest_step, k_anonymous_percentile_step,
         k_anonymous_percentile_latest_step, k_anonymous_count_result, k_anonymous_avg_result, k_anonymous_percentile_result
     ],

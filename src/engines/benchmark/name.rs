@@ -2,8 +2,8 @@
 
 use super::subject::IdType;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::{record::Record, statement::each_row};
-use crate::{error, pg};
+use crate::pg::{lookup, record::Record, statement::each_row};
+use crate::{error, pg, settings};
 use pgrx::prelude::*;
 use pgrx::{PgRelation, datum::DatumWithOid};
 
@@ -27,7 +27,9 @@ const K: &str = "greatest(k, current_setting('community_core.min_k')::bigint)";
 /// People whose figures were published rest this long before they enter a new block.
 const MEMORY: &str = "interval '30 days'";
 /// The person in the table `memory`.
-const HASH: &str = "md5((SELECT salt FROM <benchmark>)::text || subject::text)::uuid";
+const HASH: &str = "md5((SELECT salt FROM <benchmark>)::text || <identity>)::uuid";
+/// Puts the row of the source that counts first. The value never chooses between two groups.
+const LATEST_FIRST: &str = "observed_at DESC NULLS LAST, dimensions COLLATE \"C\", value DESC";
 /// The entry of the table `memory` that stands for all people.
 const EVERYBODY: &str = "'00000000-0000-0000-0000-000000000000'::uuid";
 /// Counts all people by their bucket at the last refresh. It corrects the published histograms, and so reads few people.
@@ -35,6 +37,28 @@ const PRESENT: &str = "
 SELECT dimensions, bucket, count FROM <groups> CROSS JOIN unnest(buckets, counts) AS bin (bucket, count)
 UNION ALL SELECT dimensions, bucket, 1 FROM <people> WHERE block IS NULL
 UNION ALL SELECT dimensions, unnest(ARRAY[bucket, released]), unnest(ARRAY[1, -1]) FROM <people> WHERE bucket <> released";
+
+/// Words with their meanings in a benchmark with series, and in one without.
+const OF_SERIES: [(&str, &str, &str); 4] = [
+    // The key of the table `people`.
+    ("<key>", "subject, series", "subject"),
+    (
+        "<identity>",
+        "subject::text || md5(series)",
+        "subject::text",
+    ),
+    // The place of the series in a label. The element at 0 is NULL.
+    ("<series>", "1", "0"),
+    // Restricts people to the series of `label`.
+    ("<in_series>", "AND series = label[1]", ""),
+];
+
+/// Columns that release 0.4.0 adds, and what stands for them in older tables.
+const OF_RELEASE: [(&str, &str, &str); 3] = [
+    ("<tried>", "tried", "NULL::float8"),
+    ("<depth>", "depth", "NULL::integer"),
+    ("<deal_in>", "deal_in", "NULL::interval"),
+];
 
 /// The owner of a benchmark's view, which outlasts the tables if the consent table is dropped.
 const VIEW_OWNER: &str = "
@@ -62,10 +86,11 @@ impl Name {
         (schema, table)
     }
 
-    /// Finds a benchmark, without a schema along the search path.
+    /// Finds a benchmark, without a schema along the search path and then in the side schema.
     pub fn find(text: &str) -> Name {
         let (schema, table) = Name::parse(text);
-        let schemas = schema.map_or_else(search_path, |schema| vec![schema]);
+        let usual = || Vec::from_iter(search_path().into_iter().chain(settings::side_schema()));
+        let schemas = schema.map_or_else(usual, |schema| vec![schema]);
         let names = schemas.into_iter().map(|schema| Name {
             schema,
             table: table.clone(),
@@ -74,6 +99,17 @@ impl Name {
         found
             .next()
             .unwrap_or_else(|| error::raise(error::benchmark::no_such_benchmark(text)))
+    }
+
+    /// Returns the benchmark whose view a relation is.
+    pub fn of_view(view: pg_sys::Oid) -> Option<Name> {
+        let lookup::Name { schema, relation } = lookup::Name::of(view)?;
+        let name = Name {
+            schema,
+            table: relation,
+        };
+        let is_view = || !catalog::values::<pg_sys::Oid>(VIEW_OWNER, &[view.into()]).is_empty();
+        (name.oid("benchmark").is_some() && is_view()).then_some(name)
     }
 
     /// The view that is read, as SQL writes its name.
@@ -90,6 +126,13 @@ impl Name {
         let statement = statement.replace("<k>", K).replace("<hash>", HASH);
         let statement = statement.replace("<memory_of>", MEMORY);
         let statement = statement.replace("<everybody>", EVERYBODY);
+        let mut statement = statement.replace("<latest_first>", LATEST_FIRST);
+        let (has_series, is_current) = (self.has_series(), self.is_current());
+        for (words, holds) in [(&OF_SERIES[..], has_series), (&OF_RELEASE, is_current)] {
+            for (word, with, without) in words {
+                statement = statement.replace(word, if holds { with } else { without });
+            }
+        }
         let statement = statement.replace("<view>", &self.view());
         TABLES.iter().chain([&SOURCE]).fold(statement, |sql, part| {
             let relation = quote_ident(&format!("{}_{part}", self.table));
@@ -136,6 +179,20 @@ impl Name {
     /// Checks whether the tables have the columns that release 0.3.0 adds.
     pub fn is_migrated(&self) -> bool {
         catalog::has_column(&self.open("withdrawn"), "seen")
+    }
+
+    /// Checks whether the tables have the columns that release 0.4.0 adds.
+    pub fn is_current(&self) -> bool {
+        self.has_column("benchmark", "deal_in")
+    }
+
+    pub fn has_series(&self) -> bool {
+        self.has_column("people", "series")
+    }
+
+    fn has_column(&self, part: &str, column: &str) -> bool {
+        let table = self.oid(part);
+        table.is_some_and(|table| lookup::column_number(table, column).is_some())
     }
 
     pub fn id_type(&self) -> IdType {

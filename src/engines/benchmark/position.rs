@@ -1,14 +1,17 @@
 //! Tells members their own place among the published figures.
 
 use super::figures::round;
-use super::read::{Figures, Label, as_reader, groups_of};
+use super::read::{Figures, Label, as_reader};
 use crate::pg::record::Record;
 use pgrx::JsonB;
 use std::cell::LazyCell;
+use std::collections::BTreeMap;
 
+/// The caller in each series, unless a withdrawal concerns that series.
 const PERSON: &str = "
-SELECT dimensions, bucket, released FROM <people>
-WHERE subject = $1 AND NOT EXISTS (SELECT FROM <withdrawn> AS withdrawn WHERE withdrawn.subject = $1 OR withdrawn.subject IS NULL)";
+SELECT dimensions, bucket, released FROM <people> AS person WHERE subject = $1 AND NOT EXISTS (
+    SELECT FROM <withdrawn> AS withdrawn WHERE (withdrawn.subject = $1 OR withdrawn.subject IS NULL)
+       AND (to_jsonb(withdrawn) -> 'present' -> dimensions[<series>] -> 'dimensions') IS DISTINCT FROM to_jsonb(dimensions))";
 
 /// Counts the people whose present value differs from the published one.
 const OUTDATED: &str = "
@@ -46,10 +49,10 @@ fn quarter(group: &Figures, value: f64) -> Option<&'static str> {
     }
 }
 
-/// The average decides the half of those who equal the median.
+/// The average decides the half of those who equal the median, and of everybody if there is no median.
 fn half(group: &Figures, value: f64) -> &'static str {
     let [average, median, ..] = group.values;
-    if (Some(value), Some(value)) >= (median, average) {
+    if (Some(value), Some(value)) >= (median.or(average), average) {
         "upper half"
     } else {
         "lower half"
@@ -63,9 +66,15 @@ pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
         let read = |row: &Record| Standing::read(row, benchmark.rules.step);
         let id_type = benchmark.name.id_type();
         let caller = id_type.one(id_type.caller().as_ref());
-        let Some(Some(caller)) = benchmark.name.rows(PERSON, &[caller], read).pop() else {
+        let standings = benchmark.name.rows(PERSON, &[caller], read);
+        let mut own = BTreeMap::new();
+        for standing in standings.iter().flatten() {
+            let groups = benchmark.groups_of(&standing.label).into_iter();
+            own.extend(groups.map(|group| (group, standing)));
+        }
+        if own.is_empty() {
             return Vec::new();
-        };
+        }
         let outdated = LazyCell::new(|| {
             let counted = |row: &Record| Some((read(row)?, row.value::<i64>(4)));
             benchmark.name.indexed_rows(OUTDATED, &[], counted)
@@ -73,24 +82,21 @@ pub fn position(name: &str) -> Vec<(JsonB, &'static str)> {
         let is_crowded = |group: &Figures, quarter: &str| {
             let entered = outdated.iter().flatten().filter(|(people, _)| {
                 people.new_quarter(group) == Some(quarter)
-                    && groups_of(&people.label).contains(&group.label)
+                    && benchmark.groups_of(&people.label).contains(&group.label)
             });
             let entered: i64 = entered.map(|(_, count)| count).sum();
             // More than k, so that the answer is about k people besides the caller.
             entered > benchmark.rules.k && 4 * entered >= group.people
         };
-        let own = groups_of(&caller.label);
-        let groups = benchmark.figures().into_iter();
-        let places = groups
-            .filter(|group| own.contains(&group.label))
-            .map(|group| {
-                let place = match caller.new_quarter(&group) {
-                    Some(quarter) if is_crowded(&group, quarter) => None,
-                    _ => quarter(&group, caller.present),
-                };
-                let place = place.unwrap_or_else(|| half(&group, caller.present));
-                (benchmark.object(&group.label), place)
-            });
+        let places = benchmark.figures().into_iter().filter_map(|group| {
+            let caller = own.get(&group.label)?;
+            let place = match caller.new_quarter(&group) {
+                Some(quarter) if is_crowded(&group, quarter) => None,
+                _ => quarter(&group, caller.present),
+            };
+            let place = place.unwrap_or_else(|| half(&group, caller.present));
+            Some((benchmark.object(&group.label), place))
+        });
         places.collect()
     })
 }

@@ -3,7 +3,7 @@
 use super::figures::{Histogram, Rules, round};
 use super::name::Name;
 use super::subject::IdType;
-use super::{definition, hidden, triggers};
+use super::{definition, hidden, options, series, triggers};
 use crate::pg::{catalog, keeper, record::Record, statement::each_row, transaction};
 use crate::{error, settings};
 use pgrx::prelude::*;
@@ -11,13 +11,17 @@ use pgrx::{AnyNumeric, JsonB};
 use std::collections::{BTreeMap, BTreeSet};
 use std::{cmp::Reverse, iter::zip};
 
-/// The value of each dimension, or None where it can be any.
+/// The series, if the benchmark has them, and the value of each dimension, or None where it can be any.
 pub type Label = Vec<Option<String>>;
 
 pub struct Benchmark {
     pub name: Name,
-    dimensions: Vec<String>,
+    /// The names of a label's elements.
+    columns: Vec<String>,
+    has_series: bool,
     pub rules: Rules,
+    pub shows_unanimous: bool,
+    min_coverage: f64,
 }
 
 /// The sums over the blocks of a group.
@@ -30,9 +34,18 @@ struct Sum {
     is_withheld: bool,
 }
 
+/// The reason why a group with enough people in its blocks has no figure.
+pub enum Hidden {
+    Withheld,
+    Unanimous,
+    LowCoverage,
+}
+
 pub struct Figures {
     pub label: Label,
     pub people: i64,
+    /// The group's people outside of the figure, rounded down to a multiple of k. It is 0 unless they were counted.
+    pub missing: i64,
     /// The people, rounded down for readers.
     pub contributors: i64,
     /// The average, the median and the quantiles 0.25, 0.75 and 0.9.
@@ -57,20 +70,7 @@ LEFT JOIN (SELECT block, array_agg(writer) AS writers FROM hit GROUP BY block) A
     SELECT label, buckets, ARRAY(SELECT -1::bigint FROM unnest(buckets)), -total, NULL::timestamptz
     FROM <blocks> WHERE block = hidden.block OFFSET 0) AS negated";
 
-/// Counts the people of each combination of dimensions and, by the day on which they have rested, those who are in no
-/// figure. People whose block is hidden rest from the next refresh on. The members of a unanimous block count only for the
-/// owner, $1: their rest would show readers that a group without a figure had blocks, and so equal values.
-const PEOPLE: &str = "
-WITH withdrawn AS (TABLE <withdrawn>), <hidden>
-SELECT dimensions, people, NULL::date AS day, 0::bigint FROM <groups> WHERE people > 0
-UNION ALL
-SELECT dimensions, 0, CASE WHEN rests_until > now() THEN rests_until::date END AS day, count(*) FROM (
-    SELECT dimensions, CASE WHEN block IS NULL THEN rests_until ELSE now() + <memory_of> END AS rests_until
-    FROM <people> AS one
-    WHERE (block IS NULL OR EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL) OR block IN (TABLE hidden))
-      AND ($1 OR CASE WHEN block IS NULL THEN former IS NULL
-                      ELSE (SELECT buckets[1] <> ANY (buckets) FROM <blocks> WHERE block = one.block) END)) AS person
-GROUP BY dimensions, day ORDER BY day NULLS FIRST";
+const SIZES: &str = "SELECT dimensions, people FROM <groups> WHERE people > 0";
 
 impl Benchmark {
     /// Runs `work` as the owner. A benchmark without a source, or with emptied tables, gives no rows.
@@ -80,9 +80,19 @@ impl Benchmark {
         }
         name.as_owner(|| {
             let definition = "SELECT dimensions, <k>, band::bigint, step FROM <benchmark>";
+            let (has_series, shows_unanimous) = (name.has_series(), options::shows_unanimous(name));
+            let min_coverage = options::min_coverage(name);
+            let series = has_series.then(|| series::COLUMN.to_owned());
             let mut found = name.rows(definition, &[], |row| Benchmark {
                 name: name.clone(),
-                dimensions: row.value(1),
+                columns: series
+                    .iter()
+                    .cloned()
+                    .chain(row.value::<Vec<String>>(1))
+                    .collect(),
+                has_series,
+                shows_unanimous,
+                min_coverage,
                 rules: Rules {
                     k: row.value(2),
                     band: row.value(3),
@@ -93,7 +103,7 @@ impl Benchmark {
         })
     }
 
-    fn sql(&self, statement: &str) -> String {
+    pub fn sql(&self, statement: &str) -> String {
         self.name.sql(&hidden::expand(&self.name, statement))
     }
 
@@ -107,7 +117,7 @@ impl Benchmark {
             let bins = Vec::from_iter(zip(row.value::<Vec<f64>>(2), row.value::<Vec<i64>>(3)));
             let mut writers = row.value::<Vec<i64>>(6).into_iter();
             let is_own = writers.any(|writer| transaction::is_own((writer as u32).into()));
-            for group in groups_of(&row.value(1)) {
+            for group in self.groups_of(&row.value(1)) {
                 let sum = groups.entry(group).or_default();
                 sum.bins.extend_from_slice(&bins);
                 sum.total += row.value::<AnyNumeric>(4);
@@ -120,51 +130,82 @@ impl Benchmark {
 
     /// Returns the published groups, those with the most dimensions first.
     pub fn figures(&self) -> Vec<Figures> {
+        let all = self.all_figures(false).into_iter();
+        all.filter_map(|(_, figures)| figures.ok()).collect()
+    }
+
+    /// Returns the groups with k people in their blocks, those with the most dimensions first.
+    pub fn all_figures(&self, counts_missing: bool) -> Vec<(Label, Result<Figures, Hidden>)> {
         let Rules { k, band, step } = self.rules;
         let mut groups = self.groups(SUMS);
         if groups.is_empty() {
             groups = self.groups(SUMS_LESS_HIDDEN);
         }
+        let sizes = (counts_missing || self.min_coverage > 0.0).then(|| self.sizes());
+        // Before the update, the founders' views cannot put the average in place of a missing median themselves.
+        let is_current = self.name.is_current();
         let groups = groups.into_iter().filter_map(|(label, sum)| {
             let histogram = Histogram::new(sum.bins);
-            let people = histogram.people();
-            if people < k || sum.is_withheld || histogram.is_unanimous() {
-                return None;
-            }
-            let average = f64::try_from(sum.total / people).ok()?;
+            let people = Some(histogram.people()).filter(|people| *people >= k)?;
+            let size = sizes.as_ref().and_then(|sizes| sizes.get(&label));
+            // Rounded, so that neither the share nor a figure's hiding follows a single person.
+            let missing = size.map_or(0, |size| (size - people).max(0) / k * k);
+            let hidden = if sum.is_withheld {
+                Some(Hidden::Withheld)
+            } else if histogram.is_unanimous() && !self.shows_unanimous {
+                Some(Hidden::Unanimous)
+            } else {
+                let share = people as f64 / (people + missing) as f64;
+                (share < self.min_coverage).then_some(Hidden::LowCoverage)
+            };
+            let average = Some(f64::try_from(sum.total / people).ok()?);
             let [median, p25, p75, p90] =
-                [0.5, 0.25, 0.75, 0.9].map(|at| histogram.quantile(at, k, average));
-            let values = [Some(average), median, p25, p75, p90];
-            Some(Figures {
-                label,
+                [0.5, 0.25, 0.75, 0.9].map(|at| histogram.quantile(at, k));
+            let median = median.or(average.filter(|_| !is_current));
+            let figures = Figures {
+                label: label.clone(),
                 people,
+                missing,
                 contributors: people / band * band,
-                values: values.map(|value| Some(round(value?, step))),
+                values: [average, median, p25, p75, p90].map(|value| Some(round(value?, step))),
                 released_at: sum.released_at,
-            })
+            };
+            Some((label, hidden.map_or(Ok(figures), Err)))
         });
-        let mut figures: Vec<Figures> = groups.collect();
-        figures.sort_by_key(|group| Reverse(group.label.iter().flatten().count()));
+        let mut figures = Vec::from_iter(groups);
+        figures.sort_by_key(|(label, _)| Reverse(label.iter().flatten().count()));
         figures
     }
 
-    /// Returns the dimensions that a group names, as a JSON object.
+    /// Counts the people of each group at the last refresh.
+    fn sizes(&self) -> BTreeMap<Label, i64> {
+        let mut sizes = BTreeMap::new();
+        each_row(&self.name.sql(SIZES), &[], |row| {
+            for group in self.groups_of(&row.value(1)) {
+                *sizes.entry(group).or_default() += row.value::<i64>(2);
+            }
+        });
+        sizes
+    }
+
+    /// Returns the series and the dimensions that a group names, as a JSON object.
     pub fn object(&self, label: &Label) -> JsonB {
-        let named = self.dimensions.iter().zip(label);
+        let named = self.columns.iter().zip(label);
         let named = named.filter_map(|(name, value)| Some((name.clone(), value.clone()?.into())));
         JsonB(serde_json::Value::Object(named.collect()))
     }
-}
 
-/// Returns the groups that a block with this label counts in.
-pub fn groups_of(label: &Label) -> BTreeSet<Label> {
-    let kept = 0..1u32 << label.len();
-    let group = |kept: u32| {
-        let values = label.iter().enumerate();
-        let values = values.map(|(place, value)| value.clone().filter(|_| kept >> place & 1 == 1));
-        values.collect()
-    };
-    kept.map(group).collect()
+    /// Returns the groups that a block with this label counts in. No group spans two series.
+    pub fn groups_of(&self, label: &Label) -> BTreeSet<Label> {
+        let kept = (0..1u32 << label.len()).filter(|kept| !self.has_series || kept & 1 == 1);
+        let group = |kept: u32| {
+            let values = label.iter().enumerate();
+            let values =
+                values.map(|(place, value)| value.clone().filter(|_| kept >> place & 1 == 1));
+            values.collect()
+        };
+        kept.map(group).collect()
+    }
 }
 
 /// Runs `work` as the owner, for a role that may SELECT from the view.
@@ -185,62 +226,6 @@ pub fn groups(name: &str) -> Vec<(JsonB, Figures)> {
         groups
             .map(|group| (benchmark.object(&group.label), group))
             .collect()
-    })
-}
-
-/// The dimensions, the reason why nothing is published, the day from which on enough people have rested, the number of
-/// people and how many are published.
-pub type Coverage = (
-    JsonB,
-    Option<&'static str>,
-    Option<Date>,
-    Option<i64>,
-    Option<i64>,
-);
-
-/// Returns which groups are published. Only the owner gets the numbers, and rows for groups that are neither published
-/// nor resting. Such a row would tell a reader that the group has k people, and so that their values are equal.
-pub fn coverage(name: &str) -> Vec<Coverage> {
-    #[derive(Default)]
-    struct Group {
-        people: i64,
-        /// Those in no figure, and the day on which k of them have rested.
-        waiting: i64,
-        back_on: Option<Date>,
-    }
-    let caller = catalog::current_user();
-    as_reader(name, |benchmark| {
-        let k = benchmark.rules.k;
-        let is_owner = benchmark.name.is_owned_by(caller);
-        let mut groups: BTreeMap<Label, Group> = BTreeMap::new();
-        each_row(&benchmark.sql(PEOPLE), &[is_owner.into()], |row| {
-            for group in groups_of(&row.value(1)) {
-                let group = groups.entry(group).or_default();
-                group.people += row.value::<i64>(2);
-                if group.waiting < k {
-                    group.back_on = row.get(3);
-                }
-                group.waiting += row.value::<i64>(4);
-            }
-        });
-        let figures = benchmark.figures().into_iter();
-        let figures = BTreeMap::from_iter(figures.map(|group| (group.label, group.people)));
-        let groups = groups.into_iter().filter_map(|(label, group)| {
-            let published = figures.get(&label).copied().unwrap_or(0);
-            let back_on = group
-                .back_on
-                .filter(|_| published < k && group.waiting >= k);
-            let reason = match back_on {
-                _ if published >= k => None,
-                Some(_) => Some("people rest"),
-                None if is_owner => Some("too few people"),
-                None => return None,
-            };
-            let [people, published] =
-                [group.people, published].map(|count| is_owner.then_some(count));
-            Some((benchmark.object(&label), reason, back_on, people, published))
-        });
-        groups.collect()
     })
 }
 

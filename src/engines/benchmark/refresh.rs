@@ -3,27 +3,31 @@
 //! A block is a fixed set of at least k people who enter and leave the published figures together.
 //! `docs/glossary.md` defines label, bucket, deal, retire and rest.
 
-use super::blocks::Blocks;
+use super::blocks::{Blocks, Series};
 use super::name::Name;
 use super::subject::Subject;
-use super::{anonymous, definition, form, hidden, renewal, report, statements as sql};
+use super::{
+    anonymous, checks, definition, first, hidden, renewal, report, statements as sql, waiting,
+};
 use crate::error;
 use crate::pg::record::Record;
 use crate::pg::statement::each_row;
 use crate::pg::transaction;
 use pgrx::prelude::*;
-use std::cell::OnceCell;
+use std::collections::BTreeMap;
 
 struct Refresh<'a> {
     name: &'a Name,
     blocks: Blocks<'a>,
-    dimensions: i32,
+    dimensions: usize,
     /// The queue names all people who changed.
     is_incremental: bool,
     /// `min_k` exceeds the benchmark's own k.
     is_k_raised: bool,
     /// The memory has an entry for all people.
     is_resting: bool,
+    /// All series have their monthly deal.
+    is_monthly: bool,
 }
 
 /// The triggers' reports since the last refresh.
@@ -58,22 +62,23 @@ impl Refresh<'_> {
         // Assigns a transaction id, so that the following statements may write and see each other's changes.
         transaction::current();
         definition::restore(name);
-        let id_type = name.id_type();
-        let read = |row: &Record| Refresh {
-            name,
-            blocks: Blocks {
-                name,
-                id_type,
-                k: row.value(1),
-                is_bounded: row.value(4),
-                usual: OnceCell::new(),
-            },
-            dimensions: row.value(2),
-            is_incremental: row.value(3),
-            is_k_raised: row.value(5),
-            is_resting: row.value(6),
+        let read = |row: &Record| {
+            let flags = [2, 3, 4].map(|column| row.value::<bool>(column));
+            (row.value::<i32>(1), flags, row.get::<bool>(5))
         };
-        name.rows(sql::LOCK, &[], read).pop()
+        let (dimensions, flags, is_due) = name.rows(sql::LOCK, &[], read).pop()?;
+        let [is_incremental, is_k_raised, is_resting] = flags;
+        // Tables of earlier releases cannot store a monthly deal.
+        let is_first = is_due.is_none() && name.is_current();
+        Some(Refresh {
+            name,
+            blocks: Blocks::open(name)?,
+            dimensions: dimensions as usize,
+            is_incremental: is_incremental && !is_first,
+            is_k_raised,
+            is_resting,
+            is_monthly: is_first || is_due == Some(true),
+        })
     }
 
     fn run(self, full: bool) {
@@ -86,24 +91,53 @@ impl Refresh<'_> {
                 &[blocks.id_type.array(reports.changed.as_ref())],
             );
         }
-        if reports.changed.is_none() && name.rows(sql::IS_EMPTY, &[], |row| row.value(1))[0] {
-            form::first(blocks, &anonymous::leave_out(name, sql::FROM_SOURCE));
+        let before = self.sizes();
+        if reports.changed.is_none() && first::fill(blocks) {
+            self.count_several(None, &[]);
         } else {
             self.apply(reports);
         }
-        if form::further(blocks, sql::BY_COMBINATION).has_unfit {
-            renewal::free_members_for_unfit(blocks);
+        let mut doubled = self.sizes();
+        doubled.retain(|series, now| *now > 0 && *now >= 2 * before.get(series).unwrap_or(&0));
+        let has_monthly = self.is_monthly || !doubled.is_empty();
+        let is_monthly = |series: &Series| self.is_monthly || doubled.contains_key(series);
+        let has_unfit = waiting::deal(blocks, self.dimensions, has_monthly, is_monthly);
+        if name.is_current() {
+            if has_unfit {
+                renewal::free_members_for_unfit(blocks);
+            }
+            blocks.execute(sql::SCHEDULE, &[self.is_monthly.into()]);
         }
-        while self.dimensions > 1 && form::further(blocks, sql::BY_DIMENSION).has_formed {}
         blocks.execute(sql::FINISH, &[]);
-        blocks.execute(
-            if name.is_migrated() {
-                sql::DATE
-            } else {
-                sql::DATE_UNMIGRATED
-            },
-            &[],
-        );
+        blocks.execute(sql::date(name), &[]);
+    }
+
+    /// Counts the people of each series, if doubling them would bring a monthly deal forward.
+    fn sizes(&self) -> BTreeMap<Series, i64> {
+        if self.is_monthly || !self.name.is_current() {
+            return BTreeMap::new();
+        }
+        let read = |row: &Record| (row.text(1), row.value(2));
+        BTreeMap::from_iter(self.name.rows(sql::SIZES, &[], read))
+    }
+
+    /// Notes which of the changed people are in several groups, and tells the caller how many such people there are.
+    fn count_several(&self, changed: Option<&Vec<Subject>>, found: &[Subject]) {
+        let (name, id_type) = (self.name, self.blocks.id_type);
+        if !name.is_current() || (found.is_empty() && checks::people_in_several_groups(name) == 0) {
+            return;
+        }
+        let arguments = [id_type.array(changed), id_type.array(Some(found))];
+        self.blocks.execute(sql::MARK_SEVERAL, &arguments);
+        let people = checks::people_in_several_groups(name);
+        if people > 0 {
+            // A warning at every refresh would fill the server's log.
+            let level = match found.is_empty() {
+                true => PgLogLevel::NOTICE,
+                false => PgLogLevel::WARNING,
+            };
+            error::benchmark::several_groups(&name.view(), people).report(level);
+        }
     }
 
     fn take_reports(&self, full: bool) -> Reports {
@@ -128,12 +162,18 @@ impl Refresh<'_> {
     fn apply(&self, reports: Reports) {
         let (blocks, id_type) = (&self.blocks, self.blocks.id_type);
         let changed = || id_type.array(reports.changed.as_ref());
-        let (mut left, mut touched) = (Vec::new(), Vec::new());
+        let (mut left, mut touched, mut several) = (Vec::new(), Vec::new(), Vec::new());
         let statement = self.name.sql(&anonymous::leave_out(self.name, sql::READ));
         each_row(&statement, &[changed()], |row| {
-            left.extend(id_type.read(row));
+            let list = if row.value(3) {
+                &mut several
+            } else {
+                &mut left
+            };
+            list.extend(id_type.read(row));
             touched.extend(row.get::<i32>(2));
         });
+        self.count_several(reports.changed.as_ref(), &several);
         blocks.execute(sql::REMEMBER, &[changed()]);
         if self.is_resting {
             let statement = sql::REMEMBER.replace("<hash>", "<everybody>");

@@ -32,6 +32,8 @@ struct Reporter {
     id_type: IdType,
     owner: pg_sys::Oid,
     holds: Holds,
+    /// A new row can move a person to another group. With series it is a new answer, which must stay cheap.
+    checks_inserts: bool,
     /// The column with the person's id.
     subject: Stored,
     /// The columns `enabled` and `category` of the consent table, and the category that counts.
@@ -47,13 +49,23 @@ struct Reporter {
 const HIDE_IF_OUTDATED: &str = "
 INSERT INTO <withdrawn> SELECT *<seen> FROM (SELECT $1, coalesce((
     SELECT (SELECT array_agg(source.bucket) FROM (
-        SELECT bucket, first_value(dimensions COLLATE \"C\") OVER (ORDER BY observed_at DESC NULLS LAST, value DESC) AS dimensions
+        SELECT bucket, first_value(dimensions COLLATE \"C\") OVER (ORDER BY <latest_first>) AS dimensions
         FROM <source> WHERE subject = $1) AS source WHERE NOT EXISTS (
         SELECT FROM unnest(block.label, source.dimensions) AS dimension (wanted, found)
         WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found)
         HAVING NOT $2 OR bool_or(source.bucket = released))
     FROM <people> AS person JOIN <blocks> AS block USING (block) WHERE person.subject = $1), '{}') OFFSET 0) AS person (subject, kept)
 WHERE $2 OR kept = '{}'";
+
+/// The same with series. The trigger cannot tell the series of its row, and a refresh may be forming blocks in any of them.
+/// So this describes the person in all series, and [`hidden`] compares the blocks with that.
+const HIDE_IF_OUTDATED_IN_SERIES: &str = "
+INSERT INTO <withdrawn> (subject, seen, present)
+SELECT $1<seen>, jsonb_object_agg(series, present) FROM (
+    SELECT series, jsonb_strip_nulls(jsonb_build_object('dimensions', min(dimensions), 'buckets', jsonb_agg(bucket) FILTER (WHERE $2))) AS present
+    FROM (SELECT series, bucket, first_value(dimensions) OVER (PARTITION BY series ORDER BY <latest_first>) AS dimensions
+          FROM <source> WHERE subject = $1) AS source
+    GROUP BY series) AS person";
 
 const HIDE: &str = "INSERT INTO <withdrawn> VALUES ($1, '{}'<seen>)";
 
@@ -113,7 +125,7 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
     as_role_restricted(reporter.owner, || match (trigger.op(), reporter.holds) {
         (Ok(PgTriggerOperation::Truncate), _) => reporter.hide(None),
         _ if !is_changed => (),
-        (Ok(PgTriggerOperation::Insert), Holds::Consent | Holds::Value) => {
+        (Ok(PgTriggerOperation::Insert), _) if !reporter.checks_inserts => {
             people.for_each(|person| reporter.note(person));
         }
         (_, Holds::Consent) => {
@@ -194,12 +206,16 @@ impl Reporter {
             id_type,
             owner: catalog::owner(table),
             holds: spec.holds,
+            checks_inserts: spec.holds == Holds::Group && !benchmark.has_series(),
             subject,
             consent: (spec.holds == Holds::Consent).then(consent),
             columns: columns.map(|column| stored(column.name())).collect(),
             hide: Statement::new(sql(HIDE), &[id_type.oid()]),
             hide_if_outdated: Statement::new(
-                sql(HIDE_IF_OUTDATED),
+                sql(match benchmark.has_series() {
+                    true => HIDE_IF_OUTDATED_IN_SERIES,
+                    false => HIDE_IF_OUTDATED,
+                }),
                 &[id_type.oid(), pg_sys::BOOLOID],
             ),
         })

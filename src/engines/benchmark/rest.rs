@@ -1,7 +1,7 @@
 //! Retires all blocks of a benchmark at once.
 
 use super::name::Name;
-use super::triggers;
+use super::{statements as sql, triggers};
 use crate::pg::catalog::{self, run};
 use std::collections::BTreeSet;
 
@@ -24,6 +24,10 @@ ON CONFLICT (person) DO UPDATE SET rests_until = excluded.rests_until";
 /// Retires all blocks. The caller has locked the benchmark against refreshes.
 pub fn start_over(name: &Name) {
     run(&name.sql(START_OVER));
+    if name.is_current() {
+        // The monthly deal then falls on the end of the rest.
+        run(&name.sql("UPDATE <benchmark> SET deal_in = NULL WHERE one"));
+    }
 }
 
 /// Forms no block for 30 days, because the benchmark cannot tell which people it has published.
@@ -39,8 +43,7 @@ pub fn rest_benchmarks() -> i64 {
     });
     for name in &names {
         name.as_owner(|| {
-            // Waits for a running refresh. Under REPEATABLE READ, it fails if the snapshot misses one.
-            run(&name.sql("UPDATE <benchmark> SET one = true WHERE one"));
+            run(&name.sql(sql::WAIT_FOR_REFRESH));
             start_over(name);
             rest_everybody(name);
         });

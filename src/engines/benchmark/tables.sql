@@ -9,7 +9,10 @@ CREATE TABLE <benchmark> (
     step float8,
     is_watched boolean NOT NULL,
     salt uuid NOT NULL DEFAULT gen_random_uuid(),
-    refreshed_at timestamptz);
+    refreshed_at timestamptz,
+    -- The monthly deal is due this long after refreshed_at. NULL makes the next refresh one that reads the whole source.
+    deal_in interval,
+    in_several_groups bigint NOT NULL DEFAULT 0);
 COMMENT ON TABLE <benchmark> IS
     'Benchmark: its definition. Values are rounded to multiples of step, or to two digits if it is NULL. A refresh locks the row.';
 
@@ -21,7 +24,10 @@ CREATE TABLE <people> (
     block integer,
     released float8,
     former float8[],
-    rests_until timestamptz NOT NULL DEFAULT '-infinity');
+    rests_until timestamptz NOT NULL DEFAULT '-infinity',
+    -- The bucket at the person's last failed deal.
+    tried float8,
+    is_in_several_groups boolean);
 CREATE INDEX ON <people> (rests_until) WHERE block IS NULL;
 CREATE INDEX ON <people> (block) WHERE bucket <> released;
 CREATE INDEX ON <people> (dimensions) WHERE bucket <> released;
@@ -50,7 +56,11 @@ CREATE TABLE <groups> (
     reviewed_at timestamptz,
     -- The label's last joint renewal, and its blocks, each once per changed member.
     renewed_at timestamptz,
-    renewed integer[]);
+    renewed integer[],
+    -- The depth that the combination deserved at the last monthly deal.
+    depth integer,
+    -- The label's last deal has failed, and no block was freed for it yet.
+    has_failed_deal boolean);
 COMMENT ON TABLE <groups> IS
     'Benchmark: for each combination of dimensions its people, and the histogram and the sum of the blocks with this label.';
 

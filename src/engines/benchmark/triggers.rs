@@ -11,7 +11,7 @@ use pgrx::{PgRelation, pg_sys};
 
 /// A table whose changes the benchmark follows.
 pub struct Watched {
-    oid: pg_sys::Oid,
+    pub oid: pg_sys::Oid,
     pub owner: pg_sys::Oid,
     pub schema: String,
     /// The qualified name.
@@ -46,10 +46,17 @@ fn benchmark_of(attachment: &Attachment) -> Option<(Name, &Benchmark)> {
 
 /// Returns the benchmarks that have a trigger.
 pub fn benchmarks() -> Vec<Name> {
-    let all = store::all::<Benchmark>();
-    all.iter()
-        .filter_map(|one| Some(benchmark_of(one)?.0))
-        .collect()
+    names(&store::all::<Benchmark>())
+}
+
+/// Returns the benchmarks that have a trigger on the table.
+pub fn benchmarks_of(table: pg_sys::Oid) -> Vec<Name> {
+    names(&store::attachments::<Benchmark>(table))
+}
+
+fn names(attachments: &[Attachment]) -> Vec<Name> {
+    let all = attachments.iter();
+    all.filter_map(|one| Some(benchmark_of(one)?.0)).collect()
 }
 
 /// Returns the columns of a consent table, under the names that the triggers of its benchmarks know.

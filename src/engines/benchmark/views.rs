@@ -3,7 +3,9 @@
 use super::consent;
 use super::definition::Definition;
 use super::name::{Name, SOURCE};
+use super::options::OPTIONS;
 use super::subject::IdType;
+use crate::attachment::options::{self, Known};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal, run};
 use crate::pg::subtransaction::{attempt, sql_error_code};
@@ -39,6 +41,16 @@ pub fn create_source(
             quote_ident(dimension)
         )
     });
+    let series = "source.series::pg_catalog.text COLLATE pg_catalog.\"C\"";
+    let dimensions =
+        (definition.has_series.then(|| series.to_owned()).into_iter()).chain(dimensions);
+    let (series, is_valid) = match definition.has_series {
+        true => (
+            format!(", {series} AS series"),
+            format!("{is_valid} AND pg_catalog.octet_length({series}) OPERATOR(pg_catalog.<=) 256"),
+        ),
+        false => (String::new(), is_valid.to_owned()),
+    };
     // A numeric that is too large or too small for float8 must not stop the refresh. Integers compare faster as float8.
     let rounded = "pg_catalog.round(source.value::pg_catalog.numeric, 40)::pg_catalog.float8";
     let (number, value) = match types[2] {
@@ -55,7 +67,7 @@ pub fn create_source(
     // The planner believes that few values lie between two bounds, and that nearly all are not NULL.
     let query = format!(
         "SELECT source.subject::{subject_type}, {value} AS value, {bucket} AS bucket,
-                source.observed_at::pg_catalog.timestamptz, ARRAY[{dimensions}]::pg_catalog.text[] AS dimensions
+                source.observed_at::pg_catalog.timestamptz, ARRAY[{dimensions}]::pg_catalog.text[] AS dimensions{series}
          FROM (\n{source}\n) AS source
          WHERE {is_valid}
            AND CASE WHEN source.value::pg_catalog.{number} OPERATOR(pg_catalog.>=) '{minimum}'::pg_catalog.{number}
@@ -96,7 +108,7 @@ fn view_text(view: pg_sys::Oid) -> Option<String> {
 }
 
 /// Creates the view that is read. It calls a function, so that neither EXPLAIN nor a condition of a reader's own sees
-/// the tables, and so that it goes when the extension goes. Its readers stay. Default privileges admit no guests.
+/// the tables, and so that it goes when the extension goes. Its readers and options stay. Default privileges admit no guests.
 pub fn create_published(name: &Name, dimensions: &[String], types: &[pg_sys::Oid]) {
     let columns = dimensions.iter().zip(types).map(|(name, type_oid)| {
         let (key, column) = (quote_literal(name), quote_ident(name));
@@ -113,10 +125,15 @@ pub fn create_published(name: &Name, dimensions: &[String], types: &[pg_sys::Oid
     };
     let former = name.oid("");
     let former_readers = former.map(|_| readers(true));
+    let stored = |option: &Known| options::stored(former?, option.name);
+    let former_options = OPTIONS.each_ref().map(stored);
     replace(&name.view(), &query);
-    if name.oid("") != former {
+    if let Some(view) = name.oid("").filter(|view| Some(*view) != former) {
+        for (option, value) in OPTIONS.iter().zip(former_options) {
+            option.set(view, value.as_deref());
+        }
         let grants = former_readers.unwrap_or_else(|| readers(false));
-        keep_private(Vec::from_iter(name.oid("")));
+        keep_private(vec![view]);
         grants.iter().for_each(|grant| run(grant));
     }
 }

@@ -8,7 +8,7 @@ UPDATE scores SET score = score + 60 WHERE id <= 3;
 SELECT arrive(6, 60);
 CALL refresh();
 SELECT test.equal(array_agg(concat_ws(' ', people, covered, published_average, true_average, published_median, true_median, is_far)),
-                  '{6 0.83 30 65 30 65 t,6 0.83 30 65 30 65 t}')
+                  '{6 0.83 30 65 65 t,6 0.83 30 65 65 t}')
 FROM unnest('{true,false}'::boolean[]) AS is_full, community_core.benchmark_accuracy('figures', is_full) WHERE dimensions = '{}';
 SELECT test.holds((SELECT level = 'warn' AND detail || hint !~ '\d' FROM warning));
 

@@ -1,0 +1,47 @@
+-- A staff survey with three questions and a trend over six rounds. The answers are invented.
+-- Run it in an empty database that has the extension. docs/surveys.md explains each choice.
+CREATE TABLE employees (id bigint PRIMARY KEY, team text NOT NULL);
+CREATE TABLE consents (user_id bigint REFERENCES employees ON DELETE CASCADE, category text, enabled boolean, PRIMARY KEY (user_id, category));
+CREATE TABLE rounds (number integer PRIMARY KEY, is_closed boolean NOT NULL DEFAULT false);
+-- The team is stored with the answer, so that a transfer changes no earlier round.
+CREATE TABLE answers (
+    employee_id bigint REFERENCES employees ON DELETE CASCADE,
+    round integer REFERENCES rounds,
+    question text,
+    team text NOT NULL,
+    stars integer NOT NULL CHECK (stars BETWEEN 1 AND 5),
+    given_at timestamptz NOT NULL DEFAULT now(),
+    PRIMARY KEY (employee_id, round, question));
+
+SELECT community_core.create_benchmark('public.survey',
+    $$SELECT employee_id AS subject, stars AS value, given_at AS observed_at, question || '/' || round AS series, team
+      FROM answers JOIN rounds ON number = round WHERE is_closed$$,
+    dimensions => '{team}', consent => 'consents', watch => '{"answers": "employee_id"}', minimum => 1, maximum => 5);
+SELECT community_core.set_option('public.survey', 'unanimous', 'show');
+
+CREATE VIEW trend AS
+SELECT split_part(series, '/', 1) AS question, split_part(series, '/', 2)::integer AS round, team, contributors, average FROM survey;
+
+-- No trigger watches the rounds, so the refresh reads the whole source.
+CREATE PROCEDURE close_round(number integer) LANGUAGE sql AS $$
+    UPDATE rounds SET is_closed = true WHERE rounds.number = close_round.number;
+    SELECT community_core.refresh_benchmark('public.survey', full => true);
+$$;
+
+INSERT INTO employees SELECT n, CASE WHEN n <= 6 THEN 'Finance' WHEN n <= 18 THEN 'Support' WHEN n <= 36 THEN 'Sales' ELSE 'Product' END
+FROM generate_series(1, 60) AS n;
+INSERT INTO consents SELECT id, 'benchmarks', true FROM employees;
+INSERT INTO rounds SELECT generate_series(1, 7);
+
+-- Support grows unhappy with its workload, the tools get better, and Finance is of one mind about its manager.
+SELECT setseed(0.5);
+INSERT INTO answers (employee_id, round, question, team, stars)
+SELECT id, number, question, team, least(5, greatest(1, round(2 * random() - 1 + CASE
+    WHEN (question, team) = ('manager', 'Finance') THEN 6
+    WHEN (question, team) = ('workload', 'Support') THEN 4.4 - 0.4 * number
+    WHEN question = 'tools' THEN 2.2 + 0.3 * number
+    ELSE 3.6 END)))
+FROM employees, rounds, unnest('{manager,tools,workload}'::text[]) AS question;
+
+-- The seventh round is still open.
+SELECT format('CALL close_round(%s)', number) FROM generate_series(1, 6) AS number \gexec

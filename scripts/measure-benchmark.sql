@@ -1,0 +1,24 @@
+-- The steps of scripts/measure-benchmark. The CSV file arrives on standard input.
+\o /dev/null
+SET community_core.modules = 'none';
+CREATE EXTENSION community_core;
+\ir ../pgrx-tests/engines/benchmark/arrivals.sql
+SELECT format('CREATE TEMP TABLE file (%s)', string_agg(format('%I text', btrim(name, '" ')), ', ')) FROM string_to_table(:'header', ',') AS name \gexec
+\copy file FROM pstdin (FORMAT csv, HEADER)
+SELECT format('INSERT INTO coming (value, %s) SELECT %2$I::numeric, %3$s FROM file WHERE %2$I <> '''' AND '''' <> ALL (ARRAY[%3$s])',
+              string_agg(chr(96 + place::integer), ', '), :'value', string_agg(quote_ident(name), ', ')),
+       format('CALL define(%s, %L)', count(*), nullif(:'maximum', ''))
+FROM string_to_table(:'dimensions', ',') WITH ORDINALITY AS dimension (name, place) \gexec
+CREATE INDEX ON coming (id);
+ANALYZE coming;
+
+CREATE TEMP TABLE results AS SELECT 0 AS place, 0 AS people, 0 AS steps, * FROM score WITH NO DATA;
+SELECT format('CALL simulate(%s, %s, %s)', people, steps, seed), format('INSERT INTO results SELECT %s, %s, %s, * FROM score', place, people, steps)
+FROM string_to_table(:'runs', ' ') WITH ORDINALITY AS run (run, place), generate_series(1, :seeds) AS seed,
+     LATERAL (SELECT least(split_part(run, '/', 1)::integer, (SELECT count(*) FROM coming)), split_part(run, '/', 2)::integer) AS size (people, steps) \gexec
+\o
+SELECT people || CASE steps WHEN 1 THEN ' at once' ELSE format(' over %s days', 4 * steps) END AS people,
+       round(avg(visible), 1) AS "groups visible, %", round(avg(of_one_dimension), 1) AS "of one dimension",
+       round(avg(of_twenty), 1) AS "of 20 people and more", round(avg(error), 1) AS "error of the mean, 95th percentile",
+       round(avg(of_total), 1) AS "of the total"
+FROM results GROUP BY place, results.people, steps ORDER BY place;

@@ -1,0 +1,77 @@
+//! Finds sources that give wrong or revealing figures. `status()` reports them, and so does the call that meets them.
+
+use super::name::{Name, SOURCE};
+use super::triggers;
+use crate::pg::catalog;
+use crate::pg::column_origin::{self, Origin};
+use crate::{error, pg::lookup};
+use pgrx::prelude::*;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A warning of `status()`.
+pub struct Warning {
+    pub check: &'static str,
+    pub benchmark: String,
+    pub count: i64,
+    pub unit: &'static str,
+    pub report: pg_sys::panic::ErrorReport,
+}
+
+/// Returns the warnings about the current user's benchmarks.
+pub fn warnings() -> Vec<Warning> {
+    let origins = own_origins(triggers::benchmarks());
+    let mut warnings = Vec::new();
+    for name in origins.keys() {
+        let people = people_in_several_groups(name);
+        warnings.extend((people > 0).then(|| Warning {
+            check: "benchmark_groups",
+            benchmark: name.view(),
+            count: people,
+            unit: "people",
+            report: error::benchmark::several_groups(&name.view(), people),
+        }));
+        warnings.extend(overlap(name, &origins));
+    }
+    warnings
+}
+
+/// Returns the number of people whom the source had in several groups at the last refresh.
+pub fn people_in_several_groups(name: &Name) -> i64 {
+    let count = "SELECT in_several_groups FROM <benchmark>";
+    let read = || name.rows(count, &[], |row| row.value(1)).pop();
+    name.is_current().then(read).flatten().unwrap_or(0)
+}
+
+/// Warns if another benchmark with a trigger on one of these tables publishes the same column.
+pub fn warn_of_overlap(name: &Name, tables: impl Iterator<Item = pg_sys::Oid>) {
+    let origins = own_origins(tables.flat_map(triggers::benchmarks_of).collect());
+    if let Some(warning) = overlap(name, &origins) {
+        warning.report.report(PgLogLevel::WARNING);
+    }
+}
+
+/// Returns the columns from which each benchmark of the current user takes its value.
+fn own_origins(names: Vec<Name>) -> BTreeMap<Name, BTreeSet<Origin>> {
+    let names = BTreeSet::from_iter(names).into_iter();
+    let own = |name: Name| {
+        let is_own = lookup::owner(name.oid("benchmark")?)? == catalog::current_user();
+        let source = name.oid(SOURCE).filter(|_| is_own)?;
+        let value = lookup::column_number(source, "value")?;
+        Some((name, column_origin::of(source, value)))
+    };
+    names.filter_map(own).collect()
+}
+
+fn overlap(name: &Name, origins: &BTreeMap<Name, BTreeSet<Origin>>) -> Option<Warning> {
+    let own = origins.get(name)?;
+    let others = origins.iter();
+    let others = others.filter(|(other, columns)| *other != name && !own.is_disjoint(columns));
+    let others = Vec::from_iter(others.map(|(other, _)| other.view()));
+    (!others.is_empty()).then(|| Warning {
+        check: "benchmark_overlap",
+        benchmark: name.view(),
+        count: others.len() as i64,
+        unit: "benchmarks",
+        report: error::benchmark::same_column(&name.view(), &others.join(", ")),
+    })
+}

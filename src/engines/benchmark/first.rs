@@ -1,0 +1,142 @@
+//! Fills an empty benchmark and deals each combination. This is faster than a refresh, because it writes each person once.
+
+use super::anonymous;
+use super::blocks::Blocks;
+use super::deal::{self, Value};
+use super::form::{Candidate, Dealer, array};
+use super::subject::Subject;
+use crate::pg::statement::each_row;
+use pgrx::prelude::*;
+use rustc_hash::FxHashMap;
+
+/// Checks whether the benchmark knows no person yet.
+const IS_EMPTY: &str = "SELECT NOT EXISTS (TABLE <people>) AND NOT EXISTS (TABLE <memory>)";
+
+const FROM_SOURCE: &str = "SELECT subject, value, bucket, observed_at, dimensions FROM <source>";
+
+/// Stores the first group with label $1. It has $2 people, and its blocks have the buckets $3 and are those after $4.
+const FIRST_GROUP: &str = "
+INSERT INTO <groups>
+SELECT convert_from($1, 'UTF8')::text[], $2, coalesce(array_agg(bucket ORDER BY bucket), '{}'),
+       coalesce(array_agg(count ORDER BY bucket), '{}'), (SELECT coalesce(sum(total), 0) FROM <blocks> WHERE block > $4 AND block <= $4 + $2), now()
+FROM (SELECT bucket, count(*) FROM (SELECT unnest($3)) AS member (bucket) GROUP BY bucket) AS bin";
+
+/// Stores the first people of a benchmark, who are in their blocks already. $1 are the labels.
+const ENTER: &str = "
+WITH label AS MATERIALIZED (
+    SELECT convert_from(text, 'UTF8')::text[] AS label, place - 1 AS place FROM unnest($1) WITH ORDINALITY AS label (text, place))
+INSERT INTO <people> (subject, dimensions, value, bucket, block, released)
+SELECT subject, label, value, bucket, block, CASE WHEN block > 0 THEN bucket END
+FROM (SELECT unnest($2), unnest($3), unnest($4), unnest($5), unnest($6)) AS person (place, subject, value, bucket, block)
+JOIN label USING (place)";
+
+/// A row of the source.
+#[derive(Clone, Copy)]
+struct Observation {
+    at: i64,
+    value: Value,
+    /// The index of the person's combination.
+    combination: usize,
+}
+
+/// A combination as an array literal, with its people.
+type Combination = (String, Vec<Candidate>);
+
+/// Returns false, and writes nothing, if the benchmark has people or series, or if a person is in several groups.
+pub fn fill(blocks: &Blocks) -> bool {
+    let name = blocks.name;
+    if name.has_series() || !name.rows(IS_EMPTY, &[], |row| row.value::<bool>(1))[0] {
+        return false;
+    }
+    let Some(mut combinations) = read_source(blocks) else {
+        return false;
+    };
+    blocks.usual.get_or_init(|| {
+        let people = combinations.iter().flat_map(|(_, people)| people);
+        let usual = deal::majority(&Vec::from_iter(people.map(|one| one.value)));
+        FxHashMap::from_iter(usual.map(|(bucket, _)| (None, bucket)))
+    });
+    let (mut dealer, mut people) = (Dealer::new(blocks), Vec::new());
+    for (place, (label, candidates)) in combinations.iter_mut().enumerate() {
+        let (before, count) = (dealer.last.into(), candidates.len());
+        candidates.sort_by_cached_key(|one| deal::lot(dealer.seed, &one.subject));
+        dealer.form((&None, label), candidates, &Vec::from_iter(0..count));
+        let dealt = candidates.iter().filter(|one| one.block.is_some());
+        let buckets = Vec::from_iter(dealt.map(|one| one.value.bucket)).into();
+        let (label, count) = (label.as_bytes().into(), (count as i64).into());
+        blocks.execute(FIRST_GROUP, &[label, count, buckets, before]);
+        people.extend(candidates.drain(..).map(|one| (one, place as i32)));
+    }
+    // Sorts by primary key, which speeds up the index inserts.
+    people.sort_unstable_by(|a, b| a.0.subject.cmp(&b.0.subject));
+    let subjects = people.iter().map(|(one, _)| &one.subject);
+    let arguments = [
+        array(&combinations, |(label, _)| label.clone().into_bytes()),
+        array(&people, |(_, label)| *label),
+        blocks.id_type.array(Some(subjects)),
+        array(&people, |(one, _)| one.value.exact),
+        array(&people, |(one, _)| one.value.bucket),
+        array(&people, |(one, _)| one.block),
+    ];
+    blocks.execute(ENTER, &arguments);
+    true
+}
+
+/// Returns each combination with the latest values of its people, unless a person has several combinations.
+fn read_source(blocks: &Blocks) -> Option<Vec<Combination>> {
+    let (mut combinations, mut places) = (Vec::<Combination>::new(), FxHashMap::default());
+    let (mut people, mut read, mut is_unique) = (FxHashMap::default(), Vec::new(), true);
+    let query = anonymous::leave_out(blocks.name, FROM_SOURCE);
+    each_row(&blocks.name.sql(&query), &[], |row| {
+        let label = row.bytes(5).unwrap_or_default();
+        let combination = places.get(label).copied().unwrap_or_else(|| {
+            places.insert(label.to_vec(), combinations.len());
+            combinations.push((row.text(5).unwrap_or_default(), Vec::new()));
+            combinations.len() - 1
+        });
+        // Updates the hash map in batches, so that the processor can overlap the cache misses.
+        if read.len() == 1_000 {
+            is_unique &= keep_latest(&mut people, &mut read);
+        }
+        let at = row.get(4);
+        let observation = Observation {
+            at: at.map_or(i64::MIN, TimestampWithTimeZone::into_inner),
+            value: Value {
+                exact: row.value(2),
+                bucket: row.value(3),
+            },
+            combination,
+        };
+        let subject = blocks.id_type.read(row);
+        read.extend(subject.map(|subject| (subject, observation)));
+    });
+    is_unique &= keep_latest(&mut people, &mut read);
+    for (subject, latest) in people {
+        combinations[latest.combination].1.push(Candidate {
+            subject,
+            value: latest.value,
+            tried: None,
+            block: None,
+        });
+    }
+    // With setseed(), the result does not depend on the query's plan.
+    combinations.sort_by(|a, b| a.0.cmp(&b.0));
+    is_unique.then_some(combinations)
+}
+
+/// Drains `read` into `people`, keeping each person's latest value. If the times are equal, the larger value wins. Returns
+/// false if a person has two combinations.
+fn keep_latest(
+    people: &mut FxHashMap<Subject, Observation>,
+    read: &mut Vec<(Subject, Observation)>,
+) -> bool {
+    let mut is_unique = true;
+    for (subject, new) in read.drain(..) {
+        let known = people.entry(subject).or_insert(new);
+        is_unique &= known.combination == new.combination;
+        if (known.at, known.value.exact) < (new.at, new.value.exact) {
+            *known = new;
+        }
+    }
+    is_unique
+}

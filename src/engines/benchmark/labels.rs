@@ -1,0 +1,264 @@
+//! Chooses the labels that are wider than a person's own combination. The choice depends on who is there, and never on
+//! values or on the order of arrival. Makes no calls to PostgreSQL.
+//!
+//! A label's depth is the number of dimensions that it names. A combination deserves the greatest depth at which it
+//! shares a label with k people who deserve no greater one.
+
+use rustc_hash::FxHashMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BinaryHeap};
+
+/// More dimensions would mean more than sixteen groups around each person.
+pub const MOST_DIMENSIONS: usize = 4;
+
+/// A number for the value of each dimension, or 0 where it can be any.
+pub type Label = [u32; MOST_DIMENSIONS];
+
+/// The label without dimensions needs this many times k people. A large group keeps as many while blocks retire for depth.
+const MANY: i64 = 10;
+
+/// A person who has no block and does not rest.
+pub struct Waiting {
+    pub combination: Label,
+    /// No failed deal has judged the person's present value.
+    pub is_fresh: bool,
+    pub is_dealt: bool,
+}
+
+/// The people and the published people of one series.
+#[derive(Default)]
+pub struct Census {
+    k: i64,
+    dimensions: usize,
+    /// The people of each combination.
+    combinations: FxHashMap<Label, i64>,
+    /// The depth that each combination deserved at the last monthly deal.
+    depths: FxHashMap<Label, usize>,
+    groups: FxHashMap<Label, Group>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Group {
+    people: i64,
+    published: i64,
+}
+
+/// One pass over the labels of one depth.
+#[derive(Clone, Copy)]
+enum Pass {
+    /// Deals all people who deserve no more than this depth.
+    Deserved(usize),
+    /// Gives each group of one dimension without a block one, from people who deserve no more.
+    FirstBlocks,
+    /// The same from any people, for the groups of at least this size.
+    FirstBlocksFromAny(i64),
+}
+
+fn depth(label: Label) -> usize {
+    label.iter().filter(|value| **value != 0).count()
+}
+
+/// Returns the groups that a label counts in.
+fn groups_of(label: Label) -> impl Iterator<Item = Label> {
+    let named = (0..MOST_DIMENSIONS).filter(move |place| label[*place] != 0);
+    let named: u32 = named.map(|place| 1 << place).sum();
+    let subsets = (0..=named).filter(move |kept| kept & !named == 0);
+    subsets.map(move |kept| std::array::from_fn(|place| label[place] * (kept >> place & 1)))
+}
+
+fn groups_at(label: Label, level: usize) -> impl Iterator<Item = Label> {
+    groups_of(label).filter(move |group| depth(*group) == level)
+}
+
+impl Census {
+    pub fn new(k: i64, dimensions: usize) -> Census {
+        Census {
+            k,
+            dimensions,
+            ..Census::default()
+        }
+    }
+
+    /// Counts the people who have this combination, and the members of the blocks that have it as their label.
+    pub fn add(&mut self, label: Label, people: i64, published: i64, stored_depth: usize) {
+        if people > 0 {
+            self.combinations.insert(label, people);
+            self.depths.insert(label, stored_depth);
+        }
+        self.count(label, people, published);
+    }
+
+    fn count(&mut self, label: Label, people: i64, published: i64) {
+        for group in groups_of(label) {
+            let group = self.groups.entry(group).or_default();
+            group.people += people;
+            group.published += published;
+        }
+    }
+
+    fn group(&self, label: Label) -> Group {
+        self.groups.get(&label).copied().unwrap_or_default()
+    }
+
+    /// Computes the depth that each combination deserves, and returns those that differ from the stored ones.
+    pub fn compute_depths(&mut self) -> Vec<(Label, usize)> {
+        let (mut left, mut changed) = (self.combinations.clone(), Vec::new());
+        for level in (0..=self.dimensions).rev() {
+            let mut sharing: FxHashMap<Label, i64> = FxHashMap::default();
+            for (combination, people) in &left {
+                for label in groups_at(*combination, level) {
+                    *sharing.entry(label).or_default() += people;
+                }
+            }
+            left.retain(|combination, _| {
+                let mut labels = groups_at(*combination, level);
+                let deserves = level == 0 || labels.any(|label| sharing[&label] >= self.k);
+                if deserves && self.depths.insert(*combination, level) != Some(level) {
+                    changed.push((*combination, level));
+                }
+                !deserves
+            });
+        }
+        changed
+    }
+
+    fn deserved(&self, combination: Label) -> usize {
+        match self.combinations.get(&combination) {
+            Some(people) if *people >= self.k => depth(combination),
+            _ => self.depths.get(&combination).copied().unwrap_or(0),
+        }
+    }
+
+    /// Chooses among blocks that are too wide for a member, each given with its label and size, those that retire. The
+    /// total and each group of one dimension keep half of their published people, or 10 × k if that is less.
+    pub fn retire<T>(&mut self, blocks: impl Iterator<Item = (T, Label, i64)>) -> Vec<T> {
+        let (before, mut retired) = (self.groups.clone(), Vec::new());
+        for (block, label, members) in blocks {
+            let is_spare = groups_of(label).filter(|one| depth(*one) <= 1).all(|one| {
+                let left = self.group(one).published - members;
+                let had = before.get(&one).map_or(0, |group| group.published);
+                2 * left >= had || left >= MANY * self.k
+            });
+            if is_spare {
+                self.count(label, 0, -members);
+                retired.push(block);
+            }
+        }
+        retired
+    }
+
+    /// Gives labels to people who could not enter a block of their own combination. `form` gets each label with the
+    /// indexes of its people, of whom k are fresh, and returns whether it made blocks of them.
+    pub fn deal(
+        &mut self,
+        people: &mut [Waiting],
+        is_monthly: bool,
+        mut form: impl FnMut(Label, &[usize]) -> bool,
+    ) {
+        for pass in self.passes(is_monthly) {
+            for (label, share) in self.shares(people, pass) {
+                let is_dealt = form(label, &share);
+                for one in &share {
+                    people[*one].is_dealt = is_dealt;
+                    people[*one].is_fresh = false;
+                }
+                self.count(label, 0, if is_dealt { share.len() as i64 } else { 0 });
+            }
+        }
+    }
+
+    fn passes(&self, is_monthly: bool) -> Vec<Pass> {
+        let mut passes = Vec::new();
+        if is_monthly && self.dimensions > 2 {
+            passes.push(Pass::FirstBlocksFromAny(0));
+        }
+        match is_monthly {
+            true => passes.extend((1..self.dimensions).rev().map(Pass::Deserved)),
+            false => passes.push(Pass::FirstBlocks),
+        }
+        passes.push(Pass::FirstBlocksFromAny(2 * self.k));
+        if is_monthly && self.group(Label::default()).people >= MANY * self.k {
+            passes.push(Pass::Deserved(0));
+        }
+        passes
+    }
+
+    /// Hands k fresh people at a time to the label whose group has the smallest share of its people published.
+    fn shares(&self, people: &[Waiting], pass: Pass) -> BTreeMap<Label, Vec<usize>> {
+        let (level, takes_all) = match pass {
+            Pass::Deserved(level) => (level, true),
+            _ => (1, false),
+        };
+        let deserves_no_more = |person: &Waiting| self.deserved(person.combination) <= level;
+        let is_open = |person: &Waiting, group: Group| match pass {
+            Pass::Deserved(_) => deserves_no_more(person),
+            Pass::FirstBlocks => group.published == 0 && deserves_no_more(person),
+            Pass::FirstBlocksFromAny(least) => group.published == 0 && group.people >= least,
+        };
+        let waiting = || people.iter().enumerate().filter(|(_, one)| !one.is_dealt);
+        let mut candidates: FxHashMap<Label, Vec<usize>> = FxHashMap::default();
+        for (index, person) in waiting().filter(|(_, one)| one.is_fresh) {
+            for label in groups_at(person.combination, level) {
+                if is_open(person, self.group(label)) {
+                    candidates.entry(label).or_default().push(index);
+                }
+            }
+        }
+        let turn = |label: Label, planned: usize| {
+            let Group { people, published } = self.group(label);
+            let covered = ((published + planned as i64) << 24) / people.max(1);
+            Reverse((covered, label))
+        };
+        let mut turns = BinaryHeap::from_iter(candidates.keys().map(|label| turn(*label, 0)));
+        let mut shares: BTreeMap<Label, Vec<usize>> = BTreeMap::new();
+        let mut is_taken = vec![false; people.len()];
+        while let Some(Reverse((_, label))) = turns.pop() {
+            let left = candidates.entry(label).or_default();
+            let free = std::iter::from_fn(|| left.pop()).filter(|one| !is_taken[*one]);
+            let members = Vec::from_iter(free.take(self.k as usize));
+            if members.len() == self.k as usize {
+                members.iter().for_each(|one| is_taken[*one] = true);
+                let share = shares.entry(label).or_default();
+                share.extend(members);
+                turns.extend(takes_all.then(|| turn(label, share.len())));
+            }
+        }
+        // People of a failed deal join a first block, too. Otherwise it would leave them out for their values.
+        let joins = |person: &Waiting| deserves_no_more(person) && (takes_all || !person.is_fresh);
+        for (index, person) in waiting().filter(|(index, one)| !is_taken[*index] && joins(one)) {
+            let labels = groups_at(person.combination, level);
+            let sizes = labels.filter_map(|label| Some((shares.get(&label)?.len(), label)));
+            if let Some((_, smallest)) = sizes.min() {
+                shares.entry(smallest).or_default().push(index);
+            }
+        }
+        shares
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_combination_deserves_the_depth_at_which_it_finds_k_people_who_deserve_no_more() {
+        let mut census = Census::new(5, 2);
+        let combinations = [([1, 1], 9), ([1, 2], 3), ([2, 3], 2), ([2, 4], 3)];
+        for ([stage, industry], people) in combinations {
+            census.add([stage, industry, 0, 0], people, 0, 0);
+        }
+        census.compute_depths();
+        let deserved = combinations.map(|([a, b], _)| census.deserved([a, b, 0, 0]));
+        assert_eq!(deserved, [2, 0, 1, 1]);
+    }
+
+    #[test]
+    fn a_group_keeps_half_of_its_published_people_or_ten_times_k() {
+        for (blocks, retired) in [(1, 0), (2, 1), (5, 2), (100, 90)] {
+            let mut census = Census::new(5, 2);
+            census.add([1, 0, 0, 0], 0, 5 * blocks, 0);
+            let all = (0..blocks).map(|block| (block, [1, 0, 0, 0], 5));
+            assert_eq!(census.retire(all).len(), retired, "of {blocks}");
+        }
+    }
+}

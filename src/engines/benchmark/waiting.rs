@@ -1,0 +1,225 @@
+//! Deals the people who have no block and do not rest: first by their own combinations, then by the wider labels that
+//! [`super::labels`] chooses. Each series is dealt as if it were another benchmark.
+
+use super::blocks::{Blocks, Series};
+use super::deal::{self, Value};
+use super::form::{Candidate, Dealer, array};
+use super::labels::{Census, Label, Waiting};
+use crate::pg::record::Record;
+use crate::pg::statement::each_row;
+use rustc_hash::FxHashMap;
+use std::collections::BTreeMap;
+
+const WAITING: &str = "
+SELECT subject, value, bucket, <tried>, dimensions, to_json(dimensions) FROM <people> WHERE block IS NULL AND rests_until <= now()";
+
+/// The combinations and the labels of blocks, with their people, published people and stored depth.
+const CENSUS: &str = "
+SELECT to_json(dimensions), people, counts, <depth> FROM <groups> ORDER BY dimensions";
+
+const STORE_DEPTHS: &str = "
+UPDATE <groups> SET depth = deserved FROM unnest($1, $2) AS found (label, deserved)
+WHERE dimensions = convert_from(label, 'UTF8')::text[]";
+
+/// Finds the blocks with a member who deserves more depth.
+const TOO_WIDE: &str = "
+SELECT to_json(label), block, cardinality(members) FROM <groups> AS wider JOIN <blocks> ON label = wider.dimensions
+WHERE num_nulls(VARIADIC wider.dimensions) > 0 AND EXISTS (
+    SELECT FROM <people> AS person JOIN <groups> AS own USING (dimensions)
+    WHERE subject = ANY (members) <in_series> AND own.depth > num_nonnulls(VARIADIC label) - <series> OFFSET 0)";
+
+/// Gives each value of a dimension a number, because labels of numbers are compared much faster.
+#[derive(Default)]
+struct Dictionary {
+    has_series: bool,
+    dimensions: usize,
+    numbers: FxHashMap<String, u32>,
+    texts: Vec<String>,
+}
+
+/// The people who wait in one series.
+#[derive(Default)]
+struct Queue {
+    people: Vec<Candidate>,
+    /// The combination of each person.
+    combinations: Vec<Label>,
+}
+
+/// Deals all series. `is_monthly` says which of them have their monthly deal, and `has_monthly` whether any has. Returns
+/// true if people wait because a deal has failed.
+pub fn deal(
+    blocks: &Blocks,
+    dimensions: usize,
+    has_monthly: bool,
+    is_monthly: impl Fn(&Series) -> bool,
+) -> bool {
+    let mut dictionary = Dictionary {
+        has_series: blocks.name.has_series(),
+        dimensions,
+        ..Dictionary::default()
+    };
+    let mut dealer = Dealer::new(blocks);
+    let mut queues = read_queues(blocks, &mut dictionary, dealer.seed);
+    for (series, queue) in &mut queues {
+        for (label, share) in queue.by_combination(blocks.k) {
+            let label = dictionary.literal(series, label);
+            dealer.deal((series, &label), &mut queue.people, &share);
+        }
+    }
+    dealer.publish();
+
+    // With one dimension, only the monthly deal has a wider label.
+    let has_enough = |queue: &Queue| {
+        let fresh = queue.waiting().into_iter().filter(|one| one.is_fresh);
+        dimensions > 1 && fresh.count() as i64 >= blocks.k
+    };
+    if (has_monthly && dimensions > 0) || queues.values().any(has_enough) {
+        let mut censuses = read_censuses(blocks, &mut dictionary);
+        if has_monthly {
+            let due = censuses.iter_mut().filter(|(series, _)| is_monthly(series));
+            review(blocks, &mut dictionary, due.collect(), dealer.seed);
+        }
+        for (series, queue) in &mut queues {
+            let Some(census) = censuses.get_mut(series) else {
+                continue;
+            };
+            census.deal(&mut queue.waiting(), is_monthly(series), |label, share| {
+                let label = dictionary.literal(series, label);
+                dealer.deal((series, &label), &mut queue.people, share)
+            });
+        }
+        dealer.publish();
+    }
+    let mut people = queues.values().flat_map(|queue| &queue.people);
+    people.any(|one| one.tried.is_some())
+}
+
+/// Stores the depths that the combinations deserve, and retires blocks that are too wide for a member.
+fn review(
+    blocks: &Blocks,
+    dictionary: &mut Dictionary,
+    mut censuses: BTreeMap<&Series, &mut Census>,
+    seed: u64,
+) {
+    let mut depths = Vec::new();
+    for (series, census) in &mut censuses {
+        let changed = census.compute_depths().into_iter();
+        depths.extend(changed.map(|(label, depth)| (dictionary.literal(series, label), depth)));
+    }
+    let labels = array(&depths, |(label, _)| label.clone().into_bytes());
+    let numbers = array(&depths, |(_, depth)| *depth as i32);
+    blocks.execute(STORE_DEPTHS, &[labels, numbers]);
+
+    let read = |row: &Record| (row.text(1), row.value::<i32>(2), row.value::<i32>(3));
+    let mut too_wide = blocks.name.indexed_rows(TOO_WIDE, &[], read);
+    too_wide.sort_by_cached_key(|(_, block, _)| deal::lot(seed, block));
+    let mut by_series: BTreeMap<Series, Vec<_>> = BTreeMap::new();
+    for (label, block, members) in too_wide {
+        let (series, label) = dictionary.parse(label);
+        let all = by_series.entry(series).or_default();
+        all.push((block, label, members.into()));
+    }
+    let mut retired = Vec::new();
+    for (series, census) in censuses {
+        retired.extend(census.retire(by_series.remove(series).into_iter().flatten()));
+    }
+    blocks.retire(retired);
+}
+
+/// Returns the people of each series in a random order. With setseed(), it does not depend on the query's plan.
+fn read_queues(blocks: &Blocks, dictionary: &mut Dictionary, seed: u64) -> BTreeMap<Series, Queue> {
+    let (mut people, mut places, mut texts) = (Vec::new(), FxHashMap::default(), Vec::new());
+    each_row(&blocks.name.sql(WAITING), &[], |row| {
+        let stored = row.bytes(5).unwrap_or_default();
+        let place = places.get(stored).copied().unwrap_or_else(|| {
+            places.insert(stored.to_vec(), texts.len());
+            texts.push(row.text(6));
+            texts.len() - 1
+        });
+        let candidate = blocks.id_type.read(row).map(|subject| Candidate {
+            subject,
+            value: Value {
+                exact: row.value(2),
+                bucket: row.value(3),
+            },
+            tried: row.get(4),
+            block: None,
+        });
+        people.extend(candidate.map(|one| (one, place)));
+    });
+    people.sort_by_cached_key(|(one, place)| deal::lot(seed, (&one.subject, &texts[*place])));
+    let mut parsed = vec![None; texts.len()];
+    let mut queues: BTreeMap<Series, Queue> = BTreeMap::new();
+    for (one, place) in people {
+        let (series, label) =
+            parsed[place].get_or_insert_with(|| dictionary.parse(texts[place].take()));
+        let queue = queues.entry(series.clone()).or_default();
+        queue.people.push(one);
+        queue.combinations.push(*label);
+    }
+    queues
+}
+
+fn read_censuses(blocks: &Blocks, dictionary: &mut Dictionary) -> BTreeMap<Series, Census> {
+    let mut censuses = BTreeMap::new();
+    each_row(&blocks.name.sql(CENSUS), &[], |row| {
+        let (series, label) = dictionary.parse(row.text(1));
+        let new = || Census::new(blocks.k, dictionary.dimensions);
+        let published = row.value::<Vec<i64>>(3).iter().sum();
+        let census = censuses.entry(series).or_insert_with(new);
+        census.add(label, row.value(2), published, row.value::<i32>(4) as usize);
+    });
+    censuses
+}
+
+impl Queue {
+    /// Returns the combinations with k fresh people, each with the indexes of all its people.
+    fn by_combination(&self, k: i64) -> BTreeMap<Label, Vec<usize>> {
+        let mut shares: BTreeMap<Label, Vec<usize>> = BTreeMap::new();
+        for (index, combination) in self.combinations.iter().enumerate() {
+            shares.entry(*combination).or_default().push(index);
+        }
+        let is_fresh = |one: &&usize| self.people[**one].is_fresh();
+        shares.retain(|_, share| share.iter().filter(is_fresh).count() as i64 >= k);
+        shares
+    }
+
+    fn waiting(&self) -> Vec<Waiting> {
+        let all = self.people.iter().zip(&self.combinations);
+        let all = all.map(|(one, combination)| Waiting {
+            combination: *combination,
+            is_fresh: one.block.is_none() && one.is_fresh(),
+            is_dealt: one.block.is_some(),
+        });
+        all.collect()
+    }
+}
+
+impl Dictionary {
+    /// Reads a stored label from its JSON array. Unlike a `text[]`, that text arrives as UTF-8 in any database.
+    fn parse(&mut self, json: Option<String>) -> (Series, Label) {
+        let values = serde_json::from_str::<Vec<Option<String>>>(&json.unwrap_or_default());
+        let mut values = values.unwrap_or_default().into_iter();
+        let series = self.has_series.then(|| values.next()).flatten().flatten();
+        let mut number = |text: String| {
+            *self.numbers.entry(text).or_insert_with_key(|text| {
+                self.texts.push(text.clone());
+                self.texts.len() as u32
+            })
+        };
+        let label = std::array::from_fn(|_| values.next().flatten().map_or(0, &mut number));
+        (series, label)
+    }
+
+    /// Returns a label as it is stored, as an array literal.
+    fn literal(&self, series: &Series, label: Label) -> String {
+        let values = label[..self.dimensions].iter();
+        let values = values.map(|number| self.texts.get(number.checked_sub(1)? as usize));
+        let quoted = |text: &String| text.replace('\\', "\\\\").replace('"', "\\\"");
+        let items =
+            series.iter().map(Some).chain(values).map(|value| {
+                value.map_or("NULL".to_owned(), |text| format!("\"{}\"", quoted(text)))
+            });
+        format!("{{{}}}", Vec::from_iter(items).join(","))
+    }
+}
