@@ -16,6 +16,7 @@ SELECT row_number() OVER (ORDER BY label, part), label, array_agg(subject), arra
 FROM (SELECT *, (row_number() OVER (PARTITION BY label ORDER BY subject) - 1) / 5 AS part FROM person) AS numbered
 GROUP BY label, part HAVING count(*) = 5;
 UPDATE figures_people SET (block, released) = (SELECT block, bucket FROM figures_blocks WHERE subject = ANY (members));
+DELETE FROM figures_groups WHERE people = 0;
 UPDATE figures_groups SET (buckets, counts, total) = ('{}', '{}', 0);
 INSERT INTO figures_groups (dimensions, buckets, counts, total)
 SELECT label, array_agg(released), array_agg(1), sum(value) FROM figures_blocks JOIN figures_people USING (block) GROUP BY label;

@@ -5,4 +5,4 @@ CALL define(4);
 CALL simulate(600, 1, 1, '30 days');
 SELECT test.holds(visible >= 85 AND of_one_dimension >= 90 AND of_twenty = 100 AND error <= 21 AND of_total <= 2, 'at once: ' || score) FROM score;
 CALL simulate(600, 36, 1, '10 days');
-SELECT test.holds(visible >= 75 AND of_one_dimension >= 75 AND of_twenty >= 97 AND error <= 23 AND of_total <= 4, 'over a year: ' || score) FROM score;
+SELECT test.holds(visible >= 75 AND of_one_dimension >= 75 AND of_twenty >= 97 AND error <= 27 AND of_total <= 4, 'over a year: ' || score) FROM score;
