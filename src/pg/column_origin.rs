@@ -1,7 +1,8 @@
 //! Finds the columns of tables from which a view computes one of its columns.
 
+use super::catalog;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid, Query, RTEKind, RangeTblEntry};
-use pgrx::{PgList, PgRelation, pg_guard};
+use pgrx::{PgList, pg_guard};
 use std::collections::BTreeSet;
 use std::ffi::{CStr, c_void};
 
@@ -26,12 +27,7 @@ pub fn of(relation: Oid, column: i16) -> BTreeSet<Origin> {
 
 impl Search {
     fn relation(&mut self, oid: Oid, column: i16) {
-        // SAFETY: the result is NULL if another session has dropped the relation. Otherwise `PgRelation` closes it.
-        let relation = unsafe {
-            let opened = pg_sys::try_relation_open(oid, pg_sys::AccessShareLock as _);
-            (!opened.is_null()).then(|| PgRelation::from_pg_owned(opened))
-        };
-        let Some(relation) = relation else {
+        let Some(relation) = catalog::try_open(oid, pg_sys::AccessShareLock as _) else {
             return;
         };
         if !relation.is_view() {
