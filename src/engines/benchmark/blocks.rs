@@ -2,8 +2,8 @@
 
 use super::deal::{self, Value};
 use super::name::Name;
+use super::statements as sql;
 use super::subject::IdType;
-use super::{options, statements as sql};
 use crate::pg::record::Record;
 use pgrx::datum::DatumWithOid;
 use rustc_hash::FxHashMap;
@@ -26,7 +26,7 @@ pub struct Blocks<'a> {
 
 impl Blocks<'_> {
     /// Reads the rules of a benchmark that the transaction has locked against other refreshes.
-    pub fn open(name: &Name) -> Option<Blocks<'_>> {
+    pub fn open(name: &Name, shows_unanimous: bool) -> Option<Blocks<'_>> {
         let rules = "SELECT greatest(<k>, 3), step IS NOT NULL FROM <benchmark>";
         let read = |row: &Record| (row.value(1), row.value(2));
         let (k, is_bounded) = name.rows(rules, &[], read).pop()?;
@@ -35,7 +35,7 @@ impl Blocks<'_> {
             id_type: name.id_type(),
             k,
             is_bounded,
-            shows_unanimous: options::shows_unanimous(name),
+            shows_unanimous,
             usual: OnceCell::new(),
         })
     }

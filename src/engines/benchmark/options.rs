@@ -64,7 +64,7 @@ fn apply_unanimous(view: Oid, former: Option<&str>) {
         if is_shown && name.is_current() {
             run(&name
                 .sql("UPDATE <people> SET tried = NULL WHERE block IS NULL AND tried IS NOT NULL"));
-        } else if let Some(blocks) = Blocks::open(&name).filter(|_| !is_shown) {
+        } else if let Some(blocks) = Blocks::open(&name, is_shown).filter(|_| !is_shown) {
             renewal::retire_equal(&blocks);
             run(&name.sql(sql::date(&name)));
         }

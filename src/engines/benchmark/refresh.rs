@@ -7,7 +7,8 @@ use super::blocks::{Blocks, Series};
 use super::name::Name;
 use super::subject::Subject;
 use super::{
-    anonymous, checks, definition, first, hidden, renewal, report, statements as sql, waiting,
+    anonymous, checks, definition, first, hidden, options, renewal, report, statements as sql,
+    waiting,
 };
 use crate::error;
 use crate::pg::record::Record;
@@ -72,7 +73,7 @@ impl Refresh<'_> {
         let is_first = is_due.is_none() && name.is_current();
         Some(Refresh {
             name,
-            blocks: Blocks::open(name)?,
+            blocks: Blocks::open(name, options::shows_unanimous(name))?,
             dimensions: dimensions as usize,
             is_incremental: is_incremental && !is_first,
             is_k_raised,
