@@ -18,7 +18,8 @@ $$;
 COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
-It turns the existing rows, and sets both columns NOT NULL. Calling it again repairs the pair.
+It turns the existing rows, and warns that their other columns do not swap. It sets both columns NOT NULL. An error about
+existing rows has a statement that lists them as its hint. Calling it again repairs the pair.
 
 Arguments:
 - table: An ordinary or partitioned table of the caller.

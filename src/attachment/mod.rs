@@ -12,6 +12,7 @@ pub mod names;
 pub mod options;
 pub mod partitions;
 pub mod problem;
+pub mod recorded;
 pub mod side_tables;
 pub mod store;
 pub mod table;

@@ -14,12 +14,15 @@ pub struct Named {
     /// Qualified and quoted as in SQL.
     pub name: String,
     pub found: Option<SideTable>,
+    /// It lies in another schema, and needs no binding.
+    pub is_apart: bool,
 }
 
 /// The part of a trigger's argument that this file reads.
 #[derive(Deserialize)]
 struct Spec {
     side_tables: Vec<String>,
+    side_schema: Option<String>,
 }
 
 /// Returns the side tables of all tables that the current user owns, ordered by table.
@@ -39,13 +42,18 @@ pub fn all() -> Vec<Named> {
             continue;
         }
         for side in spec.side_tables {
-            let name = table.beside(&None, &side).to_string();
+            let place = table.beside(&spec.side_schema, &side);
+            let (name, is_apart) = (place.to_string(), spec.side_schema.is_some());
             if !all
                 .iter()
                 .any(|one| one.table.oid == table.oid && one.name == name)
             {
                 all.push(Named {
-                    found: side_table::find(table.oid, &side),
+                    found: match is_apart {
+                        true => side_table::find_apart(&place, table.owner),
+                        false => side_table::find(table.oid, &side),
+                    },
+                    is_apart,
                     table: table.clone(),
                     name,
                 });

@@ -41,6 +41,10 @@ SELECT ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = $1 AND attn
 FROM pg_index WHERE indrelid = $1 AND indexrelid IS DISTINCT FROM $2
  AND indisunique AND indisvalid AND indimmediate AND indpred IS NULL AND indexprs IS NULL ORDER BY indexrelid";
 
+const PRIMARY_KEY: &str = "
+SELECT a.attname::text FROM pg_constraint c JOIN pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = ANY (c.conkey)
+WHERE c.conrelid = $1 AND c.contype = 'p' ORDER BY array_position(c.conkey, a.attnum)";
+
 /// An application's BEFORE INSERT trigger may fill any column.
 const REQUIRED: &str = "
 SELECT attname::text FROM pg_attribute
@@ -124,6 +128,10 @@ impl Table {
     pub fn unique_keys(&self, without_index: Option<Oid>) -> Vec<BTreeSet<String>> {
         let keys = latest::<Vec<String>>(UNIQUE_KEYS, &[self.oid.into(), without_index.into()]);
         keys.into_iter().map(BTreeSet::from_iter).collect()
+    }
+
+    pub fn primary_key(&self) -> Vec<String> {
+        latest(PRIMARY_KEY, &[self.oid.into()])
     }
 
     /// Returns the columns that an INSERT must name.

@@ -25,6 +25,7 @@ pub fn all() -> Vec<&'static Engine> {
         pair::spec::CanonicalPair::engine(),
         pair::spec::MutualChoice::engine(),
         person::spec::Entry::engine(),
+        person::spec::People::engine(),
         protect::spec::Protection::engine(),
         retention::spec::Retention::engine(),
     ]

@@ -23,6 +23,21 @@ errors! {
     nullable(table: &str, column: &str) ERRCODE_INVALID_TABLE_DEFINITION,
         "column \"{column}\" of table {table} may be NULL",
         "First ALTER TABLE {table} ALTER {column} SET NOT NULL.";
+    same_person(table: &str) ERRCODE_CHECK_VIOLATION,
+        "a row of table {table} pairs a value with itself",
+        "Name two different people.";
+    stored_twice(table: &str, faults: &str, list: &str) ERRCODE_UNIQUE_VIOLATION,
+        "table {table} has {faults}",
+        "Merge or delete the rows that this lists: {list}";
+    stored_with_itself(table: &str, faults: &str, list: &str) ERRCODE_CHECK_VIOLATION,
+        "table {table} has {faults}",
+        "Merge or delete the rows that this lists: {list}";
+    become_equal(table: &str, faults: &str, list: &str) ERRCODE_WARNING,
+        "table {table} has {faults}, which become repeated pairs",
+        "List them afterwards: {list}";
+    columns_stay(table: &str, found: &str, columns: &str) ERRCODE_WARNING,
+        "pairs of table {table} are put in order ({found}), and its other columns do not swap: {columns}",
+        "If a column depends on the direction, store the person's id in it first.";
     not_one_table(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "table {table} has partitions or children, or is one",
         "Keep choices in one ordinary table: rows written into a part of it by its own name make no match.";

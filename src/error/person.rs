@@ -16,6 +16,21 @@ errors! {
     incomplete_map(schema: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "the module in schema {schema} lacks entries of the map of personal data",
         "Call community_core.install_module for this schema.";
+    no_key_of_people(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "table {table} has no primary key of one column",
+        "Give it a primary key of type uuid, integer or text.";
+    unfit_key_of_people(table: &str, column: &str, type_name: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column \"{column}\" of table {table} has type {type_name}, which holds no person's id",
+        "Use a primary key of type uuid, integer or text.";
+    not_people(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "{table} is not a table of people",
+        "Call community_core.declare_people for it first.";
+    rows_left_out(table: &str, column: &str, reason: &str, call: &str) ERRCODE_SUCCESSFUL_COMPLETION,
+        "the export leaves out the rows of {table} by \"{column}\": {reason}",
+        "To export them, call community_core.{call}).";
+    secrets_left_out(table: &str, columns: &str, call: &str) ERRCODE_SUCCESSFUL_COMPLETION,
+        "the export leaves out columns of {table} that look like secrets: {columns}",
+        "To choose them yourself, call community_core.{call}, exclude => '{{…}}').";
     no_accounts() ERRCODE_UNDEFINED_TABLE,
         "table auth.users does not exist",
         "Install a module first.";

@@ -186,6 +186,16 @@ pub fn latest<T: FromDatum + IntoDatum>(sql: &'static str, arguments: &[DatumWit
     latest_snapshot::reading(|| values(sql, arguments))
 }
 
+/// Runs a statement that writes, locks, or must see the latest writes. Returns its first column without NULLs.
+pub fn written<T: FromDatum + IntoDatum>(sql: &str, arguments: &[DatumWithOid]) -> Vec<T> {
+    let values = Spi::connect_mut(|client| -> pgrx::spi::Result<Vec<Option<T>>> {
+        let rows = client.update(sql, None, arguments)?;
+        rows.map(|row| row.get(1)).collect()
+    });
+    let values = values.unwrap_or_else(|failure| error::spi(failure));
+    values.into_iter().flatten().collect()
+}
+
 /// Reads a column of a row that is never NULL.
 pub trait Required {
     fn required<T: FromDatum + IntoDatum>(&self, column: usize) -> pgrx::spi::Result<T>;

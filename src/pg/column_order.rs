@@ -11,6 +11,8 @@ pub struct ColumnOrder {
     columns: [(Stored, i32); 2],
     /// The function of `high < low`.
     is_reversed: Oid,
+    /// The function of `low < high`.
+    is_ordered: Oid,
     collation: Oid,
 }
 
@@ -18,12 +20,28 @@ impl ColumnOrder {
     /// Returns `None` if the columns' types do not compare.
     pub fn of(low: &Column, high: &Column) -> Option<ColumnOrder> {
         let less = operators::find(high.type_oid, low.type_oid, pg_sys::BTLessStrategyNumber)?;
+        let ordered = operators::find(low.type_oid, high.type_oid, pg_sys::BTLessStrategyNumber)?;
         Some(ColumnOrder {
             columns: [low, high].map(|column| (stored(column), column.type_mod)),
             // SAFETY: a look-up of an operator that exists.
             is_reversed: unsafe { pg_sys::get_opcode(less) },
+            // SAFETY: as above.
+            is_ordered: unsafe { pg_sys::get_opcode(ordered) },
             collation: low.collation,
         })
+    }
+
+    /// Checks whether the two columns of a row have equal values.
+    pub fn are_equal(&self, row: &Row) -> bool {
+        let (Some(a), Some(b)) = (row.value(self.columns[0].0), row.value(self.columns[1].0))
+        else {
+            return false;
+        };
+        // SAFETY: the values have the columns' types, which the operators take.
+        let holds = |less, a, b| unsafe {
+            pg_sys::OidFunctionCall2Coll(less, self.collation, a, b).value() != 0
+        };
+        !holds(self.is_ordered, a, b) && !holds(self.is_reversed, b, a)
     }
 
     /// Puts the smaller value into the lower column. The row belongs to the columns' table.

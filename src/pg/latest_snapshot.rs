@@ -21,6 +21,16 @@ thread_local! {
 
 /// Runs `work`, which only reads, under the latest snapshot. PostgreSQL reads its own catalog in this way.
 pub fn reading<T>(work: impl FnOnce() -> T) -> T {
+    // SAFETY: a transaction is running. After an ERROR its abort pops the snapshot.
+    unsafe { pg_sys::PushActiveSnapshot(pg_sys::GetLatestSnapshot()) };
+    let result = keeping_active(work);
+    // SAFETY: `work` has popped every snapshot that it pushed.
+    unsafe { pg_sys::PopActiveSnapshot() };
+    result
+}
+
+/// Runs `work`, which only reads, under the active snapshot. In a trigger, that shows the rows before its statement.
+pub fn keeping_active<T>(work: impl FnOnce() -> T) -> T {
     struct Restore(bool);
     impl Drop for Restore {
         fn drop(&mut self) {
@@ -28,15 +38,10 @@ pub fn reading<T>(work: impl FnOnce() -> T) -> T {
         }
     }
     let _restore = Restore(IS_ACTIVE.replace(true));
-    // SAFETY: a transaction is running. After an ERROR its abort pops the snapshot.
-    unsafe { pg_sys::PushActiveSnapshot(pg_sys::GetLatestSnapshot()) };
-    let result = work();
-    // SAFETY: `work` has popped every snapshot that it pushed.
-    unsafe { pg_sys::PopActiveSnapshot() };
-    result
+    work()
 }
 
-/// Checks whether [`reading`] is running.
+/// Checks whether [`keeping_active`] is running.
 pub fn is_active() -> bool {
     IS_ACTIVE.get()
 }

@@ -4,6 +4,7 @@
 //! An engine calls [`bind`] when it has made the side table, and names it in the argument of one of the
 //! triggers on the table.
 
+use crate::pg::lookup::{self, Name};
 use crate::pg::{alter, catalog};
 use pgrx::pg_sys;
 
@@ -83,6 +84,17 @@ pub fn find(table: pg_sys::Oid, name: &str) -> Option<SideTable> {
         })
     });
     found.into_iter().next()
+}
+
+/// Returns a side table in another schema than its table's. It is never bound: dropping that schema with CASCADE would
+/// then drop the table too.
+pub fn find_apart(name: &Name, owner: pg_sys::Oid) -> Option<SideTable> {
+    let oid = name.find_table()?;
+    (lookup::owner(oid) == Some(owner)).then(|| SideTable {
+        oid,
+        name: name.to_string(),
+        is_bound: false,
+    })
 }
 
 const FIND: &str = "

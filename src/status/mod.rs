@@ -71,6 +71,7 @@ fn status() -> TableIterator<
             rows.extend(as_owner(owner, || {
                 guarded("benchmark_source", benchmark_warnings)
             }));
+            rows.extend(as_owner(owner, || run_all(include_str!("copies.sql"))));
             if catalog::values::<bool>(MAY_COMPARE, &[owner.into()]) == [true] {
                 rows.extend(as_owner(owner, || run_all(include_str!("benchmarks.sql"))));
             }

@@ -36,6 +36,9 @@ INSERT INTO test.engine VALUES
 ('map', true, NULL,
  $$SELECT community_core.declare_personal_data('app.item', 'person', exclude => '{note}', condition => 'state = ''live'' AND app.is_valid(whom)')$$,
  $$SELECT test.equal(count(*), 1) FROM community_core.personal_data() WHERE table_name::regclass = 'app.item'::regclass$$),
+('people', true, NULL,
+ $$SELECT count(*) FROM community_core.declare_people('app.item')$$,
+ $$SELECT test.equal(count(*), 1) FROM community_core.export_person_of('app.item', '12'); DELETE FROM app.item WHERE id = 12$$),
 ('retention', true, '(person int PRIMARY KEY, part int)',
  $$SELECT community_core.create_retention_policy('app.item', 'made', '1 day', 'summarize', '{"person": "who", "part": "count(*)"}',
        'app.other', condition => 'state = ''live'' AND app.is_valid(whom)', name => 'sums');

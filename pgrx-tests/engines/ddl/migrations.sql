@@ -25,7 +25,7 @@ INSERT INTO test.migration VALUES
  '{}', '{log, benchmark}'),
 (NULL, 'DROP FUNCTION app.is_valid', '{}', '{counter, rollup, retention, map}'),
 (NULL, 'CREATE TABLE app.fresh (LIKE app.item INCLUDING ALL); ALTER TABLE app.item RENAME TO former; ALTER TABLE app.fresh RENAME TO item',
- '{}', '{counter, rollup, log, recording, pair, choice, protection, rules, map, retention, benchmark}'),
+ '{}', '{counter, rollup, log, recording, pair, choice, protection, rules, map, people, retention, benchmark}'),
 (NULL, 'ALTER TABLE app.item OWNER TO pg_database_owner', '{}', '{counter, rollup, recording, choice, retention, benchmark}'),
 (NULL, $$ALTER TABLE app.item DROP note CASCADE; ALTER TABLE app.item ADD note text GENERATED ALWAYS AS ('n' || id::text) STORED$$,
  '{}', '{log, rules, retention}'),

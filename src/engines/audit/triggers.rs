@@ -8,11 +8,12 @@ use super::recording::capture;
 use super::recording::operation::Operation;
 use crate::error;
 use crate::pg::catalog::{self, qualified_name};
+use crate::pg::context::as_role;
 use crate::pg::context::with_settings;
 use crate::pg::record::Record;
 use crate::pg::sent_rows::each_new_row;
 use crate::pg::transition_tables::{count_rows, with_transition_tables};
-use crate::pg::{row, transaction};
+use crate::pg::{latest_snapshot, row, transaction};
 use pgrx::Uuid;
 use pgrx::prelude::*;
 use std::collections::BTreeSet;
@@ -106,9 +107,23 @@ fn audit_protect<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     let id = trigger.old().map(|old| old.get_by_name::<Uuid>("id"));
     if let Some(Ok(Some(person))) = id {
+        erase_rows_of(person);
         erase::erase_from(find::all(), &person.to_string());
     }
     Ok(None)
+}
+
+/// Has the map of personal data find the account's rows. The function is missing before ALTER EXTENSION UPDATE.
+fn erase_rows_of(account: Uuid) {
+    let may_call = "SELECT has_function_privilege($1, to_regproc('community_core.account_deleted'), 'EXECUTE')";
+    let role = catalog::role(c"pg_database_owner").unwrap_or_default();
+    as_role(role, || {
+        if catalog::values::<bool>(may_call, &[role.into()]) == [true] {
+            // The snapshot of the DELETE still shows the rows that its cascades removed.
+            let call = "SELECT community_core.account_deleted($1)";
+            latest_snapshot::keeping_active(|| catalog::values::<bool>(call, &[account.into()]));
+        }
+    });
 }
 
 /// AFTER a change of a recorded table: writes its entries into the log.

@@ -1,10 +1,11 @@
 //! Keeps pairs in canonical order: creates the trigger and the constraint, and runs the trigger.
 
-use super::setup::{as_owner, is_ordered, less, open};
+use super::existing_rows;
+use super::setup::{as_owner, has_own_check, is_ordered, less, open};
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
-use crate::error;
+use crate::error::{self, pair as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
 use crate::pg::column_order::ColumnOrder;
 use crate::pg::row::Row;
@@ -22,6 +23,7 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     let [low, high, check] = [&pair.low, &pair.high, &check].map(|name| quote_ident(name));
     let less = less(&table, &pair.low, &pair.high).unwrap_or("<".into());
     as_owner(table.owner, &[table.oid], || {
+        existing_rows::inspect(&table, pair, &less);
         store::write(table.oid, pair);
         latest_snapshot::run(&format!(
             "UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {high} {less} {low}"
@@ -63,6 +65,8 @@ pub fn remove(table: pg_sys::Oid) -> bool {
 struct Pair {
     table: pg_sys::Oid,
     order: ColumnOrder,
+    /// The table's CHECK refuses (a, a), with the name that clients know.
+    has_check: bool,
 }
 
 impl Remembered for Pair {
@@ -93,6 +97,7 @@ impl Pair {
         Pair {
             table: relation.oid(),
             order,
+            has_check: has_own_check(relation.oid(), &low.name, &high.name),
         }
     }
 }
@@ -100,7 +105,16 @@ impl Pair {
 /// Returns the new row with its pair in order. A WHEN clause could compare, but would forbid changing the columns' type.
 pub fn sort<'a>(trigger: &'a PgTrigger<'a>) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
     let pair = PAIRS.with(|pairs| pairs.get(trigger.trigger().tgoid, || Pair::of(trigger)));
-    let mut new = Row::old_and_new(trigger).1?;
+    let (old, new) = Row::old_and_new(trigger);
+    let mut new = new?;
+    // A row that was stored as (a, a) can still be updated.
+    if !pair.has_check
+        && pair.order.are_equal(&new)
+        && !old.is_some_and(|old| pair.order.are_equal(&old))
+    {
+        let table = qualified_name(&catalog::trigger_identity(trigger).relation);
+        error::raise(errors::same_person(&table));
+    }
     pair.order.sort(&mut new);
     Some(new.into_result())
 }

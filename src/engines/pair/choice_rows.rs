@@ -2,16 +2,18 @@
 //! two people. The second to choose waits for that row's lock and then sees both flags. A statement about many pairs
 //! locks them in order, so that two such statements do not deadlock.
 
-use super::setup::require_one_table;
+use super::setup::{has_own_check, require_one_table};
 use super::spec::MutualChoice;
+use crate::attachment::table::Table;
 use crate::attachment::{argument, store};
+use crate::error::{self, pair as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_safely, with_settings};
 use crate::pg::held_rows::Purpose;
 use crate::pg::row_set::Changes;
 use crate::pg::statement::Statement;
 use crate::pg::trigger_cache::{Registry, Remembered};
-use crate::pg::{latest_snapshot, lookup, open_statements, operators, side_table};
+use crate::pg::{latest_snapshot, lookup, open_statements, operators};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -148,6 +150,9 @@ struct Maintenance {
     update: Statement,
     delete: Statement,
     forget: Statement,
+    /// Finds people who choose themselves, while the matches lack the CHECK that refuses them.
+    self_choices: Option<Statement>,
+    name: String,
 }
 
 impl Remembered for Maintenance {
@@ -169,12 +174,12 @@ static WHOLE_STATEMENTS: Purpose = Purpose {
 
 impl Maintenance {
     fn of(choice: &MutualChoice, choices: &PgRelation) -> Maintenance {
-        let [side] = &choice.side_tables;
-        let found = side_table::find(choices.oid(), side);
+        let own = Table::existing(choices.oid());
+        let found = choice.side(&own);
         let mut tables = vec![choices.oid()];
         tables.extend(found.as_ref().map(|side| side.oid));
         // PostgreSQL itself says that a missing table does not exist.
-        let beside = format!("{}.{}", quote_ident(choices.namespace()), quote_ident(side));
+        let beside = choice.side_name(&own).to_string();
         let state = found.as_ref().map_or(beside, |side| side.name.clone());
         let mut names = with_settings(&[SAFE_SEARCH_PATH], || Names::new(choice, choices, state));
         for (column, number) in names.key.iter_mut().zip(1..) {
@@ -194,6 +199,12 @@ impl Maintenance {
             "SELECT {columns}, {balance} > 0 AS yes FROM ({said} UNION ALL {unsaid}) AS changes
              GROUP BY {columns} HAVING {balance} <> 0"
         );
+        let matches = own.beside(&choice.schema, &choice.matches).find_table();
+        tables.extend(matches);
+        let is_unchecked =
+            matches.is_some_and(|matches| !has_own_check(matches, &choice.low, &choice.high));
+        let [a, b] = [&choice.chooser, &choice.target].map(|column| quote_ident(column));
+        let self_choices = format!("{said} AND NOT {a} {0} {b} AND NOT {b} {0} {a}", names.less);
         let statement = |sql| Statement::new(sql, &[]);
         Maintenance {
             tables,
@@ -209,6 +220,8 @@ impl Maintenance {
             update: statement(upsert(&names, &changes, false)),
             delete: statement(set_flags(&names, &unsaid, false)),
             forget: statement(forget(&names)),
+            self_choices: is_unchecked.then(|| statement(self_choices)),
+            name: names.choices,
         }
     }
 
@@ -230,6 +243,11 @@ impl Maintenance {
                     .new
                     .iter()
                     .for_each(|rows| rows.register(client, "new_rows"));
+                if let (Some(find), Some(_)) = (&self.self_choices, &changes.new)
+                    && find.execute_sized(client, rows) > 0
+                {
+                    error::raise(errors::same_person(&self.name));
+                }
                 for statement in statements {
                     statement.execute_sized(client, rows);
                 }

@@ -2,14 +2,13 @@
 
 use super::spec::{CanonicalPair, MutualChoice};
 use super::{canonical, checks, mutual_choice};
-use crate::attachment::kind::{Engine, Kind, Unseen};
+use crate::attachment::kind::{Engine, Kind, Loss, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::pg::keeper::as_owner;
 use crate::pg::lookup::Name;
-use crate::pg::side_table;
 use crate::pg::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 
@@ -81,7 +80,13 @@ impl Kind for MutualChoice {
             names.column(matches, column);
         }
         self.match_scope = (match_scope != self.scope).then_some(match_scope);
-        names.side_tables(&self.side_tables);
+        match self.side_schema {
+            None => names.side_tables(&self.side_tables),
+            Some(_) if names.is_creating => (),
+            Some(_) => {
+                names.beside(&mut self.side_schema, &mut self.side_tables[0]);
+            }
+        }
     }
 
     fn problems(&self, check: &mut Check) -> Option<()> {
@@ -98,11 +103,28 @@ impl Kind for MutualChoice {
     }
 
     fn side_tables(&self) -> &[String] {
-        &self.side_tables
+        match self.side_schema {
+            None => &self.side_tables,
+            Some(_) => &[],
+        }
+    }
+
+    fn owned_relations(&self, table: &Table) -> Vec<Oid> {
+        let apart = self.side(table).filter(|_| self.side_schema.is_some());
+        Vec::from_iter(apart.map(|side| side.oid))
+    }
+
+    /// Nothing binds a side table in another schema. People's choices must not stop making matches unnoticed.
+    fn on_loss(&self, table: &Table) -> Loss {
+        let has_matches = table.beside(&self.schema, &self.matches).find().is_some();
+        match has_matches && self.side(table).is_none() {
+            true => Loss::Suspend,
+            false => Loss::Detach,
+        }
     }
 
     fn clean_up(&self, table: &Table) {
-        if let Some(side) = side_table::find(table.oid, &self.side_tables[0]) {
+        if let Some(side) = self.side(table) {
             as_owner(table.owner, || side.drop_table());
         }
     }

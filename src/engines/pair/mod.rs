@@ -4,6 +4,7 @@
 mod canonical;
 mod checks;
 mod choice_rows;
+mod existing_rows;
 mod kind;
 mod mutual_choice;
 mod setup;

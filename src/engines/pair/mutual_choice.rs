@@ -10,7 +10,6 @@ use crate::attachment::{check, side_tables, store};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::{self, qualified_name, run};
 use crate::pg::latest_snapshot;
-use crate::pg::lookup::Name;
 use crate::pg::side_table::{self, SideTable};
 use pgrx::prelude::*;
 use std::collections::BTreeSet;
@@ -60,9 +59,11 @@ pub fn create(wanted: &Wanted) {
             &wanted.scope.join(", "),
         ))
     });
+    let table = Table::existing(wanted.choices);
+    place_side_table(&table, &mut choice);
     check::require(wanted.choices, &choice);
     let former_side = former_side(wanted.choices);
-    let state = Name::new(schema, &choice.side_tables[0]).to_string();
+    let state = choice.side_name(&table).to_string();
     let names = Names::new(&choice, &choices, state);
     // PostgreSQL refuses to alter a table that is open.
     drop((choices, matches));
@@ -135,27 +136,48 @@ fn pair_of_matches(wanted: &Wanted, scope: Vec<String>) -> Option<(String, Strin
 
 /// Returns the side table that the triggers on the choices use, if there are any.
 fn former_side(choices: pg_sys::Oid) -> Option<SideTable> {
-    let [side] = store::read::<MutualChoice>(choices)?.side_tables;
-    side_table::find(choices, &side)
+    store::read::<MutualChoice>(choices)?.side(&Table::of(choices)?)
+}
+
+/// Chooses the schema of the side table. A repeated call keeps it.
+fn place_side_table(choices: &Table, choice: &mut MutualChoice) {
+    let running =
+        store::read::<MutualChoice>(choices.oid).filter(|running| running.side(choices).is_some());
+    let schema = match running {
+        Some(running) => running.side_name(choices).schema,
+        None => side_tables::schema_for(choices),
+    };
+    choice.side_schema = (schema != choices.name.schema).then_some(schema);
+    // Tables of several schemas can share a side schema.
+    if choice.side_schema.is_some()
+        && choice
+            .side(choices)
+            .is_some_and(|side| is_used_by_another(&side, choices.oid))
+    {
+        choice.side_tables[0].insert_str(0, &format!("{}_", choices.name.schema));
+    }
+}
+
+fn is_used_by_another(side: &SideTable, choices: pg_sys::Oid) -> bool {
+    let mut others = side_tables::all()
+        .into_iter()
+        .filter(|other| other.table.oid != choices);
+    others.any(|other| other.found.is_some_and(|its| its.oid == side.oid))
 }
 
 const SIDE_COMMENT: &str = "The choices of each pair, while one of the two says yes. Maintained by community_core.create_mutual_choice.";
 
 /// Only its owner may read the side table: it says who chose whom.
 fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Names) {
-    let [side] = &choice.side_tables;
+    let table = Table::existing(choices);
     // It may have outlived its triggers, which go with the extension. After a restore, only its comment identifies it.
     let is_ours = |side: &SideTable| {
         let comment = "SELECT obj_description($1, 'pg_class')";
-        let is_used_by = |other: &side_tables::Named| {
-            other.table.oid != choices
-                && other.found.as_ref().is_some_and(|its| its.oid == side.oid)
-        };
         side.is_bound
             || catalog::values::<String>(comment, &[side.oid.into()]) == [SIDE_COMMENT]
-                && !side_tables::all().iter().any(is_used_by)
+                && !is_used_by_another(side, choices)
     };
-    if let Some(former) = side_table::find(choices, side).filter(is_ours) {
+    if let Some(former) = choice.side(&table).filter(is_ours) {
         former.drop_table();
     }
     let state = &names.state;
@@ -172,7 +194,7 @@ fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Names)
         names.choices,
         names.key.join(", "),
     ));
-    if let Some(side) = side_table::find(choices, side) {
+    if let Some(side) = choice.side(&table).filter(|_| choice.side_schema.is_none()) {
         side_table::bind(side.oid, choices);
     }
 }

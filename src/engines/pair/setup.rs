@@ -4,7 +4,7 @@ use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
-use crate::pg::operators;
+use crate::pg::{lookup, operators};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -70,4 +70,19 @@ pub fn is_ordered(table: &Table, a: &str, b: &str) -> bool {
     let plan = plan.unwrap_or_else(|failure| error::spi(failure));
     let mut lines = plan.into_iter().flatten();
     lines.any(|line| line.contains("One-Time Filter: false"))
+}
+
+/// Finds a CHECK that only compares the columns $2, and is false where they are equal.
+const STRICT_CHECK: &str = r"
+SELECT true FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND cardinality(conkey) = 2 AND conkey <@ $2
+  AND pg_get_constraintdef(oid) ~ '[ .](<|>|<>)[ )]' AND pg_get_constraintdef(oid) !~ ' OR '";
+
+/// Checks whether a CHECK refuses (a, a). Unlike [`is_ordered`], this needs no privilege on the table.
+pub fn has_own_check(table: pg_sys::Oid, low: &str, high: &str) -> bool {
+    let columns = Vec::from_iter(
+        [low, high]
+            .into_iter()
+            .filter_map(|name| lookup::column_number(table, name)),
+    );
+    !catalog::latest::<bool>(STRICT_CHECK, &[table.into(), columns.into()]).is_empty()
 }

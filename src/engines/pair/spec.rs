@@ -1,5 +1,8 @@
 //! The arguments of the triggers of pairs and choices.
 
+use crate::attachment::table::Table;
+use crate::pg::lookup::Name;
+use crate::pg::side_table::{self, SideTable};
 use serde::{Deserialize, Serialize};
 
 /// The columns of a table whose pairs are kept in order: the argument of `canonicalize_pair`.
@@ -12,8 +15,11 @@ pub struct CanonicalPair {
 /// The argument of the triggers on a table of choices.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct MutualChoice {
-    /// The table with one row per pair, beside the choices.
+    /// The table with one row per pair.
     pub side_tables: [String; 1],
+    /// The schema of the side table, unless it is that of the choices.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub side_schema: Option<String>,
     /// The schema of the matches, unless it is that of the choices.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub schema: Option<String>,
@@ -32,6 +38,17 @@ pub struct MutualChoice {
 }
 
 impl MutualChoice {
+    pub fn side_name(&self, choices: &Table) -> Name {
+        choices.beside(&self.side_schema, &self.side_tables[0])
+    }
+
+    pub fn side(&self, choices: &Table) -> Option<SideTable> {
+        match self.side_schema {
+            None => side_table::find(choices.oid, &self.side_tables[0]),
+            Some(_) => side_table::find_apart(&self.side_name(choices), choices.owner),
+        }
+    }
+
     pub fn choice_key(&self) -> impl Iterator<Item = &String> + Clone {
         self.scope.iter().chain([&self.chooser, &self.target])
     }

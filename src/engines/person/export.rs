@@ -1,13 +1,18 @@
 //! Collects a person's rows by the map. Each table is read once, as its owner.
 
+use super::defaults;
+use super::link::Link;
 use super::map::{self, as_modules_owner};
-use super::spec::{Entry, Holds, Role};
+use super::search::{self, Person, any_of};
+use super::spec::{Holds, People, Role};
+use crate::attachment::store;
+use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
-use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal};
+use crate::pg::catalog::{self, quote_literal};
 use crate::pg::claims;
 use crate::pg::keeper::as_owner;
-use pgrx::pg_sys::{self, Oid};
-use pgrx::{PgRelation, Uuid};
+use pgrx::Uuid;
+use pgrx::pg_sys::Oid;
 
 /// Lists the columns to export, because Supabase keeps passwords and tokens in the same table.
 const ACCOUNT: &str = "SELECT jsonb_object_agg(c.key, c.value)::text FROM auth.users u, jsonb_each(to_jsonb(u)) c
@@ -18,22 +23,10 @@ const PRESENT_ADDRESS: &str = "SELECT i.value, 'infinity' FROM auth.users u, com
 const SCHEMAS_WITH: &str = "SELECT quote_ident(schema) FROM community_state.module_object
     WHERE origin = 'module' AND kind = $1 AND relation = $2 AND name = $3";
 
-/// The values by which rows refer to one person.
-#[derive(Default)]
-struct Person {
-    /// The account and its linkup users.
-    ids: Vec<Uuid>,
-    /// Confirmed addresses, each with the time until which it was the person's.
-    addresses: Vec<(String, String)>,
-}
-
 /// Returns the table and the JSON text of each row. Raises 42501 unless the caller is the person or the service.
 pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
     let id = error::required(person.or_else(claims::user), "person");
-    let incomplete = || catalog::values::<String>(include_str!("incomplete.sql"), &[]);
-    if let Some(schema) = as_modules_owner(incomplete).first() {
-        error::raise(errors::incomplete_map(schema));
-    }
+    require_complete_map();
     let ids = as_modules_owner(|| ids_of(id));
     let is_guest = catalog::role(c"anon") == Some(catalog::current_user());
     let is_own = !is_guest && claims::user().is_some_and(|caller| ids.contains(&caller));
@@ -52,36 +45,87 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
             );
         });
     }
-    let person = Person { ids, addresses };
-    let mut map = map::entries();
-    map.retain(|(_, entry)| entry.exported);
-    for entries in map.chunk_by(|one, other| one.0 == other.0) {
-        let table = catalog::open(entries[0].0);
-        let query = query(
-            &table,
-            entries.iter().map(|(_, entry)| entry).collect(),
-            &map,
-            &person,
-        );
-        let found = as_owner(catalog::owner(&table), || {
-            catalog::values::<String>(&query, &[person.ids.clone().into()])
-        });
-        let name = qualified_name(&table);
-        rows.extend(found.into_iter().map(|row| (name.clone(), row)));
+    let ids = ids.iter().map(Uuid::to_string).collect();
+    let mut links = map::links();
+    // A number can be the id of another table's person, and no account has one.
+    let has_people = !defaults::declared().is_empty();
+    let is_number = |link: &Link| {
+        link.entry.holds == Holds::Person
+            && (has_people || link.action.is_some())
+            && !search::holds_uuids(link)
+    };
+    links.retain(|link| link.serves(None) && link.entry.exported && !is_number(link));
+    rows.extend(collect(&links, &Person { ids, addresses }));
+    rows
+}
+
+/// As [`export`], for a person of a declared table. EXECUTE on the function decides who may call it.
+pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
+    let table = Table::existing(people);
+    let Some(People { key }) = store::read(people) else {
+        error::raise(errors::not_people(&table.name.to_string()))
+    };
+    let key = catalog::column(&catalog::open(people), &key);
+    let spell = format!(
+        "SELECT $1::{}::text",
+        catalog::type_name(catalog::base_type(key.type_oid), -1)
+    );
+    let ids = as_owner(table.owner, || catalog::values(&spell, &[id.into()]));
+    let mut links = map::links();
+    links.retain(|link| link.serves(Some(people)) && link.entry.exported);
+    if links
+        .iter()
+        .any(|link| link.table.name.schema != table.name.schema)
+    {
+        require_complete_map();
+    }
+    collect(
+        &links,
+        &Person {
+            ids,
+            ..Person::default()
+        },
+    )
+}
+
+fn require_complete_map() {
+    let incomplete = || catalog::values::<String>(include_str!("incomplete.sql"), &[]);
+    if let Some(schema) = as_modules_owner(incomplete).first() {
+        error::raise(errors::incomplete_map(schema));
+    }
+}
+
+fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
+    links.iter().for_each(search::require_fit);
+    let mut values = search::start(links, person);
+    search::descend(links, &mut values, |link, values, columns| {
+        search::read_table(link, values, columns, person)
+    });
+    let conditions = links.iter().zip(values);
+    let conditions = Vec::from_iter(conditions.map(|(link, values)| {
+        (
+            link,
+            search::condition(link, &Vec::from_iter(values), person),
+        )
+    }));
+    let mut rows = Vec::new();
+    for own in conditions.chunk_by(|one, other| one.0.table.oid == other.0.table.oid) {
+        let (table, query) = (&own[0].0.table, query(own.to_vec()));
+        let found = as_owner(table.owner, || catalog::values::<String>(&query, &[]));
+        rows.extend(found.into_iter().map(|row| (table.name.to_string(), row)));
     }
     rows
 }
 
 /// Raises the error that an export would meet with this entry, so that one entry cannot break all exports.
-pub fn rehearse(table: &PgRelation, entry: &Entry) {
+pub fn rehearse(link: &Link) {
+    search::require_fit(link);
     let anybody = Person {
         addresses: vec![(String::new(), "infinity".to_owned())],
         ..Person::default()
     };
-    let query = format!("{} LIMIT 0", query(table, vec![entry], &[], &anybody));
-    as_owner(catalog::owner(table), || {
-        catalog::values::<String>(&query, &[anybody.ids.into()])
-    });
+    let query = query(vec![(link, search::condition(link, &[], &anybody))]) + " LIMIT 0";
+    as_owner(link.table.owner, || catalog::values::<String>(&query, &[]));
 }
 
 fn schemas_with(kind: &str, relation: &str, name: &str) -> Vec<String> {
@@ -122,96 +166,22 @@ fn addresses_of(ids: &[Uuid]) -> Vec<(String, String)> {
 }
 
 /// A row that several entries find appears once, as the entry that excludes least shows it.
-fn query(
-    table: &PgRelation,
-    mut entries: Vec<&Entry>,
-    map: &[(Oid, Entry)],
-    person: &Person,
-) -> String {
-    entries.sort_by_key(|entry| entry.columns_with(Role::Excluded).len());
-    let (mut cases, mut conditions) = (Vec::new(), Vec::new());
-    for entry in entries {
-        let condition = condition(table, entry, map, person);
+fn query(mut conditions: Vec<(&Link, String)>) -> String {
+    let table = catalog::open(conditions[0].0.table.oid);
+    conditions.sort_by_key(|(link, _)| link.entry.columns_with(Role::Excluded).len());
+    let case = |(link, condition): &(&Link, String)| {
         // An excluded column that is missing may have another name now: the error keeps it from the export.
-        let literal = |name: &String| quote_literal(&catalog::column(table, name).name);
-        let excluded: Vec<_> = entry
-            .columns_with(Role::Excluded)
-            .iter()
-            .map(literal)
-            .collect();
-        cases.push(format!(
+        let literal = |name: &String| quote_literal(&catalog::column(&table, name).name);
+        let excluded = Vec::from_iter(link.entry.columns_with(Role::Excluded).iter().map(literal));
+        format!(
             "WHEN {condition} THEN ARRAY[{}]::text[]",
             excluded.join(", ")
-        ));
-        conditions.push(condition);
-    }
+        )
+    };
     format!(
         "SELECT (to_jsonb(t.*) - CASE {} END)::text FROM {} t WHERE {}",
-        cases.join(" "),
-        qualified_name(table),
-        any_of(conditions)
+        Vec::from_iter(conditions.iter().map(case)).join(" "),
+        catalog::qualified_name(&table),
+        any_of(conditions.iter().map(|(_, condition)| condition.clone()))
     )
-}
-
-/// Returns SQL that is true for the person's rows of `t`. `$1` is the list of ids.
-fn condition(table: &PgRelation, entry: &Entry, map: &[(Oid, Entry)], person: &Person) -> String {
-    let column = catalog::column(table, &entry.key());
-    let key = format!("t.{}", quote_ident(&column.name));
-    let unfit = |needed| -> ! {
-        error::raise(errors::unfit_column(
-            &qualified_name(table),
-            &column.name,
-            needed,
-        ))
-    };
-    let found = match (entry.holds, catalog::base_type(column.type_oid)) {
-        (Holds::Person, pg_sys::UUIDOID) => format!("{key} = ANY ($1)"),
-        (Holds::Person, pg_sys::UUIDARRAYOID) => format!("{key} && $1"),
-        (Holds::Person, pg_sys::TEXTOID | pg_sys::VARCHAROID) => {
-            format!("{key} = ANY ($1::text[])")
-        }
-        (Holds::Person | Holds::Copy, _) => unfit("the person's id as uuid, uuid[] or text"),
-        (Holds::Address, _) => {
-            let date = entry.columns_with(Role::Date).pop();
-            let date = date.map_or("'infinity'".to_owned(), |date| {
-                format!("t.{}", quote_ident(&date))
-            });
-            // A row without a time belongs to the present address.
-            any_of(person.addresses.iter().map(|(address, until)| {
-                format!(
-                    "lower({key}) = {} AND coalesce({date} <= {until}::timestamptz, {until} = 'infinity')",
-                    quote_literal(address),
-                    until = quote_literal(until)
-                )
-            }))
-        }
-        (Holds::Parent, _) => {
-            let (parent, id) =
-                map::parent(table, &column.name).unwrap_or_else(|| unfit("a foreign key"));
-            let parent = catalog::open(parent);
-            let entries = map
-                .iter()
-                .filter(|(other, entry)| *other == parent.oid() && entry.holds != Holds::Parent);
-            let conditions = entries.map(|(_, entry)| condition(&parent, entry, map, person));
-            if catalog::owner(&parent) != catalog::owner(table) {
-                unfit("a foreign key to a table of the same owner");
-            }
-            format!(
-                "{key} = ANY (ARRAY(SELECT t.{} FROM {} t WHERE {}))",
-                quote_ident(&id),
-                qualified_name(&parent),
-                any_of(conditions)
-            )
-        }
-    };
-    format!(
-        "({found}) AND ({})",
-        entry.condition.as_deref().unwrap_or("true")
-    )
-}
-
-fn any_of(conditions: impl IntoIterator<Item = String>) -> String {
-    conditions
-        .into_iter()
-        .fold("false".to_owned(), |all, one| format!("{all} OR {one}"))
 }

@@ -1,22 +1,18 @@
-//! Describes an entry of the map of personal data.
+//! Describes an entry of the map of personal data, and a table of people.
 
-use super::spec::{Entry, Holds};
+use super::link::Link;
+use super::spec::{Entry, Holds, Id, People};
+use super::{defaults, map};
 use crate::attachment::kind::{Engine, Kind};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
-use crate::pg::catalog::{latest, quote_literal};
+use crate::error::person as errors;
+use crate::pg::catalog::{self, latest, quote_literal};
 use pgrx::pg_sys::{self, Oid};
 
 const FUNCTION: &str = "personal_data_entry";
-
-const PERSON_IDS: [Oid; 4] = [
-    pg_sys::UUIDOID,
-    pg_sys::UUIDARRAYOID,
-    pg_sys::TEXTOID,
-    pg_sys::VARCHAROID,
-];
 
 const REFERENCED: &str = "
 SELECT confrelid FROM pg_constraint WHERE conrelid = $1 AND conkey = ARRAY[$2] AND contype = 'f' AND conparentid = 0";
@@ -55,22 +51,44 @@ impl Kind for Entry {
             check.table,
             format!("column \"{}\" of {}", key.name, key.table),
         );
+        let (id, is_stored) = (Id::of(key.base_type), || {
+            map::declared(table.oid, &key.name).is_some()
+        });
+        let has_numbers = || {
+            defaults::declared()
+                .iter()
+                .any(|people| people.id == Some(Id::Integer))
+        };
         match self.holds {
-            Holds::Person if !PERSON_IDS.contains(&key.base_type) => {
+            Holds::Person if id.is_none() || id == Some(Id::Integer) && !has_numbers() => {
                 let text = format!("{title} has the unsupported type {}", key.type_name);
                 check.note(text, Level::Tolerated);
+                return None;
             }
+            Holds::Person if id != Some(Id::Integer) => return None,
             // These refuse no migration, because `pg_restore --clean` drops foreign keys before triggers.
-            Holds::Parent => match latest(REFERENCED, &[table.oid.into(), key.number.into()]).pop()
-            {
-                None => check.note(format!("{title} has no foreign key"), Level::Warns),
-                Some(parent) => {
-                    let parent = Table::of(parent).filter(|parent| parent.owner != table.owner)?;
-                    let text = format!("{} and {} have different owners", table.name, parent.name);
+            Holds::Parent => {
+                let parent = latest(REFERENCED, &[table.oid.into(), key.number.into()]).pop();
+                let text = match parent.and_then(Table::of) {
+                    None => Some(format!("{title} has no foreign key")),
+                    Some(parent) => (parent.owner != table.owner).then(|| {
+                        format!("{} and {} have different owners", table.name, parent.name)
+                    }),
+                };
+                if let Some(text) = text {
                     check.note(text, Level::Warns);
+                    return None;
                 }
-            },
+            }
+            Holds::Address if catalog::find("auth", "users").is_some() => return None,
             _ => (),
+        }
+        // The entries of a chain can be declared in any order, so the create call says nothing.
+        if check.wants_warnings && is_stored() && !reaches_a_person(table.oid, &key.name) {
+            check.note(
+                format!("{title} leads to no person, so no export has its rows"),
+                Level::Off,
+            );
         }
         Some(())
     }
@@ -82,5 +100,77 @@ impl Kind for Entry {
 
     fn label(&self, _table: &Table) -> Option<String> {
         Some(self.key()).filter(|key| !key.is_empty())
+    }
+}
+
+fn reaches_a_person(table: Oid, column: &str) -> bool {
+    let mut links = map::links();
+    links.retain(|link| link.entry.exported);
+    let is_start = |link: &Link| match link.entry.holds {
+        Holds::Person => {
+            let id = link
+                .table
+                .column(&link.place.1)
+                .and_then(|key| Id::of(key.base_type));
+            !link.people.is_empty() || matches!(id, Some(Id::Uuid | Id::Text))
+        }
+        Holds::Address => catalog::find("auth", "users").is_some(),
+        Holds::Parent | Holds::Copy => false,
+    };
+    let mut open = Vec::from_iter(
+        links
+            .iter()
+            .filter(|link| link.place == (table, column.to_owned())),
+    );
+    let mut seen = Vec::new();
+    while let Some(link) = open.pop() {
+        if is_start(link) {
+            return true;
+        }
+        if let Some((parent, _)) = link
+            .parent
+            .as_ref()
+            .filter(|(parent, _)| !seen.contains(parent))
+        {
+            seen.push(*parent);
+            open.extend(links.iter().filter(|other| other.table.oid == *parent));
+        }
+    }
+    false
+}
+
+impl Kind for People {
+    fn engine() -> &'static Engine {
+        static ENGINE: Engine = Engine::of::<People>("table of people", &["person_deleted"]);
+        &ENGINE
+    }
+
+    /// Row triggers fire in the order of their names. The capital puts this one before the cascades of foreign keys.
+    fn triggers(&self) -> Vec<Definition> {
+        vec![Definition::per_row(
+            "Person_deleted",
+            "AFTER DELETE",
+            "person_deleted",
+        )]
+    }
+
+    fn names(&mut self, names: &mut Names) {
+        names.own_column(&mut self.key);
+    }
+
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        let key = check.table.column(&self.key)?;
+        if Id::of(key.base_type).is_none() || key.base_type == pg_sys::UUIDARRAYOID {
+            check.refuse(errors::unfit_key_of_people(
+                &key.table,
+                &key.name,
+                &key.type_name,
+            ));
+        }
+        Some(())
+    }
+
+    fn undo(&self, table: &Table) -> String {
+        format!("undeclare_people({})", table.literal())
     }
 }

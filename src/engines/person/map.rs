@@ -1,8 +1,12 @@
 //! Reads and changes the map of personal data.
 
+use super::defaults;
+use super::foreign_keys::{Action, ForeignKeys};
+use super::link::Link;
 use super::spec::Entry;
+use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store, trigger};
-use crate::pg::catalog;
+use crate::pg::catalog::{self, Required};
 use crate::pg::context::with_settings;
 use crate::pg::keeper::as_owner;
 use pgrx::{PgRelation, pg_sys};
@@ -20,30 +24,31 @@ pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
     )
 }
 
-/// Returns all entries with their tables, ordered by table.
-pub fn entries() -> Vec<(pg_sys::Oid, Entry)> {
+/// Returns all entries, ordered by table and column.
+pub fn links() -> Vec<Link> {
     let read = || {
         catalog::rows(include_str!("map.sql"), &[], |row| {
-            let text = row.get::<String>(2)?.unwrap_or_default();
-            Ok((
-                row.get(1)?.unwrap_or_default(),
-                argument::read(TRIGGER, "a table of the map", &[text]),
-            ))
+            let mut entry: Entry =
+                argument::read(TRIGGER, "a table of the map", &[row.required(2)?]);
+            let action = row.get::<String>(3)?.map(|letter| Action::of(&letter));
+            entry.erasure = entry.erasure.or(action.map(Action::sentence));
+            Ok(Table::of(row.required(1)?).zip(Some(entry)))
         })
     };
-    as_modules_owner(|| with_settings(&[(c"jit", "off")], read))
-}
-
-/// Returns the table and the column that a foreign key of one column refers to.
-pub fn parent(table: &PgRelation, column: &str) -> Option<(pg_sys::Oid, String)> {
-    let query = "SELECT k.confrelid, a.attname::text FROM pg_constraint k
-                 JOIN pg_attribute a ON a.attrelid = k.confrelid AND a.attnum = k.confkey[1]
-                 WHERE k.conrelid = $1 AND k.conkey = ARRAY[$2] AND k.conparentid = 0";
-    let arguments = [
-        table.oid().into(),
-        catalog::column(table, column).number.into(),
-    ];
-    catalog::rows(query, &arguments, |row| Ok(row.get(1)?.zip(row.get(2)?))).pop()?
+    with_settings(&[(c"jit", "off")], || {
+        let (entries, keys) = (
+            as_modules_owner(read).into_iter().flatten(),
+            ForeignKeys::read(),
+        );
+        let mut links =
+            Vec::from_iter(entries.map(|(table, entry)| Link::new(table, entry, &keys)));
+        let people = defaults::declared();
+        if !people.is_empty() {
+            defaults::add(&mut links, &people, &keys);
+        }
+        links.sort_by_cached_key(|link| (link.table.name.to_string(), link.place.1.clone()));
+        links
+    })
 }
 
 pub fn open_own(table: pg_sys::Oid) -> PgRelation {
@@ -65,7 +70,7 @@ pub fn remove(table: pg_sys::Oid, key: &str) -> bool {
     entry.inspect(|entry| store::remove(table, entry)).is_some()
 }
 
-fn declared(table: pg_sys::Oid, key: &str) -> Option<Entry> {
+pub fn declared(table: pg_sys::Oid, key: &str) -> Option<Entry> {
     let all = store::attachments::<Entry>(table);
     let mut entries = all.iter().filter_map(|one| one.typed::<Entry>());
     entries.find(|entry| entry.key() == key).cloned()

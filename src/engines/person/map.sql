@@ -22,9 +22,7 @@ WITH RECURSIVE declared AS (
     SELECT k.conrelid, k.conkey[array_position(k.confkey, p.number)], k.confdeltype
     FROM person p JOIN pg_constraint k ON k.confrelid = p.relation AND p.number = ANY (k.confkey)
 ), reference AS (
-    SELECT p.relation, a.attname::text AS name,
-           min(CASE p.action WHEN 'c' THEN 'The row is deleted.' WHEN 'n' THEN 'The row stays without the id.'
-                             WHEN 'd' THEN 'The row stays without the id.' ELSE 'The foreign key refuses the deletion.' END) AS erasure
+    SELECT p.relation, a.attname::text AS name, min(translate(p.action::text, 'r', 'a')) AS action
     FROM person p JOIN pg_attribute a ON a.attrelid = p.relation AND a.attnum = p.number GROUP BY 1, 2
 ), implied AS (
     SELECT o.relation, a.attname::text AS name, jsonb_build_object(
@@ -40,9 +38,7 @@ WITH RECURSIVE declared AS (
     WHERE a.attname::text <> ALL (o.columns) AND NOT has_column_privilege('authenticated', o.relation, a.attnum, 'SELECT')
     GROUP BY o.relation
 )
-SELECT e.relation, (e.spec || jsonb_build_object('erasure', coalesce(e.spec ->> 'erasure', r.erasure),
-                                                 'columns', coalesce(h.columns, '{}') || (e.spec -> 'columns')))::text
+SELECT e.relation, (e.spec || jsonb_build_object('columns', coalesce(h.columns, '{}') || (e.spec -> 'columns')))::text, r.action
 FROM (TABLE declared UNION ALL TABLE implied) e LEFT JOIN reference r ON r.relation = e.relation AND r.name = e.name COLLATE "C"
 LEFT JOIN hidden h ON h.relation = e.relation
 JOIN pg_class c ON c.oid = e.relation AND c.relpersistence <> 't'
-ORDER BY e.relation::regclass::text COLLATE "C", e.name COLLATE "C"

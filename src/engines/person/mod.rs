@@ -2,18 +2,29 @@
 //!
 //! An entry of the map is a trigger on its table that does nothing. Its argument stores the entry, so the entry is
 //! dumped, renamed and dropped with the table. In a module's tables, each foreign key to a person is an entry by itself.
+//! So is each foreign key to a declared table of people. Deleting a person erases the copies in erasable recordings.
 
+mod declare;
+mod defaults;
 mod due;
+mod erase;
 mod export;
+mod foreign_keys;
 mod kind;
+mod link;
 mod map;
+mod people;
+mod search;
 pub mod spec;
 
+use self::link::Link;
 use self::spec::{Entry, Holds, Role};
 use crate::error::{self, person as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, qualified_name};
+use crate::pg::context::with_settings;
 use crate::pg::expression::Expression;
+use crate::pg::jsonb_text::JsonbText;
 use crate::pg::limited::{self, List, Long, Short, Text};
 use crate::pg::utf8::Utf8;
 use crate::text::redact::{Kind, Redactor};
@@ -63,10 +74,7 @@ fn declare_personal_data(
     if entry.stays && entry.erasure.is_none() {
         error::raise(errors::stays_without_reason(&qualified_name(&table), key));
     }
-    if entry.exported {
-        export::rehearse(&table, &entry);
-    }
-    map::store(table.oid(), entry);
+    declare::declare(table.oid(), entry);
 }
 
 #[pg_extern]
@@ -92,9 +100,9 @@ fn personal_data() -> TableIterator<
         name!(stays, bool),
     ),
 > {
-    TableIterator::new(map::entries().into_iter().map(|(table, entry)| {
+    TableIterator::new(map::links().into_iter().map(|Link { table, entry, .. }| {
         (
-            qualified_name(&catalog::open(table)),
+            table.name.to_string(),
             entry.key(),
             entry.holds.name(),
             entry.exported,
@@ -112,6 +120,70 @@ fn export_person_as_text(
     person: Option<Uuid>,
 ) -> TableIterator<'static, (name!(table_name, String), name!(data, String))> {
     TableIterator::new(export::export(person))
+}
+
+#[pg_extern]
+fn declare_people(
+    table: Option<Regclass>,
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(column_name, String),
+        name!(exported, bool),
+        name!(exclude, Vec<String>),
+        name!(erasure, Option<String>),
+    ),
+> {
+    let links = people::declare(required(table, "table").oid());
+    TableIterator::new(links.into_iter().map(|Link { table, entry, .. }| {
+        (
+            table.name.to_string(),
+            entry.key(),
+            entry.exported,
+            entry.columns_with(Role::Excluded),
+            entry.erasure,
+        )
+    }))
+}
+
+#[pg_extern]
+fn undeclare_people(table: Option<Regclass>) -> bool {
+    people::undeclare(required(table, "table").oid())
+}
+
+#[pg_extern(stable)]
+fn export_person_of(
+    people: Option<Regclass>,
+    id: Option<&str>,
+) -> TableIterator<'static, (name!(table_name, String), name!(data, JsonbText))> {
+    let (people, id) = (required(people, "people").oid(), required(id, "id"));
+    let rows = with_settings(&[(c"timezone", "UTC"), (c"jit", "off")], || {
+        export::export_of(people, id)
+    });
+    TableIterator::new(
+        rows.into_iter()
+            .map(|(table, data)| (table, JsonbText(data))),
+    )
+}
+
+#[pg_extern(stable, strict)]
+fn account_deleted(account: Uuid) -> bool {
+    let note = |accounts: &pg_sys::Oid| {
+        erase::note(((*accounts, "id".to_owned()), None), |column| {
+            (column == "id").then(|| account.to_string())
+        });
+    };
+    catalog::find("auth", "users").inspect(note).is_some()
+}
+
+/// Row trigger of `declare_people`.
+#[pg_trigger]
+fn person_deleted<'a>(
+    trigger: &'a PgTrigger<'a>,
+) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
+    people::note_deletion(trigger);
+    Ok(None)
 }
 
 /// A mark replaces every match, so a long one would multiply the text.
@@ -199,5 +271,16 @@ extension_sql_file!(
         redact_document_text,
         delete_next_due_account,
         personal_data_entry
+    ]
+);
+extension_sql_file!(
+    "../../../sql/extension/people.sql",
+    name = "people_comments",
+    requires = [
+        declare_people,
+        undeclare_people,
+        export_person_of,
+        account_deleted,
+        person_deleted
     ]
 );

@@ -1,9 +1,38 @@
-//! The argument of the trigger that is an entry of the map.
+//! The arguments of the triggers that store an entry of the map, and a table of people.
 
 use crate::attachment::argument;
 use crate::error::{self, person as errors};
+use crate::pg::catalog::type_name;
+use pgrx::pg_sys::{self, Oid};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+/// The argument of the trigger on a table of people.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub struct People {
+    pub key: String,
+}
+
+/// The kinds of types that hold people's ids.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Id {
+    Uuid,
+    Integer,
+    Text,
+}
+
+impl Id {
+    pub fn of(base_type: Oid) -> Option<Id> {
+        match base_type {
+            pg_sys::UUIDOID | pg_sys::UUIDARRAYOID => Some(Id::Uuid),
+            pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => Some(Id::Integer),
+            pg_sys::TEXTOID | pg_sys::VARCHAROID | pg_sys::BPCHAROID => Some(Id::Text),
+            other => type_name(other, -1)
+                .ends_with(".citext")
+                .then_some(Id::Text),
+        }
+    }
+}
 
 /// An entry of the map: the argument of its trigger.
 #[derive(Clone, Serialize, Deserialize)]

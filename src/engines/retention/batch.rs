@@ -1,15 +1,15 @@
 //! Applies a policy to a batch of rows. It locks the oldest rows that are due, and treats them in one statement. If a
 //! row fails, for example because another table refers to it, the batch is split, so that only that row stays.
 
+use super::copies::{Copies, chosen};
 use super::idle;
 use super::policy::{self, Policy};
 use crate::error::{self, retention as errors};
-use crate::pg::catalog::{self, qualified_name, quote_ident, run};
+use crate::pg::catalog::{self, qualified_name, quote_ident, run, written};
 use crate::pg::context::as_role_restricted;
 use crate::pg::expression::Expression;
 use crate::pg::removal::removing;
 use crate::pg::subtransaction::{attempt, message, sql_error_code};
-use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use pgrx::{PgRelation, Uuid};
 use std::collections::BTreeMap;
@@ -91,10 +91,11 @@ impl<'a> Batch<'a> {
             last: rows.last().cloned(),
             ..Outcome::default()
         };
+        let copies = Copies::of(self.policy);
         let (mut rest, mut count) = (&rows[..], rows.len());
         while !rest.is_empty() {
             let (some, others) = rest.split_at(count.min(rest.len()));
-            match attempt(|| self.treat::<i64>("", some)) {
+            match attempt(|| copies.erasing(some, || self.treat::<i64>("", some))) {
                 Ok(Some(treated)) => {
                     outcome.treated += treated;
                     outcome.stayed += some.len() as i64 - treated;
@@ -125,16 +126,6 @@ impl<'a> Batch<'a> {
     }
 }
 
-/// Runs a statement that writes or locks rows, and returns its first column without NULLs.
-fn written<T: FromDatum + IntoDatum>(sql: &str, arguments: &[DatumWithOid]) -> Vec<T> {
-    let values = Spi::connect_mut(|client| -> spi::Result<Vec<Option<T>>> {
-        let rows = client.update(sql, None, arguments)?;
-        rows.map(|row| row.get(1)).collect()
-    });
-    let values = values.unwrap_or_else(|failure| error::spi(failure));
-    values.into_iter().flatten().collect()
-}
-
 /// Checks for errors of the session or the server, such as a cancelled query or a full disk.
 fn is_about_no_row(code: PgSqlErrorCode) -> bool {
     use PgSqlErrorCode::{ERRCODE_DISK_FULL, ERRCODE_IO_ERROR, ERRCODE_QUERY_CANCELED};
@@ -146,8 +137,7 @@ fn is_about_no_row(code: PgSqlErrorCode) -> bool {
 /// The statement that treats rows, and the condition of a row that it has yet to treat.
 fn treatment(table: &PgRelation, policy: &Policy) -> (String, Option<String>) {
     let (name, columns) = (&policy.table_name, &policy.spec.columns);
-    let rows = "unnest($1::text[]) AS chosen WHERE t.tableoid = split_part(chosen, '|', 1)::oid
-                AND t.ctid = split_part(chosen, '|', 2)::tid";
+    let rows = chosen("t");
     if columns.is_empty() || policy.spec.summary.is_some() {
         let summarized = policy.spec.summary.iter();
         let summarized = summarized.map(|summary| summarize(table, summary, columns));

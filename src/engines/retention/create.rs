@@ -4,7 +4,8 @@
 use super::batch::Batch;
 use super::policy::{Policy, all, open, safely};
 use super::spec::{LOGGED, Retention, TRIGGER};
-use crate::attachment::{check, store};
+use crate::attachment::table::Table;
+use crate::attachment::{check, side_tables, store};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
 use crate::pg::context::as_role_restricted;
@@ -14,6 +15,8 @@ use pgrx::PgRelation;
 use pgrx::prelude::*;
 use serde_json::Value;
 use std::collections::BTreeMap;
+
+const DEFAULT_LOG: &str = "retention_log";
 
 /// Creates or changes a policy, and returns its name. `columns` are those of the spec as the caller wrote them.
 pub fn create(
@@ -37,13 +40,15 @@ pub fn create(
     };
     replaced.retain(|old| old.spec.name == spec.name || is_same(&old.spec));
     warn(&spec, &replaced);
+    spec.log_schema = log_schema(&Table::existing(table), &spec.log);
     let policy = Policy {
         table,
         table_name,
         spec,
     };
     let work = || {
-        make_log(relation.namespace(), &policy, owner);
+        let schema = policy.spec.log_schema.as_deref();
+        make_log(schema.unwrap_or(relation.namespace()), &policy, owner);
         check::require(table, &policy.spec);
         let now = pgrx::datum::datetime_support::now();
         Batch::of(&relation, &policy, policy.cutoff(now)).rehearse();
@@ -59,6 +64,22 @@ pub fn create(
     };
     safely(|| as_role_restricted(owner, work));
     policy.spec.name
+}
+
+/// Returns the schema of the log, unless it is the table's. A log that exists goes on, and a new default one lies in the
+/// side schema.
+fn log_schema(table: &Table, log: &str) -> Option<String> {
+    let running = all(Some(table.oid)).into_iter().map(|policy| policy.spec);
+    let known = running
+        .filter(|spec| spec.log == log)
+        .map(|spec| spec.log_schema);
+    let mut existing = known
+        .chain([None])
+        .filter(|schema| table.beside(schema, log).find().is_some());
+    existing.next().unwrap_or_else(|| {
+        let schema = (log == DEFAULT_LOG).then(|| side_tables::schema_for(table));
+        schema.filter(|schema| *schema != table.name.schema)
+    })
 }
 
 fn policy_name(given: Option<&str>, spec: &Retention) -> String {

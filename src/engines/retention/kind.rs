@@ -1,5 +1,6 @@
 //! Describes a retention policy.
 
+use super::copies::ERASE_LOG;
 use super::spec::{LOGGED, Retention, TRIGGER};
 use crate::attachment::kind::{Engine, Kind, Loss};
 use crate::attachment::names::Names;
@@ -21,6 +22,7 @@ impl Kind for Retention {
         static ENGINE: Engine = Engine {
             is_labelled: true,
             names_bare_tables: true,
+            options: &[ERASE_LOG],
             ..Engine::of::<Retention>("retention policy", &[FUNCTION])
         };
         &ENGINE

@@ -4,6 +4,7 @@
 //! policy is dumped, renamed and dropped with the table.
 
 mod batch;
+mod copies;
 mod create;
 mod idle;
 mod kind;

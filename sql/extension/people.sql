@@ -1,0 +1,69 @@
+-- The comments of the functions for an application's own table of people.
+
+COMMENT ON FUNCTION declare_people(regclass) IS
+$$Makes a table a table of people, so that its foreign keys supply the map of personal data.
+
+Each column that refers to the table is on the map, also one that a later migration adds. The export leaves out columns
+that look like secrets, and rows in which the person is one of several parties. A notice names each of them, and
+`declare_personal_data` decides otherwise. Deleting a person erases their rows' values in erasable recordings, when the
+transaction commits.
+
+Arguments:
+- table: A table of the caller, with a primary key of one column of type uuid, integer or text.
+
+Returns: The entries of the map that lead to these people.
+
+Errors:
+- 22004: `table` is NULL.
+- 42501: The caller does not own the table.
+- 42804: The primary key has another type.
+- 42809: The relation is not a table.
+- 55000: The table has no primary key of one column.
+
+Example:
+SELECT * FROM community_core.declare_people('members');
+$$;
+
+COMMENT ON FUNCTION undeclare_people(regclass) IS
+$$Undoes `declare_people`, and changes no row.
+
+The entries that `declare_personal_data` made stay.
+
+Arguments:
+- table: A table of the caller.
+
+Returns: True if it was a table of people.
+
+Errors:
+- 22004: `table` is NULL.
+- 42501: The caller does not own the table.
+- 42809: The relation is not a table.
+
+Example:
+SELECT community_core.undeclare_people('members');
+$$;
+
+COMMENT ON FUNCTION export_person_of(regclass, text) IS
+$$Returns the rows of one person of a declared table of people.
+
+It reads each table as its owner. A role with EXECUTE on this function can export every person of every declared table.
+
+Arguments:
+- people: A table of `declare_people`.
+- id: The person's primary key, as text. An unknown id gives no rows.
+
+Errors:
+- 22004: An argument is NULL.
+- 22023: The table is not declared, or an entry of the map is unfit.
+- 22P02: `id` is no value of the key's type.
+- 42501: The caller lacks EXECUTE.
+
+Example:
+SELECT * FROM community_core.export_person_of('members', '42');
+$$;
+
+COMMENT ON FUNCTION person_deleted() IS
+'Trigger function of declare_people. It has the rows of a deleted person erased from erasable recordings before the commit.';
+
+COMMENT ON FUNCTION account_deleted(uuid) IS
+'Internal. Has the rows of an account erased from erasable recordings before the commit, unless the account exists then.';

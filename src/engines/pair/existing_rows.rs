@@ -1,0 +1,94 @@
+//! Tells the owner what stands in the way of ordering the rows that a table already has.
+
+use super::setup::is_ordered;
+use super::spec::CanonicalPair;
+use crate::attachment::table::Table;
+use crate::error::{self, pair as errors};
+use crate::pg::catalog::{self, latest, quote_ident};
+use crate::pg::{latest_snapshot, operators};
+use pgrx::PgLogLevel;
+
+/// Finds the columns that may depend on the direction of a pair: all but those of the pair and the primary key.
+const OTHER_COLUMNS: &str = "
+SELECT quote_ident(attname) FROM pg_attribute
+WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attname::text <> ALL ($2) ORDER BY attnum";
+
+/// Refuses pairs that cannot be ordered, and warns of what ordering does to the others. Runs as the table's owner.
+pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
+    if is_ordered(table, &pair.low, &pair.high) {
+        return;
+    }
+    let name = table.name.to_string();
+    let [low, high] = [&pair.low, &pair.high].map(|column| quote_ident(column));
+    let equal = |a: &str, b: &str| {
+        let [left, right] = [a, b].map(|name| table.column(name).map(|column| column.base_type));
+        let operator = left
+            .zip(right)
+            .and_then(|(left, right)| operators::equal(left, right));
+        format!(
+            "x.{} {} y.{}",
+            quote_ident(a),
+            operator.unwrap_or("=".to_owned()),
+            quote_ident(b)
+        )
+    };
+    let mut keys = table.unique_keys(None);
+    keys.retain(|key| key.contains(&pair.low) && key.contains(&pair.high));
+    let scope = keys
+        .iter()
+        .min_by_key(|key| key.len())
+        .into_iter()
+        .flatten();
+    let scope = scope.filter(|column| ![&pair.low, &pair.high].contains(column));
+    let mirror = [equal(&pair.low, &pair.high), equal(&pair.high, &pair.low)].into_iter();
+    let mirror = Vec::from_iter(mirror.chain(scope.map(|column| equal(column, column))));
+    let has_mirror = format!(
+        "EXISTS (SELECT FROM {name} y WHERE {})",
+        mirror.join(" AND ")
+    );
+    let is_reversed = format!("x.{high} {less} x.{low}");
+    let is_self = format!("NOT {is_reversed} AND NOT x.{low} {less} x.{high}");
+    let find = |condition: &str| {
+        let sql = format!(
+            "SELECT count(*) || ', such as ' || min(format('(%s, %s)', x.{low}, x.{high})) FROM {name} x WHERE {condition}"
+        );
+        latest_snapshot::reading(|| catalog::values::<String>(&sql, &[])).pop()
+    };
+    let (twice, selves) = (
+        find(&format!("{is_reversed} AND {has_mirror}")),
+        find(&is_self),
+    );
+    let list = format!("SELECT * FROM {name} x WHERE {has_mirror};");
+    let faults = [
+        twice
+            .as_ref()
+            .map(|found| format!("pairs in both directions ({found})")),
+        selves
+            .as_ref()
+            .map(|found| format!("pairs with themselves ({found})")),
+    ];
+    let faults = Vec::from_iter(faults.into_iter().flatten()).join(" and ");
+    match (twice, selves) {
+        (Some(_), _) if !keys.is_empty() => {
+            error::raise(errors::stored_twice(&name, &faults, &list))
+        }
+        (_, Some(_)) => error::raise(errors::stored_with_itself(&name, &faults, &list)),
+        (Some(_), None) => {
+            let list =
+                format!("SELECT {low}, {high} FROM {name} GROUP BY 1, 2 HAVING count(*) > 1;");
+            errors::become_equal(&name, &faults, &list).report(PgLogLevel::WARNING);
+        }
+        (None, None) => (),
+    }
+    let known = [
+        table.primary_key(),
+        vec![pair.low.clone(), pair.high.clone()],
+    ]
+    .concat();
+    let others = latest::<String>(OTHER_COLUMNS, &[table.oid.into(), known.into()]).join(", ");
+    if !others.is_empty()
+        && let Some(found) = find(&is_reversed)
+    {
+        errors::columns_stay(&name, &found, &others).report(PgLogLevel::WARNING);
+    }
+}

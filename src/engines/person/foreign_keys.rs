@@ -1,0 +1,94 @@
+//! Follows the database's foreign keys from a table of people to the columns that hold its ids.
+
+use crate::pg::catalog::{self, Required};
+use crate::pg::latest_snapshot;
+use pgrx::pg_sys::Oid;
+use std::collections::HashSet;
+
+/// A table and the name of one of its columns.
+pub type Place = (Oid, String);
+
+/// One column of a foreign key.
+pub struct Reference {
+    pub from: Place,
+    pub to: Place,
+    /// The key has no other column.
+    pub is_alone: bool,
+    pub action: Action,
+}
+
+/// The effect of a foreign key when the referenced row is deleted.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Action {
+    Refuses,
+    Deletes,
+    Clears,
+}
+
+impl Action {
+    /// Reads a value of `pg_constraint.confdeltype`.
+    pub fn of(letter: &str) -> Action {
+        match letter {
+            "c" => Action::Deletes,
+            "n" | "d" => Action::Clears,
+            _ => Action::Refuses,
+        }
+    }
+
+    pub fn sentence(self) -> String {
+        match self {
+            Action::Refuses => "The foreign key refuses the deletion.",
+            Action::Deletes => "The row is deleted.",
+            Action::Clears => "The row stays without the id.",
+        }
+        .to_owned()
+    }
+}
+
+const ALL: &str = "
+SELECT k.conrelid, a.attname::text, k.confrelid, b.attname::text, cardinality(k.conkey) = 1, k.confdeltype::text
+FROM pg_constraint k CROSS JOIN LATERAL unnest(k.conkey, k.confkey) AS c (here, there),
+     LATERAL (SELECT attname FROM pg_attribute WHERE attrelid = k.conrelid AND attnum = c.here OFFSET 0) a,
+     LATERAL (SELECT attname FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = c.there OFFSET 0) b
+WHERE k.contype = 'f' AND k.conparentid = 0 ORDER BY k.oid";
+
+pub struct ForeignKeys(pub Vec<Reference>);
+
+impl ForeignKeys {
+    pub fn read() -> ForeignKeys {
+        ForeignKeys(latest_snapshot::reading(|| {
+            catalog::rows(ALL, &[], |row| {
+                Ok(Reference {
+                    from: (row.required(1)?, row.required(2)?),
+                    to: (row.required(3)?, row.required(4)?),
+                    is_alone: row.required(5)?,
+                    action: Action::of(&row.required::<String>(6)?),
+                })
+            })
+        }))
+    }
+
+    /// Returns `key` and each column that a path of foreign keys gives its values.
+    pub fn holders(&self, key: Place) -> HashSet<Place> {
+        let (mut found, mut open) = (HashSet::new(), vec![key]);
+        while let Some(next) = open.pop() {
+            if found.insert(next.clone()) {
+                let references = self.0.iter().filter(|one| one.to == next);
+                open.extend(references.map(|one| one.from.clone()));
+            }
+        }
+        found
+    }
+
+    /// Returns `None` if the column is in no foreign key.
+    pub fn action(&self, column: &Place) -> Option<Action> {
+        let references = self.0.iter().filter(|one| one.from == *column);
+        references.map(|one| one.action).min()
+    }
+
+    /// Returns the column to which a foreign key of this one column refers.
+    pub fn parent(&self, column: &Place) -> Option<Place> {
+        let mut references = self.0.iter().filter(|one| one.is_alone);
+        Some(references.rfind(|one| one.from == *column)?.to.clone())
+    }
+}

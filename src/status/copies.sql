@@ -1,0 +1,27 @@
+-- Retention policies whose rows leave copies in a log. Columns: check_name, object, level, value, unit, detail, hint.
+
+WITH RECURSIVE argument AS MATERIALIZED (
+    SELECT t.tgrelid AS relation, f.proname AS engine, convert_from(substr(t.tgargs, 1, length(t.tgargs) - 1), getdatabaseencoding())::jsonb AS spec
+    FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid
+    WHERE f.pronamespace = 'community_core'::regnamespace AND t.tgnargs = 1
+      AND (f.proname IN ('retention_policy', 'stored_options') OR t.tgname = 'audit_record_insert')
+), treated (policy_table, relation, columns) AS (
+    SELECT relation, relation, CASE WHEN spec ->> 'action' IN ('null', 'anonymize') THEN spec -> 'columns' END
+    FROM argument WHERE engine = 'retention_policy'
+    UNION
+    SELECT p.policy_table, k.conrelid, NULL FROM treated p
+    JOIN pg_constraint k ON k.confrelid = p.relation AND k.confdeltype = 'c' AND k.conparentid = 0 WHERE p.columns IS NULL
+), copied AS (
+    SELECT DISTINCT p.policy_table, p.relation, r.spec @> '{"erasable": true}' AS is_erasable,
+           (SELECT relowner FROM pg_class WHERE oid = p.relation) = c.relowner AS has_same_owner,
+           EXISTS (SELECT FROM argument o WHERE o.relation = p.policy_table AND o.spec @> '{"erase_log": "on"}') AS erases
+    FROM treated p JOIN argument r ON r.relation = p.relation AND r.engine = 'audit_record'
+    JOIN pg_class c ON c.oid = p.policy_table AND pg_has_role(c.relowner, 'USAGE')
+    WHERE p.columns IS NULL OR p.columns - ARRAY(SELECT jsonb_array_elements_text(r.spec -> 'exclude')) <> '{}'
+)
+SELECT 'retention_copies', policy_table::regclass::text, 'warn', count(*)::numeric, 'tables',
+       'copies of expired values stay in the log of ' || string_agg(relation::regclass::text, ', ' ORDER BY relation::regclass::text),
+       min(CASE WHEN NOT is_erasable THEN format('SELECT community_core.audit_changes(%L, erasable => true)', relation::regclass)
+                WHEN NOT erases THEN format('SELECT community_core.set_option(%L, ''erase_log'', ''on'')', policy_table::regclass)
+                ELSE 'Give the tables one owner.' END)
+FROM copied WHERE NOT (is_erasable AND erases AND has_same_owner) GROUP BY policy_table ORDER BY 2;
