@@ -9,6 +9,10 @@ const STORED_MANUALS: &str = "pgrx-tests/releases/manual";
 fn main() {
     println!("cargo::rerun-if-changed=sql");
     println!("cargo::rustc-check-cfg=cfg(has, values(any()))");
+    if std::env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system != "macos") {
+        // The linker would drop the section in which pgrx describes the functions.
+        println!("cargo::rustc-link-arg-cdylib=-Wl,--no-gc-sections");
+    }
     if std::env::var_os("CARGO_FEATURE_PG_TEST").is_some() {
         // `scripts/test` passes a checksum of the files' names, so that an edited case or page needs no build.
         println!("cargo::rerun-if-env-changed=COMMUNITY_CORE_TEST_FILES");
