@@ -109,18 +109,18 @@ fn split_country<'a>(digits: &'a str, countries: &[u16]) -> Option<(&'a str, &'a
 
 /// Returns the country code and the number as callers from abroad dial it. Returns None if a second 0 follows the first.
 fn without_trunk_prefix(digits: &str) -> Option<String> {
-    if let Some((country, national)) = split_country(digits, TRUNK_ZERO) {
-        let national = national.strip_prefix('0').unwrap_or(national);
-        let mobile = argentine_mobile(national).filter(|_| country == "54");
-        let national = mobile.as_deref().unwrap_or(national);
-        return (!national.starts_with('0')).then(|| format!("{country}{national}"));
-    }
     let shortened = TRUNK_PREFIXES.iter().find_map(|(country, prefix, length)| {
         let national = digits.strip_prefix(country)?.strip_prefix(prefix)?;
         (national.len() == *length && !national.starts_with('0'))
             .then(|| format!("{country}{national}"))
     });
-    Some(shortened.unwrap_or_else(|| digits.to_owned()))
+    let (None, Some((country, national))) = (&shortened, split_country(digits, TRUNK_ZERO)) else {
+        return Some(shortened.unwrap_or_else(|| digits.to_owned()));
+    };
+    let national = national.strip_prefix('0').unwrap_or(national);
+    let mobile = argentine_mobile(national).filter(|_| country == "54");
+    let national = mobile.as_deref().unwrap_or(national);
+    (!national.starts_with('0')).then(|| format!("{country}{national}"))
 }
 
 /// Callers in Argentina dial 15 after the area code of a mobile number. Callers from abroad dial 9 before it.

@@ -46,7 +46,7 @@ mod tests {
              INSERT INTO s.likes (post_id) VALUES (4); DELETE FROM s.likes WHERE post_id = 1");
         assert_eq!(
             text("SELECT problem FROM community_core.counters() WHERE parent = 's.posts'"),
-            "trigger maintain_counter_insert is disabled"
+            "trigger maintain_counter_insert on s.likes is disabled; trigger maintain_counter_delete on s.likes is missing"
         );
         assert_eq!(
             text("SELECT count(*)::text FROM community_core.verify_counters('s.posts')"),
@@ -67,7 +67,7 @@ mod tests {
              CREATE TABLE s.votes (post_id int REFERENCES s.posts)");
         assert_eq!(
             text("SELECT problem FROM community_core.counters() WHERE parent = 's.posts'"),
-            "a trigger is missing"
+            "trigger maintain_new_parent on s.posts is missing"
         );
         no_differences();
         let error = failure(
@@ -309,11 +309,11 @@ mod tests {
         for (filter, message) in [
             (
                 "deleted_at < now()",
-                "42P17 | the value of \"deleted_at < now()\" can change",
+                "42P17 | the value of \"(t.deleted_at < now())\" can change",
             ),
             (
                 "s.moody(person)",
-                "42P17 | the value of \"s.moody(person)\" can change",
+                "42P17 | the value of \"s.moody(t.person)\" can change",
             ),
             ("person", "42804 | "),
             ("person > 1, true", "42804 | "),

@@ -273,7 +273,7 @@ mod tests {
              CREATE TABLE plain (event int, a uuid, b uuid, UNIQUE (event, a, b));
              CREATE TABLE checked (LIKE plain INCLUDING ALL, CHECK (b > a));
              CREATE TABLE many (event int, a uuid, b uuid);
-             CREATE TABLE other (event bigint, a uuid, b uuid, UNIQUE (event, a, b));
+             CREATE TABLE other (event text, a uuid, b uuid, UNIQUE (event, a, b));
              SELECT community_core.create_canonical_pair(t, 'a', 'b')
              FROM (VALUES ('matches'::regclass), ('many'), ('other')) AS v (t)");
         for (state, arguments) in [
