@@ -70,6 +70,12 @@ Errors: None.
 Example:
 SELECT community_core.publish_realtime('posts', 'replies');
 $$;
+CREATE OR REPLACE FUNCTION "account_deleted"(
+	"account" uuid
+) RETURNS bool
+STRICT STABLE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'account_deleted_wrapper';
 CREATE OR REPLACE FUNCTION after_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', 'after_ddl_wrapper';
 CREATE OR REPLACE FUNCTION "apply_retention_batch"(
 	"target" regclass,
@@ -277,6 +283,15 @@ CREATE OR REPLACE FUNCTION "benchmark_position"(
 STRICT STABLE PARALLEL RESTRICTED
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'benchmark_position_wrapper';
+CREATE OR REPLACE FUNCTION "benchmark_shares"(
+	"name" text
+) RETURNS TABLE (
+	"dimensions" jsonb,
+	"share" NUMERIC
+)
+STRICT STABLE PARALLEL RESTRICTED
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'benchmark_shares_wrapper';
 CREATE OR REPLACE FUNCTION "benchmarks"() RETURNS TABLE (
 	"name" TEXT,
 	"k" bigint,
@@ -298,6 +313,22 @@ CREATE OR REPLACE FUNCTION "clean_value"(
 IMMUTABLE STRICT PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'clean_value_wrapper';
+CREATE OR REPLACE FUNCTION "compare_rollup"(
+	"parent" regclass,
+	"column" TEXT,
+	"aggregate" TEXT,
+	"child" regclass,
+	"child_key" text[] DEFAULT NULL,
+	"parent_key" text[] DEFAULT NULL,
+	"filter" TEXT DEFAULT NULL
+) RETURNS TABLE (
+	"key" TEXT,
+	"stored" TEXT,
+	"actual" TEXT
+)
+STABLE PARALLEL UNSAFE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'compare_rollup_wrapper';
 CREATE OR REPLACE FUNCTION "consent_gated"(
 	"category" text
 ) RETURNS bool
@@ -411,6 +442,21 @@ CREATE OR REPLACE FUNCTION "create_retention_policy"(
 ) RETURNS TEXT
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'create_retention_policy_wrapper';
+CREATE OR REPLACE FUNCTION "create_rollup"(
+	"parent" regclass,
+	"column" TEXT,
+	"aggregate" TEXT,
+	"child" regclass,
+	"child_key" text[] DEFAULT NULL,
+	"parent_key" text[] DEFAULT NULL,
+	"filter" TEXT DEFAULT NULL,
+	"protect" bool DEFAULT true,
+	"at_commit" bool DEFAULT false,
+	"validate" bool DEFAULT true
+) RETURNS void
+VOLATILE PARALLEL UNSAFE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'create_rollup_wrapper';
 CREATE OR REPLACE FUNCTION "create_sum"(
 	"child" regclass,
 	"child_keys" text[],
@@ -440,6 +486,17 @@ CREATE OR REPLACE FUNCTION "cut_audit_batch"(
 )
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'cut_audit_batch_wrapper';
+CREATE OR REPLACE FUNCTION "declare_people"(
+	"table" regclass
+) RETURNS TABLE (
+	"table_name" TEXT,
+	"column_name" TEXT,
+	"exported" bool,
+	"exclude" TEXT[],
+	"erasure" TEXT
+)
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'declare_people_wrapper';
 CREATE OR REPLACE FUNCTION "declare_personal_data"(
 	"target" regclass,
 	"column_name" TEXT,
@@ -499,6 +556,13 @@ CREATE OR REPLACE FUNCTION "drop_retention_policy"(
 ) RETURNS bool
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'drop_retention_policy_wrapper';
+CREATE OR REPLACE FUNCTION "drop_rollup"(
+	"parent" regclass,
+	"column" TEXT
+) RETURNS void
+VOLATILE PARALLEL UNSAFE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'drop_rollup_wrapper';
 CREATE OR REPLACE FUNCTION "drop_value_rules"(
 	"table" regclass
 ) RETURNS void
@@ -562,6 +626,16 @@ CREATE OR REPLACE FUNCTION "export_person_as_text"(
 STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'export_person_as_text_wrapper';
+CREATE OR REPLACE FUNCTION "export_person_of"(
+	"people" regclass,
+	"id" TEXT
+) RETURNS TABLE (
+	"table_name" TEXT,
+	"data" jsonb
+)
+STABLE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'export_person_of_wrapper';
 CREATE OR REPLACE FUNCTION "forum_setting"(
 	"name" text
 ) RETURNS INT
@@ -777,6 +851,19 @@ CREATE OR REPLACE FUNCTION "personal_data"() RETURNS TABLE (
 STRICT STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'personal_data_wrapper';
+CREATE OR REPLACE FUNCTION "plan_module"(
+	"module" TEXT,
+	"schema" TEXT DEFAULT NULL,
+	"part" TEXT DEFAULT NULL
+) RETURNS TABLE (
+	"effect" TEXT,
+	"kind" TEXT,
+	"relation" TEXT,
+	"name" TEXT,
+	"detail" TEXT
+)
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'plan_module_wrapper';
 CREATE OR REPLACE FUNCTION "protect_columns"(
 	"table" regclass,
 	"maintained" text[] DEFAULT '{}',
@@ -1032,6 +1119,25 @@ CREATE OR REPLACE FUNCTION "retention_policies"() RETURNS TABLE (
 STRICT STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'retention_policies_wrapper';
+CREATE OR REPLACE FUNCTION "rollups"(
+	"parent" regclass DEFAULT NULL
+) RETURNS TABLE (
+	"parent" TEXT,
+	"column_name" TEXT,
+	"aggregate" TEXT,
+	"child" TEXT,
+	"child_key" TEXT[],
+	"parent_key" TEXT[],
+	"filter" TEXT,
+	"protect" bool,
+	"at_commit" bool,
+	"validated" bool,
+	"problem" TEXT,
+	"definition" TEXT
+)
+STABLE PARALLEL UNSAFE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'rollups_wrapper';
 CREATE OR REPLACE FUNCTION "run_maintenance_batch"(
 	"task" TEXT
 ) RETURNS bool
@@ -1384,6 +1490,11 @@ CREATE OR REPLACE FUNCTION "stop_audit_changes"(
 ) RETURNS void
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'stop_audit_changes_wrapper';
+CREATE OR REPLACE FUNCTION "undeclare_people"(
+	"table" regclass
+) RETURNS bool
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'undeclare_people_wrapper';
 CREATE OR REPLACE FUNCTION "undeclare_personal_data"(
 	"target" regclass,
 	"column_name" TEXT
@@ -1403,6 +1514,162 @@ CREATE OR REPLACE FUNCTION "uuid_v7"() RETURNS uuid
 STRICT VOLATILE PARALLEL SAFE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'uuid_v7_wrapper';
+CREATE OR REPLACE FUNCTION "validate_rollups_step"(
+	"parent" regclass,
+	"after" text[]
+) RETURNS TABLE (
+	"rollups" TEXT,
+	"checked" bigint,
+	"corrected" bigint,
+	"next" TEXT[]
+)
+VOLATILE PARALLEL UNSAFE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'validate_rollups_step_wrapper';
+CREATE OR REPLACE PROCEDURE validate_rollups(parent regclass DEFAULT NULL)
+LANGUAGE plpgsql AS $$
+DECLARE
+    step      record;
+    place     text[];
+    checked   bigint := 0;
+    corrected bigint := 0;
+    failures  int := 0;
+    told      timestamptz := '-infinity';
+BEGIN
+    LOOP
+        COMMIT;
+        SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+        -- No operator of another role may run with the caller's rights. A COMMIT ends both settings.
+        PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
+        -- Writers queue behind a step that waits, so the step gives way and tries again.
+        PERFORM set_config('lock_timeout', (10 + 5 * least(failures, 98))::text, true);
+        BEGIN
+            SELECT * INTO step FROM community_core.validate_rollups_step(parent, place);
+            EXIT WHEN NOT FOUND;
+        EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+            failures := failures + 1;
+            IF failures = 100 THEN
+                RAISE EXCEPTION 'validate_rollups cannot get a lock that another transaction holds'
+                    USING ERRCODE = 'lock_not_available', HINT = 'Call it again when that transaction has ended.';
+            END IF;
+            PERFORM pg_sleep(0.01 * least(failures, 30));
+            CONTINUE;
+        END;
+        failures := 0;
+        place := step.next;
+        checked := checked + step.checked;
+        corrected := corrected + step.corrected;
+        IF place IS NULL THEN
+            RAISE NOTICE 'validated %: replaced % stored figures in % parents', step.rollups, corrected, checked;
+            checked := 0;
+            corrected := 0;
+        ELSIF cardinality(place) > 1 AND told < clock_timestamp() - interval '1 second' THEN
+            RAISE NOTICE 'validating %: % parents so far', step.rollups, checked;
+            told := clock_timestamp();
+        END IF;
+    END LOOP;
+END
+$$;
+COMMENT ON FUNCTION create_rollup(regclass, text, text, regclass, text[], text[], text, boolean, boolean, boolean) IS
+$$Keeps a column of a parent table equal to an aggregate over its child rows.
+
+A NOTICE says how many stored figures it replaced. A WARNING names a missing index, or a trigger that writes the column
+too. Calling it again repairs or changes the rollup.
+
+Arguments:
+- parent: The table that stores the figure.
+- column: The parent's column for the figure. Without children, a count or a sum is 0. Any other figure is then the
+  column's default if that is a constant, or else NULL.
+- aggregate: `count(*)`, `count(x)`, `count(DISTINCT x)`, `sum(x)`, `avg(x)`, `min(x)`, `max(x)`, `first(x ORDER BY y)` or
+  `last(x ORDER BY y)`. `x` and `y` are immutable expressions over the child's columns.
+- child: The table whose rows are aggregated.
+- child_key, parent_key: The columns by which a child refers to its parent. NULL means those of the one foreign key
+  between the tables. Without a foreign key, `parent_key` defaults to the primary key.
+- filter: A condition on the child's columns. Only rows for which it is true count. NULL counts all rows.
+- protect: Ignore the values that an INSERT or UPDATE gives the column, the owner's too.
+- at_commit: Apply a transaction's changes right before it commits. Until then the transaction reads the old figure.
+- validate: Count the existing rows now, while writers wait. With false, `validate_rollups` counts them later.
+
+Errors:
+- 0A000: The aggregate is not in the list, the child is a partition, or a table takes part in inheritance.
+- 22004: A required argument is NULL.
+- 22023: The column's default is not 0 for a count or a sum, or a NOT NULL column has no constant default.
+- 40001: Under REPEATABLE READ, another transaction has written newer rows.
+- 42501: The caller does not own both tables.
+- 42703: A column does not exist.
+- 42710: The column already aggregates other rows.
+- 42804: A column or a value has the wrong type.
+- 42830: The tables do not have exactly one foreign key, or the parent's key is not unique.
+- 42P17: An expression is not immutable.
+
+Example:
+SELECT community_core.create_rollup('topics', 'last_reply_at', 'max(created_at)', 'replies');
+INSERT INTO replies VALUES (3, 2, 7, '2026-02-01');
+SELECT id, last_reply_at FROM topics ORDER BY id;
+$$;
+COMMENT ON FUNCTION compare_rollup(regclass, text, text, regclass, text[], text[], text) IS
+$$Returns the parents whose stored figure `create_rollup` would replace.
+
+It changes nothing and blocks no writer.
+
+Arguments:
+- parent, column, aggregate, child, child_key, parent_key, filter: As for `create_rollup`.
+
+Returns: The parent's key, the stored figure and the actual one, as texts.
+
+Errors: Those of `create_rollup` about its arguments.
+
+Example:
+SELECT * FROM community_core.compare_rollup('topics', 'last_reply_at', 'max(created_at)', 'replies');
+$$;
+COMMENT ON FUNCTION drop_rollup(regclass, text) IS
+$$Stops keeping and protecting a rollup, a counter, a sum or an average, and leaves its last value.
+
+Arguments:
+- parent, column: The table and the column that store the figure.
+
+Errors:
+- 22004: An argument is NULL.
+- 42501: The caller does not own the table.
+- 42704: The column is not a rollup.
+
+Example:
+SELECT community_core.drop_rollup('topics', 'reply_count');
+SELECT count(*) FROM community_core.rollups('topics');
+$$;
+COMMENT ON FUNCTION rollups(regclass) IS
+$$Lists the rollups of a table, including its counters, sums and averages.
+
+Arguments:
+- parent: The table that stores the figures. NULL means all tables.
+
+Returns: The arguments of each rollup. Expressions call the child `t`. `problem` is NULL, or the reason why the rollup
+cannot work. `definition` is the statement that creates it again, which restores its triggers and its figures.
+
+Errors: None.
+
+Example:
+SELECT column_name, aggregate, child, protect, at_commit, validated FROM community_core.rollups('topics');
+$$;
+COMMENT ON PROCEDURE validate_rollups(regclass) IS
+$$Counts the existing rows of the rollups that were created with `validate => false`, while other sessions go on writing.
+
+It commits after each 1,000 parents and reports its progress in NOTICEs. After an interruption, call it again.
+
+Arguments:
+- parent: The table that stores the figures. NULL means each table that the caller owns.
+
+Errors:
+- 2D000: The call is inside a transaction block.
+- 42501: The caller does not own the table.
+- 55P03: Another transaction has held a lock for about a minute.
+
+Example:
+CALL community_core.validate_rollups('topics');
+SELECT id, reply_count FROM topics ORDER BY id;
+$$;
+COMMENT ON FUNCTION validate_rollups_step(regclass, text[]) IS
+'Internal. Takes one step of validate_rollups, in a transaction of its own. after is NULL, or next of the step before. Returns no row when all rollups are validated.';
 CREATE OR REPLACE FUNCTION "value_rules"(
 	"table" regclass
 ) RETURNS TABLE (
@@ -1784,45 +2051,65 @@ Errors:
 Example:
 SELECT * FROM community_core.erase_audit_actor('7');
 $$;
-CREATE OR REPLACE PROCEDURE cut_audit_log(log regclass, before timestamptz DEFAULT NULL)
-LANGUAGE plpgsql AS $$
-DECLARE
-    is_unfinished boolean;
-BEGIN
-    LOOP
-        SELECT b.has_more INTO is_unfinished FROM community_core.cut_audit_batch(log, before) AS b;
-        COMMIT;
-        EXIT WHEN NOT is_unfinished;
-    END LOOP;
-END;
-$$;
-COMMENT ON PROCEDURE cut_audit_log(regclass, timestamptz) IS
-$$Deletes the oldest entries of an audit log, as far as its option `keep` allows.
+COMMENT ON FUNCTION verify_audit_since(text) IS
+$$Verifies what was sealed after a checkpoint, and that the chains continue it.
 
-Each transaction verifies up to 10,000 entries, deletes them, and seals a note of it. Each chain is cut up to its first
-younger entry. The seals stay, so older checkpoints still match. `maintain` does this for every log with `keep`.
+The time depends on the number of new entries, and not on the size of the logs. It does not read older entries, and does
+not look for entries without a seal.
+
+Arguments:
+- checkpoint: A text that `audit_checkpoint` returned earlier. The caller must own or audit the logs that it names.
+
+Returns: One row for each fault, as `verify_audit` does.
+
+Errors:
+- 22004: `checkpoint` is NULL.
+- 22023: The checkpoint is invalid or empty.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+INSERT INTO staff_actions VALUES (3, NULL, 'refund');
+SELECT count(*) AS faults FROM community_core.verify_audit_since(:'checkpoint');
+$$;
+COMMENT ON FUNCTION export_audit_since(regclass, text) IS
+$$Exports what was sealed after a checkpoint, in the format of `export_audit`.
+
+Each chain and lane begins behind its line of the checkpoint, or at its start if it has none.
+
+Arguments:
+- log: A log that the caller owns or audits.
+- checkpoint: A text that `audit_checkpoint` returned earlier.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The checkpoint is invalid, or has no line about the log.
+- 42501: The caller neither owns nor audits the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+SELECT count(*) AS lines FROM community_core.export_audit_since('staff_actions', :'checkpoint');
+$$;
+COMMENT ON FUNCTION seal_audit_note(regclass, text) IS
+$$Seals a note in your own words into an audit log, such as the reason why commits were lost.
+
+A checkpoint that the log does not continue still fails, and both verifiers quote the latest note since its date. The call
+also moves the sequence of the log's key behind its entries, as a logical copy needs. A note cannot be erased.
 
 Arguments:
 - log: A log of the caller.
-- before: Entries of transactions that began before this time go. NULL means the time that `maintain` would choose.
+- note: The text, of at most 10,000 bytes.
 
 Errors:
-- 22004: `log` is NULL.
-- 22023: `before` is more recent than `keep` allows.
-- 25000: The isolation level is not READ COMMITTED.
-- 2D000: The call is inside a transaction block.
+- 22004: A required argument is NULL.
+- 22023: The note is empty or too long.
 - 42501: The caller does not own the table.
-- 55000: The table is not an audit log, has no `keep`, is on `hold`, or has a fault in the part to cut.
+- 55000: The table is not an audit log, or is still subscribed to another one.
 
 Example:
-SELECT community_core.set_option('staff_actions', 'keep', '7 years');
-CALL community_core.cut_audit_log('staff_actions', now() - interval '8 years');
-SELECT count(*) AS younger_entries FROM staff_actions;
+SELECT community_core.seal_audit_note('staff_actions', 'The standby was promoted, and lacked the last 3 seconds.');
+SELECT erasure ->> 'text' AS note FROM staff_actions_seal WHERE chain = '~notes';
 $$;
-COMMENT ON FUNCTION cut_audit_batch(regclass, timestamptz) IS
-'Internal. Does one batch of cut_audit_log in the caller''s transaction. Returns the number of deleted entries, and whether to commit and call again.';
-COMMENT ON FUNCTION audit_logs_to_cut() IS
-'Internal. Lists the audit logs of the caller that have the option keep and no hold. For maintain().';
 COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
 $$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
 
@@ -1978,65 +2265,45 @@ Errors:
 Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');
 $$;
-COMMENT ON FUNCTION verify_audit_since(text) IS
-$$Verifies what was sealed after a checkpoint, and that the chains continue it.
-
-The time depends on the number of new entries, and not on the size of the logs. It does not read older entries, and does
-not look for entries without a seal.
-
-Arguments:
-- checkpoint: A text that `audit_checkpoint` returned earlier. The caller must own or audit the logs that it names.
-
-Returns: One row for each fault, as `verify_audit` does.
-
-Errors:
-- 22004: `checkpoint` is NULL.
-- 22023: The checkpoint is invalid or empty.
-
-Example:
-SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
-INSERT INTO staff_actions VALUES (3, NULL, 'refund');
-SELECT count(*) AS faults FROM community_core.verify_audit_since(:'checkpoint');
+CREATE OR REPLACE PROCEDURE cut_audit_log(log regclass, before timestamptz DEFAULT NULL)
+LANGUAGE plpgsql AS $$
+DECLARE
+    is_unfinished boolean;
+BEGIN
+    LOOP
+        SELECT b.has_more INTO is_unfinished FROM community_core.cut_audit_batch(log, before) AS b;
+        COMMIT;
+        EXIT WHEN NOT is_unfinished;
+    END LOOP;
+END;
 $$;
-COMMENT ON FUNCTION export_audit_since(regclass, text) IS
-$$Exports what was sealed after a checkpoint, in the format of `export_audit`.
+COMMENT ON PROCEDURE cut_audit_log(regclass, timestamptz) IS
+$$Deletes the oldest entries of an audit log, as far as its option `keep` allows.
 
-Each chain and lane begins behind its line of the checkpoint, or at its start if it has none.
-
-Arguments:
-- log: A log that the caller owns or audits.
-- checkpoint: A text that `audit_checkpoint` returned earlier.
-
-Errors:
-- 22004: A required argument is NULL.
-- 22023: The checkpoint is invalid, or has no line about the log.
-- 42501: The caller neither owns nor audits the table.
-- 55000: The table is not an audit log.
-
-Example:
-SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
-SELECT count(*) AS lines FROM community_core.export_audit_since('staff_actions', :'checkpoint');
-$$;
-COMMENT ON FUNCTION seal_audit_note(regclass, text) IS
-$$Seals a note in your own words into an audit log, such as the reason why commits were lost.
-
-A checkpoint that the log does not continue still fails, and both verifiers quote the latest note since its date. The call
-also moves the sequence of the log's key behind its entries, as a logical copy needs. A note cannot be erased.
+Each transaction verifies up to 10,000 entries, deletes them, and seals a note of it. Each chain is cut up to its first
+younger entry. The seals stay, so older checkpoints still match. `maintain` does this for every log with `keep`.
 
 Arguments:
 - log: A log of the caller.
-- note: The text, of at most 10,000 bytes.
+- before: Entries of transactions that began before this time go. NULL means the time that `maintain` would choose.
 
 Errors:
-- 22004: A required argument is NULL.
-- 22023: The note is empty or too long.
+- 22004: `log` is NULL.
+- 22023: `before` is more recent than `keep` allows.
+- 25000: The isolation level is not READ COMMITTED.
+- 2D000: The call is inside a transaction block.
 - 42501: The caller does not own the table.
-- 55000: The table is not an audit log, or is still subscribed to another one.
+- 55000: The table is not an audit log, has no `keep`, is on `hold`, or has a fault in the part to cut.
 
 Example:
-SELECT community_core.seal_audit_note('staff_actions', 'The standby was promoted, and lacked the last 3 seconds.');
-SELECT erasure ->> 'text' AS note FROM staff_actions_seal WHERE chain = '~notes';
+SELECT community_core.set_option('staff_actions', 'keep', '7 years');
+CALL community_core.cut_audit_log('staff_actions', now() - interval '8 years');
+SELECT count(*) AS younger_entries FROM staff_actions;
 $$;
+COMMENT ON FUNCTION cut_audit_batch(regclass, timestamptz) IS
+'Internal. Does one batch of cut_audit_log in the caller''s transaction. Returns the number of deleted entries, and whether to commit and call again.';
+COMMENT ON FUNCTION audit_logs_to_cut() IS
+'Internal. Lists the audit logs of the caller that have the option keep and no hold. For maintain().';
 CREATE OR REPLACE FUNCTION "benchmark_changed"()
 	RETURNS TRIGGER
 	LANGUAGE c
@@ -2044,12 +2311,15 @@ CREATE OR REPLACE FUNCTION "benchmark_changed"()
 COMMENT ON FUNCTION create_benchmark(text, text, text[], text, integer, regclass, jsonb, double precision, double precision, integer) IS
 $$Creates a benchmark, or repairs or changes the one of that name.
 
-With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days.
+With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days. So they do
+if the source gains or loses the column `series`. The call warns if another benchmark publishes the same column.
 
 Arguments:
-- name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to that of the consent table.
+- name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to `community_core.side_schema`, or else to
+  that of the consent table.
 - source: A SELECT that returns `subject` (a uuid, an integer or a text), `value` (a number), `observed_at timestamptz`
-  and a column for each dimension. The latest value of each subject counts.
+  and a column for each dimension. The latest value of each subject counts. With a column `series`, such as a question,
+  each series has values and figures of its own, and rows without a series do not count.
 - dimensions: Up to 4 columns of the source to group by.
 - consent_category: The category in the consent table.
 - k: The fewest people in a figure, at least `community_core.min_k`.
@@ -2097,6 +2367,8 @@ $$;
 COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
 $$Brings a benchmark up to date with the changes since the last refresh.
 
+It says how many people the source has in several groups, if there are any.
+
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 - full: Reads the whole source again.
@@ -2121,9 +2393,10 @@ The block of a person who withdraws is hidden in the same transaction.
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
-Returns: `dimensions` holds the values of the group, and is empty for everybody. `contributors` is rounded down, and the
-figures are rounded. A quantile is NULL if fewer than k people lie beyond it. `released_at` is the day (UTC) on which
-the oldest values in the figure were current.
+Returns: `dimensions` holds the series and the values of the group, and has no values for everybody. `contributors` is
+rounded down, and the figures are rounded. A quantile is NULL if fewer than k people lie beyond it, and the median if
+fewer than k lie outside its window. `released_at` is the day (UTC) on which the oldest values in the figure were
+current.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
@@ -2146,9 +2419,10 @@ $$Returns the reason why each group of a benchmark is not published.
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
-Returns: `reason` is NULL for a published group, or else says that people are too few or rest. `back_on` is the day by
-which enough people have rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and
-the groups with too few people.
+Returns: `reason` is NULL for a published group. With `people rest`, `back_on` is the day by which enough people have
+rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and the groups with another
+reason: `too few people`, `equal values`, `a value dominates`, `people are in wider groups`,
+`waiting for the monthly deal`, `below min_coverage`, or `this transaction has withdrawn a member`.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
@@ -2156,6 +2430,21 @@ Errors:
 
 Example:
 SELECT dimensions, reason, people FROM community_core.benchmark_coverage('public.by_stage') ORDER BY dimensions;
+$$;
+COMMENT ON FUNCTION benchmark_shares(text) IS
+$$Returns the share of each published group's people that is in its figure.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: The missing people are rounded down to a multiple of k, and `share` is then rounded down to tenths.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist.
+
+Example:
+SELECT dimensions, share FROM community_core.benchmark_shares('public.by_stage') ORDER BY dimensions;
 $$;
 COMMENT ON FUNCTION benchmark_position(text) IS
 $$Returns the caller's place in each published group that the caller belongs to.
@@ -2165,7 +2454,8 @@ The caller is the claim `sub` of the request. A caller without consent or value 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
-Returns: Top quarter, upper half, lower half or bottom quarter. The groups with the most dimensions come first.
+Returns: Top quarter, upper half, lower half or bottom quarter. Without a median, the average divides the halves. The
+groups with the most dimensions come first.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
@@ -2251,8 +2541,8 @@ CREATE OR REPLACE AGGREGATE k_anonymous_percentile(subject uuid, value numeric, 
 COMMENT ON AGGREGATE k_anonymous_percentile(uuid, numeric, double precision, integer) IS
 $$Returns the mean of the k values around a percentile, from the largest value of each person.
 
-The median is the average if fewer than k people lie outside its window. Other windows move outward until they are clear
-of the median's.
+The median is NULL if fewer than k people lie outside its window. Other windows move outward until they are clear of the
+median's.
 
 Arguments:
 - subject: The person.
@@ -2423,7 +2713,8 @@ $$;
 COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
-It turns the existing rows, and sets both columns NOT NULL. Calling it again repairs the pair.
+It turns the existing rows, and warns that their other columns do not swap. It sets both columns NOT NULL. An error about
+existing rows has a statement that lists them as its hint. Calling it again repairs the pair.
 
 Arguments:
 - table: An ordinary or partitioned table of the caller.
@@ -2635,7 +2926,8 @@ $$;
 COMMENT ON FUNCTION create_average(regclass, text, text, regclass, text, text, text, text) IS
 $$Keeps a column of a parent table equal to the average of a column of its child rows.
 
-Without values the average is the column's default. Each change reads the parent's children again, so index `child_key`.
+Without values the average is the column's default. Each change reads the parent's children again, unless the parent also
+keeps their sum and their count.
 
 Arguments:
 - child, child_key, parent, filter, parent_key: As for `create_counter`.
@@ -2695,7 +2987,7 @@ SELECT community_core.drop_counter('points', ARRAY['org', 'person'], 'members', 
 SELECT count(*) FROM community_core.counters('members');
 $$;
 COMMENT ON FUNCTION counters(regclass) IS
-$$Lists the counters, sums and averages of a table.
+$$Lists the counters, sums, averages and other rollups of a table.
 
 Arguments:
 - parent: The table that stores the figures. NULL means all tables.
@@ -2710,6 +3002,8 @@ SELECT child, child_key, counter, kind, problem FROM community_core.counters('po
 $$;
 COMMENT ON FUNCTION verify_counters(regclass) IS
 $$Returns one row for each figure that differs from a recount, and none if all are right.
+
+It skips rollups that are not validated. `stored` and `actual` are NULL for a figure that is not a number.
 
 Arguments:
 - parent: The table that stores the figures. NULL means each table that the caller owns.
@@ -2755,7 +3049,74 @@ $$;
 COMMENT ON FUNCTION maintain_counter() IS
 'Trigger function of a counter''s child. create_counter attaches it.';
 COMMENT ON FUNCTION maintain_new_parent() IS
-'Trigger function of a counter''s parent, for rows that are new or have a new key. create_counter attaches it.';
+'Trigger function of a counter''s parent, which protects figures and recounts rows that are new or have a new key. create_counter attaches it.';
+CREATE OR REPLACE FUNCTION "person_deleted"()
+	RETURNS TRIGGER
+	LANGUAGE c
+	AS 'MODULE_PATHNAME', 'person_deleted_wrapper';
+COMMENT ON FUNCTION declare_people(regclass) IS
+$$Makes a table a table of people, so that its foreign keys supply the map of personal data.
+
+Each column that refers to the table is on the map, also one that a later migration adds. The export leaves out columns
+that look like secrets, and rows in which the person is one of several parties. A notice names each of them, and
+`declare_personal_data` decides otherwise. Deleting a person erases their rows' values in erasable recordings, when the
+transaction commits.
+
+Arguments:
+- table: A table of the caller, with a primary key of one column of type uuid, integer or text.
+
+Returns: The entries of the map that lead to these people.
+
+Errors:
+- 22004: `table` is NULL.
+- 42501: The caller does not own the table.
+- 42804: The primary key has another type.
+- 42809: The relation is not a table.
+- 55000: The table has no primary key of one column.
+
+Example:
+SELECT * FROM community_core.declare_people('members');
+$$;
+COMMENT ON FUNCTION undeclare_people(regclass) IS
+$$Undoes `declare_people`, and changes no row.
+
+The entries that `declare_personal_data` made stay.
+
+Arguments:
+- table: A table of the caller.
+
+Returns: True if it was a table of people.
+
+Errors:
+- 22004: `table` is NULL.
+- 42501: The caller does not own the table.
+- 42809: The relation is not a table.
+
+Example:
+SELECT community_core.undeclare_people('members');
+$$;
+COMMENT ON FUNCTION export_person_of(regclass, text) IS
+$$Returns the rows of one person of a declared table of people.
+
+It reads each table as its owner. A role with EXECUTE on this function can export every person of every declared table.
+
+Arguments:
+- people: A table of `declare_people`.
+- id: The person's primary key, as text. An unknown id gives no rows.
+
+Errors:
+- 22004: An argument is NULL.
+- 22023: The table is not declared, or an entry of the map is unfit.
+- 22P02: `id` is no value of the key's type.
+- 42501: The caller lacks EXECUTE.
+
+Example:
+SELECT * FROM community_core.export_person_of('members', '42');
+$$;
+COMMENT ON FUNCTION person_deleted() IS
+'Trigger function of declare_people. It has the rows of a deleted person erased from erasable recordings before the commit.';
+COMMENT ON FUNCTION account_deleted(uuid) IS
+'Internal. Has the rows of an account erased from erasable recordings before the commit, unless the account exists then.';
 CREATE OR REPLACE FUNCTION "personal_data_entry"()
 	RETURNS TRIGGER
 	LANGUAGE c
@@ -3282,7 +3643,7 @@ $$Installs a module in a schema, or repairs it if it is installed already.
 
 Everything happens in the caller's transaction. A table that exists under a name of the module is adopted with its rows,
 and the roles that could use it keep their access to all rows. If objects prevent the installation, one error names them
-all.
+all. A warning names each danger to the application. `plan_module` lists both beforehand.
 
 Arguments:
 - module: `founders`, `forum`, `spaces`, `linkup` or `tenancy`.
@@ -3294,17 +3655,41 @@ Returns: The schema.
 Errors:
 - 22004: `module` is NULL.
 - 22023: The module or part is unknown, or the schema is reserved.
+- 23502, 23503, 23505, 23514: Stored rows break a rule of the module.
 - 42501: Another role can create objects in the schema.
 - 42710, 42804, 42809: Objects are in the way.
-- 55000: The schema holds another module.
+- 55000: The schema holds another module, or schema `auth` lacks something that the module needs.
 
 Example:
 SELECT community_core.install_module('founders', schema => 'tenant_a');
 $$;
+COMMENT ON FUNCTION plan_module(text, text, text) IS
+$$Lists what `install_module` would add, replace, overwrite or be stopped by, and changes nothing.
+
+It reads the tables that would be adopted. It installs the module in a scratch schema and rolls that back, so it needs the
+primary, and writes to `auth.users` wait for that moment.
+
+Arguments:
+- module, schema, part: As for `install_module`.
+
+Returns: One row for each object. `effect` is `stop` for an obstacle, `warn` for a danger to the application, `overwrite` for
+stored values that change, `replace` or `add`. `kind`, `relation` and `name` name the object as in `verify_module`. The row
+of a new table stands for its parts, too.
+
+Errors:
+- 22004: `module` is NULL.
+- 22023: The module or part is unknown, or the schema is reserved.
+
+Example:
+CREATE SCHEMA app;
+CREATE TABLE app.cohorts (id integer PRIMARY KEY);
+SELECT effect, detail FROM community_core.plan_module('founders', 'app') WHERE effect = 'stop';
+$$;
 COMMENT ON FUNCTION remove_module(text, boolean, text) IS
 $$Removes the triggers, policies, views and functions of a module, and on request its tables.
 
-Adopted tables stay as they were before. A notice says what is dropped.
+Adopted tables stay as they were before. Other tables lose the defaults, CHECKs and indexes that call a function of the
+module or of the extension, so they work without both. Their ids are random from then on. A notice says what is dropped.
 
 Arguments:
 - schema: A schema that holds a module.
@@ -3433,4 +3818,6 @@ BEGIN
 END
 $$;
 GRANT EXECUTE ON FUNCTION @extschema@.search_vector(text, text, text, boolean) TO PUBLIC;
+GRANT EXECUTE ON FUNCTION @extschema@.benchmark(text), @extschema@.benchmark_coverage(text), @extschema@.benchmark_position(text),
+    @extschema@.benchmark_shares(text) TO PUBLIC;
 SELECT @extschema@.upgrade_modules();
