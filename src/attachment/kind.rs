@@ -107,6 +107,11 @@ pub trait Kind: Argument {
         Vec::new()
     }
 
+    /// Returns a log that the create call has made, and that only its owner may read without a grant.
+    fn made_log(&self, _table: &Table) -> Option<Oid> {
+        None
+    }
+
     /// Returns a view through which the engine reads. A view keeps its column when another one takes the name.
     fn source_view(&self, _table: &Table) -> Option<Oid> {
         None

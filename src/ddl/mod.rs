@@ -8,6 +8,7 @@
 mod detach;
 mod migration;
 mod options;
+mod restore;
 mod scope;
 mod source_view;
 mod switches;
@@ -44,6 +45,7 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
         invalidation::announce_changed_type();
     }
     migration::end(&event);
+    restore::end(&event);
 }
 
 #[pg_extern(stable, parallel_unsafe)]

@@ -77,6 +77,19 @@ impl Event {
         self.0
     }
 
+    /// Returns the table of a CREATE TRIGGER.
+    pub fn table_of_new_trigger(&self) -> Option<Oid> {
+        // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
+        let target = unsafe {
+            is_a(self.0, NodeTag::T_CreateTrigStmt)
+                .then(|| relation((*self.0.cast::<pg_sys::CreateTrigStmt>()).relation))
+        };
+        match target?? {
+            Target::Relation(table) => Some(table),
+            _ => None,
+        }
+    }
+
     /// Identifies the statement from its start to its end.
     pub fn id(&self) -> usize {
         self.0 as usize

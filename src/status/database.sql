@@ -36,7 +36,7 @@ WHERE NOT m.rolbypassrls AND NOT m.rolsuper AND m.rolname NOT LIKE 'pg\_%' AND p
 
 SELECT 'follow_ddl', off.name, 'warn', 1::numeric, 'settings', 'engines do not follow migrations', off.hint
 FROM (SELECT evtname::text, format('ALTER EVENT TRIGGER %I ENABLE ALWAYS', evtname) FROM pg_event_trigger
-      WHERE evtname IN ('community_core_before_ddl', 'community_core_after_ddl') AND evtenabled IN ('D', 'R')
+      WHERE starts_with(evtname, 'community_core_') AND evtenabled IN ('D', 'R')
       UNION ALL
       SELECT name, format('SET %s = on', name) FROM unnest('{community_core.follow_ddl, event_triggers}'::text[]) name
       WHERE current_setting(name, true) = 'off') AS off (name, hint);

@@ -13,7 +13,7 @@ use crate::pg::catalog::{self, quote_literal};
 use crate::pg::keeper::as_owner;
 use crate::pg::subtransaction::attempt_unless_locked;
 use crate::pg::unpinned::Write;
-use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
+use pgrx::pg_sys::{DATEOID, Oid, TIMESTAMPOID, TIMESTAMPTZOID};
 
 const FUNCTION: &str = "retention_policy";
 
@@ -79,6 +79,10 @@ impl Kind for Retention {
 
     fn label(&self, _table: &Table) -> Option<String> {
         Some(self.name.clone())
+    }
+
+    fn made_log(&self, table: &Table) -> Option<Oid> {
+        table.beside(&self.log_schema, &self.log).find()
     }
 
     /// A schema tool drops a log that it does not know. The data must not stay for ever because of that, unnoticed.

@@ -11,6 +11,7 @@ use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::engines::audit::spec::AuditLog;
 use crate::error::audit as errors;
+use pgrx::pg_sys::Oid;
 
 impl Kind for AuditLog {
     fn engine() -> &'static Engine {
@@ -71,6 +72,13 @@ impl Kind for AuditLog {
 
     fn side_tables(&self) -> &[String] {
         &self.side_tables
+    }
+
+    /// Recognizes the ready-made log under any name. An application's own table keeps the privileges that it has.
+    fn made_log(&self, table: &Table) -> Option<Oid> {
+        let is_ready_made =
+            table.column("old_record_id").is_some() && self.chain_by == ["table_name"];
+        is_ready_made.then_some(table.oid)
     }
 
     fn before_ddl(&self, table: &Table) {
