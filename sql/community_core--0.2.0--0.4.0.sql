@@ -218,13 +218,16 @@ CREATE EVENT TRIGGER community_core_after_ddl ON ddl_command_end
     EXECUTE FUNCTION @extschema@.after_ddl();
 CREATE EVENT TRIGGER community_core_before_drop_trigger ON ddl_command_start
     WHEN TAG IN ('DROP TRIGGER') EXECUTE FUNCTION @extschema@.before_ddl();
+CREATE EVENT TRIGGER community_core_after_create_trigger ON ddl_command_end
+    WHEN TAG IN ('CREATE TRIGGER') EXECUTE FUNCTION @extschema@.after_ddl();
+ALTER EVENT TRIGGER community_core_after_create_trigger ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_before_ddl ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_before_drop_trigger ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_after_ddl ENABLE ALWAYS;
 COMMENT ON FUNCTION before_ddl() IS
 'Event trigger function. Notes the objects that the engines of the affected tables name. Errors: 0A000 DETACH PARTITION CONCURRENTLY, 2BP01 the statement breaks an engine.';
 COMMENT ON FUNCTION after_ddl() IS
-'Event trigger function. Gives engines the present names, equips partitions and corrects figures. Error at the commit: 2BP01 the transaction leaves an engine broken.';
+'Event trigger function. Gives engines the present names, equips partitions and corrects figures. In a restore, revokes default privileges on the relations that engines made. Error at the commit: 2BP01 the transaction leaves an engine broken.';
 COMMENT ON FUNCTION attachments(regclass) IS
 $$Lists the engines that use a table.
 
@@ -1348,9 +1351,9 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     WITH status AS MATERIALIZED (
         SELECT s.*, format('{database="%s",check="%s",object="%s"}', e.database, s.check_name, e.object) AS labels
         FROM @extschema@.status() s CROSS JOIN LATERAL (
-            SELECT replace(replace(replace(t.text, '\', '\\'), '"', '\"'), E'\n', '\n') FROM (VALUES (current_database()::text)) AS t (text)) AS d (database)
+            SELECT replace(replace(replace(t.text, E'\\', E'\\\\'), '"', E'\\"'), E'\n', E'\\n') FROM (VALUES (current_database()::text)) AS t (text)) AS d (database)
         CROSS JOIN LATERAL (
-            SELECT d.database, replace(replace(replace(coalesce(s.object, ''), '\', '\\'), '"', '\"'), E'\n', '\n')) AS e (database, object)
+            SELECT d.database, replace(replace(replace(coalesce(s.object, ''), E'\\', E'\\\\'), '"', E'\\"'), E'\n', E'\\n')) AS e (database, object)
     ), family AS (
         SELECT 'community_core_level' AS name, 'The level of each check: 0 ok, 1 warn, 2 error.' AS help,
                s.labels, CASE s.level WHEN 'ok' THEN 0 WHEN 'warn' THEN 1 ELSE 2 END::numeric AS value
@@ -1413,7 +1416,7 @@ COMMENT ON FUNCTION continue_maintenance() IS
 CREATE OR REPLACE FUNCTION @extschema@.note_lost_commits(note text) RETURNS TABLE (audit_logs bigint, benchmarks bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF (note ~ '\S') IS NOT TRUE THEN
+    IF (note ~ '[^[:space:]]') IS NOT TRUE THEN
         RAISE EXCEPTION 'the note is empty'
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Say what happened and when, for example the time of the failover.';
     END IF;
@@ -1899,7 +1902,7 @@ Example:
 CREATE TABLE logins (id bigint PRIMARY KEY, user_id uuid, address inet);
 SELECT community_core.create_audit_log('logins', erasable => '{user_id,address}');
 -- This fails:
-DELETE FROM logins;
+DELETE FROM logins WHERE id = 1;
 $$;
 COMMENT ON FUNCTION verify_audit(regclass, text, text) IS
 $$Returns one row for each fault of a log, and none if it is intact.
@@ -2066,65 +2069,6 @@ Errors:
 
 Example:
 SELECT * FROM community_core.erase_audit_actor('7');
-$$;
-COMMENT ON FUNCTION verify_audit_since(text) IS
-$$Verifies what was sealed after a checkpoint, and that the chains continue it.
-
-The time depends on the number of new entries, and not on the size of the logs. It does not read older entries, and does
-not look for entries without a seal.
-
-Arguments:
-- checkpoint: A text that `audit_checkpoint` returned earlier. The caller must own or audit the logs that it names.
-
-Returns: One row for each fault, as `verify_audit` does.
-
-Errors:
-- 22004: `checkpoint` is NULL.
-- 22023: The checkpoint is invalid or empty.
-
-Example:
-SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
-INSERT INTO staff_actions VALUES (3, NULL, 'refund');
-SELECT count(*) AS faults FROM community_core.verify_audit_since(:'checkpoint');
-$$;
-COMMENT ON FUNCTION export_audit_since(regclass, text) IS
-$$Exports what was sealed after a checkpoint, in the format of `export_audit`.
-
-Each chain and lane begins behind its line of the checkpoint, or at its start if it has none.
-
-Arguments:
-- log: A log that the caller owns or audits.
-- checkpoint: A text that `audit_checkpoint` returned earlier.
-
-Errors:
-- 22004: A required argument is NULL.
-- 22023: The checkpoint is invalid, or has no line about the log.
-- 42501: The caller neither owns nor audits the table.
-- 55000: The table is not an audit log.
-
-Example:
-SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
-SELECT count(*) AS lines FROM community_core.export_audit_since('staff_actions', :'checkpoint');
-$$;
-COMMENT ON FUNCTION seal_audit_note(regclass, text) IS
-$$Seals a note in your own words into an audit log, such as the reason why commits were lost.
-
-A checkpoint that the log does not continue still fails, and both verifiers quote the latest note since its date. The call
-also moves the sequence of the log's key behind its entries, as a logical copy needs. A note cannot be erased.
-
-Arguments:
-- log: A log of the caller.
-- note: The text, of at most 10,000 bytes.
-
-Errors:
-- 22004: A required argument is NULL.
-- 22023: The note is empty or too long.
-- 42501: The caller does not own the table.
-- 55000: The table is not an audit log, or is still subscribed to another one.
-
-Example:
-SELECT community_core.seal_audit_note('staff_actions', 'The standby was promoted, and lacked the last 3 seconds.');
-SELECT erasure ->> 'text' AS note FROM staff_actions_seal WHERE chain = '~notes';
 $$;
 COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
 $$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
@@ -2320,6 +2264,65 @@ COMMENT ON FUNCTION cut_audit_batch(regclass, timestamptz) IS
 'Internal. Does one batch of cut_audit_log in the caller''s transaction. Returns the number of deleted entries, and whether to commit and call again.';
 COMMENT ON FUNCTION audit_logs_to_cut() IS
 'Internal. Lists the audit logs of the caller that have the option keep and no hold. For maintain().';
+COMMENT ON FUNCTION verify_audit_since(text) IS
+$$Verifies what was sealed after a checkpoint, and that the chains continue it.
+
+The time depends on the number of new entries, and not on the size of the logs. It does not read older entries, and does
+not look for entries without a seal.
+
+Arguments:
+- checkpoint: A text that `audit_checkpoint` returned earlier. The caller must own or audit the logs that it names.
+
+Returns: One row for each fault, as `verify_audit` does.
+
+Errors:
+- 22004: `checkpoint` is NULL.
+- 22023: The checkpoint is invalid or empty.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+INSERT INTO staff_actions VALUES (3, NULL, 'refund');
+SELECT count(*) AS faults FROM community_core.verify_audit_since(:'checkpoint');
+$$;
+COMMENT ON FUNCTION export_audit_since(regclass, text) IS
+$$Exports what was sealed after a checkpoint, in the format of `export_audit`.
+
+Each chain and lane begins behind its line of the checkpoint, or at its start if it has none.
+
+Arguments:
+- log: A log that the caller owns or audits.
+- checkpoint: A text that `audit_checkpoint` returned earlier.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The checkpoint is invalid, or has no line about the log.
+- 42501: The caller neither owns nor audits the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+SELECT count(*) AS lines FROM community_core.export_audit_since('staff_actions', :'checkpoint');
+$$;
+COMMENT ON FUNCTION seal_audit_note(regclass, text) IS
+$$Seals a note in your own words into an audit log, such as the reason why commits were lost.
+
+A checkpoint that the log does not continue still fails, and both verifiers quote the latest note since its date. The call
+also moves the sequence of the log's key behind its entries, as a logical copy needs. A note cannot be erased.
+
+Arguments:
+- log: A log of the caller.
+- note: The text, of at most 10,000 bytes.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The note is empty or too long.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log, or is still subscribed to another one.
+
+Example:
+SELECT community_core.seal_audit_note('staff_actions', 'The standby was promoted, and lacked the last 3 seconds.');
+SELECT erasure ->> 'text' AS note FROM staff_actions_seal WHERE chain = '~notes';
+$$;
 CREATE OR REPLACE FUNCTION "benchmark_changed"()
 	RETURNS TRIGGER
 	LANGUAGE c
@@ -3403,7 +3406,7 @@ Errors:
 Example:
 SELECT community_core.protect_columns('posts', maintained => '{like_count}', immutable => '{author_id}');
 SET ROLE authenticated;
-UPDATE posts SET title = 'Peas', like_count = 1000 RETURNING title, like_count;
+UPDATE posts SET title = 'Peas', like_count = 1000 WHERE id = 1 RETURNING title, like_count;
 $$;
 COMMENT ON FUNCTION unprotect_columns(regclass) IS
 $$Undoes `protect_columns`, so clients can write every column that their grants allow.
@@ -3630,7 +3633,7 @@ Errors:
 - 42501: The caller does not own the relation.
 
 Example:
-SELECT community_core.set_option('audit_log', 'lanes', '16');
+SELECT community_core.set_option('staff_actions', 'lanes', '16');
 $$;
 COMMENT ON FUNCTION options(regclass) IS
 $$Lists the options that a relation has, with their values.
@@ -3644,7 +3647,7 @@ names the valid values.
 Errors: None.
 
 Example:
-SELECT name, value, is_set FROM community_core.options('audit_log');
+SELECT name, value, is_set FROM community_core.options('staff_actions');
 $$;
 COMMENT ON FUNCTION known_options() IS
 'Internal. Lists the options of all engines, for the reference.';

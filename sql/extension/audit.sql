@@ -27,7 +27,7 @@ Example:
 CREATE TABLE logins (id bigint PRIMARY KEY, user_id uuid, address inet);
 SELECT community_core.create_audit_log('logins', erasable => '{user_id,address}');
 -- This fails:
-DELETE FROM logins;
+DELETE FROM logins WHERE id = 1;
 $$;
 
 COMMENT ON FUNCTION verify_audit(regclass, text, text) IS

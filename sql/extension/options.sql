@@ -17,7 +17,7 @@ Errors:
 - 42501: The caller does not own the relation.
 
 Example:
-SELECT community_core.set_option('audit_log', 'lanes', '16');
+SELECT community_core.set_option('staff_actions', 'lanes', '16');
 $$;
 
 COMMENT ON FUNCTION options(regclass) IS
@@ -32,7 +32,7 @@ names the valid values.
 Errors: None.
 
 Example:
-SELECT name, value, is_set FROM community_core.options('audit_log');
+SELECT name, value, is_set FROM community_core.options('staff_actions');
 $$;
 
 COMMENT ON FUNCTION known_options() IS

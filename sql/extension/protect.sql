@@ -29,7 +29,7 @@ Errors:
 Example:
 SELECT community_core.protect_columns('posts', maintained => '{like_count}', immutable => '{author_id}');
 SET ROLE authenticated;
-UPDATE posts SET title = 'Peas', like_count = 1000 RETURNING title, like_count;
+UPDATE posts SET title = 'Peas', like_count = 1000 WHERE id = 1 RETURNING title, like_count;
 $$;
 
 COMMENT ON FUNCTION unprotect_columns(regclass) IS

@@ -5,9 +5,9 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     WITH status AS MATERIALIZED (
         SELECT s.*, format('{database="%s",check="%s",object="%s"}', e.database, s.check_name, e.object) AS labels
         FROM @extschema@.status() s CROSS JOIN LATERAL (
-            SELECT replace(replace(replace(t.text, '\', '\\'), '"', '\"'), E'\n', '\n') FROM (VALUES (current_database()::text)) AS t (text)) AS d (database)
+            SELECT replace(replace(replace(t.text, E'\\', E'\\\\'), '"', E'\\"'), E'\n', E'\\n') FROM (VALUES (current_database()::text)) AS t (text)) AS d (database)
         CROSS JOIN LATERAL (
-            SELECT d.database, replace(replace(replace(coalesce(s.object, ''), '\', '\\'), '"', '\"'), E'\n', '\n')) AS e (database, object)
+            SELECT d.database, replace(replace(replace(coalesce(s.object, ''), E'\\', E'\\\\'), '"', E'\\"'), E'\n', E'\\n')) AS e (database, object)
     ), family AS (
         SELECT 'community_core_level' AS name, 'The level of each check: 0 ok, 1 warn, 2 error.' AS help,
                s.labels, CASE s.level WHEN 'ok' THEN 0 WHEN 'warn' THEN 1 ELSE 2 END::numeric AS value
@@ -76,7 +76,7 @@ COMMENT ON FUNCTION continue_maintenance() IS
 CREATE FUNCTION @extschema@.note_lost_commits(note text) RETURNS TABLE (audit_logs bigint, benchmarks bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF (note ~ '\S') IS NOT TRUE THEN
+    IF (note ~ '[^[:space:]]') IS NOT TRUE THEN
         RAISE EXCEPTION 'the note is empty'
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Say what happened and when, for example the time of the failover.';
     END IF;

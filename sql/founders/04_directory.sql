@@ -107,7 +107,7 @@ COMMENT ON FUNCTION create_profile() IS
 -- The application inserts profiles of its own, at sign-up or later. That INSERT replaces a profile that create_profile
 -- made, as long as no client has changed it: another INSERT must not show what the person hides.
 CREATE OR REPLACE FUNCTION complete_profile() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
     metadata jsonb;
 BEGIN

@@ -42,7 +42,7 @@ CREATE INDEX users_region_idx ON users (region_id);
 CREATE INDEX users_state_idx ON users (state);
 
 CREATE OR REPLACE FUNCTION phone_hash(e164 text, pepper text) RETURNS text
-LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 BEGIN
     e164 := coalesce(community_core.clean_value('phone', e164), e164);
     IF e164 !~ '^\+[1-9][0-9]{6,14}$' THEN

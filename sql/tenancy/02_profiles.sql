@@ -30,7 +30,7 @@ COMMENT ON FUNCTION ensure_profile(uuid) IS 'Creates the profile of a person who
 
 -- Neither the trigger nor a cached plan may depend on the column email, so that its type can change.
 CREATE OR REPLACE FUNCTION follow_email() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
     address CONSTANT text := to_jsonb(NEW) ->> 'email';
 BEGIN

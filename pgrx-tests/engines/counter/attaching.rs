@@ -337,7 +337,7 @@ mod tests {
             "SELECT community_core.create_counter('s.likes', 'up', 's.likes', 'n', 'n < 3')",
         );
         assert!(
-            error.starts_with("42P17 | the filter \"n < 3\" depends on \"n\""),
+            error.starts_with("42P17 | the filter \"(t.n < 3)\" depends on \"n\""),
             "{error}"
         );
     }

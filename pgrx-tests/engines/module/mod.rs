@@ -74,8 +74,9 @@ mod tests {
                -- what takes internal is an aggregate's or a type's own and cannot be called
                AND ((obj_description(p.oid, 'pg_proc') IS NULL
                      AND NOT 'internal'::regtype = ANY (p.proargtypes))
-                    -- Indexes call search_vector as any role that writes a row.
-                    OR has_function_privilege('public', p.oid, 'EXECUTE') <> (p.proname = 'search_vector'))",
+                    -- Indexes call search_vector as any role that writes a row. A benchmark's readers check SELECT on its view.
+                    OR has_function_privilege('public', p.oid, 'EXECUTE') <> (p.proname IN (
+                        'search_vector', 'benchmark', 'benchmark_coverage', 'benchmark_position', 'benchmark_shares')))",
         );
         assert_eq!(silent, Ok(None));
     }

@@ -115,7 +115,7 @@ CREATE OR REPLACE TRIGGER _require_writer
     BEFORE INSERT ON posts FOR EACH ROW EXECUTE FUNCTION require_writer_of_row();
 
 CREATE OR REPLACE FUNCTION check_required_sections() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
     template @schema@.post_templates;
     section  text;

@@ -3,7 +3,7 @@
 -- A host name can still resolve to an internal address, now or later. So the worker that sends must check the address,
 -- too.
 CREATE OR REPLACE FUNCTION is_public_https(url text) RETURNS boolean
-LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 DECLARE
     host    CONSTANT text := pg_catalog.lower(pg_catalog.substring(url,
         '^https://(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9._-]+)(?::[0-9]{1,5})?(?:[/?][!-~]*)?$'));

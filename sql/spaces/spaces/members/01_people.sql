@@ -57,7 +57,7 @@ COMMENT ON TABLE @private@.unused_profiles IS
     'Profiles that another person''s action created, such as a block. They get name and picture at the person''s own first use.';
 
 CREATE OR REPLACE FUNCTION sign_up_names(given jsonb) RETURNS text[]
-LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql IMMUTABLE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
 BEGIN
     RETURN ARRAY(SELECT given ->> k.key FROM unnest('{display_name,full_name,name,user_name}'::text[]) WITH ORDINALITY AS k (key, place)
                  WHERE given ->> k.key ~ '@visible@'
