@@ -1002,6 +1002,17 @@ export namespace linkup {
   export type NewActivityCatalogue = Insertable<ActivityCatalogueTable>;
   export type ActivityCatalogueUpdate = Updateable<ActivityCatalogueTable>;
 
+  export interface AdditionalStripeCustomerTable {
+    created_at: Generated<Timestamp>;
+    id: Generated<string>;
+    stripe_customer_id: string;
+    user_id: string;
+  }
+
+  export type AdditionalStripeCustomer = Selectable<AdditionalStripeCustomerTable>;
+  export type NewAdditionalStripeCustomer = Insertable<AdditionalStripeCustomerTable>;
+  export type AdditionalStripeCustomerUpdate = Updateable<AdditionalStripeCustomerTable>;
+
   export interface AdminAuditLogTable {
     action: string;
     /**
@@ -1508,6 +1519,10 @@ export namespace linkup {
     body_tag: Buffer | null;
     correlation_id: string | null;
     created_at: Generated<Timestamp>;
+    /**
+     * The time from which the message is not sent. NULL: the database judges sign-in codes, invitations and reminders by their purpose.
+     */
+    expires_at: Timestamp | null;
     id: Generated<string>;
     idempotency_key: string;
     key_version: Generated<number>;
@@ -1632,6 +1647,7 @@ export namespace linkup {
 
   export interface Database {
     activity_catalogue: ActivityCatalogueTable;
+    additional_stripe_customers: AdditionalStripeCustomerTable;
     admin_audit_log: AdminAuditLogTable;
     admin_users: AdminUserTable;
     auth_user_map: AuthUserMapTable;
@@ -2029,7 +2045,7 @@ export namespace spaces {
     external_id: string | null;
     failure: string | null;
     /**
-     * The fee of the payment provider; see donation_fee.
+     * The fee of the payment provider; see donation_fee. In a refund: the fee for the refund or the chargeback.
      */
     fee_amount: Generated<Numeric>;
     /**
@@ -2051,7 +2067,7 @@ export namespace spaces {
     provider_key: ColumnType<string | null, never, never>;
     receipt_url: string | null;
     /**
-     * The amount that the target gets: charged_amount without the fee. In a refund: the amount that the target gives back.
+     * The amount that the target gets: charged_amount without the fee. In a refund: the amount that the target gives back, with the fee.
      */
     received_amount: ColumnType<string, never, never>;
     refund_of: string | null;
@@ -2413,6 +2429,9 @@ export namespace spaces {
     external_id: string;
     id: Generated<string>;
     key_version: Generated<number>;
+    /**
+     * The last four digits of a card, or the last four digits and capital letters of an IBAN.
+     */
     last4: string | null;
     /**
      * Personal data, encrypted by the application under key_version, with pii_iv and pii_tag.
@@ -2533,6 +2552,10 @@ export namespace spaces {
      * The beginning of that period, set by a trigger; NULL if nothing will be charged.
      */
     next_charge_at: Timestamp | null;
+    /**
+     * The reason for which the last claim did not charge the pledge: payment_method, payer, target, or target_gone, which cancels it. NULL after a charge.
+     */
+    obstacle: ColumnType<string | null, never, never>;
     payment_method_id: string | null;
     /**
      * The number of the next period to be charged.
@@ -2618,6 +2641,10 @@ export namespace spaces {
   export type PostUpdate = Updateable<PostTable>;
 
   export interface PostTagTable {
+    /**
+     * True while the post is published; maintained by triggers, for tags.post_count.
+     */
+    is_published: ColumnType<boolean, never, never>;
     post_id: ColumnType<string, string, never>;
     /**
      * The space of both; left out, the post's.
@@ -2780,6 +2807,39 @@ export namespace spaces {
   export type ReportCase = Selectable<ReportCaseTable>;
   export type NewReportCase = Insertable<ReportCaseTable>;
   export type ReportCaseUpdate = Updateable<ReportCaseTable>;
+
+  export interface ReportedPaymentTable {
+    /**
+     * The price of the ticket or the amount of the bounty; NULL if the target was not there.
+     */
+    amount: Numeric | null;
+    created_at: Generated<Timestamp>;
+    currency: string | null;
+    /**
+     * The payment provider's id of the payment.
+     */
+    payment_id: string;
+    /**
+     * The reason for which the payment must go back, in words.
+     */
+    reason: string | null;
+    /**
+     * The provider's fee for the refund or the chargeback.
+     */
+    refund_fee: Generated<Numeric>;
+    refund_id: string | null;
+    /**
+     * booked: it paid for its target; refund_due: it must go back; refunded: report_refund was called.
+     */
+    status: Generated<"booked" | "refund_due" | "refunded">;
+    target_id: string;
+    target_type: "ticket" | "bounty";
+    updated_at: Generated<Timestamp>;
+  }
+
+  export type ReportedPayment = Selectable<ReportedPaymentTable>;
+  export type NewReportedPayment = Insertable<ReportedPaymentTable>;
+  export type ReportedPaymentUpdate = Updateable<ReportedPaymentTable>;
 
   export interface ReportEvidenceTable {
     /**
@@ -2945,6 +3005,10 @@ export namespace spaces {
     role: Generated<"owner" | "moderator" | "member">;
     space_id: string;
     status: Generated<"pending" | "active" | "banned">;
+    /**
+     * The role, owner or moderator, that a banned member gets back when the ban ends. set_member_role changes it.
+     */
+    suspended_role: string | null;
   }
 
   export type SpaceMember = Selectable<SpaceMemberTable>;
@@ -3008,7 +3072,7 @@ export namespace spaces {
      */
     name: string;
     /**
-     * The number of posts with this tag, maintained by the counter engine.
+     * The number of published posts with this tag, maintained by the counter engine. Posts under a shadow ban count.
      */
     post_count: ColumnType<number, never, never>;
     space_id: ColumnType<string, string, never>;
@@ -3272,6 +3336,7 @@ export namespace spaces {
     quota_usage: QuotaUsageTable;
     report_cases: ReportCaseTable;
     report_evidence: ReportEvidenceTable;
+    reported_payments: ReportedPaymentTable;
     reports: ReportTable;
     reputation_aggregates: ReputationAggregateTable;
     reputation_events: ReputationEventTable;
@@ -3627,6 +3692,7 @@ export const TABLE_NAMES = {
   },
   linkup: {
     activity_catalogue: "linkup.activity_catalogue",
+    additional_stripe_customers: "linkup.additional_stripe_customers",
     admin_audit_log: "linkup.admin_audit_log",
     admin_users: "linkup.admin_users",
     auth_user_map: "linkup.auth_user_map",
@@ -3706,6 +3772,7 @@ export const TABLE_NAMES = {
     quota_usage: "spaces.quota_usage",
     report_cases: "spaces.report_cases",
     report_evidence: "spaces.report_evidence",
+    reported_payments: "spaces.reported_payments",
     reports: "spaces.reports",
     reputation_aggregates: "spaces.reputation_aggregates",
     reputation_events: "spaces.reputation_events",

@@ -1363,6 +1363,27 @@ export type Database = {
         };
         Relationships: [];
       };
+      additional_stripe_customers: {
+        Row: {
+          created_at: string;
+          id: string;
+          stripe_customer_id: string;
+          user_id: string;
+        };
+        Insert: {
+          created_at?: string;
+          id?: string;
+          stripe_customer_id: string;
+          user_id: string;
+        };
+        Update: {
+          created_at?: string;
+          id?: string;
+          stripe_customer_id?: string;
+          user_id?: string;
+        };
+        Relationships: [{ foreignKeyName: "additional_stripe_customers_user_id_fkey"; columns: ["user_id"]; isOneToOne: false; referencedRelation: "users"; referencedColumns: ["id"] }];
+      };
       admin_audit_log: {
         Row: {
           action: string;
@@ -2290,6 +2311,7 @@ export type Database = {
           body_tag: string | null;
           correlation_id: string | null;
           created_at: string;
+          expires_at: string | null;
           id: string;
           idempotency_key: string;
           key_version: number;
@@ -2309,6 +2331,7 @@ export type Database = {
           body_tag?: string | null;
           correlation_id?: string | null;
           created_at?: string;
+          expires_at?: string | null;
           id?: string;
           idempotency_key: string;
           key_version?: number;
@@ -2328,6 +2351,7 @@ export type Database = {
           body_tag?: string | null;
           correlation_id?: string | null;
           created_at?: string;
+          expires_at?: string | null;
           id?: string;
           idempotency_key?: string;
           key_version?: number;
@@ -2596,6 +2620,7 @@ export type Database = {
       current_user_id: { Args: Record<never, never>; Returns: string };
       decline_invite: { Args: { invite_id: string | null; response_message_sid?: string | null }; Returns: "pending" | "accepted" | "declined" | "expired" | "closed" };
       delete_user: { Args: { user_id: string | null }; Returns: boolean };
+      due_reminders: { Args: { how_many: number | null; at?: string | null }; Returns: Database["linkup"]["Tables"]["linkup_reminders"]["Row"][]; SetofOptions: { from: "*"; to: "linkup_reminders"; isOneToOne: false; isSetofReturn: true } };
       enqueue_sms: { Args: { idempotency_key: string | null; user_id: string | null; to_e164: string | null; purpose: string | null; body_ciphertext: string | null; body_iv: string | null; body_tag: string | null; key_version?: number | null; correlation_id?: string | null }; Returns: Database["linkup"]["Tables"]["sms_outbound_jobs"]["Row"]; SetofOptions: { from: "*"; to: "sms_outbound_jobs"; isOneToOne: true; isSetofReturn: false } };
       expire_due: { Args: { at?: string | null }; Returns: number };
       finish_sms_job: { Args: { job_id: string | null; attempt: number | null; message_sid?: string | null; failure?: string | null; at?: string | null; definite?: boolean | null }; Returns: boolean };
@@ -2607,6 +2632,7 @@ export type Database = {
       is_on_hold: { Args: { user_id: string | null; at?: string | null }; Returns: boolean };
       is_service: { Args: Record<never, never>; Returns: boolean };
       leave: { Args: { linkup_id: string | null }; Returns: "pending" | "accepted" | "declined" | "expired" | "closed" };
+      link_stripe_customer: { Args: { user_id: string | null; stripe_customer_id: string | null }; Returns: undefined };
       lock_linkup: { Args: { linkup_id: string | null; expected_lock_version: number | null }; Returns: Database["linkup"]["Tables"]["linkups"]["Row"]; SetofOptions: { from: "*"; to: "linkups"; isOneToOne: true; isSetofReturn: false } };
       log_admin_action: { Args: { action: string | null; target_type: string | null; target_id?: string | null; reason?: string | null; payload?: Json | null }; Returns: string };
       my_exchange_ids: { Args: Record<never, never>; Returns: string[] };
@@ -3798,6 +3824,7 @@ export type Database = {
           id: string;
           interval: string;
           next_charge_at: string | null;
+          obstacle: string | null;
           payment_method_id: string | null;
           period: number;
           profile_id: string | null;
@@ -3817,6 +3844,7 @@ export type Database = {
           id?: string;
           interval: string;
           next_charge_at?: string | null;
+          obstacle?: string | null;
           payment_method_id?: string | null;
           period?: number;
           profile_id?: string | null;
@@ -3836,6 +3864,7 @@ export type Database = {
           id?: string;
           interval?: string;
           next_charge_at?: string | null;
+          obstacle?: string | null;
           payment_method_id?: string | null;
           period?: number;
           profile_id?: string | null;
@@ -3850,16 +3879,19 @@ export type Database = {
       };
       post_tags: {
         Row: {
+          is_published: boolean;
           post_id: string;
           space_id: string;
           tag_id: string;
         };
         Insert: {
+          is_published?: boolean;
           post_id: string;
           space_id: string;
           tag_id: string;
         };
         Update: {
+          is_published?: boolean;
           post_id?: string;
           space_id?: string;
           tag_id?: string;
@@ -4118,6 +4150,48 @@ export type Database = {
         };
         Relationships: [{ foreignKeyName: "report_evidence_report_id_fkey"; columns: ["report_id"]; isOneToOne: true; referencedRelation: "reports"; referencedColumns: ["id"] }];
       };
+      reported_payments: {
+        Row: {
+          amount: number | null;
+          created_at: string;
+          currency: string | null;
+          payment_id: string;
+          reason: string | null;
+          refund_fee: number;
+          refund_id: string | null;
+          status: string;
+          target_id: string;
+          target_type: string;
+          updated_at: string;
+        };
+        Insert: {
+          amount?: number | null;
+          created_at?: string;
+          currency?: string | null;
+          payment_id: string;
+          reason?: string | null;
+          refund_fee?: number;
+          refund_id?: string | null;
+          status?: string;
+          target_id: string;
+          target_type: string;
+          updated_at?: string;
+        };
+        Update: {
+          amount?: number | null;
+          created_at?: string;
+          currency?: string | null;
+          payment_id?: string;
+          reason?: string | null;
+          refund_fee?: number;
+          refund_id?: string | null;
+          status?: string;
+          target_id?: string;
+          target_type?: string;
+          updated_at?: string;
+        };
+        Relationships: [];
+      };
       reports: {
         Row: {
           automatic: boolean;
@@ -4318,6 +4392,7 @@ export type Database = {
           role: string;
           space_id: string;
           status: string;
+          suspended_role: string | null;
         };
         Insert: {
           banned_until?: string | null;
@@ -4329,6 +4404,7 @@ export type Database = {
           role?: string;
           space_id: string;
           status?: string;
+          suspended_role?: string | null;
         };
         Update: {
           banned_until?: string | null;
@@ -4340,6 +4416,7 @@ export type Database = {
           role?: string;
           space_id?: string;
           status?: string;
+          suspended_role?: string | null;
         };
         Relationships: [{ foreignKeyName: "space_members_profile_id_fkey"; columns: ["profile_id"]; isOneToOne: false; referencedRelation: "profiles"; referencedColumns: ["id"] }, { foreignKeyName: "space_members_space_id_fkey"; columns: ["space_id"]; isOneToOne: false; referencedRelation: "spaces"; referencedColumns: ["id"] }];
       };
@@ -4812,6 +4889,7 @@ export type Database = {
       dispute_bounty: { Args: { bounty_id: string | null; reason: string | null }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"]; SetofOptions: { from: "*"; to: "bounties"; isOneToOne: true; isSetofReturn: false } };
       donation_fee: { Args: { amount: number | null; currency: string | null; rate: number | null; fixed_fee: number | null; donor_covers_fees: boolean | null }; Returns: number };
       donation_totals: { Args: { target_type: string | null; target_id: string | null }; Returns: { currency: string; donations: number; given: number; fees: number; refunded: number; received: number }[] };
+      due_notifications: { Args: { how_many: number | null; at?: string | null }; Returns: Database["spaces"]["Tables"]["notifications"]["Row"][]; SetofOptions: { from: "*"; to: "notifications"; isOneToOne: false; isSetofReturn: true } };
       editable_post: { Args: { post_id: string | null }; Returns: boolean };
       emit_event: { Args: { space_id: string | null; event_type: string | null; payload: Json | null }; Returns: undefined };
       enqueue_bounty_payouts: { Args: { recipient_id?: string | null }; Returns: number };
@@ -4883,6 +4961,7 @@ export type Database = {
       readable_workshop_ids: { Args: Record<never, never>; Returns: string[] };
       refresh_search: { Args: { space_id: string | null }; Returns: number };
       refund_donation: { Args: { donation_id: string | null; idempotency_key: string | null; amount?: number | null }; Returns: Database["spaces"]["Tables"]["donations"]["Row"]; SetofOptions: { from: "*"; to: "donations"; isOneToOne: true; isSetofReturn: false } };
+      refunds_due: { Args: Record<never, never>; Returns: Database["spaces"]["Tables"]["reported_payments"]["Row"][]; SetofOptions: { from: "*"; to: "reported_payments"; isOneToOne: false; isSetofReturn: true } };
       refuse_banned: { Args: { table_id: string | null }; Returns: boolean };
       refuse_outsider: { Args: { table_id: string | null; thing: string | null; id: string | null }; Returns: boolean };
       release_bounty: { Args: { bounty_id: string | null; recipient_id?: string | null }; Returns: Database["spaces"]["Tables"]["bounties"]["Row"]; SetofOptions: { from: "*"; to: "bounties"; isOneToOne: true; isSetofReturn: false } };
@@ -4891,6 +4970,9 @@ export type Database = {
       remove_member: { Args: { space_id: string | null; profile_id: string | null }; Returns: boolean };
       reopen_question: { Args: { question_id: string | null }; Returns: boolean };
       replay_webhook_delivery: { Args: { delivery_id: string | null }; Returns: string };
+      report_bounty_payment: { Args: { bounty_id: string | null; payment_id: string | null }; Returns: Database["spaces"]["Tables"]["reported_payments"]["Row"]; SetofOptions: { from: "*"; to: "reported_payments"; isOneToOne: true; isSetofReturn: false } };
+      report_refund: { Args: { payment_id: string | null; refund_id: string | null; fee_amount?: number | null }; Returns: Database["spaces"]["Tables"]["reported_payments"]["Row"]; SetofOptions: { from: "*"; to: "reported_payments"; isOneToOne: true; isSetofReturn: false } };
+      report_ticket_payment: { Args: { ticket_id: string | null; payment_id: string | null }; Returns: Database["spaces"]["Tables"]["reported_payments"]["Row"]; SetofOptions: { from: "*"; to: "reported_payments"; isOneToOne: true; isSetofReturn: false } };
       reputation: { Args: { profile_id: string | null; space_id: string | null; at?: string | null }; Returns: number };
       require_not_banned: { Args: { space_id: string | null }; Returns: undefined };
       require_open_thread: { Args: { post_id: string | null; author_id: string | null }; Returns: undefined };

@@ -298,7 +298,7 @@ fn consents_that_were_withdrawn_are_withdrawn_again_in_an_older_state() {
         "UPDATE founders.consent_preferences SET enabled = true WHERE right(user_id::text, 2) = '02'",
     ] {
         client.batch_execute(change).expect(change);
-        run("### Withdraw consents again", &present.name);
+        run("## Withdraw consents again", &present.name);
     }
     let given = "SELECT user_id || category FROM founders.consent_preferences WHERE enabled
                  UNION ALL SELECT id::text FROM linkup.users WHERE sms_consent ORDER BY 1";
@@ -317,15 +317,15 @@ fn people_who_left_are_erased_again_from_an_older_state() {
             .replace("-d community", &format!("-d {database}"));
         present.cluster.shell(&format!("{prefix}\n{commands}true"));
     };
-    play("### Erase again", &present.name, "");
+    play("## Erase again", &present.name, "");
     // A run that cannot connect must not list everybody as erased.
-    play("### Erase again", "unreachable", "set +e");
+    play("## Erase again", "unreachable", "set +e");
     let mut client = present.connect();
     live_on(&mut client);
     client
         .batch_execute("SELECT linkup.delete_user('00000000-0000-4000-8000-0000000000d2')")
         .expect("leave linkup alone");
-    play("### Erase again", &present.name, "");
+    play("## Erase again", &present.name, "");
     play("After going back", &older.name, "");
     let people = "SELECT id::text FROM auth.users UNION ALL SELECT phone_e164 FROM linkup.users";
     assert_same(

@@ -18,6 +18,7 @@ Errors:
 
 Example:
 SELECT community_core.set_option('staff_actions', 'lanes', '16');
+SELECT name, value FROM community_core.options('staff_actions') WHERE is_set;
 $$;
 
 COMMENT ON FUNCTION options(regclass) IS

@@ -105,6 +105,11 @@ pub fn is_open(engine: &str, table: Oid) -> bool {
     any(engine, table, |_| true)
 }
 
+/// Checks whether only the engine's own work is open, as while a parent's trigger runs.
+pub fn is_only_applying(engine: &str, table: Oid) -> bool {
+    is_open(engine, table) && !any(engine, table, |one| one.statement.is_some())
+}
+
 /// Checks whether a statement other than an INSERT is open.
 pub fn may_remove_rows(engine: &str, table: Oid) -> bool {
     any(engine, table, |one| {

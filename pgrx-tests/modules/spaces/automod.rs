@@ -136,11 +136,14 @@ mod tests {
         );
         rule(&space, &moderator, "first_post", "{}");
         let target = post(&space, &moderator);
+        // SPI stops a bare INSERT … RETURNING at its first row, before the statement's triggers fire.
         let comment = |body: &str| {
             text_as(
                 As::Person(&author),
                 &format!(
-                    "INSERT INTO spaces.comments (post_id, space_id, author_id, body) VALUES ('{target}', '{space}', '{author}', '{body}') RETURNING state || ' ' || id"
+                    "WITH c AS (INSERT INTO spaces.comments (post_id, space_id, author_id, body)
+                                VALUES ('{target}', '{space}', '{author}', '{body}') RETURNING state, id)
+                     SELECT state || ' ' || id FROM c"
                 ),
             )
         };

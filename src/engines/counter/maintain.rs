@@ -4,6 +4,7 @@
 //! [`crate::pg::held_rows`] keeps them, together with the parents that need a recount.
 
 use super::changes::{self, new_parents_name, row_names};
+use super::group::Group;
 use super::recount::{self, counted, require_latest, was_counted};
 use super::registry::{counters_of, is_tracked};
 use super::resolve::{find_table, groups, is_partition};
@@ -82,7 +83,9 @@ pub fn child_changed(trigger: &PgTrigger) {
             if plan.targets(true).next().is_some() {
                 AT_COMMIT.hold(child, &changes, &plan.reads);
             }
-            if plan.targets(false).next().is_some() {
+            if plan.applies_within_a_parents_trigger() {
+                apply(&[(&plan, &changes)], false);
+            } else if plan.targets(false).next().is_some() {
                 AT_ONCE.after_statement(child, &changes, &plan.reads, || {
                     apply(&[(&plan, &changes)], false);
                 });
@@ -264,6 +267,17 @@ impl Plan {
     fn targets(&self, at_commit: bool) -> impl Iterator<Item = &Target> {
         let all = self.targets.iter();
         all.filter(move |target| target.first().at_commit == at_commit)
+    }
+
+    /// Checks whether a parent's trigger has written the child, and can read the new figure at once. That is so where
+    /// changes add up in any order. A tree waits instead, so that its depth does not use up the stack.
+    fn applies_within_a_parents_trigger(&self) -> bool {
+        let adds = |target: &Target| {
+            target.first().parent_oid != self.child && target.groups.iter().all(Group::only_adds)
+        };
+        open_statements::is_only_applying(ENGINE, self.child)
+            && !AT_ONCE.holds(self.child)
+            && self.targets(false).all(adds)
     }
 
     /// Recounts all parents after TRUNCATE, which also removes rows that the transaction does not see.
