@@ -3634,6 +3634,7 @@ Errors:
 
 Example:
 SELECT community_core.set_option('staff_actions', 'lanes', '16');
+SELECT name, value FROM community_core.options('staff_actions') WHERE is_set;
 $$;
 COMMENT ON FUNCTION options(regclass) IS
 $$Lists the options that a relation has, with their values.
