@@ -108,8 +108,14 @@ impl Search {
     }
 }
 
+/// Only PostgreSQL may call this: the guard turns an error into a jump past all callers in Rust.
 #[pg_guard]
-unsafe extern "C-unwind" fn visit(node: *mut Node, context: *mut c_void) -> bool {
+unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> bool {
+    // SAFETY: PostgreSQL passes on the arguments that `visit` gave it.
+    unsafe { visit(node, context) }
+}
+
+unsafe fn visit(node: *mut Node, context: *mut c_void) -> bool {
     // SAFETY: the context is a `Search`, and the node is NULL or an expression of its innermost query.
     unsafe {
         pg_sys::check_stack_depth();
@@ -123,7 +129,7 @@ unsafe extern "C-unwind" fn visit(node: *mut Node, context: *mut c_void) -> bool
                 let query = (*node.cast::<pg_sys::SubLink>()).subselect;
                 search.output(query.cast(), 1, search.queries.len());
             }
-            Some(_) => return pg_sys::expression_tree_walker(node, Some(visit), context),
+            Some(_) => return pg_sys::expression_tree_walker(node, Some(walker), context),
         }
     }
     false

@@ -153,8 +153,14 @@ pub(super) unsafe fn take_labels(node: *mut Node) -> Labels {
     labels
 }
 
+/// Only PostgreSQL may call this: the guard turns an error into a jump past all callers in Rust.
 #[pg_guard]
-unsafe extern "C-unwind" fn visit(node: *mut Node, context: *mut c_void) -> bool {
+unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> bool {
+    // SAFETY: PostgreSQL passes on the arguments that `visit` gave it.
+    unsafe { visit(node, context) }
+}
+
+unsafe fn visit(node: *mut Node, context: *mut c_void) -> bool {
     if node.is_null() {
         return false;
     }
@@ -180,6 +186,6 @@ unsafe extern "C-unwind" fn visit(node: *mut Node, context: *mut c_void) -> bool
                 labels.texts.extend(items.into_iter().flatten().flatten());
             }
         }
-        pg_sys::expression_tree_walker(node, Some(visit), context)
+        pg_sys::expression_tree_walker(node, Some(walker), context)
     }
 }

@@ -54,15 +54,13 @@ SELECT 'counter_drift', d.parent || '.' || d.counter, CASE d.wrong WHEN 0 THEN '
        CASE WHEN d.wrong > 0 THEN format('SELECT community_core.recount_counters(%L)', d.parent) END
 FROM community_core.counter_drift() d ORDER BY d.parent, d.counter;
 
-SELECT f.check_name, r.parent || '.' || r.column_name, f.level, 1::numeric, 'counters', f.detail, f.hint
-FROM community_core.rollups() r, LATERAL (
-    SELECT 'counter_problem', 'error', r.problem, coalesce(substring(r.problem FROM 'ALTER FUNCTION [^;]*'), r.definition)
-    WHERE r.problem IS NOT NULL
-    UNION ALL
-    SELECT 'rollup_not_validated', 'warn', 'the rows from before the rollup have not been counted',
-           format('CALL community_core.validate_rollups(%L)', r.parent)
-    WHERE NOT r.validated) AS f (check_name, level, detail, hint)
-ORDER BY f.check_name, r.parent, r.column_name;
+SELECT 'counter_problem', r.parent || '.' || r.column_name, 'error', 1::numeric, 'counters', r.problem,
+       coalesce(substring(r.problem FROM 'ALTER FUNCTION [^;]*'), r.definition)
+FROM community_core.rollups() r WHERE r.problem IS NOT NULL ORDER BY r.parent, r.column_name;
+
+SELECT 'rollup_not_validated', r.parent || '.' || r.column_name, 'warn', 1::numeric, 'counters',
+       'the rows from before the rollup have not been counted', format('CALL community_core.validate_rollups(%L)', r.parent)
+FROM community_core.rollups() r WHERE NOT r.validated ORDER BY r.parent, r.column_name;
 
 SELECT 'side_table', s.side_table, CASE s.problem WHEN 'missing' THEN 'error' ELSE 'warn' END, 1::numeric, 'tables',
        format(CASE s.problem WHEN 'missing' THEN 'does not exist, and %s needs it' ELSE 'a schema tool could drop it, and %s needs it' END, s.table_name),
