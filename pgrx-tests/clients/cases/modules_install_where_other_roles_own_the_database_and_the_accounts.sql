@@ -8,6 +8,7 @@ CREATE SCHEMA auth AUTHORIZATION supabase_like_auth
 ALTER TABLE auth.users ENABLE ROW LEVEL SECURITY;
 CREATE FUNCTION auth.jwt() RETURNS jsonb LANGUAGE sql STABLE RETURN nullif(current_setting('request.jwt.claims', true), '')::jsonb;
 CREATE FUNCTION auth.uid() RETURNS uuid LANGUAGE sql STABLE RETURN (auth.jwt() ->> 'sub')::uuid;
+CREATE FUNCTION auth.role() RETURNS text LANGUAGE sql STABLE RETURN auth.jwt() ->> 'role';
 GRANT USAGE ON SCHEMA auth TO PUBLIC;
 GRANT SELECT, REFERENCES, TRIGGER ON auth.users TO supabase_like_owner;
 CREATE PUBLICATION supabase_realtime;

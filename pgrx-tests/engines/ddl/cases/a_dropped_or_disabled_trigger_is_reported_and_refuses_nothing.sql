@@ -14,7 +14,7 @@ BEGIN
         WHERE f.pronamespace = 'community_core'::regnamespace AND tgrelid::regclass::text !~ 'retention_log'
           -- Attachments of earlier releases work without this trigger.
           AND (form LIKE 'ALTER%' OR tgname !~ '_start$')
-          AND (form LIKE 'ALTER%' OR engine.name NOT IN ('pair', 'protection', 'rules', 'map', 'retention')))
+          AND (form LIKE 'ALTER%' OR engine.name NOT IN ('pair', 'protection', 'rules', 'map', 'people', 'retention')))
     LOOP
         PERFORM test.commits('ALTER TABLE app.item ALTER spare DROP DEFAULT; ' || statement || '; ALTER TABLE app.item ALTER spare SET DEFAULT 1');
         IF NOT EXISTS (SELECT FROM community_core.attachments() WHERE problem ~ 'trigger') THEN

@@ -60,8 +60,11 @@ impl Kind for AuditLog {
                 ));
             }
         }
-        for side in &sides {
-            check.has_trigger(side, PROTECT);
+        // Verification finds a side table that was replaced, so only a report needs this.
+        if check.wants_warnings {
+            sides
+                .iter()
+                .for_each(|side| check.has_trigger(side, PROTECT));
         }
         Some(())
     }
