@@ -5,17 +5,6 @@ SELECT 'audit_protection', a.log, CASE WHEN a.problem IS NULL THEN 'ok' ELSE 'er
        CASE WHEN a.problem IS NOT NULL THEN format('SELECT * FROM community_core.verify_audit(%L), then create_audit_log again.', a.log) END
 FROM community_core.audit_logs() a ORDER BY a.log;
 
--- A commit that waits for the head of a chain counts a scan of that table's TOAST table.
-SELECT 'audit_waits', a.log, CASE WHEN w.waits < 10000 THEN 'ok' ELSE 'warn' END, w.waits::numeric, 'commits',
-       format('%s of %s commits waited for another writer of their chain', w.waits, w.commits),
-       format('SELECT community_core.set_option(%L, ''lanes'', ''16'')', a.log)
-FROM (SELECT table_name, side_table FROM community_core.side_tables()) AS a (log, side)
-JOIN pg_class c ON c.relname = (parse_ident(a.side))[2]::name AND c.relnamespace = to_regnamespace(quote_ident((parse_ident(a.side))[1])),
-     LATERAL (SELECT pg_stat_get_numscans(c.reltoastrelid), pg_stat_get_tuples_updated(c.oid)) AS w (waits, commits)
-WHERE CASE WHEN w.waits >= greatest(20, w.commits / 10)
-           THEN EXISTS (SELECT FROM community_core.options(a.log::regclass) o WHERE (o.name, o.value) = ('lanes', '1')) END
-ORDER BY a.log;
-
 -- A partition that came later has no triggers: rows written into it by its own name are not recorded.
 SELECT 'audit_unrecorded', t.tgrelid::regclass::text, CASE count(c.oid) WHEN 0 THEN 'ok' ELSE 'error' END, count(c.oid)::numeric, 'partitions',
        coalesce('not recorded by its own name: ' || string_agg(c.oid::regclass::text, ', ' ORDER BY c.oid), 'every partition is recorded'),
@@ -53,14 +42,6 @@ SELECT 'counter_drift', d.parent || '.' || d.counter, CASE d.wrong WHEN 0 THEN '
        format('%s of %s sampled parents are wrong', d.wrong, d.looked_at),
        CASE WHEN d.wrong > 0 THEN format('SELECT community_core.recount_counters(%L)', d.parent) END
 FROM community_core.counter_drift() d ORDER BY d.parent, d.counter;
-
-SELECT 'counter_problem', r.parent || '.' || r.column_name, 'error', 1::numeric, 'counters', r.problem,
-       coalesce(substring(r.problem FROM 'ALTER FUNCTION [^;]*'), r.definition)
-FROM community_core.rollups() r WHERE r.problem IS NOT NULL ORDER BY r.parent, r.column_name;
-
-SELECT 'rollup_not_validated', r.parent || '.' || r.column_name, 'warn', 1::numeric, 'counters',
-       'the rows from before the rollup have not been counted', format('CALL community_core.validate_rollups(%L)', r.parent)
-FROM community_core.rollups() r WHERE NOT r.validated ORDER BY r.parent, r.column_name;
 
 SELECT 'side_table', s.side_table, CASE s.problem WHEN 'missing' THEN 'error' ELSE 'warn' END, 1::numeric, 'tables',
        format(CASE s.problem WHEN 'missing' THEN 'does not exist, and %s needs it' ELSE 'a schema tool could drop it, and %s needs it' END, s.table_name),

@@ -72,8 +72,17 @@ fn status() -> TableIterator<
                 guarded("benchmark_source", benchmark_warnings)
             }));
             rows.extend(as_owner(owner, || run_all(include_str!("copies.sql"))));
-            if catalog::values::<bool>(MAY_COMPARE, &[owner.into()]) == [true] {
-                rows.extend(as_owner(owner, || run_all(include_str!("benchmarks.sql"))));
+            for (function, checks) in [
+                ("community_core.rollups", include_str!("rollups.sql")),
+                ("community_core.options", include_str!("audit_waits.sql")),
+                (
+                    "community_core.benchmark_accuracy",
+                    include_str!("benchmarks.sql"),
+                ),
+            ] {
+                if may_call(owner, function) {
+                    rows.extend(as_owner(owner, || run_all(checks)));
+                }
             }
         }
     });
@@ -87,9 +96,11 @@ fn status() -> TableIterator<
 const IS_KEEPER: &str = "SELECT pg_has_role(nspowner, 'USAGE') FROM pg_namespace n
     JOIN pg_class c ON c.relnamespace = n.oid WHERE nspname = 'community_state' AND relname = 'module_object'";
 
-/// The function is missing before ALTER EXTENSION UPDATE, and an owner may have no grant for it afterwards.
-const MAY_COMPARE: &str =
-    "SELECT has_function_privilege($1, to_regproc('community_core.benchmark_accuracy'), 'EXECUTE')";
+/// A function of a later release is missing before ALTER EXTENSION UPDATE, and an owner may have no grant for it afterwards.
+fn may_call(owner: pg_sys::Oid, function: &str) -> bool {
+    let may = "SELECT has_function_privilege($1, to_regproc($2), 'EXECUTE')";
+    catalog::values::<bool>(may, &[owner.into(), function.into()]) == [true]
+}
 
 /// The same holds for this function and the caller.
 const MAY_LIST: &str =

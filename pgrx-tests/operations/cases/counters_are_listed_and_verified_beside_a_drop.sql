@@ -15,4 +15,4 @@ DO $$ BEGIN
 END $$;
 SELECT dblink_exec('dropper', 'COMMIT');
 SELECT test.equal(faults, 0) FROM dblink_get_result('verifier') AS result (faults int);
-SELECT test.fails($$SELECT FROM dblink_get_result('lister') AS result (counters int)$$, '42P01');
+SELECT test.equal(counters, 1, 'listing waits for no lock') FROM dblink_get_result('lister') AS result (counters int);
