@@ -129,13 +129,14 @@ pub fn with_settings<T>(settings: &[(&CStr, &str)], work: impl FnOnce() -> T) ->
     work()
 }
 
-/// Checks whether the setting has this value already, which costs less than to set it.
+/// Checks whether the setting has this value already, which costs less than to set it. Debian and Docker spell UTC `Etc/UTC`.
 fn is_set_to(name: &CStr, value: &CStr) -> bool {
     // SAFETY: GetConfigOption returns NULL for a setting that does not exist, or a NUL-terminated string that stays
     // valid until the setting changes.
     unsafe {
         let current = pg_sys::GetConfigOption(name.as_ptr(), true, false);
-        !current.is_null() && CStr::from_ptr(current) == value
+        let current = (!current.is_null()).then(|| CStr::from_ptr(current));
+        current == Some(value) || (name, current, value) == (c"TimeZone", Some(c"Etc/UTC"), c"UTC")
     }
 }
 

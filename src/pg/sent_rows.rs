@@ -1,5 +1,6 @@
 //! Reads the rows that a statement inserted as the bytes of their send functions, without SPI.
 
+use crate::pg::transition_tables::start_reading;
 use pgrx::prelude::*;
 use pgrx::{PgMemoryContexts, varlena};
 use std::borrow::Cow;
@@ -30,11 +31,7 @@ pub fn each_new_row(
     // function gets a value of its type. Its result lives in `of_row`, which is reset after `read` has dropped the bytes.
     unsafe {
         let descriptor = (*data.tg_relation).rd_att;
-        let slot =
-            pg_sys::MakeSingleTupleTableSlot(descriptor, &raw const pg_sys::TTSOpsMinimalTuple);
-        let pointer = pg_sys::tuplestore_alloc_read_pointer(rows, pg_sys::EXEC_FLAG_REWIND as i32);
-        pg_sys::tuplestore_select_read_pointer(rows, pointer);
-        pg_sys::tuplestore_rescan(rows);
+        let slot = start_reading(trigger, rows);
         while pg_sys::tuplestore_gettupleslot(rows, true, false, slot) {
             pgrx::check_for_interrupts!();
             pg_sys::slot_getsomeattrs_int(slot, (*descriptor).natts);

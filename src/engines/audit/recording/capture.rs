@@ -2,7 +2,7 @@
 //! for each changed row.
 
 use super::entry_sql::{Entries, arguments};
-use super::images::Variant;
+use super::images::{Column, LARGE, Variant};
 use super::mapping;
 use super::operation::Operation;
 use super::unfit_json::{self, Probe};
@@ -16,9 +16,10 @@ use crate::error;
 use crate::pg::catalog::{self, Required};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role, with_settings};
 use crate::pg::removal;
+use crate::pg::row::Stored;
 use crate::pg::statement::Statement;
 use crate::pg::subtransaction::{attempt, is_about_values};
-use crate::pg::transition_tables::{count_rows, with_transition_tables};
+use crate::pg::transition_tables::{count_rows, with_one_row, with_transition_tables};
 use crate::pg::trigger_cache::{Registry, Remembered};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
@@ -39,6 +40,8 @@ struct Recorder {
     settings: Vec<(&'static CStr, &'static str)>,
     insert: Statement,
     insert_one: Statement,
+    /// The recorded columns.
+    columns: Vec<Stored>,
     entries: Entries,
     probes: Vec<Probe>,
     /// The erasable parts of this table's entries. Overrides the log's own list.
@@ -123,16 +126,15 @@ impl Recorder {
             }),
             has_unfit_json: !unfit.is_empty(),
         };
+        let is_usual = variant == Variant::default();
+        if is_usual && rows == images_of_row(operation) && self.write_one(trigger) {
+            return;
+        }
         with_transition_tables(trigger, |client| {
             let arguments = arguments(
                 self.entries.has_other_actors(),
                 variant.has_unfit_json.then_some(unfit),
             );
-            let is_usual = variant == Variant::default();
-            let is_one = rows == 1 + i64::from(operation == Operation::Update);
-            if is_usual && is_one && self.insert_one.execute(client, &arguments) == 1 {
-                return;
-            }
             // The planner expects far too many rows from the join of both transition tables, and would compile it.
             with_settings(&[(c"jit", "off")], || {
                 if rows > MANY && self.entries.can_combine() {
@@ -150,6 +152,21 @@ impl Recorder {
                 }
             });
         });
+    }
+
+    /// Records a single row, with an INSERT that starts faster. Returns false if the row has a large value.
+    fn write_one(&self, trigger: &PgTrigger) -> bool {
+        with_one_row(trigger, &self.columns, |mut row| {
+            let is_small = row.largest <= LARGE;
+            if is_small && !(row.is_unchanged)() {
+                Spi::connect_mut(|client| {
+                    let shared = arguments(self.entries.has_other_actors(), None);
+                    row.values.splice(..0, shared);
+                    self.insert_one.execute(client, &row.values)
+                });
+            }
+            is_small
+        })
     }
 
     fn new(trigger: &PgTrigger, table: &PgRelation, operation: Operation) -> Recorder {
@@ -170,27 +187,34 @@ impl Recorder {
         key_sequence::advance_unused(&log);
         let people = People::of(table, &recording, &log);
         let entries = Entries::new(table, &recording, &people.owners, &log, operation);
-        let statement = |is_one_small| {
-            Statement::like(
-                &entries.insert(Variant {
-                    is_one_small,
-                    ..Variant::default()
-                }),
-                &arguments(false, None),
-            )
+        let stored = |column: &Column| catalog::stored(&catalog::column(table, &column.name));
+        let columns = Vec::from_iter(entries.columns.iter().map(stored));
+        let shared = arguments(false, None).map(|argument| argument.oid());
+        let of_row = (0..images_of_row(operation))
+            .flat_map(|_| columns.iter().map(|column| column.type_oid));
+        let with_row = Vec::from_iter(shared.into_iter().chain(of_row));
+        let one_small = Variant {
+            is_one_small: true,
+            ..Variant::default()
         };
         Recorder {
             table: table.oid(),
             owner: catalog::owner(table),
             log: log.table,
             settings: settings(table),
-            insert: statement(false),
-            insert_one: statement(true),
+            insert: Statement::new(entries.insert(Variant::default()), &shared),
+            insert_one: Statement::new(entries.insert(one_small), &with_row),
+            columns,
             probes: unfit_json::probes(&entries),
             entries,
             erasable: erasable(&recording, &people, &log).into(),
         }
     }
+}
+
+/// Returns the number of transition rows that one changed row has.
+fn images_of_row(operation: Operation) -> i64 {
+    1 + i64::from(operation == Operation::Update)
 }
 
 /// Returns the settings that make a row convert to the same jsonb in every session. Each setting slows every

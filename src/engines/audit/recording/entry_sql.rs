@@ -1,6 +1,6 @@
 //! Builds the INSERT that writes audit entries from a statement's transition tables, `old_rows` and `new_rows`.
 
-use super::images::{self, Column, Variant, images};
+use super::images::{self, Column, Variant, images, row_of_arguments};
 use super::mapping::{self, Field};
 use super::operation::Operation;
 use crate::engines::audit::log::Log;
@@ -19,6 +19,7 @@ pub const HASH_LENGTH: i32 = 71;
 /// The column of a log that lists the keys in a bulk entry, so that an index finds the entry.
 pub const BULK_IDS: &str = "bulk_record_ids";
 const NULL: &str = "NULL";
+const ARGUMENTS: usize = 4;
 
 pub struct Entries {
     /// The log's quoted name.
@@ -38,7 +39,10 @@ pub struct Entries {
 }
 
 /// Returns the arguments of each INSERT: the actor as uuid, text and number, and the texts that jsonb cannot hold.
-pub fn arguments(has_other_actors: bool, unfit: Option<Vec<String>>) -> [DatumWithOid<'static>; 4] {
+pub fn arguments(
+    has_other_actors: bool,
+    unfit: Option<Vec<String>>,
+) -> [DatumWithOid<'static>; ARGUMENTS] {
     let user = claims::user();
     let text = has_other_actors
         .then(|| {
@@ -304,18 +308,26 @@ impl Entries {
 
     /// Returns the FROM clause for the changed rows, with the aliases `o` (old) and `n` (new).
     fn from(&self, variant: Variant) -> String {
+        let is_update = self.operation == Operation::Update;
         // Both transition tables of an UPDATE have the rows in the same order.
-        let (place, order) = match (self.operation, variant.is_one_small) {
-            (Operation::Update, false) => ("row_number() OVER ()", "ORDER BY \"audit place\""),
-            _ => ("1", ""),
+        let place = if is_update {
+            "row_number() OVER ()"
+        } else {
+            "1"
         };
-        let [old, new] =
-            ["old_rows", "new_rows"].map(|table| images(table, &self.columns, place, variant));
+        let [old, new] = match variant.is_one_small {
+            true => [0, self.columns.len() * usize::from(is_update)]
+                .map(|of_old| row_of_arguments(&self.columns, ARGUMENTS + of_old + 1)),
+            false => {
+                ["old_rows", "new_rows"].map(|table| images(table, &self.columns, place, variant))
+            }
+        };
         match self.operation {
             Operation::Insert => format!("FROM {new} n"),
             Operation::Delete => format!("FROM {old} o"),
+            Operation::Update if variant.is_one_small => format!("FROM {old} o, {new} n"),
             Operation::Update => format!(
-                "FROM {old} o JOIN {new} n USING (\"audit place\") WHERE o.\"audit row\" *<> n.\"audit row\" {order}"
+                "FROM {old} o JOIN {new} n USING (\"audit place\") WHERE o.\"audit row\" *<> n.\"audit row\" ORDER BY \"audit place\""
             ),
             _ => String::new(),
         }

@@ -6,12 +6,12 @@ use crate::pg::catalog::{self, Required, quote_ident};
 use pgrx::pg_sys::Oid;
 
 /// Size limit in bytes. An entry stores only the hash and length of a larger value.
-const LARGE: usize = 1_000_000;
+pub const LARGE: usize = 1_000_000;
 
 /// The special cases that a generated INSERT handles.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Variant {
-    /// A single changed row. This INSERT starts faster, but writes nothing if the row has a value above `LARGE`.
+    /// A single changed row, whose values are arguments. None of them is above [`LARGE`].
     pub is_one_small: bool,
     /// Retention removes values, which the entries must not copy.
     pub is_removal: bool,
@@ -68,10 +68,7 @@ pub fn columns(table: Oid, recording: &Recording) -> Vec<Column> {
             bytes: row.required(3)?,
             is_variable: row.required(4)?,
             json_type: row.get(5)?,
-            greatest_number: row
-                .get(6)?
-                .map(catalog::base_type)
-                .and_then(mapping::greatest_number),
+            greatest_number: mapping::greatest_number(catalog::base_type(row.required(6)?)),
         })
     });
     columns.retain(|column| !recording.excludes(&column.name));
@@ -104,17 +101,24 @@ pub fn images(transition_table: &str, columns: &[Column], place: &str, variant: 
             .chain(["0"]),
     );
     let is_large = format!("greatest({}) > {LARGE}", sizes.join(", "));
-    let (is_shortened, is_left_out) = match variant {
-        _ if variant.has_unfit_json => ("true", "false"),
-        _ if variant.is_one_small => ("false", is_large.as_str()),
-        _ => (is_large.as_str(), "false"),
+    let is_shortened = if variant.has_unfit_json {
+        "true"
+    } else {
+        &is_large
     };
     format!(
         r#"(SELECT r.*, CASE WHEN {is_shortened} THEN to_jsonb("audit short") ELSE to_jsonb("audit whole") END AS "audit image",
                    "audit whole" AS "audit row", {place} AS "audit place"
-            FROM {transition_table} r, LATERAL (SELECT {whole}) "audit whole", LATERAL (SELECT {short}) "audit short"
-            WHERE NOT {is_left_out})"#
+            FROM {transition_table} r, LATERAL (SELECT {whole}) "audit whole", LATERAL (SELECT {short}) "audit short")"#
     )
+}
+
+/// Returns a subquery for one row and its image. The row's values are the arguments from number `first` on.
+pub fn row_of_arguments(columns: &[Column], first: usize) -> String {
+    let values = (first..).zip(columns);
+    let values = values.map(|(number, column)| format!("${number} AS {}", column.quoted));
+    let row = Vec::from_iter(values).join(", ");
+    format!(r#"(SELECT r.*, to_jsonb(r.*) AS "audit image" FROM (SELECT {row}) r)"#)
 }
 
 /// Returns a subquery with the image of each row of a table, as an entry would have it.
