@@ -47,6 +47,7 @@ pub mod sent_rows;
 pub mod side_table;
 pub mod spool;
 pub mod statement;
+pub mod stored_jsonb;
 pub mod subtransaction;
 pub mod table_lock;
 pub mod text_search;

@@ -1,6 +1,7 @@
 //! Hands the rows of a statement to Rust one by one, without storing or copying them.
 
 use crate::error;
+use crate::pg::stored_jsonb::StoredJsonb;
 use pgrx::prelude::*;
 use pgrx::varlena;
 use std::ffi::CStr;
@@ -49,6 +50,14 @@ impl Record<'_> {
         }
     }
 
+    /// Returns a copy of a `jsonb`. NULL and values of other types have none.
+    pub fn jsonb(&self, column: usize) -> Option<StoredJsonb> {
+        let i = column - 1;
+        // SAFETY: the value is a jsonb.
+        (!self.nulls[i] && self.types[i] == pg_sys::JSONBOID)
+            .then(|| unsafe { StoredJsonb::copy(self.values[i]) })
+    }
+
     /// Returns a value of any type as text.
     pub fn text(&self, column: usize) -> Option<String> {
         let i = column - 1;
@@ -81,6 +90,8 @@ pub struct Receiver<'a> {
     callbacks: pg_sys::DestReceiver,
     types: Vec<pg_sys::Oid>,
     read: &'a mut dyn FnMut(&Record),
+    /// The memory in which `read` runs, or NULL before the first row. The executor's own would grow with every row.
+    of_row: pg_sys::MemoryContext,
 }
 
 impl<'a> Receiver<'a> {
@@ -93,11 +104,11 @@ impl<'a> Receiver<'a> {
             // SPI has special cases for DestNone and DestSPI, and none for this kind.
             mydest: pg_sys::CommandDest::DestTuplestore,
         };
-        let types = Vec::new();
         Receiver {
             callbacks,
-            types,
+            types: Vec::new(),
             read,
+            of_row: std::ptr::null_mut(),
         }
     }
 
@@ -125,18 +136,47 @@ unsafe extern "C-unwind" fn receive(
     receiver: *mut pg_sys::DestReceiver,
 ) -> bool {
     // SAFETY: the pointer comes from `as_ptr`. A deformed slot has a value and a flag for each column that `start` saw.
+    // `read` keeps only Rust's copies of values. After an ERROR, `of_row` goes with the executor's memory, its parent.
     unsafe {
-        let Receiver { types, read, .. } = &mut *receiver.cast::<Receiver>();
+        let Receiver {
+            types,
+            read,
+            of_row,
+            ..
+        } = &mut *receiver.cast::<Receiver>();
+        if of_row.is_null() {
+            *of_row = pg_sys::AllocSetContextCreateInternal(
+                pg_sys::CurrentMemoryContext,
+                c"community_core received row".as_ptr(),
+                pg_sys::ALLOCSET_DEFAULT_MINSIZE as usize,
+                pg_sys::ALLOCSET_DEFAULT_INITSIZE as usize,
+                pg_sys::ALLOCSET_DEFAULT_MAXSIZE as usize,
+            );
+        }
         if ((*slot).tts_nvalid as usize) < types.len() {
             pg_sys::slot_getsomeattrs_int(slot, types.len() as i32);
         }
+        let executor = pg_sys::MemoryContextSwitchTo(*of_row);
         read(&Record {
             types,
             values: std::slice::from_raw_parts((*slot).tts_values, types.len()),
             nulls: std::slice::from_raw_parts((*slot).tts_isnull, types.len()),
         });
+        pg_sys::MemoryContextSwitchTo(executor);
+        if !(**of_row).isReset {
+            pg_sys::MemoryContextReset(*of_row);
+        }
     }
     true
 }
 
-extern "C-unwind" fn finish(_receiver: *mut pg_sys::DestReceiver) {}
+#[pg_guard]
+unsafe extern "C-unwind" fn finish(receiver: *mut pg_sys::DestReceiver) {
+    // SAFETY: the pointer comes from `as_ptr`, and the executor that `receive` ran in still exists.
+    unsafe {
+        let of_row = std::mem::take(&mut (*receiver.cast::<Receiver>()).of_row);
+        if !of_row.is_null() {
+            pg_sys::MemoryContextDelete(of_row);
+        }
+    }
+}

@@ -16,6 +16,7 @@ use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::jsonb_text::JsonbText;
 use crate::pg::limited::Short;
+use crate::pg::stored_jsonb::StoredJsonb;
 use image::Image;
 use pgrx::prelude::*;
 use reader::Reader;
@@ -34,8 +35,8 @@ fn audit_history(
         name!(actor, Option<String>),
         name!(operation, String),
         name!(changed_columns, Vec<String>),
-        name!(old_data, Option<JsonbText>),
-        name!(new_data, Option<JsonbText>),
+        name!(old_data, Option<StoredJsonb>),
+        name!(new_data, Option<StoredJsonb>),
         name!(transaction_id, Option<String>),
         name!(context, Option<String>),
     ),
@@ -43,14 +44,15 @@ fn audit_history(
     let changes = replay::changes(&find(target, key, log));
     TableIterator::new(changes.into_iter().map(|change| {
         let columns = replay::changed_columns(&change);
+        let [old, new] = change.stored;
         (
             change.entry,
             change.time,
             change.actor,
             change.word,
             columns,
-            change.old.map(jsonb),
-            change.new.map(jsonb),
+            old,
+            new,
             change.transaction,
             change.context,
         )

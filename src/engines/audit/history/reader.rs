@@ -17,6 +17,7 @@ use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::record::Record;
 use crate::pg::statement::Statement;
+use crate::pg::stored_jsonb::StoredJsonb;
 use crate::pg::transaction;
 use crate::pg::trigger_cache::{Registry, Remembered};
 use crate::text::holes;
@@ -41,6 +42,8 @@ pub struct Change {
     pub context: Option<String>,
     pub old: Option<Image>,
     pub new: Option<Image>,
+    /// `old` and `new` as the log has them.
+    pub stored: [Option<StoredJsonb>; 2],
     /// A row had this key before the change, and after it.
     pub existed: bool,
     pub exists: bool,
@@ -375,6 +378,8 @@ impl Reader {
                 exists: is_about_row && operation != Operation::Delete && !is_moved(13, 14),
                 operation,
                 word,
+                stored: [(&old, 10), (&new, 11)]
+                    .map(|(image, place)| image.as_ref().and_then(|_| row.jsonb(place))),
                 old,
                 new,
                 table: alias.table,

@@ -12,7 +12,8 @@ WHERE (<is_wanted>) AND <id> IS NOT NULL AND <is_of_table>";
 /// Checks whether [`UNKEYED`] can find anything. It starts much faster, and reads no image.
 pub const HAS_UNKEYED: &str = "
 SELECT EXISTS (SELECT FROM ONLY <log> l WHERE <id> IS NULL AND <bulk_ids> IS NULL AND <is_of_table>)
-    OR EXISTS (SELECT FROM (SELECT * FROM ONLY <log> l WHERE <bulk_ids> OPERATOR(pg_catalog.&&) $1 OFFSET 0) l WHERE <is_of_table>)";
+    OR (SELECT pg_catalog.count(*) FILTER (WHERE <is_of_table>) OPERATOR(pg_catalog.>) 0
+        FROM ONLY <log> l WHERE <bulk_ids> OPERATOR(pg_catalog.&&) $1)";
 
 /// Reads the row's part of bulk entries, the entries that have its key in their images only, and each TRUNCATE.
 pub const UNKEYED: &str = "
