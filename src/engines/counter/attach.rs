@@ -92,7 +92,7 @@ fn count(child: pg_sys::Oid, new: &Counters) {
     for group in groups {
         maintain::before_recount(child);
         Spi::connect_mut(|client| {
-            replaced += upkeep(|| recount::correct(client, &group, &group.all_parents(), None));
+            replaced += upkeep(|| recount::correct(client, &group, "true", None));
             require_latest(client, &group, || group.wrong(&group.all_parents()));
         });
     }

@@ -96,9 +96,8 @@ impl Group {
         format!("FROM {} AS p", self.parent)
     }
 
-    /// Returns the parents that lie at the places `$1`.
-    pub fn parents_at(&self) -> String {
-        format!("{} WHERE p.ctid = ANY ($1::tid[])", self.all_parents())
+    pub fn parents_where(&self, condition: &str) -> String {
+        format!("{} WHERE {condition}", self.all_parents())
     }
 
     /// Checks whether no child can refer to `p`.
@@ -210,13 +209,22 @@ impl Group {
         self.store(&self.compared(parents))
     }
 
-    /// Locks at most `$1` wrong parents and returns the places of their rows, which stay the same until the transaction
-    /// ends.
-    pub fn lock_wrong(&self, parents: &str) -> String {
-        let (all, compared) = (self.all_parents(), self.compared(parents));
+    /// Sets the figures right of the parents that meet the condition and lie at the places `$1`. The planner expects far too
+    /// many rows from `w`. It would read the whole table unless both sides of the join have the condition.
+    pub fn correct_at(&self, condition: &str) -> String {
+        let condition = format!("{condition} AND p.ctid = ANY ($1::tid[])");
+        let correct = self.correct(&self.parents_where(&condition));
+        format!("{correct} AND {condition}")
+    }
+
+    /// Locks at most `$1` wrong parents that meet the condition. Returns the places of their rows, which stay the same until
+    /// the transaction ends.
+    pub fn lock_wrong(&self, condition: &str) -> String {
+        let all = self.all_parents();
+        let compared = self.compared(&self.parents_where(condition));
         let (is_it, is_wrong, order) = (self.is_same("w"), self.is_wrong(), self.in_order());
         format!(
-            "SELECT array_agg(p.ctid::text) FROM (SELECT p.ctid {all}, {compared} WHERE {is_it} AND {is_wrong} \
+            "SELECT array_agg(p.ctid::text) FROM (SELECT p.ctid {all}, {compared} WHERE {condition} AND {is_it} AND {is_wrong} \
              ORDER BY {order} LIMIT $1 FOR NO KEY UPDATE OF p) AS p"
         )
     }

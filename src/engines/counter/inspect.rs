@@ -98,7 +98,7 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
             );
             maintain::before_recount(group.child_oid);
             Spi::connect_mut(|client| {
-                corrected += upkeep(|| recount::correct(client, group, &parents, left));
+                corrected += upkeep(|| recount::correct(client, group, "true", left));
                 if at_most.is_none_or(|at_most| corrected < at_most) {
                     require_latest(client, group, || group.wrong(&parents));
                 }

@@ -286,7 +286,7 @@ impl Plan {
             before_recount(self.child);
             as_role_safely(self.owner, || {
                 Spi::connect_mut(|client| {
-                    upkeep(|| recount::correct(client, group, &group.all_parents(), None));
+                    upkeep(|| recount::correct(client, group, "true", None));
                     require_latest(client, group, || group.wrong(&group.all_parents()));
                 });
             });

@@ -41,15 +41,20 @@ pub fn was_counted(child: pg_sys::Oid, at_commit: bool) -> bool {
     COUNTED.with_borrow(|marks| marks.contains(&(child, at_commit, period(at_commit))))
 }
 
-/// Sets the figures of at most so many of `parents` right, and returns of how many.
-pub fn correct(client: &mut SpiClient, group: &Group, parents: &str, at_most: Option<i64>) -> i64 {
-    let lock = Statement::new(group.lock_wrong(parents), &[pg_sys::INT8OID]);
+/// Sets the figures of at most so many parents `p` right that meet the condition, and returns of how many.
+pub fn correct(
+    client: &mut SpiClient,
+    group: &Group,
+    condition: &str,
+    at_most: Option<i64>,
+) -> i64 {
+    let lock = Statement::new(group.lock_wrong(condition), &[pg_sys::INT8OID]);
     let mut places: Option<Vec<String>> = None;
     lock.each(client, &[at_most.into()], |row| places = row.get(1));
     let Some(places) = places else {
         return 0;
     };
-    let (correct, places) = (group.correct(&group.parents_at()), [places.into()]);
+    let (correct, places) = (group.correct_at(condition), [places.into()]);
     // Planning for the actual places tells the planner how many there are.
     Statement::once(&correct, &places).execute(client, &places) as i64
 }

@@ -74,28 +74,29 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<Step> {
 
 /// Corrects the parents after a key. Returns the last key, or none at the end of the table.
 fn batch(group: &Group, after: Option<&[String]>, step: &mut Step) -> Vec<String> {
-    let (all, lacks_key) = (group.all_parents(), group.lacks_key());
-    let mut range = format!("{all} WHERE NOT {lacks_key}");
+    let mut range = format!("NOT {}", group.lacks_key());
     if let Some(key) = after.filter(|key| key.len() == group.keys.len()) {
         range += &format!(" AND {}", compare(group, key, true));
     }
     let order = group.keys(|_, key| format!("p.{}", key.parent));
     let texts = group.keys(|_, key| format!("p.{}::text", key.parent));
     let end = format!(
-        "SELECT ARRAY[{texts}] {range} ORDER BY {order} OFFSET {} LIMIT 1",
+        "SELECT ARRAY[{texts}] {} ORDER BY {order} OFFSET {} LIMIT 1",
+        group.parents_where(&range),
         BATCH - 1
     );
     let end = catalog::values::<Vec<String>>(&end, &[]).pop();
     let ranges = match &end {
         Some(key) => vec![format!("{range} AND {}", compare(group, key, false))],
-        None => vec![range, format!("{all} WHERE {lacks_key}")],
+        None => vec![range, group.lacks_key()],
     };
-    for parents in ranges {
+    for range in ranges {
+        let parents = group.parents_where(&range);
         step.checked += catalog::values::<i64>(&format!("SELECT count(*) {parents}"), &[])
             .iter()
             .sum::<i64>();
         Spi::connect_mut(|client| {
-            step.corrected += upkeep(|| recount::correct(client, group, &parents, None));
+            step.corrected += upkeep(|| recount::correct(client, group, &range, None));
             recount::require_latest(client, group, || group.wrong(&parents));
         });
     }
