@@ -59,6 +59,8 @@ for _ in $(seq "$rounds"); do
         sql -c CHECKPOINT
         SECONDS_EACH=${SECONDS_EACH:-2} steady_throughput 8 "$cluster/write.$rival.sql" >>"$cluster/eight.$rival"
         SECONDS_EACH=${SECONDS_EACH:-2} PGOPTIONS=$without_flush steady_throughput 1 "$cluster/write.$rival.sql" >>"$cluster/one.$rival"
+        SECONDS_EACH=${SECONDS_EACH:-2} PGOPTIONS=$without_flush steady_throughput 1 "$cluster/write.$rival.sql" extended \
+            >>"$cluster/unprepared.$rival"
     done
 done
 [ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ]
@@ -108,6 +110,7 @@ row '8 clients, 16 lanes' "$plain" tps eight.laned eight.plain '>= 0.7' '>= 0.85
 row '8 clients, no lanes' "$plain" tps eight.chained eight.plain
 row '1 client without flush, 16 lanes' "$plain" tps one.laned one.plain '>= 0.7' '>= 0.9'
 row '1 client without flush, no lanes' "$plain" tps one.chained one.plain '>= 0.7' '>= 0.9'
+row 'the same without prepared statements' "$plain" tps unprepared.chained unprepared.plain
 row "one row's history" 'a query of a plain log' ms history.chained history.plain '<= 3' '<= 1.5'
 row "UPDATE of $few rows" "$plain" ms update.chained update.plain '<= 1.5' '<= 1.1'
 row "UPDATE of $rows rows" "$plain" ms backfill.chained backfill.plain '<= 1.5' '<= 1.1'
