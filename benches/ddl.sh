@@ -46,10 +46,10 @@ done
 
 psql -o /dev/null -c 'CREATE EXTENSION dblink' -c 'CREATE TABLE recorded (id serial PRIMARY KEY)' \
     -c "SELECT community_core.audit_changes('recorded')"
-# Prints the milliseconds of a recorded INSERT after the other session ran a statement.
+# Prints the milliseconds of a recorded INSERT after another session ran a statement in database `$2`.
 write_after() {
     cat >"$cluster/neighbour.sql" <<SQL
-SELECT dblink_connect('other', 'host=$cluster user=postgres dbname=postgres') WHERE dblink_get_connections() IS NULL;
+SELECT dblink_connect('other', 'host=$cluster user=postgres dbname=${2:-postgres}') WHERE dblink_get_connections() IS NULL;
 SELECT dblink_exec('other', '$1');
 INSERT INTO recorded DEFAULT VALUES;
 SQL
@@ -57,8 +57,12 @@ SQL
 }
 for _ in $(seq "$rounds"); do
     write_after 'CREATE TEMP TABLE scratch (id int) ON COMMIT DROP' >>"$cluster/temporary"
+    # The same work on the same processors, whose invalidation messages this database ignores.
+    write_after 'CREATE TEMP TABLE scratch (id int) ON COMMIT DROP' template1 >>"$cluster/elsewhere"
     write_after 'SET work_mem = 4096' >>"$cluster/quiet"
 done
 report_rounds ddl "a recorded write after another session's temporary table" 'without one' ms "$cluster/temporary" "$cluster/quiet" '<= 1.2' ||
     failed=1
+report_rounds ddl "a recorded write after another session's temporary table" 'one in another database' ms "$cluster/temporary" \
+    "$cluster/elsewhere" '<= 1.2' || failed=1
 exit "$failed"
