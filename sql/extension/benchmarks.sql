@@ -119,7 +119,7 @@ Arguments:
 
 Returns: `reason` is NULL for a published group. With `people rest`, `back_on` is the day by which enough people have
 rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and the groups with another
-reason: `too few people`, `equal values`, `a value dominates`, `people are in wider groups`,
+reason: `too few people`, `too few people for a total`, `equal values`, `a value dominates`, `people are in wider groups`,
 `waiting for the monthly deal`, `below min_coverage`, or `this transaction has withdrawn a member`.
 
 Errors:

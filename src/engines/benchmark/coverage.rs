@@ -1,6 +1,7 @@
 //! Tells why a group has no figure, and which share of a group its figure contains.
 
 use super::deal::{self, Value};
+use super::labels::least_for_total;
 use super::read::{Benchmark, Figures, Hidden, Label, as_reader};
 use crate::pg::{catalog, statement::each_row};
 use pgrx::prelude::*;
@@ -65,7 +66,9 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
             let reason = match back_on {
                 _ if published >= k => None,
                 Some(_) => Some("people rest"),
-                None if is_owner => Some(group.reason(&benchmark, figure.and_then(Result::err))),
+                None if is_owner => {
+                    Some(group.reason(&benchmark, &label, figure.and_then(Result::err)))
+                }
                 None => return None,
             };
             let [people, published] =
@@ -95,15 +98,19 @@ fn groups(benchmark: &Benchmark, with_unanimous: bool) -> BTreeMap<Label, Group>
 
 impl Group {
     /// Returns the owner's reason for a missing figure.
-    fn reason(&self, benchmark: &Benchmark, hidden: Option<Hidden>) -> &'static str {
+    fn reason(&self, benchmark: &Benchmark, label: &Label, hidden: Option<Hidden>) -> &'static str {
         let k = benchmark.rules.k;
+        let is_small_total = label.iter().all(Option::is_none)
+            && self.people < least_for_total(k, benchmark.has_series);
+        let has_fresh = self.waiting - self.tried.len() as i64 >= k;
         match hidden {
             Some(Hidden::Unanimous) => EQUAL_VALUES,
             Some(Hidden::LowCoverage) => "below min_coverage",
             Some(Hidden::Withheld) => "this transaction has withdrawn a member",
             None if self.people < k => "too few people",
             None if self.waiting < k => "people are in wider groups",
-            None if self.waiting - self.tried.len() as i64 >= k => "waiting for the monthly deal",
+            None if has_fresh && is_small_total => "too few people for a total",
+            None if has_fresh => "waiting for the monthly deal",
             None if benchmark.rules.step.is_some() => EQUAL_VALUES,
             None if benchmark.shows_unanimous || deal::shared_bucket(&self.tried).is_none() => {
                 "a value dominates"

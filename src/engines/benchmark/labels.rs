@@ -14,8 +14,14 @@ pub const MOST_DIMENSIONS: usize = 4;
 /// A number for the value of each dimension, or 0 where it can be any.
 pub type Label = [u32; MOST_DIMENSIONS];
 
-/// The label without dimensions needs this many times k people. A large group keeps as many while blocks retire for depth.
+/// A large group has this many times k people, and keeps as many while blocks retire for depth.
 const MANY: i64 = 10;
+
+/// Returns the fewest people from whom the label without dimensions is dealt. A small community keeps its people for
+/// the groups that they will fill as it grows. A series, such as a closed round, may never grow, and needs its total.
+pub fn least_for_total(k: i64, has_series: bool) -> i64 {
+    if has_series { k } else { MANY * k }
+}
 
 /// A person who has no block and does not rest.
 pub struct Waiting {
@@ -30,6 +36,7 @@ pub struct Waiting {
 pub struct Census {
     k: i64,
     dimensions: usize,
+    has_series: bool,
     /// The people of each combination.
     combinations: FxHashMap<Label, i64>,
     /// The depth that each combination deserved at the last monthly deal.
@@ -71,10 +78,11 @@ fn groups_at(label: Label, level: usize) -> impl Iterator<Item = Label> {
 }
 
 impl Census {
-    pub fn new(k: i64, dimensions: usize) -> Census {
+    pub fn new(k: i64, dimensions: usize, has_series: bool) -> Census {
         Census {
             k,
             dimensions,
+            has_series,
             ..Census::default()
         }
     }
@@ -177,7 +185,8 @@ impl Census {
             false => passes.push(Pass::FirstBlocks),
         }
         passes.push(Pass::FirstBlocksFromAny(2 * self.k));
-        if is_monthly && self.group(Label::default()).people >= MANY * self.k {
+        let people = self.group(Label::default()).people;
+        if is_monthly && people >= least_for_total(self.k, self.has_series) {
             passes.push(Pass::Deserved(0));
         }
         passes
@@ -242,7 +251,7 @@ mod tests {
 
     #[test]
     fn a_combination_deserves_the_depth_at_which_it_finds_k_people_who_deserve_no_more() {
-        let mut census = Census::new(5, 2);
+        let mut census = Census::new(5, 2, false);
         let combinations = [([1, 1], 9), ([1, 2], 3), ([2, 3], 2), ([2, 4], 3)];
         for ([stage, industry], people) in combinations {
             census.add([stage, industry, 0, 0], people, 0, 0);
@@ -255,7 +264,7 @@ mod tests {
     #[test]
     fn a_group_keeps_half_of_its_published_people_or_ten_times_k() {
         for (blocks, retired) in [(1, 0), (2, 1), (5, 2), (100, 90)] {
-            let mut census = Census::new(5, 2);
+            let mut census = Census::new(5, 2, false);
             census.add([1, 0, 0, 0], 0, 5 * blocks, 0);
             let all = (0..blocks).map(|block| (block, [1, 0, 0, 0], 5));
             assert_eq!(census.retire(all).len(), retired, "of {blocks}");

@@ -18,7 +18,7 @@ pub struct Benchmark {
     pub name: Name,
     /// The names of a label's elements.
     columns: Vec<String>,
-    has_series: bool,
+    pub has_series: bool,
     pub rules: Rules,
     pub shows_unanimous: bool,
     min_coverage: f64,

@@ -164,7 +164,7 @@ fn read_censuses(blocks: &Blocks, dictionary: &mut Dictionary) -> BTreeMap<Serie
     let mut censuses = BTreeMap::new();
     each_row(&blocks.name.sql(CENSUS), &[], |row| {
         let (series, label) = dictionary.parse(row.text(1));
-        let new = || Census::new(blocks.k, dictionary.dimensions);
+        let new = || Census::new(blocks.k, dictionary.dimensions, dictionary.has_series);
         let published = row.value::<Vec<i64>>(3).iter().sum();
         let census = censuses.entry(series).or_insert_with(new);
         census.add(label, row.value(2), published, row.value::<i32>(4) as usize);
