@@ -20,8 +20,9 @@ const FUNCTION: &str = "benchmark_changed";
 
 const HAS_LABEL: &str = "SELECT bool_or(enumlabel = $2) FROM pg_enum WHERE enumtypid = $1";
 
-const HAS_COLUMN_OF_TYPE: &str =
-    "SELECT true FROM pg_attribute WHERE attrelid = $1 AND atttypid = $2";
+/// A renamed series is a new series, in which nobody rests.
+const HAS_DIMENSION_OF_TYPE: &str =
+    "SELECT true FROM pg_attribute WHERE attrelid = $1 AND atttypid = $2 AND attname <> 'series'";
 
 const RENAMED_VIEW: &str = "
 SELECT format('CREATE OR REPLACE VIEW %s %s AS %s', oid::regclass, 'WITH (' || array_to_string(reloptions, ', ') || ')',
@@ -142,7 +143,7 @@ impl Kind for Benchmark {
         let view = self.view(step.table);
         if let ([Target::Type(enum_type)], Holds::Consent) = (&step.command.targets[..], self.holds)
             && !latest::<bool>(
-                HAS_COLUMN_OF_TYPE,
+                HAS_DIMENSION_OF_TYPE,
                 &[view.find().into(), (*enum_type).into()],
             )
             .is_empty()
