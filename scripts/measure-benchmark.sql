@@ -1,14 +1,10 @@
--- The steps of scripts/measure-benchmark. The CSV file arrives on standard input.
+-- The steps of scripts/measure-benchmark. The value and four dimensions of each person arrive on standard input.
 \o /dev/null
 SET community_core.modules = 'none';
 CREATE EXTENSION community_core;
 \ir ../pgrx-tests/engines/benchmark/arrivals.sql
-SELECT format('CREATE TEMP TABLE file (%s)', string_agg(format('%I text', btrim(name, '" ')), ', ')) FROM string_to_table(:'header', ',') AS name \gexec
-\copy file FROM pstdin (FORMAT csv, HEADER)
-SELECT format('INSERT INTO coming (value, %s) SELECT %2$I::numeric, %3$s FROM file WHERE %2$I <> '''' AND '''' <> ALL (ARRAY[%3$s])',
-              string_agg(chr(96 + place::integer), ', '), :'value', string_agg(quote_ident(name), ', ')),
-       format('CALL define(%s, %L)', count(*), nullif(:'maximum', ''))
-FROM string_to_table(:'dimensions', ',') WITH ORDINALITY AS dimension (name, place) \gexec
+\copy coming (value, a, b, c, d) FROM pstdin (FORMAT csv)
+CALL define(:dimensions, nullif(:'maximum', '')::float8);
 CREATE INDEX ON coming (id);
 ANALYZE coming;
 

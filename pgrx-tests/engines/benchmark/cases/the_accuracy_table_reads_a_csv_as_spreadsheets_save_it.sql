@@ -1,0 +1,8 @@
+-- modules: none
+\setenv SEEDS 1
+\setenv RUNS 9/1
+\set measure '"$TESTS/../scripts/measure-benchmark" /dev/stdin pay "city, town" 2>&1 || true'
+\set table `printf '\357\273\277Report\r\n\r\nPay;City, town\r\n10,5;A\r\n11;A\r\n12;A\r\n13;A\r\n14;A\r\nNA;A\r\n60,5;\r\n' | :measure`
+SELECT test.holds(:'table' ~ '5 at once \| +100.0 ', :'table');
+\set refusal `printf 'pay,"city, town"\n"1,234",A\n' | :measure`
+SELECT test.holds(:'refusal' ~ '^line 2: "1,234" is not a plain number', :'refusal');
