@@ -41,5 +41,7 @@ compare '20,000 score inserts with the queue' 'without' ms \
     "$(samples insert ours)" "$(samples insert plain)" '<= 1.15' '<= 1.05'
 compare '20,000 withdrawals' 'the same UPDATEs without the engine' ms \
     "$(samples withdrawal ours)" "$(samples withdrawal plain)" '<= 2.0' '<= 1.3'
+compare '2,000 sign-ups with 20 questions as series' 'with one question' ms \
+    "$(samples signup series)" "$(samples signup single)" '<= 2.0' '<= 1.1'
 report_limit benchmark 'reading all cells' ms "$(median <"$(samples reading ours)")" 5 '<= 0.2' || failed=1
 exit "$failed"

@@ -139,3 +139,37 @@ VACUUM ANALYZE irs_by_traits_people, irs_by_traits_blocks, irs_by_traits_groups;
 SELECT 'CALL change_scores(1000)',
        $$CALL measure('skewed', 'ours', 'SELECT community_core.refresh_benchmark(''irs_by_traits'')')$$
 FROM generate_series(1, :rounds) \gexec
+
+-- Two surveys of 1,000 people, each in a schema of its own: one question, and 20 questions as series.
+CREATE PROCEDURE make_survey(side text, questions integer) LANGUAGE plpgsql AS $$
+BEGIN
+    EXECUTE format('CREATE SCHEMA %1$I; SET LOCAL search_path = %1$I', side);
+    CREATE TABLE members (id integer PRIMARY KEY GENERATED ALWAYS AS IDENTITY, team integer);
+    CREATE TABLE consents (user_id integer PRIMARY KEY, category text DEFAULT 'benchmarks', enabled boolean DEFAULT true);
+    CREATE TABLE answers (member_id integer, question integer, stars integer, PRIMARY KEY (member_id, question));
+    INSERT INTO members (team) SELECT n % 20 FROM generate_series(1, 1000) AS n;
+    INSERT INTO consents SELECT id FROM members;
+    INSERT INTO answers SELECT id, question, 1 + floor(5 * random()) FROM members, generate_series(1, questions) AS question;
+    ANALYZE members, consents, answers;
+    PERFORM community_core.create_benchmark(side || '.survey',
+        format('SELECT id AS subject, stars AS value, now() AS observed_at, team %s FROM members JOIN answers ON member_id = id',
+               CASE WHEN questions > 1 THEN ', question AS series' END),
+        dimensions => '{team}', consent => (side || '.consents')::regclass, watch => '{"members": "id", "answers": "member_id"}',
+        minimum => 1, maximum => 5);
+    PERFORM community_core.refresh_benchmark(side || '.survey');
+END $$;
+CALL make_survey('single', 1);
+CALL make_survey('series', 20);
+
+-- A sign-up is a transaction that adds a member and the consent. Its commit writes the queue, so it is measured too.
+CREATE PROCEDURE sign_up(side text) LANGUAGE plpgsql AS $$
+DECLARE started timestamptz := clock_timestamp();
+BEGIN
+    FOR n IN 1 .. 2000 LOOP
+        WITH new AS (INSERT INTO members (team) VALUES (n % 20) RETURNING id) INSERT INTO consents SELECT id FROM new;
+        COMMIT;
+    END LOOP;
+    INSERT INTO public.sample VALUES ('signup', side, extract(epoch FROM clock_timestamp() - started) * 1000);
+END $$;
+SELECT format('SET search_path = %I', side), format('CALL public.sign_up(%L)', side)
+FROM generate_series(1, 2 * :rounds), unnest('{single,series}'::text[]) AS side \gexec
