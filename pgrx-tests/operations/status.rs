@@ -342,7 +342,7 @@ mod tests {
         }
         let meant = text(
             "SELECT string_agg(p.oid::regproc::text, ' ') FROM pg_proc p JOIN community_state.module m ON p.pronamespace = m.schema::regnamespace
-             WHERE p.proname LIKE 'expire%' OR obj_description(p.oid, 'pg_proc') ~ 'For a job|the job is|run it daily'",
+             WHERE p.proname LIKE 'expire%' OR obj_description(p.oid, 'pg_proc') ~ 'For a job|`maintain[()]{2}`[[:space:]]calls[[:space:]]it'",
         );
         for job in meant.split(' ') {
             assert!(

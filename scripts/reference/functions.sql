@@ -5,12 +5,14 @@ SELECT coalesce(json_agg(routine ORDER BY name COLLATE "C", signature COLLATE "C
                   pg_get_function_arguments(p.oid)) AS signature,
            pg_get_function_result(p.oid) AS result,
            coalesce(obj_description(p.oid, 'pg_proc'), '') AS comment,
-           (SELECT coalesce(json_agg(json_build_array(a.name, format_type(a.type, NULL), pg_get_function_arg_default(p.oid, a.place::int))
+           (SELECT coalesce(json_agg(json_build_array(coalesce(nullif(a.name, ''), '$' || a.place), format_type(a.type, NULL),
+                                                      pg_get_function_arg_default(p.oid, a.place::int))
                                      ORDER BY a.place), '[]')
             FROM unnest(coalesce(p.proallargtypes, p.proargtypes::oid[]), p.proargnames, p.proargmodes)
                  WITH ORDINALITY AS a (type, name, mode, place)
             WHERE coalesce(a.mode, 'i') IN ('i', 'b', 'v')) AS arguments,
            concat_ws('; ', CASE p.provolatile WHEN 'i' THEN 'Immutable' WHEN 's' THEN 'Stable' ELSE 'Volatile' END,
+                     CASE WHEN p.proisstrict THEN 'strict' END,
                      CASE p.proparallel WHEN 's' THEN 'parallel safe' END,
                      CASE WHEN p.prosecdef THEN 'runs with the rights of its owner' END) AS properties,
            (SELECT string_agg(CASE g.grantee WHEN 0 THEN 'everybody' ELSE format('`%s`', g.grantee::regrole) END, ', '

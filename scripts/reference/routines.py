@@ -7,22 +7,25 @@ SECTION = re.compile(r"^(Arguments|Returns|Errors|Example):", re.MULTILINE)
 SQLSTATE = r"(?:\d[0-9A-Z]{4}|P000\d)"
 # The modules' helpers say so in their comments, as in "For policies".
 HELPER = re.compile(r"For (the )?(polic(y|ies)|(event )?triggers|other functions|maintain\(\)|upgrades?)(?![^.]*service)")
-# PostgreSQL's names of the errors that a module's comment may list without a cause.
-CONDITIONS = {"22004": "null value not allowed", "22023": "invalid parameter value", "23503": "foreign key violation",
-              "23505": "unique violation", "23514": "check violation", "42501": "insufficient privilege"}
 
 
 @dataclass
 class Routine:
-    """A row of functions.sql. An argument is its name, its type and its default."""
+    """A row of functions.sql. An argument is its name or `$1`, its type and its default."""
 
     name: str
     signature: str
     result: str | None
     comment: str
-    arguments: list[tuple[str | None, str, str | None]]
+    arguments: list[tuple[str, str, str | None]]
     properties: str
     callers: str | None
+
+    @property
+    def key(self) -> str:
+        """The name, as in `feed()`. Functions of a module's row share names, so theirs has the table: `author(posts)`."""
+        row = re.fullmatch(r"(?!community_core\.)\w+\.(\w+)", self.arguments[0][1]) if self.arguments else None
+        return f"{self.name}({row[1] if row else ''})"
 
     @property
     def is_internal(self) -> bool:
@@ -55,7 +58,7 @@ def items(section: str) -> list[tuple[str, str]]:
 
 
 def parse(comment: str) -> Description:
-    """Parses a COMMENT of the full form."""
+    """Splits a COMMENT into its parts."""
     text, *rest = SECTION.split(comment)
     sections = {title: body.strip() for title, body in zip(rest[::2], rest[1::2], strict=True)}
     errors = sections.get("Errors", "")
@@ -68,31 +71,9 @@ def parse(comment: str) -> Description:
     )
 
 
-def parse_paragraph(routine: Routine) -> Description:
-    """Parses a module's COMMENT of one paragraph. A sentence that fits no part stays in the text."""
-    text, _, example = routine.comment.partition(" Example: ")
-    found = Description("", example=example and example.rstrip(";") + ";")
-    name = "|".join(re.escape(name) for name, _, _ in routine.arguments if name) or "(?!)"
-    label = rf"(?:{name})(?:, (?:{name}))*: "
-    kept = []
-    for sentence in re.split(r"(?<=\.) (?=[A-Z]|\w+(?:, \w+)*: |[a-z_]+ (?:is|are) )", one_line(text)):
-        if re.match(label, sentence):
-            for part in re.split(rf"; (?={label})", sentence.removesuffix(".")):
-                names, _, about = part.partition(": ")
-                found.arguments |= dict.fromkeys(names.split(", "), about)
-        elif errors := re.fullmatch(r"Errors?: (.*?)\.?", sentence):
-            causes = [cause.partition(" ") for cause in re.split(rf"[,;] (?={SQLSTATE}\b)", errors[1])]
-            is_list = all(re.fullmatch(SQLSTATE, state) for state, _, _ in causes)
-            found.errors = [(state, cause or CONDITIONS.get(state, "")) for state, _, cause in causes] if is_list else errors[1] + "."
-        elif not re.fullmatch(r"(Volatile|Stable|Immutable)(, parallel safe)?\.", sentence):
-            kept.append(sentence)
-    found.text = "\n\n".join(filter(None, (" ".join(kept[:1]), " ".join(kept[1:]))))
-    return found
-
-
 def faults(routine: Routine, found: Description) -> list[str]:
-    """Returns the ways in which a description departs from the full form."""
-    names = [name or "without a name" for name, _, _ in routine.arguments]
+    """Returns the ways in which a description departs from the form."""
+    names = [name for name, _, _ in routine.arguments]
     parts = {"a first sentence": found.text, '"Errors:"': found.errors, '"Example:"': found.example}
     result = [f"lacks {part}" for part, content in parts.items() if not content]
     result += [f"does not describe the argument {name}" for name in names if not found.arguments.get(name)]
@@ -115,27 +96,22 @@ def table(*rows: tuple[str, ...]) -> str:
     return "\n".join([lines[0], "|---" * len(rows[0]) + "|", *lines[1:]])
 
 
-def render(routine: Routine, found: Description, output: str = "") -> str:
+def render(routine: Routine, found: Description, output: str) -> str:
     """Returns the section of a routine."""
     result = f"\n→ {routine.result}" if routine.result else ""
     parts = [f"## {routine.name}", f"```text\n{wrap(routine.signature)}{wrap(result)}\n```", prose(found.text)]
     if routine.arguments:
-        rows = [(f"`{name or place}`", kind, f"`{re.sub(r'::[a-z ]+(..)?$', '', default)}`" if default else "",
-                 found.arguments.get(name or "", "")) for place, (name, kind, default) in enumerate(routine.arguments, 1)]
-        width = 4 if found.arguments else 3
-        parts.append(table(*(row[:width] for row in [("argument", "type", "default", "meaning"), *rows])))
+        rows = [(f"`{name}`", kind, f"`{re.sub(r'::[a-z ]+(..)?$', '', default)}`" if default else "", found.arguments[name])
+                for name, kind, default in routine.arguments]
+        parts.append(table(("argument", "type", "default", "meaning"), *rows))
     if found.returns:
         parts.append(f"**Returns:** {prose(found.returns)}")
     if isinstance(found.errors, list):
         parts.append(table(("error", "cause"), *found.errors))
-    elif found.errors:
+    else:
         parts.append(f"**Errors:** {prose(found.errors)}")
     callers = routine.callers or "the database's owner alone"
-    parts.append(f"{routine.properties}; callable by {callers}.")
-    if found.example:
-        parts.append(f"```sql\n{found.example}\n```")
-    if output:
-        parts.append(f"```text\n{output}\n```")
+    parts += [f"{routine.properties}; callable by {callers}.", f"```sql\n{found.example}\n```", f"```text\n{output}\n```"]
     return "\n\n".join(parts) + "\n\n"
 
 

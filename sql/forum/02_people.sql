@@ -10,7 +10,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION is_staff() IS
-    'Returns true if the caller is staff of this community: service_role, the owner of the module, or a person whose token names this schema in app_metadata.staff. Stable. Example: SELECT is_staff()';
+$$Checks whether the caller is staff of this community.
+
+Staff are `service_role`, the module's owner, and people whose token names this schema in `app_metadata.staff`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT is_staff();$$;
 GRANT EXECUTE ON FUNCTION is_staff() TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION is_member() RETURNS boolean
@@ -20,7 +26,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION is_member() IS
-    'Returns true if the caller is a member: anybody who is signed in, and staff. Everybody else is a guest. Stable. Example: SELECT is_member()';
+$$Checks whether the caller is signed in or is staff.
+
+Every other caller is a guest.
+Errors: None.
+Example:
+-- As Ada:
+SELECT is_member();$$;
 GRANT EXECUTE ON FUNCTION is_member() TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_staff(deed text) RETURNS void
@@ -91,5 +103,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION change_name(text, text) IS
-    'Sets the caller''s name and picture in this community. NULL: the one given at sign-up. Returns what others see now. Volatile. Errors: 42501 not signed in. Example: SELECT * FROM change_name(''Ada L'')';
+$$Sets the caller's name and picture in this community, and returns them as other members see them.
+Arguments:
+- display_name: The name. NULL means the name given at sign-up.
+- avatar_url: The address of the picture. NULL means the picture given at sign-up.
+Errors:
+- 42501: The caller is not signed in.
+Example:
+-- As Ada:
+SELECT display_name FROM change_name('Ada L.');$$;
 GRANT EXECUTE ON FUNCTION change_name(text, text) TO authenticated;

@@ -62,7 +62,14 @@ CREATE OR REPLACE FUNCTION author(community_posts) RETURNS SETOF member_names
 LANGUAGE sql STABLE ROWS 1 AS $$
     SELECT n.* FROM @schema@.with_name(ROW($1.author_id, NULL, NULL)::@schema@.member_names) n
 $$;
-COMMENT ON FUNCTION author(community_posts) IS 'The author of the post, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM community_posts r';
+COMMENT ON FUNCTION author(community_posts) IS
+$$Returns the name and picture of a post's author.
+Arguments:
+- $1: A row of `community_posts`.
+Errors: None.
+Example:
+-- As Ben:
+SELECT p.title, n.display_name FROM community_posts p, author(p) n;$$;
 GRANT EXECUTE ON FUNCTION author(community_posts) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION may_read_post(post_id uuid) RETURNS boolean
@@ -72,7 +79,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_read_post(uuid) IS
-    'Checks whether the policies of community_posts show the post to the caller. NULL gives NULL. Stable. Example: SELECT may_read_post(id) FROM community_posts';
+$$Checks whether the policies of `community_posts` show a post to the caller.
+Arguments:
+- post_id: The post.
+Errors: None.
+Example:
+-- As Ben:
+SELECT may_read_post(:'post');$$;
 GRANT EXECUTE ON FUNCTION may_read_post(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION pin_post(post_id uuid, pinned boolean DEFAULT true) RETURNS boolean
@@ -85,7 +98,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION pin_post(uuid, boolean) IS
-    'Puts a post on top of the feed, or with pinned => false back in its place; by staff. Returns whether that changed anything. Volatile. Errors: 42501 not staff. Example: SELECT pin_post(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Pins a post to the top of the feed, and returns whether that changed anything.
+Arguments:
+- post_id: The post.
+- pinned: False unpins the post.
+Errors:
+- 42501: The caller is not staff.
+Example:
+-- As the service:
+SELECT pin_post(:'post');$$;
 GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean) TO authenticated, service_role;
 
 -- As the owner, for two reasons: a page goes on from a post that has been deleted since, and the text
@@ -118,7 +139,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION feed(uuid, integer) IS
-    'A page of the feed: pinned posts first, then the newest; among posts of one moment by id. before_id: the last post of the page before, also when it has been deleted since; NULL: from the top. page_size: at most 100. No rows for guests. Stable. Errors: 22023 no such post, 2201W a negative page_size. Example: SELECT id, content FROM feed(page_size => 20)';
+$$Returns a page of the feed: the pinned posts, then the others, newest first.
+
+Posts of the same moment are ordered by id. A guest gets no rows.
+Arguments:
+- before_id: The last post of the previous page. NULL means the first page. It may have been deleted with `delete_post` since.
+- page_size: The most rows to return, up to 100.
+Errors:
+- 2201W: `page_size` is negative.
+- 22023: `before_id` is not a post.
+Example:
+-- As Ben:
+SELECT title, replies_count FROM feed(page_size => 20);$$;
 GRANT EXECUTE ON FUNCTION feed(uuid, integer) TO authenticated, service_role;
 
 -- A word that is everywhere matches most posts. Ranking all of them would take seconds, hence the newest alone. The plan
@@ -142,5 +174,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION search_posts(text, integer) IS
-    'The posts that match a query as a search engine takes it ("exact words", or, -without), best first; of more than 500 the newest 500. Only the first 500 characters of the query count. page_size: at most 100. NULL query or a guest: no rows. Stable. Example: SELECT id, content FROM search_posts(''cold email -newsletter'')';
+$$Finds the posts that match a query, best first.
+
+If more than 500 posts match, only the newest 500 are ranked. A guest gets no rows.
+Arguments:
+- query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
+- page_size: The most rows to return, up to 100.
+Errors:
+- 2201W: `page_size` is negative.
+Example:
+-- As Ben:
+SELECT title FROM search_posts('cold email -newsletter');$$;
 GRANT EXECUTE ON FUNCTION search_posts(text, integer) TO authenticated, service_role;

@@ -83,7 +83,14 @@ CREATE OR REPLACE FUNCTION author(community_post_replies) RETURNS SETOF member_n
 LANGUAGE sql STABLE ROWS 1 AS $$
     SELECT n.* FROM @schema@.with_name(ROW($1.author_id, NULL, NULL)::@schema@.member_names) n
 $$;
-COMMENT ON FUNCTION author(community_post_replies) IS 'The author of the reply, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM community_post_replies r';
+COMMENT ON FUNCTION author(community_post_replies) IS
+$$Returns the name and picture of a reply's author.
+Arguments:
+- $1: A row of `community_post_replies`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT r.content, n.display_name FROM community_post_replies r, author(r) n;$$;
 GRANT EXECUTE ON FUNCTION author(community_post_replies) TO authenticated, service_role;
 -- For search.
 CREATE INDEX community_post_replies_content_idx ON community_post_replies
@@ -115,7 +122,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION delete_post(uuid) IS
-    'Hides a post from all but its author, staff and service_role. For its author and staff. Returns false where it was deleted before. Volatile. Errors: 42501 another''s or no such post. Example: SELECT delete_post(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Hides a post from everybody but its author and staff, and returns false if it was already deleted.
+Arguments:
+- post_id: The post.
+Errors:
+- 42501: The post does not exist, or the caller is neither its author nor staff.
+Example:
+-- As Ada:
+SELECT delete_post(:'post');$$;
 
 CREATE OR REPLACE FUNCTION delete_reply(reply_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -136,7 +150,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION delete_reply(uuid) IS
-    'Hides a reply from all but its author, staff and service_role, and takes it out of replies_count. For its author and staff. Returns false where it was deleted before. Volatile. Errors: 42501 another''s or no such reply. Example: SELECT delete_reply(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Hides a reply from everybody but its author and staff, and returns false if it was already deleted.
+
+The reply no longer counts in `replies_count`.
+Arguments:
+- reply_id: The reply.
+Errors:
+- 42501: The reply does not exist, or the caller is neither its author nor staff.
+Example:
+-- As Ben:
+SELECT delete_reply(:'reply');$$;
 
 CREATE OR REPLACE FUNCTION restore_content(target_type text, target_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -170,7 +193,20 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION restore_content(text, uuid) IS
-    'Restores deleted content: staff restore any, authors their own within a day. target_type: post, reply or resource. Returns false if there is none. Volatile. Errors: 22023 another type, 42501 not for the caller. Example: SELECT restore_content(''post'', ''0199a7c2-0000-7000-8000-000000000001'')';
+$$Restores a deleted post, reply or resource.
+
+Staff can restore any content. An author can undo the author's own deletion for a day.
+Arguments:
+- target_type: `post`, `reply` or `resource`.
+- target_id: The id of that content.
+Returns: True if the content was restored. Staff get false if there is no such deleted content.
+Errors:
+- 22023: `target_type` has another value.
+- 42501: The caller is not staff, and may not restore this content.
+Example:
+-- As Ada:
+SELECT delete_post(:'post');
+SELECT restore_content('post', :'post');$$;
 GRANT EXECUTE ON FUNCTION delete_post(uuid), delete_reply(uuid), restore_content(text, uuid) TO authenticated, service_role;
 
 -- A subscriber hears of a change only if the subscriber may read the changed row. So what is deleted is announced here.

@@ -85,7 +85,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION start_goal(uuid) IS
-    'Starts a goal for the caller. Changes nothing if the goal is active. A completed goal can be started again. Returns the active entry. Volatile. Errors: 23503 no such goal, 42501 not signed in, 23514 paused. Example: SELECT id, started_at FROM start_goal(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Starts a goal for the caller, and returns the active entry.
+
+If the goal is active, the call changes nothing. A completed goal can be started again.
+Arguments:
+- goal_id: The goal, by its id in `track_goals`.
+Errors:
+- 23503: The goal does not exist.
+- 23514: The caller has paused the goal.
+- 42501: The caller is not signed in.
+Example:
+-- As Ben:
+SELECT status, progress FROM start_goal(:'goal');$$;
 
 CREATE OR REPLACE FUNCTION pause_goal(goal_id uuid) RETURNS user_goal_history
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -103,7 +114,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION pause_goal(uuid) IS
-    'Pauses the caller''s active entry for the goal, and returns it. Volatile. Errors: 42501 not signed in, 23514 not active. Example: SELECT paused_at FROM pause_goal(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Pauses the caller's active entry for a goal, and returns it.
+Arguments:
+- goal_id: The goal, by its id in `track_goals`.
+Errors:
+- 23514: The caller has no active entry for the goal.
+- 42501: The caller is not signed in.
+Example:
+-- As Ada:
+SELECT status FROM pause_goal(:'goal');$$;
 
 -- The newest, because an application may have left several paused.
 CREATE OR REPLACE FUNCTION resume_goal(goal_id uuid) RETURNS user_goal_history
@@ -129,7 +148,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION resume_goal(uuid) IS
-    'Resumes the caller''s paused entry for the goal, and returns it. Volatile. Errors: 42501 not signed in, 23514 not paused. Example: SELECT status FROM resume_goal(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Resumes the caller's paused entry for a goal, and returns it.
+Arguments:
+- goal_id: The goal, by its id in `track_goals`.
+Errors:
+- 23514: The caller has no paused entry for the goal, or has an active one.
+- 42501: The caller is not signed in.
+Example:
+-- As Ada:
+SELECT status FROM pause_goal(:'goal');
+SELECT status FROM resume_goal(:'goal');$$;
 
 CREATE OR REPLACE FUNCTION complete_goal(goal_id uuid) RETURNS user_goal_history
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -148,7 +176,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION complete_goal(uuid) IS
-    'Completes the caller''s active entry for the goal, computes its metrics, and returns it. Volatile. Errors: 42501 not signed in, 23514 not active. Example: SELECT completed_at FROM complete_goal(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Completes the caller's active entry for a goal, computes its metrics, and returns the entry.
+Arguments:
+- goal_id: The goal, by its id in `track_goals`.
+Errors:
+- 23514: The caller has no active entry for the goal.
+- 42501: The caller is not signed in.
+Example:
+-- As Ada:
+SELECT status, progress FROM complete_goal(:'goal');$$;
 
 CREATE OR REPLACE FUNCTION refuse_goal_step(goal_id uuid, wanted text) RETURNS void
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$

@@ -128,7 +128,17 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     LIMIT LEAST(search_resources.page_size, 100);
 $$;
 COMMENT ON FUNCTION search_resources(text, integer) IS
-    'The published resources that match a query as a search engine takes it ("exact words", or, -without), best first; a word in the title weighs more. Only the first 500 characters of the query count. page_size: at most 100. NULL query: no rows. Stable. Example: SELECT id, title FROM search_resources(''pricing template'')';
+$$Finds the published resources that match a query, best first.
+
+A word in the title weighs more than one in the description.
+Arguments:
+- query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
+- page_size: The most rows to return, up to 100.
+Errors:
+- 2201W: `page_size` is negative.
+Example:
+-- As a guest:
+SELECT title, file_url FROM search_resources('email template');$$;
 GRANT EXECUTE ON FUNCTION search_resources(text, integer) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION delete_resource(resource_id uuid) RETURNS boolean
@@ -141,7 +151,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION delete_resource(uuid) IS
-    'Takes a resource off the list; its downloads and ratings stay. For staff; restore_content undoes it. Returns whether it was listed. Volatile. Errors: 42501 not staff. Example: SELECT delete_resource(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Takes a resource off the list, and returns false if it does not exist or was already deleted.
+
+Its downloads and ratings stay. `restore_content` undoes the deletion.
+Arguments:
+- resource_id: The resource.
+Errors:
+- 42501: The caller is not staff.
+Example:
+-- As the service:
+SELECT delete_resource(:'resource');$$;
 GRANT EXECUTE ON FUNCTION delete_resource(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION refresh_resource_flags() RETURNS bigint
@@ -165,5 +184,12 @@ LANGUAGE sql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS 
     SELECT count(*) FROM changed;
 $$;
 COMMENT ON FUNCTION refresh_resource_flags() IS
-    'Sets is_popular, by the number of different people who downloaded, and is_new, by the settings community_core.popular_downloads and community_core.new_days; run it daily. Returns how many resources changed. Volatile. Example: SELECT refresh_resource_flags()';
+$$Sets `is_popular` and `is_new` of every resource, and returns the number of changed resources.
+
+A resource is popular once `forum_popular_downloads` different people have downloaded it. It is new for `forum_new_days` days. `maintain()`
+calls it.
+Errors: None.
+Example:
+-- As the service:
+SELECT refresh_resource_flags();$$;
 GRANT EXECUTE ON FUNCTION refresh_resource_flags() TO service_role;

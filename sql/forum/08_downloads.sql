@@ -173,5 +173,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION download_resource(uuid, text) IS
-    'Records a download, once a day for each person, and returns the address of the file. resource_id: a published resource; email: a guest''s address; ignored for signed-in people. Volatile. Errors: 22023 neither signed in nor an email address, 23503 no such resource, 23514 no file, 42501 for members, P0001 too many, or a guest under REPEATABLE READ. Example: SELECT download_resource(''0199a7c2-0000-7000-8000-000000000001'', ''ada@example.org'')';
+$$Records a download, and returns the address of the file.
+
+One person's downloads of a resource count once in 24 hours.
+Arguments:
+- resource_id: The resource.
+- email: A guest's e-mail address. It is ignored if the caller is signed in.
+Errors:
+- 22023: A guest passed no valid e-mail address.
+- 23503: The resource does not exist, or is not published.
+- 23514: The resource has no file.
+- 42501: The resource is for members only.
+- P0001: A guest has reached the limit of downloads, or calls under REPEATABLE READ.
+Example:
+-- As a guest:
+SELECT download_resource(:'resource', 'grace@example.org');$$;
 GRANT EXECUTE ON FUNCTION download_resource(uuid, text) TO anon, authenticated, service_role;

@@ -47,7 +47,14 @@ CREATE OR REPLACE FUNCTION author(resource_ratings) RETURNS SETOF member_names
 LANGUAGE sql STABLE ROWS 1 AS $$
     SELECT n.* FROM @schema@.with_name(ROW($1.user_id, NULL, NULL)::@schema@.member_names) n
 $$;
-COMMENT ON FUNCTION author(resource_ratings) IS 'The person who rated the resource, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM resource_ratings r';
+COMMENT ON FUNCTION author(resource_ratings) IS
+$$Returns the name and picture of the member who rated a resource.
+Arguments:
+- $1: A row of `resource_ratings`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT r.rating, n.display_name FROM resource_ratings r, author(r) n;$$;
 GRANT EXECUTE ON FUNCTION author(resource_ratings) TO authenticated, service_role;
 
 SELECT community_core.create_average('resource_ratings', 'resource_id', 'rating',

@@ -38,7 +38,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION unread_posts(integer) IS
-    'The posts that others wrote or replied to since the caller''s last visit, the newest activity first. page_size: at most 100. Stable. Example: SELECT id, title FROM unread_posts()';
+$$Returns the posts that others wrote or replied to since the caller's last visit, the newest activity first.
+Arguments:
+- page_size: The most rows to return, up to 100.
+Errors:
+- 2201W: `page_size` is negative.
+Example:
+-- As Ada:
+SELECT title, replies_count FROM unread_posts();$$;
 
 CREATE OR REPLACE FUNCTION record_visit() RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -51,7 +58,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION record_visit() IS
-    'Marks everything as read for the caller. Returns the time from which on posts are unread. Volatile. Errors: 42501 not signed in. Example: SELECT record_visit()';
+$$Marks all posts as read for the caller, and returns the time of the visit.
+Errors:
+- 42501: The caller is not signed in.
+Example:
+-- As Ada:
+SELECT record_visit() = now() AS is_now;
+SELECT count(*) AS unread FROM unread_posts();$$;
 GRANT EXECUTE ON FUNCTION unread_posts(integer), record_visit() TO authenticated;
 
 CREATE OR REPLACE FUNCTION search_forum(query text, page_size integer DEFAULT 20)
@@ -83,5 +96,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION search_forum(text, integer) IS
-    'Posts, replies and resources that match a query as a search engine takes it ("exact words", or, -without), best first. excerpt is HTML: the escaped text, with the matches in bold. title is plain text. post_id: where a reply is. Only the first 500 characters of the query count. page_size: at most 100. Guests find resources alone. Stable. Example: SELECT target_type, title, excerpt FROM search_forum(''pricing'')';
+$$Finds the posts, replies and resources that match a query, best first.
+
+A guest finds only resources.
+Arguments:
+- query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
+- page_size: The most rows to return, up to 100.
+Returns: One row for each match. `post_id` is the post itself, or the post of a reply. `title` is plain text. `excerpt` is HTML: the escaped
+text, with the matches in bold.
+Errors:
+- 2201W: `page_size` is negative.
+Example:
+-- As Ada:
+SELECT target_type, title, excerpt FROM search_forum('template');$$;
 GRANT EXECUTE ON FUNCTION search_forum(text, integer) TO anon, authenticated, service_role;

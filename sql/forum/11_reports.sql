@@ -174,7 +174,15 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT * FROM @schema@.set_case_status(report_id, 'claimed', NULL);
 $$;
 COMMENT ON FUNCTION claim_report(uuid) IS
-    'Claims a case for the caller, by the id of any of its reports, so that other staff see it. Returns that report. Volatile. Errors: 23514 resolved, or claimed by another; 42501 not staff, or it is about the caller. Example: SELECT claim_report(report_id) FROM report_cases LIMIT 1';
+$$Claims a case for the caller, so that other staff see who handles it, and returns the report.
+Arguments:
+- report_id: Any report of the case.
+Errors:
+- 23514: The case is resolved, or another person has claimed it.
+- 42501: The report does not exist, the caller is not staff, or the case is about the caller.
+Example:
+-- As the service:
+SELECT status FROM claim_report(:'report');$$;
 
 CREATE OR REPLACE FUNCTION resolve_report(report_id uuid, resolution text, notes text DEFAULT NULL) RETURNS reports
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -187,5 +195,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION resolve_report(uuid, text, text) IS
-    'Ends a case with all its reports, as staff whom it is not about. resolution: upheld or dismissed; notes: the reporters read them. To hide the content call delete_post or delete_reply, or delete the rating. Returns the report. Volatile. Errors: 22023 another resolution, 23514 it is resolved, 42501. Example: SELECT resolve_report(report_id, ''dismissed'') FROM report_cases LIMIT 1';
+$$Ends a case with all its reports, and returns the report.
+
+It hides no content. For that, call `delete_post` or `delete_reply`, or delete the rating.
+Arguments:
+- report_id: Any report of the case.
+- resolution: `upheld` or `dismissed`.
+- notes: The explanation, which the reporters read.
+Errors:
+- 22023: `resolution` has another value.
+- 23514: The case is already resolved.
+- 42501: The report does not exist, the caller is not staff, or the case is about the caller.
+Example:
+-- As the service:
+SELECT status, resolution_notes FROM resolve_report(:'report', 'dismissed', 'It is a question');$$;
 GRANT EXECUTE ON FUNCTION claim_report(uuid), resolve_report(uuid, text, text) TO authenticated, service_role;

@@ -80,7 +80,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION has_consent(uuid, text) IS
-    'Returns true if the member gave consent of this category, or if the setting community_core.consent_gates does not require it. NULL category: NULL. Stable. For triggers and the service role. Example: SELECT has_consent(id, ''messaging'') FROM auth.users';
+$$Checks whether a member consents to a category.
+
+It also returns true for a category that the setting `consent_gates` does not enforce.
+Arguments:
+- member_id: The member, by the id of the account.
+- category: The category of consent, such as `messaging`.
+Errors: None.
+Example:
+-- As the service:
+SELECT has_consent(:'ada', 'directory') AS ada, has_consent(:'ben', 'directory') AS ben;$$;
 GRANT EXECUTE ON FUNCTION has_consent(uuid, text) TO service_role;
 
 CREATE OR REPLACE FUNCTION may_act_as(person uuid DEFAULT auth.uid()) RETURNS boolean

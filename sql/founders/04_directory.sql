@@ -214,7 +214,14 @@ BEGIN
         pg_catalog.concat_ws(' ', bio, pg_catalog.array_to_string(achievements, ' ')), has_names => true);
 END;
 $$;
-COMMENT ON FUNCTION member_words(text, text, text[]) IS 'The words by which search_members finds a member. Immutable.';
+COMMENT ON FUNCTION member_words(text, text, text[]) IS
+$$Returns the words by which `search_members` finds a member.
+Arguments:
+- display_name, bio, achievements: The member's values in the directory.
+Errors: None.
+Example:
+-- As the service:
+SELECT member_words('Ada', 'Clinics without queues', '{}');$$;
 GRANT EXECUTE ON FUNCTION member_words(text, text, text[]) TO service_role;
 CREATE INDEX directory_entries_search_idx ON directory_entries USING gin (member_words(display_name, bio, achievements));
 
@@ -230,5 +237,15 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     ORDER BY d.display_name, d.user_id LIMIT LEAST(search_members.page_size, 100);
 $$;
 COMMENT ON FUNCTION search_members(text, integer) IS
-    'The members in the directory whose name, bio or achievements have the words of a query ("exact words", or, -without), by name. The start of a name is enough. Only the first 500 characters of the query count. page_size: at most 100. NULL query: no rows. Stable. Example: SELECT display_name FROM search_members(''climate -policy'')';
+$$Finds members of the directory by name, bio and achievements, and returns them ordered by name.
+
+The start of a name is enough.
+Arguments:
+- query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
+- page_size: The most rows to return, up to 100.
+Errors:
+- 2201W: `page_size` is negative.
+Example:
+-- As Ben:
+SELECT display_name, bio FROM search_members('clinics -policy');$$;
 GRANT EXECUTE ON FUNCTION search_members(text, integer) TO authenticated, service_role;

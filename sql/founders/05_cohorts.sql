@@ -55,7 +55,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION my_cohorts() IS
-    'Returns the caller''s present cohorts; none for an anonymous request. Stable. Example: SELECT my_cohorts()';
+$$Returns the ids of the cohorts in which the caller is an active member.
+Errors: None.
+Example:
+-- As Ada:
+SELECT name FROM cohorts WHERE id IN (SELECT my_cohorts());$$;
 GRANT EXECUTE ON FUNCTION my_cohorts() TO authenticated, service_role;
 
 CREATE POLICY cohorts_select_member ON cohorts
@@ -74,7 +78,14 @@ BEGIN
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id;
 END;
 $$;
-COMMENT ON FUNCTION member(cohort_members) IS 'The person in the cohort, by name and picture. Stable. Example: SELECT (member(r)).display_name FROM cohort_members r';
+COMMENT ON FUNCTION member(cohort_members) IS
+$$Returns the name and picture of a cohort's member.
+Arguments:
+- $1: A row of `cohort_members`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT m.role, n.display_name FROM cohort_members m, member(m) n;$$;
 GRANT EXECUTE ON FUNCTION member(cohort_members) TO authenticated, service_role;
 
 -- The UPDATE is the lock: the second of two joins waits for it, counts again and is refused. Under

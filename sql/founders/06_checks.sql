@@ -10,7 +10,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION shows_posts(uuid) IS
-    'Returns whether the feed shows posts of this author: there are public ones, and the author consents to category social_feed where that is enforced. Stable. Example: SELECT shows_posts(auth.uid())';
+$$Checks whether the feed shows posts of an author.
+
+The author needs a public post, and the consent `social_feed` if that is enforced.
+Arguments:
+- author_id: The author, by the id of the account.
+Errors: None.
+Example:
+-- As Ben:
+SELECT shows_posts(:'ada') AS ada, shows_posts(:'ben') AS ben;$$;
 GRANT EXECUTE ON FUNCTION shows_posts(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION blocked_members() RETURNS SETOF uuid
@@ -23,7 +31,12 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION blocked_members() IS
-    'The members whom the caller blocks. Stable. Example: SELECT blocked_members()';
+$$Returns the ids of the members whom the caller blocks.
+Errors: None.
+Example:
+-- As Ada:
+SELECT block_member(:'cleo');
+SELECT blocked_members();$$;
 GRANT EXECUTE ON FUNCTION blocked_members() TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION may_read_post(post_id uuid) RETURNS boolean
@@ -33,7 +46,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_read_post(uuid) IS
-    'Checks whether the policies of social_feed_posts show the post to the caller. NULL gives NULL. Stable. Example: SELECT may_read_post(id) FROM social_feed_posts';
+$$Checks whether the policies of `social_feed_posts` show a post to the caller.
+Arguments:
+- post_id: The post.
+Errors: None.
+Example:
+-- As Ben:
+SELECT may_read_post(:'post');$$;
 GRANT EXECUTE ON FUNCTION may_read_post(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION is_own_post(post_id uuid) RETURNS boolean
@@ -43,7 +62,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION is_own_post(uuid) IS
-    'Checks whether the caller wrote the post. NULL gives NULL. Stable. Example: SELECT is_own_post(id) FROM social_feed_posts';
+$$Checks whether the caller wrote a post.
+Arguments:
+- post_id: The post.
+Errors: None.
+Example:
+-- As Ada:
+SELECT is_own_post(:'post');$$;
 GRANT EXECUTE ON FUNCTION is_own_post(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION refuse_blocked_answer() RETURNS trigger

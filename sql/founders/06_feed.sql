@@ -65,7 +65,14 @@ BEGIN
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.author_id;
 END;
 $$;
-COMMENT ON FUNCTION author(social_feed_posts) IS 'The author of the post, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM social_feed_posts r';
+COMMENT ON FUNCTION author(social_feed_posts) IS
+$$Returns the name and picture of a post's author.
+Arguments:
+- $1: A row of `social_feed_posts`.
+Errors: None.
+Example:
+-- As Ben:
+SELECT p.title, n.display_name FROM social_feed_posts p, author(p) n;$$;
 GRANT EXECUTE ON FUNCTION author(social_feed_posts) TO authenticated, service_role;
 
 CREATE TABLE social_feed_reactions (
@@ -119,7 +126,14 @@ BEGIN
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id;
 END;
 $$;
-COMMENT ON FUNCTION member(social_feed_reactions) IS 'The person who reacted, by name and picture. Stable. Example: SELECT (member(r)).display_name FROM social_feed_reactions r';
+COMMENT ON FUNCTION member(social_feed_reactions) IS
+$$Returns the name and picture of the member who reacted.
+Arguments:
+- $1: A row of `social_feed_reactions`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT r.reaction_type, n.display_name FROM social_feed_reactions r, member(r) n;$$;
 GRANT EXECUTE ON FUNCTION member(social_feed_reactions) TO authenticated, service_role;
 
 CREATE TABLE social_feed_comments (
@@ -184,7 +198,14 @@ BEGIN
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.author_id;
 END;
 $$;
-COMMENT ON FUNCTION author(social_feed_comments) IS 'The author of the comment, by name and picture. Stable. Example: SELECT (author(r)).display_name FROM social_feed_comments r';
+COMMENT ON FUNCTION author(social_feed_comments) IS
+$$Returns the name and picture of a comment's author.
+Arguments:
+- $1: A row of `social_feed_comments`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT c.content, n.display_name FROM social_feed_comments c, author(c) n;$$;
 GRANT EXECUTE ON FUNCTION author(social_feed_comments) TO authenticated, service_role;
 
 CREATE OR REPLACE TRIGGER social_feed_comments_refuse_blocked

@@ -74,7 +74,14 @@ BEGIN
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.requester_id;
 END;
 $$;
-COMMENT ON FUNCTION requester(founder_connections) IS 'The person who asked, by name and picture. Stable. Example: SELECT (requester(r)).display_name FROM founder_connections r';
+COMMENT ON FUNCTION requester(founder_connections) IS
+$$Returns the name and picture of the member who asked for a connection.
+Arguments:
+- $1: A row of `founder_connections`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT c.status, n.display_name FROM founder_connections c, requester(c) n;$$;
 GRANT EXECUTE ON FUNCTION requester(founder_connections) TO authenticated, service_role;
 CREATE OR REPLACE FUNCTION recipient(founder_connections) RETURNS SETOF member_names
 LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -84,7 +91,14 @@ BEGIN
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.recipient_id;
 END;
 $$;
-COMMENT ON FUNCTION recipient(founder_connections) IS 'The person who was asked, by name and picture. Stable. Example: SELECT (recipient(r)).display_name FROM founder_connections r';
+COMMENT ON FUNCTION recipient(founder_connections) IS
+$$Returns the name and picture of the member who was asked for a connection.
+Arguments:
+- $1: A row of `founder_connections`.
+Errors: None.
+Example:
+-- As Ben:
+SELECT c.status, n.display_name FROM founder_connections c, recipient(c) n;$$;
 GRANT EXECUTE ON FUNCTION recipient(founder_connections) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION keep_connection_lifecycle() RETURNS trigger
@@ -206,64 +220,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION request_connection(uuid, text) IS
-    'Asks another person for a connection; if they asked already, this accepts. Asking twice changes nothing. member_id: whom; source: directory, cohort, fred_suggestion or community. Returns the row. Volatile. Errors: 23514 oneself, or declined before, 42501 not signed in, blocked or no consent. Example: SELECT status FROM request_connection(''0199a7c2-0000-7000-8000-000000000002'')';
+$$Asks a member for a connection, and returns its row.
+
+If that member has asked the caller, the call accepts the request. A second call changes nothing.
+Arguments:
+- member_id: The member, by the id of the account.
+- source: The place where the caller found the member: `directory`, `cohort`, `fred_suggestion` or `community`.
+Errors:
+- 23503: The member does not exist.
+- 23514: The member is the caller, or an earlier request was declined.
+- 42501: The caller is not signed in, one of the two blocks the other, or an enforced consent is missing.
+Example:
+-- As Ada:
+SELECT status FROM request_connection(:'ben');$$;
 GRANT EXECUTE ON FUNCTION request_connection(uuid, text) TO authenticated, service_role;
-
-CREATE OR REPLACE FUNCTION block_member(member_id uuid) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    member CONSTANT uuid := auth.uid();
-BEGIN
-    IF member IS NULL THEN
-        RAISE EXCEPTION 'nobody is signed in' USING ERRCODE = 'insufficient_privilege',
-            HINT = 'Block as the person who wants it.';
-    END IF;
-    FOR attempt IN 1..5 LOOP
-        BEGIN
-            INSERT INTO @schema@.founder_connections AS c (requester_id, recipient_id, status)
-            VALUES (member, block_member.member_id, 'blocked')
-            ON CONFLICT (LEAST(requester_id, recipient_id), GREATEST(requester_id, recipient_id))
-            DO UPDATE SET status = 'blocked';
-            RETURN;
-        EXCEPTION WHEN unique_violation THEN
-            -- As in request_connection.
-            IF attempt = 5 THEN
-                RAISE;
-            END IF;
-        END;
-    END LOOP;
-END;
-$$;
-COMMENT ON FUNCTION block_member(uuid) IS
-    'Blocks another person: no connection and no message between the two, until who blocked takes it back. Blocking twice changes nothing. Volatile. Errors: 23514 oneself, 42501 not signed in. Example: SELECT block_member(''0199a7c2-0000-7000-8000-000000000002'')';
-GRANT EXECUTE ON FUNCTION block_member(uuid) TO authenticated, service_role;
-
-CREATE OR REPLACE FUNCTION unblock_member(member_id uuid) RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    member CONSTANT uuid := auth.uid();
-BEGIN
-    UPDATE @schema@.founder_connections c SET blocked_by = pg_catalog.array_remove(c.blocked_by, member)
-    WHERE LEAST(c.requester_id, c.recipient_id) = LEAST(member, unblock_member.member_id)
-      AND GREATEST(c.requester_id, c.recipient_id) = GREATEST(member, unblock_member.member_id)
-      AND member = ANY (c.blocked_by) AND pg_catalog.cardinality(c.blocked_by) = 2;
-    IF FOUND THEN
-        RETURN true;
-    END IF;
-    UPDATE @schema@.founder_connections c SET blocked_by = '{}', status = 'declined'
-    WHERE LEAST(c.requester_id, c.recipient_id) = LEAST(member, unblock_member.member_id)
-      AND GREATEST(c.requester_id, c.recipient_id) = GREATEST(member, unblock_member.member_id)
-      AND c.blocked_by = ARRAY[member] AND c.declined_at IS NOT NULL;
-    IF FOUND THEN
-        RETURN true;
-    END IF;
-    DELETE FROM @schema@.founder_connections c
-    WHERE LEAST(c.requester_id, c.recipient_id) = LEAST(member, unblock_member.member_id)
-      AND GREATEST(c.requester_id, c.recipient_id) = GREATEST(member, unblock_member.member_id)
-      AND c.blocked_by = ARRAY[member];
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION unblock_member(uuid) IS
-    'Takes one''s own block of another person back; the other''s block stays, and without one the two are strangers again, or the request is declined again if it was. Returns whether there was one. Volatile. Example: SELECT unblock_member(''0199a7c2-0000-7000-8000-000000000002'')';
-GRANT EXECUTE ON FUNCTION unblock_member(uuid) TO authenticated, service_role;

@@ -54,7 +54,14 @@ BEGIN
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.sender_id;
 END;
 $$;
-COMMENT ON FUNCTION sender(founder_messages) IS 'The person who sent the message, by name and picture. Stable. Example: SELECT (sender(r)).display_name FROM founder_messages r';
+COMMENT ON FUNCTION sender(founder_messages) IS
+$$Returns the name and picture of a message's sender.
+Arguments:
+- $1: A row of `founder_messages`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT m.content, n.display_name FROM founder_messages m, sender(m) n;$$;
 GRANT EXECUTE ON FUNCTION sender(founder_messages) TO authenticated, service_role;
 CREATE OR REPLACE FUNCTION recipient(founder_messages) RETURNS SETOF member_names
 LANGUAGE plpgsql STABLE ROWS 1 SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -64,7 +71,14 @@ BEGIN
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.recipient_id;
 END;
 $$;
-COMMENT ON FUNCTION recipient(founder_messages) IS 'The person who received the message, by name and picture. Stable. Example: SELECT (recipient(r)).display_name FROM founder_messages r';
+COMMENT ON FUNCTION recipient(founder_messages) IS
+$$Returns the name and picture of a message's recipient.
+Arguments:
+- $1: A row of `founder_messages`.
+Errors: None.
+Example:
+-- As Ben:
+SELECT m.content, n.display_name FROM founder_messages m, recipient(m) n;$$;
 GRANT EXECUTE ON FUNCTION recipient(founder_messages) TO authenticated, service_role;
 
 -- Not even the service can mark a message as read for the recipient.
@@ -186,6 +200,12 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION mark_messages_read(uuid) IS
-    'Marks every unread message from this sender to the caller as read. Returns how many. Volatile. Example: SELECT mark_messages_read(''0199a7c2-0000-7000-8000-000000000002'')';
+$$Marks the caller's unread messages from one sender as read, and returns their number.
+Arguments:
+- sender_id: The sender, by the id of the account.
+Errors: None.
+Example:
+-- As Ada:
+SELECT mark_messages_read(:'ben');$$;
 GRANT EXECUTE ON FUNCTION mark_messages_read(uuid) TO authenticated, service_role;
 SELECT community_core.publish_realtime('founder_messages');

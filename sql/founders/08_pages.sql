@@ -39,5 +39,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION inbox(uuid, uuid, integer) IS
-    'Returns a page of the messages that the caller sent or received, newest first. member_id: only the conversation with this person; before_id: the last message of the page before; page_size: at most 100. Stable. Errors: 22023 no such message. Example: SELECT content FROM inbox()';
+$$Returns a page of the messages that the caller sent or received, newest first.
+Arguments:
+- member_id: The other member of one conversation. NULL means all conversations.
+- before_id: The last message of the previous page. NULL means the first page.
+- page_size: The most rows to return, up to 100.
+Errors:
+- 22023: `before_id` is not a message that the caller can read.
+Example:
+-- As Ada:
+SELECT content, is_read FROM inbox(:'ben');$$;
 GRANT EXECUTE ON FUNCTION inbox(uuid, uuid, integer) TO authenticated;

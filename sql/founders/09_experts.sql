@@ -48,5 +48,12 @@ BEGIN
     SELECT n.* FROM @schema@.member_names n WHERE n.user_id = $1.user_id;
 END;
 $$;
-COMMENT ON FUNCTION member(expert_listings) IS 'The person who offers help, by name and picture. Stable. Example: SELECT (member(r)).display_name FROM expert_listings r';
+COMMENT ON FUNCTION member(expert_listings) IS
+$$Returns the name and picture of the member who offers help.
+Arguments:
+- $1: A row of `expert_listings`.
+Errors: None.
+Example:
+-- As Ben:
+SELECT l.title, n.display_name FROM expert_listings l, member(l) n;$$;
 GRANT EXECUTE ON FUNCTION member(expert_listings) TO authenticated, service_role;

@@ -35,7 +35,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION directory_reputation() IS
-    'The points of everybody who is in the directory and has any. Stable. Example: SELECT * FROM directory_reputation()';
+$$Returns the points of each member of the directory who has a reputation event.
+Errors: None.
+Example:
+-- As Ben:
+SELECT * FROM directory_reputation();$$;
 GRANT EXECUTE ON FUNCTION directory_reputation() TO authenticated, service_role;
 
 CREATE OR REPLACE VIEW reputation_leaderboard WITH (security_barrier, security_invoker) AS
@@ -55,7 +59,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION directory_points(uuid) IS
-    'Returns the points that directory_reputation shows for one member, or NULL; for reputation_total. Stable. Example: SELECT directory_points(auth.uid())';
+$$Returns the points that `directory_reputation` shows for one member, or NULL.
+
+Applications call `reputation_total`, which uses this function.
+Arguments:
+- member_id: The member, by the id of the account.
+Errors: None.
+Example:
+-- As Ben:
+SELECT directory_points(:'ada');$$;
 GRANT EXECUTE ON FUNCTION directory_points(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION reputation_total(member_id uuid DEFAULT auth.uid()) RETURNS bigint
@@ -73,7 +85,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION reputation_total(uuid) IS
-    'A person''s reputation points; 0 without any. member_id: left out, the caller. NULL for other people who are not in the directory. Stable. Example: SELECT reputation_total()';
+$$Returns a member's reputation points, or 0 if the member has none.
+
+The result is NULL for another member who is not in the directory.
+Arguments:
+- member_id: The member, by the id of the account.
+Errors: None.
+Example:
+-- As Ada:
+SELECT reputation_total();$$;
 GRANT EXECUTE ON FUNCTION reputation_total(uuid) TO authenticated, service_role;
 
 CREATE TABLE engagement_streaks (
@@ -137,5 +157,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION record_checkin(date) IS
-    'Records a check-in of the caller: the day after the last check-in extends the streak, a later one restarts it, the same day or an earlier one changes nothing. day: up to today where the person lives. Returns the streak. Volatile. Errors: 22023 a day in the future or none, 42501 not signed in. Example: SELECT current_streak FROM record_checkin()';
+$$Records a check-in of the caller, and returns the caller's streak.
+
+The day after the last check-in extends the streak, and a later day restarts it. The same day or an earlier one changes nothing.
+Arguments:
+- day: The date of the check-in, up to today in the caller's time zone.
+Errors:
+- 22023: The day is NULL, infinite, or in the future in every time zone.
+- 42501: The caller is not signed in.
+Example:
+-- As Ada:
+SELECT current_streak, total_checkins FROM record_checkin();$$;
 GRANT EXECUTE ON FUNCTION record_checkin(date) TO authenticated;

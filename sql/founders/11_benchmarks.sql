@@ -36,7 +36,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION refresh_benchmark_aggregates() IS
-    'Brings both views up to date with new scores and consents. Withdrawn consent needs no refresh. Volatile. Example: SELECT refresh_benchmark_aggregates()';
+$$Brings the benchmark's views up to date with new scores and consents.
+
+A withdrawn consent takes effect without a refresh.
+Errors: None.
+Example:
+-- As the service:
+SELECT refresh_benchmark_aggregates();
+SELECT stage FROM benchmark_stage_aggregates;$$;
 GRANT EXECUTE ON FUNCTION refresh_benchmark_aggregates() TO service_role;
 
 -- Clients reach this schema, not that of the extension.
@@ -46,7 +53,14 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     FROM community_core.benchmark_position($name$@schema@.irs_by_group$name$) AS own;
 $$;
 COMMENT ON FUNCTION benchmark_position() IS
-    'Returns the caller''s position in each published group that the caller belongs to: top quarter, upper half, lower half or bottom quarter. stage, industry: the group; NULL is any. No row without consent or score. Stable. Errors: 42501 not signed in. Example: SELECT position FROM benchmark_position() WHERE stage IS NOT NULL AND industry IS NULL';
+$$Returns the caller's position in each published group that the caller belongs to.
+Returns: One row for each group, and none if the caller has no consent or no score. A `stage` or `industry` of NULL means any. `position` is
+`top quarter`, `upper half`, `lower half` or `bottom quarter`.
+Errors:
+- 42501: The caller is not signed in.
+Example:
+-- As Ada:
+SELECT stage, position FROM benchmark_position() WHERE stage IS NOT NULL AND industry IS NULL;$$;
 GRANT EXECUTE ON FUNCTION benchmark_position() TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION benchmark_coverage() RETURNS TABLE (stage text, industry text, reason text, back_on date)
@@ -55,5 +69,13 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     FROM community_core.benchmark_coverage($name$@schema@.irs_by_group$name$) AS known;
 $$;
 COMMENT ON FUNCTION benchmark_coverage() IS
-    'Returns why a stage or an industry has no figure. stage, industry: the group; NULL is any. reason: NULL if there is one, else people rest; back_on: the day from which on enough have rested. A group without a row has too few people, or cannot be published yet. Stable. Errors: 42501 not signed in. Example: SELECT reason, back_on FROM benchmark_coverage() WHERE stage = ''seed'' AND industry IS NULL';
+$$Returns the reason why a stage or an industry has no figure.
+Returns: One row for each group. A `stage` or `industry` of NULL means any. `reason` is NULL if the group has a figure, and otherwise
+`people rest`. `back_on` is the day on which enough people have rested. A group without a row has too few people, or cannot be published
+yet.
+Errors:
+- 42501: The caller is not signed in.
+Example:
+-- As Ada:
+SELECT stage, reason, back_on FROM benchmark_coverage() WHERE stage = 'seed' AND industry IS NULL;$$;
 GRANT EXECUTE ON FUNCTION benchmark_coverage() TO authenticated, service_role;

@@ -75,7 +75,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION state_transitions() IS
-    'Every move that users, profiles, LinkUps and invites may make, and no other. from_state NULL: where a life begins. Immutable. Example: SELECT to_state FROM state_transitions() WHERE entity = ''linkups'' AND from_state = ''broadcasting''';
+$$Returns every change of state that users, profiles, LinkUps and invites may make.
+
+A `from_state` of NULL marks a state in which a new row may begin.
+Errors: None.
+Example:
+-- As a guest:
+SELECT to_state FROM state_transitions() WHERE entity = 'linkups' AND from_state = 'broadcasting';$$;
 GRANT EXECUTE ON FUNCTION state_transitions() TO anon, authenticated, service_role;
 
 CREATE TABLE domain_events (
@@ -111,7 +117,14 @@ EXCEPTION WHEN data_exception THEN
 END;
 $$;
 COMMENT ON FUNCTION request_correlation_id() IS
-    'The header x-correlation-id of the request, where it is a uuid, as PostgREST hands it on in request.headers; else NULL, never an error. Stable.';
+$$Returns the request's header `x-correlation-id`, or NULL if it is missing or is not a uuid.
+
+PostgREST passes the headers in the setting `request.headers`.
+Errors: None.
+Example:
+-- As Ada:
+SET LOCAL request.headers = '{"x-correlation-id": "0199a7c2-0000-7000-8000-000000000001"}';
+SELECT request_correlation_id();$$;
 GRANT EXECUTE ON FUNCTION request_correlation_id() TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION keep_state() RETURNS trigger
@@ -194,5 +207,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION is_service() IS
-    'Returns true if the session acts as service_role or as the schema''s owner, also within a SECURITY DEFINER function. Stable.';
+$$Checks whether the session acts as `service_role` or as the schema's owner.
+
+A SECURITY DEFINER function does not change the result.
+Errors: None.
+Example:
+-- As Ada:
+SELECT is_service();$$;
 GRANT EXECUTE ON FUNCTION is_service() TO authenticated, service_role;

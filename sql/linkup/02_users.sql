@@ -1,4 +1,4 @@
--- Users, each with a phone number, their accounts in auth.users, and the verification of phone numbers.
+-- Users, each with a phone number, and their accounts in auth.users.
 
 CREATE TABLE users (
     id              uuid        NOT NULL DEFAULT gen_random_uuid(),
@@ -56,7 +56,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION phone_hash(text, text) IS
-    'sha256(e164 || pepper) in hex. e164: +14155550100; pepper: the application''s secret, stored nowhere. NULL gives NULL. Immutable. Errors: 22023 not E.164, or an empty pepper. Example: SELECT phone_hash(''+14155550100'', ''secret'')';
+$$Returns the SHA-256 of a phone number followed by a secret, in hex.
+Arguments:
+- e164: The phone number with its country code, such as `+14155550100`.
+- pepper: The application's secret, which the database does not store.
+Errors:
+- 22023: The number is not valid, or the pepper is empty.
+Example:
+-- As the service:
+SELECT phone_hash('+14155550100', 'secret');$$;
 GRANT EXECUTE ON FUNCTION phone_hash(text, text) TO service_role;
 
 CREATE OR REPLACE FUNCTION lower_email() RETURNS trigger
@@ -137,7 +145,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION current_user_id() IS
-    'The user who is signed in, through auth_user_map; NULL for nobody, and for a deleted user. Stable. Example: SELECT current_user_id()';
+$$Returns the id of the user that `auth_user_map` assigns to the caller's account.
+
+The result is NULL if there is no such user, or the user is deleted.
+Errors: None.
+Example:
+-- As Ada:
+SELECT first_name FROM users WHERE id = current_user_id();$$;
 GRANT EXECUTE ON FUNCTION current_user_id() TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_self(user_id uuid) RETURNS void
@@ -154,7 +168,16 @@ BEGIN
     END IF;
 END;
 $$;
-COMMENT ON FUNCTION require_self(uuid) IS 'Raises 42501 unless the session is that user''s own or the service''s. Stable.';
+COMMENT ON FUNCTION require_self(uuid) IS
+$$Raises an error unless the caller is the given user or the service.
+Arguments:
+- user_id: The user, by the id in `users`.
+Errors:
+- 42501: The caller is another user, or the account has no user.
+Example:
+-- As Ada:
+-- This fails:
+SELECT require_self(:'ben');$$;
 GRANT EXECUTE ON FUNCTION require_self(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_own_row() RETURNS trigger
@@ -181,79 +204,3 @@ SELECT community_core.protect_columns('users', maintained => '{updated_at}',
         "phone_e164": "the service: it verifies the new number", "birthday": "the service: verification rests on it",
         "sms_consent": "the service: it records consents", "age_consent": "the service: it records consents",
         "terms_consent": "the service: it records consents", "privacy_consent": "the service: it records consents"}');
-
-CREATE TABLE otp_sessions (
-    id          uuid        NOT NULL DEFAULT gen_random_uuid(),
-    user_id     uuid        NOT NULL,
-    otp_hash    text        NOT NULL,
-    expires_at  timestamptz NOT NULL,
-    verified_at timestamptz,
-    attempts    int         NOT NULL DEFAULT 0,
-    created_at  timestamptz NOT NULL DEFAULT now(),
-    updated_at  timestamptz NOT NULL DEFAULT now(),
-    CONSTRAINT otp_sessions_pkey PRIMARY KEY (id),
-    CONSTRAINT otp_sessions_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
-    CONSTRAINT otp_sessions_otp_hash_check CHECK (otp_hash ~ '^[0-9a-f]{64}$'),
-    CONSTRAINT otp_sessions_attempts_check CHECK (attempts >= 0)
-);
-COMMENT ON TABLE otp_sessions IS 'One-time codes sent to a phone, as hashes: at most one per user is open.';
--- An adopted table's constraint of this name allows several open codes.
-ALTER TABLE otp_sessions DROP CONSTRAINT IF EXISTS otp_one_active_per_user;
-CREATE UNIQUE INDEX otp_one_active_per_user ON otp_sessions (user_id) WHERE verified_at IS NULL;
-CREATE INDEX otp_sessions_user_idx ON otp_sessions (user_id);
-CREATE INDEX otp_sessions_expires_idx ON otp_sessions (expires_at);
-
-CREATE OR REPLACE FUNCTION start_otp(user_id uuid, otp_hash text, expires_at timestamptz) RETURNS uuid
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
-DECLARE
-    session uuid;
-BEGIN
-    INSERT INTO @schema@.otp_sessions AS o (user_id, otp_hash, expires_at)
-    SELECT u.id, start_otp.otp_hash, start_otp.expires_at FROM @schema@.users u
-    WHERE u.id = start_otp.user_id AND u.deleted_at IS NULL
-    ON CONFLICT (user_id) WHERE verified_at IS NULL DO UPDATE
-    SET otp_hash = excluded.otp_hash, expires_at = excluded.expires_at, attempts = 0
-    RETURNING o.id INTO session;
-    IF session IS NULL THEN
-        RAISE EXCEPTION 'there is no user %', start_otp.user_id
-            USING ERRCODE = 'foreign_key_violation', HINT = 'Give the id of a user who is not deleted.';
-    END IF;
-    RETURN session;
-END;
-$$;
-COMMENT ON FUNCTION start_otp(uuid, text, timestamptz) IS
-    'Opens a user''s one-time code, in place of one that is open. otp_hash: 64 hex digits, never the code. Returns the session''s id. Volatile. Errors: 23503 no such user, or a deleted one; 23514 not a hash. Example: SELECT start_otp(id, encode(sha256(''123456''), ''hex''), now() + ''10 minutes'') FROM users LIMIT 1';
-GRANT EXECUTE ON FUNCTION start_otp(uuid, text, timestamptz) TO service_role;
-
-CREATE OR REPLACE FUNCTION verify_otp(user_id uuid, otp_hash text) RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    session    uuid;
-    right_code boolean;
-BEGIN
-    -- One statement counts and decides, so that guesses made side by side are all counted.
-    UPDATE @schema@.otp_sessions o
-    SET attempts = o.attempts + 1,
-        verified_at = CASE WHEN o.otp_hash = verify_otp.otp_hash THEN now() END
-    FROM @schema@.users u
-    WHERE o.user_id = verify_otp.user_id AND o.verified_at IS NULL AND o.expires_at > now()
-      AND o.attempts < community_core.linkup_setting('otp_attempts')
-      AND u.id = o.user_id AND u.deleted_at IS NULL
-    RETURNING o.id, o.verified_at IS NOT NULL INTO session, right_code;
-    IF right_code THEN
-        BEGIN
-            UPDATE @schema@.users u SET state = 'verified'
-            WHERE u.id = verify_otp.user_id AND u.state = 'unverified';
-        EXCEPTION WHEN check_violation THEN
-            -- An error would take the counted attempt back. The rules themselves stay with the table.
-            UPDATE @schema@.otp_sessions o SET verified_at = NULL WHERE o.id = session;
-            right_code := false;
-        END;
-    END IF;
-    RETURN coalesce(right_code, false);
-END;
-$$;
-COMMENT ON FUNCTION verify_otp(uuid, text) IS
-    'Returns true if this is the user''s open code. It is then used up, and an unverified user becomes verified. Wrong, expired, used, too many attempts (setting community_core.linkup_otp_attempts), a user who lacks consent or age, deleted and unknown users all return false, and each attempt counts. Volatile. Example: SELECT verify_otp(id, encode(sha256(''123456''), ''hex'')) FROM users LIMIT 1';
-GRANT EXECUTE ON FUNCTION verify_otp(uuid, text) TO service_role;

@@ -115,5 +115,9 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT (SELECT pg_catalog.count(*) FROM region), (SELECT pg_catalog.count(*) FROM activity)
 $$;
 COMMENT ON FUNCTION seed_linkup_examples() IS
-    'Adds example regions and the activity catalogue, where they are not there already. Returns how many it added. Volatile. Example: SELECT * FROM seed_linkup_examples()';
+$$Adds the example regions and activities that are missing, and returns their numbers.
+Errors: None.
+Example:
+-- As the service:
+SELECT * FROM seed_linkup_examples();$$;
 GRANT EXECUTE ON FUNCTION seed_linkup_examples() TO service_role;

@@ -115,7 +115,13 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE STRICT SET search_path = pg_catalog, pg_tem
     SELECT regexp_replace(coalesce(community_core.clean_value('phone', address), address), '^(whatsapp|rcs):', '', 'i');
 $$;
 COMMENT ON FUNCTION phone_of(text) IS
-    'Returns an address of Twilio without the prefix whatsapp: or rcs:. NULL gives NULL. Immutable. Example: SELECT phone_of(''whatsapp:+14155550100'')';
+$$Returns the phone number of a Twilio address.
+Arguments:
+- address: A phone number, with or without the prefix `whatsapp:` or `rcs:`.
+Errors: None.
+Example:
+-- As the service:
+SELECT phone_of('whatsapp:+14155550100');$$;
 GRANT EXECUTE ON FUNCTION phone_of(text) TO service_role;
 
 CREATE OR REPLACE FUNCTION ingest_sms(
@@ -154,7 +160,24 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION ingest_sms(text, text, text, bytea, bytea, bytea, int, int, uuid) IS
-    'Stores an inbound message once per MessageSid and returns its row, on a retry the first one, however the body is encrypted. Finds the user by from_e164, also after whatsapp: or rcs:; body_*: the ciphertext, and its initialization vector and tag where they are separate. Volatile. Errors: 23505 that MessageSid has another sender or recipient. Example: SELECT id FROM ingest_sms(''SM1'', ''+14155550100'', ''+14155550199'', ''\x01'', ''\x02'', ''\x03'')';
+$$Stores an inbound message once, and returns its row.
+
+A retry returns the first row, even if the body was encrypted differently.
+Arguments:
+- message_sid: Twilio's MessageSid, which identifies a retry.
+- from_e164: The sender's number, by which the user is found. It may begin with `whatsapp:` or `rcs:`.
+- to_e164: The number that received the message.
+- body_ciphertext: The body, encrypted by the application.
+- body_iv, body_tag: The initialization vector and the authentication tag, if the cipher keeps them separate.
+- key_version: The version of the key that encrypted the body.
+- media_count: The number of attached files.
+- correlation_id: An id that connects the rows of one request. NULL means the request's header `x-correlation-id`.
+Errors:
+- 23505: The MessageSid is stored with another sender or recipient.
+- 23514: An address is not a phone number.
+Example:
+-- As the service:
+SELECT direction, user_id = :'ada' AS is_from_ada FROM ingest_sms('SM1', '+4740000001', '+4740009999', '\x01', '\x02', '\x03');$$;
 GRANT EXECUTE ON FUNCTION ingest_sms(text, text, text, bytea, bytea, bytea, int, int, uuid) TO service_role;
 
 CREATE OR REPLACE FUNCTION enqueue_sms(
@@ -188,5 +211,23 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION enqueue_sms(text, uuid, text, text, bytea, bytea, bytea, int, uuid) IS
-    'Queues a message once per idempotency key and returns its job, on a retry the first one, however the body is encrypted. The job of a user without sms_consent is failed at once. Volatile. Errors: 23503 no such user, 23505 that key has another recipient or purpose, 23514 to_e164 is no phone number. Example: SELECT id FROM enqueue_sms(''invite:7'', NULL, ''+14155550100'', ''invite'', ''\x01'', ''\x02'', ''\x03'')';
+$$Queues an outbound message once, and returns its job.
+
+A retry returns the first job, even if the body was encrypted differently. The job of a user without `sms_consent` fails at once.
+Arguments:
+- idempotency_key: A key of your choice. A retry with the same key returns the same row.
+- user_id: The recipient, by the id in `users`, or NULL.
+- to_e164: The recipient's phone number.
+- purpose: The kind of message, such as `invite`.
+- body_ciphertext: The body, encrypted by the application.
+- body_iv, body_tag: The initialization vector and the authentication tag, if the cipher keeps them separate.
+- key_version: The version of the key that encrypted the body.
+- correlation_id: An id that connects the rows of one request. NULL means the request's header `x-correlation-id`.
+Errors:
+- 23503: The user does not exist.
+- 23505: The key is stored with another number or purpose.
+- 23514: `to_e164` is not a phone number.
+Example:
+-- As the service:
+SELECT status FROM enqueue_sms('welcome:ben', :'ben', '+4740000002', 'welcome', '\x01', '\x02', '\x03');$$;
 GRANT EXECUTE ON FUNCTION enqueue_sms(text, uuid, text, text, bytea, bytea, bytea, int, uuid) TO service_role;

@@ -47,22 +47,48 @@ CREATE OR REPLACE FUNCTION valid_fingerprint(document jsonb) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp
 AS $$ SELECT community_core.linkup_document_fault('fingerprint', document::text) IS NULL $$;
 COMMENT ON FUNCTION valid_fingerprint(jsonb) IS
-    'Returns true for a Friend Fingerprint: named factors, ranges from 0 to 1, no unknown keys. NULL and JSON null are none. Immutable. community_core.linkup_document_fault returns the fault. Example: SELECT valid_fingerprint(''{"social_pace": {"range_value": 0.4, "confidence": 0.55}}'')';
+$$Checks whether a document is a Friend Fingerprint: known factors, with values from 0 to 1.
+
+NULL and JSON null give false. `community_core.linkup_document_fault` describes the fault of a document.
+Arguments:
+- document: The JSON document to check.
+Errors: None.
+Example:
+-- As Ada:
+SELECT valid_fingerprint('{"social_pace": {"range_value": 0.4, "confidence": 0.55}}');$$;
 CREATE OR REPLACE FUNCTION valid_activity_patterns(document jsonb) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp
 AS $$ SELECT community_core.linkup_document_fault('activity_patterns', document::text) IS NULL $$;
 COMMENT ON FUNCTION valid_activity_patterns(jsonb) IS
-    'Returns true for a list of activity patterns. Immutable. Example: SELECT valid_activity_patterns(''[{"activity_key": "coffee", "confidence": 0.7}]'')';
+$$Checks whether a document is a list of activity patterns.
+Arguments:
+- document: The JSON document to check.
+Errors: None.
+Example:
+-- As Ada:
+SELECT valid_activity_patterns('[{"activity_key": "coffee", "confidence": 0.7}]');$$;
 CREATE OR REPLACE FUNCTION valid_boundaries(document jsonb) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp
 AS $$ SELECT community_core.linkup_document_fault('boundaries', document::text) IS NULL $$;
 COMMENT ON FUNCTION valid_boundaries(jsonb) IS
-    'Returns true for an object of boundaries. Immutable. Example: SELECT valid_boundaries(''{"no_thanks": ["bars"], "hard_constraints": {"smoking": false}}'')';
+$$Checks whether a document is an object of boundaries.
+Arguments:
+- document: The JSON document to check.
+Errors: None.
+Example:
+-- As Ada:
+SELECT valid_boundaries('{"no_thanks": ["bars"], "hard_constraints": {"smoking": false}}');$$;
 CREATE OR REPLACE FUNCTION valid_brief(document jsonb) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp
 AS $$ SELECT community_core.linkup_document_fault('brief', document::text) IS NULL $$;
 COMMENT ON FUNCTION valid_brief(jsonb) IS
-    'Returns true for the brief of a LinkUp. Immutable. Example: SELECT valid_brief(''{"activity_key": "coffee", "time_window": "SAT_MORNING"}'')';
+$$Checks whether a document is the brief of a LinkUp.
+Arguments:
+- document: The JSON document to check.
+Errors: None.
+Example:
+-- As Ada:
+SELECT valid_brief('{"activity_key": "coffee", "time_window": "SAT_MORNING"}');$$;
 GRANT EXECUTE ON FUNCTION valid_fingerprint(jsonb), valid_activity_patterns(jsonb), valid_boundaries(jsonb),
     valid_brief(jsonb) TO anon, authenticated, service_role;
 

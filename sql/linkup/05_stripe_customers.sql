@@ -74,5 +74,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION link_stripe_customer(uuid, text) IS
-    'Links a Stripe customer to a user, and applies its events that were waiting. The first goes into stripe_customers, further ones into additional_stripe_customers. The same call again changes nothing. Volatile. Errors: 23503 no such user, 23505 the customer belongs to another user. Example: SELECT link_stripe_customer(id, ''cus_2'') FROM users LIMIT 1';
+$$Links a Stripe customer to a user, and applies the customer's waiting events.
+
+A user's first customer goes into `stripe_customers`, and further ones into `additional_stripe_customers`. A second call changes nothing.
+Arguments:
+- user_id: The user, by the id in `users`.
+- stripe_customer_id: Stripe's id of the customer.
+Errors:
+- 23503: The user does not exist.
+- 23505: The customer belongs to another user.
+Example:
+-- As the service:
+SELECT link_stripe_customer(:'ada', 'cus_1');
+SELECT stripe_customer_id FROM stripe_customers;$$;
 GRANT EXECUTE ON FUNCTION link_stripe_customer(uuid, text) TO service_role;

@@ -228,7 +228,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION ingest_stripe_event(text, text, jsonb) IS
-    'Stores a webhook event once, and updates the subscription and the entitlements in the same transaction. Events may arrive twice and in any order. An event that cannot be processed is kept with its processing_error. Its next delivery or retry_stripe_events() processes it again. Returns the row. Volatile. Errors: 23505 the id exists with another type. Example: SELECT processed_at FROM ingest_stripe_event(''evt_1'', ''invoice.paid'', ''{"id": "evt_1"}'')';
+$$Stores a Stripe event once, updates the subscription and the entitlements, and returns the event's row.
+
+Events may arrive twice and in any order. An event that cannot be processed is kept with its `processing_error`. Its next delivery or
+`retry_stripe_events()` processes it again.
+Arguments:
+- event_id: Stripe's id of the event.
+- event_type: The type, such as `customer.subscription.created`.
+- payload: The whole event, as the webhook delivered it.
+Errors:
+- 23505: The id is stored with another type.
+Example:
+-- As the service:
+SELECT link_stripe_customer(:'ada', 'cus_1');
+SELECT processing_error FROM ingest_stripe_event('evt_1', 'customer.subscription.created',
+    '{"created": 1700000000, "data": {"object": {"id": "sub_1", "customer": "cus_1", "status": "active"}}}');$$;
 GRANT EXECUTE ON FUNCTION ingest_stripe_event(text, text, jsonb) TO service_role;
 
 CREATE OR REPLACE VIEW waiting_stripe_events WITH (security_invoker) AS
@@ -242,5 +256,11 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
          LATERAL @schema@.ingest_stripe_event(e.stripe_event_id, e.event_type, e.payload) i
 $$;
 COMMENT ON FUNCTION retry_stripe_events() IS
-    'Tries the events again that could not be processed, such as those of a customer that was not known. Returns how many are processed now. Volatile. Example: SELECT retry_stripe_events()';
+$$Retries the Stripe events that could not be processed, and returns the number that succeeded.
+
+Such an event may have named a customer that was not yet known. `maintain()` calls it.
+Errors: None.
+Example:
+-- As the service:
+SELECT retry_stripe_events();$$;
 GRANT EXECUTE ON FUNCTION retry_stripe_events() TO service_role;

@@ -30,7 +30,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION is_on_hold(uuid, timestamptz) IS
-    'Returns true if the user has a hold that has neither expired nor been cleared. Stable. Example: SELECT is_on_hold(id) FROM users LIMIT 1';
+$$Checks whether a user has a hold that has neither expired nor been cleared.
+Arguments:
+- user_id: The user, by the id in `users`.
+- at: The time that counts as the present.
+Errors: None.
+Example:
+-- As the service:
+SELECT is_on_hold(:'ben');$$;
 GRANT EXECUTE ON FUNCTION is_on_hold(uuid, timestamptz) TO service_role;
 
 CREATE TABLE safety_incidents (
@@ -139,7 +146,16 @@ BEGIN
                    WHERE (b.blocker_user_id, b.blocked_user_id) IN ((user_id, other_id), (other_id, user_id)));
 END;
 $$;
-COMMENT ON FUNCTION is_blocked(uuid, uuid) IS 'Returns true if either of two users blocks the other. Stable. For the service: users must not learn who blocks them.';
+COMMENT ON FUNCTION is_blocked(uuid, uuid) IS
+$$Checks whether either of two users blocks the other.
+
+Only the service may ask, because users must not learn who blocks them.
+Arguments:
+- user_id, other_id: The two users, by their ids in `users`, in any order.
+Errors: None.
+Example:
+-- As the service:
+SELECT is_blocked(:'ada', :'ben');$$;
 GRANT EXECUTE ON FUNCTION is_blocked(uuid, uuid) TO service_role;
 
 CREATE TABLE user_strikes (
@@ -207,5 +223,13 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT pg_catalog.count(*) FROM released
 $$;
 COMMENT ON FUNCTION release_expired_holds(timestamptz) IS
-    'Marks expired holds as over; they stopped counting when they expired. Returns how many. Volatile. Example: SELECT release_expired_holds()';
+$$Marks the expired holds as cleared, and returns their number.
+
+A hold stops counting when it expires, even without this call. `maintain()` calls it.
+Arguments:
+- at: The time that counts as the present.
+Errors: None.
+Example:
+-- As the service:
+SELECT release_expired_holds();$$;
 GRANT EXECUTE ON FUNCTION release_expired_holds(timestamptz) TO service_role;

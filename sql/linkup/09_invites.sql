@@ -28,7 +28,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION invite_filters(uuid, uuid, uuid[]) IS
-    'Returns the filters that a user passes and fails for a LinkUp in a region, with the people who take part already: active, region, entitled, not_on_hold, not_blocked. Returns {"passed": [...], "failed": [...]}. Stable. For the service. Example: SELECT invite_filters(id, region_id, ''{}'') FROM users LIMIT 1';
+$$Returns the filters that a user passes and fails for a LinkUp.
+Arguments:
+- user_id: The user, by the id in `users`.
+- region_id: The region of the LinkUp.
+- present_ids: The users who already take part, as `present_user_ids` returns them.
+Returns: An object with the lists `passed` and `failed`. The filters are `active`, `region`, `entitled`, `not_on_hold` and `not_blocked`.
+Errors: None.
+Example:
+-- As the service:
+SELECT invite_filters(:'cleo', :'region', present_user_ids(:'walk'));$$;
 GRANT EXECUTE ON FUNCTION invite_filters(uuid, uuid, uuid[]) TO service_role;
 
 CREATE OR REPLACE FUNCTION present_user_ids(linkup_id uuid) RETURNS uuid[]
@@ -49,7 +58,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION present_user_ids(uuid) IS
-    'Returns who comes to a LinkUp: its initiator and the accepted before the lock, the participants after it. Stable. For the service.';
+$$Returns the users who come to a LinkUp.
+
+Before the lock, these are the initiator and the users who accepted. After the lock, they are the participants.
+Arguments:
+- linkup_id: The LinkUp.
+Errors: None.
+Example:
+-- As the service:
+SELECT first_name FROM users WHERE id = ANY (present_user_ids(:'walk')) ORDER BY 1;$$;
 GRANT EXECUTE ON FUNCTION present_user_ids(uuid) TO service_role;
 
 CREATE OR REPLACE FUNCTION require_initiator(user_id uuid, region_id uuid) RETURNS void
@@ -243,5 +260,27 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) IS
-    'Invites a user once per idempotency key and once per LinkUp, as its initiator or as the service; sent at once where the LinkUp is broadcasting or locked, else by broadcast. After the lock it takes a free place and an empty waitlist, and a new key sends an unanswered invite again. At any time, a new key renews an invite that a filter closed. Returns the row, on a retry the same one. The service reads state closed and explainability.filters.failed where a filter failed; the initiator always reads pending. Volatile. Errors: 22023 no user or key; 42501 not yours; 23505 invited already, or the key is another invite''s; 23514 no free place, the initiator, or over; 40001 under REPEATABLE READ or SERIALIZABLE where the LinkUp has changed. Example: SELECT state FROM invite_user(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''wave1:2'')';
+$$Invites a user to a LinkUp, and returns the invite.
+
+The invite is sent at once if the LinkUp is broadcasting or locked, and otherwise by `broadcast`. After the lock, an invite needs a free
+place and an empty waitlist, and a new key sends an unanswered invite again. At any time, a new key renews an invite that a filter closed.
+Arguments:
+- linkup_id: The LinkUp.
+- user_id: The user, by the id in `users`.
+- idempotency_key: A key of your choice. A retry with the same key returns the same row.
+- offered_options: The choices that the invite offers, as JSON of your own design.
+- explainability: A JSON object with your reasons for the invite, which only the service reads.
+- expires_at: The time at which the invite expires. NULL means the end of the acceptance window, if the LinkUp is not yet locked.
+Returns: The invite. If a filter failed, the service reads the state `closed` and `explainability.filters.failed`. The initiator always
+reads `pending`.
+Errors:
+- 22023: The user or the key is NULL, or `explainability` is not an object.
+- 23503: The LinkUp or the user does not exist.
+- 23505: The user is already invited, or the key belongs to another invite.
+- 23514: The LinkUp has no free place or is over, or the user is its initiator.
+- 40001: The LinkUp has changed, under REPEATABLE READ or SERIALIZABLE.
+- 42501: The caller is neither the initiator nor the service.
+Example:
+-- As Ada:
+SELECT state FROM invite_user(:'dinner', :'cleo', 'dinner:cleo');$$;
 GRANT EXECUTE ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) TO authenticated, service_role;

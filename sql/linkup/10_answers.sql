@@ -82,7 +82,22 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION accept_invite(uuid, text, text) IS
-    'Says yes to an invite, as the invited or as the service. Returns accepted; pending where the LinkUp is full, or one of the group blocks the person or is blocked, and the person is on its waitlist now; closed where the person no longer passes the filters; expired where the time is over; for an answered invite its state. Volatile. Errors: 42501 not yours, 23503 no such invite, 23514 the LinkUp takes no answers, 40001 under REPEATABLE READ or SERIALIZABLE where another answer came first. Example: SELECT accept_invite(id) FROM linkup_invites WHERE state = ''pending'' LIMIT 1';
+$$Accepts an invite, and returns its state.
+Arguments:
+- invite_id: The invite.
+- selected_option: The option that the user chose.
+- response_message_sid: Twilio's id of the text message that carried the answer.
+Returns: `accepted` if the user has a place. `pending` if the user is on the waitlist, because the LinkUp is full or there is a block
+between the user and the group. `closed` if the user fails another filter, and `expired` if the time is over. An answered invite keeps its
+state.
+Errors:
+- 23503: The invite does not exist.
+- 23514: The LinkUp takes no answers.
+- 40001: Another answer came first, under REPEATABLE READ or SERIALIZABLE.
+- 42501: The caller is neither the invited user nor the service.
+Example:
+-- As Cleo:
+SELECT accept_invite(:'invite');$$;
 
 CREATE OR REPLACE FUNCTION decline_invite(invite_id uuid, response_message_sid text DEFAULT NULL)
 RETURNS invite_state
@@ -106,7 +121,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION decline_invite(uuid, text) IS
-    'Declines an invite, even after accepting it, until the LinkUp takes place. The next person on the waitlist gets the place. Returns the state of the invite: declined, or its old state if it takes no more answers. Volatile. Errors: 42501 not yours, 23503 no such invite. Example: SELECT decline_invite(id) FROM linkup_invites WHERE state = ''pending'' LIMIT 1';
+$$Declines an invite, even an accepted one, until the LinkUp takes place.
+
+The next user on the waitlist gets the place.
+Arguments:
+- invite_id: The invite.
+- response_message_sid: Twilio's id of the text message that carried the answer.
+Returns: `declined`, or the unchanged state if the invite takes no more answers.
+Errors:
+- 23503: The invite does not exist.
+- 42501: The caller is neither the invited user nor the service.
+Example:
+-- As Cleo:
+SELECT decline_invite(:'invite');$$;
 
 CREATE OR REPLACE FUNCTION leave(linkup_id uuid) RETURNS invite_state
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -139,6 +166,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION leave(uuid) IS
-    'Takes the signed-in user out of a LinkUp that has not taken place, and off its waitlist, as decline_invite does. Returns declined. Volatile. Errors: 42501 not in it, 23514 its initiator. Example: SELECT leave(linkup_id) FROM linkup_participants LIMIT 1';
+$$Takes the caller out of a LinkUp or off its waitlist, as `decline_invite` does.
+Arguments:
+- linkup_id: The LinkUp.
+Returns: `declined`, or `accepted` if it is too late to leave.
+Errors:
+- 23514: The caller is the initiator.
+- 42501: The caller does not take part.
+Example:
+-- As Ben:
+SELECT leave(:'walk');$$;
 GRANT EXECUTE ON FUNCTION accept_invite(uuid, text, text), decline_invite(uuid, text), leave(uuid)
     TO authenticated, service_role;

@@ -107,7 +107,19 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     ORDER BY r.scheduled_for, r.id LIMIT due_reminders.how_many;
 $$;
 COMMENT ON FUNCTION due_reminders(int, timestamptz) IS
-    'Returns at most how_many reminders to send, the oldest first. Leaves out those whose meeting has begun, whose offer has lapsed, or whose recipient is removed. It claims nothing: queue each with enqueue_sms under its idempotency_key, then set status and sent_at. at: the time to go by. Stable. Example: SELECT id, reminder_type FROM due_reminders(100)';
+$$Returns the reminders to send, oldest first.
+
+It leaves out a reminder whose meeting has begun, whose offer has lapsed, or whose recipient is removed. It claims nothing: queue each
+reminder with `enqueue_sms` under its `idempotency_key`, then set `status` and `sent_at`.
+Arguments:
+- how_many: The most rows to return.
+- at: The time that counts as the present.
+Errors:
+- 2201W: `how_many` is negative.
+Example:
+-- As the service:
+SELECT state FROM cancel(:'walk');
+SELECT DISTINCT reminder_type FROM due_reminders(100);$$;
 GRANT EXECUTE ON FUNCTION due_reminders(int, timestamptz) TO service_role;
 
 -- Reads the locked LinkUps by their index, because the completed ones grow without end.

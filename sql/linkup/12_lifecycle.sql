@@ -1,4 +1,4 @@
--- Functions that move a LinkUp through its states: draft, broadcasting, locked, completed, expired and canceled.
+-- Functions that draft, broadcast, lock and cancel a LinkUp.
 
 CREATE OR REPLACE FUNCTION create_linkup(
     initiator_user_id uuid, region_id uuid, brief jsonb, linkup_create_key text,
@@ -36,7 +36,24 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION create_linkup(uuid, uuid, jsonb, text, timestamptz, timestamptz, jsonb, uuid) IS
-    'Drafts a LinkUp once per create key, as its initiator or as the service; the sizes come from brief.group_size. Returns the row, on a retry the same one. Volatile. Errors: 42501 not yourself, or may not initiate (the hint says why); 23514 the brief is malformed; 23505 the key is another LinkUp''s. Example: SELECT id FROM create_linkup(''0199a7c2-0000-7000-8000-000000000002'', ''0199a7c2-0000-7000-8000-000000000003'', ''{"activity_key": "coffee", "time_window": "SAT_MORNING"}'', ''key-1'')';
+$$Creates the draft of a LinkUp once, and returns it.
+Arguments:
+- initiator_user_id: The initiator, by the id in `users`.
+- region_id: The region.
+- brief: The activity, the time window and `group_size`, in the shape that `valid_brief` checks. The default size is 2 to 6 people.
+- linkup_create_key: A key of your choice. A retry with the same key returns the same row.
+- event_time: The time of the meeting, if it is known.
+- acceptance_window_ends_at: The deadline for answers. `broadcast` can also set it.
+- venue: The place of the meeting, as JSON.
+- correlation_id: An id that connects the rows of one request. NULL means the request's header `x-correlation-id`.
+Errors:
+- 23505: The key belongs to a LinkUp with another initiator, region or brief.
+- 23514: The brief is malformed.
+- 42501: The caller is neither the initiator nor the service, or the user may not initiate. The hint says why.
+Example:
+-- As Ben:
+SELECT state, min_size, max_size
+FROM create_linkup(:'ben', :'region', '{"activity_key": "hike", "time_window": "SUN_MORNING"}', 'hike-1');$$;
 
 CREATE OR REPLACE FUNCTION linkup_for_move(linkup_id uuid) RETURNS linkups
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -96,7 +113,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION broadcast(uuid, timestamptz) IS
-    'Sends a draft''s invites to those who still pass the filters and opens its acceptance window; of a LinkUp that is broadcasting it changes nothing. Returns the number of sent invites to the service, and the number of all invites to the initiator. Volatile. Errors: 22023 no window; 42501; 23503; 23514 it is neither draft nor broadcasting, or its time has passed. Example: SELECT broadcast(id, now() + ''6 hours'') FROM linkups WHERE state = ''draft'' LIMIT 1';
+$$Opens the acceptance window of a draft, and sends its invites to the users who still pass the filters.
+
+If the LinkUp is already broadcasting, the call changes nothing and returns 0.
+Arguments:
+- linkup_id: The LinkUp.
+- acceptance_window_ends_at: The deadline for answers. NULL keeps the draft's deadline.
+Returns: The number of sent invites for the service, and the number of all invites for the initiator.
+Errors:
+- 22023: The deadline is missing or has passed.
+- 23503: The LinkUp does not exist.
+- 23514: The LinkUp is neither a draft nor broadcasting, or its time has passed.
+- 42501: The caller is neither the initiator nor the service, or the initiator may no longer initiate.
+Example:
+-- As Ada:
+SELECT broadcast(:'dinner', now() + interval '6 hours');$$;
 
 CREATE OR REPLACE FUNCTION lock_linkup(linkup_id uuid, expected_lock_version int) RETURNS linkups
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -166,7 +197,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION lock_linkup(uuid, int) IS
-    'Fixes who takes part: the initiator, then those who accepted in the order of their answers, then the waitlist, as long as they pass the filters and there is a place. The waitlist stays; all other invites are closed. Once only: of concurrent callers one locks. expected_lock_version: as the caller read it. Returns the row. Volatile. Errors: 23514 not broadcasting (locked already), its time has passed, fewer than min_size, or another lock version; 40001 under REPEATABLE READ or SERIALIZABLE something has changed since; 42501; 23503. Example: SELECT locked_at FROM lock_linkup(''0199a7c2-0000-7000-8000-000000000001'', 0)';
+$$Fixes the participants of a LinkUp, and returns it.
+
+The initiator comes first, then the users who accepted in the order of their answers, then the waitlist. Each needs a free place and must
+pass the filters. The waitlist stays, and all other invites are closed. If several sessions call at once, only one succeeds.
+Arguments:
+- linkup_id: The LinkUp.
+- expected_lock_version: The LinkUp's `lock_version`, as the caller read it.
+Errors:
+- 23503: The LinkUp does not exist.
+- 23514: The LinkUp is not broadcasting, its time has passed, it has fewer than `min_size` people, or it has another lock version.
+- 40001: The LinkUp has changed, under REPEATABLE READ or SERIALIZABLE.
+- 42501: The caller is neither the initiator nor the service, or the initiator may no longer initiate.
+Example:
+-- As Ada:
+SELECT state, lock_version FROM lock_linkup(:'walk', 0);$$;
 
 CREATE OR REPLACE FUNCTION close_linkup(linkup_id uuid, pending_to invite_state) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -205,7 +250,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION cancel(uuid, text) IS
-    'Cancels a LinkUp before it has taken place, as its initiator or as the service; canceling twice changes nothing. Adds the reminder canceled for the group, except for a draft. Returns the row. Volatile. Errors: 42501; 23503; 23514 it is over. Example: SELECT canceled_reason FROM cancel(''0199a7c2-0000-7000-8000-000000000001'', ''rain'')';
+$$Cancels a LinkUp, and returns it.
+
+The group gets the reminder `canceled`, unless the LinkUp was a draft. A second call changes nothing.
+Arguments:
+- linkup_id: The LinkUp.
+- reason: The reason, which is stored in `canceled_reason`.
+Errors:
+- 23503: The LinkUp does not exist.
+- 23514: The LinkUp is over.
+- 42501: The caller is neither the initiator nor the service.
+Example:
+-- As Ada:
+SELECT state, canceled_reason FROM cancel(:'walk', 'rain');$$;
 
 CREATE OR REPLACE FUNCTION cancel_without_initiator(linkup_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -219,68 +276,5 @@ $$;
 COMMENT ON FUNCTION cancel_without_initiator(uuid) IS
     'Cancels a LinkUp whose initiator left or was removed, and tells the group. Volatile. For erase_user and safety.';
 
-CREATE OR REPLACE FUNCTION complete(linkup_id uuid, at timestamptz DEFAULT now()) RETURNS linkups
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    linkup @schema@.linkups := @schema@.linkup_for_move(linkup_id);
-BEGIN
-    IF linkup.state = 'completed' THEN
-        RETURN linkup;
-    ELSIF linkup.event_time IS NULL OR linkup.event_time > at THEN
-        RAISE EXCEPTION 'LinkUp % has not taken place yet (event_time %)', linkup.id, coalesce(linkup.event_time::text, 'unset')
-            USING ERRCODE = 'check_violation', HINT = 'Complete it after its event_time.';
-    END IF;
-    UPDATE @schema@.linkups l SET state = 'completed' WHERE l.id = linkup.id RETURNING l.* INTO linkup;
-    UPDATE @schema@.linkup_invites i SET state = 'closed', closed_at = now()
-    WHERE i.linkup_id = linkup.id AND i.state = 'pending';
-    PERFORM @private@.drop_outdated_reminders(linkup.id, complete.at);
-    RETURN linkup;
-END;
-$$;
-COMMENT ON FUNCTION complete(uuid, timestamptz) IS
-    'Ends a locked LinkUp that has taken place; twice changes nothing. at: the time to go by. Returns the row. Volatile. Errors: 23514 not locked, or its event_time is not over; 42501; 23503. For the service. Example: SELECT state FROM complete(''0199a7c2-0000-7000-8000-000000000001'')';
-
-CREATE OR REPLACE FUNCTION expire_due(at timestamptz DEFAULT now()) RETURNS bigint
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    due     uuid;
-    expired bigint := 0;
-BEGIN
-    FOR due IN
-        SELECT l.id FROM @schema@.linkups l
-        WHERE l.state IN ('draft', 'broadcasting') AND l.acceptance_window_ends_at <= at
-           OR l.state = 'broadcasting' AND l.event_time <= at AND @schema@.is_over(l, at)
-        ORDER BY l.id FOR NO KEY UPDATE SKIP LOCKED
-    LOOP
-        UPDATE @schema@.linkups l SET state = 'expired' WHERE l.id = due;
-        PERFORM @schema@.close_linkup(due, 'expired');
-        expired := expired + 1;
-    END LOOP;
-    -- Invites whose own time is over before their LinkUp's. People on a waitlist have answered.
-    UPDATE @schema@.linkup_invites i SET state = 'expired', closed_at = at
-    WHERE i.id IN (SELECT d.id FROM @schema@.linkup_invites d
-                   WHERE d.state = 'pending' AND d.expires_at <= at AND NOT @schema@.is_waiting(d)
-                   FOR NO KEY UPDATE SKIP LOCKED);
-    -- Removals and places that met a lock on the LinkUp.
-    PERFORM @schema@.remove_from_linkups(r.user_id)
-    FROM (SELECT u.id FROM @schema@.users u WHERE u.state = 'suspended'
-          UNION SELECT h.user_id FROM @schema@.safety_holds h WHERE h.state = 'hard_hold') r (user_id)
-    WHERE EXISTS (SELECT FROM @schema@.linkup_participants p WHERE p.user_id = r.user_id AND p.status = 'confirmed'
-                  UNION ALL
-                  SELECT FROM @schema@.linkup_invites i WHERE i.invited_user_id = r.user_id AND i.state IN ('pending', 'accepted')
-                  UNION ALL
-                  SELECT FROM @schema@.linkups l WHERE l.initiator_user_id = r.user_id AND l.state = 'broadcasting')
-      AND @schema@.is_removed(r.user_id);
-    PERFORM @schema@.fill_places(w.linkup_id)
-    FROM (SELECT DISTINCT i.linkup_id FROM @schema@.linkup_invites i
-          WHERE i.state = 'pending' AND i.waitlisted_at IS NOT NULL AND i.offered_at IS NULL) w;
-    PERFORM @private@.drop_outdated_reminders(NULL, expire_due.at);
-    RETURN expired;
-END;
-$$;
-COMMENT ON FUNCTION expire_due(timestamptz) IS
-    'Expires the LinkUps whose acceptance window or time is over without a lock, and the invites whose time is over, fails the reminders of meetings that have begun, and offers free places to waitlists; skips rows that another session has locked. at: the time to go by. Returns how many LinkUps. Volatile. For a job. Example: SELECT expire_due()';
-
 GRANT EXECUTE ON FUNCTION create_linkup(uuid, uuid, jsonb, text, timestamptz, timestamptz, jsonb, uuid),
     broadcast(uuid, timestamptz), lock_linkup(uuid, int), cancel(uuid, text) TO authenticated, service_role;
-GRANT EXECUTE ON FUNCTION complete(uuid, timestamptz), expire_due(timestamptz) TO service_role;

@@ -230,7 +230,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION users(linkup_participants) IS
-    'Returns the first name and the id of a participant, to the other participants. Stable. Example: SELECT role, (p.users).first_name FROM linkup_participants p';
+$$Returns the id and first name of a participant, to the other participants.
+Arguments:
+- participant: A row of `linkup_participants`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT p.role, u.first_name FROM linkup_participants p, users(p) u ORDER BY 2;$$;
 CREATE OR REPLACE FUNCTION users(exchange contact_exchanges) RETURNS SETOF users
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp ROWS 1 AS $$
 #variable_conflict use_column
@@ -243,7 +249,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION users(contact_exchanges) IS
-    'Returns the name and the phone number of the other person of a contact exchange, to the two people of it. Stable. Example: SELECT (e.users).first_name, (e.users).phone_e164 FROM contact_exchanges e';
+$$Returns the name and phone number of the other person of a contact exchange, to its two people.
+Arguments:
+- exchange: A row of `contact_exchanges`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT u.first_name, u.phone_e164 FROM contact_exchanges e, users(e) u;$$;
 GRANT EXECUTE ON FUNCTION users(linkup_participants), users(contact_exchanges) TO authenticated, service_role;
 
 CREATE OR REPLACE VIEW my_group WITH (security_invoker = true) AS

@@ -57,7 +57,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION current_admin_id() IS
-    'The admin on whose behalf the service acts: the claim email in request.jwt.claims, which the server sets. NULL for users and for the system itself. Stable. Example: SELECT current_admin_id()';
+$$Returns the id of the admin for whom the service acts, or NULL.
+
+The server names the admin with the claim `email` in `request.jwt.claims`.
+Errors: None.
+Example:
+-- As the service:
+INSERT INTO admin_users (email, role) VALUES ('ops@example.org', 'ops');
+SET LOCAL request.jwt.claims = '{"role": "service_role", "email": "ops@example.org"}';
+SELECT email FROM admin_users WHERE id = current_admin_id();$$;
 GRANT EXECUTE ON FUNCTION current_admin_id() TO service_role;
 
 CREATE OR REPLACE FUNCTION log_admin_action(
@@ -70,7 +78,16 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     RETURNING id
 $$;
 COMMENT ON FUNCTION log_admin_action(text, text, uuid, text, jsonb) IS
-    'Records an action that no trigger sees, such as reading a profile, in admin_audit_log. Returns the entry''s id. Volatile. Example: SELECT log_admin_action(''viewed'', ''users'', reason => ''ticket 7'')';
+$$Records an action that no trigger sees in `admin_audit_log`, and returns the id of the entry.
+Arguments:
+- action: The action, such as `viewed`.
+- target_type, target_id: The kind and the id of the action's object.
+- reason: The admin's reason.
+- payload: Further details, as JSON.
+Errors: None.
+Example:
+-- As the service:
+SELECT log_admin_action('viewed', 'users', :'ben', 'ticket 7') IS NOT NULL AS logged;$$;
 GRANT EXECUTE ON FUNCTION log_admin_action(text, text, uuid, text, jsonb) TO service_role;
 
 CREATE OR REPLACE FUNCTION log_admin_change() RETURNS trigger
@@ -154,7 +171,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION record_backfill(text, int, text, bigint, boolean) IS
-    'Records a chunk of a backfill in admin_audit_log, in the transaction that did it. name: the backfill''s; chunk: 1, 2, …; resume_token: where the next chunk begins; rows: how many this one changed; finished: whether it was the last. Returns false where that chunk is recorded already: then roll back, another worker did it. Volatile. Errors: 22004. Example: SELECT record_backfill(''normalize_phones'', 1, ''0199a7c2'', 5000)';
+$$Records a chunk of a backfill in `admin_audit_log`.
+
+Call it in the transaction that processed the chunk.
+Arguments:
+- name: The name of the backfill.
+- chunk: The number of the chunk, from 1.
+- resume_token: The position at which the next chunk begins.
+- rows: The number of rows that the chunk changed.
+- finished: True for the last chunk.
+Returns: False if another worker has recorded the chunk. Roll back in that case.
+Errors:
+- 22004: The name, the chunk or the rows are NULL, or an unfinished backfill has no resume token.
+Example:
+-- As the service:
+SELECT record_backfill('normalize_phones', 1, '0199a7c2', 5000);$$;
 CREATE OR REPLACE FUNCTION backfill_progress(name text)
 RETURNS TABLE (chunks bigint, rows bigint, resume_token text, finished boolean, recorded_at timestamptz)
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -166,5 +197,12 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     HAVING pg_catalog.count(*) > 0
 $$;
 COMMENT ON FUNCTION backfill_progress(text) IS
-    'Returns the progress of a backfill and the token to resume it; no row if it has not begun. Stable. Example: SELECT resume_token FROM backfill_progress(''normalize_phones'')';
+$$Returns the progress of a backfill and the token to resume it, or no row if it has not begun.
+Arguments:
+- name: The name of the backfill.
+Errors: None.
+Example:
+-- As the service:
+SELECT record_backfill('normalize_phones', 1, '0199a7c2', 5000);
+SELECT chunks, rows, resume_token, finished FROM backfill_progress('normalize_phones');$$;
 GRANT EXECUTE ON FUNCTION record_backfill(text, int, text, bigint, boolean), backfill_progress(text) TO service_role;

@@ -31,7 +31,18 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     RETURNING m.user_id, m.linkup_id
 $$;
 COMMENT ON FUNCTION consume_magic_link(text, text) IS
-    'Uses a link once, and returns its user and its target. Returns no row if the link is unknown, used, expired or for another purpose, or if its user is suspended or deleted. token_hash: 64 hex digits. Volatile. Example: SELECT user_id FROM consume_magic_link(encode(sha256(''token''), ''hex''), ''dashboard'')';
+$$Uses up a magic link, and returns its user and its LinkUp.
+
+It returns no row if the link is unknown, used, expired or for another purpose, or if its user is suspended or deleted.
+Arguments:
+- token_hash: The SHA-256 of the link's token, as 64 hex digits.
+- purpose: The purpose with which the link was stored.
+Errors: None.
+Example:
+-- As the service:
+INSERT INTO magic_links (user_id, token_hash, purpose, expires_at)
+VALUES (:'ada', encode(sha256('token'), 'hex'), 'dashboard', now() + interval '1 hour');
+SELECT * FROM consume_magic_link(encode(sha256('token'), 'hex'), 'dashboard');$$;
 GRANT EXECUTE ON FUNCTION consume_magic_link(text, text) TO service_role;
 
 -- Retention policies. An existing policy keeps the values that the database's owner gave it.
@@ -210,7 +221,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION delete_user(uuid) IS
-    'Soft-deletes a user, as that user or as the service: erases personal data, also from the audit logs; cancels the person''s open LinkUps; keeps the data that safety and accounting need, without a name. Returns false if there is no such user. Volatile. Errors: 42501. Example: SELECT delete_user(id) FROM users LIMIT 1';
+$$Soft-deletes a user, and returns false if there is no such user.
+
+It erases the personal data, also from the audit logs, and cancels the user's open LinkUps. The data that safety and accounting need stays
+without a name.
+Arguments:
+- user_id: The user, by the id in `users`.
+Errors:
+- 42501: The caller is neither that user nor the service.
+Example:
+-- As Cleo:
+SELECT delete_user(:'cleo');$$;
 GRANT EXECUTE ON FUNCTION delete_user(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION follow_soft_deletion() RETURNS trigger

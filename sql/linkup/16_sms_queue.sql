@@ -130,7 +130,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION claim_sms_jobs(int, timestamptz) IS
-    'Gives a worker at most how_many jobs that no other worker has. A job whose recipient or purpose does not stand is failed instead, with the reason in last_error. A job not finished within the setting community_core.linkup_sms_lease (seconds) can be claimed again; after community_core.linkup_sms_attempts it is failed. at: the time to go by. Volatile. Example: SELECT id, attempts FROM claim_sms_jobs(10)';
+$$Claims outbound messages for a worker, so that no other worker gets them.
+
+A job whose recipient or purpose is no longer valid fails instead, with the reason in `last_error`. A job that is not finished within
+`linkup_sms_lease` seconds can be claimed again. After `linkup_sms_attempts` attempts it fails.
+Arguments:
+- how_many: The most rows to return.
+- at: The time that counts as the present.
+Errors:
+- 2201W: `how_many` is negative.
+Example:
+-- As the service:
+SELECT to_e164, purpose, attempts FROM claim_sms_jobs(10);$$;
 GRANT EXECUTE ON FUNCTION claim_sms_jobs(int, timestamptz) TO service_role;
 
 CREATE OR REPLACE FUNCTION finish_sms_job(
@@ -159,5 +170,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean) IS
-    'Ends a claim: sent with Twilio''s message_sid, which adds the message to sms_messages, or failed with the reason, to be tried again after setting community_core.linkup_sms_backoff seconds, doubled with each attempt. attempt: as claim_sms_jobs gave it; definite: the failure is final, so no attempt follows. Returns false where the claim has passed to another worker. Volatile. Errors: 22023. Example: SELECT finish_sms_job(id, attempts, message_sid => ''SM2'') FROM claim_sms_jobs(1)';
+$$Records the result of a claimed message, and returns false if the claim has passed to another worker.
+
+A sent message is added to `sms_messages`. A failed one is tried again after `linkup_sms_backoff` seconds, doubled with each attempt.
+Arguments:
+- job_id: The job.
+- attempt: The number of the attempt, as the claim returned it.
+- message_sid: Twilio's id of the message, if it was sent.
+- failure: The reason, if it was not sent.
+- at: The time that counts as the present.
+- definite: True if the failure is final, so that no attempt follows.
+Errors:
+- 22023: The call has both `message_sid` and `failure`, or neither.
+Example:
+-- As the service:
+SELECT finish_sms_job(id, attempts, message_sid => 'SM2') FROM claim_sms_jobs(1);$$;
 GRANT EXECUTE ON FUNCTION finish_sms_job(uuid, int, text, text, timestamptz, boolean) TO service_role;

@@ -84,7 +84,11 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION current_organization_id() IS
-    'Returns the id of the caller''s current organization; NULL without a person or an organization. Stable. Example: SELECT current_organization_id()';
+$$Returns the id of the caller's current organization, or NULL if the caller has none.
+Errors: None.
+Example:
+-- As Ben:
+SELECT name FROM organizations WHERE id = current_organization_id();$$;
 
 CREATE OR REPLACE FUNCTION administered_organization_id() RETURNS uuid
 LANGUAGE plpgsql STABLE PARALLEL SAFE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -94,7 +98,11 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION administered_organization_id() IS
-    'Returns the id of the caller''s current organization if the caller is an admin there, else NULL. Stable. Example: SELECT administered_organization_id()';
+$$Returns the id of the caller's current organization if the caller is an admin there, and otherwise NULL.
+Errors: None.
+Example:
+-- As Ada:
+SELECT name FROM organizations WHERE id = administered_organization_id();$$;
 GRANT EXECUTE ON FUNCTION current_organization_id(), administered_organization_id()
     TO authenticated, service_role;
 

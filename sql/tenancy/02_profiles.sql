@@ -143,7 +143,14 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION switch_organization(uuid) IS
-    'Makes another organization of the caller the current one. Returns it. Volatile. Errors: 42501 not a member. Example: SELECT name FROM switch_organization(''00000000-0000-4000-8000-000000000001'')';
+$$Makes one of the caller's organizations the current one, and returns it.
+Arguments:
+- organization_id: The organization.
+Errors:
+- 42501: The caller is not a member of the organization.
+Example:
+-- As Ada:
+SELECT name FROM switch_organization(:'globex');$$;
 
 CREATE OR REPLACE FUNCTION create_organization(name text, slug text) RETURNS organizations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -163,7 +170,19 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION create_organization(text, text) IS
-    'Founds an organization. The caller is its first admin and works there from now on. name: not blank; slug: lower-case letters, digits and single hyphens. Returns it. Volatile. Errors: 23505 the slug is taken, 23514 another name or slug, 42501 not signed in. Example: SELECT id FROM create_organization(''Acme'', ''acme'')';
+$$Creates an organization, and returns it.
+
+The caller becomes its first admin, and it becomes the caller's current organization.
+Arguments:
+- name: The name, which must not be blank.
+- slug: The unique name for addresses: lower-case letters and digits, with single hyphens between them.
+Errors:
+- 23505: The slug is taken.
+- 23514: The name or the slug is not valid.
+- 42501: The caller is not signed in.
+Example:
+-- As Cleo:
+SELECT name, slug FROM create_organization('Initech', 'initech');$$;
 
 -- An owner's session that carries a person's claims acts as that person.
 CREATE OR REPLACE FUNCTION acts_as_server() RETURNS boolean
@@ -189,7 +208,17 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION close_organization(text) IS
-    'Deletes the caller''s current organization with all its data; the audit log stays. slug: of that organization, so that none is closed by mistake. The server can close any organization. Volatile. Errors: 42501 not an admin there. Example: SELECT close_organization(''acme'')';
+$$Deletes the caller's current organization with all its data, except for the audit log.
+
+The service can close any organization.
+Arguments:
+- slug: The organization's slug, which guards against closing the wrong one.
+Errors:
+- 42501: The slug is not that of the caller's current organization, or the caller is not an admin there.
+Example:
+-- As Ada:
+SELECT close_organization('acme');
+SELECT name FROM organizations;$$;
 GRANT EXECUTE ON FUNCTION switch_organization(uuid), create_organization(text, text), close_organization(text) TO authenticated;
 GRANT EXECUTE ON FUNCTION close_organization(text) TO service_role;
 
@@ -208,5 +237,13 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION colleagues(uuid) IS
-    'Returns name, picture and role of all members of the caller''s current organization, also of those who have switched to another. organization_id: for the server; a person gets no rows of other organizations. Stable. Example: SELECT full_name, role FROM colleagues()';
+$$Returns the name, picture and role of each member of the caller's current organization.
+
+It includes members who have switched to another organization.
+Arguments:
+- organization_id: The organization, which the service must pass. A person gets rows of the current organization only.
+Errors: None.
+Example:
+-- As Ben:
+SELECT full_name, role FROM colleagues();$$;
 GRANT EXECUTE ON FUNCTION colleagues(uuid) TO authenticated, service_role;

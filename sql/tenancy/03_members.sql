@@ -109,7 +109,19 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION set_member_role(uuid, text, uuid) IS
-    'Makes a member an admin or a member, as an admin or the server. organization_id: by default the caller''s current one; the server passes it if the person has several. Volatile. Errors: 22023 the server must name the organization, 42501 not an admin or no such member, 23514 another role or the last admin. Example: SELECT set_member_role(''00000000-0000-4000-8000-000000000002'', ''admin'')';
+$$Sets a member's role in an organization.
+Arguments:
+- member_id: The member, by the id of the account.
+- role: `admin` or `member`.
+- organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
+Errors:
+- 22023: The service must name the organization.
+- 23514: The role has another value, or the organization would lose its last admin.
+- 42501: The caller is neither an admin nor the service, or the organization has no such member.
+Example:
+-- As Ada:
+SELECT set_member_role(:'ben', 'admin');
+SELECT full_name, role FROM colleagues();$$;
 
 CREATE OR REPLACE FUNCTION remove_member(member_id uuid, organization_id uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -131,7 +143,20 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION remove_member(uuid, uuid) IS
-    'Takes a member out of an organization, as an admin or the server. Members pass their own id to leave. organization_id: by default the caller''s current one; the server passes it if the person has several. Volatile. Errors: 22023 the server must name the organization, 42501 not an admin or no such member, 23514 the last admin. Example: SELECT remove_member(auth.uid())';
+$$Removes a member from an organization.
+
+A member leaves by passing the member's own id.
+Arguments:
+- member_id: The member, by the id of the account.
+- organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
+Errors:
+- 22023: The service must name the organization.
+- 23514: The member is the last admin of an organization with other members.
+- 42501: The organization has no such member, or the caller is not an admin, the service or that member.
+Example:
+-- As Ada:
+SELECT remove_member(:'ben');
+SELECT full_name FROM colleagues();$$;
 
 CREATE OR REPLACE FUNCTION invite_member(email text, role text DEFAULT 'member', organization_id uuid DEFAULT NULL) RETURNS uuid
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -158,67 +183,20 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION invite_member(text, text, uuid) IS
-    'Invites the person with this e-mail address into an organization, as member or admin, for seven days; inviting again renews the open invitation. Returns its id, to be sent to the person. organization_id: by default the caller''s current one; the server always passes it. Volatile. Errors: 22023 the server must name the organization, 42501 not an admin, 23514 a member already, no e-mail address or another role. Example: SELECT invite_member(''ada@example.com'')';
+$$Invites a person to an organization for seven days, and returns the id of the invitation.
 
-CREATE OR REPLACE FUNCTION accept_invitation(invitation_id uuid) RETURNS uuid
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    person     auth.users;
-    invitation @schema@.organization_invitations;
-BEGIN
-    SELECT * INTO person FROM auth.users u WHERE u.id = auth.uid();
-    -- Admins lock the organization before its invitations.
-    PERFORM FROM @schema@.organizations o JOIN @schema@.organization_invitations i ON i.organization_id = o.id
-    WHERE i.id = invitation_id FOR NO KEY UPDATE OF o;
-    SELECT * INTO invitation FROM @schema@.organization_invitations i
-    WHERE i.id = invitation_id FOR UPDATE;
-    -- Another's invitation and none at all look the same. An address counts once it is confirmed,
-    -- where auth.users records that, as Supabase's does.
-    IF invitation.id IS NULL
-       OR (lower(invitation.email) = ANY (community_core.email_spellings(lower(to_jsonb(person) ->> 'email')))) IS NOT TRUE
-       OR to_jsonb(person) -> 'email_confirmed_at' = 'null' THEN
-        RAISE EXCEPTION 'there is no invitation "%" for you', invitation_id
-            USING ERRCODE = 'insufficient_privilege',
-                  HINT = 'Sign in with the e-mail address that was invited, and confirm it.';
-    END IF;
-    IF invitation.accepted_at IS NOT NULL OR invitation.expires_at <= now() THEN
-        RAISE EXCEPTION 'invitation "%" % on %', invitation_id,
-            CASE WHEN invitation.accepted_at IS NULL THEN 'expired' ELSE 'was accepted' END,
-            to_char(coalesce(invitation.accepted_at, invitation.expires_at) AT TIME ZONE 'UTC',
-                    'YYYY-MM-DD')
-            USING ERRCODE = 'check_violation',
-                  HINT = 'Ask an admin of the organization to invite you again.';
-    END IF;
-    PERFORM @schema@.ensure_profile(person.id);
-    INSERT INTO @schema@.organization_members (organization_id, user_id, role)
-    VALUES (invitation.organization_id, person.id, invitation.role)
-    ON CONFLICT (organization_id, user_id) DO NOTHING;
-    UPDATE @schema@.organization_invitations i SET accepted_at = now(), accepted_by = person.id
-    WHERE i.id = invitation.id;
-    RETURN invitation.organization_id;
-END
-$$;
-COMMENT ON FUNCTION accept_invitation(uuid) IS
-    'Accepts an invitation to the caller''s e-mail address, once, and gives the caller its role in the organization. The organization becomes the current one if the caller has none; else call switch_organization. Returns the organization. Volatile. Errors: 42501 no invitation for the caller, 23514 expired or accepted before. Example: SELECT accept_invitation(''00000000-0000-4000-8000-000000000009'')';
-
-CREATE OR REPLACE FUNCTION my_invitations()
-RETURNS TABLE (invitation_id uuid, organization_name text, role text, invited_by text, expires_at timestamptz)
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_column
-BEGIN
-    RETURN QUERY
-    SELECT i.id, o.name, i.role, p.full_name::text, i.expires_at
-    FROM auth.users u
-    JOIN @schema@.organization_invitations i ON lower(i.email) = ANY (community_core.email_spellings(lower(u.email)))
-    JOIN @schema@.organizations o ON o.id = i.organization_id
-    LEFT JOIN @schema@.profiles p ON p.id = i.invited_by
-    WHERE u.id = auth.uid() AND pg_catalog.to_jsonb(u) -> 'email_confirmed_at' IS DISTINCT FROM 'null'
-      AND i.accepted_at IS NULL AND i.expires_at > pg_catalog.now()
-    ORDER BY i.created_at DESC;
-END;
-$$;
-COMMENT ON FUNCTION my_invitations() IS
-    'The open invitations to the caller''s confirmed e-mail address: who invites to which organization as what. invited_by is NULL if that person has no name. Stable. Example: SELECT organization_name, role FROM my_invitations()';
+Your application sends the id to the person. A second call renews the open invitation.
+Arguments:
+- email: The person's e-mail address.
+- role: `admin` or `member`.
+- organization_id: The organization. NULL means the caller's current one. The service must pass it.
+Errors:
+- 22023: The service must name the organization.
+- 23514: The person is already a member, or the address or the role is not valid.
+- 42501: The caller is neither an admin nor the service.
+Example:
+-- As Ada:
+SELECT invite_member('dana@example.org') IS NOT NULL AS invited;$$;
 
 CREATE OR REPLACE FUNCTION hand_over_organization(member_id uuid, organization_id uuid DEFAULT NULL) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -238,8 +216,19 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION hand_over_organization(uuid, uuid) IS
-    'Makes a member an admin in the caller''s place; for the server, in the place of the only admin. organization_id: by default the caller''s current one; the server passes it if the person has several. Volatile. Errors: 22023 the server must name the organization or finds several admins, 42501 not an admin or no such member. Example: SELECT hand_over_organization(''00000000-0000-4000-8000-000000000002'')';
+$$Makes a member an admin, and the caller an ordinary member.
+
+If the service calls, the member replaces the only admin.
+Arguments:
+- member_id: The member, by the id of the account.
+- organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
+Errors:
+- 22023: The service must name the organization, or the organization has several admins to replace.
+- 42501: The caller is neither an admin nor the service, or the organization has no such member.
+Example:
+-- As Ada:
+SELECT hand_over_organization(:'ben');
+SELECT full_name, role FROM colleagues();$$;
 
 GRANT EXECUTE ON FUNCTION set_member_role(uuid, text, uuid), remove_member(uuid, uuid),
     invite_member(text, text, uuid), hand_over_organization(uuid, uuid) TO authenticated, service_role;
-GRANT EXECUTE ON FUNCTION accept_invitation(uuid), my_invitations() TO authenticated;

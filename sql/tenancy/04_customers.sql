@@ -63,7 +63,17 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION delete_customer(uuid) IS
-    'Hides a customer from all but admins; its revenue and activities stay. For admins and the service. Volatile. Errors: 42501 no such customer for the caller. Example: SELECT delete_customer(''00000000-0000-4000-8000-000000000003'')';
+$$Hides a customer from everybody but admins and the service.
+
+The customer's revenue and activities stay.
+Arguments:
+- customer_id: The customer.
+Errors:
+- 42501: The customer does not exist or is already deleted, or the caller is neither its organization's admin nor the service.
+Example:
+-- As Ada:
+SELECT delete_customer(:'customer');
+SELECT name, deleted_at IS NOT NULL AS is_deleted FROM customers;$$;
 
 CREATE OR REPLACE FUNCTION restore_customer(customer_id uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
@@ -76,5 +86,14 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION restore_customer(uuid) IS
-    'Shows a deleted customer again. For admins and the service. Volatile. Errors: 42501 no such customer for the caller. Example: SELECT restore_customer(''00000000-0000-4000-8000-000000000003'')';
+$$Shows a deleted customer again.
+Arguments:
+- customer_id: The customer.
+Errors:
+- 42501: There is no such deleted customer, or the caller is neither its organization's admin nor the service.
+Example:
+-- As Ada:
+SELECT delete_customer(:'customer');
+SELECT restore_customer(:'customer');
+SELECT name, deleted_at FROM customers;$$;
 GRANT EXECUTE ON FUNCTION delete_customer(uuid), restore_customer(uuid) TO authenticated, service_role;

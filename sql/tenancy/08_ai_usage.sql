@@ -141,7 +141,24 @@ BEGIN
 END
 $$;
 COMMENT ON FUNCTION record_ai_usage(uuid, uuid, uuid, text, integer, integer, numeric, date) IS
-    'Records what an AI query cost, in US dollars, on a day in UTC (default today), once: called again with the same values it returns the same row. Returns the row''s id. Service role only. 23503 the user is not in the organization, 23505 the query is recorded with other values, 23514 beyond the monthly budget or below zero. Example: SELECT record_ai_usage(organization_id => ''00000000-0000-4000-8000-000000000001'', user_id => ''00000000-0000-4000-8000-000000000002'', query_id => gen_random_uuid(), model => ''large'', input_tokens => 900, output_tokens => 100, cost_usd => 0.0123)';
+$$Records the cost of an AI query once, and returns the id of its row.
+
+A second call with the same values returns the same id.
+Arguments:
+- organization_id: The organization that pays.
+- user_id: The member who asked, by the id of the account.
+- query_id: The application's id of the query, unique within the organization.
+- model: The name of the model.
+- input_tokens, output_tokens: The numbers of tokens that the model read and wrote.
+- cost_usd: The cost in US dollars, which is rounded to four decimals.
+- date: The day of the query, in UTC.
+Errors:
+- 23503: The user is not a member of the organization.
+- 23505: The query is already recorded with other values.
+- 23514: The cost exceeds the monthly budget, or a number is negative.
+Example:
+-- As the service:
+SELECT record_ai_usage(:'acme', :'ben', gen_random_uuid(), 'large', 900, 100, 0.0123) IS NOT NULL AS recorded;$$;
 GRANT EXECUTE ON FUNCTION
     record_ai_usage(uuid, uuid, uuid, text, integer, integer, numeric, date) TO service_role;
 

@@ -124,7 +124,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION own_bounty_ids() IS
-    'The bounties that the caller put up or got. Stable. Example: SELECT count(*) FROM own_bounty_ids()';
+$$Returns the ids of the bounties that the caller sponsored or received.
+Errors: None.
+Example:
+-- As Ada:
+SELECT amount, status FROM bounties WHERE id IN (SELECT own_bounty_ids());$$;
 GRANT EXECUTE ON FUNCTION own_bounty_ids() TO authenticated, service_role;
 CREATE POLICY bounty_transactions_select_party ON bounty_transactions
     FOR SELECT TO authenticated USING (bounty_id = ANY (ARRAY(SELECT own_bounty_ids())));
@@ -138,5 +142,14 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     GROUP BY e.account ORDER BY e.account;
 $$;
 COMMENT ON FUNCTION bounty_balances(uuid) IS
-    'Returns the balance of each account in the ledger of a bounty: sponsor, escrow, dispute, recipient. The sum over all of them is 0. No rows before it is funded. Stable. Example: SELECT account, balance FROM bounty_balances(''018f0000-0000-7000-8000-000000000001'')';
+$$Returns the balance of each account in a bounty's ledger: `sponsor`, `escrow`, `dispute` and `recipient`.
+
+The balances add up to 0. An account without a transaction has no row.
+Arguments:
+- bounty_id: The bounty.
+Errors: None.
+Example:
+-- As the service:
+SELECT status FROM fund_bounty(:'bounty', 'pi_1');
+SELECT * FROM bounty_balances(:'bounty');$$;
 GRANT EXECUTE ON FUNCTION bounty_balances(uuid) TO service_role;

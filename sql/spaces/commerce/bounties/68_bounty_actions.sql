@@ -67,7 +67,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION fund_bounty(uuid, text) IS
-    'Puts a pending bounty into escrow: its amount has been paid. reference: the payment provider''s id of the payment, which funds one bounty; the same call again changes nothing. Returns the bounty. Volatile. Errors: 23505 that payment has funded another bounty, or the target has one already; 23514 it is not pending, has expired, or its sponsor or target does not stand. Example: SELECT status FROM fund_bounty(''018f0000-0000-7000-8000-000000000001'', ''pi_1'')';
+$$Records the payment of a pending bounty, puts it into escrow, and returns the bounty.
+
+A second call with the same payment changes nothing.
+Arguments:
+- bounty_id: The bounty.
+- reference: The provider's id of the payment, which can fund only one bounty.
+Errors:
+- 23505: The payment has funded another bounty, or the target already has one.
+- 23514: The bounty does not exist, is not pending or has expired, or its sponsor or target is unavailable.
+Example:
+-- As the service:
+SELECT status, escrow_balance FROM fund_bounty(:'bounty', 'pi_1');$$;
 
 CREATE OR REPLACE FUNCTION accepted_author(question_id uuid) RETURNS uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -101,7 +112,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION release_bounty(uuid, uuid) IS
-    'Gives a funded bounty to the recipient, once, even if several sessions call it at the same time. recipient_id: a profile; NULL is the author of the accepted answer. For the sponsor and staff. Returns the bounty, also if that person has it already. Volatile. Errors: 22023 no recipient, 23514 the sponsor cannot get it, 42501 not the sponsor, 23514 it is not funded, or is disputed or closed. Example: SELECT status FROM release_bounty(''018f0000-0000-7000-8000-000000000001'')';
+$$Gives a funded bounty to its recipient, and returns the bounty.
+
+It is released once, even if several sessions call at the same time. A second call for the same recipient changes nothing.
+Arguments:
+- bounty_id: The bounty.
+- recipient_id: The recipient, by the id of the account. NULL means the author of the accepted answer.
+Errors:
+- 22023: There is no such recipient.
+- 23514: The bounty does not exist, is not funded, is disputed or closed, or would go to its sponsor.
+- 42501: The caller is neither the sponsor nor staff.
+Example:
+-- As the service:
+SELECT status FROM fund_bounty(:'bounty', 'pi_1');
+-- As Ada:
+SELECT status FROM release_bounty(:'bounty', :'ben');$$;
 
 CREATE OR REPLACE FUNCTION dispute_bounty(bounty_id uuid, reason text) RETURNS bounties
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -118,7 +143,20 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION dispute_bounty(uuid, text) IS
-    'Holds a funded bounty until staff decides: it neither expires nor can it be released. reason: why, not blank. For the sponsor, for who answered the question, and for staff. Returns the bounty. Volatile. Errors: 23514 no reason, 42501, 23514 it is not funded. Example: SELECT status FROM dispute_bounty(''018f0000-0000-7000-8000-000000000001'', ''My answer is the accepted one.'')';
+$$Holds a funded bounty until staff decide, and returns it.
+
+A disputed bounty does not expire, and cannot be released.
+Arguments:
+- bounty_id: The bounty.
+- reason: The reason for the dispute.
+Errors:
+- 23514: The bounty does not exist or is not funded, or the reason is blank.
+- 42501: The caller is not the sponsor, the author of an answer to the question, or staff.
+Example:
+-- As the service:
+SELECT status FROM fund_bounty(:'bounty', 'pi_1');
+-- As Ben:
+SELECT status FROM dispute_bounty(:'bounty', 'My answer solved it.');$$;
 
 CREATE OR REPLACE FUNCTION resolve_dispute(bounty_id uuid, recipient_id uuid DEFAULT NULL) RETURNS bounties
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -140,7 +178,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION resolve_dispute(uuid, uuid) IS
-    'Decides a dispute: recipient_id gets the bounty; NULL: the sponsor gets it back. For staff; recorded in audit_logs. Returns the bounty. Volatile. Errors: 22023 no such profile, 23514 the sponsor cannot be the recipient, 42501, 23514 it is not disputed. Example: SELECT status FROM resolve_dispute(''018f0000-0000-7000-8000-000000000001'', ''018f0000-0000-7000-8000-000000000002'')';
+$$Decides the dispute of a bounty, and returns the bounty.
+
+The decision is recorded in `audit_logs`.
+Arguments:
+- bounty_id: The bounty.
+- recipient_id: The person who gets the bounty. NULL gives it back to the sponsor.
+Errors:
+- 22023: The recipient has no profile.
+- 23514: The bounty does not exist or is not disputed, or the recipient is the sponsor.
+- 42501: The caller is not staff.
+Example:
+-- As the service:
+SELECT status FROM fund_bounty(:'bounty', 'pi_1');
+SELECT status FROM dispute_bounty(:'bounty', 'The answer was copied.');
+SELECT status FROM resolve_dispute(:'bounty');$$;
 
 CREATE OR REPLACE FUNCTION expire_bounties(how_many int, at timestamptz DEFAULT now()) RETURNS SETOF bounties
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -160,7 +212,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION expire_bounties(int, timestamptz) IS
-    'Gives at most how_many funded bounties that have expired back to their sponsors, the oldest first, and returns them. maintain() calls it, so refund the payments on the webhook bounty.refunded. A disputed one does not expire. at: the time to go by. Volatile. Example: SELECT id, amount, currency FROM expire_bounties(100)';
+$$Gives expired funded bounties back to their sponsors, oldest first, and returns them.
+
+A disputed bounty does not expire. `maintain()` calls it. Therefore refund the payments on the webhook `bounty.refunded`.
+Arguments:
+- how_many: The most rows to return.
+- at: The time that counts as the present.
+Errors:
+- 2201W: `how_many` is negative.
+Example:
+-- As the service:
+SELECT status FROM fund_bounty(:'bounty', 'pi_1');
+SELECT amount, status FROM expire_bounties(100, now() + interval '8 days');$$;
 GRANT EXECUTE ON FUNCTION fund_bounty(uuid, text), expire_bounties(int, timestamptz) TO service_role;
 GRANT EXECUTE ON FUNCTION release_bounty(uuid, uuid), dispute_bounty(uuid, text), resolve_dispute(uuid, uuid)
     TO authenticated, service_role;

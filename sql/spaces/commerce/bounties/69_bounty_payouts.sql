@@ -26,7 +26,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION enqueue_bounty_payouts(uuid) IS
-    'Queues the payouts of released bounties that have none yet, under the key bounty:<id>, to the recipient''s oldest verified and active account. Without such an account they stay due. Triggers call it at a release and when an account is verified. recipient_id: a profile; NULL is everybody. Returns how many. Volatile. Example: SELECT enqueue_bounty_payouts()';
+$$Queues the missing payouts of released bounties, and returns their number.
+
+Each goes to the recipient's oldest verified and active account, under the key `bounty:<id>`. Without such an account, it stays due.
+Triggers call this function at a release, and when an account is verified. `maintain()` calls it.
+Arguments:
+- recipient_id: The recipient, by the id of the account. NULL means all recipients.
+Errors: None.
+Example:
+-- As the service:
+SELECT enqueue_bounty_payouts();$$;
 GRANT EXECUTE ON FUNCTION enqueue_bounty_payouts(uuid) TO service_role;
 
 CREATE OR REPLACE FUNCTION pay_bounty_out() RETURNS trigger

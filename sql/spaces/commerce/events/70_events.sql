@@ -69,7 +69,13 @@ EXCEPTION WHEN invalid_parameter_value THEN
 END;
 $$;
 COMMENT ON FUNCTION is_time_zone(text) IS
-    'Checks whether a name is UTC or a time zone of the IANA database in the form Area/Location. NULL gives NULL. Stable. Example: SELECT is_time_zone(''Europe/Berlin'')';
+$$Checks whether a name is `UTC`, or a time zone of the IANA database in the form Area/Location.
+Arguments:
+- name: The name to check. NULL gives NULL.
+Errors: None.
+Example:
+-- As Ada:
+SELECT is_time_zone('Europe/Berlin');$$;
 GRANT EXECUTE ON FUNCTION is_time_zone(text) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION check_time_zone() RETURNS trigger
@@ -105,7 +111,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION moderated_event_ids() IS
-    'The events of the spaces that the caller moderates. Stable. Example: SELECT count(*) FROM moderated_event_ids()';
+$$Returns the ids of the events in the spaces that the caller moderates.
+Errors: None.
+Example:
+-- As Ada:
+SELECT title FROM events WHERE id IN (SELECT moderated_event_ids());$$;
 GRANT EXECUTE ON FUNCTION moderated_event_ids() TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION may_run_event(event_id uuid) RETURNS boolean
@@ -124,7 +134,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_read_event(uuid) IS
-    'Checks whether the policies of events show the event to the caller. NULL gives NULL. Stable. Example: SELECT may_read_event(id) FROM events';
+$$Checks whether the policies of `events` show an event to the caller.
+Arguments:
+- event_id: The event.
+Errors: None.
+Example:
+-- As a guest:
+SELECT may_read_event(:'event');$$;
 GRANT EXECUTE ON FUNCTION may_read_event(uuid) TO anon, authenticated, service_role;
 
 CREATE POLICY events_select_guest ON events
@@ -173,7 +189,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION publish_event(uuid) IS
-    'Opens a draft to the readers of its space, as a moderator. Volatile. Errors: 23514 it is no draft, 42501. Example: SELECT publish_event(id) FROM events WHERE status = ''draft''';
+$$Shows the draft of an event to the readers of its space.
+Arguments:
+- event_id: The event.
+Errors:
+- 23514: The event is completed or cancelled.
+- 42501: The event does not exist, or the caller does not moderate its space.
+Example:
+-- As Ada:
+INSERT INTO events (space_id, title, start_at, end_at)
+VALUES (:'space', 'Harvest', now() + interval '1 day', now() + interval '2 days') RETURNING id AS harvest \gset
+SELECT publish_event(:'harvest');
+SELECT status FROM events WHERE id = :'harvest';$$;
 CREATE OR REPLACE FUNCTION complete_event(event_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -181,7 +208,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION complete_event(uuid) IS
-    'Ends a published event that has begun, as a moderator. Volatile. Errors: 42501, 23514. Example: SELECT complete_event(id) FROM events WHERE end_at < now() AND status = ''published''';
+$$Marks a published event as completed.
+Arguments:
+- event_id: The event.
+Errors:
+- 23514: The event is a draft, is cancelled, or has not begun.
+- 42501: The event does not exist, or the caller does not moderate its space.
+Example:
+-- As Ada:
+UPDATE events SET start_at = now() - interval '1 hour' WHERE id = :'event';
+SELECT complete_event(:'event');
+SELECT title, status FROM events;$$;
 CREATE OR REPLACE FUNCTION cancel_event(event_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -189,5 +226,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION cancel_event(uuid) IS
-    'Calls an event off, as a moderator: its tickets are cancelled, its waitlist is closed, the holders are told. Volatile. Errors: 42501, 23514 it is over. Example: SELECT cancel_event(id) FROM events LIMIT 1';
+$$Cancels an event with its tickets, closes its waitlist, and notifies the holders.
+Arguments:
+- event_id: The event.
+Errors:
+- 23514: The event is completed.
+- 42501: The event does not exist, or the caller does not moderate its space.
+Example:
+-- As Ada:
+SELECT cancel_event(:'event');
+SELECT title, status FROM events;$$;
 GRANT EXECUTE ON FUNCTION publish_event(uuid), complete_event(uuid), cancel_event(uuid) TO authenticated, service_role;

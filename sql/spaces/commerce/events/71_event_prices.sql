@@ -113,5 +113,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION discounted_price(numeric, text, text, numeric) IS
-    'A price less a discount, never below 0, rounded to the decimals of its currency. discount_type: percent or amount; NULL for no discount. Immutable. Example: SELECT discounted_price(20, ''EUR'', ''percent'', 15)';
+$$Returns a price less a discount, rounded to the decimals of its currency and never below 0.
+Arguments:
+- price: The full price.
+- currency: The currency, as a code of ISO 4217.
+- discount_type: `percent` or `amount`. NULL means no discount.
+- discount_value: The percentage or the amount to subtract.
+Errors: None.
+Example:
+-- As a guest:
+SELECT discounted_price(20, 'EUR', 'percent', 15);$$;
 GRANT EXECUTE ON FUNCTION discounted_price(numeric, text, text, numeric) TO anon, authenticated, service_role;

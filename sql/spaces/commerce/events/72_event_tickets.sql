@@ -233,7 +233,24 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION book_ticket(uuid, text, text) IS
-    'Books a place for the caller, or the one that is kept for the caller from the waitlist. coupon: a code in any case, or NULL; ticket_type: the name of one of event_ticket_types, NULL where the event has none. Returns the ticket: booked if it is free, else unpaid and held until reserved_until. Booking again at another price changes its id. Volatile. Errors: 22023 no such coupon or type, 23505 there is a ticket already, 23514 all places are taken, the event is over, or the coupon expired or used up, 42501; 40001 in REPEATABLE READ when another person booked. Example: SELECT status, price FROM book_ticket(''6f1c7a0e-0000-4000-8000-000000000001'', ''summer'')';
+$$Books a place at an event for the caller, or takes the place that the waitlist has kept for the caller.
+Arguments:
+- event_id: The event.
+- coupon: The code of a coupon, in upper or lower case, or NULL.
+- ticket_type: The name of one of the event's `event_ticket_types`, or NULL if it has none.
+Returns: The ticket. A free ticket is `booked`. Any other is `unpaid`, and is held until `reserved_until`. Booking again at another price
+changes its id.
+Errors:
+- 22023: The coupon or the ticket type does not exist.
+- 23505: The caller already has a booked ticket.
+- 23514: All places are taken, the event is over, or the coupon is expired or used up.
+- 40001: Another person has booked, under REPEATABLE READ.
+- 42501: The event does not exist or is a draft, or the caller may not take part.
+Example:
+-- As Ada:
+UPDATE events SET capacity = 20 WHERE id = :'event';
+-- As Cleo:
+SELECT status, price FROM book_ticket(:'event');$$;
 GRANT EXECUTE ON FUNCTION book_ticket(uuid, text, text) TO authenticated;
 
 CREATE OR REPLACE FUNCTION cancel_ticket(ticket_id uuid) RETURNS void
@@ -260,5 +277,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION cancel_ticket(uuid) IS
-    'Gives a place back, as its holder or a moderator; the first of the waitlist is offered it in the same transaction. Volatile. Errors: 42501, 23514 it is cancelled, used or over. Example: SELECT cancel_ticket(id) FROM event_tickets LIMIT 1';
+$$Cancels a ticket, and offers its place to the first person on the waitlist.
+Arguments:
+- ticket_id: The ticket.
+Errors:
+- 23514: The ticket is cancelled or used, or the event is over.
+- 42501: The ticket does not exist, or the caller is neither its holder nor a moderator.
+Example:
+-- As Ben:
+SELECT cancel_ticket(:'ticket');
+SELECT status FROM event_tickets;$$;
 GRANT EXECUTE ON FUNCTION cancel_ticket(uuid) TO authenticated, service_role;

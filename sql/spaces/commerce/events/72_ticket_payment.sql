@@ -35,5 +35,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION pay_ticket(uuid, text) IS
-    'Books an unpaid ticket: the payment provider has answered that its price is paid. Also after reserved_until, while nobody has released it. payment_id: the provider''s id; the same call again changes nothing. Returns the ticket. Volatile. Errors: 23505 that payment paid another ticket, 23514 it is not unpaid, the event is over, or the holder has lost access: refund the payment. report_ticket_payment keeps such a payment on a list. Example: SELECT status FROM pay_ticket(''6f1c7a0e-0000-4000-8000-000000000002'', ''pi_1'')';
+$$Books an unpaid ticket whose price the provider has collected, and returns the ticket.
+
+It works after `reserved_until` too, until the place is released. A second call changes nothing. If the call fails, refund the payment
+yourself; `report_ticket_payment` would list it in `refunds_due`.
+Arguments:
+- ticket_id: The ticket.
+- payment_id: The provider's id of the payment.
+Errors:
+- 23505: The payment has paid another ticket.
+- 23514: The ticket does not exist or is not unpaid, the event is over or cancelled, or the holder has lost access.
+Example:
+-- As the service:
+SELECT status FROM pay_ticket(:'unpaid_ticket', 'pi_1');$$;
 GRANT EXECUTE ON FUNCTION pay_ticket(uuid, text) TO service_role;

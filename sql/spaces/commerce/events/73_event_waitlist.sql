@@ -160,7 +160,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION join_waitlist(uuid) IS
-    'Puts the caller at the end of the waitlist of a full event; who waits already keeps the place. Returns the entry. Volatile. Errors: 23505 the caller has a ticket, 42501, 23514 there are places left, or the event is over. Example: SELECT status FROM join_waitlist(''6f1c7a0e-0000-4000-8000-000000000001'')';
+$$Puts the caller at the end of a full event's waitlist, and returns the entry.
+
+A caller who is already waiting keeps the position.
+Arguments:
+- event_id: The event.
+Errors:
+- 23505: The caller has a ticket.
+- 23514: The event has free places, or is over.
+- 42501: The event does not exist or is a draft, or the caller may not take part.
+Example:
+-- As Cleo:
+SELECT status FROM join_waitlist(:'event');$$;
 GRANT EXECUTE ON FUNCTION join_waitlist(uuid) TO authenticated;
 
 CREATE OR REPLACE FUNCTION leave_waitlist(event_id uuid) RETURNS boolean
@@ -179,7 +190,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION leave_waitlist(uuid) IS
-    'Takes the caller off a waitlist; a place that was kept for the caller passes to the next. Returns whether the caller was on it. Volatile. Example: SELECT leave_waitlist(''6f1c7a0e-0000-4000-8000-000000000001'')';
+$$Takes the caller off a waitlist, and returns whether the caller was on it.
+
+A place that was kept for the caller passes to the next person.
+Arguments:
+- event_id: The event.
+Errors: None.
+Example:
+-- As Cleo:
+SELECT status FROM join_waitlist(:'event');
+SELECT leave_waitlist(:'event');$$;
 GRANT EXECUTE ON FUNCTION leave_waitlist(uuid) TO authenticated;
 
 CREATE OR REPLACE FUNCTION release_places() RETURNS int
@@ -204,7 +224,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION release_places() IS
-    'Releases every place that was not paid or taken in time, and offers it to the next of the waitlist. Booking does so for its event by itself; the job is for people who wait. Returns how many. Volatile. Example: SELECT release_places()';
+$$Releases the places that were not paid or taken in time, and returns their number.
+
+Each place is offered to the next person on the waitlist. A booking does the same for its own event. `maintain()` calls it.
+Errors: None.
+Example:
+-- As the service:
+SELECT release_places();$$;
 GRANT EXECUTE ON FUNCTION release_places() TO service_role;
 
 SELECT community_core.create_retention_policy('event_waitlist', 'created_at', '24 months', 'delete',

@@ -22,7 +22,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION check_in(text) IS
-    'Lets the holder of a code in, once, as a moderator of the space. Returns the ticket. Volatile. Errors: 42501 no such code at an event of the caller''s, 23514 the ticket is used, reserved or cancelled, or its holder has lost access. Example: SELECT checked_in_at FROM event_tickets t, check_in(t.qr_code) LIMIT 1';
+$$Admits the holder of a ticket once, and returns the ticket.
+Arguments:
+- qr_code: The ticket's code.
+Errors:
+- 23514: The ticket is already used or is not booked, or its holder has lost access.
+- 42501: No ticket of an event that the caller moderates has this code.
+Example:
+-- As Ada:
+SELECT qr_code FROM event_tickets WHERE id = :'ticket' \gset
+SELECT attended FROM check_in(:'qr_code');$$;
 GRANT EXECUTE ON FUNCTION check_in(text) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION @private@.is_listed_event(event_id uuid) RETURNS boolean
@@ -45,14 +54,22 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION my_event_ids() IS
-    'The events that the caller has a booked ticket of, where the caller may still take part. Stable. Example: SELECT count(*) FROM my_event_ids()';
+$$Returns the ids of the events for which the caller has a booked ticket, in spaces where the caller may still take part.
+Errors: None.
+Example:
+-- As Ben:
+SELECT title FROM events WHERE id IN (SELECT my_event_ids());$$;
 CREATE OR REPLACE FUNCTION readable_event_ids() RETURNS SETOF uuid
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT e.id FROM @schema@.events e
     WHERE e.status <> 'draft' AND e.space_id = ANY (ARRAY(SELECT @schema@.readable_space_ids()));
 $$;
 COMMENT ON FUNCTION readable_event_ids() IS
-    'The events that are no drafts, of the spaces that the caller reads. Stable. Example: SELECT count(*) FROM readable_event_ids()';
+$$Returns the ids of the events in the spaces that the caller can read, without drafts.
+Errors: None.
+Example:
+-- As a guest:
+SELECT title FROM events WHERE id IN (SELECT readable_event_ids());$$;
 GRANT EXECUTE ON FUNCTION readable_event_ids() TO anon, authenticated, service_role;
 GRANT EXECUTE ON FUNCTION my_event_ids() TO authenticated, service_role;
 
@@ -98,7 +115,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION event_links(uuid) IS
-    'Returns the links to an event''s meeting and recording, for holders of a booked ticket and the moderators; no row for anybody else. NULL gives none. Stable. Example: SELECT l.* FROM events e, event_links(e.id) l';
+$$Returns the links to an event's meeting and recording.
+
+Only holders of a booked ticket and moderators get a row.
+Arguments:
+- event_id: The event.
+Errors: None.
+Example:
+-- As Ben:
+SELECT * FROM event_links(:'event');$$;
 GRANT EXECUTE ON FUNCTION event_links(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE TRIGGER events_delete_materials

@@ -115,5 +115,11 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET timezone
     SELECT coalesce(sum(t.people), 0)::bigint FROM told t;
 $$;
 COMMENT ON FUNCTION remind_ticket_holders() IS
-    'Reminds ticket holders once of events that begin within the setting community_core.spaces_reminder_hours (event.reminder). For a job, every few minutes. Returns how many people. Volatile. Example: SELECT remind_ticket_holders()';
+$$Reminds ticket holders of the events that begin within `spaces_reminder_hours` hours, and returns the number of people.
+
+Each holder gets the notification `event.reminder` once. `maintain()` calls it.
+Errors: None.
+Example:
+-- As the service:
+SELECT remind_ticket_holders();$$;
 GRANT EXECUTE ON FUNCTION remind_ticket_holders() TO service_role;

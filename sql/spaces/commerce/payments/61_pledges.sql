@@ -14,7 +14,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION period_start(timestamptz, text, int) IS
-    'Returns the beginning of a period of a pledge. anchor: the beginning of period 0; interval: week, month, quarter or year, another gives NULL; number: which period. A month that lacks the anchor''s day begins it on its last day: 31 January, 28 February, 31 March. NULL gives NULL. Immutable. Example: SELECT period_start(''2026-01-31 12:00Z'', ''month'', 1)';
+$$Returns the start of a period of a pledge.
+
+If a month lacks the anchor's day, the period starts on its last day: 31 January, 28 February, 31 March.
+Arguments:
+- anchor: The start of period 0.
+- interval: `week`, `month`, `quarter` or `year`. Another value gives NULL.
+- number: The number of the period.
+Errors: None.
+Example:
+-- As Ada:
+SELECT period_start('2026-01-31 12:00Z', 'month', 1);$$;
 GRANT EXECUTE ON FUNCTION period_start(timestamptz, text, int) TO authenticated, service_role;
 
 CREATE TABLE pledges (

@@ -19,7 +19,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION donation_fee(numeric, text, numeric, numeric, boolean) IS
-    'Returns the exact fee on a donation, rounded half to even to the decimals of its currency. rate: the share of the charged amount, 0.029 for 2.9 %; fixed_fee: an additional amount in the same currency. If the donor covers the fees, the fee is (amount * rate + fixed_fee) / (1 - rate), so that the target gets amount. NULL gives NULL. Immutable. Errors: 22023. Example: SELECT donation_fee(100, ''USD'', 0.029, 0.30, true)';
+$$Returns the fee on a donation, rounded half to even to the decimals of its currency.
+Arguments:
+- amount: The donated amount.
+- currency: The currency, as a code of ISO 4217.
+- rate: The provider's share of the charged amount, such as 0.029 for 2.9 %.
+- fixed_fee: The provider's additional fee, in the same currency.
+- donor_covers_fees: If true, the fee is `(amount * rate + fixed_fee) / (1 - rate)`, so that the target gets the whole amount.
+Errors:
+- 22023: The amount is not positive or does not fit its currency, the fixed fee is negative, or the rate is negative or at least 1.
+Example:
+-- As a guest:
+SELECT donation_fee(100, 'USD', 0.029, 0.30, donor_covers_fees => true);$$;
 GRANT EXECUTE ON FUNCTION donation_fee(numeric, text, numeric, numeric, boolean) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION lock_donation(donation_id uuid) RETURNS donations
@@ -58,7 +69,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION submit_donation(uuid, text) IS
-    'Records that the provider has accepted a donation or refund and decides later, as with a direct debit. It stays pending and is not claimed again. external_id: the provider''s id. Returns the row; a settled one stays as it is. Volatile. Errors: 22004, 23505 another donation has that external_id, 23514 it has another external_id or is not there. Example: SELECT status FROM submit_donation(''018f0000-0000-7000-8000-000000000001'', ''pi_1'')';
+$$Records that the provider has accepted a donation or refund and decides later, as with a direct debit.
+
+The donation stays pending and is not claimed again. A settled donation stays as it is. The call returns the row.
+Arguments:
+- donation_id: The donation or refund, by its id in `donations`.
+- external_id: The provider's id of the payment.
+Errors:
+- 22004: `external_id` is NULL.
+- 23505: Another donation has that `external_id`.
+- 23514: The donation does not exist, or has another `external_id`.
+Example:
+-- As the service:
+SELECT status, external_id FROM submit_donation(:'donation', 'pi_1');$$;
 
 CREATE OR REPLACE FUNCTION complete_donation(
     donation_id uuid, external_id text, fee_amount numeric DEFAULT NULL, receipt_url text DEFAULT NULL)
@@ -88,7 +111,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION complete_donation(uuid, text, numeric, text) IS
-    'Records that a donation or refund has succeeded, also after it was declined. Call it again when the fee or the receipt arrives. external_id: the provider''s id; fee_amount: the provider''s fee, also that of a refund or a chargeback; receipt_url: the https address of the receipt. NULL keeps the stored value. Returns the row. Volatile. Errors: 23505 another donation has that external_id; 23514 the fee is more than the charge, it is completed with another external_id, this refund has failed or exceeds what is left, or it is not there. Example: SELECT status FROM complete_donation(''018f0000-0000-7000-8000-000000000001'', ''ch_1'', 3.20)';
+$$Records that a donation or refund has succeeded, even after it was declined, and returns its row.
+
+Call it again when the fee or the receipt arrives.
+Arguments:
+- donation_id: The donation or refund, by its id in `donations`.
+- external_id: The provider's id of the payment. NULL keeps the stored value.
+- fee_amount: The provider's fee, also for a refund or a chargeback. NULL keeps the stored value.
+- receipt_url: The https address of the receipt. NULL keeps the stored value.
+Errors:
+- 23505: Another donation has that `external_id`.
+- 23514: The donation does not exist or is completed with another `external_id`, the fee exceeds the charge, or the refund has failed or
+  exceeds what is left.
+Example:
+-- As the service:
+SELECT status, received_amount FROM complete_donation(:'donation', 'ch_1', 0.80);$$;
 
 CREATE OR REPLACE FUNCTION fail_donation(donation_id uuid, failure text, definite boolean DEFAULT false) RETURNS donations
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -113,7 +150,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION fail_donation(uuid, text, boolean) IS
-    'Records that a pending donation or refund has failed, or that a completed refund came back. failure: why; definite: the provider says that no money moved, so the row gets a new provider_key for one more attempt by the application. A failed donation is not claimed again. The amount of a failed refund can be refunded again. Returns the row, also where it has failed already. Volatile. Errors: 23514 no failure given, it is a completed charge, or it is not there. Example: SELECT status FROM fail_donation(''018f0000-0000-7000-8000-000000000001'', ''card_declined'')';
+$$Records that a pending donation or refund has failed, or that a completed refund came back, and returns its row.
+
+A failed donation is not claimed again. The amount of a failed refund can be refunded again. A second call is no error.
+Arguments:
+- donation_id: The donation or refund, by its id in `donations`.
+- failure: The reason.
+- definite: True if the provider says that no money moved. The row then gets a new `provider_key` for another attempt by the application.
+Errors:
+- 23514: The donation does not exist or is a completed charge, or the reason is missing.
+Example:
+-- As the service:
+SELECT status, failure FROM fail_donation(:'donation', 'card_declined');$$;
 
 CREATE OR REPLACE FUNCTION refund_donation(donation_id uuid, idempotency_key text, amount numeric DEFAULT NULL)
 RETURNS donations
@@ -147,7 +195,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION refund_donation(uuid, text, numeric) IS
-    'Begins a refund: adds a pending row, to be completed or failed after the provider has answered. It counts against the rest from now on. idempotency_key: a retry with the same key returns the same row; amount: NULL for all that is left. Volatile. Errors: 22004, 23505 the key exists with other content, 23514 more than is left, 23514 it was not paid. Example: SELECT amount FROM refund_donation(''018f0000-0000-7000-8000-000000000001'', ''ticket-7'', 10)';
+$$Begins the refund of a donation, and returns the refund's pending row.
+
+The amount cannot be refunded again from now on. When the provider has answered, call `complete_donation` or `fail_donation` with the
+refund's id.
+Arguments:
+- donation_id: The donation to refund.
+- idempotency_key: A key of your choice. A retry with the same key returns the same row.
+- amount: The amount to refund. NULL means all that is left.
+Errors:
+- 22004: The key is NULL.
+- 23505: The key is stored with another donation or amount.
+- 23514: The donation does not exist or was not paid, or the amount exceeds what is left.
+Example:
+-- As the service:
+SELECT status, amount FROM refund_donation(:'paid_donation', 'ticket-7', 10);$$;
 
 GRANT EXECUTE ON FUNCTION complete_donation(uuid, text, numeric, text), fail_donation(uuid, text, boolean), submit_donation(uuid, text),
     refund_donation(uuid, text, numeric) TO service_role;
@@ -179,5 +241,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION donation_totals(text, uuid) IS
-    'Returns the totals of a target by currency: the number of donations, the amount given, the fees, the refunds and the rest. Counts only completed donations and refunds, and names no donor. For moderators of the target''s space, for the person that is the target, and for staff. Stable. Errors: 42501. Example: SELECT currency, received FROM donation_totals(''space'', ''018f0000-0000-7000-8000-000000000001'')';
+$$Returns the totals of a target's completed donations and refunds, by currency.
+
+It names no donor.
+Arguments:
+- target_type: `space`, `profile`, `post`, `event` or `workshop`.
+- target_id: The id of that target.
+Returns: One row for each currency: the number of donations, the amount given, the fees, the refunds, and the rest that the target received.
+Errors:
+- 42501: The caller is not staff, a moderator of the target's space, or the person who is the target.
+Example:
+-- As Ada:
+SELECT * FROM donation_totals('space', :'space');$$;
 GRANT EXECUTE ON FUNCTION donation_totals(text, uuid) TO authenticated, service_role;

@@ -99,5 +99,23 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION claim_due_pledges(int, timestamptz, numeric, jsonb) IS
-    'Gives a worker at most how_many pending donations to charge, which no other worker has: one for the present period of each due pledge, then those whose worker did not come back within setting community_core.spaces_charge_lease (seconds). A donation that is submitted, or was first claimed 24 hours ago, is not claimed again. Charge charged_amount with provider_key as the idempotency key, then call complete_donation, fail_donation or submit_donation. Missed periods are not charged. A pledge waits while its payment method, payer or target does not stand, and is cancelled if its target is gone; its donor is told. at: the time to go by; fee_rate, fixed_fees (by currency): the expected fee, which is added where the donor covers it. Volatile. Errors: 22023 a wrong fee. Example: SELECT id, charged_amount FROM claim_due_pledges(100)';
+$$Claims the due charges of pledges for a worker, so that no other worker gets them.
+
+It returns a pending donation for the present period of each due pledge; missed periods are not charged. Then it returns donations that were
+not finished within `spaces_charge_lease` seconds, unless they are submitted or were first claimed 24 hours ago.
+
+Charge `charged_amount` with `provider_key` as the idempotency key. Then call `complete_donation`, `fail_donation` or `submit_donation`.
+
+A pledge waits while its payment method, payer or target is unavailable, and is cancelled if its target is gone. Its donor is notified.
+Arguments:
+- how_many: The most rows to return.
+- at: The time that counts as the present.
+- fee_rate: The provider's expected share, which is added if the donor covers the fees.
+- fixed_fees: The expected fixed fee by currency, such as `{"EUR": 0.25}`. It is added in the same case.
+Errors:
+- 2201W: `how_many` is negative.
+- 22023: A fee is not valid.
+Example:
+-- As the service:
+SELECT charged_amount, currency, status FROM claim_due_pledges(100);$$;
 GRANT EXECUTE ON FUNCTION claim_due_pledges(int, timestamptz, numeric, jsonb) TO service_role;

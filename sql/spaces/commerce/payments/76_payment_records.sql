@@ -52,7 +52,20 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION rotate_keys(text, int, int) IS
-    'Hands a worker at most how_many rows that are encrypted under a key older than new_version, to be encrypted anew and given to store_rotated. key_rotations stores the position, so several workers get different rows, and one that stops is followed by any other; no row means that nothing is left but what another transaction holds. table_name: payment_methods or payout_accounts. Volatile. Errors: 23514 another table, or new_version below 2. Example: SELECT id, key_version, pii_ciphertext, pii_iv, pii_tag FROM rotate_keys(''payment_methods'', 2, 500)';
+$$Returns the next rows that are encrypted under an older key, for a worker to encrypt again and pass to `store_rotated`.
+
+`key_rotations` stores the position, so several workers get different rows, and any worker can continue for one that stopped. An empty
+result means that only rows locked by other transactions can be left.
+Arguments:
+- table_name: `payment_methods` or `payout_accounts`.
+- new_version: The version of the new key, at least 2.
+- how_many: The most rows to return.
+Errors:
+- 2201W: `how_many` is negative.
+- 23514: The table has another name, or `new_version` is less than 2.
+Example:
+-- As the service:
+SELECT key_version, pii_ciphertext, pii_iv, pii_tag FROM rotate_keys('payment_methods', 2);$$;
 
 CREATE OR REPLACE FUNCTION store_rotated(
     table_name text, new_version int, ids uuid[], old_ivs bytea[], ciphertexts bytea[], ivs bytea[], tags bytea[])
@@ -84,7 +97,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION store_rotated(text, int, uuid[], bytea[], bytea[], bytea[], bytea[]) IS
-    'Stores rows that rotate_keys returned, after the application has encrypted them under the key new_version. ids, old_ivs: as rotate_keys returned them; ciphertexts, ivs, tags: the new values, in the same order. A row that was changed since then stays as it is. Returns the number of stored rows. Volatile. Errors: 22023 incomplete, 23514 rotate_keys has not begun. Example: SELECT store_rotated(''payment_methods'', 2, ''{018f0000-0000-7000-8000-000000000001}'', ''{"\\x01"}'', ''{"\\x0a"}'', ''{"\\x02"}'', ''{"\\x0b"}'')';
+$$Stores rows that the application has encrypted under a new key, and returns their number.
+
+A row that has changed since `rotate_keys` returned it stays as it is.
+Arguments:
+- table_name: `payment_methods` or `payout_accounts`.
+- new_version: The version of the new key, at least 2.
+- ids, old_ivs: The `id` and `pii_iv` of each row, as `rotate_keys` returned them.
+- ciphertexts, ivs, tags: The new values, in the same order.
+Errors:
+- 22023: A value is missing, or a row keeps its old initialization vector.
+- 23514: `rotate_keys` has not begun this rotation.
+Example:
+-- As the service:
+SELECT store_rotated('payment_methods', 2, ARRAY[id], ARRAY[pii_iv], ARRAY['\x0a'::bytea], ARRAY['\x0b'::bytea], ARRAY['\x0c'::bytea])
+FROM rotate_keys('payment_methods', 2);$$;
 
 CREATE OR REPLACE FUNCTION key_versions(at timestamptz DEFAULT now())
 RETURNS TABLE (table_name text, key_version int, rows bigint, oldest timestamptz, due boolean)
@@ -99,7 +126,15 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     GROUP BY e.table_name, e.key_version ORDER BY e.table_name, e.key_version;
 $$;
 COMMENT ON FUNCTION key_versions(timestamptz) IS
-    'Returns the number of rows per table and key, the time of the oldest, and whether a new key is due, which is after a year. at: the time to go by. Stable. Example: SELECT table_name, key_version FROM key_versions() WHERE due';
+$$Returns the number of encrypted rows for each table and key, with the time of the oldest.
+
+`due` is true once the oldest row is a year old, and a new key is needed.
+Arguments:
+- at: The time that counts as the present.
+Errors: None.
+Example:
+-- As the service:
+SELECT table_name, key_version, rows, due FROM key_versions();$$;
 GRANT EXECUTE ON FUNCTION rotate_keys(text, int, int), key_versions(timestamptz),
     store_rotated(text, int, uuid[], bytea[], bytea[], bytea[], bytea[]) TO service_role;
 

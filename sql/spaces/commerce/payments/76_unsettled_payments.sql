@@ -27,7 +27,16 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     ORDER BY p.since, p.id;
 $$;
 COMMENT ON FUNCTION unsettled_payments(timestamptz) IS
-    'Returns the charges, refunds and payouts that have no definite result after 24 hours, the oldest first. external_id: set if the provider has accepted the payment; if_paid, if_failed: the statement that settles it. at: the time to go by. Stable. Example: SELECT provider_key, if_paid, if_failed FROM unsettled_payments()';
+$$Returns the charges, refunds and payouts that have no definite result after 24 hours, oldest first.
+Arguments:
+- at: The time that counts as the present.
+Returns: One row for each payment. `external_id` is set if the provider has accepted it. `if_paid` and `if_failed` are the statements that
+settle it.
+Errors: None.
+Example:
+-- As the service:
+SELECT amount FROM claim_payout_jobs(1);
+SELECT table_name, external_id FROM unsettled_payments(now() + interval '2 days') ORDER BY 1;$$;
 GRANT EXECUTE ON FUNCTION unsettled_payments(timestamptz) TO service_role;
 
 CREATE OR REPLACE FUNCTION check_unsettled_payments()

@@ -99,7 +99,14 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT r.* FROM @schema@.reported_payments r WHERE r.status = 'refund_due' ORDER BY r.updated_at, r.payment_id;
 $$;
 COMMENT ON FUNCTION refunds_due() IS
-    'Returns the reported payments that must go back, the longest waiting first. Refund each at the provider, then call report_refund. Stable. Example: SELECT payment_id, reason FROM refunds_due()';
+$$Returns the reported payments that must be refunded, the longest waiting first.
+
+Refund each at the provider, then call `report_refund`.
+Errors: None.
+Example:
+-- As the service:
+SELECT cancel_event(:'event');
+SELECT payment_id, reason FROM refunds_due();$$;
 
 CREATE OR REPLACE FUNCTION report_refund(payment_id text, refund_id text, fee_amount numeric DEFAULT NULL) RETURNS reported_payments
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -118,7 +125,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION report_refund(text, text, numeric) IS
-    'Records that a reported payment went back, by a refund or a chargeback, and takes it off the list of refunds_due. It cancels no ticket. Call it again when the fee arrives. refund_id: the provider''s id; fee_amount: the provider''s fee. NULL keeps the stored value. Returns the row. Volatile. Errors: 23514 no such payment, or a wrong fee. Example: SELECT report_refund(payment_id, ''re_1'') FROM refunds_due() LIMIT 1';
+$$Records the refund or chargeback of a reported payment, and returns the payment.
+
+The payment leaves `refunds_due`. The call cancels no ticket. Call it again when the fee arrives.
+Arguments:
+- payment_id: The provider's id of the payment.
+- refund_id: The provider's id of the refund. NULL keeps the stored value.
+- fee_amount: The provider's fee for the refund. NULL keeps the stored value.
+Errors:
+- 23514: The payment was not reported, or the fee is not valid.
+Example:
+-- As the service:
+SELECT status FROM report_refund('pi_ticket', 're_1');$$;
 GRANT EXECUTE ON FUNCTION refunds_due(), report_refund(text, text, numeric) TO service_role;
 
 CREATE OR REPLACE FUNCTION check_refunds_due()

@@ -61,7 +61,20 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION report_ticket_payment(uuid, text) IS
-    'Records the payment of a ticket. Books the ticket, also after its place was released, if one is free. Otherwise lists the payment in refunds_due, as a later cancellation of the ticket does. payment_id: the provider''s id; the same call again changes nothing. Returns the payment, with the status booked or refund_due. Volatile. Errors: 22004, 23505 the payment is for another ticket. Example: SELECT status, reason FROM report_ticket_payment(''6f1c7a0e-0000-4000-8000-000000000002'', ''pi_1'')';
+$$Records the payment of a ticket, and books the ticket.
+
+If its place was released, the ticket gets a free one. If it cannot be booked, or is cancelled later, the payment is listed in
+`refunds_due`. A second call changes nothing.
+Arguments:
+- ticket_id: The ticket.
+- payment_id: The provider's id of the payment.
+Returns: The payment, with the status `booked` or `refund_due`.
+Errors:
+- 22004: An argument is NULL.
+- 23505: The payment was reported for another ticket.
+Example:
+-- As the service:
+SELECT status, reason FROM report_ticket_payment(:'unpaid_ticket', 'pi_1');$$;
 
 CREATE OR REPLACE FUNCTION report_bounty_payment(bounty_id uuid, payment_id text) RETURNS reported_payments
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -84,5 +97,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION report_bounty_payment(uuid, text) IS
-    'Records the payment of a bounty, and funds it as fund_bounty does. If that is refused, or the bounty is refunded later, lists the payment in refunds_due. payment_id: the provider''s id; the same call again changes nothing. Returns the payment, with the status booked or refund_due. Volatile. Errors: 22004, 23505 the payment is for another bounty. Example: SELECT status, reason FROM report_bounty_payment(''018f0000-0000-7000-8000-000000000001'', ''pi_1'')';
+$$Records the payment of a bounty, and funds the bounty as `fund_bounty` does.
+
+If the funding is refused, or the bounty is refunded later, the payment is listed in `refunds_due`. A second call changes nothing.
+Arguments:
+- bounty_id: The bounty.
+- payment_id: The provider's id of the payment.
+Returns: The payment, with the status `booked` or `refund_due`.
+Errors:
+- 22004: An argument is NULL.
+- 23505: The payment was reported for another bounty.
+Example:
+-- As the service:
+SELECT status, reason FROM report_bounty_payment(:'bounty', 'pi_1');$$;
 GRANT EXECUTE ON FUNCTION report_ticket_payment(uuid, text), report_bounty_payment(uuid, text) TO service_role;

@@ -130,7 +130,11 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT a.id FROM @schema@.payout_accounts a WHERE a.profile_id = (SELECT auth.uid());
 $$;
 COMMENT ON FUNCTION own_payout_account_ids() IS
-    'The payout accounts of the caller. Stable. Example: SELECT count(*) FROM own_payout_account_ids()';
+$$Returns the ids of the caller's payout accounts.
+Errors: None.
+Example:
+-- As Ben:
+SELECT count(*) FROM own_payout_account_ids();$$;
 GRANT EXECUTE ON FUNCTION own_payout_account_ids() TO authenticated, service_role;
 CREATE POLICY payout_jobs_select_own ON payout_jobs
     FOR SELECT TO authenticated USING (payout_account_id = ANY (ARRAY(SELECT own_payout_account_ids())));

@@ -26,7 +26,20 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION enqueue_payout(text, uuid, numeric, text, timestamptz) IS
-    'Queues a payout once per idempotency key and returns its job, on a retry the same one. amount: more than 0, with the decimals of its currency; scheduled_for: not to be paid before, NULL is now. Volatile. Errors: 23503 no such account, 23505 the key exists with other content, 23514 not an amount. Example: SELECT id FROM enqueue_payout(''bounty:7'', ''018f0000-0000-7000-8000-000000000001'', 50, ''EUR'')';
+$$Queues a payout once, and returns its job.
+Arguments:
+- idempotency_key: A key of your choice. A retry with the same key returns the same row.
+- payout_account_id: The account that receives the money.
+- amount: The amount, which must be positive and fit its currency.
+- currency: The currency, as a code of ISO 4217.
+- scheduled_for: The earliest time of the payment. NULL means now.
+Errors:
+- 23503: The account does not exist.
+- 23505: The key is stored with other values.
+- 23514: The amount or the currency is not valid.
+Example:
+-- As the service:
+SELECT status, amount FROM enqueue_payout('fee:2', :'account', 50, 'EUR');$$;
 
 CREATE OR REPLACE FUNCTION may_send_payout(first_sent_at timestamptz, external_id text, at timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
@@ -92,7 +105,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION claim_payout_jobs(int, timestamptz) IS
-    'Gives a worker at most how_many jobs that no other worker has: of each verified and active account its oldest, and none while one of the account is under way or waits to be tried again. The jobs of a person who is soft-deleted or banned from the site wait. A job not finished within setting community_core.spaces_payout_lease (seconds) can be claimed again, unless it is submitted or its provider_key is 24 hours old; after community_core.spaces_payout_attempts it is dead. Pay with provider_key as the idempotency key. at: the time to go by. Volatile. Example: SELECT id, attempts FROM claim_payout_jobs(10)';
+$$Claims payouts for a worker, so that no other worker gets them.
+
+It returns the oldest job of each verified and active account, unless a job of that account is under way or waits for a retry. The jobs of a
+person who is soft-deleted or banned from the site wait. Pay with `provider_key` as the idempotency key.
+
+A job that is not finished within `spaces_payout_lease` seconds can be claimed again, unless it is submitted or its `provider_key` is 24
+hours old. After `spaces_payout_attempts` attempts it is dead.
+Arguments:
+- how_many: The most rows to return.
+- at: The time that counts as the present.
+Errors:
+- 2201W: `how_many` is negative.
+Example:
+-- As the service:
+SELECT amount, currency, attempts FROM claim_payout_jobs(10);$$;
 
 CREATE OR REPLACE FUNCTION submit_payout_job(job_id uuid, attempt int, external_id text) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -108,7 +135,20 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION submit_payout_job(uuid, int, text) IS
-    'Records that the provider has accepted a payout and decides later. The job is not claimed again; end it with finish_payout_job. attempt: as claim_payout_jobs gave it; external_id: the provider''s id. Returns false if the claim has passed on, the result is known, or the job has another external_id. Volatile. Errors: 22004, 23505 another payout has that external_id. Example: SELECT submit_payout_job(id, attempts, ''po_1'') FROM claim_payout_jobs(1)';
+$$Records that the provider has accepted a payout and decides later.
+
+The job is not claimed again. End it with `finish_payout_job`.
+Arguments:
+- job_id: The job.
+- attempt: The number of the attempt, as the claim returned it.
+- external_id: The provider's id of the payment.
+Returns: False if the claim has passed to another worker, the result is known, or the job has another `external_id`.
+Errors:
+- 22004: `external_id` is NULL.
+- 23505: Another payout has that `external_id`.
+Example:
+-- As the service:
+SELECT submit_payout_job(id, attempts, 'po_1') FROM claim_payout_jobs(1);$$;
 
 CREATE OR REPLACE FUNCTION finish_payout_job(
     job_id uuid, attempt int, external_id text DEFAULT NULL, failure text DEFAULT NULL, at timestamptz DEFAULT now(),
@@ -154,7 +194,24 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION finish_payout_job(uuid, int, text, text, timestamptz, boolean) IS
-    'Records the result of the latest claim: paid, with the provider''s external_id, or failed with the reason, to be tried again after setting community_core.spaces_payout_backoff seconds, doubled with each attempt. Call it again if the result changes; a paid job that fails is dead. attempt: as claim_payout_jobs gave it; definite: the provider says that the money did not arrive, so the job gets a new provider_key. Returns false if the claim has passed to another worker or the result is not new. Volatile. Errors: 22023, 23505 another payout has that external_id. Example: SELECT finish_payout_job(id, attempts, external_id => ''po_1'') FROM claim_payout_jobs(1)';
+$$Records the result of a payout's latest claim.
+
+A failed payout is tried again after `spaces_payout_backoff` seconds, doubled with each attempt. Call the function again if the result
+changes. A paid job that fails is dead.
+Arguments:
+- job_id: The job.
+- attempt: The number of the attempt, as the claim returned it.
+- external_id: The provider's id of the payment, if it was paid.
+- failure: The reason, if it failed.
+- at: The time that counts as the present.
+- definite: True if the provider says that the money did not arrive. The job then gets a new `provider_key`.
+Returns: False if the claim has passed to another worker, or the result is not new.
+Errors:
+- 22023: The call has both `external_id` and `failure`, or neither.
+- 23505: Another payout has that `external_id`.
+Example:
+-- As the service:
+SELECT finish_payout_job(id, attempts, external_id => 'po_1') FROM claim_payout_jobs(1);$$;
 
 CREATE OR REPLACE FUNCTION retry_payout_job(job_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -176,7 +233,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION retry_payout_job(uuid) IS
-    'Queues a dead payout again, with as many attempts as at first and the same keys. Returns false if it is not dead, or, with a warning, if another request could pay it twice. Volatile. Example: SELECT retry_payout_job(id) FROM payout_jobs WHERE status = ''dead''';
+$$Queues a dead payout again, with the same keys and the full number of attempts.
+Arguments:
+- job_id: The job.
+Returns: False if the job is not dead. It is also false, with a warning, if another attempt could pay twice.
+Errors: None.
+Example:
+-- As the service:
+SELECT id AS job, attempts FROM claim_payout_jobs(1) \gset
+SELECT finish_payout_job(:'job', :attempts, external_id => 'po_1') AS paid;
+SELECT finish_payout_job(:'job', :attempts, failure => 'returned', definite => true) AS came_back;
+SELECT retry_payout_job(:'job');$$;
 GRANT EXECUTE ON FUNCTION enqueue_payout(text, uuid, numeric, text, timestamptz), claim_payout_jobs(int, timestamptz),
     submit_payout_job(uuid, int, text), finish_payout_job(uuid, int, text, text, timestamptz, boolean), retry_payout_job(uuid)
     TO service_role;

@@ -212,7 +212,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION delete_comment(uuid) IS
-    'Hides one''s own comment, or that of a blocked person on one''s own post, from all but moderators; a tombstone stays above its answers. restore_content undoes the author''s own deletion for a day. Returns whether there was one. Volatile. Errors: 42501 not signed in or banned. Example: SELECT delete_comment(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Hides a comment from everybody but moderators.
+
+The comment must be the caller's, or that of a blocked person on the caller's post. A tombstone stays above its replies. `restore_content`
+undoes an author's own deletion for a day.
+Arguments:
+- comment_id: The comment.
+Returns: False if there is no such comment, or it was already deleted.
+Errors:
+- 42501: The caller is not signed in, or is banned from the site.
+Example:
+-- As Ben:
+SELECT delete_comment(:'comment');$$;
 GRANT EXECUTE ON FUNCTION delete_comment(uuid) TO authenticated;
 
 -- The order keeps each plan on the index of authors, also where few people wrote everything.

@@ -180,7 +180,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION move_comment(uuid, uuid) IS
-    'Moves a comment with its answers below another comment on the same post, or to begin a thread of its own; by moderators. parent_id: NULL for a thread of its own. Returns whether it moved. Volatile. Errors: 23503 another post''s comment, 23514 below itself or too deep, 42501 not a moderator of its space, or no such comment. Example: SELECT move_comment(''0199a7c2-0000-7000-8000-000000000001'', NULL)';
+$$Moves a comment with its replies within its post, and returns whether it moved.
+Arguments:
+- comment_id: The comment.
+- parent_id: The new parent comment. NULL starts a new thread.
+Errors:
+- 23503: The parent is not a comment on the same post.
+- 23514: The comment would be below itself, or too deep.
+- 42501: The comment does not exist, or the caller does not moderate its space.
+Example:
+-- As Ada:
+SELECT move_comment(:'reply', NULL);$$;
 GRANT EXECUTE ON FUNCTION move_comment(uuid, uuid) TO authenticated, service_role;
 
 -- Tells of comments that the caller does not see no more than the visible answers' paths do.
@@ -210,7 +220,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION answered_comments(uuid) IS
-    'Returns the positions of hidden comments that have a visible reply below them; for comment_thread. Stable. Example: SELECT count(*) FROM answered_comments(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Returns the positions of a post's hidden comments that have a visible reply below them.
+
+Applications call `comment_thread`, which uses this function.
+Arguments:
+- post_id: The post.
+Errors: None.
+Example:
+-- As Ben:
+SELECT delete_comment(:'comment');
+SELECT count(*) FROM answered_comments(:'question');$$;
 GRANT EXECUTE ON FUNCTION answered_comments(uuid) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION comment_thread(post_id uuid)
@@ -233,5 +252,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION comment_thread(uuid) IS
-    'The comments on a post and on its answers that the caller sees, each thread in order; above an answer to a comment that the caller does not see stands a tombstone without author, body, state and time. depth: 1 for what begins a thread. Stable. Example: SELECT depth, body FROM comment_thread(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Returns the comments that the caller can read on a post and its answers, each thread in order.
+
+A thread's first comment has the `depth` 1. A hidden comment with a visible reply appears as a tombstone, without author, body, state and
+time.
+Arguments:
+- post_id: The post.
+Errors: None.
+Example:
+-- As a guest:
+SELECT depth, body FROM comment_thread(:'question');$$;
 GRANT EXECUTE ON FUNCTION comment_thread(uuid) TO anon, authenticated, service_role;

@@ -141,7 +141,20 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION send_message(uuid, text, jsonb) IS
-    'Sends a direct message, and creates the thread if there is none. attachments: a list of at most 20. Returns the message. Volatile. Errors: 23503 no such person, 23514 to oneself, nothing said or too much, 42501 not signed in, banned from the site, or one has blocked the other. Example: SELECT send_message(''00000000-0000-4000-8000-000000000002'', ''Hello'')';
+$$Sends a direct message, and returns its id.
+
+It creates the thread if the two people have none.
+Arguments:
+- recipient_id: The recipient, by the id of the account.
+- body: The text, in at most 10,000 characters. It may be blank if there are attachments.
+- attachments: A JSON array of at most 20 entries of your own design.
+Errors:
+- 23503: The recipient does not exist.
+- 23514: The recipient is the caller, or the message is empty or too large.
+- 42501: The caller is not signed in or is banned from the site, or one of the two blocks the other.
+Example:
+-- As Ada:
+SELECT send_message(:'ben', 'No, thanks.') IS NOT NULL AS sent;$$;
 GRANT EXECUTE ON FUNCTION send_message(uuid, text, jsonb) TO authenticated;
 
 CREATE OR REPLACE FUNCTION delete_message(message_id uuid) RETURNS boolean
@@ -153,7 +166,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION delete_message(uuid) IS
-    'Takes one of the caller''s own messages out of the thread, for both. For 12 months it stays for the service, which investigates abuse. Returns whether there was one. Volatile. Example: SELECT delete_message(id) FROM direct_message_messages WHERE sender_id = auth.uid()';
+$$Deletes one of the caller's messages for both people, and returns whether there was one.
+
+The service can read it for 12 more months, to investigate abuse.
+Arguments:
+- message_id: The message.
+Errors: None.
+Example:
+-- As Ben:
+SELECT delete_message(:'message');$$;
 GRANT EXECUTE ON FUNCTION delete_message(uuid) TO authenticated;
 
 CREATE OR REPLACE FUNCTION mark_thread_read(thread_id uuid) RETURNS bigint
@@ -174,7 +195,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION mark_thread_read(uuid) IS
-    'Marks the other person''s messages in a thread as read, and returns their number. Volatile. Example: SELECT mark_thread_read(id) FROM direct_messages';
+$$Marks the other person's messages in a thread as read, and returns their number.
+Arguments:
+- thread_id: The thread, by its id in `direct_messages`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT mark_thread_read(:'thread');$$;
 GRANT EXECUTE ON FUNCTION mark_thread_read(uuid) TO authenticated;
 
 -- A message is reported by whom it was sent to, also once its sender has deleted it.

@@ -20,7 +20,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION inbox(timestamptz, uuid, integer) IS
-    'Returns a page of the caller''s threads that have messages, the latest first. before_at, before_id: last_message_at and id of the last thread of the page before; page_size: at most 100. Stable. Example: SELECT id, last_message_at FROM inbox()';
+$$Returns a page of the caller's threads that have messages, the latest activity first.
+Arguments:
+- before_at, before_id: The `last_message_at` and `id` of the last thread of the previous page. NULL means the first page.
+- page_size: The most rows to return, up to 100.
+Errors: None.
+Example:
+-- As Ada:
+SELECT status FROM inbox();$$;
 GRANT EXECUTE ON FUNCTION inbox(timestamptz, uuid, integer) TO authenticated;
 
 CREATE OR REPLACE FUNCTION thread_messages(thread_id uuid, before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
@@ -34,5 +41,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION thread_messages(uuid, uuid, integer) IS
-    'Returns a page of the messages of a thread, newest first. before_id: the last message of the page before; page_size: at most 100. Stable. Example: SELECT m.body FROM inbox() t, thread_messages(t.id) m';
+$$Returns a page of a thread's messages, newest first.
+Arguments:
+- thread_id: The thread, by its id in `direct_messages`.
+- before_id: The last message of the previous page. NULL means the first page.
+- page_size: The most rows to return, up to 100.
+Errors: None.
+Example:
+-- As Ada:
+SELECT body FROM thread_messages(:'thread');$$;
 GRANT EXECUTE ON FUNCTION thread_messages(uuid, uuid, integer) TO authenticated, service_role;

@@ -108,7 +108,22 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION sanction_content(text, uuid, text, text, timestamptz) IS
-    'Hides a post, answer or comment, for moderators of its space. type: removal or quarantine; reason: its author reads it; expires_at: the end, NULL for none. A sanction of deleted content takes effect if the author restores it. Returns the sanction. Volatile. Errors: 42501 not allowed, one''s own, or an owner''s; 42501 there is none; 22023 another target_type; 23514 another type, a blank reason, or an end that has passed. Example: SELECT id FROM sanction_content(''post'', ''20000000-0000-4000-8000-000000000001'', ''quarantine'', ''Under review'', now() + interval ''2 days'')';
+$$Hides a post, answer or comment, and returns the sanction.
+
+A sanction of deleted content takes effect if the author restores it.
+Arguments:
+- target_type: `post`, `answer` or `comment`.
+- target_id: The id of that content.
+- type: `removal` or `quarantine`.
+- reason: The reason, which the author reads.
+- expires_at: The end of the sanction. NULL means no end.
+Errors:
+- 22023: `target_type` has another value.
+- 23514: The type has another value, the reason is blank, or the end has passed.
+- 42501: The content does not exist, the caller does not moderate its space or wrote it, or a moderator acts against an owner.
+Example:
+-- As Ada:
+SELECT type, status FROM sanction_content('comment', :'comment', 'removal', 'Off topic');$$;
 GRANT EXECUTE ON FUNCTION sanction_content(text, uuid, text, text, timestamptz) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION restore_content(target_type text, target_id uuid) RETURNS boolean
@@ -136,7 +151,20 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION restore_content(text, uuid) IS
-    'Restores a post, answer or comment that the caller deleted within the last day. Held content stays held, and sanctions still apply. target_type: post, answer or comment. Returns false if it is not deleted. Volatile. Errors: 22023 another type, 42501 there is none, the thread is locked, or the caller has lost access or is blocked there. Example: SELECT restore_content(''post'', ''0199a7c2-0000-7000-8000-000000000001'')';
+$$Restores a post, answer or comment that the caller deleted within the last day.
+
+Held content stays held, and sanctions still apply.
+Arguments:
+- target_type: `post`, `answer` or `comment`.
+- target_id: The id of that content.
+Returns: False if the caller did not delete the content within the last day.
+Errors:
+- 22023: `target_type` has another value.
+- 42501: The content does not exist, the thread is locked, or the caller has lost access or is blocked there.
+Example:
+-- As Ben:
+SELECT delete_answer(:'answer');
+SELECT restore_content('answer', :'answer');$$;
 GRANT EXECUTE ON FUNCTION restore_content(text, uuid) TO authenticated;
 
 CREATE OR REPLACE FUNCTION pin_post(post_id uuid, pinned boolean DEFAULT true) RETURNS boolean
@@ -149,7 +177,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION pin_post(uuid, boolean) IS
-    'Puts a post above the others of its space, or takes it down again, as a moderator. Returns whether it changed anything. Volatile. Errors: 42501. Example: SELECT pin_post(id) FROM posts LIMIT 1';
+$$Pins a post above the others of its space, and returns whether that changed anything.
+Arguments:
+- post_id: The post.
+- pinned: False unpins the post.
+Errors:
+- 42501: The post does not exist, or the caller does not moderate its space.
+Example:
+-- As Ada:
+SELECT pin_post(:'question');$$;
 
 CREATE OR REPLACE FUNCTION lock_thread(post_id uuid, locked boolean DEFAULT true) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -161,7 +197,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION lock_thread(uuid, boolean) IS
-    'Lets only moderators answer, comment, edit and restore in a thread, or everybody again, as a moderator. Returns whether it changed anything. Volatile. Errors: 42501. Example: SELECT lock_thread(id) FROM posts LIMIT 1';
+$$Locks a post's thread, and returns whether that changed anything.
+
+Only moderators can answer, comment, edit and restore in a locked thread.
+Arguments:
+- post_id: The post.
+- locked: False unlocks the thread.
+Errors:
+- 42501: The post does not exist, or the caller does not moderate its space.
+Example:
+-- As Ada:
+SELECT lock_thread(:'question');$$;
 GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean), lock_thread(uuid, boolean) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_moderator_of_post(post_id uuid) RETURNS void

@@ -55,7 +55,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION claim_report(uuid) IS
-    'Claims a case for the caller, by the id of any of its reports, so that other moderators see it. Returns that report. Volatile. Errors: 23514 resolved, or claimed by another; 42501 the caller does not moderate there or is whom it is about. Example: SELECT claim_report(report_id) FROM report_cases LIMIT 1';
+$$Claims a case for the caller, so that other moderators see who handles it, and returns the report.
+Arguments:
+- report_id: Any report of the case.
+Errors:
+- 23514: The case is resolved, or another person has claimed it.
+- 42501: The report does not exist, the caller does not moderate its space, or the case is about the caller.
+Example:
+-- As Ada:
+SELECT status FROM claim_report(:'report');$$;
 GRANT EXECUTE ON FUNCTION claim_report(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION resolve_report(report_id uuid, resolution text, notes text DEFAULT NULL) RETURNS reports
@@ -93,7 +101,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION resolve_report(uuid, text, text) IS
-    'Ends a case with all its reports, as a moderator whom it is not about. resolution: upheld or dismissed; notes: the reporters read them. Of what automod held for review, dismissed publishes and upheld removes it; for anything else call sanction_content or sanction. Returns the report. Volatile. Errors: 22023 another resolution, 23514 it is resolved, 42501. Example: SELECT resolve_report(report_id, ''dismissed'') FROM report_cases LIMIT 1';
+$$Ends a case with all its reports, and returns the report.
+
+If an automatic rule held the content for review, `dismissed` publishes it and `upheld` removes it. For any other action, call
+`sanction_content` or `sanction`.
+Arguments:
+- report_id: Any report of the case.
+- resolution: `upheld` or `dismissed`.
+- notes: The explanation, which the reporters read.
+Errors:
+- 22023: `resolution` has another value.
+- 23514: The case is already resolved.
+- 42501: The report does not exist, the caller does not moderate its space, or the case is about the caller.
+Example:
+-- As Ada:
+SELECT status, resolution_notes FROM resolve_report(:'report', 'upheld', 'No advertisements');$$;
 GRANT EXECUTE ON FUNCTION resolve_report(uuid, text, text) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION tell_moderators() RETURNS trigger

@@ -154,7 +154,21 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION notify(uuid, text, jsonb, uuid) IS
-    'Notifies a person on each channel (in_app, email, push) that the person''s preferences for the type, in that space or everywhere, leave on. payload: the ids of the rows that it concerns; space_id: NULL if it concerns no space. Does nothing if profile_id is NULL. Volatile. Errors: 23503 no such person or space, 23514 a type that is not words joined by dots. Example: SELECT notify(id, ''badge.awarded'', ''{"badge": "teacher"}'') FROM profiles LIMIT 1';
+$$Notifies a person on each channel that the person's preferences leave on for the type.
+
+The channels are `in_app`, `email` and `push`. Preferences apply to one space or to all.
+Arguments:
+- profile_id: The person, by the id of the account. NULL notifies nobody.
+- type: The type, as words joined by dots.
+- payload: The ids of the rows that the notification is about, as a JSON object.
+- space_id: The space that the notification is about, or NULL.
+Errors:
+- 23503: The person or the space does not exist.
+- 23514: The type has another form.
+Example:
+-- As the service:
+SELECT notify(:'ben', 'badge.awarded', '{"badge": "teacher"}');
+SELECT channel FROM notifications WHERE type = 'badge.awarded' ORDER BY 1;$$;
 GRANT EXECUTE ON FUNCTION notify(uuid, text, jsonb, uuid) TO service_role;
 
 CREATE OR REPLACE FUNCTION mark_read(notification_id uuid) RETURNS boolean
@@ -166,7 +180,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION mark_read(uuid) IS
-    'Marks one of the caller''s notifications as read. Returns false if there is no such unread one. Volatile. Example: SELECT mark_read(id) FROM notifications WHERE read_at IS NULL LIMIT 1';
+$$Marks one of the caller's notifications as read, and returns false if there is no such unread one.
+Arguments:
+- notification_id: The notification.
+Errors: None.
+Example:
+-- As Ada:
+SELECT mark_read(id) FROM notifications WHERE type = 'message.received' AND channel = 'in_app';$$;
 GRANT EXECUTE ON FUNCTION mark_read(uuid) TO authenticated;
 
 CREATE OR REPLACE FUNCTION mark_all_read(space_id uuid DEFAULT NULL) RETURNS bigint
@@ -187,7 +207,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION mark_all_read(uuid) IS
-    'Marks all of the caller''s notifications as read, or those of one space; returns how many. Volatile. Example: SELECT mark_all_read()';
+$$Marks the caller's unread notifications of the channel `in_app` as read, and returns their number.
+Arguments:
+- space_id: The space. NULL means all notifications.
+Errors: None.
+Example:
+-- As Ada:
+SELECT mark_all_read();$$;
 GRANT EXECUTE ON FUNCTION mark_all_read(uuid) TO authenticated;
 
 -- Rows are marked, not times compared: what commits late is in the next digest, and nothing is in two.
@@ -207,5 +233,12 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION take_digest(uuid) IS
-    'Returns a digest of unread notifications that were in no digest before: their number per space and type, and the time, newest first. The next call returns only newer ones. For the service, which sends it. Volatile. Example: SELECT d.* FROM profiles p, LATERAL take_digest(p.id) d';
+$$Returns a digest of a person's unread notifications, and leaves them out of later digests.
+Arguments:
+- profile_id: The person, by the id of the account.
+Returns: One row for each space and type, newest first, with the number of notifications and the times of the first and the last.
+Errors: None.
+Example:
+-- As the service:
+SELECT type, unread FROM take_digest(:'ada') ORDER BY type;$$;
 GRANT EXECUTE ON FUNCTION take_digest(uuid) TO service_role;

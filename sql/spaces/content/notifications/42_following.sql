@@ -162,5 +162,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION mark_seen(uuid) IS
-    'Notes a visit of the caller: nothing is unread there. follow_id: NULL for all that the caller follows. Returns how many. Volatile. Example: SELECT mark_seen()';
+$$Marks what the caller follows as read, and returns the number of marked follows.
+Arguments:
+- follow_id: One row of `follows`. NULL means all that the caller follows.
+Errors: None.
+Example:
+-- As Ada:
+SELECT mark_seen();$$;
 GRANT EXECUTE ON FUNCTION mark_seen(uuid) TO authenticated;

@@ -140,5 +140,12 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION send_announcements() IS
-    'Notifies the next 500 recipients of the oldest announcement to a large audience. Returns whether more are waiting: commit and call it again, as maintain() does. Volatile. Example: SELECT send_announcements()';
+$$Notifies the next 500 recipients of the oldest announcement to a large audience.
+
+`maintain()` calls it.
+Returns: True if more recipients are waiting. Commit and call it again in that case.
+Errors: None.
+Example:
+-- As the service:
+SELECT send_announcements();$$;
 GRANT EXECUTE ON FUNCTION send_announcements() TO service_role;

@@ -51,7 +51,18 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     ORDER BY n.id LIMIT due_notifications.how_many;
 $$;
 COMMENT ON FUNCTION due_notifications(int, timestamptz) IS
-    'Returns at most how_many e-mails and pushes to send, the oldest first. Leaves out news whose time has passed, accepted offers and invitations, past obstacles of pledges, and soft-deleted accounts. It claims nothing: send each row, then set its delivery_status. at: the time to go by. Stable. Example: SELECT id, channel FROM due_notifications(100)';
+$$Returns the e-mails and pushes to send, oldest first.
+
+It leaves out news whose time has passed, accepted offers and invitations, past obstacles of pledges, and soft-deleted accounts. It claims
+nothing: send each row, then set its `delivery_status`.
+Arguments:
+- how_many: The most rows to return.
+- at: The time that counts as the present.
+Errors:
+- 2201W: `how_many` is negative.
+Example:
+-- As the service:
+SELECT channel FROM due_notifications(100) WHERE type = 'message.received' ORDER BY 1;$$;
 GRANT EXECUTE ON FUNCTION due_notifications(int, timestamptz) TO service_role;
 
 -- Reads only the head of each channel, because an application without a worker keeps all its rows pending.

@@ -95,7 +95,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_read_post(uuid) IS
-    'Checks whether the policies of posts show the post to the caller. NULL gives NULL. Stable. Example: SELECT may_read_post(id) FROM posts';
+$$Checks whether the policies of `posts` show a post to the caller.
+Arguments:
+- post_id: The post.
+Errors: None.
+Example:
+-- As a guest:
+SELECT may_read_post(:'question') AS published, may_read_post(:'post') AS quarantined;$$;
 GRANT EXECUTE ON FUNCTION may_read_post(uuid) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_writer_of_row() RETURNS trigger
@@ -173,5 +179,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION delete_post(uuid) IS
-    'Takes one''s own post, with what stands under it, out of everybody''s sight but the moderators''. restore_content undoes it for a day. Returns whether there was one. Volatile. Errors: 42501 not signed in or banned. Example: SELECT delete_post(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Hides one of the caller's posts, with its answers and comments, from everybody but moderators.
+
+`restore_content` undoes the deletion for a day.
+Arguments:
+- post_id: The post.
+Returns: False if the caller has no such post, or it was already deleted.
+Errors:
+- 42501: The caller is not signed in, or is banned from the site.
+Example:
+-- As Ada:
+SELECT delete_post(:'question');$$;
 GRANT EXECUTE ON FUNCTION delete_post(uuid) TO authenticated;

@@ -7,7 +7,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_read_answer(uuid) IS
-    'Checks whether the policies of answers show the answer to the caller. NULL gives NULL. Stable. Example: SELECT may_read_answer(id) FROM answers';
+$$Checks whether the policies of `answers` show an answer to the caller.
+Arguments:
+- answer_id: The answer.
+Errors: None.
+Example:
+-- As a guest:
+SELECT may_read_answer(:'answer');$$;
 GRANT EXECUTE ON FUNCTION may_read_answer(uuid) TO anon, authenticated, service_role;
 
 -- The triggers of a new row refuse a parent that the caller cannot read, so the policy reads it with the owner's rights.

@@ -134,15 +134,36 @@ SELECT community_core.create_counter('answers', 'question_id', 'questions', 'ans
 CREATE OR REPLACE FUNCTION answers(questions) RETURNS SETOF answers LANGUAGE sql STABLE AS $$
     SELECT a.* FROM @schema@.answers a WHERE a.question_id OPERATOR(pg_catalog.=) $1.post_id
 $$;
-COMMENT ON FUNCTION answers(questions) IS 'The answers to a question that the caller can read, for requests that embed them. Stable. Example: SELECT count(a) FROM questions q, answers(q) a';
+COMMENT ON FUNCTION answers(questions) IS
+$$Returns the answers to a question that the caller can read, for requests that embed them.
+Arguments:
+- $1: A row of `questions`.
+Errors: None.
+Example:
+-- As a guest:
+SELECT a.body FROM questions q, answers(q) a;$$;
 CREATE OR REPLACE FUNCTION answers(posts) RETURNS SETOF answers LANGUAGE sql STABLE AS $$
     SELECT a.* FROM @schema@.answers a WHERE a.question_id OPERATOR(pg_catalog.=) $1.id
 $$;
-COMMENT ON FUNCTION answers(posts) IS 'The answers to a post that is a question, for requests that embed them. Stable. Example: SELECT count(a) FROM posts p, answers(p) a';
+COMMENT ON FUNCTION answers(posts) IS
+$$Returns the answers to a post that the caller can read, for requests that embed them.
+Arguments:
+- $1: A row of `posts`.
+Errors: None.
+Example:
+-- As a guest:
+SELECT p.title, a.body FROM posts p, answers(p) a;$$;
 CREATE OR REPLACE FUNCTION questions(answers) RETURNS SETOF questions ROWS 1 LANGUAGE sql STABLE AS $$
     SELECT q.* FROM @schema@.questions q WHERE q.post_id OPERATOR(pg_catalog.=) $1.question_id
 $$;
-COMMENT ON FUNCTION questions(answers) IS 'The question of an answer, for requests that embed it. Stable. Example: SELECT (questions(a)).closed_at FROM answers a';
+COMMENT ON FUNCTION questions(answers) IS
+$$Returns the question of an answer, for requests that embed it.
+Arguments:
+- $1: A row of `answers`.
+Errors: None.
+Example:
+-- As a guest:
+SELECT a.body, q.closed_at FROM answers a, questions(a) q;$$;
 GRANT EXECUTE ON FUNCTION answers(questions), answers(posts), questions(answers) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION make_question() RETURNS trigger
@@ -202,47 +223,6 @@ CREATE OR REPLACE TRIGGER answers_prepare
 CREATE OR REPLACE TRIGGER answers_record_activity
     AFTER INSERT ON answers FOR EACH ROW EXECUTE FUNCTION record_activity();
 
-CREATE OR REPLACE FUNCTION require_privilege_on(post_id uuid, action text) RETURNS void
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    IF NOT EXISTS (SELECT FROM @schema@.posts p
-                   WHERE p.id = require_privilege_on.post_id
-                     AND (@schema@.has_privilege(auth.uid(), p.space_id, action) OR @schema@.may_moderate(p.space_id))) THEN
-        RAISE EXCEPTION 'there is no post % that you may %', post_id, action USING ERRCODE = 'insufficient_privilege',
-            HINT = 'Earn the reputation that privilege_thresholds requires, or ask a moderator.';
-    END IF;
-END;
-$$;
-COMMENT ON FUNCTION require_privilege_on(uuid, text) IS
-    'Refuses who does not have the privilege in the post''s space; for other functions. Stable. Errors: 22023 no such action, 42501. Example: SELECT require_privilege_on(''0199a7c2-0000-7000-8000-000000000001'', ''close'')';
-
-CREATE OR REPLACE FUNCTION close_question(question_id uuid, reason text) RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM @schema@.require_privilege_on(question_id, 'close');
-    UPDATE @schema@.questions q SET closed_at = now(), close_reason = reason,
-           closed_by = (SELECT p.id FROM @schema@.profiles p WHERE p.id = auth.uid())
-    WHERE q.post_id = question_id AND q.closed_at IS NULL;
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION close_question(uuid, text) IS
-    'Closes a question: it takes no more answers. By who has the privilege close. reason: not blank, at most 1,000 characters. Returns whether it was open. Volatile. Errors: 23514 no reason, 42501 no privilege or no such question. Example: SELECT close_question(''0199a7c2-0000-7000-8000-000000000001'', ''asked before'')';
-GRANT EXECUTE ON FUNCTION close_question(uuid, text) TO authenticated, service_role;
-
-CREATE OR REPLACE FUNCTION reopen_question(question_id uuid) RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM @schema@.require_privilege_on(question_id, 'close');
-    UPDATE @schema@.questions q SET closed_at = NULL, close_reason = NULL, closed_by = NULL
-    WHERE q.post_id = question_id AND q.closed_at IS NOT NULL;
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION reopen_question(uuid) IS
-    'Lets a closed question take answers again. By who has the privilege close. Returns whether it was closed. Volatile. Errors: 42501 no privilege or no such question. Example: SELECT reopen_question(''0199a7c2-0000-7000-8000-000000000001'')';
-GRANT EXECUTE ON FUNCTION reopen_question(uuid) TO authenticated, service_role;
-
 CREATE OR REPLACE FUNCTION delete_answer(answer_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -252,5 +232,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION delete_answer(uuid) IS
-    'Takes one''s own answer out of everybody''s sight but the moderators''; it is no longer accepted. Returns whether there was one. Volatile. Errors: 42501 not signed in or banned. Example: SELECT delete_answer(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Hides one of the caller's answers from everybody but moderators.
+
+An accepted answer loses its acceptance.
+Arguments:
+- answer_id: The answer.
+Returns: False if the caller has no such answer, or it was already deleted.
+Errors:
+- 42501: The caller is not signed in, or is banned from the site.
+Example:
+-- As Ben:
+SELECT delete_answer(:'answer');$$;
 GRANT EXECUTE ON FUNCTION delete_answer(uuid) TO authenticated;

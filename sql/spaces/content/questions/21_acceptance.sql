@@ -119,7 +119,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION accept_answer(uuid) IS
-    'Accepts an answer in place of any other of its question; by who asked, or a moderator. Its author earns the setting community_core.spaces_accepted_answer_points, unless it is who asked. Returns whether it changed anything. Volatile. Errors: 42501 neither, or no such answer; 23514 an answer that is not published. Example: SELECT accept_answer(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Accepts an answer in place of any other, and returns whether that changed anything.
+
+Its author earns `spaces_accepted_answer_points` points, unless the author also asked the question.
+Arguments:
+- answer_id: The answer.
+Errors:
+- 23514: The answer is not published.
+- 42501: The answer does not exist, or the caller is neither the question's author nor a moderator.
+Example:
+-- As Ada:
+SELECT accept_answer(:'answer');$$;
 GRANT EXECUTE ON FUNCTION accept_answer(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION unaccept_answer(question_id uuid) RETURNS boolean
@@ -133,5 +143,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION unaccept_answer(uuid) IS
-    'Takes the acceptance of a question''s answer back, with the reputation it gave; by who asked, or a moderator. Returns whether one was accepted. Volatile. Errors: 42501 neither, or no such question. Example: SELECT unaccept_answer(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Withdraws the acceptance of a question's answer with its points, and returns whether an answer was accepted.
+Arguments:
+- question_id: The question, by the id of its post.
+Errors:
+- 42501: The question does not exist, or the caller is neither its author nor a moderator.
+Example:
+-- As Ada:
+SELECT accept_answer(:'answer');
+SELECT unaccept_answer(:'question');$$;
 GRANT EXECUTE ON FUNCTION unaccept_answer(uuid) TO authenticated, service_role;

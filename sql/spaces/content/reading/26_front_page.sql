@@ -7,7 +7,15 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN sign(score::float8) * log(greatest(abs(score), 1)::float8)
        + extract(epoch FROM created_at - '2020-01-01 00:00+00'::timestamptz)::float8 / 45000;
 COMMENT ON FUNCTION hot_rank(integer, timestamptz) IS
-    'Ranks a post by votes and age: ten times the votes weigh as much as 12.5 hours. Immutable. Example: SELECT hot_rank(10, now())';
+$$Returns the rank of a post by score and age.
+
+Ten times the score weighs as much as being 12.5 hours younger.
+Arguments:
+- score, created_at: The post's values.
+Errors: None.
+Example:
+-- As a guest:
+SELECT hot_rank(10, '2020-01-01 12:30Z');$$;
 GRANT EXECUTE ON FUNCTION hot_rank(integer, timestamptz) TO anon, authenticated, service_role;
 CREATE INDEX posts_top_idx ON posts (space_id, score, id);
 CREATE INDEX posts_hot_idx ON posts (space_id, hot_rank(score, created_at), id);
@@ -30,7 +38,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION few_readable_spaces() IS
-    'Returns the spaces that the caller reads, or NULL if they are more than 50 or the caller is staff; for front_page. Stable. Example: SELECT few_readable_spaces()';
+$$Returns the ids of the spaces that the caller can read, or NULL if they are more than 50 or the caller is staff.
+
+Applications call `front_page`, which uses this function.
+Errors: None.
+Example:
+-- As a guest:
+SELECT cardinality(few_readable_spaces());$$;
 GRANT EXECUTE ON FUNCTION few_readable_spaces() TO anon, authenticated, service_role;
 
 -- With the caller's rights, so the policies of posts decide. A reader of many spaces walks the index of the whole site. For a
@@ -124,5 +138,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION front_page(text, uuid, integer, uuid) IS
-    'The posts that the caller sees first. sort: newest, top (by score) or hot (by score and age); space_id: NULL for all spaces that the caller reads; page_size: at most 100; after_id: the last post of the page before. The first page of a space begins with its pinned posts, which come in addition. Stable. Errors: 22023 another sort. Example: SELECT title, score FROM front_page(''newest'')';
+$$Returns a page of the published posts that the caller can read.
+
+The first page of a space begins with its pinned posts, which do not count against `page_size`.
+Arguments:
+- sort: `newest`, `top` (by score) or `hot` (by score and age).
+- space_id: The space. NULL means all spaces.
+- page_size: The most rows to return, up to 100.
+- after_id: The last post of the previous page. NULL means the first page.
+Errors:
+- 22023: `sort` has another value.
+Example:
+-- As a guest:
+SELECT title, score FROM front_page('newest');$$;
 GRANT EXECUTE ON FUNCTION front_page(text, uuid, integer, uuid) TO anon, authenticated, service_role;

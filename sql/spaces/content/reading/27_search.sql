@@ -80,7 +80,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION refresh_search(uuid) IS
-    'Reads the words of a whole space anew: after its content was loaded without triggers. A new language of the space does so by itself. Returns how many texts. Volatile. Example: SELECT refresh_search(id) FROM spaces';
+$$Rebuilds the search words of a space, and returns the number of its texts.
+
+Call it after loading content without triggers. A change of the space's language rebuilds them by itself.
+Arguments:
+- space_id: The space.
+Errors: None.
+Example:
+-- As the service:
+SELECT refresh_search(:'space');$$;
 GRANT EXECUTE ON FUNCTION refresh_search(uuid) TO service_role;
 -- Content that was there before the module, or whose words a migration step has removed.
 SELECT refresh_search(s.id) FROM spaces s WHERE NOT EXISTS (SELECT FROM @private@.search_words);
@@ -180,5 +188,17 @@ BEGIN ATOMIC
     ORDER BY f.rank DESC, f.created_at DESC, f.id;
 END;
 COMMENT ON FUNCTION search(text, uuid, integer, integer) IS
-    'Finds posts, answers and comments that the caller can read, best first. query: words, "phrases", or, -without, of which the first 500 characters count; space_id: NULL for all spaces; page_size: at most 100; skip: how many of the best to leave out. Of very frequent words the newest 300 texts are ranked. excerpt has ⟦ and ⟧ around the words; it is plain text, to be escaped as any other. Stable. Example: SELECT title, excerpt FROM search(''tomato -ketchup'')';
+$$Finds the posts, answers and comments that match a query and that the caller can read, best first.
+
+If a word is very frequent, only the newest 300 texts are ranked.
+Arguments:
+- query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
+- space_id: The space. NULL means all spaces.
+- page_size: The most rows to return, up to 100.
+- skip: The number of best matches to leave out, for later pages.
+Returns: One row for each match. `excerpt` has ⟦ and ⟧ around the matching words. It is plain text, so escape it for HTML.
+Errors: None.
+Example:
+-- As a guest:
+SELECT kind, title, excerpt FROM search('holes -carrots');$$;
 GRANT EXECUTE ON FUNCTION search(text, uuid, integer, integer) TO anon, authenticated, service_role;

@@ -101,7 +101,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION decay_factor(interval) IS
-    'Returns what is left of a point after that time: halved for each half-life, by the setting community_core.spaces_half_life_days; at most 1. NULL gives NULL. Stable. Example: SELECT decay_factor(''365 days'')';
+$$Returns the share of a reputation point that is left after some time, at most 1.
+
+A point loses half its worth in `spaces_half_life_days` days.
+Arguments:
+- elapsed: The age of the point.
+Errors: None.
+Example:
+-- As Ada:
+SELECT decay_factor('365 days');$$;
 GRANT EXECUTE ON FUNCTION decay_factor(interval) TO authenticated, service_role;
 
 -- Not the definer's: who deletes by way of a parent, or as the retention engine, is the owner.
@@ -165,7 +173,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION reputation(uuid, uuid, timestamptz) IS
-    'A person''s reputation in a space as it has faded by then; 0 without any. at: a moment from now on. NULL where the caller does not read the space. Stable. Example: SELECT reputation(auth.uid(), ''0199a7c2-0000-7000-8000-000000000001'')';
+$$Returns a person's reputation in a space after decay, or 0 if the person has none.
+
+The result is NULL for another person in a space that the caller cannot read.
+Arguments:
+- profile_id: The person, by the id of the account.
+- space_id: The space.
+- at: The present or a later time, for which the decay is computed.
+Errors: None.
+Example:
+-- As Ada:
+SELECT round(reputation(:'ada', :'space')) AS points;$$;
 GRANT EXECUTE ON FUNCTION reputation(uuid, uuid, timestamptz) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION decay_reputation(batch integer DEFAULT 10000, at timestamptz DEFAULT now())
@@ -190,7 +208,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION decay_reputation(integer, timestamptz) IS
-    'Writes down how far reputation has faded, for at most batch people whose figure is a day old or older; reading it by reputation() gives the same before and after. at: the moment to go by. Returns how many; call it until it returns 0. Volatile. Errors: 22023. Example: SELECT decay_reputation(1000)';
+$$Stores the decay of reputation figures that are at least a day old, and returns their number.
+
+Call it until it returns 0. `reputation()` returns the same before and after. `maintain()` calls it.
+Arguments:
+- batch: The most figures to update.
+- at: The time that counts as the present.
+Errors:
+- 22023: An argument is NULL, or `batch` is less than 1.
+Example:
+-- As the service:
+SELECT decay_reputation(1000, now() + interval '2 days');$$;
 GRANT EXECUTE ON FUNCTION decay_reputation(integer, timestamptz) TO service_role;
 
 CREATE OR REPLACE FUNCTION credit(

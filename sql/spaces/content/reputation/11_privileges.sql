@@ -68,7 +68,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION has_privilege(uuid, uuid, text) IS
-    'Returns true if a person has a privilege in a space: an active member who is not banned and either runs the space or has the reputation of privilege_thresholds. action: vote_down, create_tag, edit, suggest_synonym or close. False, too, for NULL, and for another person where the caller does not moderate the space. Stable. Errors: 22023 no such action. Example: SELECT has_privilege(auth.uid(), ''0199a7c2-0000-7000-8000-000000000001'', ''close'')';
+$$Checks whether a person has a privilege in a space.
+
+The person must be an active member who is not banned. Owners and moderators have every privilege, and others need the reputation in
+`privilege_thresholds`. The result is false for another person unless the caller moderates the space.
+Arguments:
+- profile_id: The person, by the id of the account.
+- space_id: The space.
+- action: The privilege: `vote_down`, `create_tag`, `edit`, `suggest_synonym` or `close`.
+Errors:
+- 22023: The privilege does not exist.
+Example:
+-- As Ben:
+SELECT has_privilege(:'ben', :'space', 'close');$$;
 GRANT EXECUTE ON FUNCTION has_privilege(uuid, uuid, text) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION @private@.is_privileged(space_id uuid, action text) RETURNS boolean
@@ -89,7 +101,16 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT @schema@.moderated_space_ids();
 $$;
 COMMENT ON FUNCTION privileged_space_ids(text) IS
-    'The spaces in which the caller may do that, as has_privilege says, or as staff of the site. Stable. Errors: 22023 no such action. Example: SELECT count(*) FROM privileged_space_ids(''edit'')';
+$$Returns the ids of the spaces in which the caller has a privilege, as `has_privilege` decides.
+
+Staff get all spaces.
+Arguments:
+- action: The privilege: `vote_down`, `create_tag`, `edit`, `suggest_synonym` or `close`.
+Errors:
+- 22023: The privilege does not exist.
+Example:
+-- As Ada:
+SELECT name FROM spaces WHERE id IN (SELECT privileged_space_ids('edit'));$$;
 GRANT EXECUTE ON FUNCTION privileged_space_ids(text) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION require_privilege(space_id uuid, action text) RETURNS void

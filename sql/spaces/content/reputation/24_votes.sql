@@ -109,7 +109,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION vote_points(smallint) IS
-    'The reputation a vote gives or takes: the settings community_core.spaces_up_vote_points and community_core.spaces_down_vote_points. Stable. Example: SELECT vote_points(1::smallint)';
+$$Returns the reputation that a vote gives or takes, by the settings `spaces_up_vote_points` and `spaces_down_vote_points`.
+Arguments:
+- value: 1 for an up-vote, and -1 for a down-vote.
+Errors: None.
+Example:
+-- As Ada:
+SELECT vote_points(1::smallint);$$;
 GRANT EXECUTE ON FUNCTION vote_points(smallint) TO authenticated, service_role;
 CREATE OR REPLACE TRIGGER votes_prepare
     BEFORE INSERT ON votes FOR EACH ROW EXECUTE FUNCTION prepare_vote();

@@ -45,5 +45,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION backfill_reputation(text, integer) IS
-    'Adds the reputation of at most batch votes, then accepted answers, that have given none yet. resume: NULL to begin, then the result of the last call; the result is NULL at the end. An interrupted or repeated run adds nothing twice. Volatile. Errors: 22023. Example: SELECT backfill_reputation(NULL, 1000)';
+$$Adds the reputation for a batch of votes or accepted answers that have not yet given any.
+
+An interrupted or repeated run adds nothing twice.
+Arguments:
+- resume: The result of the last call. NULL begins a run.
+- batch: The most votes or answers to process.
+Returns: The value for the next call, or NULL at the end.
+Errors:
+- 22023: `resume` is not a result of this function, or `batch` is NULL or less than 1.
+Example:
+-- As the service:
+SELECT backfill_reputation(NULL, 1000);$$;
 GRANT EXECUTE ON FUNCTION backfill_reputation(text, integer) TO service_role;

@@ -79,7 +79,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION editable_post(uuid) IS
-    'Returns true if the caller may edit a post: as its author, or with the privilege edit. NULL gives false. Stable. Example: SELECT editable_post(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Checks whether the caller may edit a post, as its author or with the privilege `edit`.
+Arguments:
+- post_id: The post.
+Errors: None.
+Example:
+-- As Ben:
+SELECT editable_post(:'question');$$;
 GRANT EXECUTE ON FUNCTION editable_post(uuid) TO authenticated, service_role;
 CREATE POLICY post_tags_insert_editor ON post_tags
     FOR INSERT TO authenticated WITH CHECK (editable_post(post_id));

@@ -60,7 +60,14 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION resolve_tag(uuid) IS
-    'The tag that is meant by a tag: that of which it is an approved synonym, or itself. NULL gives NULL. Stable. Example: SELECT resolve_tag(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Returns the tag of which a tag is an approved synonym, or else the tag itself.
+Arguments:
+- tag_id: The tag.
+Errors: None.
+Example:
+-- As Ada:
+SELECT merge_tags(:'bugs', :'pests');
+SELECT name FROM tags WHERE id = resolve_tag(:'bugs');$$;
 GRANT EXECUTE ON FUNCTION resolve_tag(uuid) TO anon, authenticated, service_role;
 
 -- Both tags are locked in the order of their ids, against each other and against posts being tagged:
@@ -165,5 +172,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION merge_tags(uuid, uuid) IS
-    'Makes from_tag_id, with its own synonyms, a synonym of into_tag_id and moves its posts there, each once. Its topic page moves too, unless into_tag_id has one. By moderators; again: moves nothing. Returns how many posts had from_tag_id. Volatile. Errors: 23503 tags of two spaces, 23514 one and the same tag, or into_tag_id is itself a synonym, 42501 not a moderator of its space, or no such tag. Example: SELECT merge_tags(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'')';
+$$Merges one tag into another, and returns the number of posts that had the first.
+
+Its posts and synonyms move to the other tag. Its topic page moves too, unless the other tag has one. A second call moves nothing.
+Arguments:
+- from_tag_id: The tag that becomes a synonym.
+- into_tag_id: The tag that remains.
+Errors:
+- 23503: The tags belong to different spaces, or the first does not exist.
+- 23514: The tags are the same, or `into_tag_id` is itself a synonym.
+- 42501: `into_tag_id` does not exist, or the caller does not moderate its space.
+Example:
+-- As Ada:
+SELECT merge_tags(:'bugs', :'pests');$$;
 GRANT EXECUTE ON FUNCTION merge_tags(uuid, uuid) TO authenticated, service_role;

@@ -30,7 +30,15 @@ EXCEPTION WHEN invalid_text_representation THEN
 END;
 $$;
 COMMENT ON FUNCTION is_public_https(text) IS
-    'Returns true for an https URL without a user name, whose host is neither a private or special address nor a name of a private network. NULL gives false. Immutable. Example: SELECT is_public_https(''https://hooks.example.org/spaces'')';
+$$Checks whether a URL uses https and names a public host.
+
+It refuses a user name, a private or special address, and the name of a private network. It looks up no name.
+Arguments:
+- url: The URL. NULL gives false.
+Errors: None.
+Example:
+-- As Ada:
+SELECT is_public_https('https://hooks.example.org/spaces');$$;
 GRANT EXECUTE ON FUNCTION is_public_https(text) TO authenticated, service_role;
 
 CREATE TABLE webhooks (

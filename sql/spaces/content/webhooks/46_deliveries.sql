@@ -38,7 +38,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION claim_webhook_deliveries(int, timestamptz) IS
-    'Gives a worker at most how_many deliveries that no other worker has: send body to target_url as it is, with delivery_id, signed_at (Unix seconds) and signature (community_core.webhook_signature over both) in headers. One that is not finished within setting community_core.spaces_webhook_lease (seconds) can be claimed again; after spaces_webhook_attempts it is dead. at: the time to go by. Volatile. Example: SELECT delivery_id, attempt FROM claim_webhook_deliveries(10)';
+$$Claims webhook deliveries for a worker, so that no other worker gets them.
+
+Send `body` unchanged to `target_url`, with `delivery_id`, `signed_at` and `signature` in headers. A delivery that is not finished within
+`spaces_webhook_lease` seconds can be claimed again. After `spaces_webhook_attempts` attempts it is dead.
+Arguments:
+- how_many: The most rows to return.
+- at: The time that counts as the present.
+Returns: One row for each delivery. `signed_at` is in Unix seconds, and `signature` is the HMAC-SHA256 of `signed_at`, a dot and `body`.
+Errors:
+- 2201W: `how_many` is negative.
+Example:
+-- As the service:
+SELECT attempt, target_url, event_type FROM claim_webhook_deliveries(10);$$;
 GRANT EXECUTE ON FUNCTION claim_webhook_deliveries(int, timestamptz) TO service_role;
 
 CREATE OR REPLACE FUNCTION finish_webhook_delivery(
@@ -77,7 +89,22 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION finish_webhook_delivery(uuid, int, int, text, timestamptz) IS
-    'Ends a claim: delivered with a response_code from 200 to 299; otherwise tried again after setting community_core.spaces_webhook_backoff seconds, doubled with each attempt, times 0.5 to 1.5 by chance, until it is dead. attempt: as claim_webhook_deliveries gave it; failure: why there was no answer. Returns false where the claim has ended or passed to another worker. Volatile. Errors: 22023 neither of the two, 23514 no such response_code. Example: SELECT finish_webhook_delivery(delivery_id, attempt, 204) FROM claim_webhook_deliveries(1)';
+$$Records the result of a claimed delivery, and returns false if the claim has ended or passed to another worker.
+
+A failed delivery is tried again until it is dead. The pause is `spaces_webhook_backoff` seconds, doubled with each attempt, times a random
+factor from 0.5 to 1.5.
+Arguments:
+- delivery_id: The delivery.
+- attempt: The number of the attempt, as the claim returned it.
+- response_code: The HTTP status of the response. 200 to 299 mean that it is delivered.
+- failure: The reason, if there was no response.
+- at: The time that counts as the present.
+Errors:
+- 22023: The call has neither `response_code` nor `failure`.
+- 23514: `response_code` is not an HTTP status.
+Example:
+-- As the service:
+SELECT finish_webhook_delivery(delivery_id, attempt, 204) FROM claim_webhook_deliveries(1);$$;
 GRANT EXECUTE ON FUNCTION finish_webhook_delivery(uuid, int, int, text, timestamptz) TO service_role;
 
 CREATE OR REPLACE FUNCTION replay_webhook_delivery(delivery_id uuid) RETURNS uuid
@@ -104,7 +131,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION replay_webhook_delivery(uuid) IS
-    'Queues a delivered or dead delivery again, with the same event id in its payload, so that the receiver can recognize it. For owners of the space. Returns the new delivery. Volatile. Errors: 42501 not an owner or no such delivery, 23514 it still waits or its payload was purged. Example: SELECT replay_webhook_delivery(id) FROM webhook_deliveries WHERE status = ''dead''';
+$$Queues a delivered or dead delivery again, and returns the id of the new delivery.
+
+The payload keeps its event id, so that the receiver can recognize it.
+Arguments:
+- delivery_id: The delivery.
+Errors:
+- 23514: The delivery is still waiting, or its payload was purged.
+- 42501: The delivery does not exist, or the caller is neither an owner of its space nor staff.
+Example:
+-- As the service:
+SELECT finish_webhook_delivery(delivery_id, attempt, 204) FROM claim_webhook_deliveries(1);
+SELECT replay_webhook_delivery(id) IS NOT NULL AS queued FROM webhook_deliveries;$$;
 GRANT EXECUTE ON FUNCTION replay_webhook_delivery(uuid) TO authenticated, service_role;
 
 -- A delivery that was not sent within 30 days becomes dead.

@@ -109,7 +109,11 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT s.id FROM @schema@.readable_space_ids() AS s (id) WHERE @schema@.may_take_part(s.id);
 $$;
 COMMENT ON FUNCTION joinable_space_ids() IS
-    'The spaces whose workshops and events the caller may take part in: signed in, reads the space, and is not banned there or everywhere. Stable. Example: SELECT count(*) FROM joinable_space_ids()';
+$$Returns the ids of the spaces in whose workshops and events the caller may take part, as `may_take_part` decides.
+Errors: None.
+Example:
+-- As Cleo:
+SELECT name FROM spaces WHERE id IN (SELECT joinable_space_ids());$$;
 GRANT EXECUTE ON FUNCTION joinable_space_ids() TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION readable_workshop_ids() RETURNS SETOF uuid
@@ -120,7 +124,13 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT w.id FROM @schema@.workshops w WHERE w.space_id = ANY (ARRAY(SELECT @schema@.moderated_space_ids()));
 $$;
 COMMENT ON FUNCTION readable_workshop_ids() IS
-    'The workshops the caller may know of: those of readable spaces that are no drafts, and all that the caller moderates. Stable. Example: SELECT count(*) FROM readable_workshop_ids()';
+$$Returns the ids of the workshops in the spaces that the caller can read.
+
+Only moderators get drafts.
+Errors: None.
+Example:
+-- As a guest:
+SELECT title FROM workshops WHERE id IN (SELECT readable_workshop_ids());$$;
 GRANT EXECUTE ON FUNCTION readable_workshop_ids() TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION moderated_workshop_ids() RETURNS SETOF uuid
@@ -131,7 +141,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION moderated_workshop_ids() IS
-    'The workshops of the spaces that the caller moderates. Stable. Example: SELECT count(*) FROM moderated_workshop_ids()';
+$$Returns the ids of the workshops in the spaces that the caller moderates.
+Errors: None.
+Example:
+-- As Ada:
+SELECT title FROM workshops WHERE id IN (SELECT moderated_workshop_ids());$$;
 GRANT EXECUTE ON FUNCTION moderated_workshop_ids() TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION may_read_workshop(workshop_id uuid) RETURNS boolean
@@ -141,7 +155,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_read_workshop(uuid) IS
-    'Checks whether the policies of workshops show the workshop to the caller. NULL gives NULL. Stable. Example: SELECT may_read_workshop(id) FROM workshops';
+$$Checks whether the policies of `workshops` show a workshop to the caller.
+Arguments:
+- workshop_id: The workshop.
+Errors: None.
+Example:
+-- As a guest:
+SELECT may_read_workshop(:'workshop');$$;
 GRANT EXECUTE ON FUNCTION may_read_workshop(uuid) TO anon, authenticated, service_role;
 
 CREATE POLICY workshops_select_guest ON workshops

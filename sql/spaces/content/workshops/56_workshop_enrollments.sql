@@ -98,14 +98,22 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION my_workshop_ids() IS
-    'The workshops that the caller is enrolled in or has completed, where the caller may still take part. Stable. Example: SELECT count(*) FROM my_workshop_ids()';
+$$Returns the ids of the workshops that the caller is enrolled in or has completed, and may still take part in.
+Errors: None.
+Example:
+-- As Ben:
+SELECT title FROM workshops WHERE id IN (SELECT my_workshop_ids());$$;
 CREATE OR REPLACE FUNCTION joinable_workshop_ids() RETURNS SETOF uuid
 LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     SELECT w.id FROM @schema@.workshops w
     WHERE w.status = 'published' AND w.space_id = ANY (ARRAY(SELECT @schema@.joinable_space_ids()));
 $$;
 COMMENT ON FUNCTION joinable_workshop_ids() IS
-    'The workshops that the caller may enrol in now. Stable. Example: SELECT count(*) FROM joinable_workshop_ids()';
+$$Returns the ids of the published workshops in the spaces where the caller may take part.
+Errors: None.
+Example:
+-- As Cleo:
+SELECT title FROM workshops WHERE id IN (SELECT joinable_workshop_ids());$$;
 GRANT EXECUTE ON FUNCTION my_workshop_ids(), joinable_workshop_ids() TO authenticated, service_role;
 
 CREATE POLICY workshop_enrollments_select_party ON workshop_enrollments
@@ -169,7 +177,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION workshop_links(uuid) IS
-    'Returns the meeting links of a workshop''s sessions, for the enrolled and the moderators; no row for anybody else. NULL gives none. Stable. Example: SELECT l.* FROM workshops w, workshop_links(w.id) l';
+$$Returns the meeting links of a workshop's sessions.
+
+Only enrolled people and moderators get rows.
+Arguments:
+- workshop_id: The workshop.
+Errors: None.
+Example:
+-- As Ben:
+SELECT * FROM workshop_links(:'workshop');$$;
 GRANT EXECUTE ON FUNCTION workshop_links(uuid) TO authenticated, service_role;
 
 -- Attendance is anonymized after 24 months. An existing policy keeps the values that the owner gave it.

@@ -111,7 +111,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION open_assignment_ids() IS
-    'The assignments that the caller may hand something in for: of published workshops that the caller is enrolled in. Stable. Example: SELECT count(*) FROM open_assignment_ids()';
+$$Returns the ids of the assignments in the published workshops that the caller is enrolled in.
+Errors: None.
+Example:
+-- As Ben:
+SELECT title FROM assignments WHERE id IN (SELECT open_assignment_ids());$$;
 CREATE OR REPLACE FUNCTION moderated_assignment_ids() RETURNS SETOF uuid
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -120,7 +124,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION moderated_assignment_ids() IS
-    'The assignments of the workshops that the caller moderates. Stable. Example: SELECT count(*) FROM moderated_assignment_ids()';
+$$Returns the ids of the assignments in the workshops that the caller moderates.
+Errors: None.
+Example:
+-- As Ada:
+SELECT title FROM assignments WHERE id IN (SELECT moderated_assignment_ids());$$;
 GRANT EXECUTE ON FUNCTION open_assignment_ids(), moderated_assignment_ids() TO authenticated, service_role;
 
 CREATE POLICY assignments_select_enrolled ON assignments
@@ -184,7 +192,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION grade_submission(uuid, numeric, text) IS
-    'Grades a submission, as a moderator of the space, and notifies the person who handed it in. grade: percent, 0 to 100; feedback: NULL for none. Can be called again. Returns the submission. Volatile. Errors: 23514 grade or feedback, 42501. Example: SELECT grade_submission(id, 87.5, ''Well argued.'') FROM assignment_submissions LIMIT 1';
+$$Grades a submission, notifies its author, and returns the submission.
+
+A second call replaces the grade and the feedback.
+Arguments:
+- submission_id: The submission.
+- grade: The grade in percent, from 0 to 100.
+- feedback: A text for the author, or NULL.
+Errors:
+- 23514: The grade is missing or out of range, or the feedback is too long.
+- 42501: The submission does not exist or is the caller's own, or the caller does not moderate its space.
+Example:
+-- As Ada:
+SELECT status, grade FROM grade_submission(:'submission', 87.5, 'A clean cut.');$$;
 GRANT EXECUTE ON FUNCTION grade_submission(uuid, numeric, text) TO authenticated, service_role;
 
 SELECT community_core.create_retention_policy('assignment_submissions', 'submitted_at', '24 months', 'anonymize',

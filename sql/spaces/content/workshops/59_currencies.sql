@@ -21,7 +21,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION currency_decimals(text) IS
-    'Returns the number of decimals of a currency, by its code of ISO 4217: 0 for JPY, 2 for EUR, 3 for KWD. NULL for an unknown code and for one without decimals of its own, such as a metal. Immutable. Example: SELECT currency_decimals(''KWD'')';
+$$Returns the number of decimals of a currency: 0 for JPY, 2 for EUR, 3 for KWD.
+
+The result is NULL for an unknown code, and for one without decimals of its own, such as a metal.
+Arguments:
+- currency: The currency, as a code of ISO 4217.
+Errors: None.
+Example:
+-- As Ada:
+SELECT currency_decimals('KWD');$$;
 
 CREATE OR REPLACE FUNCTION valid_currency(currency text) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
@@ -30,7 +38,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION valid_currency(text) IS
-    'Returns true for the code of a currency of ISO 4217, in capitals. NULL gives NULL. Immutable. Example: SELECT valid_currency(''EUR'')';
+$$Checks whether a text is the code of a currency, in capitals.
+
+NULL gives NULL.
+Arguments:
+- currency: The currency, as a code of ISO 4217.
+Errors: None.
+Example:
+-- As Ada:
+SELECT valid_currency('EUR');$$;
 
 CREATE OR REPLACE FUNCTION fits_currency(amount numeric, currency text) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
@@ -41,7 +57,16 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION fits_currency(numeric, text) IS
-    'Returns true if an amount has no more decimals than its currency: no fraction of a yen, none of a cent. False for an unknown currency and for NaN; NULL gives NULL. Immutable. Example: SELECT fits_currency(10.50, ''JPY'')';
+$$Checks whether an amount has no more decimals than its currency.
+
+The result is false for an unknown currency and for NaN, and NULL if an argument is NULL.
+Arguments:
+- amount: The amount.
+- currency: The currency, as a code of ISO 4217.
+Errors: None.
+Example:
+-- As Ada:
+SELECT fits_currency(10.50, 'EUR') AS eur, fits_currency(10.50, 'JPY') AS jpy;$$;
 
 CREATE OR REPLACE FUNCTION round_half_even(amount numeric, decimals int, divisor numeric DEFAULT 1) RETURNS numeric
 LANGUAGE sql IMMUTABLE PARALLEL SAFE STRICT SET search_path = pg_catalog, pg_temp AS $$
@@ -53,7 +78,19 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE STRICT SET search_path = pg_catalog, pg_tem
           FROM (SELECT abs(amount) * ('1e' || decimals)::numeric AS units) AS u) AS w;
 $$;
 COMMENT ON FUNCTION round_half_even(numeric, int, numeric) IS
-    'amount / divisor, rounded exactly to so many decimals (0 or more). Halves are rounded to the even digit, so that many roundings do not add up to a loss. NULL gives NULL. Immutable. Errors: 22012 divisor 0. Example: SELECT round_half_even(0.125, 2)';
+$$Divides an amount and rounds the result exactly, with halves going to the even digit.
+
+Many such roundings do not add up to a loss.
+Arguments:
+- amount: The amount.
+- decimals: The number of decimals to keep, 0 or more.
+- divisor: The number by which the amount is divided first.
+Errors:
+- 22012: The divisor is 0.
+- 22P02: `decimals` is negative.
+Example:
+-- As Ada:
+SELECT round_half_even(0.125, 2);$$;
 
 GRANT EXECUTE ON FUNCTION currency_decimals(text), valid_currency(text), fits_currency(numeric, text),
     round_half_even(numeric, int, numeric) TO anon, authenticated, service_role;

@@ -34,7 +34,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION is_staff() IS
-    'Returns true if the caller is staff of the whole site: service_role, the owner of the module, or a person whose token names this schema in app_metadata.staff. Stable. Example: SELECT is_staff()';
+$$Checks whether the caller is staff of the whole site.
+
+Staff are `service_role`, the module's owner, and people whose token names this schema in `app_metadata.staff`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT is_staff();$$;
 GRANT EXECUTE ON FUNCTION is_staff() TO anon, authenticated, service_role;
 
 -- The text of a function does not tie the column that it fills to the extension.
@@ -45,7 +51,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION uuid_v7() IS
-    'A new time-ordered id (RFC 9562, version 7), for tables that are read in the order of time. Volatile. Example: SELECT uuid_v7()';
+$$Returns a new time-ordered id (RFC 9562, version 7), for tables that are read in the order of time.
+Errors: None.
+Example:
+-- As Ada:
+SELECT substr(uuid_v7()::text, 15, 1) AS version;$$;
 GRANT EXECUTE ON FUNCTION uuid_v7() TO authenticated, service_role;
 
 CREATE TABLE @private@.unused_profiles (

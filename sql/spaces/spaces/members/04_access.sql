@@ -20,7 +20,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION is_site_banned() IS
-    'Returns true if the caller is banned from the whole site, and so can write nothing. Stable. Example: SELECT is_site_banned()';
+$$Checks whether the caller is banned from the whole site.
+Errors: None.
+Example:
+-- As Ben:
+SELECT is_site_banned();$$;
 GRANT EXECUTE ON FUNCTION is_site_banned() TO authenticated, service_role;
 
 CREATE OR REPLACE VIEW @private@.known_spaces AS
@@ -38,7 +42,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION visible_space_ids() IS
-    'The spaces the caller may know of: all that are not private, and one''s own. Stable. Example: SELECT count(*) FROM visible_space_ids()';
+$$Returns the ids of the spaces that the caller can find: those that are not private, and the caller's own.
+
+Staff get all spaces.
+Errors: None.
+Example:
+-- As a guest:
+SELECT name FROM spaces WHERE id IN (SELECT visible_space_ids());$$;
 GRANT EXECUTE ON FUNCTION visible_space_ids() TO anon, authenticated, service_role;
 
 -- With the owner's rights: what it shows of space_members is the caller's own.
@@ -59,7 +69,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION readable_space_ids() IS
-    'The spaces whose content the caller may read: public ones, and those the caller is an active member of, or all as staff of the site. Stable. Example: SELECT count(*) FROM readable_space_ids()';
+$$Returns the ids of the spaces whose content the caller can read: public ones, and those with the caller as an active member.
+
+Staff get all spaces.
+Errors: None.
+Example:
+-- As a guest:
+SELECT name FROM spaces WHERE id IN (SELECT readable_space_ids());$$;
 GRANT EXECUTE ON FUNCTION readable_space_ids() TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION writable_space_ids() RETURNS SETOF uuid
@@ -73,7 +89,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION writable_space_ids() IS
-    'The spaces the caller may write in now: an active member who is not banned there or everywhere. Stable. Example: SELECT count(*) FROM writable_space_ids()';
+$$Returns the ids of the spaces in which the caller is an active member and is not banned.
+Errors: None.
+Example:
+-- As Ben:
+SELECT name FROM spaces WHERE id IN (SELECT writable_space_ids());$$;
 GRANT EXECUTE ON FUNCTION writable_space_ids() TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION moderated_space_ids() RETURNS SETOF uuid
@@ -87,7 +107,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION moderated_space_ids() IS
-    'The spaces the caller moderates: as owner or moderator, or all as staff of the site. Stable. Example: SELECT count(*) FROM moderated_space_ids()';
+$$Returns the ids of the spaces that the caller owns or moderates.
+
+Staff get all spaces.
+Errors: None.
+Example:
+-- As Ada:
+SELECT name FROM spaces WHERE id IN (SELECT moderated_space_ids());$$;
 GRANT EXECUTE ON FUNCTION moderated_space_ids() TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION owned_space_ids() RETURNS SETOF uuid
@@ -101,7 +127,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION owned_space_ids() IS
-    'The spaces the caller owns, or all as staff of the site. Stable. Example: SELECT count(*) FROM owned_space_ids()';
+$$Returns the ids of the spaces that the caller owns.
+
+Staff get all spaces.
+Errors: None.
+Example:
+-- As Ada:
+SELECT name FROM spaces WHERE id IN (SELECT owned_space_ids());$$;
 GRANT EXECUTE ON FUNCTION owned_space_ids() TO authenticated, service_role;
 
 -- Policies read this view with the owner's rights. App roles cannot name it, since they have no USAGE on its schema.

@@ -12,7 +12,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_see_space(uuid) IS
-    'Checks whether the caller may know of the space: it is not private, or the caller belongs to it or is staff of the site. NULL gives NULL. Stable. Example: SELECT may_see_space(id) FROM spaces';
+$$Checks whether the caller can find a space: it is not private, or the caller belongs to it or is staff.
+Arguments:
+- space_id: The space.
+Errors: None.
+Example:
+-- As a guest:
+SELECT may_see_space(:'space');$$;
 GRANT EXECUTE ON FUNCTION may_see_space(uuid) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION may_read_space(space_id uuid) RETURNS boolean
@@ -28,7 +34,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_read_space(uuid) IS
-    'Checks whether the caller may read the content of the space: it is public, or the caller is an active member or staff of the site. NULL gives NULL. Stable. Example: SELECT may_read_space(id) FROM spaces';
+$$Checks whether the caller can read the content of a space: it is public, or the caller is an active member or staff.
+Arguments:
+- space_id: The space.
+Errors: None.
+Example:
+-- As a guest:
+SELECT may_read_space(:'space');$$;
 GRANT EXECUTE ON FUNCTION may_read_space(uuid) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
@@ -41,7 +53,13 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_write_in(uuid) IS
-    'Checks whether the caller is an active member of the space, and not banned there or everywhere. NULL gives NULL. Stable. Example: SELECT may_write_in(id) FROM spaces';
+$$Checks whether the caller is an active member of a space, and is banned neither there nor from the site.
+Arguments:
+- space_id: The space.
+Errors: None.
+Example:
+-- As Cleo:
+SELECT may_write_in(:'space');$$;
 GRANT EXECUTE ON FUNCTION may_write_in(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION may_take_part(space_id uuid) RETURNS boolean
@@ -55,7 +73,15 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_take_part(uuid) IS
-    'Checks whether the caller may take part in workshops and events of the space: signed in, reads the space, and is not banned. NULL gives NULL. Stable. Example: SELECT may_take_part(id) FROM spaces';
+$$Checks whether the caller may take part in the workshops and events of a space.
+
+The caller must be signed in, able to read the space, and not banned.
+Arguments:
+- space_id: The space.
+Errors: None.
+Example:
+-- As Cleo:
+SELECT may_take_part(:'space');$$;
 GRANT EXECUTE ON FUNCTION may_take_part(uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION may_moderate(space_id uuid) RETURNS boolean
@@ -70,5 +96,11 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION may_moderate(uuid) IS
-    'Checks whether the caller moderates the space: as its owner or moderator, or as staff of the site. NULL gives NULL. Stable. Example: SELECT may_moderate(id) FROM spaces';
+$$Checks whether the caller is an owner or moderator of a space, or is staff.
+Arguments:
+- space_id: The space.
+Errors: None.
+Example:
+-- As Ada:
+SELECT may_moderate(:'space');$$;
 GRANT EXECUTE ON FUNCTION may_moderate(uuid) TO authenticated, service_role;

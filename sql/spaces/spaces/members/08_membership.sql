@@ -1,4 +1,4 @@
--- Functions to create, join, leave and run a space. App roles write memberships only through them.
+-- Functions to create, join and run a space. App roles write memberships only through functions.
 
 CREATE POLICY spaces_select_visible ON spaces
     FOR SELECT TO anon, authenticated
@@ -26,7 +26,14 @@ CREATE POLICY space_members_select_authenticated ON space_members
 CREATE OR REPLACE FUNCTION profiles(space_members) RETURNS SETOF profiles ROWS 1 LANGUAGE sql STABLE AS $$
     SELECT p.* FROM @schema@.profiles p WHERE p.id OPERATOR(pg_catalog.=) $1.profile_id
 $$;
-COMMENT ON FUNCTION profiles(space_members) IS 'The member, for requests that embed the profile. Stable. Example: SELECT (profiles(m)).display_name FROM space_members m';
+COMMENT ON FUNCTION profiles(space_members) IS
+$$Returns the profile of a member, for requests that embed it.
+Arguments:
+- $1: A row of `space_members`.
+Errors: None.
+Example:
+-- As Ada:
+SELECT m.role, p.display_name FROM space_members m, profiles(m) p ORDER BY 2;$$;
 GRANT EXECUTE ON FUNCTION profiles(space_members) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION make_founder_owner() RETURNS trigger
@@ -86,7 +93,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION create_space(text, text, text, text, text) IS
-    'Creates a space, with the caller as its owner. slug: its name in an address, lower case; visibility: public, restricted or private. Returns its row. Volatile. Errors: 23505 the slug is taken, 23514 a bad slug, name or visibility, 42501 not signed in or banned. Example: SELECT id FROM create_space(''gardening'', ''Gardening'')';
+$$Creates a space with the caller as its owner, and returns it.
+Arguments:
+- slug: The unique name for addresses, in lower case.
+- name: The name that people see.
+- visibility: `public`, `restricted` or `private`.
+- description, rules: The texts that introduce the space and state its rules.
+Errors:
+- 23505: The slug is taken.
+- 23514: The slug, the name or the visibility is not valid.
+- 42501: The caller is not signed in, or is banned from the site.
+Example:
+-- As Ben:
+SELECT slug, visibility FROM create_space('kitchen', 'Kitchen');$$;
 GRANT EXECUTE ON FUNCTION create_space(text, text, text, text, text) TO authenticated;
 
 CREATE OR REPLACE FUNCTION join_space(space_id uuid) RETURNS text
@@ -127,7 +146,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION join_space(uuid) IS
-    'Joins a public space, asks to join a restricted one, or accepts an invitation. A second call changes nothing. Returns the status, active or pending. Volatile. Errors: 42501 not signed in, banned, no such space, or private without an invitation. Example: SELECT join_space(''0199a7c2-0000-7000-8000-000000000001'')';
+$$Joins a public space, asks to join a restricted one, or accepts an invitation.
+
+A second call changes nothing.
+Arguments:
+- space_id: The space.
+Returns: The status of the membership: `active` or `pending`.
+Errors:
+- 42501: The caller is not signed in or is banned, the space does not exist, or it is private and the caller has no invitation.
+Example:
+-- As Cleo:
+SELECT join_space(:'space');$$;
 GRANT EXECUTE ON FUNCTION join_space(uuid) TO authenticated;
 
 CREATE OR REPLACE FUNCTION invite_member(space_id uuid, profile_id uuid) RETURNS text
@@ -153,7 +182,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION invite_member(uuid, uuid) IS
-    'Invites a person, who accepts by join_space; lets in at once who has asked to join. By moderators or the server; again: changes nothing. Returns the membership''s status, pending, active or banned. Volatile. Errors: 23503 no such person, 42501 not a moderator. Example: SELECT invite_member(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'')';
+$$Invites a person to a space, or admits a person who has asked to join.
+
+The person accepts an invitation with `join_space`. A second call changes nothing.
+Arguments:
+- space_id: The space.
+- profile_id: The person, by the id of the account.
+Returns: The status of the membership: `pending`, `active` or `banned`.
+Errors:
+- 23503: The person does not exist.
+- 42501: The caller does not moderate the space, or the person blocks the caller.
+Example:
+-- As Ada:
+SELECT invite_member(:'space', :'cleo');$$;
 GRANT EXECUTE ON FUNCTION invite_member(uuid, uuid) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION set_member_status(space_id uuid, profile_id uuid, status text) RETURNS boolean
@@ -189,7 +230,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION set_member_status(uuid, uuid, text) IS
-    'Lets in who has asked to join, bans a member, or lifts every ban from the space; by moderators. status: active or banned. A ban is a sanction, space_ban, without an end: it can be appealed and reversed as any. Owners and moderators are demoted first. Returns whether it changed anything. Volatile. Errors: 22023, 42501 not a moderator. Example: SELECT set_member_status(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''active'')';
+$$Admits or bans a member, and returns whether that changed anything.
+
+A ban is a sanction `space_ban` without an end, which can be appealed and reversed. Demote an owner or a moderator before you ban them.
+Arguments:
+- space_id: The space.
+- profile_id: The person, by the id of the account.
+- status: `banned` bans the member. `active` admits a person who has asked to join, or lifts the person's bans from the space.
+Errors:
+- 22023: The status has another value.
+- 42501: The caller does not moderate the space.
+Example:
+-- As Ada:
+SELECT set_member_status(:'space', :'ben', 'banned');$$;
 GRANT EXECUTE ON FUNCTION set_member_status(uuid, uuid, text) TO authenticated, service_role;
 
 CREATE OR REPLACE FUNCTION set_member_role(space_id uuid, profile_id uuid, role text) RETURNS boolean
@@ -210,32 +263,17 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION set_member_role(uuid, uuid, text) IS
-    'Makes an active member an owner, a moderator or a member again; by owners. For a banned owner or moderator, it changes the role that returns after the ban. Returns whether it changed anything. Volatile. Errors: 23514 no such role, a member who is not active, or the last owner; 42501 not an owner. Example: SELECT set_member_role(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'', ''moderator'')';
+$$Sets the role of an active member, and returns whether that changed anything.
+
+For a banned owner or moderator, it sets the role that returns after the ban.
+Arguments:
+- space_id: The space.
+- profile_id: The person, by the id of the account.
+- role: `owner`, `moderator` or `member`.
+Errors:
+- 23514: The role has another value, the member is not active, or the space would lose its last owner.
+- 42501: The caller is neither an owner of the space nor staff.
+Example:
+-- As Ada:
+SELECT set_member_role(:'space', :'ben', 'moderator');$$;
 GRANT EXECUTE ON FUNCTION set_member_role(uuid, uuid, text) TO authenticated, service_role;
-
-CREATE OR REPLACE FUNCTION leave_space(space_id uuid) RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    -- A ban outlasts leaving.
-    DELETE FROM @schema@.space_members m
-    WHERE m.space_id = leave_space.space_id AND m.profile_id = auth.uid() AND m.status <> 'banned';
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION leave_space(uuid) IS
-    'Ends one''s membership, request or invitation. Returns whether there was one. Volatile. Errors: 23514 the last owner. Example: SELECT leave_space(''0199a7c2-0000-7000-8000-000000000001'')';
-GRANT EXECUTE ON FUNCTION leave_space(uuid) TO authenticated;
-
-CREATE OR REPLACE FUNCTION remove_member(space_id uuid, profile_id uuid) RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM @schema@.require_moderator(remove_member.space_id, 'remove a member');
-    DELETE FROM @schema@.space_members m
-    WHERE m.space_id = remove_member.space_id AND m.profile_id = remove_member.profile_id
-      AND m.role = 'member' AND m.status <> 'banned';
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION remove_member(uuid, uuid) IS
-    'Ends a member''s membership, declines a request or takes an invitation back; by moderators. Owners and moderators are demoted first. Returns whether there was one. Volatile. Errors: 42501 not a moderator. Example: SELECT remove_member(''0199a7c2-0000-7000-8000-000000000001'', ''0199a7c2-0000-7000-8000-000000000002'')';
-GRANT EXECUTE ON FUNCTION remove_member(uuid, uuid) TO authenticated, service_role;

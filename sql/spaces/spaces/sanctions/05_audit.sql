@@ -151,7 +151,18 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION log_staff_action(text, text, uuid, uuid, jsonb) IS
-    'Logs an action of the staff that changes no row, such as reading a message or exporting data. action: one word in lower case; entity_type, entity_id: the object of the action; space_id: NULL for the site; details: the reason. Returns the entry. Volatile. Errors: 23514 another form of action, 42501 the caller is no staff there. Example: SELECT log_staff_action(''export'', ''member'', details => ''{"reason": "request 7"}'')';
+$$Logs an action that changes no row, such as reading a message or exporting data, and returns the id of the entry.
+Arguments:
+- action: The action, as one word in lower case.
+- entity_type, entity_id: The kind and the id of the action's object.
+- space_id: The space. NULL means the whole site.
+- details: The reason and other details, as JSON.
+Errors:
+- 23514: The action has another form, or `entity_type` or `details` is too large.
+- 42501: The caller is neither staff nor a moderator of the space.
+Example:
+-- As Ada:
+SELECT log_staff_action('export', 'member', :'ben', :'space', '{"reason": "request 7"}') IS NOT NULL AS logged;$$;
 GRANT EXECUTE ON FUNCTION log_staff_action(text, text, uuid, uuid, jsonb) TO authenticated, service_role;
 
 CREATE OR REPLACE TRIGGER spaces_record_staff_action

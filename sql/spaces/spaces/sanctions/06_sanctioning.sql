@@ -1,4 +1,4 @@
--- Functions that impose, appeal, reverse and expire sanctions of people.
+-- Imposes sanctions on people, and keeps memberships in step with bans.
 
 CREATE POLICY sanctions_select_moderators ON sanctions
     FOR SELECT TO authenticated
@@ -53,7 +53,22 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION sanction(uuid, text, text, uuid, timestamptz) IS
-    'Imposes a sanction on a person: shadow_ban or space_ban in a space, by its moderators; site_ban, and shadow_ban without a space, by staff of the site. reason: the person reads it, but for a shadow_ban; expires_at: NULL for no end. Returns the sanction. Volatile. Errors: 42501 not allowed, against oneself, or against an owner; 23503 no such person or space; 23514 another type, a blank reason, or an end that has passed. Example: SELECT id FROM sanction(''00000000-0000-4000-8000-000000000003'', ''space_ban'', ''Spam'', ''10000000-0000-4000-8000-000000000001'', now() + interval ''7 days'')';
+$$Imposes a sanction on a person, and returns it.
+
+Moderators impose sanctions in their space, and staff impose them on the whole site.
+Arguments:
+- profile_id: The person, by the id of the account.
+- type: `space_ban` in a space, `site_ban` without one, or `shadow_ban` in either case.
+- reason: The reason, which the person reads unless the sanction is a shadow ban.
+- space_id: The space. NULL means the whole site.
+- expires_at: The end of the sanction. NULL means no end.
+Errors:
+- 23503: The person or the space does not exist.
+- 23514: The type does not fit, the reason is blank, or the end has passed.
+- 42501: The caller does not moderate there, is that person, or is a moderator who acts against an owner.
+Example:
+-- As Ada:
+SELECT type, status FROM sanction(:'ben', 'space_ban', 'Spam', :'space', now() + interval '7 days');$$;
 GRANT EXECUTE ON FUNCTION sanction(uuid, text, text, uuid, timestamptz) TO authenticated, service_role;
 
 -- A ban shows in the membership, with its end, which the policies then need not look up.
@@ -158,91 +173,3 @@ END;
 $$;
 COMMENT ON FUNCTION is_shadow_banned(uuid, uuid) IS
     'Returns true if a person is shadow-banned in a space. space_id: NULL checks the whole site only. Stable. For triggers of the module: nobody else may call it.';
-
-CREATE OR REPLACE FUNCTION lock_sanction(sanction_id uuid) RETURNS sanctions
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    found_one @schema@.sanctions;
-BEGIN
-    SELECT s.* INTO found_one FROM @schema@.sanctions s WHERE s.id = sanction_id FOR NO KEY UPDATE;
-    IF NOT FOUND OR (found_one.profile_id = auth.uid() AND found_one.type = 'shadow_ban') THEN
-        RAISE EXCEPTION 'there is no sanction %', sanction_id
-            USING ERRCODE = 'insufficient_privilege', HINT = 'Look at those that concern you in sanctions.';
-    END IF;
-    IF found_one.ended_at IS NOT NULL OR found_one.expires_at <= pg_catalog.now() THEN
-        RAISE EXCEPTION 'sanction % has ended', sanction_id
-            USING ERRCODE = 'check_violation', HINT = 'It has no effect any more.';
-    END IF;
-    RETURN found_one;
-END;
-$$;
-COMMENT ON FUNCTION lock_sanction(uuid) IS
-    'The sanction, locked until the end of the transaction. Volatile. Errors: 42501 none that the caller may know of, 23514 it has ended. For the functions of moderation.';
-
-CREATE OR REPLACE FUNCTION appeal_sanction(sanction_id uuid, appeal text) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    appealed @schema@.sanctions;
-BEGIN
-    IF NOT EXISTS (SELECT FROM @schema@.sanctions s WHERE s.id = sanction_id AND s.profile_id = auth.uid()) THEN
-        RAISE EXCEPTION 'there is no sanction % against you', sanction_id
-            USING ERRCODE = 'insufficient_privilege', HINT = 'Look at those that concern you in sanctions.';
-    END IF;
-    appealed := @schema@.lock_sanction(sanction_id);
-    IF appealed.appealed_at IS NOT NULL THEN
-        RAISE EXCEPTION 'sanction % was appealed already', sanction_id
-            USING ERRCODE = 'check_violation', HINT = 'A sanction is appealed once.';
-    END IF;
-    UPDATE @schema@.sanctions s
-    SET status = 'appealed', appeal = appeal_sanction.appeal, appealed_at = pg_catalog.now()
-    WHERE s.id = sanction_id;
-END;
-$$;
-COMMENT ON FUNCTION appeal_sanction(uuid, text) IS
-    'Says something against a sanction, as the person it is against, once; it holds until a moderator reverses it. Volatile. Errors: 42501 no such sanction, 23514 it has ended or was appealed already, 23514 a blank appeal. Example: SELECT appeal_sanction(id, ''It was a quotation'') FROM sanctions WHERE profile_id = auth.uid() AND status = ''active''';
-GRANT EXECUTE ON FUNCTION appeal_sanction(uuid, text) TO authenticated;
-
-CREATE OR REPLACE FUNCTION reverse_sanction(sanction_id uuid) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    decided CONSTANT @schema@.sanctions := @schema@.lock_sanction(sanction_id);
-BEGIN
-    PERFORM @schema@.require_authority(decided.space_id, decided.profile_id);
-    UPDATE @schema@.sanctions s SET status = 'reversed', ended_by = auth.uid(), ended_at = pg_catalog.now()
-    WHERE s.id = sanction_id;
-END;
-$$;
-COMMENT ON FUNCTION reverse_sanction(uuid) IS
-    'Reverses a sanction and its effects. For moderators of its space, or staff for a sanction of the site. Volatile. Errors: 42501, 42501 no such sanction, 23514 it has ended. Example: SELECT reverse_sanction(id) FROM sanctions WHERE status = ''appealed''';
-GRANT EXECUTE ON FUNCTION reverse_sanction(uuid) TO authenticated, service_role;
-
-CREATE OR REPLACE FUNCTION uphold_sanction(sanction_id uuid) RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    decided CONSTANT @schema@.sanctions := @schema@.lock_sanction(sanction_id);
-BEGIN
-    PERFORM @schema@.require_authority(decided.space_id, decided.profile_id);
-    IF decided.status <> 'appealed' THEN
-        RAISE EXCEPTION 'sanction % is not appealed', sanction_id
-            USING ERRCODE = 'check_violation', HINT = 'There is nothing to decide.';
-    END IF;
-    UPDATE @schema@.sanctions s SET status = 'active' WHERE s.id = sanction_id;
-END;
-$$;
-COMMENT ON FUNCTION uphold_sanction(uuid) IS
-    'Rejects an appeal, so the sanction stays. For people who may reverse it. Volatile. Errors: 42501, 42501 no such sanction, 23514 it has ended or is not appealed. Example: SELECT uphold_sanction(id) FROM sanctions WHERE status = ''appealed''';
-GRANT EXECUTE ON FUNCTION uphold_sanction(uuid) TO authenticated, service_role;
-
-CREATE OR REPLACE FUNCTION expire_sanctions() RETURNS bigint
-LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    WITH ended AS (
-        UPDATE @schema@.sanctions s SET status = 'expired', ended_at = pg_catalog.now()
-        WHERE s.id IN (SELECT d.id FROM @schema@.sanctions d
-                       WHERE d.status IN ('active', 'appealed') AND d.expires_at <= pg_catalog.now()
-                       ORDER BY d.id FOR NO KEY UPDATE SKIP LOCKED)
-        RETURNING 1)
-    SELECT pg_catalog.count(*) FROM ended;
-$$;
-COMMENT ON FUNCTION expire_sanctions() IS
-    'Puts what has expired into the rows: status expired, content published, memberships active in their former role, and so the counters. Access returns at the expiry, even without this call. Returns how many. Volatile. Example: SELECT expire_sanctions()';
-GRANT EXECUTE ON FUNCTION expire_sanctions() TO service_role;

@@ -1,0 +1,85 @@
+-- Functions that end a LinkUp as time passes: it is completed, or it expires.
+
+CREATE OR REPLACE FUNCTION complete(linkup_id uuid, at timestamptz DEFAULT now()) RETURNS linkups
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    linkup @schema@.linkups := @schema@.linkup_for_move(linkup_id);
+BEGIN
+    IF linkup.state = 'completed' THEN
+        RETURN linkup;
+    ELSIF linkup.event_time IS NULL OR linkup.event_time > at THEN
+        RAISE EXCEPTION 'LinkUp % has not taken place yet (event_time %)', linkup.id, coalesce(linkup.event_time::text, 'unset')
+            USING ERRCODE = 'check_violation', HINT = 'Complete it after its event_time.';
+    END IF;
+    UPDATE @schema@.linkups l SET state = 'completed' WHERE l.id = linkup.id RETURNING l.* INTO linkup;
+    UPDATE @schema@.linkup_invites i SET state = 'closed', closed_at = now()
+    WHERE i.linkup_id = linkup.id AND i.state = 'pending';
+    PERFORM @private@.drop_outdated_reminders(linkup.id, complete.at);
+    RETURN linkup;
+END;
+$$;
+COMMENT ON FUNCTION complete(uuid, timestamptz) IS
+$$Completes a locked LinkUp that has taken place, and returns it.
+
+A second call changes nothing.
+Arguments:
+- linkup_id: The LinkUp.
+- at: The time that counts as the present.
+Errors:
+- 23503: The LinkUp does not exist.
+- 23514: The LinkUp is not locked, or its `event_time` is unset or in the future.
+Example:
+-- As the service:
+SELECT state FROM complete(:'coffee');$$;
+
+CREATE OR REPLACE FUNCTION expire_due(at timestamptz DEFAULT now()) RETURNS bigint
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    due     uuid;
+    expired bigint := 0;
+BEGIN
+    FOR due IN
+        SELECT l.id FROM @schema@.linkups l
+        WHERE l.state IN ('draft', 'broadcasting') AND l.acceptance_window_ends_at <= at
+           OR l.state = 'broadcasting' AND l.event_time <= at AND @schema@.is_over(l, at)
+        ORDER BY l.id FOR NO KEY UPDATE SKIP LOCKED
+    LOOP
+        UPDATE @schema@.linkups l SET state = 'expired' WHERE l.id = due;
+        PERFORM @schema@.close_linkup(due, 'expired');
+        expired := expired + 1;
+    END LOOP;
+    -- Invites whose own time is over before their LinkUp's. People on a waitlist have answered.
+    UPDATE @schema@.linkup_invites i SET state = 'expired', closed_at = at
+    WHERE i.id IN (SELECT d.id FROM @schema@.linkup_invites d
+                   WHERE d.state = 'pending' AND d.expires_at <= at AND NOT @schema@.is_waiting(d)
+                   FOR NO KEY UPDATE SKIP LOCKED);
+    -- Removals and places that met a lock on the LinkUp.
+    PERFORM @schema@.remove_from_linkups(r.user_id)
+    FROM (SELECT u.id FROM @schema@.users u WHERE u.state = 'suspended'
+          UNION SELECT h.user_id FROM @schema@.safety_holds h WHERE h.state = 'hard_hold') r (user_id)
+    WHERE EXISTS (SELECT FROM @schema@.linkup_participants p WHERE p.user_id = r.user_id AND p.status = 'confirmed'
+                  UNION ALL
+                  SELECT FROM @schema@.linkup_invites i WHERE i.invited_user_id = r.user_id AND i.state IN ('pending', 'accepted')
+                  UNION ALL
+                  SELECT FROM @schema@.linkups l WHERE l.initiator_user_id = r.user_id AND l.state = 'broadcasting')
+      AND @schema@.is_removed(r.user_id);
+    PERFORM @schema@.fill_places(w.linkup_id)
+    FROM (SELECT DISTINCT i.linkup_id FROM @schema@.linkup_invites i
+          WHERE i.state = 'pending' AND i.waitlisted_at IS NOT NULL AND i.offered_at IS NULL) w;
+    PERFORM @private@.drop_outdated_reminders(NULL, expire_due.at);
+    RETURN expired;
+END;
+$$;
+COMMENT ON FUNCTION expire_due(timestamptz) IS
+$$Expires the LinkUps that were not locked in time, and returns their number.
+
+It also expires overdue invites, fails the reminders of meetings that have begun, and offers free places to waitlists. It skips rows that
+another session has locked. `maintain()` calls it.
+Arguments:
+- at: The time that counts as the present.
+Errors: None.
+Example:
+-- As the service:
+SELECT expire_due(now() + interval '2 days');$$;
+
+GRANT EXECUTE ON FUNCTION complete(uuid, timestamptz), expire_due(timestamptz) TO service_role;
