@@ -1,4 +1,4 @@
-// Renders the page's `mermaid` code blocks as diagrams. scripts/docs copies Mermaid into the site.
+// Renders the page's `mermaid` code blocks as diagrams. scripts/site copies Mermaid into the site.
 (() => {
   const blocks = document.querySelectorAll("code.language-mermaid");
   if (blocks.length === 0) return;
