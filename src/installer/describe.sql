@@ -35,8 +35,10 @@ WITH app_role AS (
     SELECT t.oid FROM relation r JOIN pg_trigger t ON t.tgrelid = r.oid
     UNION
     -- A module may also hang a trigger on a table outside, such as auth.users: its own function tells.
-    SELECT d.objid FROM routine p JOIN pg_depend d ON d.refobjid = p.oid
-    WHERE d.refclassid = 'pg_proc'::regclass AND d.classid = 'pg_trigger'::regclass
+    -- OFFSET keeps the planner from reading the dependencies of all triggers for each function, as old statistics suggest.
+    SELECT d.objid FROM routine p,
+         LATERAL (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid = p.oid OFFSET 0) AS d
+    WHERE d.classid = 'pg_trigger'::regclass
 ), fact (rank, namespace, kind, relation, name, definition) AS (
     SELECT 1, t.typnamespace, 'enum type', '', t.typname::text,
            (SELECT string_agg(quote_literal(e.enumlabel), ', ' ORDER BY e.enumsortorder)
