@@ -8,5 +8,4 @@ VALUES
     (6, 'decay_reputation()'),
     (7, 'drop_outdated_notifications()'),
     -- A call named has_more is committed and repeated while it returns true.
-    (100, 'send_announcements() AS has_more'),
-    (101, 'recount_tags() AS has_more')
+    (100, 'send_announcements() AS has_more')

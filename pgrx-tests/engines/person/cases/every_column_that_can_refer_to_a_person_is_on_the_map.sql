@@ -21,7 +21,7 @@ WHERE (k.is_id OR a.atttypid = ANY ('{inet,json,jsonb,tsvector}'::regtype[]) OR 
   AND c.relname || '.' || a.attname <> ALL ('{
       removed_content.target_id, reports.target_id, bounties.target_id, materials.owner_id, key_rotations.resume_token,
       cohorts.match_criteria, regions.geometry, regions.rules, post_templates.config, topic_pages.layout,
-      events.recording_url, tag_recount.next_post_id}')
+      events.recording_url}')
   -- The page of the map lists the engines' side tables apart.
   AND c.oid NOT IN (SELECT side_table::regclass FROM community_core.side_tables());
 

@@ -12,7 +12,7 @@ RESET session_replication_role;
 ALTER EXTENSION community_core UPDATE;
 SELECT test.equal(post_count, 1200) FROM tags WHERE id = test.id(971);
 SELECT test.equal(count(*), 0) FROM community_core.verify_module('spaces');
-SELECT test.holds(recount_tags()), test.holds(NOT recount_tags());
+CALL community_core.catch_up();
 SELECT test.equal(post_count, 600) FROM tags WHERE id = test.id(971);
 
 -- The relaxed rules are in force, and the application may validate them.

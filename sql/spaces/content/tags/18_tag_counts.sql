@@ -29,32 +29,3 @@ COMMENT ON FUNCTION @private@.follow_post_state() IS 'Internal. Trigger: the tag
 CREATE OR REPLACE TRIGGER posts_follow_state
     AFTER UPDATE ON posts FOR EACH ROW WHEN ((OLD.state = 'published') <> (NEW.state = 'published'))
     EXECUTE FUNCTION @private@.follow_post_state();
-
-CREATE TABLE @private@.tag_recount (
-    next_post_id uuid NOT NULL,
-    CONSTRAINT tag_recount_pkey PRIMARY KEY (next_post_id)
-);
-COMMENT ON TABLE @private@.tag_recount IS 'Has one row from the upgrade to 0.4.0 until recount_tags has read all posts of post_tags.';
-
-CREATE OR REPLACE FUNCTION recount_tags() RETURNS boolean
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-#variable_conflict use_variable
-DECLARE
-    first_id uuid;
-    post_ids uuid[];
-    next_id  uuid;
-BEGIN
-    DELETE FROM @private@.tag_recount r WHERE true RETURNING r.next_post_id INTO first_id;
-    IF NOT FOUND THEN
-        RETURN false;
-    END IF;
-    post_ids := ARRAY(SELECT DISTINCT l.post_id FROM @schema@.post_tags l WHERE l.post_id >= first_id ORDER BY l.post_id LIMIT 1001);
-    next_id := post_ids[1001];
-    PERFORM @private@.copy_post_state(ARRAY(
-        SELECT p.id FROM @schema@.posts p WHERE p.id = ANY (post_ids) AND p.state <> 'published' ORDER BY p.id FOR NO KEY UPDATE));
-    INSERT INTO @private@.tag_recount (next_post_id) SELECT next_id WHERE next_id IS NOT NULL;
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION recount_tags() IS
-    'Internal. Takes posts that were hidden before the upgrade to 0.4.0 out of tags.post_count, 1,000 posts a call. Returns whether more are waiting. Volatile. For maintain().';
