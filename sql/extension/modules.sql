@@ -124,11 +124,16 @@ BEGIN
     WHILE @extschema@.catch_up_batch() LOOP
         COMMIT;
     END LOOP;
+    IF EXISTS (SELECT FROM @extschema@.rollups() r WHERE NOT r.validated) THEN
+        CALL @extschema@.validate_rollups();
+    END IF;
 END;
 $$;
 
 COMMENT ON PROCEDURE @extschema@.catch_up() IS
 $$Does the recounts and backfills that an upgrade has left, while other sessions read and write.
+
+Then it validates the caller's rollups that were created with `validate => false`.
 
 It commits after each batch, so an interrupted call loses nothing and the next one goes on. `maintain()` does the same
 work, and `status()` lists what is left.

@@ -13,6 +13,6 @@ COMMENT ON COLUMN community_state.maintenance_progress.tried_at IS 'The start of
 COMMENT ON COLUMN community_state.maintenance_progress.unfinished IS 'The number of runs that began the task since it last finished.';
 COMMENT ON COLUMN community_state.maintenance_progress.obstacle IS 'The reason why the last of these runs gave the task up, if it could record one.';
 COMMENT ON COLUMN community_state.maintenance_progress.marks IS 'For the verification of a large table: where its new rows begin.';
-COMMENT ON COLUMN community_state.maintenance_progress.place IS 'For the verification of a large table: where its next slice begins.';
+COMMENT ON COLUMN community_state.maintenance_progress.place IS 'For the verification of a large table or the validation of a rollup: where its next slice begins.';
 COMMENT ON COLUMN community_state.maintenance_progress.round_seconds IS 'The time in which the slices cover the table, at their present pace.';
 ALTER TABLE community_state.maintenance_progress ENABLE ROW LEVEL SECURITY;

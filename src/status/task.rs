@@ -1,9 +1,10 @@
 //! Lists the tasks of `maintain`, and does one step of a task. A task is known by a statement that does its work by hand.
 
 use super::outcome::Outcome;
-use super::recurring;
 use super::verification::{self, chains::Chains, pages::Pages};
+use super::{progress, recurring};
 use crate::engines::audit;
+use crate::engines::counter::validate;
 use crate::error;
 use crate::pg::catalog::{self, Required, quote_literal};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
@@ -14,6 +15,7 @@ use pgrx::Uuid;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::CaughtError;
 use pgrx::prelude::*;
+use serde_json::json;
 
 pub struct Task {
     pub statement: String,
@@ -28,6 +30,8 @@ enum Work {
         /// The last row of the batch before.
         after: Option<String>,
     },
+    /// The rollups of a parent that were created with `validate => false`.
+    Validation(Oid),
     Counters {
         parent: String,
         children: Vec<String>,
@@ -44,6 +48,7 @@ pub struct Occasion {
 
 const RETENTION: &str = "CALL community_core.apply_retention()";
 const RETENTION_BATCH: i64 = 10_000;
+const AFTER_CATCH_UP: (i32, i32) = (1, 1000);
 const LAST_PHASE: (i32, i32) = (i32::MAX, 0);
 
 const PARENTS: &str = "
@@ -68,6 +73,7 @@ impl Task {
         for query in parser::split(&recurring::task_queries()) {
             add(&|| statements(&query.text));
         }
+        add(&validations);
         add(&counter_verifications);
         add(&log_verifications);
         tasks.sort_by(|(a, one), (b, other)| (a, &one.statement).cmp(&(b, &other.statement)));
@@ -104,6 +110,7 @@ impl Task {
                 policy,
                 after,
             } => apply_retention(*table, policy, after, occasion, rows.min(RETENTION_BATCH)),
+            Work::Validation(parent) => as_keeper(|| validate_batch(statement, *parent)),
             Work::Counters { parent, children } => as_keeper(|| {
                 let pages = Pages::of(parent, children);
                 verify(pages.and_then(|pages| verification::step(statement, &pages, rows)))
@@ -121,6 +128,16 @@ fn statements(query: &String) -> Vec<Placed> {
         let place = (row.required(1)?, row.required(2)?);
         Ok((place, Task { statement, work }))
     })
+}
+
+fn validations() -> Vec<Placed> {
+    let tasks = validate::parents().into_iter().map(|parent| {
+        let name = quote_literal(&parent.name.to_string());
+        let statement = format!("CALL community_core.validate_rollups({name})");
+        let work = Work::Validation(parent.oid);
+        (AFTER_CATCH_UP, Task { statement, work })
+    });
+    tasks.collect()
 }
 
 fn verification_of(function: &str, table: &str, work: Work) -> Placed {
@@ -156,6 +173,21 @@ pub fn execute(statement: &str) -> Outcome {
         _ if statement.ends_with(" WHERE has_more") => Outcome::HasMore,
         _ => Outcome::Done,
     }
+}
+
+/// Commits its place with each batch, so that the next run goes on there.
+fn validate_batch(task: &str, parent: Oid) -> Outcome {
+    let stored = progress::slices(task).place;
+    let after: Option<Vec<String>> = stored.and_then(|place| serde_json::from_value(place).ok());
+    // Writers queue behind a step that waits for a lock, so the step gives way early.
+    let step = with_settings(&[(c"lock_timeout", "100ms")], || {
+        validate::step(Some(parent), &after.unwrap_or_default())
+    });
+    let Some(step) = step else {
+        return Outcome::Done;
+    };
+    progress::save_slices(task, None, json!(step.next), None);
+    Outcome::HasMore
 }
 
 /// Runs as the caller: the engine changes to the owner of the table.

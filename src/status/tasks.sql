@@ -1,6 +1,6 @@
 -- The tasks of maintain(). Columns: phase, step, statement. Each query runs by itself, so that one that meets a lock hides
 -- no other. A statement cannot commit. One that ends in "WHERE has_more" is committed and repeated while it returns a row.
--- task.rs adds the verifications as the last phase.
+-- task.rs adds the validation of rollups, and the verifications as the last phase.
 
 -- Functions of the modules that are for a job. A part that is not installed has none.
 SELECT 1, w.step, format(CASE WHEN w.call LIKE '% AS has_more' THEN 'SELECT FROM %I.%s WHERE has_more'

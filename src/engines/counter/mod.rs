@@ -24,7 +24,7 @@ mod resolve;
 mod rollups;
 pub mod spec;
 mod target;
-mod validate;
+pub mod validate;
 
 use self::spec::{Counter, CounterKind};
 use crate::error::{self, counter as errors, required};

@@ -158,3 +158,13 @@ fn mark(child: &Table, validated: &Counters) {
         partitions::write(&attachment);
     }
 }
+
+/// Returns the caller's parents that have a rollup to validate. Takes no lock.
+pub fn parents() -> Vec<Table> {
+    let counters = inspect::of_caller(None)
+        .into_iter()
+        .flat_map(|(_, spec)| spec.counters);
+    let names = counters.filter(|one| one.pending).map(|one| one.parent);
+    let names = std::collections::BTreeSet::from_iter(names);
+    Vec::from_iter(names.iter().filter_map(|name| Table::parse(name)))
+}
