@@ -55,6 +55,7 @@ pub mod transition_tables;
 pub mod tree;
 pub mod trigger_cache;
 pub mod trigger_command;
+pub mod unindexed;
 pub mod unpinned;
 pub mod upkeep;
 pub mod utf8;

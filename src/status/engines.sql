@@ -28,21 +28,6 @@ SELECT 'benchmark_age', b.name, CASE WHEN b.refreshed_at > now() - interval '7 d
        CASE WHEN b.refreshed_at > now() - interval '7 days' THEN NULL ELSE format('SELECT community_core.refresh_benchmark(%L)', b.name) END
 FROM community_core.benchmarks() b ORDER BY b.name;
 
-SELECT 'retention_due', d.table_name || ' ' || d.policy,
-       CASE WHEN d.rows = 0 THEN 'ok' WHEN o.late > interval '7 days' THEN 'error'
-            WHEN o.late > interval '36 hours' THEN 'warn' ELSE 'ok' END, d.rows::numeric, 'rows',
-       format('%s rows should have left%s', CASE d.rows WHEN 1000 THEN 'at least 1000' ELSE d.rows::text END, ', the oldest by ' || date_trunc('minute', o.late)),
-       CASE WHEN o.late > interval '36 hours' THEN 'CALL community_core.apply_retention()' END
-FROM community_core.retention_due(at_most => 1000) d,
-     -- '-infinity' has no age.
-     LATERAL (SELECT CASE WHEN d.rows > 0 THEN d.cutoff - greatest(d.oldest, least(d.cutoff, 'epoch')) END) AS o (late)
-ORDER BY d.table_name, d.policy;
-
-SELECT 'counter_drift', d.parent || '.' || d.counter, CASE d.wrong WHEN 0 THEN 'ok' ELSE 'error' END, d.wrong::numeric, 'rows',
-       format('%s of %s sampled parents are wrong', d.wrong, d.looked_at),
-       CASE WHEN d.wrong > 0 THEN format('SELECT community_core.recount_counters(%L)', d.parent) END
-FROM community_core.counter_drift() d ORDER BY d.parent, d.counter;
-
 SELECT 'side_table', s.side_table, CASE s.problem WHEN 'missing' THEN 'error' ELSE 'warn' END, 1::numeric, 'tables',
        format(CASE s.problem WHEN 'missing' THEN 'does not exist, and %s needs it' ELSE 'a schema tool could drop it, and %s needs it' END, s.table_name),
        CASE s.problem WHEN 'missing' THEN format('Call the function again that set the engine of %s up.', s.table_name)

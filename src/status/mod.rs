@@ -5,7 +5,9 @@ mod maintenance;
 mod outcome;
 pub mod progress;
 mod recurring;
+mod row;
 mod run;
+mod samples;
 mod side_tables;
 mod task;
 mod verification;
@@ -16,17 +18,8 @@ use crate::pg::keeper::{as_keeper, as_owner, engine_owners};
 use crate::pg::{parser, subtransaction};
 use pgrx::AnyNumeric;
 use pgrx::prelude::*;
+use row::Row;
 use std::collections::HashSet;
-
-type Row = (
-    String,
-    Option<String>,
-    String,
-    Option<AnyNumeric>,
-    Option<String>,
-    Option<String>,
-    Option<String>,
-);
 
 /// A check that would wait for another session gives up after this time, and its row says so.
 const LOCK_TIMEOUT: &str = "5ms";
@@ -68,6 +61,12 @@ fn status() -> TableIterator<
         }
         for owner in engine_owners() {
             rows.extend(as_owner(owner, || run_all(include_str!("engines.sql"))));
+            rows.extend(as_owner(owner, || {
+                guarded("retention_due", samples::retention)
+            }));
+            rows.extend(as_owner(owner, || {
+                guarded("counter_drift", samples::counters)
+            }));
             rows.extend(as_owner(owner, || {
                 guarded("benchmark_source", benchmark_warnings)
             }));
@@ -134,21 +133,8 @@ fn run_declared(name: &str, list: fn() -> Vec<String>) -> Vec<Row> {
 
 fn run(check: &String) -> Vec<Row> {
     // Names of checks are their first literals.
-    guarded(check.split('\'').nth(1).unwrap_or_default(), || {
-        catalog::rows(check, &[], |row| {
-            let text = |column: usize| row.get::<String>(column);
-            let (name, level) = (text(1)?.unwrap_or_default(), text(3)?.unwrap_or_default());
-            Ok((
-                name,
-                text(2)?,
-                level,
-                row.get(4)?,
-                text(5)?,
-                text(6)?,
-                text(7)?,
-            ))
-        })
-    })
+    let name = check.split('\'').nth(1).unwrap_or_default();
+    guarded(name, || row::query(check, &[]))
 }
 
 /// Returns the rows of a check, or one row with the error that it ended with.

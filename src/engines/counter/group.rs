@@ -154,9 +154,15 @@ impl Group {
             );
         }
         if !aggregates.is_empty() {
+            // The filters let the planner use a partial index, or one that begins with a column of theirs.
+            let aggregated = self.figures.iter().filter(|one| !one.kind.picks());
+            let filters = aggregated.map(|one| one.condition.as_deref().unwrap_or("true"));
+            let filters = Vec::from_iter(filters).join(") OR (");
             joins += &join(
                 "a",
-                format!("SELECT {child_keys}{aggregates} {children} GROUP BY {grouping}"),
+                format!(
+                    "SELECT {child_keys}{aggregates} {children} AND (({filters})) GROUP BY {grouping}"
+                ),
             );
         }
         format!(

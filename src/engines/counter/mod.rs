@@ -24,6 +24,7 @@ mod resolve;
 mod rollups;
 pub mod spec;
 mod target;
+pub mod unindexed;
 pub mod validate;
 
 use self::spec::{Counter, CounterKind};
@@ -264,6 +265,11 @@ fn counter_drift(
     if parents < 1 {
         error::raise(errors::bad_sample(parents));
     }
+    TableIterator::new(drift(parents, &[]))
+}
+
+/// Returns the rows of `counter_drift`, without those that would need one of the `missing` indexes.
+pub fn drift(parents: i32, missing: &[unindexed::Missing]) -> Vec<(String, String, i64, i64)> {
     let mut all = Vec::new();
     inspect::each(None, is_validated, |group| {
         // As a constant, the share tells the planner how small the sample is.
@@ -272,6 +278,9 @@ fn counter_drift(
                      FROM pg_class p, pg_class c WHERE p.oid = $1 AND c.oid = $2";
         let (parent, child) = (group.parent_oid.into(), group.child_oid.into());
         let percent = catalog::values(share, &[parent, child, parents.into()]).pop();
+        if missing.iter().any(|index| index.is_for(group)) {
+            return;
+        }
         catalog::rows(&group.drift(percent.unwrap_or(100.0)), &[], |row| {
             let looked_at = row.get::<i64>(1)?.unwrap_or_default();
             for (i, figure) in group.figures.iter().enumerate() {
@@ -281,7 +290,7 @@ fn counter_drift(
             Ok(())
         });
     });
-    TableIterator::new(all)
+    all
 }
 
 #[pg_extern(volatile, parallel_unsafe)]

@@ -18,8 +18,9 @@ use std::collections::BTreeMap;
 pub struct Batch<'a> {
     policy: &'a Policy,
     cutoff: TimestampWithTimeZone,
-    /// Counts the rows that are due before $1.
-    count: String,
+    /// The age of the row `t`, and the condition that it is due before $1.
+    age: String,
+    is_due: String,
     /// Locks $3 rows that are due before $1, the oldest first, and if $2 is a row, those after it. Rows that another
     /// session has locked wait for the next run.
     choose: String,
@@ -47,17 +48,18 @@ impl<'a> Batch<'a> {
         let (treat, is_undone) = treatment(table, policy);
         let conditions = spec.condition.iter().chain(&is_undone);
         let conditions: String = conditions.map(|sql| format!(" AND ({sql})")).collect();
-        let due = format!("FROM {name} AS t WHERE {age} < $1{conditions}");
+        let is_due = format!("{age} < $1{conditions}");
         Batch {
             policy,
             cutoff,
-            count: format!("SELECT count(*), min({age})::timestamptz FROM (SELECT {age} {due} ORDER BY 1 LIMIT $2) AS t"),
             choose: format!(
-                "SELECT concat_ws('|', t.tableoid, t.ctid, {age}) {due}
+                "SELECT concat_ws('|', t.tableoid, t.ctid, {age}) FROM {name} AS t WHERE {is_due}
                      AND ($2::text IS NULL OR ({age}, t.tableoid, t.ctid)
                           > (split_part($2, '|', 3)::{age_type}, split_part($2, '|', 1)::oid, split_part($2, '|', 2)::tid))
                  ORDER BY {age}, t.tableoid, t.ctid LIMIT $3 FOR UPDATE OF t SKIP LOCKED"
             ),
+            age,
+            is_due,
             treat,
         }
     }
@@ -68,10 +70,22 @@ impl<'a> Batch<'a> {
         self.treat::<String>("EXPLAIN ", &[]);
     }
 
-    /// Returns how many rows are due, and the age of the oldest.
-    pub fn due(&self, at_most: Option<i64>) -> (i64, Option<TimestampWithTimeZone>) {
+    /// Returns how many rows are due, and the age of the oldest. With `percent`, it reads only that share of the pages.
+    pub fn due(
+        &self,
+        at_most: Option<i64>,
+        percent: Option<f64>,
+    ) -> (i64, Option<TimestampWithTimeZone>) {
+        let (name, age, is_due) = (&self.policy.table_name, &self.age, &self.is_due);
+        let sample = percent.map_or(String::new(), |percent| {
+            format!(" TABLESAMPLE SYSTEM ({percent})")
+        });
+        let count = format!(
+            "SELECT count(*), min({age})::timestamptz
+             FROM (SELECT {age} FROM {name} AS t{sample} WHERE {is_due} ORDER BY 1 LIMIT $2) AS t"
+        );
         let read = |row: spi::SpiHeapTupleData| Ok((row.get(1)?.unwrap_or_default(), row.get(2)?));
-        let due = catalog::rows(&self.count, &[self.cutoff.into(), at_most.into()], read);
+        let due = catalog::rows(&count, &[self.cutoff.into(), at_most.into()], read);
         due.into_iter().next().unwrap_or_default()
     }
 

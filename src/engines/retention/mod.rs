@@ -6,6 +6,7 @@
 mod batch;
 mod copies;
 mod create;
+pub mod due;
 mod idle;
 mod kind;
 mod policy;
@@ -15,8 +16,6 @@ use self::spec::Retention;
 use crate::error::{self, required, retention as errors};
 use crate::pg::arguments::{Appended, Document, Regclass};
 use crate::pg::catalog;
-use crate::pg::context::as_role_restricted;
-use batch::Batch;
 use pgrx::datum::Interval;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, JsonB};
@@ -133,23 +132,17 @@ fn retention_due(
     ),
 > {
     let now = required(now, "now");
-    let due = |policy: policy::Policy| {
-        let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
-        let table = catalog::open_table(policy.table, lock);
-        let cutoff = policy.cutoff(now);
-        let count = || Batch::of(&table, &policy, cutoff).due(at_most);
-        let (rows, oldest) = as_role_restricted(catalog::owner(&table), count);
+    let all = due::all(now, at_most, due::Reading::Whole).into_iter();
+    TableIterator::new(all.map(|one| {
         (
-            policy.table_name,
-            policy.spec.name,
-            policy.spec.action,
-            cutoff,
-            rows,
-            oldest,
+            one.table_name,
+            one.policy,
+            one.action,
+            one.cutoff,
+            one.rows,
+            one.oldest,
         )
-    };
-    let policies = policy::all(None).into_iter();
-    TableIterator::new(safely(|| policies.map(due).collect::<Vec<_>>()))
+    }))
 }
 
 #[pg_extern]
