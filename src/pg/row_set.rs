@@ -92,7 +92,12 @@ impl RowSet {
             let size = size_of::<pg_sys::EphemeralNamedRelationData>();
             let relation = pg_sys::palloc0(size).cast::<pg_sys::EphemeralNamedRelationData>();
             (*relation).md.name = pg_sys::pnstrdup(name.as_ptr().cast(), name.len());
-            (*relation).md.reliddesc = self.table.oid();
+            match self.is_own {
+                // Copied rows have NULLs in NOT NULL columns. JIT-compiled code trusts that constraint, and would read the
+                // later columns at wrong offsets. The copy of a descriptor has no constraints.
+                true => (*relation).md.tupdesc = pg_sys::CreateTupleDescCopy(self.table.rd_att),
+                false => (*relation).md.reliddesc = self.table.oid(),
+            }
             (*relation).md.enrtype = pg_sys::EphemeralNameRelationType::ENR_NAMED_TUPLESTORE;
             (*relation).md.enrtuples = self.count() as f64;
             (*relation).reldata = self.store.cast();
