@@ -8,6 +8,7 @@
 pub mod argument;
 pub mod check;
 pub mod kind;
+pub mod later_triggers;
 pub mod names;
 pub mod options;
 pub mod partitions;

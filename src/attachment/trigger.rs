@@ -104,7 +104,7 @@ pub struct Definition {
     /// The transition tables, as after REFERENCING.
     transitions: Option<&'static str>,
     pub is_per_row: bool,
-    /// Attachments of earlier releases lack the trigger, and work without it.
+    /// Attachments of earlier releases lack the trigger until the upgrade, and work without it.
     pub is_optional: bool,
 }
 

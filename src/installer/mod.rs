@@ -34,6 +34,8 @@ mod wording;
 pub use catch_up::is_possible as has_catch_up;
 pub use definition::VERSION;
 
+use crate::attachment::later_triggers;
+use crate::engines;
 use crate::error::{self, required};
 use crate::pg::context::with_ordinary_objects;
 use crate::pg::keeper::as_keeper;
@@ -203,6 +205,7 @@ fn migrate_modules() -> TableIterator<
         name!(error, Option<String>),
     ),
 > {
+    let own_tables = later_triggers::locks(&engines::all());
     let upgrades = as_keeper(|| {
         registry::create();
         migration::require_updated_extension();
@@ -215,11 +218,16 @@ fn migrate_modules() -> TableIterator<
             upgrades
                 .iter()
                 .filter_map(|(_, upgrade)| upgrade.as_ref().ok()),
+            &own_tables,
         );
         upgrades
     });
     migration::migrate_engines();
     let rows = as_keeper(|| Vec::from_iter(upgrades.into_iter().map(migrate)));
+    // A module that failed must stay as it was.
+    if rows.iter().all(|(.., failure)| failure.is_none()) {
+        later_triggers::add(&engines::all());
+    }
     TableIterator::new(rows)
 }
 

@@ -11,9 +11,10 @@ use super::placeholders::in_schema;
 use super::registry;
 use super::scope::Scope;
 use super::statements::qualified;
-use crate::error;
+use crate::attachment::later_triggers;
 use crate::pg::keeper::as_keeper;
 use crate::pg::table_lock::lock_all;
+use crate::{engines, error};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use pgrx::prelude::*;
 
@@ -65,9 +66,9 @@ impl Upgrade {
     }
 }
 
-/// Locks all relations that the upgrades change.
-pub fn lock<'a>(upgrades: impl Iterator<Item = &'a Upgrade>) {
-    let locks = upgrades.flat_map(|upgrade| &upgrade.locks);
+/// Locks all relations that the upgrades change, together with `others`.
+pub fn lock<'a>(upgrades: impl Iterator<Item = &'a Upgrade>, others: &'a [(Oid, LOCKMODE)]) {
+    let locks = upgrades.flat_map(|upgrade| &upgrade.locks).chain(others);
     lock_all(&locks.copied().collect::<Vec<_>>());
 }
 
@@ -126,16 +127,18 @@ fn find(relation: &str) -> Option<Oid> {
 
 /// Brings the engines and every installed module to this version.
 pub fn upgrade() {
+    let own_tables = later_triggers::locks(&engines::all());
     let upgrades = as_keeper(|| {
         let upgrades = Vec::from_iter(
             registry::schemas()
                 .iter()
                 .map(|schema| Upgrade::rehearse(schema)),
         );
-        lock(upgrades.iter());
+        lock(upgrades.iter(), &own_tables);
         upgrades
     });
     // Writers lock a table before its side tables, so the engines' steps come after the modules' locks.
     migration::migrate_engines();
     as_keeper(|| upgrades.into_iter().for_each(Upgrade::run));
+    later_triggers::add(&engines::all());
 }

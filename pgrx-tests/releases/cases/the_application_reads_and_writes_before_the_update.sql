@@ -25,4 +25,6 @@ ALTER EXTENSION community_core UPDATE;
 SELECT test.equal(count(*), 2, 'the application''s grants stay') FROM pg_proc
 WHERE proname IN ('audit_changes', 'status') AND has_function_privilege('service_role', oid, 'EXECUTE');
 SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
+SELECT test.equal(count(*), 2, 'the application''s counter and choice see whole statements') FROM pg_trigger
+WHERE tgrelid IN ('shop.likes'::regclass, 'shop.choices'::regclass) AND tgname LIKE 'maintain%start';
 SELECT test.equal(count(*), 0) FROM kept_checkpoint k, community_core.verify_audit(checkpoint => k.checkpoint);

@@ -1,0 +1,52 @@
+//! Gives the attachments of earlier releases the triggers that their engines have gained since. No row is read.
+
+use super::kind::Engine;
+use super::store::{self, Attachment};
+use super::trigger::{self, Definition};
+use crate::pg::catalog;
+use pgrx::pg_sys::{self, LOCKMODE, Oid};
+
+/// Returns the statement that makes trigger $2 fire in the same sessions as trigger $1, unless those are the usual ones.
+const SAME_SESSIONS: &str = "
+SELECT format('ALTER TABLE ONLY %s %s TRIGGER %I', tgrelid::regclass,
+              CASE tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE REPLICA' END, $2)
+FROM pg_trigger WHERE oid = $1 AND tgenabled <> 'O'";
+
+/// Returns the locks that [`add`] needs.
+pub fn locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
+    let mode = pg_sys::ShareRowExclusiveLock as LOCKMODE;
+    Vec::from_iter(missing(engines).iter().map(|(of, _)| (of.table.oid, mode)))
+}
+
+/// Creates the missing triggers on all tables whose owner's privileges the caller has.
+pub fn add(engines: &[&'static Engine]) {
+    for (of, definition) in missing(engines) {
+        let model = &of.triggers[0];
+        definition.create(&of.table.name, &model.argument);
+        let arguments = [model.oid.into(), definition.name.as_str().into()];
+        for statement in catalog::latest::<String>(SAME_SESSIONS, &arguments) {
+            catalog::run(&statement);
+        }
+    }
+}
+
+/// The copies on partitions count as attachments here, because each needs the trigger too.
+fn missing(engines: &[&'static Engine]) -> Vec<(Attachment, Definition)> {
+    let functions = Vec::from_iter(engines.iter().flat_map(|engine| engine.functions).copied());
+    let triggers = trigger::on(&trigger::tables_calling(&functions));
+    let mut all = Vec::new();
+    for attachment in store::group(engines, triggers).0 {
+        let is_missing = |wanted: &Definition| {
+            wanted.is_optional
+                && attachment
+                    .triggers
+                    .iter()
+                    .all(|own| own.name != wanted.name)
+        };
+        if catalog::has_privileges_of(catalog::current_user(), attachment.table.owner) {
+            let definitions = attachment.spec.triggers().into_iter().filter(is_missing);
+            all.extend(definitions.map(|definition| (attachment.clone(), definition)));
+        }
+    }
+    all
+}
