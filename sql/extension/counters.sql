@@ -191,7 +191,7 @@ $$;
 COMMENT ON FUNCTION verify_counters(regclass) IS
 $$Returns one row for each figure that differs from a recount, and none if all are right.
 
-It skips rollups that are not validated. `stored` and `actual` are NULL for a figure that is not a number.
+It skips rollups that are not validated, and a table that `catch_up` has yet to recount. `stored` and `actual` are NULL for a figure that is not a number.
 
 Arguments:
 - parent: The table that stores the figures. NULL means each table that the caller owns.

@@ -5,7 +5,7 @@ use super::maintain;
 use super::recount::{self, require_latest};
 use super::registry::{self, counters_of};
 use super::resolve::{find_table, groups};
-use super::spec::{Counter, Counters};
+use super::spec::{Counter, Counters, recount_step};
 use crate::attachment::check;
 use crate::attachment::kind::Kind;
 use crate::attachment::store::{self, Attachment};
@@ -69,7 +69,7 @@ pub fn lock(child: &Table, spec: &Counters) -> bool {
 }
 
 /// Calls `work` as their owner for the counters of [`of_caller`] that `is_wanted` accepts.
-pub fn each(
+fn each(
     parent: Option<pg_sys::Oid>,
     is_wanted: fn(&Counter) -> bool,
     mut work: impl FnMut(&Group),
@@ -83,6 +83,32 @@ pub fn each(
             });
         }
     }
+}
+
+/// As [`each`], without the rollups that wait for `validate_rollups` or for the recount of an upgrade.
+pub fn each_counted(parent: Option<pg_sys::Oid>, mut work: impl FnMut(&Group)) {
+    each(
+        parent,
+        |counter| !counter.pending,
+        |group| {
+            if !awaits_recount(&group.parent) {
+                work(group);
+            }
+        },
+    );
+}
+
+/// Only modules have such steps, and their owner can read them. Releases before 0.4.0 lack the table.
+fn awaits_recount(parent: &str) -> bool {
+    let is_readable = |table| {
+        lookup::owner(table)
+            .is_some_and(|owner| catalog::has_privileges_of(catalog::current_user(), owner))
+    };
+    let step =
+        "SELECT true FROM community_state.catch_up JOIN community_state.module USING (schema)
+                WHERE step = $1 AND removed_at IS NULL";
+    catalog::find_named(c"community_state", c"catch_up").is_some_and(is_readable)
+        && !catalog::values::<bool>(step, &[recount_step(parent).into()]).is_empty()
 }
 
 /// Sets wrong figures right, and returns the number of parents.

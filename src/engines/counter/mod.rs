@@ -53,10 +53,6 @@ fn table(argument: Option<Regclass>, name: &str) -> pg_sys::Oid {
     table
 }
 
-fn is_validated(counter: &Counter) -> bool {
-    !counter.pending
-}
-
 /// A column of a parent that `create` completes with the key and the parent's name.
 fn figure(
     kind: CounterKind,
@@ -226,7 +222,7 @@ fn verify_counters(
     ),
 > {
     let mut all = Vec::new();
-    inspect::each(parent.map(Regclass::oid), is_validated, |group| {
+    inspect::each_counted(parent.map(Regclass::oid), |group| {
         let differences = group.differences(&group.all_parents());
         all.extend(catalog::rows(&differences, &[], |row| {
             let key = row.get::<String>(1)?.unwrap_or_default();
@@ -240,7 +236,7 @@ fn verify_counters(
 /// Counts the rows that `verify_counters` returns for the parents `p` that meet a condition. `maintain` checks slices with it.
 pub fn count_differences(parent: pg_sys::Oid, condition: &str) -> usize {
     let mut count = 0;
-    inspect::each(Some(parent), is_validated, |group| {
+    inspect::each_counted(Some(parent), |group| {
         let parents = format!("{} WHERE {condition}", group.all_parents());
         count += catalog::rows(&group.differences(&parents), &[], |_| Ok(())).len();
     });
@@ -265,7 +261,7 @@ fn counter_drift(
         error::raise(errors::bad_sample(parents));
     }
     let mut all = Vec::new();
-    inspect::each(None, is_validated, |group| {
+    inspect::each_counted(None, |group| {
         // As a constant, the share tells the planner how small the sample is.
         // It has about 100 children for each of the parents at most.
         let share = "SELECT 100::float8 * $3 / greatest(p.reltuples::float8, c.reltuples / 100, $3)

@@ -16,6 +16,11 @@ pub const PROTECT: &str = "zz_protect_rollups";
 /// The comment on a counter's column. It tells `status()` which columns nothing maintains after DROP EXTENSION … CASCADE.
 pub const COUNTER_COMMENT: &str = "Maintained by community_core.";
 
+/// Returns the name of the step that an upgrade leaves to `catch_up` when it changes a counter of `parent`.
+pub fn recount_step(parent: &str) -> String {
+    format!("Recounts {parent}.")
+}
+
 /// The counters of a child table: the argument of `maintain_counter`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Counters {

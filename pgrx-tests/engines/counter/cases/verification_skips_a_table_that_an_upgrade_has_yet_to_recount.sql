@@ -1,0 +1,13 @@
+-- modules: forum
+CREATE TABLE post (id int PRIMARY KEY, likes int NOT NULL DEFAULT 0);
+CREATE TABLE "like" (post_id int REFERENCES post);
+SELECT community_core.create_counter('"like"', 'post_id', 'post', 'likes');
+INSERT INTO post VALUES (1);
+UPDATE post SET likes = 5;
+
+INSERT INTO community_state.catch_up (schema, ordinal, step, statement) VALUES ('forum', 1, 'Recounts public.post.', 'SELECT');
+SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
+SELECT test.equal(count(*), 0) FROM community_core.counter_drift() WHERE wrong > 0;
+
+CALL community_core.catch_up();
+SELECT test.equal(count(*), 1) FROM community_core.verify_counters();
