@@ -70,7 +70,7 @@ Errors:
 - 22004: A required argument is NULL.
 - 22023: The column's default is not 0 for a count or a sum, or a NOT NULL column has no constant default.
 - 40001: Under REPEATABLE READ, another transaction has written newer rows.
-- 42501: The caller does not own both tables.
+- 42501: The caller does not own both tables, or a partition of the child has another owner.
 - 42703: A column does not exist.
 - 42710: The column already aggregates other rows.
 - 42804: A column or a value has the wrong type.

@@ -82,7 +82,7 @@ fn run(check: &mut Check, engine: &Engine, spec: &dyn Kind, is_creating: bool) {
         let missing = names.errors.into_iter();
         return missing.for_each(|error| check.refuse(error));
     }
-    if engine.is_copied {
+    if engine.acts_as_owner {
         let partitions = lookup::partitions(check.table.oid).into_iter();
         for partition in partitions.filter_map(Table::of) {
             if partition.owner != check.table.owner {

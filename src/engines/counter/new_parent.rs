@@ -101,13 +101,10 @@ impl Plan {
                     |parent: &Oid| *parent == table.oid() || is_partition(table.oid(), *parent);
                 if let Some(parent) = find_table(&same[0].parent).filter(is_own) {
                     tables.push(parent);
-                    links.push(Link::of(
-                        child,
-                        &catalog::open(parent),
-                        same,
-                        table,
-                        &memory,
-                    ));
+                    // A default can call the owner's code, and a partition can belong to a superuser.
+                    let parent = catalog::open(parent);
+                    let link = || Link::of(child, &parent, same, table, &memory);
+                    links.push(as_role_safely(catalog::owner(&parent), link));
                 }
             }
         }

@@ -7,10 +7,12 @@ use super::spec::{Counter, Counters};
 use super::{inspect, registry, validate};
 use crate::attachment::check;
 use crate::attachment::table::Table;
+use crate::error::attachment::owners_differ;
 use crate::error::{self, counter as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, open, quote_literal};
 use crate::pg::keeper::as_owner;
+use crate::pg::lookup;
 use pgrx::prelude::*;
 
 fn request(
@@ -50,10 +52,7 @@ fn create_rollup(
     let request = request(
         parent, column, aggregate, child, child_key, parent_key, filter,
     );
-    let child = Table::existing(request.child);
-    if child.is_part() && !child.inherits() {
-        error::raise(errors::child_is_partition(&child.name.to_string()));
-    }
+    refuse_partial_child(&Table::existing(request.child));
     let counter = Counter {
         protect: required(protect, "protect"),
         at_commit: required(at_commit, "at_commit"),
@@ -61,6 +60,19 @@ fn create_rollup(
         ..request.counter()
     };
     attach::create(request.child, request.parent, vec![counter], Call::Rollup);
+}
+
+/// Refuses a child that some statements could not write correctly. The released create calls only warn of it.
+fn refuse_partial_child(child: &Table) {
+    let name = child.name.to_string();
+    if child.is_part() && !child.inherits() {
+        error::raise(errors::child_is_partition(&name));
+    }
+    let partitions = lookup::partitions(child.oid).into_iter();
+    let mut partitions = partitions.filter_map(Table::of);
+    if let Some(partition) = partitions.find(|one| one.owner != child.owner) {
+        error::raise(owners_differ(&name, &partition.name.to_string()));
+    }
 }
 
 #[pg_extern(stable, parallel_unsafe)]
