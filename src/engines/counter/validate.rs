@@ -5,7 +5,7 @@
 use super::group::{Group, each};
 use super::registry::counters_of;
 use super::resolve::groups;
-use super::spec::{Counter, Counters};
+use super::spec::{CHILD, Counter, Counters};
 use super::{inspect, maintain, recount};
 use crate::attachment::kind::Argument;
 use crate::attachment::table::Table;
@@ -54,7 +54,7 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<Step> {
         corrected: 0,
         next: None,
     };
-    let description = format!("{} {}", child.oid.to_u32(), spec.text());
+    let description = describe(&child, &spec);
     let last = after
         .split_first()
         .filter(|(first, _)| **first == description);
@@ -70,6 +70,13 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<Step> {
         }
     });
     Some(step)
+}
+
+/// Identifies the rollups until their triggers are replaced or disabled. After that, the checked parents may be wrong again.
+fn describe(child: &Table, spec: &Counters) -> String {
+    let versions = "SELECT xmin::text FROM pg_trigger WHERE tgrelid = $1 AND starts_with(tgname, $2) ORDER BY tgname";
+    let versions = catalog::latest::<String>(versions, &[child.oid.into(), CHILD.into()]).join(",");
+    format!("{} {versions} {}", child.oid.to_u32(), spec.text())
 }
 
 /// Corrects the parents after a key. Returns the last key, or none at the end of the table.

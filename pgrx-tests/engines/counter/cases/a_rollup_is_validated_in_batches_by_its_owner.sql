@@ -20,3 +20,11 @@ CALL community_core.validate_rollups(NULL);
 CALL community_core.validate_rollups('member');
 SELECT test.equal(sum(posts), 2399), test.equal(sum(best), 2399), test.holds(count(DISTINCT xmin::text) > 2) FROM member;
 SELECT test.equal(count(*), 2) FROM community_core.rollups('member') WHERE validated AND problem IS NULL;
+
+-- A validation begins again if the rollup was off since its last batch.
+SELECT community_core.create_rollup('member', 'posts', 'count(*)', 'post', validate => false);
+SELECT next AS place FROM community_core.validate_rollups_step('member', NULL) \gset
+SELECT community_core.drop_rollup('member', 'posts');
+UPDATE member SET posts = 9;
+SELECT community_core.create_rollup('member', 'posts', 'count(*)', 'post', validate => false);
+SELECT test.equal(corrected, 1000) FROM community_core.validate_rollups_step('member', :'place');
