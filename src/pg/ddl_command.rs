@@ -47,6 +47,8 @@ pub struct Command {
     pub retyped: Vec<String>,
     /// Columns whose values are computed anew, by more than a cast.
     pub rewritten: Vec<String>,
+    /// Columns whose default is set or dropped.
+    pub defaulted: Vec<String>,
 }
 
 /// The call of an event trigger.
@@ -204,12 +206,12 @@ unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<Command> {
         for part in items::<pg_sys::AlterTableCmd>(statement.cmds).map(|part| &*part) {
             match part.subtype {
                 Alter::AT_AddColumn
-                | Alter::AT_ColumnDefault
                 | Alter::AT_SetNotNull
                 | Alter::AT_DropNotNull
                 | Alter::AT_DropIdentity
                 | Alter::AT_DropExpression
                 | Alter::AT_SetUnLogged => (),
+                Alter::AT_ColumnDefault => command.defaulted.extend(text(part.name)),
                 Alter::AT_DropColumn | Alter::AT_DropConstraint | Alter::AT_ChangeOwner => {
                     command.action = Action::Alter
                 }

@@ -1,6 +1,7 @@
 //! Describes the counters of a child table, and the trigger on their parents.
 
-use super::spec::{CHILD, Children, CounterKind, Counters, PARENT, PROTECT};
+use super::resolve::find_table;
+use super::spec::{CHILD, Children, Counter, CounterKind, Counters, PARENT, PROTECT};
 use super::{attach, checks, inspect, maintain, registry};
 use crate::attachment::kind::{Engine, Kind, Step, Unseen};
 use crate::attachment::names::Names;
@@ -106,8 +107,15 @@ impl Kind for Counters {
     }
 
     /// In a filter, a vacant label may have passed to another value, and a cast to text sees the new label.
+    /// A new default is the new figure of the parents without children.
     fn follow(&self, step: &Step) -> Unseen {
+        let has_new_start = |counter: &Counter| {
+            !counter.kind.starts_at_zero()
+                && step.command.defaulted.contains(&counter.column)
+                && find_table(&counter.parent).is_some_and(|one| step.relations.contains(&one))
+        };
         match step.command.action {
+            _ if self.counters.iter().any(has_new_start) => Unseen::Values,
             Action::RenameLabel(_) if step.has_vacant_names || step.uses.reads_labels => {
                 Unseen::Values
             }
