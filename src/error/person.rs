@@ -30,7 +30,10 @@ errors! {
         "To export them, call community_core.{call}).";
     secrets_left_out(table: &str, columns: &str, call: &str) ERRCODE_SUCCESSFUL_COMPLETION,
         "the export leaves out columns of {table} that look like secrets: {columns}",
-        "To choose them yourself, call community_core.{call}, exclude => '{{…}}').";
+        "To choose them yourself, change the list in community_core.{call}).";
+    secrets_exported(table: &str, columns: &str) ERRCODE_WARNING,
+        "the export has columns of {table} that look like secrets: {columns}",
+        "To keep them out, repeat the call with these columns in exclude.";
     no_accounts() ERRCODE_UNDEFINED_TABLE,
         "table auth.users does not exist",
         "Install a module first.";

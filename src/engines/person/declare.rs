@@ -5,6 +5,8 @@ use super::link::Link;
 use super::spec::{Entry, Holds, Role};
 use super::{defaults, export, map};
 use crate::attachment::table::Table;
+use crate::error::person as errors;
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 pub fn declare(table: Oid, entry: Entry) {
@@ -26,15 +28,15 @@ pub fn declare(table: Oid, entry: Entry) {
 
 /// An entry replaces a default whole. An owner who only decides about rows would export the secrets unawares.
 fn warn_of_secrets(link: &Link) {
-    let (entry, table) = (&link.entry, &link.table.name);
     let is_default = |other: &Link| other.place == link.place && other.is_default;
-    if entry.columns_with(Role::Excluded).is_empty()
-        && let Some(default) = map::links().into_iter().find(is_default)
-        && let secrets = default.entry.columns_with(Role::Excluded).join(", ")
-        && !secrets.is_empty()
-    {
-        pgrx::warning!(
-            "the export has columns of {table} that look like secrets, unless exclude names them: {secrets}"
-        );
+    let Some(default) = map::links().into_iter().find(is_default) else {
+        return;
+    };
+    let excluded = link.entry.columns_with(Role::Excluded);
+    let mut secrets = default.entry.columns_with(Role::Excluded);
+    secrets.retain(|name| !excluded.contains(name));
+    if !secrets.is_empty() {
+        errors::secrets_exported(&link.table.name.to_string(), &secrets.join(", "))
+            .report(PgLogLevel::WARNING);
     }
 }

@@ -133,7 +133,7 @@ impl Defaults<'_> {
         for place in self.parties {
             let holds = match self.keys.parent(place) {
                 _ if holders.contains(place) => Holds::Person,
-                Some((parent, _)) if parent == people => Holds::Parent,
+                Some(parent) if parent.table == people => Holds::Parent,
                 _ => continue,
             };
             let is_own_row =
@@ -186,7 +186,7 @@ impl Defaults<'_> {
             .keys
             .0
             .iter()
-            .filter(|key| key.is_alone && key.action == Action::Deletes)
+            .filter(|key| key.action == Action::Deletes)
         {
             // The rows of a table that names people itself are those people's.
             let is_named = |link: &Link| {
@@ -195,6 +195,7 @@ impl Defaults<'_> {
             };
             if reached.contains(&(key.to.0, true))
                 && self.parties_of(key.from.0) == 0
+                && self.keys.leads(key)
                 && !self.links.iter().any(is_named)
             {
                 has_grown |= self.add(&key.from, Holds::Parent, Some(INDIRECT));

@@ -7,7 +7,7 @@
 use super::foreign_keys::Place;
 use super::link::Link;
 use super::map;
-use super::search::{self, Person, Values};
+use super::search::{self, Person, Value, Values};
 use super::spec::Holds;
 use crate::attachment::recorded::{Past, Recorded};
 use crate::attachment::table::Table;
@@ -19,7 +19,7 @@ use crate::pg::{operators, transaction};
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{Oid, TimestampTz, TransactionId};
 use std::cell::RefCell;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
 /// The key of a table of people, and the table's OID unless it is that of the accounts.
@@ -29,8 +29,8 @@ struct Deleted {
     by: TransactionId,
     source: Source,
     id: String,
-    /// The values of each link's key column, as far as the tables showed them.
-    values: Vec<(Place, Vec<String>)>,
+    /// The values of each link, as far as the tables showed them.
+    values: Vec<(Place, Vec<Value>)>,
 }
 
 #[derive(Default)]
@@ -64,14 +64,18 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
         ..Person::default()
     };
     let mut values = search::start(&links, &person);
-    search::descend(&links, &mut values, |link, values, columns| {
+    search::descend(&links, &mut values, |link, values, keys| {
         if link.place == source.0 {
-            return Vec::from_iter(columns.iter().map(|column| Vec::from_iter(old(column))));
+            let value = |key: &[String]| key.iter().map(|column| old(column)).collect();
+            return Vec::from_iter(
+                keys.iter()
+                    .map(|key| Vec::from_iter::<Option<_>>(value(key))),
+            );
         }
-        let mut found = search::read_table(link, values, columns, &person);
+        let mut found = search::read_table(link, values, keys, &person);
         // The audit engine is about to erase the entries that name the account, and they lead to the rows behind them.
-        if source.1.is_none() && !columns.is_empty() {
-            let logged = read_log(link, values, columns, &Recorded::tables(), |_, _| ());
+        if source.1.is_none() && !keys.is_empty() {
+            let logged = read_log(link, values, keys, &Recorded::tables(), |_, _| ());
             found
                 .iter_mut()
                 .zip(logged)
@@ -136,7 +140,7 @@ fn links(people: Option<Oid>, recorded: &[Oid]) -> Vec<Link> {
     let missing = |needed: &HashSet<Oid>| {
         let children = links.iter().filter(|link| needed.contains(&link.table.oid));
         children
-            .filter_map(|link| Some(link.parent.as_ref()?.0))
+            .filter_map(|link| Some(link.parent.as_ref()?.table))
             .find(|parent| !needed.contains(parent))
     };
     while let Some(parent) = missing(&needed) {
@@ -174,8 +178,8 @@ fn erase(source: &Source, mut deleted: Vec<Deleted>) {
             values[number].extend(found);
         }
     }
-    search::descend(&links, &mut values, |link, values, columns| {
-        read_log(link, values, columns, &recorded, Recorded::erase)
+    search::descend(&links, &mut values, |link, values, keys| {
+        read_log(link, values, keys, &recorded, Recorded::erase)
     });
 }
 
@@ -198,15 +202,15 @@ fn present((table, key): &Place, ids: Vec<String>) -> HashSet<String> {
     }))
 }
 
-/// Passes the keys of the rows that the link finds in the log to `treat`, and returns the rows' values of each column.
+/// Passes the keys of the rows that the link finds in the log to `treat`, and returns their values of each `referenced` key.
 /// A log that cannot be read or erased stops no deletion.
 fn read_log(
     link: &Link,
-    values: &[String],
-    columns: &[&str],
+    values: &[Value],
+    referenced: &[&[String]],
     recorded: &[Oid],
     treat: fn(&Recorded, Vec<String>),
-) -> Vec<Vec<String>> {
+) -> Vec<Vec<Value>> {
     let Some(recorded) = Some(link.table.oid)
         .filter(|table| recorded.contains(table))
         .and_then(Recorded::of)
@@ -221,25 +225,33 @@ fn read_log(
         !catalog::values::<bool>(&sql, &[past.image.as_str().into()]).is_empty()
     };
     let work = || {
-        let mut rows = recorded.rows_with(&link.place.1, values);
+        let mut rows = recorded.rows_with(&link.place.1, &search::texts(values, 0));
+        let mut by_first = HashMap::<_, Vec<Value>>::new();
+        for value in values {
+            by_first
+                .entry(value.first())
+                .or_default()
+                .push(value.clone());
+        }
         rows.retain(|(_, past)| {
-            (link.entry.exported || past.is_deleted)
-                && link
-                    .entry
-                    .condition
-                    .iter()
-                    .all(|condition| meets(past, condition))
+            let values = by_first.get(&past.texts.get(&link.place.1));
+            let whole_key = search::has_whole_key(link, values.map_or(&[], Vec::as_slice));
+            let mut conditions = whole_key.iter().chain(&link.entry.condition);
+            (link.entry.exported || past.is_deleted) && conditions.all(|one| meets(past, one))
         });
         let (keys, rows): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
         if !keys.is_empty() {
             treat(&recorded, keys);
         }
-        let of_column = |column: &&str| {
-            rows.iter()
-                .filter_map(|row| row.texts.get(*column).cloned())
-                .collect()
+        let of_key = |key: &&[String]| {
+            let value = |row: &Past| {
+                key.iter()
+                    .map(|name| row.texts.get(name).cloned())
+                    .collect()
+            };
+            rows.iter().filter_map(value).collect()
         };
-        columns.iter().map(of_column).collect()
+        referenced.iter().map(of_key).collect()
     };
     match attempt(|| as_owner(link.table.owner, work)) {
         Ok(rows) => rows,

@@ -10,11 +10,20 @@ pub type Place = (Oid, String);
 
 /// One column of a foreign key.
 pub struct Reference {
+    constraint: Oid,
     pub from: Place,
     pub to: Place,
     /// The key has no other column.
     pub is_alone: bool,
     pub action: Action,
+}
+
+/// A whole foreign key. Both lists begin with the column of the map's entry.
+#[derive(Clone)]
+pub struct Parent {
+    pub table: Oid,
+    pub own: Vec<String>,
+    pub referenced: Vec<String>,
 }
 
 /// The effect of a foreign key when the referenced row is deleted.
@@ -46,11 +55,11 @@ impl Action {
 }
 
 const ALL: &str = "
-SELECT k.conrelid, a.attname::text, k.confrelid, b.attname::text, cardinality(k.conkey) = 1, k.confdeltype::text
-FROM pg_constraint k CROSS JOIN LATERAL unnest(k.conkey, k.confkey) AS c (here, there),
+SELECT k.conrelid, a.attname::text, k.confrelid, b.attname::text, cardinality(k.conkey) = 1, k.confdeltype::text, k.oid
+FROM pg_constraint k CROSS JOIN LATERAL unnest(k.conkey, k.confkey) WITH ORDINALITY AS c (here, there, place),
      LATERAL (SELECT attname FROM pg_attribute WHERE attrelid = k.conrelid AND attnum = c.here OFFSET 0) a,
      LATERAL (SELECT attname FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = c.there OFFSET 0) b
-WHERE k.contype = 'f' AND k.conparentid = 0 ORDER BY k.oid";
+WHERE k.contype = 'f' AND k.conparentid = 0 ORDER BY k.oid, c.place";
 
 pub struct ForeignKeys(pub Vec<Reference>);
 
@@ -59,6 +68,7 @@ impl ForeignKeys {
         ForeignKeys(latest_snapshot::reading(|| {
             catalog::rows(ALL, &[], |row| {
                 Ok(Reference {
+                    constraint: row.required(7)?,
                     from: (row.required(1)?, row.required(2)?),
                     to: (row.required(3)?, row.required(4)?),
                     is_alone: row.required(5)?,
@@ -86,9 +96,34 @@ impl ForeignKeys {
         references.map(|one| one.action).min()
     }
 
-    /// Returns the column to which a foreign key of this one column refers.
-    pub fn parent(&self, column: &Place) -> Option<Place> {
-        let mut references = self.0.iter().filter(|one| one.is_alone);
-        Some(references.rfind(|one| one.from == *column)?.to.clone())
+    /// Returns the foreign key that has the column. A key of this column alone comes first.
+    pub fn parent(&self, column: &Place) -> Option<Parent> {
+        let references = self.0.iter().filter(|one| one.from == *column);
+        let first = references.max_by_key(|one| one.is_alone)?;
+        let others = self.columns_of(first).filter(|one| one.from != *column);
+        let (own, referenced) = ([first].into_iter().chain(others))
+            .map(|one| (one.from.1.clone(), one.to.1.clone()))
+            .unzip();
+        Some(Parent {
+            table: first.to.0,
+            own,
+            referenced,
+        })
+    }
+
+    /// Checks whether the column stands for its foreign key on the map. That is the column which refers to `id`, or else
+    /// the first that the fewest other keys share, as they share a tenant's id.
+    pub fn leads(&self, column: &Reference) -> bool {
+        let rank = |one: &&Reference| {
+            let sharing = self.0.iter().filter(|other| other.from == one.from);
+            (one.to.1 != "id", sharing.count())
+        };
+        column.is_alone
+            || (self.columns_of(column).min_by_key(rank)).is_some_and(|one| one.from == column.from)
+    }
+
+    fn columns_of(&self, key: &Reference) -> impl Iterator<Item = &Reference> {
+        let constraint = key.constraint;
+        (self.0.iter()).filter(move |one| one.constraint == constraint)
     }
 }

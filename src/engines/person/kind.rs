@@ -15,7 +15,8 @@ use pgrx::pg_sys::{self, Oid};
 const FUNCTION: &str = "personal_data_entry";
 
 const REFERENCED: &str = "
-SELECT confrelid FROM pg_constraint WHERE conrelid = $1 AND conkey = ARRAY[$2] AND contype = 'f' AND conparentid = 0";
+SELECT confrelid FROM pg_constraint WHERE conrelid = $1 AND $2 = ANY (conkey) AND contype = 'f' AND conparentid = 0
+ORDER BY cardinality(conkey) = 1, oid";
 
 impl Kind for Entry {
     fn engine() -> &'static Engine {
@@ -127,13 +128,10 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
         if is_start(link) {
             return true;
         }
-        if let Some((parent, _)) = link
-            .parent
-            .as_ref()
-            .filter(|(parent, _)| !seen.contains(parent))
-        {
-            seen.push(*parent);
-            open.extend(links.iter().filter(|other| other.table.oid == *parent));
+        let parent = link.parent.as_ref().map(|parent| parent.table);
+        if let Some(parent) = parent.filter(|parent| !seen.contains(parent)) {
+            seen.push(parent);
+            open.extend(links.iter().filter(|other| other.table.oid == parent));
         }
     }
     false

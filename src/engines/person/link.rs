@@ -1,6 +1,6 @@
 //! An entry of the map together with its table, and with the people to whom it leads.
 
-use super::foreign_keys::{Action, ForeignKeys, Place};
+use super::foreign_keys::{Action, ForeignKeys, Parent, Place};
 use super::spec::{Entry, Holds};
 use crate::attachment::table::Table;
 use pgrx::pg_sys::Oid;
@@ -13,8 +13,8 @@ pub struct Link {
     pub place: Place,
     /// The effect of the key column's foreign key, if it has one.
     pub action: Option<Action>,
-    /// The referenced column of a `parent` entry.
-    pub parent: Option<Place>,
+    /// The foreign key of a `parent` entry.
+    pub parent: Option<Parent>,
     /// The declared tables of people to which the entry leads.
     pub people: Vec<Oid>,
     /// `export_person` reads the entry.
@@ -47,7 +47,9 @@ impl Link {
     }
 
     pub fn is_child_of(&self, table: Oid) -> bool {
-        self.parent.as_ref().is_some_and(|parent| parent.0 == table)
+        self.parent
+            .as_ref()
+            .is_some_and(|parent| parent.table == table)
     }
 
     /// Checks whether the foreign key keeps a row from outliving the row that it refers to.

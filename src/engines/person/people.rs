@@ -30,12 +30,17 @@ pub fn declare(table: Oid) -> Vec<Link> {
 fn report(link: &Link) {
     let (table, key) = (link.table.name.to_string(), &link.place.1);
     let holds = link.parent.as_ref().map_or("", |_| ", holds => 'parent'");
-    let call = format!(
+    let mut call = format!(
         "declare_personal_data({}, {}{holds}",
         link.table.literal(),
         quote_literal(key)
     );
     let secrets = link.entry.columns_with(Role::Excluded);
+    if !secrets.is_empty() {
+        // An entry replaces the whole default.
+        let names = Vec::from_iter(secrets.iter().map(|name| quote_literal(name)));
+        call += &format!(", exclude => ARRAY[{}]", names.join(", "));
+    }
     let notice = match link.withheld {
         Some(reason) => errors::rows_left_out(&table, key, reason, &call),
         None if secrets.is_empty() => return,

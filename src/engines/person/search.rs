@@ -17,24 +17,27 @@ pub struct Person {
     pub addresses: Vec<(String, String)>,
 }
 
-/// For each link, the values that its key column has in the person's rows.
-pub type Values = Vec<BTreeSet<String>>;
+/// The text of a link's key column in one row, and those of the other columns of its foreign key.
+pub type Value = Vec<String>;
+
+/// For each link, its values in the person's rows.
+pub type Values = Vec<BTreeSet<Value>>;
 
 /// Returns the values of the links that name the person directly.
 pub fn start(links: &[Link], person: &Person) -> Values {
     let ids = |link: &Link| match link.entry.holds {
-        Holds::Person => person.ids.iter().cloned().collect(),
+        Holds::Person => person.ids.iter().map(|id| vec![id.clone()]).collect(),
         _ => BTreeSet::new(),
     };
     links.iter().map(ids).collect()
 }
 
-/// Completes the values of the `parent` links. `read` gets a link, new values of it, and the columns to which its children
-/// refer. It returns the values of each such column in the link's rows.
+/// Completes the values of the `parent` links. `read` gets a link, new values of it, and the keys to which its children
+/// refer. It returns the values of each such key in the link's rows.
 pub fn descend(
     links: &[Link],
     values: &mut Values,
-    mut read: impl FnMut(&Link, &[String], &[&str]) -> Vec<Vec<String>>,
+    mut read: impl FnMut(&Link, &[Value], &[&[String]]) -> Vec<Vec<Value>>,
 ) {
     let mut open = Vec::from_iter(
         values
@@ -47,10 +50,10 @@ pub fn descend(
         let link = &links[number];
         let children = links.iter().enumerate();
         let children = children.filter(|(_, child)| child.is_child_of(link.table.oid));
-        let (children, columns): (Vec<_>, Vec<_>) = children
-            .filter_map(|(number, child)| Some((number, child.parent.as_ref()?.1.as_str())))
+        let (children, keys): (Vec<_>, Vec<_>) = children
+            .filter_map(|(number, child)| Some((number, &child.parent.as_ref()?.referenced[..])))
             .unzip();
-        for (child, mut found) in children.into_iter().zip(read(link, &new, &columns)) {
+        for (child, mut found) in children.into_iter().zip(read(link, &new, &keys)) {
             found.retain(|value| values[child].insert(value.clone()));
             if !found.is_empty() {
                 open.push((child, found));
@@ -59,56 +62,104 @@ pub fn descend(
     }
 }
 
-/// Reads columns of a link's present rows, as the table's owner.
+/// Reads keys of a link's present rows, as the table's owner.
 pub fn read_table(
     link: &Link,
-    values: &[String],
-    columns: &[&str],
+    values: &[Value],
+    keys: &[&[String]],
     person: &Person,
-) -> Vec<Vec<String>> {
-    let read = |column: &&str| {
-        let (column, table) = (quote_ident(column), &link.table.name);
+) -> Vec<Vec<Value>> {
+    let read = |key: &&[String]| {
+        let texts = key
+            .iter()
+            .map(|column| format!("t.{}::text", quote_ident(column)));
+        let texts = Vec::from_iter(texts).join(", ");
         let sql = format!(
-            "SELECT t.{column}::text FROM {table} t WHERE {}",
+            "SELECT ARRAY[{texts}] FROM {} t WHERE {} AND ROW({texts}) IS NOT NULL",
+            link.table.name,
             condition(link, values, person)
         );
         as_owner(link.table.owner, || catalog::values(&sql, &[]))
     };
-    columns.iter().map(read).collect()
+    keys.iter().map(read).collect()
 }
 
 /// Returns SQL that is true for the rows `t` that the link finds by these values.
-pub fn condition(link: &Link, values: &[String], person: &Person) -> String {
-    let column = catalog::column(&catalog::open(link.table.oid), &link.place.1);
-    let (key, base) = (
-        format!("t.{}", quote_ident(&column.name)),
-        catalog::base_type(column.type_oid),
-    );
+pub fn condition(link: &Link, values: &[Value], person: &Person) -> String {
+    let (key, ids) = (Compared::of(link, &link.place.1), array(&texts(values, 0)));
     let found = match link.entry.holds {
-        Holds::Address => has_address(link, &key, person),
-        _ if base == pg_sys::UUIDARRAYOID => format!("{key} && {}::uuid[]", array(values)),
-        // The column may be narrower than the one that it refers to.
-        _ if Id::of(base) == Some(Id::Integer) => {
-            format!("{key} = ANY ({}::bigint[])", array(values))
-        }
+        Holds::Address => has_address(link, &key.column, person),
+        _ if key.base == pg_sys::UUIDARRAYOID => format!("{} && {ids}::uuid[]", key.column),
         _ => format!(
-            "{key} {} ANY ({}::{}[])",
-            operators::equal(base, base).unwrap_or("=".to_owned()),
-            array(values),
-            catalog::type_name(base, -1)
+            "{} {} ANY ({ids}::{}[])",
+            key.column, key.equal, key.type_name
         ),
     };
-    format!(
-        "({found}) AND ({})",
-        link.entry.condition.as_deref().unwrap_or("true")
-    )
+    let conditions = [
+        Some(found),
+        has_whole_key(link, values),
+        link.entry.condition.clone(),
+    ];
+    let conditions = Vec::from_iter(conditions.into_iter().flatten());
+    format!("({})", conditions.join(") AND ("))
+}
+
+/// Returns SQL that compares all columns of a foreign key with the values, or `None` if the key has one column.
+pub fn has_whole_key(link: &Link, values: &[Value]) -> Option<String> {
+    let parent = link.parent.as_ref().filter(|parent| parent.own.len() > 1)?;
+    let (mut lists, mut names, mut tests) = (Vec::new(), Vec::new(), Vec::new());
+    for (place, name) in parent.own.iter().enumerate() {
+        let part = Compared::of(link, name);
+        let list = array(&texts(values, place));
+        lists.push(format!("{list}::{}[]", part.type_name));
+        names.push(format!("part_{place}"));
+        tests.push(format!("{} {} v.part_{place}", part.column, part.equal));
+    }
+    Some(format!(
+        "EXISTS (SELECT FROM unnest({}) AS v ({}) WHERE {})",
+        lists.join(", "),
+        names.join(", "),
+        tests.join(" AND ")
+    ))
+}
+
+/// Returns the text that each value has for one column.
+pub fn texts(values: &[Value], place: usize) -> Vec<String> {
+    let texts = values.iter().filter_map(|value| value.get(place));
+    texts.cloned().collect()
+}
+
+/// A column of row `t`, with the operator and the type for a comparison, all as SQL.
+struct Compared {
+    column: String,
+    base: pg_sys::Oid,
+    equal: String,
+    type_name: String,
+}
+
+impl Compared {
+    fn of(link: &Link, name: &str) -> Compared {
+        let column = catalog::column(&catalog::open(link.table.oid), name);
+        let base = catalog::base_type(column.type_oid);
+        // The column may be narrower than the one that it refers to.
+        let wide = match Id::of(base) {
+            Some(Id::Integer) => pg_sys::INT8OID,
+            _ => base,
+        };
+        Compared {
+            column: format!("t.{}", quote_ident(&column.name)),
+            base,
+            equal: operators::equal(base, wide).unwrap_or("=".to_owned()),
+            type_name: catalog::type_name(wide, -1),
+        }
+    }
 }
 
 /// Raises 22023 if an export would miss the link's rows.
 pub fn require_fit(link: &Link) {
     let needed = match (link.entry.holds, &link.parent) {
         (Holds::Parent, None) => "a foreign key",
-        (Holds::Parent, Some((parent, _))) if lookup::owner(*parent) != Some(link.table.owner) => {
+        (Holds::Parent, Some(parent)) if lookup::owner(parent.table) != Some(link.table.owner) => {
             "a foreign key to a table of the same owner"
         }
         (Holds::Person, _) if link.people.is_empty() && !holds_uuids(link) => {
