@@ -1,4 +1,10 @@
 CREATE SCHEMA IF NOT EXISTS community_state;
+-- Default privileges may have opened the schema.
+DO $$
+BEGIN
+    EXECUTE 'REVOKE ALL ON SCHEMA community_state FROM ' || array_to_string('PUBLIC'::name || ARRAY(
+        SELECT rolname FROM pg_roles WHERE rolname IN ('anon', 'authenticated', 'service_role')), ', ');
+END $$;
 COMMENT ON SCHEMA community_state IS
     'Which module is in which schema. Where this schema exists, CREATE EXTENSION community_core installs no module: in a restore the tables come with the dump.';
 
