@@ -7,11 +7,11 @@ use super::describe::{Description, Key};
 use super::difference::compare;
 use super::finding::Finding;
 use super::kind::Kind;
-use super::obstacles;
 use super::registry::{Origin, objects, run};
+use super::{obstacles, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::subtransaction::{attempt, message};
+use crate::pg::subtransaction::{attempt, attempt_unless_locked, message};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
@@ -91,6 +91,7 @@ impl Former {
             expected,
             found,
         };
+        findings.extend(adoption.unfit_shapes(&new));
         findings.extend(adoption.dangers(&new));
         findings
     }
@@ -154,7 +155,7 @@ pub fn require_own_schema(schema: &str) {
     }
 }
 
-/// Gives an adopted table the columns and the keys that later statements need.
+/// Gives an adopted table the columns, defaults and keys that later statements need.
 pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
     for key in missing.clone().filter(|key| key.kind == Kind::Column) {
@@ -181,6 +182,14 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
             ),
             &[],
         );
+    }
+    // An ORM may keep its defaults out of the database, and counters and logs need them. A default that calls a function of
+    // a later topic file fails here, and is set with the other repairs.
+    for key in missing.clone().filter(|key| key.kind == Kind::Default) {
+        if let Some(statement) = statements::set_default(key, expected.get(key).unwrap_or_default())
+        {
+            attempt_unless_locked(|| run(&statement, &[])).ok();
+        }
     }
     for key in missing.filter(|key| key.kind == Kind::Constraint) {
         let definition = expected.get(key).unwrap_or_default();

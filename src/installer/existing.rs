@@ -76,7 +76,7 @@ impl Existing<'_> {
                 !repairs.any(|key| key.kind == Kind::Function && key.bare_name() == function)
             }
             Command::ChangeTable(table) => {
-                // Where the statement is skipped, the comparison finds what it would have changed.
+                // Skipping the statement loses nothing: the later comparison repairs each missing change.
                 let is_structure = |key: &Key| !RULES.contains(&key.kind);
                 let is_safe = !self.scope.is_brief
                     && !self.keeps(|key| key.relation == *table && is_structure(key));

@@ -26,6 +26,7 @@ mod registry;
 mod remove;
 mod run_scripts;
 mod scope;
+mod shapes;
 mod statements;
 mod upgrade;
 mod value_list;

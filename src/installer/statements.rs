@@ -12,7 +12,6 @@ pub fn mend(difference: &Difference) -> Option<String> {
     let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
     let definition = difference.expected.as_deref().unwrap_or_default();
     let actual = difference.actual.as_deref().unwrap_or_default();
-    let is_expression = !definition.starts_with("stored ") && !definition.starts_with("identity ");
     Some(match (key.kind, difference.what) {
         (Kind::Constraint, "missing") => {
             format!("ALTER TABLE {relation} ADD CONSTRAINT {name} {definition}")
@@ -32,9 +31,7 @@ pub fn mend(difference: &Difference) -> Option<String> {
         (Kind::Index, "missing") => definition.to_owned(),
         (Kind::Index, _) => format!("DROP INDEX {name}; {definition}"),
         (Kind::NotNull, _) => format!("ALTER TABLE {relation} ALTER {name} SET NOT NULL"),
-        (Kind::Default, _) if is_expression => {
-            format!("ALTER TABLE {relation} ALTER {name} SET DEFAULT {definition}")
-        }
+        (Kind::Default, _) => set_default(key, definition)?,
         (Kind::TriggerState, _) => {
             let state = match definition {
                 "enabled" => "ENABLE",
@@ -62,6 +59,13 @@ pub fn mend(difference: &Difference) -> Option<String> {
         (Kind::ReplicaIdentity, _) => format!("ALTER TABLE {relation} REPLICA IDENTITY FULL"),
         _ => return None,
     })
+}
+
+/// Returns None for a generated or identity column.
+pub fn set_default(key: &Key, definition: &str) -> Option<String> {
+    let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
+    let is_expression = !definition.starts_with("stored ") && !definition.starts_with("identity ");
+    is_expression.then(|| format!("ALTER TABLE {relation} ALTER {name} SET DEFAULT {definition}"))
 }
 
 /// The statement that drops what a fact describes; None where it goes with something else.

@@ -1,0 +1,8 @@
+-- modules: none
+-- Django and Prisma keep defaults out of the database.
+CREATE SCHEMA app;
+CREATE TABLE app.organizations (id uuid PRIMARY KEY, admin_count integer NOT NULL);
+CREATE TABLE app.audit_logs (id uuid PRIMARY KEY);
+SET client_min_messages = error;
+SELECT community_core.install_module('tenancy', 'app');
+SELECT test.equal(count(*), 0) FROM community_core.verify_module('app');
