@@ -191,7 +191,8 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
             attempt_unless_locked(|| run(&statement, &[])).ok();
         }
     }
-    for key in missing.filter(|key| key.kind == Kind::Constraint) {
+    let constraints = missing.filter(|key| key.kind == Kind::Constraint);
+    for key in constraints.clone() {
         let definition = expected.get(key).unwrap_or_default();
         if definition.starts_with("UNIQUE") || definition.starts_with("PRIMARY KEY") {
             let (table, name) = (quote_ident(table), quote_ident(&key.name));
@@ -203,6 +204,25 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
             );
         }
     }
+    for key in constraints {
+        let definition = expected.get(key).unwrap_or_default();
+        if leads_to_parent(table, definition, expected) {
+            let (table, name) = (quote_ident(table), quote_ident(&key.name));
+            let statement = format!("ALTER TABLE {table} ADD CONSTRAINT {name} {definition}");
+            attempt_unless_locked(|| run(&statement, &[])).ok();
+        }
+    }
+}
+
+/// Checks whether a `parent` entry of the map of personal data needs the constraint.
+fn leads_to_parent(table: &str, constraint: &str, expected: &Description) -> bool {
+    let rest = constraint.strip_prefix("FOREIGN KEY (");
+    let Some((column, _)) = rest.and_then(|rest| rest.split_once(')')) else {
+        return false;
+    };
+    let entry = Key::of(Kind::Trigger, table, &format!("personal_data_{column}"));
+    let entry = expected.get(&entry);
+    entry.is_some_and(|trigger| trigger.contains(r#""holds":"parent""#))
 }
 
 /// Lets the roles that can use the adopted tables go on using all of their rows when row security comes, and tells so.

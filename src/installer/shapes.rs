@@ -83,12 +83,14 @@ impl Adoption<'_> {
             .then(|| format!("has {found}, and the module needs {wanted}"))
     }
 
-    /// Checks whether a foreign key of another table of the module refers to these `columns`, or to any if that is empty.
+    /// Checks whether a foreign key of the module refers to these `columns`. Without columns, it looks for one of another table.
     fn is_referenced(&self, name: &str, columns: &str) -> bool {
         let columns = columns.strip_prefix('(').unwrap_or_default();
         let reference = format!(" REFERENCES {name}({columns}");
         let mut constraints = self.expected.of_kind(Kind::Constraint);
-        constraints.any(|(key, text)| key.relation != name && text.contains(&reference))
+        constraints.any(|(key, text)| {
+            text.contains(&reference) && (key.relation != name || !columns.is_empty())
+        })
     }
 
     fn unfit_counter(&self, column: &Key) -> Option<Finding> {

@@ -4,7 +4,7 @@ CREATE TABLE app.community_posts (id uuid PRIMARY KEY, likes_count integer GENER
 CREATE TABLE app.old_posts () INHERITS (app.community_posts);
 CREATE TABLE app.community_post_likes (post_id uuid) PARTITION BY HASH (post_id);
 CREATE UNLOGGED TABLE app.community_resources (id uuid PRIMARY KEY);
-CREATE TABLE app.community_post_replies (id uuid, number integer PRIMARY KEY);
+CREATE TABLE app.community_post_replies (id uuid, number integer CONSTRAINT by_number PRIMARY KEY);
 CREATE TABLE test.plan AS SELECT detail FROM community_core.plan_module('forum', 'app') WHERE effect = 'stop';
 SELECT test.equal(array_agg(detail ORDER BY detail COLLATE "C"), ARRAY[
     'column likes_count of table community_posts is generated, and a counter needs it',

@@ -6,3 +6,9 @@ CREATE TABLE app.audit_logs (id uuid PRIMARY KEY);
 SET client_min_messages = error;
 SELECT community_core.install_module('tenancy', 'app');
 SELECT test.equal(count(*), 0) FROM community_core.verify_module('app');
+
+-- A `parent` entry of the map of personal data needs its foreign key.
+CREATE SCHEMA board;
+CREATE TABLE board.goal_metrics (id uuid PRIMARY KEY, user_goal_history_id uuid);
+SELECT community_core.install_module('forum', 'board');
+SELECT test.equal(count(*), 0) FROM community_core.verify_module('board');
