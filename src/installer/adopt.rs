@@ -7,11 +7,11 @@ use super::describe::{Description, Key};
 use super::difference::compare;
 use super::finding::Finding;
 use super::kind::Kind;
-use super::obstacles;
 use super::registry::{Origin, objects, run};
+use super::{obstacles, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::subtransaction::{attempt, message};
+use crate::pg::subtransaction::{attempt, attempt_unless_locked, message};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
@@ -91,6 +91,7 @@ impl Former {
             expected,
             found,
         };
+        findings.extend(adoption.unfit_shapes(&new));
         findings.extend(adoption.dangers(&new));
         findings
     }
@@ -154,7 +155,7 @@ pub fn require_own_schema(schema: &str) {
     }
 }
 
-/// Gives an adopted table the columns and the keys that later statements need.
+/// Gives an adopted table the columns, defaults and keys that later statements need.
 pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
     for key in missing.clone().filter(|key| key.kind == Kind::Column) {
@@ -182,7 +183,16 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
             &[],
         );
     }
-    for key in missing.filter(|key| key.kind == Kind::Constraint) {
+    // An ORM may keep its defaults out of the database, and counters and logs need them. A default that calls a function of
+    // a later topic file fails here, and is set with the other repairs.
+    for key in missing.clone().filter(|key| key.kind == Kind::Default) {
+        if let Some(statement) = statements::set_default(key, expected.get(key).unwrap_or_default())
+        {
+            attempt_unless_locked(|| run(&statement, &[])).ok();
+        }
+    }
+    let constraints = missing.filter(|key| key.kind == Kind::Constraint);
+    for key in constraints.clone() {
         let definition = expected.get(key).unwrap_or_default();
         if definition.starts_with("UNIQUE") || definition.starts_with("PRIMARY KEY") {
             let (table, name) = (quote_ident(table), quote_ident(&key.name));
@@ -194,6 +204,25 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
             );
         }
     }
+    for key in constraints {
+        let definition = expected.get(key).unwrap_or_default();
+        if leads_to_parent(table, definition, expected) {
+            let (table, name) = (quote_ident(table), quote_ident(&key.name));
+            let statement = format!("ALTER TABLE {table} ADD CONSTRAINT {name} {definition}");
+            attempt_unless_locked(|| run(&statement, &[])).ok();
+        }
+    }
+}
+
+/// Checks whether a `parent` entry of the map of personal data needs the constraint.
+fn leads_to_parent(table: &str, constraint: &str, expected: &Description) -> bool {
+    let rest = constraint.strip_prefix("FOREIGN KEY (");
+    let Some((column, _)) = rest.and_then(|rest| rest.split_once(')')) else {
+        return false;
+    };
+    let entry = Key::of(Kind::Trigger, table, &format!("personal_data_{column}"));
+    let entry = expected.get(&entry);
+    entry.is_some_and(|trigger| trigger.contains(r#""holds":"parent""#))
 }
 
 /// Lets the roles that can use the adopted tables go on using all of their rows when row security comes, and tells so.
