@@ -1,6 +1,6 @@
 //! Chooses the logs that a call works on, and warns of those that the caller may not use.
 
-use super::log::{Log, find, options, table_name};
+use super::log::{Log, auditor, find, table_name};
 use crate::error;
 use crate::pg::arguments::Regclass;
 use crate::pg::{catalog, lookup};
@@ -13,7 +13,7 @@ pub fn owns(log: Oid) -> bool {
 }
 
 pub fn may_audit(log: Oid) -> bool {
-    owns(log) || options::is_auditor(log)
+    owns(log) || auditor::is_current_user(log)
 }
 
 /// Returns the log, whose owner the caller must be, or every log that the caller owns.

@@ -13,7 +13,7 @@
 //! - **note**: a sealed fact about the log itself, such as its shape or a former name;
 //! - **fill**: the value that older entries got when a column was added;
 //! - **lane**: one of several chains that serve one value of `chain_by`, so that its writers commit side by side;
-//! - **cut**: the removal of a log's oldest entries. Their seals stay.
+//! - **cut**: the removal of a log's oldest entries. Their seals stay, packed into fewer rows.
 //!
 //! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
 //! reads the past of a row from them.

@@ -1,7 +1,7 @@
 //! Ends a recording or a log. Rows and seals stay, and a note records the end.
 
 use super::log::note::Event;
-use super::log::{Log, protection, seal, seal_shape, statements, table_name};
+use super::log::{Log, auditor, protection, seal, seal_shape, statements, table_name};
 use super::recording::{self, gap, setup};
 use super::spec::Recording;
 use crate::attachment::store;
@@ -53,7 +53,9 @@ pub fn drop_log(table: Oid) {
             },
         );
     }
+    let auditor = auditor::name(table);
     protection::remove(&log);
+    auditor::replace(table, auditor.as_deref());
     for side in sides.iter().filter(|_| is_unused) {
         side_table::release(side.oid);
         catalog::run(&format!("DROP TABLE {}", side.name));

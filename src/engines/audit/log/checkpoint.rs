@@ -163,10 +163,10 @@ fn broken(table: Oid, marks: &[Mark], chain: Option<&str>) -> Vec<Fault> {
         let notes = note::all(&log);
         let is_broken = |mark: &&Mark| {
             let hash = match mark.size {
-                0 => Some(START.to_vec()),
+                0 => Some(START),
                 size => log.hash_at(&mark.chain, size),
             };
-            hash.is_none() || hash != hex::decode(&mark.hash).ok()
+            hash.is_none_or(|hash| !hex::encode(hash).eq_ignore_ascii_case(&mark.hash))
         };
         let mut faults = Vec::from_iter(
             wanted

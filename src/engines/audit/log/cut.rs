@@ -1,11 +1,11 @@
-//! Cuts a log: deletes the oldest entries of each chain, keeps their seals, and seals a note of it.
+//! Cuts a log: deletes the oldest entries of each chain, packs their seals, and seals a note of it.
 
 use super::entries::{self, Compared};
 use super::fault::FaultKind;
 use super::note::{Event, Fill};
 use super::scope::{Range, Scope};
 use super::shape::Shape;
-use super::{Log, seal, statements, verify};
+use super::{Log, pack, seal, statements, verify};
 use crate::error;
 use crate::pg::context::with_settings;
 use crate::pg::statement::{Statement, each_row};
@@ -165,13 +165,11 @@ fn varying_fills(log: &Log, shape: &Shape, ranges: &[Range]) -> Option<Compared>
     ))
 }
 
-/// Returns the number of deleted entries, and a time after the latest of them if the log has exact times.
+/// Deletes the entries and packs their seals. Returns their number, and the time of the latest if the log has exact times.
 fn delete(log: &Log, ranges: &[Range]) -> (i64, Option<i64>) {
     let (mut count, mut latest) = (0, None);
-    let statement = Statement::new(
-        log.sql(statements::CUT),
-        &[pg_sys::TEXTOID, pg_sys::INT8OID, pg_sys::INT8OID],
-    );
+    let types = [pg_sys::TEXTOID, pg_sys::INT8OID, pg_sys::INT8OID];
+    let [cut, pack] = [statements::CUT, pack::PACK].map(|sql| Statement::new(log.sql(sql), &types));
     with_settings(&[(c"enable_seqscan", "off"), (c"jit", "off")], || {
         Spi::connect_mut(|client| {
             for Range {
@@ -180,14 +178,12 @@ fn delete(log: &Log, ranges: &[Range]) -> (i64, Option<i64>) {
                 until,
             } in ranges
             {
-                statement.each(
-                    client,
-                    &[chain.as_str().into(), (*after).into(), (*until).into()],
-                    |row| {
-                        count += row.required::<i64>(1);
-                        latest = latest.max(row.get(2).map(TimestampWithTimeZone::into_inner));
-                    },
-                );
+                let range = [chain.as_str().into(), (*after).into(), (*until).into()];
+                cut.each(client, &range, |row| {
+                    count += row.required::<i64>(1);
+                    latest = latest.max(row.get(2).map(TimestampWithTimeZone::into_inner));
+                });
+                pack.each(client, &range, |_| ());
             }
         })
     });

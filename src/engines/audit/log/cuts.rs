@@ -3,11 +3,10 @@
 use super::fault::{Fault, FaultKind};
 use super::note::{Event, Note, Terms};
 use super::scope::{self, Range};
-use super::{Log, statements};
+use super::{Log, pack, statements};
 use crate::pg::statement::each_row;
 use pgrx::datum::DatumWithOid;
 use pgrx::datum::datetime_support::clock_timestamp;
-use pgrx::prelude::*;
 use std::collections::BTreeMap;
 
 /// The part of one chain that one cut removed.
@@ -73,20 +72,35 @@ impl Cuts {
     }
 }
 
+/// Returns the latest time in each range of seals, if it is known. A seal without a time is as old as the next one that has one.
+fn latest_times(log: &Log, ranges: &[Range]) -> Vec<Option<i64>> {
+    let (sql, arguments) = (
+        log.sql(statements::TIMES_OF_RANGES),
+        scope::arguments(ranges),
+    );
+    let (mut so_far, mut times) = (vec![None; ranges.len()], vec![None; ranges.len()]);
+    log.as_owner(|| {
+        each_row(&sql, &arguments, |row| {
+            let place = row.required::<i64>(5) as usize - 1;
+            let range = &ranges[place];
+            for seal in pack::unpack(&range.chain, row).filter(|seal| seal.sequence > range.after) {
+                so_far[place] = seal.written_at.max(so_far[place]);
+                if seal.sequence >= range.until && seal.written_at.is_some() {
+                    times[place] = times[place].or(so_far[place]);
+                }
+            }
+        })
+    });
+    times
+}
+
 /// Finds the cuts that their terms did not allow. `source` says whose terms these are.
 pub fn forbidden(log: &Log, cuts: &[Cut], source: &str) -> Vec<Fault> {
     if cuts.is_empty() {
         return Vec::new();
     }
     let ranges = Vec::from_iter(cuts.iter().map(|cut| cut.range.clone()));
-    let mut times = Vec::new();
-    log.as_owner(|| {
-        each_row(
-            &log.sql(statements::LATEST_TIMES),
-            &scope::arguments(&ranges),
-            |row| times.push(row.get(1).map(TimestampWithTimeZone::into_inner)),
-        )
-    });
+    let times = latest_times(log, &ranges);
     // A forged note can claim a time that has not come yet.
     let now = clock_timestamp().into_inner();
     let fault = |(cut, latest): (&Cut, Option<i64>)| {

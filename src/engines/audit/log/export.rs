@@ -1,15 +1,15 @@
 //! Exports a log as JSON Lines, for review outside the database. Each line contains what was hashed.
 
-use super::hash::from_bytes;
+use super::hash::START;
 use super::note::{self, CHAIN as NOTES};
 use super::scope::Scope;
 use super::shape::Shape;
-use super::{Log, checkpoint, lane, protection, statements, unsealed};
+use super::{Log, checkpoint, lane, pack, protection, statements, unsealed};
 use crate::error;
 use crate::pg::catalog;
+use crate::pg::record::Record;
 use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
-use pgrx::prelude::*;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -19,6 +19,9 @@ pub enum Since {
     /// Chains without a number begin at their start.
     Sizes(BTreeMap<String, i64>),
 }
+
+/// The number of lines after which a portion ends. [`statements::EXPORT`] reads as many.
+const PORTION: usize = 1000;
 
 /// Reads a log portion by portion.
 pub struct Export {
@@ -56,7 +59,7 @@ impl Export {
                     "chain": chain,
                     "head": [size, hex::encode(hash)],
                     "after": after,
-                    "hash": hex::encode(from_bytes(previous.as_deref())),
+                    "hash": hex::encode(previous.unwrap_or(START)),
                 }));
             }
             lines.extend(unsealed_entries(&log, only));
@@ -82,30 +85,32 @@ impl Export {
                 &log.sql(statements::EXPORT),
                 &[chain.as_str().into(), after.into()],
                 |found| {
-                    let text = |place| found.get::<String>(place);
-                    let personal =
-                        text(6).and_then(|text| serde_json::from_str::<Value>(&text).ok());
-                    last = found.required(1);
-                    let values: Map<String, Value> = (log.columns.iter().zip(log.values(found, 9)))
-                        .filter_map(|(column, value)| {
-                            Some((column.name.clone(), hex::encode(value?).into()))
-                        })
-                        .collect();
-                    self.lines.push_back(json!({
-                        "chain": chain,
-                        "sequence": last,
-                        "written_at": found.get(2).map(TimestampWithTimeZone::into_inner),
-                        "digest": hex::encode(from_bytes(found.bytes(3))),
-                        "hash": hex::encode(from_bytes(found.bytes(4))),
-                        "entry": text(5),
-                        "values": text(8).map(|_| values),
-                        "personal": personal,
-                        "order": text(7),
-                    }));
+                    // Copies of an entry share a seal, and stay in one portion.
+                    if self.lines.len() >= PORTION && found.required::<i64>(1) > last {
+                        return;
+                    }
+                    let seals = pack::unpack(&chain, found).enumerate();
+                    for (place, seal) in seals.filter(|(_, seal)| seal.sequence > after) {
+                        let text = |column| found.get::<String>(column).filter(|_| place == 0);
+                        let personal =
+                            text(6).and_then(|text| serde_json::from_str::<Value>(&text).ok());
+                        last = seal.sequence;
+                        self.lines.push_back(json!({
+                            "chain": chain,
+                            "sequence": last,
+                            "written_at": seal.written_at,
+                            "digest": hex::encode(seal.digest),
+                            "hash": hex::encode(seal.hash),
+                            "entry": text(5),
+                            "values": text(8).map(|_| values(&log, found)),
+                            "personal": personal,
+                            "order": text(7),
+                        }));
+                    }
                 },
             );
         });
-        if self.lines.len() >= 1000 {
+        if self.lines.len() >= PORTION {
             self.chains.insert(chain, last);
         }
     }
@@ -121,6 +126,13 @@ impl Iterator for Export {
         }
         self.lines.pop_front().map(|line| line.to_string())
     }
+}
+
+/// Returns the values of the entry in a row of [`statements::EXPORT`].
+fn values(log: &Log, row: &Record) -> Map<String, Value> {
+    (log.columns.iter().zip(log.values(row, 9)))
+        .filter_map(|(column, value)| Some((column.name.clone(), hex::encode(value?).into())))
+        .collect()
 }
 
 fn header(log: &Log, only: Option<&str>) -> Value {

@@ -2,6 +2,7 @@
 //!
 //! This file reads a log's definition from its triggers and the catalog.
 
+pub mod auditor;
 pub mod chain;
 pub mod checkpoint;
 pub mod columns;
@@ -21,6 +22,7 @@ mod kind;
 pub mod lane;
 pub mod note;
 pub mod options;
+mod pack;
 pub mod personal;
 pub mod protection;
 pub mod scope;
@@ -42,7 +44,7 @@ use crate::pg::record::Record;
 use crate::pg::row::Stored;
 use crate::pg::sent_rows::Sending;
 use crate::pg::side_table;
-use crate::pg::statement::Statement;
+use crate::pg::statement::{Statement, each_row};
 use crate::pg::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::utf8;
 use crate::text::holes;
@@ -319,14 +321,14 @@ impl Log {
     }
 
     /// Returns the stored hash of a seal.
-    pub fn hash_at(&self, chain: &str, sequence: i64) -> Option<Vec<u8>> {
+    pub fn hash_at(&self, chain: &str, sequence: i64) -> Option<hash::Hash> {
+        let (sql, mut found) = (self.sql(statements::SEAL_AT), None);
         self.as_owner(|| {
-            catalog::values(
-                &self.sql(statements::HASH),
-                &[chain.into(), sequence.into()],
-            )
-            .pop()
-        })
+            each_row(&sql, &[chain.into(), sequence.into()], |row| {
+                found = pack::unpack(chain, row).find(|seal| seal.sequence == sequence)
+            })
+        });
+        found.map(|seal| seal.hash)
     }
 
     /// The log's name as SQL writes it.

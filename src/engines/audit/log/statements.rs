@@ -32,7 +32,9 @@ pub const HEADS: &str = "SELECT chain, size, hash FROM <head> WHERE $1::text[] I
 pub const HAS_CHAIN: &str = "
 SELECT true FROM <head> WHERE chain = ANY ($1) UNION ALL SELECT true FROM <seal> WHERE chain = ANY ($1) LIMIT 1";
 
-pub const HASH: &str = "SELECT hash FROM <seal> WHERE chain = $1 AND sequence = $2";
+/// Reads the row of chain $1 that has seal $2, if any does.
+pub const SEAL_AT: &str = "
+SELECT sequence, written_at, digest, hash FROM <seal> WHERE chain = $1 AND sequence <= $2 ORDER BY sequence DESC LIMIT 1";
 
 /// Reads each entry of the chains $1, or of all, with its seal. Reads the children of the log too: their rows have no seals.
 pub const ENTRIES: &str = "
@@ -49,14 +51,16 @@ FROM unnest($1, $2, $3) AS r (chain, after, until),
 
 /// Reads the seals of the chains $1, or of all, in their order. The last column says whether a seal needs an entry.
 pub const SEALS: &str = "
-SELECT chain, sequence, written_at, digest, hash, entry, personal::text, erasure::text, entry IS NOT NULL OR erasure IS NULL
+SELECT sequence, written_at, digest, hash, chain, entry, personal::text, erasure::text, entry IS NOT NULL OR erasure IS NULL
 FROM <seal> WHERE $1::text[] IS NULL OR chain = ANY ($1) ORDER BY chain, sequence";
 
-/// As [`SEALS`], for ranges. Each begins with the seal that it follows.
+/// As [`SEALS`], for ranges. Each begins with the row of the seal that it follows.
 pub const SEALS_OF_RANGES: &str = "
-SELECT s.chain, sequence, written_at, digest, hash, entry, personal::text, erasure::text, entry IS NOT NULL OR erasure IS NULL
+SELECT sequence, written_at, digest, hash, s.chain, entry, personal::text, erasure::text, entry IS NOT NULL OR erasure IS NULL
 FROM unnest($1, $2, $3) AS r (chain, after, until),
-     LATERAL (SELECT * FROM <seal> WHERE chain = r.chain AND sequence BETWEEN r.after AND r.until ORDER BY sequence OFFSET 0) s";
+     LATERAL (SELECT * FROM <seal> WHERE chain = r.chain AND sequence <= r.until
+                AND sequence >= coalesce((SELECT max(sequence) FROM <seal> WHERE chain = r.chain AND sequence <= r.after), r.after)
+              ORDER BY sequence OFFSET 0) s";
 
 /// Reads the orders of chain $1 behind number $2.
 pub const LATER_ORDERS: &str = "SELECT erasure::text, digest FROM <seal> WHERE chain = $1 AND sequence > $2 AND erasure IS NOT NULL";
@@ -80,10 +84,12 @@ pub const FIND_PERSONAL: &str = "SELECT 1 FROM <seal> WHERE personal IS NOT NULL
 pub const STORE_PERSONAL: &str =
     "UPDATE <seal> SET personal = $3::jsonb WHERE chain = $1 AND sequence = $2";
 
-/// Reads the next 1,000 seals of chain $1 behind number $2, with their entries.
+/// Reads the row of chain $1 that has seal $2 and the next 1,000, with their entries.
 pub const EXPORT: &str = "
 SELECT s.sequence, s.written_at, s.digest, s.hash, s.entry::text, s.personal::text, s.erasure::text, <key>::text, <values>
-FROM (SELECT * FROM <seal> WHERE chain = $1 AND sequence > $2 ORDER BY sequence LIMIT 1000) s
+FROM (SELECT * FROM <seal>
+      WHERE chain = $1 AND sequence >= coalesce((SELECT max(sequence) FROM <seal> WHERE chain = $1 AND sequence <= $2), $2)
+      ORDER BY sequence LIMIT 1001) s
 LEFT JOIN ONLY <log> l ON <key> = s.entry ORDER BY s.sequence";
 
 /// Lists the chains that have seals, with one look at the index for each.
@@ -93,11 +99,15 @@ WITH RECURSIVE chains (chain) AS (
     UNION ALL SELECT (SELECT min(s.chain) FROM <seal> s WHERE s.chain > c.chain) FROM chains c WHERE c.chain IS NOT NULL)
 SELECT chain FROM chains";
 
-/// Returns the latest time in each range of seals, or NULL. A seal without a time is as old as the next one that has one.
-pub const LATEST_TIMES: &str = "
-SELECT (SELECT max(written_at) FROM <seal> WHERE chain = r.chain AND sequence > r.after AND sequence <= (
-            SELECT min(sequence) FROM <seal> WHERE chain = r.chain AND sequence >= r.until AND written_at IS NOT NULL))
-FROM unnest($1, $2, $3) WITH ORDINALITY AS r (chain, after, until, place) ORDER BY place";
+/// Reads the rows that have the seals of each range, then the next one with a time. The last column numbers the ranges.
+pub const TIMES_OF_RANGES: &str = "
+SELECT sequence, written_at, digest, hash, place
+FROM unnest($1, $2, $3) WITH ORDINALITY AS r (chain, after, until, place), LATERAL (
+    SELECT * FROM <seal> WHERE chain = r.chain AND sequence <= r.until
+       AND sequence >= coalesce((SELECT max(sequence) FROM <seal> WHERE chain = r.chain AND sequence <= r.after), r.after)
+    UNION ALL
+    (SELECT * FROM <seal> WHERE chain = r.chain AND sequence > r.until AND written_at IS NOT NULL ORDER BY sequence LIMIT 1)
+    ORDER BY sequence OFFSET 0) s";
 
 /// Finds the chains whose first entry is older than $3, with the number up to which they were cut. $1 and $2 are these cuts.
 pub const DUE_CHAINS: &str = "
@@ -114,15 +124,12 @@ WITH next AS (
     ORDER BY sequence LIMIT $3)
 SELECT max(sequence) FROM next WHERE sequence < ALL (SELECT min(sequence) FROM next WHERE written_at >= $4 HAVING count(*) > 0)";
 
-/// Deletes the entries of chain $1 behind number $2 up to $3, and their keys and secrets in the seals. Returns their number,
-/// and the latest time at which one was written. The seals are locked first, as in an erasure.
+/// Deletes the entries of chain $1 behind number $2 up to $3. Returns their number, and the latest time at which one was written.
+/// The seals are locked first, as in an erasure.
 pub const CUT: &str = "
 WITH locked AS MATERIALIZED (
     SELECT sequence, entry FROM <seal> WHERE chain = $1 AND sequence > $2 AND sequence <= $3 AND entry IS NOT NULL
-    ORDER BY sequence FOR NO KEY UPDATE),
-emptied AS (
-    UPDATE <seal> SET (entry, personal) = (NULL, NULL)
-    WHERE chain = $1 AND sequence = ANY (ARRAY(SELECT sequence FROM locked))),
+    ORDER BY sequence FOR UPDATE),
 deleted AS (
     DELETE FROM ONLY <log> l WHERE <key> = ANY (ARRAY(SELECT entry FROM locked)) RETURNING <happened_at> AS happened_at)
 SELECT count(*), max(happened_at) FROM deleted";

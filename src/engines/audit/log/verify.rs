@@ -11,7 +11,7 @@ use super::note::CHAIN as NOTES;
 use super::personal::Secret;
 use super::scope::{Range, Scope};
 use super::shape::Shape;
-use super::{Log, lane, protection, statements, table_name, unsealed};
+use super::{Log, lane, pack, protection, statements, table_name, unsealed};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
 use crate::pg::subtransaction::{attempt, message, sql_error_code};
@@ -170,41 +170,46 @@ fn links(log: &Log, scope: &Scope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fa
         Chain::new(name, after)
     };
     let (sql, arguments) = scope.query(log, statements::SEALS, statements::SEALS_OF_RANGES);
-    let (mut chains, mut cut) = (Vec::<Chain>::new(), 0);
+    let (mut chains, mut cut, mut wanted) = (Vec::<Chain>::new(), 0, i64::MIN..=i64::MAX);
     each_row(&sql, &arguments, |row| {
-        let (name, sequence): (_, i64) = (row.bytes(1).unwrap_or_default(), row.required(2));
+        let name = row.bytes(5).unwrap_or_default();
         if chains
             .last()
             .is_none_or(|chain| chain.name.as_bytes() != name)
         {
-            let chain = start(row.required(1));
+            let chain = start(row.required(5));
             cut = cuts.end(&chain.name);
+            if let Some(range) = ranges.get(chain.name.as_str()) {
+                wanted = range.after..=range.until;
+            }
             chains.push(chain);
         }
         let Some(chain) = chains.last_mut() else {
             return;
         };
-        if chain.begins_behind(sequence, from_bytes(row.bytes(5))) {
-            return;
-        }
-        if row.required(9) && sequence > cut && matched.insert(name, sequence) {
-            chain.find(
+        for (place, link) in pack::unpack(&chain.name, row).enumerate() {
+            let (sequence, own) = (link.sequence, Some(row).filter(|_| place == 0));
+            if !wanted.contains(&sequence) || chain.begins_behind(sequence, link.hash) {
+                continue;
+            }
+            let entry = || own?.text(6);
+            if own.is_none_or(|row| row.required(9))
+                && sequence > cut
+                && matched.insert(name, sequence)
+            {
+                chain.find(sequence, entry(), FaultKind::Missing, "the entry is gone");
+            }
+            let secrets = Secret::list(own.and_then(|row| row.get(7))).into_iter();
+            let seal = Seal {
                 sequence,
-                row.text(6),
-                FaultKind::Missing,
-                "the entry is gone",
-            );
+                written_at: link.written_at,
+                digest: link.digest,
+                hash: link.hash,
+                erased: secrets.filter_map(|secret| secret.commitment).collect(),
+                order: own.and_then(|row| row.get(8)),
+            };
+            chain.take(seal, entry);
         }
-        let secrets = Secret::list(row.get(7)).into_iter();
-        let seal = Seal {
-            sequence,
-            written_at: row.get(3).map(TimestampWithTimeZone::into_inner),
-            digest: from_bytes(row.bytes(4)),
-            hash: from_bytes(row.bytes(5)),
-            erased: secrets.filter_map(|secret| secret.commitment).collect(),
-            order: row.get(8),
-        };
-        chain.take(seal, || row.text(6));
     });
     let mut chains = Vec::from_iter(
         chains

@@ -1,0 +1,14 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE t (id int PRIMARY KEY);
+SELECT audit_changes('t');
+SELECT set_option('audit_log', 'keep', '1 microsecond');
+INSERT INTO t SELECT generate_series(1, 4000);
+CREATE VIEW size AS SELECT pg_total_relation_size('audit_log') + pg_total_relation_size('audit_log_seal') AS bytes;
+SELECT bytes AS before FROM size \gset
+CALL cut_audit_log('audit_log');
+-- Plain VACUUM would depend on the snapshots of other sessions.
+VACUUM FULL audit_log, audit_log_seal;
+SELECT test.holds(bytes < :before / 3, format('%s of %s bytes stay', bytes, :before)) FROM size;
+SELECT test.equal(count(*), 4000, 'an export has every seal') FROM export_audit('audit_log') AS line
+WHERE line::jsonb ->> 'chain' = 't' AND line::jsonb ? 'sequence';
