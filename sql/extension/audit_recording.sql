@@ -77,7 +77,8 @@ $$;
 COMMENT ON FUNCTION audit_row_at(regclass, text, timestamptz, regclass) IS
 $$Returns the recorded columns of a row as they were at a given time.
 
-It warns if a gap in the recording or a cut of the log lies between that time and the entry that answers.
+It warns if a gap in the recording lies between that time and the entry that answers, or if a cut may have removed
+entries that it needs.
 
 Arguments:
 - target: A recorded table with a primary key.

@@ -76,6 +76,9 @@ errors! {
     doubtful_past(table: &str, reason: &str) ERRCODE_WARNING,
         "the row of {table} may have had other values at that time: {reason}",
         "Compare the live rows with their entries by community_core.verify_recording('{table}').";
+    cut_past(table: &str, reason: &str) ERRCODE_WARNING,
+        "entries about this row of {table} may be gone: {reason}",
+        "Read a later time with community_core.audit_table_at, and an earlier one in an export from before the cut.";
     erased_past(table: &str, rows: i64) ERRCODE_WARNING,
         "{rows} rows of {table} are left out, because their past values were erased",
         "community_core.audit_history still lists when they were changed.";

@@ -141,23 +141,26 @@ pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
         .iter()
         .take_while(|change| change.moment <= Some(time))
         .count();
-    let row = replay(first, &changes[..earlier], reader.has(Source::New));
-    if let Some(known) = changes
+    let (is_whole, table) = (reader.has(Source::New), || table_name(reader.table));
+    let known = changes
         .get(earlier.saturating_sub(1))
-        .and_then(|change| change.moment)
-    {
+        .and_then(|change| change.moment);
+    let gap = known.and_then(|known| {
         let between = known.min(time)..=known.max(time);
-        let doubt = reader.timeline.breaks.iter().find(|one| match one.kind {
-            Kind::Gap => between.contains(&one.at),
-            Kind::Cut => one.at > time,
-            Kind::Start | Kind::Border => false,
-        });
-        if let Some(doubt) = doubt {
-            error::audit::doubtful_past(&table_name(reader.table), &doubt.reason())
-                .report(PgLogLevel::WARNING);
-        }
+        let mut breaks = reader.timeline.breaks.iter();
+        breaks.find(|one| one.kind == Kind::Gap && between.contains(&one.at))
+    });
+    if let Some(gap) = gap {
+        error::audit::doubtful_past(&table(), &gap.reason()).report(PgLogLevel::WARNING);
     }
-    row
+    // Entries with only the changed columns need all those before them.
+    let lacks_start = !is_whole && changes.first().is_some_and(|first| first.existed);
+    if let Some(cut) = reader.timeline.last_cut()
+        && (lacks_start || known.is_none_or(|known| cut.at > known.min(time)))
+    {
+        error::audit::cut_past(&table(), &cut.reason()).report(PgLogLevel::WARNING);
+    }
+    replay(first, &changes[..earlier], is_whole)
 }
 
 /// Applies changes to a row. `is_whole`: the new images have all columns, and not only the changed ones.

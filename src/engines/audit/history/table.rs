@@ -235,8 +235,13 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
     let reader = reader_of(table);
     replay::require_new_values(&reader);
     let is_whole = reader.has(Source::New);
+    let cut = reader.timeline.last_cut().map(|cut| cut.at);
     Merge::open(reader, None).filter_map(move |Keyed { key, live, changes }| {
-        let (live, latest) = (live?, changes.last()?);
+        // A cut can leave an entry in one lane, and remove the row's next one from another.
+        let latest = changes
+            .last()
+            .filter(|last| last.moment.is_none() || last.moment >= cut);
+        let (live, latest) = (live?, latest?);
         let differs = |logged: &Image, name: &String| {
             // An erasure puts pseudonyms in the place of people's ids.
             logged

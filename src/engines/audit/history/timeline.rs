@@ -33,7 +33,7 @@ pub struct Break {
 
 impl Break {
     pub fn reason(&self) -> String {
-        format!("{} on {}", self.what, note::day(self.at))
+        format!("{} at {}", self.what, note::moment(self.at))
     }
 }
 
@@ -47,6 +47,12 @@ pub struct Timeline {
 }
 
 impl Timeline {
+    /// Returns the cut that reaches furthest. Of the entries before its time, any may be gone.
+    pub fn last_cut(&self) -> Option<&Break> {
+        let cuts = self.breaks.iter().filter(|one| one.kind == Kind::Cut);
+        cuts.max_by_key(|cut| cut.at)
+    }
+
     /// Follows the notes back from the names that the table and its partitions are `known` by.
     pub fn of(notes: Vec<Note>, known: Vec<Alias>) -> Timeline {
         let (mut earliest, mut timeline) = (known, Timeline::default());
@@ -101,7 +107,7 @@ impl Timeline {
                     _ => (note.at, Kind::Gap, detail),
                 },
                 Event::Cut { before, .. } => {
-                    (before, Kind::Cut, "the log was cut up to a time".to_owned())
+                    (before, Kind::Cut, "the cut part of the log ends".to_owned())
                 }
                 _ => continue,
             };

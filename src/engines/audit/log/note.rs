@@ -188,9 +188,17 @@ pub fn in_table(seal: &str) -> Vec<Note> {
 
 /// Returns the day of a time in UTC, as in `2031-05-17`.
 pub fn day(microseconds: i64) -> String {
-    let day =
-        "SELECT to_char(timestamp '2000-01-01' + make_interval(secs => $1 / 1e6), 'YYYY-MM-DD')";
-    catalog::values::<String>(day, &[microseconds.into()]).concat()
+    formatted(microseconds, "YYYY-MM-DD")
+}
+
+/// Returns a time as a `timestamptz` reads it.
+pub fn moment(microseconds: i64) -> String {
+    formatted(microseconds, "YYYY-MM-DD HH24:MI:SS.US") + " UTC"
+}
+
+fn formatted(microseconds: i64, pattern: &str) -> String {
+    let text = "SELECT to_char(timestamp '2000-01-01' + make_interval(secs => $1 / 1e6), $2)";
+    catalog::values::<String>(text, &[microseconds.into(), pattern.into()]).concat()
 }
 
 /// Returns the names that the log had before, the latest first.

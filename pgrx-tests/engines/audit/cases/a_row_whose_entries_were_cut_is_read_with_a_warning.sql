@@ -1,0 +1,25 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE t (id int PRIMARY KEY, v int);
+SELECT audit_changes('t');
+SELECT set_option('audit_log', 'keep', '1 microsecond'), set_option('audit_log', 'lanes', '2');
+INSERT INTO t VALUES (1, 0), (2, 0), (3, 0);
+\ir ../../ddl/session.sql
+SELECT test.dblink_connect('other', :'connection');
+-- Row 2 is last written by a transaction that began before the border, in another lane than its entry before.
+BEGIN;
+SELECT test.dblink_exec('other', format($$BEGIN; UPDATE t SET v = 1 WHERE id = 3; PREPARE TRANSACTION %L$$, :'DBNAME'));
+SELECT clock_timestamp() AS border \gset
+SELECT test.dblink_exec('other', 'UPDATE t SET v = 1 WHERE id = 2');
+SELECT test.dblink_exec('other', format('COMMIT PREPARED %L', :'DBNAME'));
+UPDATE t SET v = 2 WHERE id = 2;
+COMMIT;
+CALL cut_audit_log('audit_log', :'border');
+UPDATE t SET v = 2 WHERE id = 3;
+SELECT test.equal(array_agg(new_data ->> 'v'), '{1}') FROM audit_history('t', '2');
+\set said `for id in 1 2 3; do psql -XAtqc "SELECT $id, community_core.audit_row_at('t', '$id', now())" 2>&1; done`
+SELECT test.holds(:'said' ~ '^(WARNING: [^\n]* may be gone[^\n]*\nHINT[^\n]*\n[12]\|[^\n]*\n){2}3\|', :'said');
+SELECT test.equal(count(*), 0) FROM verify_recording('t');
+
+\set said `psql -XAtqc "SELECT community_core.audit_table_at('t', '-infinity')" 2>&1`
+SELECT test.equal(count(*), 3, 'the error names a time that works') FROM audit_table_at('t', substring(:'said' FROM 'ends at (.* UTC)')::timestamptz);
