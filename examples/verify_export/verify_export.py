@@ -293,6 +293,8 @@ class Checkpoint:
         self.found = {}
 
     def take(self, line):
+        if "format" in checked(line, {}, "a line of a checkpoint"):
+            raise Malformed("this is an export, not a checkpoint")
         checked(line, MARK, "a line of a checkpoint")
         self.marks.setdefault(line["log"], []).append(line)
         self.found[line["chain"], line["size"]] = None if line["size"] else START.hex()
@@ -428,6 +430,8 @@ class Verifier:
             line.setdefault("reused_names", [])
             for detail in line["protection"]:
                 self.fault(None, None, None, "protection", detail)
+        elif "format" in line:
+            raise Malformed("a second export begins here; check each in a file of its own")
         elif "head" in line:
             size, last = checked(line, HEAD, "a head")["head"]
             chain = Chain(line["chain"], int(line["after"]), bytes.fromhex(line["hash"]))
@@ -475,7 +479,10 @@ class Verifier:
             name, size = mark["chain"], mark["size"]
             self.compared.add(name)
             self.covered[name] = max(size, self.covered.get(name, 0))
-            if self.checkpoint.found[name, size] != mark["hash"].lower():
+            if self.is_left_out(name, size):
+                self.fault(name, size, None, "checkpoint",
+                           "the export leaves out the checkpoint's %d entries; pass --partial to check only the rest" % size)
+            elif self.checkpoint.found[name, size] != mark["hash"].lower():
                 self.fault(name, size, None, "checkpoint",
                            "the chain does not continue the checkpoint of %d entries%s" % (size, self.quote(mark)))
             # A file can hold the checkpoints of several days.
@@ -484,6 +491,12 @@ class Verifier:
             for cut in self.cuts:
                 if cut["chain"] == name and cut["after"] < size and cut["note"] > known:
                     self.check_cut(cut, min(cut["until"], size), mark, "the checkpoint")
+
+    def is_left_out(self, name, size):
+        """Checks whether a part of a log, checked as a whole, lacks the first entries of a chain on purpose."""
+        if self.is_partial or not size:
+            return False
+        return size <= self.chains[name].after if name in self.chains else self.log.get("only") not in (None, chain_of(name))
 
     def quote(self, mark):
         """Quotes the latest note of seal_audit_note, unless it is older than the line."""
@@ -684,6 +697,7 @@ def main():
     verifier.end()
     for fault in sorted(verifier.faults, key=str):
         print("\t".join("" if part is None else printable(part) for part in fault))
+    sys.stdout.flush()
     print("\n".join(map(printable, verifier.summary())), file=sys.stderr)
     return 1 if verifier.faults else 0
 

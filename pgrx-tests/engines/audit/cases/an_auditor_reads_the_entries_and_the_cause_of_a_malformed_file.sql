@@ -16,3 +16,8 @@ FROM damage d, export_audit('log') WITH ORDINALITY AS e (line, place) ORDER BY p
 SELECT test.holds(:'said' ~ format('line %s: ''%s'' must be [^\n]*\nstatus 2', line, field), :'said') FROM damage;
 \set said `$TESTS/engines/audit/review "SELECT '[]'"`
 SELECT test.holds(:'said' ~ 'line 1: a line of an export must be a JSON object', :'said');
+\set export '"SELECT community_core.export_audit(''log'')"'
+\set said `$TESTS/engines/audit/review "SELECT community_core.export_audit('log') FROM generate_series(1, 2)"; $TESTS/engines/audit/review :export :export`
+SELECT test.holds(:'said' ~ 'a second export begins here.*line 1: this is an export, not a checkpoint', :'said');
+\set said `$TESTS/engines/audit/review "SELECT community_core.export_audit('log', since => 2)" "SELECT community_core.audit_checkpoint('log')"`
+SELECT test.holds(:'said' ~ 'leaves out the checkpoint''s 2 entries; pass --partial.*status 1', :'said');
