@@ -12,6 +12,7 @@ const UNDATED: i64 = i64::MIN;
 
 /// Packs the seals of chain $1 behind number $2 up to $3, and adds them to the pack of an earlier cut. A pack lies within a
 /// block of 40 numbers, so it needs no TOAST. Orders keep their rows, and all seals of a pack have a time or none.
+/// It has no join, which a table without statistics would turn into a loop over all pairs.
 pub const PACK: &str = "
 WITH seals AS (
     SELECT sequence, erasure IS NULL AS is_entry, coalesce(timestamptz_send(written_at), int8send(1::int8 << 63)) || digest AS bytes,
@@ -19,10 +20,10 @@ WITH seals AS (
     FROM <seal> WHERE chain = $1 AND sequence > $2 / 40 * 40 AND sequence <= $3),
 starts AS (SELECT *, kind IS DISTINCT FROM lag(kind) OVER (ORDER BY sequence) AS is_start FROM seals),
 runs AS MATERIALIZED (SELECT *, max(sequence) FILTER (WHERE is_start) OVER (ORDER BY sequence) AS start FROM starts WHERE is_entry),
+packs AS MATERIALIZED (SELECT start, string_agg(bytes, '' ORDER BY sequence) AS bytes FROM runs GROUP BY start),
 packed AS (
-    UPDATE <seal> SET (entry, personal, digest) = (NULL, NULL, substr(packs.bytes, 9))
-    FROM (SELECT start, string_agg(bytes, '' ORDER BY sequence) AS bytes FROM runs GROUP BY start) AS packs
-    WHERE chain = $1 AND sequence = packs.start AND sequence > $2 / 40 * 40 AND sequence <= $3)
+    UPDATE <seal> SET (entry, personal, digest) = (NULL, NULL, (SELECT substr(bytes, 9) FROM packs WHERE start = sequence))
+    WHERE chain = $1 AND sequence = ANY (ARRAY(SELECT start FROM packs)))
 DELETE FROM <seal> WHERE chain = $1 AND sequence = ANY (ARRAY(SELECT sequence FROM runs WHERE NOT is_start))";
 
 /// The part of a seal that its chain's hashes cover.

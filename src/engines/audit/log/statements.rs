@@ -59,7 +59,8 @@ pub const SEALS_OF_RANGES: &str = "
 SELECT sequence, written_at, digest, hash, s.chain, entry, personal::text, erasure::text, entry IS NOT NULL OR erasure IS NULL
 FROM unnest($1, $2, $3) AS r (chain, after, until),
      LATERAL (SELECT * FROM <seal> WHERE chain = r.chain AND sequence <= r.until
-                AND sequence >= coalesce((SELECT max(sequence) FROM <seal> WHERE chain = r.chain AND sequence <= r.after), r.after)
+                AND sequence >= coalesce(
+            (SELECT sequence FROM <seal> WHERE chain = r.chain AND sequence <= r.after ORDER BY sequence DESC LIMIT 1), r.after)
               ORDER BY sequence OFFSET 0) s";
 
 /// Reads the orders of chain $1 behind number $2.
@@ -88,7 +89,8 @@ pub const STORE_PERSONAL: &str =
 pub const EXPORT: &str = "
 SELECT s.sequence, s.written_at, s.digest, s.hash, s.entry::text, s.personal::text, s.erasure::text, <key>::text, <values>
 FROM (SELECT * FROM <seal>
-      WHERE chain = $1 AND sequence >= coalesce((SELECT max(sequence) FROM <seal> WHERE chain = $1 AND sequence <= $2), $2)
+      WHERE chain = $1 AND sequence >= coalesce(
+            (SELECT sequence FROM <seal> WHERE chain = $1 AND sequence <= $2 ORDER BY sequence DESC LIMIT 1), $2)
       ORDER BY sequence LIMIT 1001) s
 LEFT JOIN ONLY <log> l ON <key> = s.entry ORDER BY s.sequence";
 
@@ -104,7 +106,8 @@ pub const TIMES_OF_RANGES: &str = "
 SELECT sequence, written_at, digest, hash, place
 FROM unnest($1, $2, $3) WITH ORDINALITY AS r (chain, after, until, place), LATERAL (
     SELECT * FROM <seal> WHERE chain = r.chain AND sequence <= r.until
-       AND sequence >= coalesce((SELECT max(sequence) FROM <seal> WHERE chain = r.chain AND sequence <= r.after), r.after)
+       AND sequence >= coalesce(
+            (SELECT sequence FROM <seal> WHERE chain = r.chain AND sequence <= r.after ORDER BY sequence DESC LIMIT 1), r.after)
     UNION ALL
     (SELECT * FROM <seal> WHERE chain = r.chain AND sequence > r.until AND written_at IS NOT NULL ORDER BY sequence LIMIT 1)
     ORDER BY sequence OFFSET 0) s";
