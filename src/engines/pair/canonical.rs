@@ -1,7 +1,7 @@
 //! Keeps pairs in canonical order: creates the trigger and the constraint, and runs the trigger.
 
 use super::existing_rows;
-use super::setup::{as_owner, has_own_check, is_ordered, less, open};
+use super::setup::{add_order_check, as_owner, has_own_check, less, open};
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
@@ -19,8 +19,8 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     drop(open(table));
     check::require(table, pair);
     let table = Table::existing(table);
-    let (name, check) = (&table.name, format!("{}_pair_check", table.name.relation));
-    let [low, high, check] = [&pair.low, &pair.high, &check].map(|name| quote_ident(name));
+    let name = &table.name;
+    let [low, high] = [&pair.low, &pair.high].map(|name| quote_ident(name));
     let less = less(&table, &pair.low, &pair.high).unwrap_or("<".into());
     as_owner(table.owner, &[table.oid], || {
         existing_rows::inspect(&table, pair, &less);
@@ -31,11 +31,7 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
         run(&format!(
             "ALTER TABLE {name} ALTER {low} SET NOT NULL, ALTER {high} SET NOT NULL"
         ));
-        if !is_ordered(&table, &pair.low, &pair.high) {
-            run(&format!(
-                "ALTER TABLE {name} ADD CONSTRAINT {check} CHECK ({low} {less} {high})"
-            ));
-        }
+        add_order_check(&table, &pair.low, &pair.high);
     });
 }
 

@@ -75,11 +75,13 @@ impl Names {
     }
 }
 
-/// The choices among `rows` that are a yes, each with whether it counts from now on.
+/// The choices among `rows` that are a yes, each with whether it counts from now on. A key is NULL only while a migration
+/// replaces its column.
 pub fn source(names: &Names, rows: &str, yes: &str) -> String {
     let columns = names.of_choices.join(", ");
+    let has_key = names.of_choices.join(" IS DISTINCT FROM NULL AND ");
     format!(
-        "SELECT {columns}, {yes} AS yes FROM {rows} WHERE {}",
+        "SELECT {columns}, {yes} AS yes FROM {rows} WHERE {} AND {has_key} IS DISTINCT FROM NULL",
         names.choice
     )
 }

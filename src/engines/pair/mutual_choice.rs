@@ -2,7 +2,7 @@
 
 use super::checks;
 use super::choice_rows::{Names, set_flags, source, upsert};
-use super::setup::{as_owner, is_ordered, open};
+use super::setup::{add_order_check, as_owner, is_ordered, open};
 use super::spec::MutualChoice;
 use crate::attachment::problem::are_comparable;
 use crate::attachment::table::Table;
@@ -30,9 +30,11 @@ pub fn create(wanted: &Wanted) {
         catalog::column(&choices, column);
     }
     // A migration may have renamed a column of the scope in one of the tables.
-    let match_scope = store::read::<MutualChoice>(wanted.choices)
-        .filter(|running| running.scope == wanted.scope && running.matches == matches.name())
-        .and_then(|running| running.match_scope);
+    let running = store::read::<MutualChoice>(wanted.choices)
+        .filter(|running| running.scope == wanted.scope && running.matches == matches.name());
+    let match_scope = running
+        .as_ref()
+        .and_then(|running| running.match_scope.clone());
     let scope_there = match_scope.clone().unwrap_or(wanted.scope.clone());
     for (here, there) in wanted.scope.iter().zip(&scope_there) {
         catalog::column(&choices, here);
@@ -53,7 +55,13 @@ pub fn create(wanted: &Wanted) {
     check::require_that(wanted.choices, |check| {
         checks::choices(check, &choice);
     });
-    (choice.low, choice.high) = pair_of_matches(wanted, scope_there).unwrap_or_else(|| {
+    let checked_pair = pair_of_matches(wanted, scope_there);
+    // A migration may have dropped the CHECK that tells the lower column.
+    let is_same_table = |running: &MutualChoice| running.schema == choice.schema;
+    let unchecked_pair = running.filter(|running| checked_pair.is_none() && is_same_table(running));
+    let unchecked_pair = unchecked_pair.map(|running| (running.low, running.high));
+    let lacks_check = unchecked_pair.is_some();
+    (choice.low, choice.high) = checked_pair.or(unchecked_pair).unwrap_or_else(|| {
         error::raise(errors::no_pair(
             &qualified_name(&matches),
             &wanted.scope.join(", "),
@@ -68,6 +76,9 @@ pub fn create(wanted: &Wanted) {
     // PostgreSQL refuses to alter a table that is open.
     drop((choices, matches));
     as_owner(owner, &[wanted.choices, wanted.matches], || {
+        if lacks_check {
+            add_order_check(&Table::existing(wanted.matches), &choice.low, &choice.high);
+        }
         former_side.inspect(SideTable::drop_table);
         create_side_table(wanted.choices, &choice, &names);
         store::write(wanted.choices, &choice);

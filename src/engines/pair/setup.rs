@@ -72,6 +72,19 @@ pub fn is_ordered(table: &Table, a: &str, b: &str) -> bool {
     lines.any(|line| line.contains("One-Time Filter: false"))
 }
 
+/// Adds `CHECK (low < high)`, unless constraints keep that order already.
+pub fn add_order_check(table: &Table, low: &str, high: &str) {
+    if is_ordered(table, low, high) {
+        return;
+    }
+    let less = less(table, low, high).unwrap_or("<".into());
+    let (name, check) = (&table.name, format!("{}_pair_check", table.name.relation));
+    let [low, high, check] = [low, high, check.as_str()].map(quote_ident);
+    run(&format!(
+        "ALTER TABLE {name} ADD CONSTRAINT {check} CHECK ({low} {less} {high})"
+    ));
+}
+
 /// Finds a CHECK that only compares the columns $2, and is false where they are equal.
 const STRICT_CHECK: &str = r"
 SELECT true FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND cardinality(conkey) = 2 AND conkey <@ $2

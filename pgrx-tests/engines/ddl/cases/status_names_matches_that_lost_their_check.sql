@@ -13,3 +13,8 @@ SELECT test.equal(string_agg(low || ' ' || b, ', '), '3 7', 'the engine still or
 
 ALTER TABLE contacts ADD CHECK (b > low);
 SELECT test.equal(faults, NULL) FROM named;
+
+ALTER TABLE contacts DROP CONSTRAINT contacts_check;
+SELECT community_core.create_mutual_choice('choices', '{event}', 'chooser', 'target', 'yes', 'contacts');
+SELECT test.equal(faults, NULL, 'the create call adds the CHECK again') FROM named;
+SELECT test.fails('INSERT INTO contacts VALUES (1, 7, 3)', '23514', 'contacts_pair_check');
