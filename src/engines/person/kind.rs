@@ -167,6 +167,13 @@ impl Kind for People {
                 &key.type_name,
             ));
         }
+        if check.table.primary_key() != [self.key.as_str()] {
+            let text = format!(
+                "column \"{}\" is not the primary key of {}",
+                key.name, key.table
+            );
+            check.note(text, Level::Tolerated);
+        }
         Some(())
     }
 
