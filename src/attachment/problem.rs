@@ -3,7 +3,7 @@
 use super::table::{Column, Table};
 use super::trigger;
 use crate::error::{self, attachment as errors};
-use crate::pg::catalog::latest;
+use crate::pg::catalog::{base_type, latest};
 use crate::pg::unpinned::{self, Write};
 use crate::pg::{lookup, operators};
 use pgrx::pg_sys::Oid;
@@ -47,6 +47,12 @@ SELECT has_any_column_privilege($2, oid, 'INSERT') AND has_schema_privilege($2, 
        AND (NOT relrowsecurity OR pg_has_role($2, relowner, 'USAGE') OR (SELECT rolbypassrls FROM pg_roles r WHERE r.oid = $2)
             OR EXISTS (SELECT FROM pg_policy WHERE polrelid = $1 AND polcmd IN ('a', '*')))
 FROM pg_class WHERE oid = $1";
+
+/// Any value can be assigned to a string. Arrays pass, because `pg_cast` does not list them.
+const HAS_ASSIGNMENT_CAST: &str = "
+SELECT true FROM pg_type s, pg_type t WHERE (s.oid, t.oid) = ($1, $2)
+ AND (s.oid = t.oid OR t.typcategory = 'S' OR (s.typcategory, t.typcategory) = ('A', 'A')
+      OR EXISTS (SELECT FROM pg_cast WHERE (castsource, casttarget) = ($1, $2) AND castcontext <> 'e'))";
 
 impl Check<'_> {
     pub fn refuse(&mut self, error: ErrorReport) {
@@ -147,6 +153,12 @@ impl Check<'_> {
             }
         }
     }
+}
+
+/// Checks whether an INSERT can put a value of this type into the column.
+pub fn accepts(column: &Column, type_oid: Oid) -> bool {
+    let types = [base_type(type_oid).into(), column.base_type.into()];
+    !latest::<bool>(HAS_ASSIGNMENT_CAST, &types).is_empty()
 }
 
 /// Checks whether an index can compare the values of both columns.

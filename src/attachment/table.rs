@@ -23,6 +23,7 @@ pub struct Column {
     pub base_type: Oid,
     pub type_name: String,
     pub collation: Oid,
+    /// The column or its domain is NOT NULL.
     pub not_null: bool,
     pub has_default: bool,
     pub is_generated: bool,
@@ -31,8 +32,8 @@ pub struct Column {
 }
 
 const COLUMN: &str = "
-SELECT attnum, atttypid, format_type(atttypid, atttypmod), attcollation, attnotnull, atthasdef, attgenerated <> '', attgenerated = 'v'
-FROM pg_attribute WHERE attrelid = $1 AND attname = $2::name";
+SELECT attnum, atttypid, format_type(atttypid, atttypmod), attcollation, attnotnull OR typnotnull, atthasdef, attgenerated <> '', attgenerated = 'v'
+FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = $1 AND attname = $2::name";
 
 const VIRTUAL: &str = "SELECT attname::text FROM pg_attribute WHERE attrelid = $1 AND attgenerated = 'v' AND NOT attisdropped";
 

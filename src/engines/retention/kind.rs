@@ -5,7 +5,7 @@ use super::spec::{LOGGED, Retention, TRIGGER};
 use crate::attachment::kind::{Engine, Kind, Loss};
 use crate::attachment::names::Names;
 use crate::attachment::names::parse;
-use crate::attachment::problem::{Check, Level};
+use crate::attachment::problem::{Check, Level, accepts};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::error::retention as errors;
@@ -101,11 +101,28 @@ impl Retention {
             summary,
             &Vec::from_iter(self.columns.keys().map(String::as_str)),
         );
-        let is_key = |sql: &String| {
-            parse(check.table, || sql.clone()).is_ok_and(|found| found.aggregate.is_none())
-        };
-        let key = self.columns.iter().filter(|(_, sql)| is_key(sql));
-        let key = Vec::from_iter(key.map(|(column, _)| column.clone()));
+        let mut key = Vec::new();
+        for (name, sql) in &self.columns {
+            let (Ok(value), Some(column)) =
+                (parse(check.table, || sql.clone()), summary.column(name))
+            else {
+                continue;
+            };
+            let is_added = matches!(value.aggregate.as_deref(), Some("count" | "sum"));
+            let addition = || {
+                format!(
+                    "NULL::{0} + NULL::{0}",
+                    catalog::type_name(column.base_type, -1)
+                )
+            };
+            if !accepts(&column, value.type_oid)
+                || is_added && parse(check.table, addition).is_err()
+            {
+                let reason = format!("it has type {}", column.type_name);
+                check.refuse(errors::unfit_value(&column.table, name, sql, &reason));
+            }
+            key.extend(value.aggregate.is_none().then_some(column.name));
+        }
         if !check.is_unique(summary, &key) {
             let text = format!(
                 "({}) is not a unique key of {}",

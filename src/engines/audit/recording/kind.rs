@@ -1,6 +1,6 @@
 //! Describes a recording.
 
-use super::{follow, gap};
+use super::{follow, gap, mapping};
 use crate::attachment::kind::{Engine, Kind, Loss, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, are_comparable};
@@ -11,6 +11,7 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::audit as errors;
 use crate::pg::catalog::latest;
+use crate::pg::latest_snapshot;
 use crate::pg::lookup::Name;
 use crate::pg::unpinned::Write;
 
@@ -55,6 +56,13 @@ impl Kind for Recording {
         check.may_insert(&log);
         check.has_trigger(&log, "audit_append");
         check.are_stored(|name, _| self.records(name));
+        for field in latest_snapshot::reading(|| mapping::fields_of(log.oid, &[])) {
+            let misfit =
+                |source| mapping::misfit(&field, source, mapping::fit_of_own(&field, source));
+            if let Some(reason) = self.mapping.get(&field.name).and_then(misfit) {
+                check.refuse(errors::wrong_mapping(&reason));
+            }
+        }
         for (column, source) in &self.mapping {
             let column = log.column(column)?;
             check.is_assignable(&column);

@@ -88,7 +88,12 @@ pub fn greatest_number(base_type: Oid) -> Option<i64> {
 }
 
 pub fn fields(log: &Log) -> Vec<Field> {
-    catalog::rows(FIELDS, &[log.table.into()], |row| {
+    fields_of(log.table, &log.spec.times)
+}
+
+/// Takes no lock. The log itself fills the columns `times`.
+pub fn fields_of(log: Oid, times: &[String]) -> Vec<Field> {
+    catalog::rows(FIELDS, &[log.into()], |row| {
         let name: String = row.required(1)?;
         Ok(Field {
             type_name: row.required(2)?,
@@ -99,7 +104,7 @@ pub fn fields(log: &Log) -> Vec<Field> {
             is_indexed: row.required(8)?,
             length: row.get(9)?,
             default: row.get(10)?,
-            may_be_set: row.get(7)? == Some(true) || log.spec.times.contains(&name),
+            may_be_set: row.get(7)? == Some(true) || times.contains(&name),
             name,
         })
     })
@@ -233,17 +238,28 @@ fn check_source(
 ) {
     let takes = |column: &str| field.is_text || !is_string(catalog::column(table, column).type_oid);
     let takes_json = field.is_text || field.is_json();
-    let (fits, is_null_at_times) = match source {
+    let fit = match source {
         Source::Row(name) if recording.exclude.iter().any(|excluded| excluded == name) => {
             invalid(&format!("column {name} is excluded"))
         }
         Source::Row(name) => (takes(name), false),
-        Source::Default(_) | Source::Operation | Source::Table | Source::Schema => (true, false),
         Source::Key | Source::OldKey => match key {
             [] => (true, true),
             [column] => (field.is_json() || takes(column), *source == Source::OldKey),
             _ => (takes_json, *source == Source::OldKey),
         },
+        _ => fit_of_own(field, source),
+    };
+    if let Some(reason) = misfit(field, source, fit) {
+        invalid(&reason);
+    }
+}
+
+/// Says whether the column's type holds the source, and whether the source can be NULL. Sources whose type depends on
+/// the recorded table pass.
+pub fn fit_of_own(field: &Field, source: &Source) -> (bool, bool) {
+    let takes_json = field.is_text || field.is_json();
+    match source {
         Source::User => (
             field.is_text
                 || field.base_type == pg_sys::UUIDOID
@@ -264,20 +280,24 @@ fn check_source(
             false,
         ),
         Source::Old | Source::New | Source::OldChanged | Source::NewChanged => (takes_json, true),
-    };
-    let Field {
-        name, type_name, ..
-    } = field;
+        _ => (true, false),
+    }
+}
+
+/// Returns the reason why a column of the log cannot take a source.
+pub fn misfit(
+    field: &Field,
+    source: &Source,
+    (fits, is_null_at_times): (bool, bool),
+) -> Option<String> {
+    let (name, type_name) = (&field.name, &field.type_name);
     if !fits {
-        invalid(&format!(
+        return Some(format!(
             "column {name} of type {type_name} cannot hold every value of {source}"
         ));
     }
-    if is_null_at_times && !field.is_nullable && !field.may_be_set {
-        invalid(&format!(
-            "column {name} is NOT NULL, and some entries have no {source}"
-        ));
-    }
+    (is_null_at_times && !field.is_nullable && !field.may_be_set)
+        .then(|| format!("column {name} is NOT NULL, and some entries have no {source}"))
 }
 
 /// Raises 22023 for a column that is known to cut a key, a uuid or the table's name. What the recording has `kept` passes.
