@@ -227,7 +227,7 @@ ALTER EVENT TRIGGER community_core_after_ddl ENABLE ALWAYS;
 COMMENT ON FUNCTION before_ddl() IS
 'Event trigger function. Notes the objects that the engines of the affected tables name. Errors: 0A000 DETACH PARTITION CONCURRENTLY, 2BP01 the statement breaks an engine.';
 COMMENT ON FUNCTION after_ddl() IS
-'Event trigger function. Gives engines the present names, equips partitions and corrects figures. In a restore, revokes default privileges on the relations that engines made. Error at the commit: 2BP01 the transaction leaves an engine broken.';
+'Event trigger function. Gives engines the present names, equips partitions and corrects figures. In a restore, revokes default privileges on the objects of engines and modules. Error at the commit: 2BP01 the transaction leaves an engine broken.';
 COMMENT ON FUNCTION attachments(regclass) IS
 $$Lists the engines that use a table.
 
@@ -1614,7 +1614,7 @@ Errors:
 - 22004: A required argument is NULL.
 - 22023: The column's default is not 0 for a count or a sum, or a NOT NULL column has no constant default.
 - 40001: Under REPEATABLE READ, another transaction has written newer rows.
-- 42501: The caller does not own both tables.
+- 42501: The caller does not own both tables, or a partition of the child has another owner.
 - 42703: A column does not exist.
 - 42710: The column already aggregates other rows.
 - 42804: A column or a value has the wrong type.
@@ -2070,6 +2070,45 @@ Errors:
 Example:
 SELECT * FROM community_core.erase_audit_actor('7');
 $$;
+CREATE OR REPLACE PROCEDURE cut_audit_log(log regclass, before timestamptz DEFAULT NULL)
+LANGUAGE plpgsql AS $$
+DECLARE
+    is_unfinished boolean;
+BEGIN
+    LOOP
+        SELECT b.has_more INTO is_unfinished FROM community_core.cut_audit_batch(log, before) AS b;
+        COMMIT;
+        EXIT WHEN NOT is_unfinished;
+    END LOOP;
+END;
+$$;
+COMMENT ON PROCEDURE cut_audit_log(regclass, timestamptz) IS
+$$Deletes the oldest entries of an audit log, as far as its option `keep` allows.
+
+Each transaction verifies up to 10,000 entries, deletes them, and seals a note of it. Each chain is cut up to its first
+younger entry. The seals stay, so older checkpoints still match. `maintain` does this for every log with `keep`.
+
+Arguments:
+- log: A log of the caller.
+- before: Entries of transactions that began before this time go. NULL means the time that `maintain` would choose.
+
+Errors:
+- 22004: `log` is NULL.
+- 22023: `before` is more recent than `keep` allows.
+- 25000: The isolation level is not READ COMMITTED.
+- 2D000: The call is inside a transaction block.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log, has no `keep`, is on `hold`, or has a fault in the part to cut.
+
+Example:
+SELECT community_core.set_option('staff_actions', 'keep', '7 years');
+CALL community_core.cut_audit_log('staff_actions', now() - interval '8 years');
+SELECT count(*) AS younger_entries FROM staff_actions;
+$$;
+COMMENT ON FUNCTION cut_audit_batch(regclass, timestamptz) IS
+'Internal. Does one batch of cut_audit_log in the caller''s transaction. Returns the number of deleted entries, and whether to commit and call again.';
+COMMENT ON FUNCTION audit_logs_to_cut() IS
+'Internal. Lists the audit logs of the caller that have the option keep and no hold. For maintain().';
 COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
 $$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
 
@@ -2143,7 +2182,8 @@ $$;
 COMMENT ON FUNCTION audit_row_at(regclass, text, timestamptz, regclass) IS
 $$Returns the recorded columns of a row as they were at a given time.
 
-It warns if a gap in the recording or a cut of the log lies between that time and the entry that answers.
+It warns if a gap in the recording lies between that time and the entry that answers, or if a cut may have removed
+entries that it needs.
 
 Arguments:
 - target: A recorded table with a primary key.
@@ -2225,45 +2265,6 @@ Errors:
 Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');
 $$;
-CREATE OR REPLACE PROCEDURE cut_audit_log(log regclass, before timestamptz DEFAULT NULL)
-LANGUAGE plpgsql AS $$
-DECLARE
-    is_unfinished boolean;
-BEGIN
-    LOOP
-        SELECT b.has_more INTO is_unfinished FROM community_core.cut_audit_batch(log, before) AS b;
-        COMMIT;
-        EXIT WHEN NOT is_unfinished;
-    END LOOP;
-END;
-$$;
-COMMENT ON PROCEDURE cut_audit_log(regclass, timestamptz) IS
-$$Deletes the oldest entries of an audit log, as far as its option `keep` allows.
-
-Each transaction verifies up to 10,000 entries, deletes them, and seals a note of it. Each chain is cut up to its first
-younger entry. The seals stay, so older checkpoints still match. `maintain` does this for every log with `keep`.
-
-Arguments:
-- log: A log of the caller.
-- before: Entries of transactions that began before this time go. NULL means the time that `maintain` would choose.
-
-Errors:
-- 22004: `log` is NULL.
-- 22023: `before` is more recent than `keep` allows.
-- 25000: The isolation level is not READ COMMITTED.
-- 2D000: The call is inside a transaction block.
-- 42501: The caller does not own the table.
-- 55000: The table is not an audit log, has no `keep`, is on `hold`, or has a fault in the part to cut.
-
-Example:
-SELECT community_core.set_option('staff_actions', 'keep', '7 years');
-CALL community_core.cut_audit_log('staff_actions', now() - interval '8 years');
-SELECT count(*) AS younger_entries FROM staff_actions;
-$$;
-COMMENT ON FUNCTION cut_audit_batch(regclass, timestamptz) IS
-'Internal. Does one batch of cut_audit_log in the caller''s transaction. Returns the number of deleted entries, and whether to commit and call again.';
-COMMENT ON FUNCTION audit_logs_to_cut() IS
-'Internal. Lists the audit logs of the caller that have the option keep and no hold. For maintain().';
 COMMENT ON FUNCTION verify_audit_since(text) IS
 $$Verifies what was sealed after a checkpoint, and that the chains continue it.
 
@@ -2440,7 +2441,7 @@ Arguments:
 
 Returns: `reason` is NULL for a published group. With `people rest`, `back_on` is the day by which enough people have
 rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and the groups with another
-reason: `too few people`, `equal values`, `a value dominates`, `people are in wider groups`,
+reason: `too few people`, `too few people for a total`, `equal values`, `a value dominates`, `people are in wider groups`,
 `waiting for the monthly deal`, `below min_coverage`, or `this transaction has withdrawn a member`.
 
 Errors:
@@ -3022,7 +3023,7 @@ $$;
 COMMENT ON FUNCTION verify_counters(regclass) IS
 $$Returns one row for each figure that differs from a recount, and none if all are right.
 
-It skips rollups that are not validated. `stored` and `actual` are NULL for a figure that is not a number.
+It skips rollups that are not validated, and a table that `catch_up` has yet to recount. `stored` and `actual` are NULL for a figure that is not a number.
 
 Arguments:
 - parent: The table that stores the figures. NULL means each table that the caller owns.
@@ -3775,10 +3776,15 @@ BEGIN
     WHILE @extschema@.catch_up_batch() LOOP
         COMMIT;
     END LOOP;
+    IF EXISTS (SELECT FROM @extschema@.rollups() r WHERE NOT r.validated) THEN
+        CALL @extschema@.validate_rollups();
+    END IF;
 END;
 $$;
 COMMENT ON PROCEDURE @extschema@.catch_up() IS
 $$Does the recounts and backfills that an upgrade has left, while other sessions read and write.
+
+Then it validates the caller's rollups that were created with `validate => false`.
 
 It commits after each batch, so an interrupted call loses nothing and the next one goes on. `maintain()` does the same
 work, and `status()` lists what is left.
