@@ -20,17 +20,17 @@ pub struct Trigger {
     pub is_inherited: bool,
     /// The table is a partition of a table with a trigger of the same name.
     pub has_twin_above: bool,
-    /// The place of its row in `pg_trigger`, which changes when the trigger is replaced.
-    version: String,
+    /// Identifies its row in `pg_trigger`. It changes when the trigger is replaced, disabled or enabled.
+    pub version: String,
 }
 
 const ON_TABLES: &str = "
 SELECT t.oid, t.tgrelid, convert_to(t.tgname, 'UTF8'), f.name, t.tgargs, t.tgenabled IN ('O', 'A'), t.tgparentid <> 0,
        EXISTS (SELECT FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhparent AND c.relkind = 'p'
                JOIN pg_trigger p ON (p.tgrelid, p.tgname) = (i.inhparent, t.tgname) WHERE i.inhrelid = t.tgrelid),
-       t.ctid::text
+       concat(t.xmin, t.ctid)
 FROM unnest($1) AS r (oid),
-     LATERAL (SELECT ctid, * FROM pg_trigger WHERE tgrelid = r.oid AND tgnargs = 1 OFFSET 0) t,
+     LATERAL (SELECT xmin, ctid, * FROM pg_trigger WHERE tgrelid = r.oid AND tgnargs = 1 OFFSET 0) t,
      LATERAL (SELECT proname::text FROM pg_proc WHERE oid = t.tgfoid
               AND pronamespace = (SELECT to_regnamespace('community_core')) OFFSET 0) AS f (name)
 ORDER BY t.tgrelid, t.tgname";

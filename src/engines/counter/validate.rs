@@ -5,7 +5,7 @@
 use super::group::{Group, each};
 use super::registry::counters_of;
 use super::resolve::groups;
-use super::spec::{CHILD, Counter, Counters};
+use super::spec::{Counter, Counters};
 use super::{inspect, maintain, recount};
 use crate::attachment::kind::Argument;
 use crate::attachment::table::Table;
@@ -74,8 +74,10 @@ pub fn step(parent: Option<Oid>, after: &[String]) -> Option<Step> {
 
 /// Identifies the rollups until their triggers are replaced or disabled. After that, the checked parents may be wrong again.
 fn describe(child: &Table, spec: &Counters) -> String {
-    let versions = "SELECT xmin::text FROM pg_trigger WHERE tgrelid = $1 AND starts_with(tgname, $2) ORDER BY tgname";
-    let versions = catalog::latest::<String>(versions, &[child.oid.into(), CHILD.into()]).join(",");
+    let triggers = store::attachments::<Counters>(child.oid)
+        .into_iter()
+        .flat_map(|one| one.triggers);
+    let versions = String::from_iter(triggers.map(|trigger| trigger.version));
     format!("{} {versions} {}", child.oid.to_u32(), spec.text())
 }
 
