@@ -4,8 +4,9 @@
 use crate::error;
 use crate::pg::advisory_lock::{self, Of};
 use crate::pg::catalog;
+use crate::pg::open_table::{self, OpenTable};
 use pgrx::pg_sys::{self, Datum, Oid};
-use pgrx::{FromDatum, IntoDatum, PgMemoryContexts, PgRelation};
+use pgrx::{FromDatum, IntoDatum, PgRelation};
 use rustc_hash::FxBuildHasher;
 use std::ffi::{CStr, CString};
 use std::hash::BuildHasher;
@@ -42,31 +43,21 @@ enum Attempt {
 
 /// An open table. After an ERROR, the abort releases what [`DirectTable::close`] would.
 pub struct DirectTable<const COLUMNS: usize> {
-    relation: pg_sys::Relation,
+    table: OpenTable,
     /// The place and type of each column that the caller writes.
     columns: [(usize, Oid); COLUMNS],
-    state: *mut pg_sys::EState,
-    target: *mut pg_sys::ResultRelInfo,
-    /// The row that is written, and the one that was read last.
-    new: *mut pg_sys::TupleTableSlot,
-    found: *mut pg_sys::TupleTableSlot,
 }
 
-const WRITING: pg_sys::LOCKMODE = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
-
 impl<const COLUMNS: usize> DirectTable<COLUMNS> {
-    /// Opens an ordinary table to write these columns. The first one is the key of [`DirectTable::lock`].
-    pub fn open(table: Oid, names: [&CStr; COLUMNS]) -> Self {
-        // SAFETY: the relation stays open and locked until `close`. All other objects lie in the executor state's memory.
-        // A result relation with index 0 needs no range table.
-        unsafe {
-            let relation = pg_sys::table_open(table, WRITING);
-            let described = PgRelation::from_pg(relation);
-            if !described.is_table() {
-                error::raise(error::not_a_table(&catalog::qualified_name(&described)));
-            }
+    /// Opens an ordinary table to write these columns. The first one is the key of [`DirectTable::lock`]. `guards` are the
+    /// extension's functions that the table's statement triggers call.
+    pub fn open(oid: Oid, guards: &[&str], names: [&CStr; COLUMNS]) -> Self {
+        let table = OpenTable::open(open_table::lock(oid, guards));
+        // SAFETY: the relation is open, and the name of a column is NUL-terminated.
+        let columns = unsafe {
+            let described = PgRelation::from_pg(table.relation);
             let descriptor = described.tuple_desc();
-            let columns = names.map(|name| {
+            names.map(|name| {
                 let is_named = |column: &&pg_sys::FormData_pg_attribute| {
                     CStr::from_ptr(column.attname.data.as_ptr()) == name
                 };
@@ -77,46 +68,29 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                         &name.to_string_lossy(),
                     )),
                 }
-            });
-            let state = pg_sys::CreateExecutorState();
-            (*state).es_output_cid = pg_sys::GetCurrentCommandId(true);
-            let caller = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
-            let target = pg_sys::palloc0(size_of::<pg_sys::ResultRelInfo>()).cast();
-            pg_sys::InitResultRelInfo(target, relation, 0, null_mut(), 0);
-            pg_sys::ExecOpenIndices(target, false);
-            pg_sys::MakePerTupleExprContext(state);
-            let virtual_row = &raw const pg_sys::TTSOpsVirtual;
-            let new = pg_sys::ExecInitExtraTupleSlot(state, (*relation).rd_att, virtual_row);
-            let found = pg_sys::table_slot_create(relation, &raw mut (*state).es_tupleTable);
-            pg_sys::MemoryContextSwitchTo(caller);
-            DirectTable {
-                relation,
-                columns,
-                state,
-                target,
-                new,
-                found,
-            }
-        }
+            })
+        };
+        DirectTable { table, columns }
+    }
+
+    /// Checks whether writing runs PostgreSQL's own code only, and none of the table's owner.
+    pub fn is_plain(&self) -> bool {
+        self.table.is_plain()
     }
 
     /// Closes the table, and keeps its lock. Later commands see what was written.
     pub fn close(self) {
-        // SAFETY: `open` made each of these, and nothing uses them afterwards.
-        unsafe {
-            pg_sys::ExecCloseIndices(self.target);
-            pg_sys::ExecCloseResultRelations(self.state);
-            pg_sys::ExecResetTupleTable((*self.state).es_tupleTable, false);
-            pg_sys::FreeExecutorState(self.state);
-            pg_sys::table_close(self.relation, pg_sys::NoLock as pg_sys::LOCKMODE);
-            pg_sys::CommandCounterIncrement();
-        }
+        self.table.close();
     }
 
     pub fn insert(&self, row: [Field; COLUMNS]) {
         // SAFETY: `write` has filled the slot with a row of the table.
         self.write(row, || unsafe {
-            pg_sys::ExecSimpleRelationInsert(self.target, self.state, self.new)
+            pg_sys::ExecSimpleRelationInsert(
+                self.table.executor.target,
+                self.table.executor.state,
+                self.table.executor.new,
+            )
         });
     }
 
@@ -124,43 +98,35 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     pub fn update(&self, place: Place, row: [Field; COLUMNS]) {
         // SAFETY: only the place of the old row is read. The row is locked, so no recheck needs the empty `EPQState`.
         self.write(row, || unsafe {
-            pg_sys::ExecClearTuple(self.found);
-            (*self.found).tts_tid = place.0;
+            pg_sys::ExecClearTuple(self.table.executor.found);
+            (*self.table.executor.found).tts_tid = place.0;
             let mut recheck = pg_sys::EPQState::default();
             pg_sys::ExecSimpleRelationUpdate(
-                self.target,
-                self.state,
+                self.table.executor.target,
+                self.table.executor.state,
                 &mut recheck,
-                self.found,
-                self.new,
+                self.table.executor.found,
+                self.table.executor.new,
             );
         });
     }
 
     fn write(&self, row: [Field; COLUMNS], store: impl FnOnce()) {
-        pgrx::check_for_interrupts!();
-        // SAFETY: the slot has a value and a flag for each column, and each value has its column's type. The values lie in
-        // the memory of one row, which is reset when they are stored.
-        unsafe {
-            let memory = (*(*self.state).es_per_tuple_exprcontext).ecxt_per_tuple_memory;
-            let caller = pg_sys::MemoryContextSwitchTo(memory);
-            pg_sys::ExecClearTuple(self.new);
-            let width = (*(*self.relation).rd_att).natts as usize;
-            std::slice::from_raw_parts_mut((*self.new).tts_isnull, width).fill(true);
+        let new = self.table.executor.new;
+        // SAFETY: the slot has a value and a flag for each column, and each value has its column's type.
+        self.table.write_row(|| unsafe {
+            let width = (*(*new).tts_tupleDescriptor).natts as usize;
+            std::slice::from_raw_parts_mut((*new).tts_isnull, width).fill(true);
             for (field, (place, type_oid)) in row.into_iter().zip(self.columns) {
                 if let Some(value) = self.datum(field, type_oid) {
-                    *(*self.new).tts_values.add(place) = value;
-                    *(*self.new).tts_isnull.add(place) = false;
+                    *(*new).tts_values.add(place) = value;
+                    *(*new).tts_isnull.add(place) = false;
                 }
             }
-            pg_sys::ExecStoreVirtualTuple(self.new);
-            pg_sys::AfterTriggerBeginQuery();
+            pg_sys::ExecStoreVirtualTuple(new);
             store();
-            pg_sys::AfterTriggerEndQuery(self.state);
-            pg_sys::ExecClearTuple(self.new);
-            pg_sys::MemoryContextSwitchTo(caller);
-            PgMemoryContexts::For(memory).reset();
-        }
+            pg_sys::ExecClearTuple(new);
+        });
     }
 
     fn datum(&self, field: Field, type_oid: Oid) -> Option<Datum> {
@@ -186,7 +152,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
 
     fn refuse(&self, reason: &str) -> ! {
         // SAFETY: the relation is open.
-        let table = unsafe { PgRelation::from_pg(self.relation) };
+        let table = unsafe { PgRelation::from_pg(self.table.relation) };
         let name = catalog::qualified_name(&table);
         error::raise(error::audit::altered_side_table(&name, reason))
     }
@@ -213,7 +179,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let reading = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
         // SAFETY: the TOAST table is open while the scan begins and ends. The scan reads no row.
         unsafe {
-            let toast = (*(*self.relation).rd_rel).reltoastrelid;
+            let toast = (*(*self.table.relation).rd_rel).reltoastrelid;
             if toast != Oid::INVALID {
                 let toast = pg_sys::table_open(toast, reading);
                 let snapshot = &raw mut pg_sys::SnapshotSelfData;
@@ -228,11 +194,15 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let (place, type_oid) = self.columns[column];
         // SAFETY: `lock` has left a row of the table in the slot. `try_from_datum` compares the column's type with T.
         let value = unsafe {
-            if (*self.found).tts_nvalid as usize <= place {
-                pg_sys::slot_getsomeattrs_int(self.found, place as i32 + 1);
+            if (*self.table.executor.found).tts_nvalid as usize <= place {
+                pg_sys::slot_getsomeattrs_int(self.table.executor.found, place as i32 + 1);
             }
-            let is_null = *(*self.found).tts_isnull.add(place);
-            T::try_from_datum(*(*self.found).tts_values.add(place), is_null, type_oid)
+            let is_null = *(*self.table.executor.found).tts_isnull.add(place);
+            T::try_from_datum(
+                *(*self.table.executor.found).tts_values.add(place),
+                is_null,
+                type_oid,
+            )
         };
         match value {
             Ok(Some(value)) => value,
@@ -244,7 +214,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     /// lock is short, and a transaction can insert any number of rows.
     fn insert_once(&self, key: &str, row: [Field; COLUMNS]) {
         // SAFETY: the relation is open.
-        let table = unsafe { (*self.relation).rd_id };
+        let table = unsafe { (*self.table.relation).rd_id };
         let turn = Of::Row(table, FxBuildHasher.hash_one(key) as u32);
         advisory_lock::take(turn, pg_sys::ExclusiveLock);
         // A scan can miss a row that moves to another page at that moment.
@@ -253,7 +223,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             // SAFETY: makes the row visible to this transaction's next lock.
             unsafe {
                 pg_sys::CommandCounterIncrement();
-                (*self.state).es_output_cid = pg_sys::GetCurrentCommandId(true);
+                (*self.table.executor.state).es_output_cid = pg_sys::GetCurrentCommandId(true);
             }
         }
         advisory_lock::release(turn, pg_sys::ExclusiveLock);
@@ -276,21 +246,23 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             unsafe {
                 if is_uncommitted {
                     let purpose = pg_sys::XLTW_Oper::XLTW_Lock;
-                    pg_sys::XactLockTableWait(seen.xmin, self.relation, &mut place, purpose);
+                    pg_sys::XactLockTableWait(seen.xmin, self.table.relation, &mut place, purpose);
                     return Attempt::Stale;
                 }
                 match pg_sys::table_tuple_lock(
-                    self.relation,
+                    self.table.relation,
                     &mut place,
                     seen,
-                    self.found,
-                    (*self.state).es_output_cid,
+                    self.table.executor.found,
+                    (*self.table.executor.state).es_output_cid,
                     pg_sys::LockTupleMode::LockTupleNoKeyExclusive,
                     policy,
                     pg_sys::TUPLE_LOCK_FLAG_FIND_LAST_VERSION as u8,
                     &mut pg_sys::TM_FailureData::default(),
                 ) {
-                    pg_sys::TM_Result::TM_Ok => Attempt::Locked(Place((*self.found).tts_tid)),
+                    pg_sys::TM_Result::TM_Ok => {
+                        Attempt::Locked(Place((*self.table.executor.found).tts_tid))
+                    }
                     pg_sys::TM_Result::TM_WouldBlock => Attempt::Busy,
                     pg_sys::TM_Result::TM_Deleted | pg_sys::TM_Result::TM_Updated => Attempt::Stale,
                     _ => self.refuse("a row was written twice in one command"),
@@ -311,8 +283,8 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         // SAFETY: `open` has opened and locked the indexes. A primary key is a B-tree, whose first column is
         // checked to be the text that the scan key compares. Snapshot and key outlive the scan.
         unsafe {
-            let mut indexes = (0..(*self.target).ri_NumIndices as usize)
-                .map(|i| *(*self.target).ri_IndexRelationDescs.add(i));
+            let mut indexes = (0..(*self.table.executor.target).ri_NumIndices as usize)
+                .map(|i| *(*self.table.executor.target).ri_IndexRelationDescs.add(i));
             let primary = indexes.find(|index| (*(**index).rd_index).indisprimary);
             let Some(index) = primary.filter(|_| type_oid == pg_sys::TEXTOID) else {
                 self.refuse("its primary key is missing")
@@ -331,8 +303,13 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                 ..Default::default()
             };
             let dirty = &raw mut dirty;
-            let scan =
-                pg_sys::systable_beginscan_ordered(self.relation, index, dirty, 1, &mut equal);
+            let scan = pg_sys::systable_beginscan_ordered(
+                self.table.relation,
+                index,
+                dirty,
+                1,
+                &mut equal,
+            );
             let backwards = pg_sys::ScanDirection::BackwardScanDirection;
             let found = pg_sys::systable_getnext_ordered(scan, backwards).as_ref();
             let result = found.map(|row| read(row.t_self, &mut *dirty));

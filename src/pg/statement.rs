@@ -116,22 +116,11 @@ impl Statement {
         let kept = self.plans.get(transition_rows.max(1).ilog10() as usize);
         let prepare = || Plan::prepare(&self.sql, &self.parameters, self.planner_options);
         let plan = kept.unwrap_or(&for_many).get_or_init(prepare);
-        // SAFETY: SPI is connected. The list has room for each argument, and the executor compares their types with the
-        // plan's. The receiver outlives the call.
+        // SAFETY: SPI is connected, and the executor compares the types of the arguments with the plan's. The receiver
+        // outlives the call.
         let (status, rows) = unsafe {
-            let params = pg_sys::makeParamList(arguments.len() as i32);
-            let slots = (*params).params.as_mut_ptr();
-            for (place, argument) in arguments.iter().enumerate() {
-                let datum = argument.datum().map(|datum| datum.sans_lifetime());
-                slots.add(place).write(pg_sys::ParamExternData {
-                    value: datum.unwrap_or(pg_sys::Datum::null()),
-                    isnull: datum.is_none(),
-                    pflags: pg_sys::PARAM_FLAG_CONST as u16,
-                    ptype: argument.oid(),
-                });
-            }
             let options = pg_sys::SPIExecuteOptions {
-                params,
+                params: parameter_list(arguments),
                 read_only: latest_snapshot::is_active()
                     || pg_sys::GetCurrentTransactionIdIfAny() == pg_sys::InvalidTransactionId,
                 dest: receiver.map_or(std::ptr::null_mut(), Receiver::as_ptr),
@@ -142,6 +131,25 @@ impl Statement {
         };
         Spi::check_status(status).unwrap_or_else(|failure| error::spi(failure));
         rows
+    }
+}
+
+/// Lists the arguments as the executor reads them, in the current memory context.
+pub(super) fn parameter_list(arguments: &[DatumWithOid]) -> pg_sys::ParamListInfo {
+    // SAFETY: the list has room for each argument.
+    unsafe {
+        let params = pg_sys::makeParamList(arguments.len() as i32);
+        let slots = (*params).params.as_mut_ptr();
+        for (place, argument) in arguments.iter().enumerate() {
+            let datum = argument.datum().map(|datum| datum.sans_lifetime());
+            slots.add(place).write(pg_sys::ParamExternData {
+                value: datum.unwrap_or(pg_sys::Datum::null()),
+                isnull: datum.is_none(),
+                pflags: pg_sys::PARAM_FLAG_CONST as u16,
+                ptype: argument.oid(),
+            });
+        }
+        params
     }
 }
 

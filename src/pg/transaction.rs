@@ -14,7 +14,7 @@ pub fn current() -> TransactionId {
 /// Checks whether a subtransaction was rolled back, alone or together with one around it.
 pub fn is_rolled_back(subtransaction: TransactionId) -> bool {
     // SAFETY: reads the commit log; every id that `current` returned is in it.
-    unsafe { pg_sys::TransactionIdDidAbort(subtransaction) }
+    Some(subtransaction) != id() && unsafe { pg_sys::TransactionIdDidAbort(subtransaction) }
 }
 
 /// Returns the id of the running transaction if it has written something.

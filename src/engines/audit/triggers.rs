@@ -1,8 +1,8 @@
 //! The trigger functions of audit logs and of recorded tables.
 
+use super::log::append;
 use super::log::erase;
 use super::log::seal;
-use super::log::unsealed;
 use super::log::{Log, Row, UTF8_CLIENT, find};
 use super::recording::capture;
 use super::recording::operation::Operation;
@@ -16,7 +16,6 @@ use crate::pg::transition_tables::{count_rows, with_transition_tables};
 use crate::pg::{latest_snapshot, row, transaction};
 use pgrx::Uuid;
 use pgrx::prelude::*;
-use std::collections::BTreeSet;
 
 type Outcome<'a> = Result<Option<PgHeapTuple<'a, AllocatedByRust>>, PgHeapTupleError>;
 
@@ -26,22 +25,7 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     let log = Log::open(relation(trigger).oid());
     let recorded = capture::erasable_of(log.table);
     let erasable = recorded.as_deref().unwrap_or(&log.erasable);
-    // The transaction may write about a person whom it has erased already.
-    let (erased, mut named) = (unsealed::erased(log.table), BTreeSet::new());
-    let mut items = Vec::new();
-    let mut add = |row: Row| {
-        let item = seal::item(&log, row, erasable);
-        named.extend(
-            item.secrets
-                .iter()
-                .filter_map(|secret| erased.get(secret.person.as_ref()?)),
-        );
-        items.push(item);
-        if items.len() == unsealed::PORTION {
-            seal::later(items.drain(..));
-        }
-    };
-    match &log.direct {
+    append::seal_rows(&log, erasable, |add| match &log.direct {
         Some(columns) => with_settings(&[UTF8_CLIENT], || {
             each_new_row(trigger, columns, |values| add(Row::of(&log, values)))
         }),
@@ -52,11 +36,7 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
                     .each_sized(client, count_rows(trigger), &[], read)
             });
         }),
-    }
-    seal::later(items);
-    for person in named {
-        seal::changing(&log, || erase::erase_unsealed(&log, person, None));
-    }
+    });
     Ok(None)
 }
 
@@ -65,15 +45,8 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 fn audit_time<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
-    let table = relation(trigger);
-    let log = Log::open(table.oid());
-    let stored = |name: &String| match catalog::column(&table, name) {
-        column if column.type_oid == pg_sys::TIMESTAMPTZOID => catalog::stored(&column),
-        _ => error::raise(error::undefined_column(&log.name(), name)),
-    };
-    let times = log
-        .times
-        .get_or_init(|| log.spec.times.iter().map(stored).collect());
+    let log = Log::open(relation(trigger).oid());
+    let times = append::times(&log);
     Ok(row::Row::old_and_new(trigger).1.map(|mut entry| {
         let now = Some(transaction::start().into());
         let invented = times.iter().filter(|time| entry.value(**time) != now);

@@ -31,7 +31,7 @@ impl Bytes {
         match self {
             Bytes::Integer(type_oid) => Some(Sending::Integer(*type_oid)),
             Bytes::Sent(function, _) if function.to_u32() < pg_sys::FirstGenbkiObjectId => {
-                Some(Sending::Function(*function))
+                Some(Sending::like(*function))
             }
             _ => None,
         }

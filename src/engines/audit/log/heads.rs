@@ -3,6 +3,7 @@
 //! A transaction takes its chains in the order of their names, and the lanes of a chain in the order of their numbers. So
 //! chains have no gaps and no forks, and writers of several chains do not deadlock.
 
+use super::find::PROTECT;
 use super::hash::{self, Hash, START};
 use super::note::CHAIN as NOTES;
 use super::unsealed::{Item, Wanted};
@@ -35,35 +36,40 @@ thread_local! {
 }
 
 impl Heads {
-    /// Locks the lanes that orders need, or else one lane, of each chain.
-    pub fn lock(log: &Log, wanted: Wanted) -> Heads {
+    pub fn open(log: &Log) -> Heads {
         let [seals, heads] = log.side_tables();
-        let mut locked = Heads {
-            heads: DirectTable::open(heads, [c"chain", c"size", c"hash"]),
-            seals: DirectTable::open(
-                seals,
-                [
-                    c"chain",
-                    c"sequence",
-                    c"entry",
-                    c"written_at",
-                    c"digest",
-                    c"hash",
-                    c"personal",
-                    c"erasure",
-                ],
-            ),
+        let of_seal = [
+            c"chain",
+            c"sequence",
+            c"entry",
+            c"written_at",
+            c"digest",
+            c"hash",
+            c"personal",
+            c"erasure",
+        ];
+        Heads {
+            heads: DirectTable::open(heads, &[PROTECT], [c"chain", c"size", c"hash"]),
+            seals: DirectTable::open(seals, &[PROTECT], of_seal),
             chains: BTreeMap::new(),
-        };
+        }
+    }
+
+    /// Checks that the owner has given the side tables no code of their own, as in a constraint or a trigger.
+    pub fn is_plain(&self) -> bool {
+        self.heads.is_plain() && self.seals.is_plain()
+    }
+
+    /// Locks the lanes that orders need, or else one lane, of each chain.
+    pub fn lock(&mut self, log: &Log, wanted: Wanted) {
         for (chain, needed) in wanted {
-            let wait = |lane| locked.lock_lane(&chain, lane, IfBusy::Wait);
+            let wait = |lane| self.lock_lane(&chain, lane, IfBusy::Wait);
             let mut lanes = Vec::from_iter(needed.into_iter().filter_map(wait));
             if lanes.is_empty() {
-                lanes.extend(locked.lock_any(&chain, if chain == NOTES { 1 } else { log.lanes }));
+                lanes.extend(self.lock_any(&chain, if chain == NOTES { 1 } else { log.lanes }));
             }
-            locked.chains.insert(chain, lanes);
+            self.chains.insert(chain, lanes);
         }
-        locked
     }
 
     /// Takes the first lane, or else a free one. Waits only if all are busy.

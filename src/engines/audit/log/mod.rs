@@ -2,6 +2,7 @@
 //!
 //! This file reads a log's definition from its triggers and the catalog.
 
+pub mod append;
 pub mod auditor;
 pub mod chain;
 pub mod checkpoint;

@@ -9,6 +9,7 @@ use super::personal::{Erasable, secrets};
 use super::unsealed::{self, Item, Wanted};
 use super::{Log, Row, lane, statements};
 use crate::attachment::argument;
+use crate::pg::context::as_role;
 use crate::pg::keeper::as_owner;
 use crate::pg::{catalog, invalidation, latest_snapshot, transaction};
 use pgrx::pg_sys::{Oid, TimestampTz};
@@ -165,10 +166,16 @@ fn sealing(log: &Log, wanted: Wanted, work: impl FnOnce(&mut Heads)) {
     }
     transaction::current();
     attach(log);
-    // The owner can give the side tables constraints and triggers.
-    as_owner(log.owner, || {
-        let mut heads = Heads::lock(log, wanted);
+    let mut heads = Heads::open(log);
+    let is_plain = heads.is_plain();
+    let write = || {
+        heads.lock(log, wanted);
         work(&mut heads);
         heads.store();
-    });
+    };
+    if is_plain {
+        as_role(log.owner, write)
+    } else {
+        as_owner(log.owner, write)
+    }
 }

@@ -7,6 +7,7 @@ use super::mapping;
 use super::operation::Operation;
 use super::unfit_json::{self, Probe};
 use crate::attachment::argument;
+use crate::engines::audit::log::append::DirectEntry;
 use crate::engines::audit::log::note::{Event, Identity};
 use crate::engines::audit::log::personal::{Erasable, Kind};
 use crate::engines::audit::log::{DATE_SETTINGS, Log, TEXT_SETTINGS, key_sequence, seal};
@@ -40,6 +41,7 @@ struct Recorder {
     settings: Vec<(&'static CStr, &'static str)>,
     insert: Statement,
     insert_one: Statement,
+    direct: Option<DirectEntry>,
     /// The recorded columns.
     columns: Vec<Stored>,
     entries: Entries,
@@ -136,7 +138,7 @@ impl Recorder {
                 variant.has_unfit_json.then_some(unfit),
             );
             // The planner expects far too many rows from the join of both transition tables, and would compile it.
-            with_settings(&[(c"jit", "off")], || {
+            with_settings(&[(c"jit", "off"), SAFE_SEARCH_PATH], || {
                 if rows > MANY && self.entries.can_combine() {
                     let mut largest: i64 = 0;
                     Statement::new(self.entries.largest_image(), &[])
@@ -159,11 +161,14 @@ impl Recorder {
         with_one_row(trigger, &self.columns, |mut row| {
             let is_small = row.largest <= LARGE;
             if is_small && !(row.is_unchanged)() {
-                Spi::connect_mut(|client| {
-                    let shared = arguments(self.entries.has_other_actors(), None);
-                    row.values.splice(..0, shared);
-                    self.insert_one.execute(client, &row.values)
-                });
+                let shared = arguments(self.entries.has_other_actors(), None);
+                row.values.splice(..0, shared);
+                let direct = self.direct.as_ref();
+                if !direct.is_some_and(|entry| entry.write(&self.erasable, &row.values)) {
+                    with_settings(&[SAFE_SEARCH_PATH], || {
+                        Spi::connect_mut(|client| self.insert_one.execute(client, &row.values))
+                    });
+                }
             }
             is_small
         })
@@ -204,6 +209,7 @@ impl Recorder {
             settings: settings(table),
             insert: Statement::new(entries.insert(Variant::default()), &shared),
             insert_one: Statement::new(entries.insert(one_small), &with_row),
+            direct: DirectEntry::new(&log, entries.insert(one_small), &with_row),
             columns,
             probes: unfit_json::probes(&entries),
             entries,
@@ -218,12 +224,12 @@ fn images_of_row(operation: Operation) -> i64 {
 }
 
 /// Returns the settings that make a row convert to the same jsonb in every session. Each setting slows every
-/// statement, so a table with only common column types skips `TEXT_SETTINGS`.
+/// statement, so a table with only common column types skips `TEXT_SETTINGS`. It needs the safe search path only for SQL.
 fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
     let uncommon = "SELECT true FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND atttypid <> ALL (
         '{bool, int2, int4, int8, numeric, text, text[], varchar, uuid, uuid[], jsonb, date, timestamptz}'::regtype[])";
     match catalog::values::<bool>(uncommon, &[table.oid().into()])[..] {
-        [] => [&DATE_SETTINGS[..], &[SAFE_SEARCH_PATH]].concat(),
+        [] => DATE_SETTINGS.to_vec(),
         _ => [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[SAFE_SEARCH_PATH]].concat(),
     }
 }

@@ -1,0 +1,199 @@
+//! Opens a table for writing without SPI. The executor's state for a [plain](super::plain) table is kept for the next
+//! transaction: to prepare its indexes costs more than to write a row.
+
+use super::catalog;
+use super::keeper::as_owner;
+use super::plain::is_plain_table;
+use super::shelf::Shelf;
+use super::trigger_cache::{Known, Registry, Remembered};
+use crate::error;
+use pgrx::pg_sys::{self, Oid};
+use std::ptr::null_mut;
+use std::rc::Rc;
+
+const WRITING: pg_sys::LOCKMODE = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
+
+/// What is known of a table until it changes.
+pub(super) struct Described {
+    table: Oid,
+    owner: Oid,
+    pub is_plain: bool,
+    idle: Shelf<Executor>,
+}
+
+impl Remembered for Described {
+    fn depends_on(&self, table: Oid) -> bool {
+        table == self.table
+    }
+}
+
+thread_local! {
+    static TABLES: &'static Registry<Described> = Registry::leak();
+}
+
+/// An open table. After an ERROR, the abort releases what [`OpenTable::close`] would.
+pub(super) struct OpenTable {
+    pub relation: pg_sys::Relation,
+    described: Rc<Known<Described>>,
+    pub executor: Executor,
+}
+
+/// All of this lies in the memory of `state`.
+pub(super) struct Executor {
+    pub state: *mut pg_sys::EState,
+    pub target: *mut pg_sys::ResultRelInfo,
+    /// The row that is written, and the one that was read last.
+    pub new: *mut pg_sys::TupleTableSlot,
+    pub found: *mut pg_sys::TupleTableSlot,
+    /// Each index, with the addresses at which it and its columns were described when it was open last.
+    indexes: Vec<(Oid, Addresses)>,
+}
+
+type Addresses = (pg_sys::Relation, pg_sys::TupleDesc);
+
+/// Locks an ordinary table for writing, and describes it. The triggers of a plain table call only the extension's functions
+/// `own_triggers`, and do not fire.
+pub(super) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Described>> {
+    // SAFETY: takes a lock that the transaction's end releases, and reads the messages about changes to the table.
+    unsafe { pg_sys::LockRelationOid(table, WRITING) };
+    let describe = || {
+        let relation = catalog::open_relation(table, WRITING);
+        if !relation.is_table() {
+            error::raise(error::not_a_table(&catalog::qualified_name(&relation)));
+        }
+        let owner = catalog::owner(&relation);
+        Described {
+            table,
+            owner,
+            // SAFETY: the relation is open and locked.
+            is_plain: as_owner(owner, || unsafe {
+                is_plain_table(relation.as_ptr(), own_triggers)
+            }),
+            idle: Shelf::default(),
+        }
+    };
+    TABLES.with(|tables| tables.get(table, describe))
+}
+
+impl OpenTable {
+    /// Opens a table that [`lock`] has just described.
+    pub fn open(described: Rc<Known<Described>>) -> OpenTable {
+        // SAFETY: the relation stays open until `close`. An idle executor was made for the table as it is described.
+        unsafe {
+            let relation = pg_sys::table_open(described.table, pg_sys::NoLock as pg_sys::LOCKMODE);
+            let executor = match described.idle.take() {
+                Some(idle) => idle.resume(relation),
+                None => as_owner(described.owner, || {
+                    Executor::new(relation, described.is_plain)
+                }),
+            };
+            (*executor.state).es_output_cid = pg_sys::GetCurrentCommandId(true);
+            OpenTable {
+                relation,
+                described,
+                executor,
+            }
+        }
+    }
+
+    pub fn is_plain(&self) -> bool {
+        self.described.is_plain
+    }
+
+    /// Runs `write` in the memory of one row, and then the row's AFTER triggers.
+    pub fn write_row(&self, write: impl FnOnce()) {
+        pgrx::check_for_interrupts!();
+        let state = self.executor.state;
+        // SAFETY: the state has memory for one row, which nothing reads once the row is stored.
+        unsafe {
+            let memory = (*(*state).es_per_tuple_exprcontext).ecxt_per_tuple_memory;
+            let caller = pg_sys::MemoryContextSwitchTo(memory);
+            if self.is_plain() {
+                write();
+            } else {
+                pg_sys::AfterTriggerBeginQuery();
+                write();
+                pg_sys::AfterTriggerEndQuery(state);
+            }
+            pg_sys::MemoryContextSwitchTo(caller);
+            pg_sys::MemoryContextReset(memory);
+        }
+    }
+
+    /// Closes the table, and keeps its lock. Later commands see what was written.
+    pub fn close(self) {
+        let Executor { state, target, .. } = self.executor;
+        // SAFETY: `open` made each of these. With its indexes closed and its slots empty, an executor holds memory only.
+        unsafe {
+            pg_sys::ExecCloseIndices(target);
+            if self.is_plain() {
+                pg_sys::ExecClearTuple(self.executor.new);
+                pg_sys::ExecClearTuple(self.executor.found);
+                let idle = &self.described.idle;
+                idle.put((*state).es_query_cxt, self.executor);
+            } else {
+                pg_sys::ExecCloseResultRelations(state);
+                pg_sys::ExecResetTupleTable((*state).es_tupleTable, false);
+                pg_sys::FreeExecutorState(state);
+            }
+            pg_sys::table_close(self.relation, pg_sys::NoLock as pg_sys::LOCKMODE);
+            pg_sys::CommandCounterIncrement();
+        }
+    }
+}
+
+impl Executor {
+    /// # Safety
+    /// The relation is an ordinary table, and open for writing.
+    unsafe fn new(relation: pg_sys::Relation, is_plain: bool) -> Executor {
+        // SAFETY: a result relation with index 0 needs no range table. The slots have a description of their own, which
+        // needs no pin.
+        unsafe {
+            let state = pg_sys::CreateExecutorState();
+            let caller = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
+            let target: *mut pg_sys::ResultRelInfo =
+                pg_sys::palloc0(size_of::<pg_sys::ResultRelInfo>()).cast();
+            pg_sys::InitResultRelInfo(target, relation, 0, null_mut(), 0);
+            if is_plain {
+                (*target).ri_TrigDesc = null_mut();
+            }
+            pg_sys::ExecOpenIndices(target, false);
+            pg_sys::MakePerTupleExprContext(state);
+            let columns = pg_sys::CreateTupleDescCopyConstr((*relation).rd_att);
+            let slot = |kind| pg_sys::ExecInitExtraTupleSlot(state, columns, kind);
+            let new = slot(&raw const pg_sys::TTSOpsVirtual);
+            let found = slot(pg_sys::table_slot_callbacks(relation));
+            pg_sys::MemoryContextSwitchTo(caller);
+            let indexes = (0..(*target).ri_NumIndices as usize).map(|i| {
+                let index = *(*target).ri_IndexRelationDescs.add(i);
+                ((*index).rd_id, (index, (*index).rd_att))
+            });
+            Executor {
+                state,
+                target,
+                new,
+                found,
+                indexes: indexes.collect(),
+            }
+        }
+    }
+
+    /// Opens the indexes again.
+    ///
+    /// # Safety
+    /// The executor was made for this relation, which is open for writing and has not changed since.
+    unsafe fn resume(mut self, relation: pg_sys::Relation) -> Executor {
+        // SAFETY: the arrays of the target have a place for each index. What GIN caches points to the two addresses.
+        unsafe {
+            (*self.target).ri_RelationDesc = relation;
+            for (i, (oid, before)) in self.indexes.iter_mut().enumerate() {
+                let index = pg_sys::index_open(*oid, WRITING);
+                *(*self.target).ri_IndexRelationDescs.add(i) = index;
+                if std::mem::replace(before, (index, (*index).rd_att)) != *before {
+                    (**(*self.target).ri_IndexRelationInfo.add(i)).ii_AmCache = null_mut();
+                }
+            }
+        }
+        self
+    }
+}

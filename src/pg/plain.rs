@@ -1,0 +1,132 @@
+//! Tells whether an expression, or a write to a table, is plain: it runs PostgreSQL's own code only, which looks up no name.
+//! Plain work needs no safe search path, and what is compiled for it stays right in later transactions.
+
+use super::lookup::text;
+use pgrx::pg_sys::{self, Node, NodeTag, Oid};
+use pgrx::{PgList, PgRelation, pg_guard};
+use std::ffi::c_void;
+use std::ptr::null_mut;
+
+/// The plain functions that are not immutable. `to_jsonb` and its like are plain for arguments of PostgreSQL's own types.
+const CHANGING: [u32; 12] = [
+    pg_sys::F_CLOCK_TIMESTAMP,
+    pg_sys::F_CONVERT_TO,
+    pg_sys::F_CURRENT_SETTING_TEXT,
+    pg_sys::F_CURRENT_SETTING_TEXT_BOOL,
+    pg_sys::F_GEN_RANDOM_UUID,
+    pg_sys::F_JSONB_BUILD_ARRAY_ANY,
+    pg_sys::F_NEXTVAL,
+    pg_sys::F_NOW,
+    pg_sys::F_PG_CURRENT_XACT_ID,
+    pg_sys::F_STATEMENT_TIMESTAMP,
+    pg_sys::F_TO_JSONB,
+    pg_sys::F_TRANSACTION_TIMESTAMP,
+];
+
+const NODES: [NodeTag; 22] = [
+    NodeTag::T_ArrayCoerceExpr,
+    NodeTag::T_ArrayExpr,
+    NodeTag::T_BoolExpr,
+    NodeTag::T_BooleanTest,
+    NodeTag::T_CaseExpr,
+    NodeTag::T_CaseTestExpr,
+    NodeTag::T_CoalesceExpr,
+    NodeTag::T_CoerceViaIO,
+    NodeTag::T_Const,
+    NodeTag::T_FuncExpr,
+    NodeTag::T_List,
+    NodeTag::T_NextValueExpr,
+    NodeTag::T_NullIfExpr,
+    NodeTag::T_NullTest,
+    NodeTag::T_OpExpr,
+    NodeTag::T_Param,
+    NodeTag::T_RelabelType,
+    NodeTag::T_RowExpr,
+    NodeTag::T_SQLValueFunction,
+    NodeTag::T_ScalarArrayOpExpr,
+    NodeTag::T_TargetEntry,
+    NodeTag::T_Var,
+];
+
+/// # Safety
+/// `node` is NULL, an analyzed expression, or a list of them.
+pub(super) unsafe fn is_plain(node: *mut Node) -> bool {
+    // SAFETY: as the caller says. Neither callback reads its context.
+    unsafe {
+        node.is_null()
+            || NODES.contains(&(*node).type_)
+                && !pg_sys::check_functions_in_node(node, Some(is_other_function), null_mut())
+                && !pg_sys::expression_tree_walker(node, Some(is_other_node), null_mut())
+    }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn is_other_node(node: *mut Node, _context: *mut c_void) -> bool {
+    // SAFETY: PostgreSQL passes a part of the expression.
+    unsafe { !is_plain(node) }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn is_other_function(function: Oid, _context: *mut c_void) -> bool {
+    // SAFETY: the functions of an analyzed expression exist.
+    let is_immutable = unsafe { pg_sys::func_volatile(function) } as u8 == b'i';
+    !(is_builtin(function) && is_immutable || CHANGING.contains(&function.to_u32()))
+}
+
+fn is_builtin(oid: Oid) -> bool {
+    oid.to_u32() < pg_sys::FirstGenbkiObjectId
+}
+
+/// Checks columns, constraints, rules, triggers and indexes. Triggers that call one of the extension's functions
+/// `own_triggers` do not count. Reading an index can run code of the table's owner.
+///
+/// # Safety
+/// The relation is an ordinary table, open, and locked for writing.
+pub(super) unsafe fn is_plain_table(relation: pg_sys::Relation, own_triggers: &[&str]) -> bool {
+    // SAFETY: each array of the relation's description has the length that stands beside it. The constraints are copied
+    // before anything reads the catalog, which can replace that description.
+    unsafe {
+        let table = PgRelation::from_pg(relation);
+        let is_plain_column = |column: &pg_sys::FormData_pg_attribute| {
+            column.attisdropped || is_builtin(column.atttypid) && column.attgenerated == 0
+        };
+        let checks = (*(*relation).rd_att).constr.as_ref().map(|all| {
+            let tree = |i| pg_sys::stringToNode((*all.check.add(i)).ccbin).cast::<Node>();
+            Vec::from_iter((0..all.num_check as usize).map(tree))
+        });
+        let functions = (*relation).trigdesc.as_ref().map(|all| {
+            Vec::from_iter((0..all.numtriggers as usize).map(|i| (*all.triggers.add(i)).tgfoid))
+        });
+        let is_own = |function| {
+            let schema = pg_sys::get_namespace_name(pg_sys::get_func_namespace(function));
+            text(schema).as_deref() == Some("community_core")
+                && text(pg_sys::get_func_name(function))
+                    .is_some_and(|name| own_triggers.contains(&name.as_str()))
+        };
+        (*relation).rd_rules.is_null()
+            && !(*(*relation).rd_rel).relispartition
+            && table.tuple_desc().iter().all(is_plain_column)
+            && checks.into_iter().flatten().all(|check| is_plain(check))
+            && functions.into_iter().flatten().all(is_own)
+            && PgList::<()>::from_pg(pg_sys::RelationGetIndexList(relation))
+                .iter_oid()
+                .all(|index| is_plain_index(index))
+    }
+}
+
+/// Other methods than B-tree and GIN keep more than memory from one row to the next. An index that is being built
+/// concurrently is not plain until it is valid.
+unsafe fn is_plain_index(index: Oid) -> bool {
+    let lock = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
+    // SAFETY: the index is open while it is read.
+    unsafe {
+        let index = pg_sys::index_open(index, lock);
+        let is_fit = [pg_sys::BTREE_AM_OID, pg_sys::GIN_AM_OID].contains(&(*(*index).rd_rel).relam)
+            && (*(*index).rd_index).indisvalid
+            && !(*(*index).rd_index).indisexclusion
+            && is_plain(pg_sys::RelationGetIndexExpressions(index).cast())
+            && is_plain(pg_sys::RelationGetIndexPredicate(index).cast());
+        pg_sys::index_close(index, lock);
+        is_fit
+    }
+}
