@@ -61,7 +61,7 @@ $$;
 COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
 $$Brings a benchmark up to date with the changes since the last refresh.
 
-It says how many people the source has in several groups, if there are any.
+It says how many people the source has in several groups or with several equally late rows, if there are any.
 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.

@@ -49,8 +49,8 @@ errors! {
     name_is_taken(name: &str, table: &str) ERRCODE_DUPLICATE_OBJECT,
         "table {table} already belongs to a benchmark {name} in another schema",
         "Choose another name.";
-    several_groups(name: &str, people: i64) ERRCODE_WARNING,
-        "the source of benchmark {name} has {people} people in several groups, and each of them counts in one",
+    ambiguous_people(name: &str, people: i64) ERRCODE_WARNING,
+        "the source of benchmark {name} has {people} people in several groups or with several equally late rows, and only one row of each counts",
         "If each row is a separate answer, name the question or round \"series\". If it is one value, choose one group in the source.";
     same_column(name: &str, others: &str) ERRCODE_WARNING,
         "benchmark {name} publishes the same column as {others}, and comparing them can reveal one person's value",

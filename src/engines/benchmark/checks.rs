@@ -22,22 +22,22 @@ pub fn warnings() -> Vec<Warning> {
     let origins = own_origins(triggers::benchmarks());
     let mut warnings = Vec::new();
     for name in origins.keys() {
-        let people = people_in_several_groups(name);
+        let people = ambiguous_people(name);
         warnings.extend((people > 0).then(|| Warning {
             check: "benchmark_groups",
             benchmark: name.view(),
             count: people,
             unit: "people",
-            report: error::benchmark::several_groups(&name.view(), people),
+            report: error::benchmark::ambiguous_people(&name.view(), people),
         }));
         warnings.extend(overlap(name, &origins));
     }
     warnings
 }
 
-/// Returns the number of people whom the source had in several groups at the last refresh.
-pub fn people_in_several_groups(name: &Name) -> i64 {
-    let count = "SELECT in_several_groups FROM <benchmark>";
+/// Returns the number of people who were in several groups, or had several latest rows, at the last refresh.
+pub fn ambiguous_people(name: &Name) -> i64 {
+    let count = "SELECT ambiguous_people FROM <benchmark>";
     let read = || name.rows(count, &[], |row| row.value(1)).pop();
     name.is_current().then(read).flatten().unwrap_or(0)
 }

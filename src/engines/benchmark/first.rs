@@ -36,21 +36,22 @@ struct Observation {
     at: i64,
     value: Value,
     /// The index of the person's combination.
-    combination: usize,
+    combination: u32,
+    /// Another row of the person has the same time.
+    is_tied: bool,
 }
 
 /// A combination as an array literal, with its people.
 type Combination = (String, Vec<Candidate>);
 
-/// Returns false, and writes nothing, if the benchmark has people or series, or if a person is in several groups.
-pub fn fill(blocks: &Blocks) -> bool {
+/// Returns the people with several latest rows. Returns None, and writes nothing, if the benchmark has people or series,
+/// or if a person is in several groups.
+pub fn fill(blocks: &Blocks) -> Option<Vec<Subject>> {
     let name = blocks.name;
     if name.has_series() || !name.rows(IS_EMPTY, &[], |row| row.value::<bool>(1))[0] {
-        return false;
+        return None;
     }
-    let Some(mut combinations) = read_source(blocks) else {
-        return false;
-    };
+    let (mut combinations, tied) = read_source(blocks)?;
     blocks.usual.get_or_init(|| {
         let people = combinations.iter().flat_map(|(_, people)| people);
         let usual = deal::majority(&Vec::from_iter(people.map(|one| one.value)));
@@ -79,11 +80,12 @@ pub fn fill(blocks: &Blocks) -> bool {
         array(&people, |(one, _)| one.block),
     ];
     blocks.execute(ENTER, &arguments);
-    true
+    Some(tied)
 }
 
-/// Returns each combination with the latest values of its people, unless a person has several combinations.
-fn read_source(blocks: &Blocks) -> Option<Vec<Combination>> {
+/// Returns each combination with the latest values of its people, and the people with several latest rows. Returns None if
+/// a person has several combinations.
+fn read_source(blocks: &Blocks) -> Option<(Vec<Combination>, Vec<Subject>)> {
     let (mut combinations, mut places) = (Vec::<Combination>::new(), FxHashMap::default());
     let (mut people, mut read, mut is_unique) = (FxHashMap::default(), Vec::new(), true);
     let query = anonymous::leave_out(blocks.name, FROM_SOURCE);
@@ -105,14 +107,17 @@ fn read_source(blocks: &Blocks) -> Option<Vec<Combination>> {
                 exact: row.value(2),
                 bucket: row.value(3),
             },
-            combination,
+            combination: combination as u32,
+            is_tied: false,
         };
         let subject = blocks.id_type.read(row);
         read.extend(subject.map(|subject| (subject, observation)));
     });
     is_unique &= keep_latest(&mut people, &mut read);
+    let mut tied = Vec::new();
     for (subject, latest) in people {
-        combinations[latest.combination].1.push(Candidate {
+        tied.extend(latest.is_tied.then(|| subject.clone()));
+        combinations[latest.combination as usize].1.push(Candidate {
             subject,
             value: latest.value,
             tried: None,
@@ -121,7 +126,7 @@ fn read_source(blocks: &Blocks) -> Option<Vec<Combination>> {
     }
     // With setseed(), the result does not depend on the query's plan.
     combinations.sort_by(|a, b| a.0.cmp(&b.0));
-    is_unique.then_some(combinations)
+    is_unique.then_some((combinations, tied))
 }
 
 /// Drains `read` into `people`, keeping each person's latest value. If the times are equal, the larger value wins. Returns
@@ -132,11 +137,15 @@ fn keep_latest(
 ) -> bool {
     let mut is_unique = true;
     for (subject, new) in read.drain(..) {
-        let known = people.entry(subject).or_insert(new);
-        is_unique &= known.combination == new.combination;
-        if (known.at, known.value.exact) < (new.at, new.value.exact) {
-            *known = new;
-        }
+        let compare = |known: &mut Observation| {
+            is_unique &= known.combination == new.combination;
+            let is_tied = known.at == new.at;
+            if (known.at, known.value.exact) < (new.at, new.value.exact) {
+                *known = new;
+            }
+            known.is_tied |= is_tied;
+        };
+        people.entry(subject).and_modify(compare).or_insert(new);
     }
     is_unique
 }

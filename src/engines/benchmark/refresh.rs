@@ -93,8 +93,10 @@ impl Refresh<'_> {
             );
         }
         let before = self.sizes();
-        if reports.changed.is_none() && first::fill(blocks) {
-            self.count_several(None, &[]);
+        if reports.changed.is_none()
+            && let Some(ambiguous) = first::fill(blocks)
+        {
+            self.count_ambiguous(None, &ambiguous);
         } else {
             self.apply(reports);
         }
@@ -122,22 +124,22 @@ impl Refresh<'_> {
         BTreeMap::from_iter(self.name.rows(sql::SIZES, &[], read))
     }
 
-    /// Notes which of the changed people are in several groups, and tells the caller how many such people there are.
-    fn count_several(&self, changed: Option<&Vec<Subject>>, found: &[Subject]) {
+    /// Notes which of the changed people are ambiguous, and tells the caller how many such people there are.
+    fn count_ambiguous(&self, changed: Option<&Vec<Subject>>, found: &[Subject]) {
         let (name, id_type) = (self.name, self.blocks.id_type);
-        if !name.is_current() || (found.is_empty() && checks::people_in_several_groups(name) == 0) {
+        if !name.is_current() || (found.is_empty() && checks::ambiguous_people(name) == 0) {
             return;
         }
         let arguments = [id_type.array(changed), id_type.array(Some(found))];
-        self.blocks.execute(sql::MARK_SEVERAL, &arguments);
-        let people = checks::people_in_several_groups(name);
+        self.blocks.execute(sql::MARK_AMBIGUOUS, &arguments);
+        let people = checks::ambiguous_people(name);
         if people > 0 {
             // A warning at every refresh would fill the server's log.
             let level = match found.is_empty() {
                 true => PgLogLevel::NOTICE,
                 false => PgLogLevel::WARNING,
             };
-            error::benchmark::several_groups(&name.view(), people).report(level);
+            error::benchmark::ambiguous_people(&name.view(), people).report(level);
         }
     }
 
@@ -163,18 +165,18 @@ impl Refresh<'_> {
     fn apply(&self, reports: Reports) {
         let (blocks, id_type) = (&self.blocks, self.blocks.id_type);
         let changed = || id_type.array(reports.changed.as_ref());
-        let (mut left, mut touched, mut several) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut left, mut touched, mut ambiguous) = (Vec::new(), Vec::new(), Vec::new());
         let statement = self.name.sql(&anonymous::leave_out(self.name, sql::READ));
         each_row(&statement, &[changed()], |row| {
             let list = if row.value(3) {
-                &mut several
+                &mut ambiguous
             } else {
                 &mut left
             };
             list.extend(id_type.read(row));
             touched.extend(row.get::<i32>(2));
         });
-        self.count_several(reports.changed.as_ref(), &several);
+        self.count_ambiguous(reports.changed.as_ref(), &ambiguous);
         blocks.execute(sql::REMEMBER, &[changed()]);
         if self.is_resting {
             let statement = sql::REMEMBER.replace("<hash>", "<everybody>");

@@ -26,11 +26,12 @@ UNION ALL SELECT NULL, block, false FROM hidden";
 
 /// Reads the latest value of each changed person, and counts the people of each group. The value of a person who is gone
 /// becomes NULL. Returns the people who are gone or have moved, the blocks of all changed people, and, marked in the last
-/// column, the changed people who are in several groups.
+/// column, the changed people who are ambiguous: the source has them in several groups, or in several rows that are the latest.
 pub const READ: &str = "
 WITH latest AS MATERIALIZED (
     SELECT DISTINCT ON (<key>) <key>, value, bucket, dimensions COLLATE \"C\",
-           min(dimensions COLLATE \"C\") OVER own <> max(dimensions COLLATE \"C\") OVER own AS is_in_several_groups
+           min(dimensions COLLATE \"C\") OVER own <> max(dimensions COLLATE \"C\") OVER own
+           OR count(*) OVER own > 1 AND nth_value(observed_at, 2) OVER own IS NOT DISTINCT FROM observed_at AS is_ambiguous
     FROM <source> WHERE <changed>
     WINDOW own AS (PARTITION BY <key> ORDER BY <latest_first> ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)
     ORDER BY <key>, <latest_first>),
@@ -50,15 +51,15 @@ stored AS (
     WHERE (person.dimensions, person.value) IS DISTINCT FROM (excluded.dimensions, excluded.value))
 SELECT subject, NULL::integer, false FROM (SELECT subject, dimensions FROM former EXCEPT SELECT subject, dimensions FROM latest) AS moved
 UNION ALL SELECT NULL, block, false FROM former WHERE block IS NOT NULL GROUP BY block
-UNION ALL SELECT subject, NULL, true FROM latest WHERE is_in_several_groups GROUP BY subject";
+UNION ALL SELECT subject, NULL, true FROM latest WHERE is_ambiguous GROUP BY subject";
 
-/// Notes that of the changed people, $2 are in several groups. Keeps the number of all such people.
-pub const MARK_SEVERAL: &str = "
+/// Notes that of the changed people, $2 are ambiguous. Keeps the number of all such people.
+pub const MARK_AMBIGUOUS: &str = "
 WITH marked AS (
-    UPDATE <people> SET is_in_several_groups = subject = ANY ($2)
-    WHERE <changed> AND (is_in_several_groups IS TRUE) <> (subject = ANY ($2)))
-UPDATE <benchmark> SET in_several_groups = cardinality($2) + CASE WHEN $1 IS NULL THEN 0 ELSE
-    in_several_groups - (SELECT count(DISTINCT subject) FROM <people> WHERE <changed> AND is_in_several_groups) END
+    UPDATE <people> SET is_ambiguous = subject = ANY ($2)
+    WHERE <changed> AND (is_ambiguous IS TRUE) <> (subject = ANY ($2)))
+UPDATE <benchmark> SET ambiguous_people = cardinality($2) + CASE WHEN $1 IS NULL THEN 0 ELSE
+    ambiguous_people - (SELECT count(DISTINCT subject) FROM <people> WHERE <changed> AND is_ambiguous) END
 WHERE one";
 
 /// Lets people who come back rest as long as if they had stayed.

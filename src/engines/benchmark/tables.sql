@@ -12,7 +12,7 @@ CREATE TABLE <benchmark> (
     refreshed_at timestamptz,
     -- The monthly deal is due this long after refreshed_at. NULL makes the next refresh one that reads the whole source.
     deal_in interval,
-    in_several_groups bigint NOT NULL DEFAULT 0);
+    ambiguous_people bigint NOT NULL DEFAULT 0);
 COMMENT ON TABLE <benchmark> IS
     'Benchmark: its definition. Values are rounded to multiples of step, or to two digits if it is NULL. A refresh locks the row.';
 
@@ -27,7 +27,8 @@ CREATE TABLE <people> (
     rests_until timestamptz NOT NULL DEFAULT '-infinity',
     -- The bucket at the person's last failed deal.
     tried float8,
-    is_in_several_groups boolean);
+    -- The source has the person in several groups, or in several rows that are the latest.
+    is_ambiguous boolean);
 CREATE INDEX ON <people> (rests_until) WHERE block IS NULL;
 CREATE INDEX ON <people> (block) WHERE bucket <> released;
 CREATE INDEX ON <people> (dimensions) WHERE bucket <> released;

@@ -13,8 +13,8 @@ BEGIN
               = '{one,dimensions,category,k,band,step,is_watched,salt,refreshed_at}'
         ORDER BY 1, 2
     LOOP
-        EXECUTE format('ALTER TABLE %I.%I ADD deal_in interval, ADD in_several_groups bigint NOT NULL DEFAULT 0', schema, prefix || 'benchmark');
-        EXECUTE format('ALTER TABLE %I.%I ADD tried float8, ADD is_in_several_groups boolean', schema, prefix || 'people');
+        EXECUTE format('ALTER TABLE %I.%I ADD deal_in interval, ADD ambiguous_people bigint NOT NULL DEFAULT 0', schema, prefix || 'benchmark');
+        EXECUTE format('ALTER TABLE %I.%I ADD tried float8, ADD is_ambiguous boolean', schema, prefix || 'people');
         EXECUTE format('ALTER TABLE %I.%I ADD depth integer, ADD has_failed_deal boolean', schema, prefix || 'groups');
     END LOOP;
 END
