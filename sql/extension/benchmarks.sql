@@ -18,7 +18,8 @@ Arguments:
 - consent: A table with `user_id`, `category text` and `enabled boolean`. NULL means `consent_preferences` in the
   benchmark's schema.
 - watch: The tables of the source, as `{"table": "column with the person's id"}`. Without it, every refresh reads the
-  whole source, and only a withdrawn consent takes effect before the next refresh.
+  whole source, and only a withdrawn consent takes effect before the next refresh. A change in a table that it leaves
+  out takes effect at the first refresh of the next day.
 - minimum, maximum: The range of the value. Figures are rounded to 1 % of it, and values outside it do not count.
 - band: The number of contributors is rounded down to a multiple of it. NULL means k.
 
@@ -65,7 +66,8 @@ It says how many people the source has in several groups or with several equally
 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
-- full: Reads the whole source again.
+- full: Reads the whole source again. The first refresh of each day (UTC) does so by itself if the source reads the clock,
+  a function that is not immutable, or a table that `watch` leaves out.
 
 Returns: False, with a notice, while another session refreshes the benchmark. False, with a warning, if its source is
 gone.

@@ -44,6 +44,7 @@ pub mod spec;
 mod statements;
 mod subject;
 mod triggers;
+mod unwatched;
 mod views;
 mod waiting;
 

@@ -8,7 +8,7 @@ use super::name::Name;
 use super::subject::Subject;
 use super::{
     anonymous, checks, definition, first, hidden, options, renewal, report, statements as sql,
-    waiting,
+    unwatched, waiting,
 };
 use crate::error;
 use crate::pg::record::Record;
@@ -64,18 +64,19 @@ impl Refresh<'_> {
         transaction::current();
         definition::restore(name);
         let read = |row: &Record| {
-            let flags = [2, 3, 4].map(|column| row.value::<bool>(column));
+            let flags = [2, 3, 4, 6].map(|column| row.value::<bool>(column));
             (row.value::<i32>(1), flags, row.get::<bool>(5))
         };
         let (dimensions, flags, is_due) = name.rows(sql::LOCK, &[], read).pop()?;
-        let [is_incremental, is_k_raised, is_resting] = flags;
+        let [is_incremental, is_k_raised, is_resting, is_new_day] = flags;
+        let may_miss_changes = is_incremental && is_new_day && unwatched::is_in_source(name);
         // Tables of earlier releases cannot store a monthly deal.
         let is_first = is_due.is_none() && name.is_current();
         Some(Refresh {
             name,
             blocks: Blocks::open(name, options::shows_unanimous(name))?,
             dimensions: dimensions as usize,
-            is_incremental: is_incremental && !is_first,
+            is_incremental: is_incremental && !is_first && !may_miss_changes,
             is_k_raised,
             is_resting,
             is_monthly: is_first || is_due == Some(true),

@@ -3,10 +3,12 @@
 
 use super::name::Name;
 
-/// Reads the state. A row that another refresh has locked is left out.
+/// Reads the state. The last column says that this is the first refresh of the day. A row that another refresh has locked
+/// is left out.
 pub const LOCK: &str = "
 SELECT cardinality(dimensions), is_watched AND refreshed_at IS NOT NULL, <k> > k,
-       EXISTS (SELECT FROM <memory> WHERE person = <everybody>), refreshed_at + <deal_in> <= now()
+       EXISTS (SELECT FROM <memory> WHERE person = <everybody>), refreshed_at + <deal_in> <= now(),
+       refreshed_at < current_date
 FROM <benchmark> WHERE one FOR UPDATE SKIP LOCKED";
 
 /// Waits for a running refresh, and keeps others out. Under REPEATABLE READ, it fails if the snapshot misses one.
