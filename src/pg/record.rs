@@ -2,6 +2,8 @@
 
 use crate::error;
 use crate::pg::stored_jsonb::StoredJsonb;
+use pgrx::array::Scalar;
+use pgrx::datum::UnboxDatum;
 use pgrx::prelude::*;
 use pgrx::varlena;
 use std::ffi::CStr;
@@ -31,6 +33,16 @@ impl Record<'_> {
     pub fn required<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> T {
         self.get(column)
             .unwrap_or_else(|| error::raise(error::unexpected_null(column)))
+    }
+
+    /// Copies an array of numbers at once, which is faster than reading a `Vec`. NULL and an array with a NULL have none.
+    pub fn numbers<T>(&self, column: usize) -> Vec<T>
+    where
+        T: Scalar + UnboxDatum + IntoDatum + Copy + 'static,
+    {
+        let array = self.get::<Array<T>>(column);
+        let numbers = array.as_ref().and_then(|array| array.as_slice().ok());
+        numbers.unwrap_or_default().to_vec()
     }
 
     /// Returns the stored bytes of a `bytea`, `text` or `text[]`. NULL and values of other types have none.

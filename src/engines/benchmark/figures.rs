@@ -48,6 +48,25 @@ impl Histogram {
         Histogram(bins)
     }
 
+    /// Adds the people of another histogram. This sorts nothing, and is fastest if both have the same values.
+    pub fn add(&mut self, other: &Histogram) {
+        if self.0.is_empty() {
+            return self.0.clone_from(&other.0);
+        }
+        let mut place = 0;
+        for &(value, people) in &other.0 {
+            let is_at = |place: usize| self.0.get(place).is_some_and(|bin| bin.0 == value);
+            if !is_at(place) {
+                place = self.0.partition_point(|bin| bin.0 < value);
+                if !is_at(place) {
+                    self.0.insert(place, (value, 0));
+                }
+            }
+            self.0[place].1 += people;
+            place += 1;
+        }
+    }
+
     pub fn people(&self) -> i64 {
         self.0.iter().map(|bin| bin.1).sum()
     }
@@ -61,8 +80,13 @@ impl Histogram {
         let (mut sum, mut before) = (0.0, 0);
         for (value, people) in &self.0 {
             let within = (before + people).min(window.end) - before.max(window.start);
-            sum += value * within.max(0) as f64;
+            if within > 0 {
+                sum += value * within as f64;
+            }
             before += people;
+            if before >= window.end {
+                break;
+            }
         }
         sum / (window.end - window.start) as f64
     }
@@ -79,7 +103,10 @@ impl Histogram {
     /// Returns the mean of the values around a quantile.
     pub fn quantile(&self, fraction: f64, k: i64) -> Option<f64> {
         let [one, other] = windows(self.people(), fraction, k)?;
-        Some((self.mean(one) + self.mean(other)) / 2.0)
+        Some(match one == other {
+            true => self.mean(one),
+            false => (self.mean(one) + self.mean(other)) / 2.0,
+        })
     }
 }
 
@@ -141,6 +168,20 @@ mod tests {
         );
         let fewer = Histogram::new(vec![(7.0, 5), (7.0, -1), (9.0, 2)]);
         assert_eq!((fewer.people(), fewer.quantile(0.5, 5)), (6, None));
+    }
+
+    #[test]
+    fn added_histograms_equal_one_of_all_their_bins() {
+        let parts = [
+            vec![(2.0, 3), (4.0, 1)],
+            vec![(5.0, 2), (-1.0, 1), (3.0, 4), (4.0, 1)],
+            vec![(2.0, -1), (2.0, -1), (5.0, -2)],
+        ];
+        let mut sum = Histogram::default();
+        for bins in &parts {
+            sum.add(&Histogram::new(bins.clone()));
+        }
+        assert_eq!(sum, Histogram::new(parts.concat()));
     }
 
     #[test]

@@ -14,6 +14,7 @@ use crate::pg::arguments::{Document, Regclass, Texts};
 use crate::pg::limited::Short;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, AnyNumeric, JsonB};
+use rustc_hash::FxHashMap;
 
 mod accuracy;
 mod aggregate;
@@ -113,9 +114,15 @@ fn benchmark(
         name!(released_at, Option<TimestampWithTimeZone>),
     ),
 > {
-    TableIterator::new(read::groups(&name).into_iter().map(|(dimensions, group)| {
-        // As numeric, 0.3 has one digit.
-        let values = group.values.map(|value| AnyNumeric::try_from(value?).ok());
+    // As numeric, 0.3 has one digit. The cast prints the number, which is slow, and rounded figures repeat.
+    let mut known = FxHashMap::default();
+    let mut numeric = move |value: f64| {
+        let cast = || AnyNumeric::try_from(value).ok();
+        known.entry(value.to_bits()).or_insert_with(cast).clone()
+    };
+    let groups = read::groups(&name).into_iter();
+    TableIterator::new(groups.map(move |(dimensions, group)| {
+        let values = group.values.map(|value| numeric(value?));
         let [average, median, p25, p75, p90] = values;
         (
             dimensions,

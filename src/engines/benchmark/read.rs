@@ -25,13 +25,23 @@ pub struct Benchmark {
 }
 
 /// The sums over the blocks of a group.
-#[derive(Default)]
+#[derive(Clone)]
 struct Sum {
-    bins: Vec<(f64, i64)>,
+    histogram: Histogram,
     total: AnyNumeric,
     released_at: Option<TimestampWithTimeZone>,
     /// The reading transaction has hidden one of the blocks, and could still roll back.
     is_withheld: bool,
+}
+
+impl Sum {
+    fn add(&mut self, other: &Sum) {
+        self.histogram.add(&other.histogram);
+        self.total += other.total.clone();
+        let dates = [self.released_at, other.released_at];
+        self.released_at = dates.into_iter().flatten().min();
+        self.is_withheld |= other.is_withheld;
+    }
 }
 
 /// The reason why a group with enough people in its blocks has no figure.
@@ -114,15 +124,18 @@ impl Benchmark {
             !keeper::is_service(catalog::current_user()) || IdType::Text.caller().is_some();
         let mut groups: BTreeMap<Label, Sum> = BTreeMap::new();
         each_row(&self.sql(sums), &[], |row| {
-            let bins = Vec::from_iter(zip(row.value::<Vec<f64>>(2), row.value::<Vec<i64>>(3)));
+            let bins = Vec::from_iter(zip(row.numbers::<f64>(2), row.numbers::<i64>(3)));
             let mut writers = row.value::<Vec<i64>>(6).into_iter();
             let is_own = writers.any(|writer| transaction::is_own((writer as u32).into()));
+            let part = Sum {
+                histogram: Histogram::new(bins),
+                total: row.required(4),
+                released_at: row.get(5),
+                is_withheld: is_member && is_own,
+            };
             for group in self.groups_of(&row.value(1)) {
-                let sum = groups.entry(group).or_default();
-                sum.bins.extend_from_slice(&bins);
-                sum.total += row.value::<AnyNumeric>(4);
-                sum.released_at = [sum.released_at, row.get(5)].into_iter().flatten().min();
-                sum.is_withheld |= is_member && is_own;
+                let sum = groups.entry(group).and_modify(|sum| sum.add(&part));
+                sum.or_insert_with(|| part.clone());
             }
         });
         groups
@@ -145,7 +158,7 @@ impl Benchmark {
         // Before the update, the founders' views cannot put the average in place of a missing median themselves.
         let is_current = self.name.is_current();
         let groups = groups.into_iter().filter_map(|(label, sum)| {
-            let histogram = Histogram::new(sum.bins);
+            let histogram = sum.histogram;
             let people = Some(histogram.people()).filter(|people| *people >= k)?;
             let size = sizes.as_ref().and_then(|sizes| sizes.get(&label));
             // Rounded, so that neither the share nor a figure's hiding follows a single person.
