@@ -4,7 +4,10 @@ use super::blocks::{Blocks, Series};
 use super::deal::{self, Value};
 use super::subject::Subject;
 use crate::pg::record::Record;
+use crate::pg::statement::Statement;
+use pgrx::Spi;
 use pgrx::datum::DatumWithOid;
+use std::cell::OnceCell;
 
 /// The number of the last block, and a seed for dealing.
 const LAST_BLOCK: &str = "SELECT coalesce(max(block), 0), random() FROM <blocks>";
@@ -14,6 +17,9 @@ const FORM: &str = "
 INSERT INTO <blocks> (block, label, members, buckets, total, released_at)
 SELECT block, (SELECT convert_from($1, 'UTF8')::text[]), $2[first:last], $3[first:last], total, now()
 FROM unnest($4, $5, $6, $7) AS formed (block, total, first, last)";
+
+/// Keeps the lists of [`FORM`] short, because PostgreSQL finds a slice of texts by walking the array from its start.
+const BLOCKS_PER_INSERT: usize = 200;
 
 /// Puts known people into the blocks $1.
 const PLACE: &str = "
@@ -49,6 +55,8 @@ pub struct Dealer<'a> {
     pub last: i32,
     /// The blocks that are not published yet.
     formed: Vec<i32>,
+    /// [`FORM`], planned once for all labels.
+    insert: OnceCell<Statement>,
 }
 
 impl<'a> Dealer<'a> {
@@ -60,6 +68,7 @@ impl<'a> Dealer<'a> {
             seed,
             last,
             formed: Vec::new(),
+            insert: OnceCell::new(),
         }
     }
 
@@ -98,29 +107,45 @@ impl<'a> Dealer<'a> {
         if dealt.is_empty() {
             return false;
         }
-        let (mut members, mut ranges) = (Vec::new(), Vec::new());
         for block in &dealt {
             self.last += 1;
             self.formed.push(self.last);
             for i in block {
                 people[share[*i]].block = Some(self.last);
             }
-            ranges.push(members.len()..members.len() + block.len());
-            members.extend_from_slice(block);
         }
-        let subjects = members.iter().map(|i| &people[share[*i]].subject);
-        let total = |block: &Vec<usize>| block.iter().map(|i| values[*i].exact).sum::<f64>();
+        for batch in dealt.chunks(BLOCKS_PER_INSERT) {
+            self.store(label, batch, |i| &people[share[i]]);
+        }
+        true
+    }
+
+    /// Inserts blocks. Each is a list of indexes, which `person` resolves.
+    fn store<'p>(
+        &self,
+        label: &str,
+        dealt: &[Vec<usize>],
+        person: impl Fn(usize) -> &'p Candidate,
+    ) {
+        let (mut members, mut ranges) = (Vec::new(), Vec::new());
+        for block in dealt {
+            ranges.push(members.len()..members.len() + block.len());
+            members.extend(block.iter().map(|i| person(*i)));
+        }
+        let subjects = members.iter().map(|one| &one.subject);
+        let total = |block: &Vec<usize>| block.iter().map(|i| person(*i).value.exact).sum::<f64>();
         let arguments = [
             label.as_bytes().into(),
-            blocks.id_type.array(Some(subjects)),
-            array(&members, |i| values[*i].bucket),
-            array(&dealt, |block| people[share[block[0]]].block),
-            array(&dealt, total),
+            self.blocks.id_type.array(Some(subjects)),
+            array(&members, |one| one.value.bucket),
+            array(dealt, |block| person(block[0]).block),
+            array(dealt, total),
             array(&ranges, |range| range.start as i32 + 1),
             array(&ranges, |range| range.end as i32),
         ];
-        blocks.execute(FORM, &arguments);
-        true
+        let prepare = || Statement::like(&self.blocks.name.sql(FORM), &arguments);
+        let insert = self.insert.get_or_init(prepare);
+        Spi::connect_mut(|client| insert.execute(client, &arguments));
     }
 
     /// Puts the known people into the new blocks, and adds these to their labels' sums.
