@@ -164,7 +164,7 @@ BEGIN
             USING ERRCODE = 'insufficient_privilege', HINT = 'Register by phone first.';
     ELSIF user_id IS DISTINCT FROM @schema@.current_user_id() THEN
         RAISE EXCEPTION 'you are not user %', coalesce(user_id::text, 'NULL')
-            USING ERRCODE = 'insufficient_privilege', HINT = 'Leave the user out: it defaults to you.';
+            USING ERRCODE = 'insufficient_privilege', HINT = 'Use your own id, which current_user_id() returns.';
     END IF;
 END;
 $$;
