@@ -134,7 +134,7 @@ pub fn register() {
     GucRegistry::define_string_guc(
         c"community_core.side_schema",
         c"Schema for the tables that a create call adds beside your own: default logs, benchmarks and side tables of pairs.",
-        c"Empty means the schema of the table. A missing schema is created. Existing engines and the modules ignore it.",
+        c"Empty means the schema of the table. A missing schema is created; one of PostgreSQL or the extension is refused. Existing engines and the modules ignore it.",
         &SIDE_SCHEMA,
         GucContext::Userset,
         GucFlags::IS_NAME,

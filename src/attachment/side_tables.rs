@@ -5,7 +5,7 @@ use super::table::Table;
 use super::trigger;
 use crate::pg::catalog::{self};
 use crate::pg::side_table::{self, SideTable};
-use crate::settings;
+use crate::{error, settings};
 use serde::Deserialize;
 
 /// A side table as a trigger of its table names it.
@@ -75,6 +75,11 @@ pub fn schema_for(table: &Table) -> String {
     let Some(schema) = settings::side_schema() else {
         return table.name.schema.clone();
     };
+    let is_reserved =
+        ["community_core", "community_state", "information_schema"].contains(&schema.as_str());
+    if is_reserved || schema.starts_with("pg_") {
+        error::raise(error::attachment::reserved_side_schema(&schema));
+    }
     let create = "SELECT format('CREATE SCHEMA %I AUTHORIZATION %s', $1, $2::regrole)
                   WHERE NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = $1::name)";
     for statement in

@@ -22,6 +22,9 @@ errors! {
     virtual_column(column: &str, table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "column \"{column}\" of {table} is virtual, and triggers do not see its value",
         "Use a stored column.";
+    reserved_side_schema(schema: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "community_core.side_schema cannot be \"{schema}\", which belongs to PostgreSQL or to the extension",
+        "Set it to a schema of your own, such as side.";
     no_options(relation: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "{relation} has no options",
         "Name an audit log, a benchmark's view or a table with a retention policy.";
