@@ -56,6 +56,9 @@ pub fn mend(difference: &Difference) -> Option<String> {
             callable(&key.relation),
             role(&key.name)
         ),
+        (Kind::RowSecurity, "missing") => {
+            format!("ALTER TABLE {relation} ENABLE ROW LEVEL SECURITY")
+        }
         (Kind::ReplicaIdentity, _) => format!("ALTER TABLE {relation} REPLICA IDENTITY FULL"),
         _ => return None,
     })

@@ -12,3 +12,10 @@ CREATE SCHEMA board;
 CREATE TABLE board.goal_metrics (id uuid PRIMARY KEY, user_goal_history_id uuid);
 SELECT community_core.install_module('forum', 'board');
 SELECT test.equal(count(*), 0) FROM community_core.verify_module('board');
+
+-- These include the tables that the engines make.
+CREATE SCHEMA copy;
+SELECT format('CREATE TABLE copy.%I (LIKE %s INCLUDING ALL EXCLUDING DEFAULTS)', relname, oid::regclass)
+FROM pg_class WHERE relnamespace = 'app'::regnamespace AND relkind = 'r' \gexec
+SELECT community_core.install_module('tenancy', 'copy');
+SELECT test.equal(count(*), 0) FROM community_core.verify_module('copy');
