@@ -13,6 +13,19 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::any::Any;
 
+/// Identifies a relation of an engine that no trigger names yet: the end of its name, and columns that it has in every release.
+pub struct Shape(pub &'static str, pub &'static [&'static str]);
+
+impl Shape {
+    pub fn fits(&self, name: &str, columns: &[String]) -> bool {
+        let Shape(suffix, needed) = self;
+        name.ends_with(suffix)
+            && needed
+                .iter()
+                .all(|one| columns.iter().any(|column| column == one))
+    }
+}
+
 /// The facts that hold for all attachments of one kind.
 pub struct Engine {
     /// The name in messages and in `attachments()`.
@@ -32,6 +45,8 @@ pub struct Engine {
     /// The harm of the undo call, if it has any.
     pub cost_of_undo: Option<&'static str>,
     pub options: &'static [Known],
+    /// The tables and views that the create call makes.
+    pub creates: &'static [Shape],
     pub read: fn(&str) -> serde_json::Result<Box<dyn Kind>>,
 }
 
@@ -50,6 +65,7 @@ impl Engine {
             writes_at_attach: false,
             cost_of_undo: None,
             options: &[],
+            creates: &[],
             read: |text| Ok(Box::new(serde_json::from_str::<K>(text)?)),
         }
     }
@@ -105,11 +121,6 @@ pub trait Kind: Argument {
     /// Returns further relations that take the table's owner.
     fn owned_relations(&self, _table: &Table) -> Vec<Oid> {
         Vec::new()
-    }
-
-    /// Returns a log that the create call has made, and that only its owner may read without a grant.
-    fn made_log(&self, _table: &Table) -> Option<Oid> {
-        None
     }
 
     /// Returns a view through which the engine reads. A view keeps its column when another one takes the name.

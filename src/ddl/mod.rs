@@ -45,7 +45,7 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
         invalidation::announce_changed_type();
     }
     migration::end(&event);
-    restore::end(&event);
+    restore::end();
 }
 
 #[pg_extern(stable, parallel_unsafe)]

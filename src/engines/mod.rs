@@ -30,3 +30,9 @@ pub fn all() -> Vec<&'static Engine> {
         retention::spec::Retention::engine(),
     ]
 }
+
+/// Checks whether an engine creates relations with such a name and such columns.
+pub fn create(name: &str, columns: &[String]) -> bool {
+    let mut shapes = all().into_iter().flat_map(|engine| engine.creates);
+    shapes.any(|shape| shape.fits(name, columns))
+}

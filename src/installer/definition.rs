@@ -11,26 +11,33 @@ pub struct Module {
     pub name: &'static str,
     /// The parts in order, each a folder. A part needs those before it and none after it. Empty: the module is one whole.
     parts: &'static [&'static str],
+    /// A function of the first part that every release has, and no other module. A restore recognizes the module by it.
+    pub landmark: &'static str,
 }
 
-const fn whole(name: &'static str) -> Module {
-    Module { name, parts: &[] }
+const fn whole(name: &'static str, landmark: &'static str) -> Module {
+    Module {
+        name,
+        parts: &[],
+        landmark,
+    }
 }
 
 pub static MODULES: [Module; 5] = [
-    whole("founders"),
-    whole("forum"),
-    whole("tenancy"),
-    whole("linkup"),
+    whole("founders", "keep_cohort_size"),
+    whole("forum", "keep_goal_metrics"),
+    whole("tenancy", "keep_an_admin"),
+    whole("linkup", "admit_linkup"),
     Module {
         name: "spaces",
         parts: &["spaces", "content", "commerce"],
+        landmark: "appeal_sanction",
     },
 ];
 
 /// Accounts and the request's user. Installed before the first module, in a schema of its own, where the
 /// database has no schema `auth`.
-pub static IDENTITY: Module = whole("identity");
+pub static IDENTITY: Module = whole("identity", "uid");
 pub const IDENTITY_SCHEMA: &str = "auth";
 
 impl Module {

@@ -21,6 +21,7 @@ mod obstacles;
 mod own_changes;
 mod placeholders;
 mod plan;
+mod recognition;
 mod recount;
 mod registry;
 mod remove;
@@ -34,6 +35,7 @@ mod wording;
 
 pub use catch_up::is_possible as has_catch_up;
 pub use definition::VERSION;
+pub use recognition::{defines, is_landmark, is_private_schema};
 
 use crate::attachment::later_triggers;
 use crate::engines;

@@ -79,38 +79,6 @@ impl Event {
         self.0
     }
 
-    /// Returns the table of a CREATE TRIGGER.
-    pub fn table_of_new_trigger(&self) -> Option<Oid> {
-        // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
-        let target = unsafe {
-            is_a(self.0, NodeTag::T_CreateTrigStmt)
-                .then(|| relation((*self.0.cast::<pg_sys::CreateTrigStmt>()).relation))
-        };
-        match target?? {
-            Target::Relation(table) => Some(table),
-            _ => None,
-        }
-    }
-
-    /// Returns the table of an ALTER TABLE that adds a foreign key.
-    pub fn table_of_new_foreign_key(&self) -> Option<Oid> {
-        // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
-        let target = unsafe {
-            let statement = is_a(self.0, NodeTag::T_AlterTableStmt)
-                .then(|| &*self.0.cast::<pg_sys::AlterTableStmt>())?;
-            let is_foreign_key = |part: *mut pg_sys::AlterTableCmd| {
-                is_a((*part).def, NodeTag::T_Constraint)
-                    && (*(*part).def.cast::<pg_sys::Constraint>()).contype
-                        == pg_sys::ConstrType::CONSTR_FOREIGN
-            };
-            (items(statement.cmds).any(is_foreign_key)).then(|| relation(statement.relation))
-        };
-        match target?? {
-            Target::Relation(table) => Some(table),
-            _ => None,
-        }
-    }
-
     /// Identifies the statement from its start to its end.
     pub fn id(&self) -> usize {
         self.0 as usize

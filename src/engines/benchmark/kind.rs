@@ -4,7 +4,7 @@ use super::name::{SOURCE, TABLES};
 use super::options::OPTIONS;
 use super::refresh;
 use super::spec::{Benchmark, Holds};
-use crate::attachment::kind::{Engine, Kind, Loss, Step, Unseen};
+use crate::attachment::kind::{Engine, Kind, Loss, Shape, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
@@ -37,6 +37,17 @@ impl Kind for Benchmark {
             acts_as_owner: true,
             names_bare_tables: true,
             options: &OPTIONS,
+            creates: &[
+                Shape("", &["contributors", "average", "p90", "released_at"]),
+                Shape("_source", &["subject", "value", "dimensions"]),
+                Shape("_benchmark", &["dimensions", "k", "salt"]),
+                Shape("_people", &["subject", "bucket", "rests_until"]),
+                Shape("_blocks", &["block", "members", "buckets"]),
+                Shape("_groups", &["dimensions", "people", "buckets"]),
+                Shape("_memory", &["person", "rests_until"]),
+                Shape("_queue", &["subject"]),
+                Shape("_withdrawn", &["subject", "kept"]),
+            ],
             cost_of_undo: Some(
                 "Dropping the benchmark forgets who was published in the last 30 days, so a new one within that time can reveal their values.",
             ),

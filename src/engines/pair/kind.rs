@@ -2,7 +2,7 @@
 
 use super::spec::{CanonicalPair, MutualChoice};
 use super::{canonical, checks, mutual_choice};
-use crate::attachment::kind::{Engine, Kind, Loss, Unseen};
+use crate::attachment::kind::{Engine, Kind, Loss, Shape, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
@@ -57,6 +57,7 @@ impl Kind for MutualChoice {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
             names_bare_tables: true,
+            creates: &[Shape("", &["low_yes", "high_yes"])],
             ..Engine::of::<MutualChoice>("mutual choice", &["maintain_mutual_choice"])
         };
         &ENGINE

@@ -2,7 +2,7 @@
 
 use super::copies::ERASE_LOG;
 use super::spec::{LOGGED, Retention, TRIGGER};
-use crate::attachment::kind::{Engine, Kind, Loss};
+use crate::attachment::kind::{Engine, Kind, Loss, Shape};
 use crate::attachment::names::Names;
 use crate::attachment::names::parse;
 use crate::attachment::problem::{Check, Level, accepts};
@@ -23,6 +23,7 @@ impl Kind for Retention {
             is_labelled: true,
             names_bare_tables: true,
             options: &[ERASE_LOG],
+            creates: &[Shape("", &LOGGED)],
             ..Engine::of::<Retention>("retention policy", &[FUNCTION])
         };
         &ENGINE
@@ -79,10 +80,6 @@ impl Kind for Retention {
 
     fn label(&self, _table: &Table) -> Option<String> {
         Some(self.name.clone())
-    }
-
-    fn made_log(&self, table: &Table) -> Option<Oid> {
-        table.beside(&self.log_schema, &self.log).find()
     }
 
     /// A schema tool drops a log that it does not know. The data must not stay for ever because of that, unnoticed.

@@ -4,19 +4,23 @@ use super::find::PROTECT;
 use super::follow;
 use super::options::OPTIONS;
 use super::protection::CHANGES;
-use crate::attachment::kind::{Engine, Kind};
+use crate::attachment::kind::{Engine, Kind, Shape};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::engines::audit::spec::AuditLog;
 use crate::error::audit as errors;
-use pgrx::pg_sys::Oid;
 
 impl Kind for AuditLog {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
             options: &OPTIONS,
+            creates: &[
+                Shape("", &["table_schema", "old_record_id", "old_data"]),
+                Shape("", &["chain", "sequence", "entry", "digest", "hash"]),
+                Shape("", &["chain", "size", "hash"]),
+            ],
             ..Engine::of::<AuditLog>(
                 "audit log",
                 &["audit_append", "audit_append_only", "audit_time"],
@@ -78,12 +82,6 @@ impl Kind for AuditLog {
     }
 
     /// Recognizes the ready-made log under any name. An application's own table keeps the privileges that it has.
-    fn made_log(&self, table: &Table) -> Option<Oid> {
-        let is_ready_made =
-            table.column("old_record_id").is_some() && self.chain_by == ["table_name"];
-        is_ready_made.then_some(table.oid)
-    }
-
     fn before_ddl(&self, table: &Table) {
         follow::before(table.oid);
     }

@@ -1,0 +1,76 @@
+//! Recognizes the objects of modules without the registry, whose rows a restore brings late or not at all.
+
+use super::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
+use super::placeholders::{Names, fill_types};
+use crate::pg::catalog::latest;
+use crate::pg::parser::{Kind as Command, split};
+use std::cell::OnceCell;
+use std::collections::HashSet;
+
+/// Functions and views that only the dumps of earlier releases have.
+const RETIRED: [&str; 11] = [
+    "erase_from_texts",
+    "forget_guest",
+    "is_server",
+    "joined_spaces",
+    "member_name",
+    "pattern_for_evidence",
+    "pattern_of",
+    "pattern_of_name",
+    "subscription_words",
+    "withdraw_offers",
+    "without_identity",
+];
+
+const HAS_FUNCTION: &str =
+    "SELECT true FROM pg_proc f JOIN pg_namespace n ON n.oid = f.pronamespace
+                            WHERE n.nspname = $1::name AND f.proname = $2::name";
+
+thread_local! {
+    /// Each module with the names of its tables, views and functions.
+    static NAMES: OnceCell<Vec<(&'static Module, HashSet<String>)>> = const { OnceCell::new() };
+}
+
+/// Checks whether a function of this name shows that its schema holds a module.
+pub fn is_landmark(name: &str) -> bool {
+    modules().any(|module| module.landmark == name)
+}
+
+/// Checks whether the schema is the registry's, or the private schema of a module.
+pub fn is_private_schema(schema: &str) -> bool {
+    let has_module = |home| MODULES.iter().any(|module| holds(home, module));
+    schema == "community_state" || schema.strip_suffix("_private").is_some_and(has_module)
+}
+
+/// Checks whether the schema holds a module that has a table, view or function of this name.
+pub fn defines(schema: &str, name: &str) -> bool {
+    NAMES.with(|all| {
+        let all = all.get_or_init(|| modules().map(|module| (module, names(module))).collect());
+        all.iter()
+            .any(|(module, names)| names.contains(name) && holds(schema, module))
+    })
+}
+
+fn modules() -> impl Iterator<Item = &'static Module> {
+    MODULES.iter().chain([&IDENTITY])
+}
+
+fn holds(schema: &str, module: &Module) -> bool {
+    (module.name != IDENTITY.name || schema == IDENTITY_SCHEMA)
+        && !latest::<bool>(HAS_FUNCTION, &[schema.into(), module.landmark.into()]).is_empty()
+}
+
+fn names(module: &Module) -> HashSet<String> {
+    let schema = Names::of(module.name);
+    let topics = module.topics(module.part_names().len());
+    let statements = topics
+        .iter()
+        .flat_map(|text| split(&schema.fill(&fill_types(text, |_, _| None))));
+    let names = statements.filter_map(|statement| match statement.kind {
+        Command::CreateTable { table: name, .. }
+        | Command::CreateView(name)
+        | Command::CreateFunction { function: name, .. } => Some(name),
+        _ => None,
+    });
+    names.chain(RETIRED.map(str::to_owned)).collect()
+}
