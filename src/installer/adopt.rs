@@ -8,7 +8,7 @@ use super::difference::compare;
 use super::finding::Finding;
 use super::kind::Kind;
 use super::registry::{Origin, objects, run};
-use super::{obstacles, statements};
+use super::{clashes, obstacles, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::subtransaction::{attempt, attempt_unless_locked, message};
@@ -73,6 +73,9 @@ impl Former {
     ) -> Vec<Finding> {
         let mut findings = obstacles::among_objects(expected, found, &self.known);
         findings.extend(obstacles::in_auth(module, parts));
+        if self.known.is_empty() {
+            findings.extend(clashes::all(schema, expected, found));
+        }
         if self.adopted.is_empty() {
             return findings;
         }
@@ -92,6 +95,7 @@ impl Former {
             found,
         };
         findings.extend(adoption.unfit_shapes(&new));
+        findings.extend(adoption.keys_that_write_logs(&module.topics(parts).concat()));
         findings.extend(adoption.dangers(&new));
         findings
     }

@@ -13,7 +13,7 @@ use super::placeholders::{Names, in_schema};
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::run_scripts::Run;
 use super::scope::Scope;
-use super::{comments, defaults, migration, obstacles, recount, statements};
+use super::{clashes, comments, defaults, migration, obstacles, recount, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::as_keeper;
@@ -103,6 +103,7 @@ pub fn bring_about(
             .facts
             .iter()
             .all(|(key, _)| key.kind == Kind::SchemaGrant)
+        && clashes::is_vacant(schema)
     {
         // Nothing has to be kept: the files tell what the module defines.
         if schema != IDENTITY_SCHEMA {

@@ -4,6 +4,7 @@
 
 mod adopt;
 mod catch_up;
+mod clashes;
 mod comments;
 mod counter_list;
 mod dangers;

@@ -45,6 +45,34 @@ impl Adoption<'_> {
         findings
     }
 
+    /// Returns the foreign keys that would change the entries of a log, but for those that `topics` drop.
+    pub fn keys_that_write_logs(&self, topics: &str) -> Vec<Finding> {
+        let is_log = |table: &String| {
+            self.expected.of_kind(Kind::Trigger).any(|(key, text)| {
+                key.relation == *table
+                    && engine_call(text).is_some_and(|(function, _)| function == LOG)
+            })
+        };
+        let writes = |(key, text): &&(Key, String)| {
+            text.starts_with("FOREIGN KEY")
+                && (text.contains(" CASCADE") || text.contains(" SET "))
+                && self.tables.contains(&key.relation)
+                && is_log(&key.relation)
+                && !mentions(topics, &key.name)
+        };
+        let obstacle = |(key, _): &(Key, String)| {
+            let (name, table) = (&key.name, &key.relation);
+            let detail =
+                format!("foreign key {name} would change or delete entries of the log {table}");
+            Effect::Stop(ERRCODE_INVALID_TABLE_DEFINITION).of(key, detail)
+        };
+        self.found
+            .of_kind(Kind::Constraint)
+            .filter(writes)
+            .map(obstacle)
+            .collect()
+    }
+
     fn unfit_storage(&self, name: &str, table: &Table) -> Option<String> {
         let triggers = self.expected.of_kind(Kind::Trigger);
         let triggers = Vec::from_iter(triggers.filter(|(key, _)| key.relation == name));
