@@ -17,9 +17,6 @@ CREATE EVENT TRIGGER community_core_after_ddl ON ddl_command_end
     EXECUTE FUNCTION @extschema@.after_ddl();
 CREATE EVENT TRIGGER community_core_before_drop_trigger ON ddl_command_start
     WHEN TAG IN ('DROP TRIGGER') EXECUTE FUNCTION @extschema@.before_ddl();
-CREATE EVENT TRIGGER community_core_after_create ON ddl_command_end
-    WHEN TAG IN ('CREATE VIEW', 'CREATE FUNCTION', 'CREATE PROCEDURE') EXECUTE FUNCTION @extschema@.after_ddl();
-ALTER EVENT TRIGGER community_core_after_create ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_before_ddl ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_before_drop_trigger ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_after_ddl ENABLE ALWAYS;
@@ -27,7 +24,7 @@ ALTER EVENT TRIGGER community_core_after_ddl ENABLE ALWAYS;
 COMMENT ON FUNCTION before_ddl() IS
 'Event trigger function. Notes the objects that the engines of the affected tables name. Errors: 0A000 DETACH PARTITION CONCURRENTLY, 2BP01 the statement breaks an engine.';
 COMMENT ON FUNCTION after_ddl() IS
-'Event trigger function. Gives engines the present names, equips partitions and corrects figures. In a restore, revokes default privileges on the objects of engines and modules. Error at the commit: 2BP01 the transaction leaves an engine broken.';
+'Event trigger function. Gives engines the present names, equips partitions and corrects figures. Error at the commit: 2BP01 the transaction leaves an engine broken.';
 
 COMMENT ON FUNCTION attachments(regclass) IS
 $$Lists the engines that use a table.

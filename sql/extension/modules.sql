@@ -1,4 +1,4 @@
--- The comments of the installer's functions.
+-- The comments of the installer's functions, and its event trigger.
 
 COMMENT ON FUNCTION install_module(text, text, text) IS
 $$Installs a module in a schema, or repairs it if it is installed already.
@@ -155,3 +155,12 @@ COMMENT ON FUNCTION upgrade_modules() IS
 'Internal. The last step of ALTER EXTENSION UPDATE: brings every installed module to this version. If one fails, nothing is upgraded. Volatile. Errors: those of install_module. Example: SELECT community_core.upgrade_modules()';
 COMMENT ON FUNCTION update_updated_at_column() IS
 'Row trigger BEFORE UPDATE: sets updated_at to now(), except where the counter engine keeps a counter. Error: 42703.';
+
+-- Keeps default privileges from opening restored objects. ALTER TABLE creates identity sequences.
+CREATE EVENT TRIGGER community_core_after_create ON ddl_command_end
+    WHEN TAG IN ('CREATE TABLE', 'ALTER TABLE', 'CREATE VIEW', 'CREATE FUNCTION', 'CREATE PROCEDURE')
+    EXECUTE FUNCTION @extschema@.after_create();
+ALTER EVENT TRIGGER community_core_after_create ENABLE ALWAYS;
+
+COMMENT ON FUNCTION after_create() IS
+'Event trigger function. In a restore, revokes default privileges on a new object of an engine or a module. Errors: None.';

@@ -8,7 +8,6 @@
 mod detach;
 mod migration;
 mod options;
-mod restore;
 mod scope;
 mod source_view;
 mod switches;
@@ -45,7 +44,6 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
         invalidation::announce_changed_type();
     }
     migration::end(&event);
-    restore::end();
 }
 
 #[pg_extern(stable, parallel_unsafe)]

@@ -26,6 +26,7 @@ mod recognition;
 mod recount;
 mod registry;
 mod remove;
+mod restore;
 mod run_scripts;
 mod scope;
 mod shapes;
@@ -36,7 +37,6 @@ mod wording;
 
 pub use catch_up::is_possible as has_catch_up;
 pub use definition::VERSION;
-pub use recognition::{defines, is_landmark, is_private_schema};
 
 use crate::attachment::later_triggers;
 use crate::engines;
@@ -310,6 +310,7 @@ extension_sql_file!(
     "../../sql/extension/modules.sql",
     name = "module_comments",
     requires = [
+        restore::after_create,
         install_module,
         plan_module,
         remove_module,

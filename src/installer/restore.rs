@@ -4,11 +4,14 @@
 //! This file revokes them in the statement that creates the object. The dump's GRANTs come later in every kind of restore.
 //! Triggers and the registry's rows may come in another session or never, so names and columns identify the objects.
 
+use super::recognition;
+use crate::engines;
 use crate::pg::catalog::{self, Required, latest, run};
+use crate::pg::ddl_command::Event;
 use crate::pg::keeper::as_owner;
 use crate::pg::{latest_snapshot, writer};
-use crate::{engines, installer};
 use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
 use std::cell::RefCell;
 
 const HAS_DEFAULTS: &str = "SELECT true FROM pg_default_acl LIMIT 1";
@@ -31,15 +34,18 @@ thread_local! {
     static LEFT_OPEN: RefCell<Vec<Object>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Runs after each statement. Acts only in a restore under default privileges.
-pub fn end() {
+#[pg_extern(
+    sql = "CREATE FUNCTION after_create() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
+)]
+fn after_create(call: pg_sys::FunctionCallInfo) {
     let user = catalog::current_user();
-    if !writer::is_restore(user) || latest::<bool>(HAS_DEFAULTS, &[]).is_empty() {
+    let is_restore = Event::of(&call).is_some() && writer::is_restore(user);
+    if !is_restore || latest::<bool>(HAS_DEFAULTS, &[]).is_empty() {
         return;
     }
     as_owner(user, || {
         for object in created() {
-            if installer::is_landmark(&object.name) {
+            if recognition::is_landmark(&object.name) {
                 let is_near = |other: &mut Object| other.schema.starts_with(&object.schema);
                 let earlier =
                     LEFT_OPEN.with_borrow_mut(|all| Vec::from_iter(all.extract_if(.., is_near)));
@@ -67,10 +73,10 @@ fn created() -> Vec<Object> {
 
 fn close_if_ours(object: Object) {
     let Object { schema, name, .. } = &object;
-    if installer::is_private_schema(schema) {
+    if recognition::is_private_schema(schema) {
         // A dump creates its schemas before the extension, so no event trigger has seen this one.
         close(SCHEMA, object.namespace);
-    } else if !engines::create(name, &object.columns) && !installer::defines(schema, name) {
+    } else if !engines::create(name, &object.columns) && !recognition::defines(schema, name) {
         return LEFT_OPEN.with_borrow_mut(|all| all.push(object));
     }
     close(&object.kind, object.oid);
