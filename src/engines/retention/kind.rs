@@ -13,7 +13,7 @@ use crate::pg::catalog::{self, quote_literal};
 use crate::pg::keeper::as_owner;
 use crate::pg::subtransaction::attempt_unless_locked;
 use crate::pg::unpinned::Write;
-use pgrx::pg_sys::{DATEOID, Oid, TIMESTAMPOID, TIMESTAMPTZOID};
+use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 
 const FUNCTION: &str = "retention_policy";
 
