@@ -4,6 +4,7 @@
 
 mod adopt;
 mod catch_up;
+mod clashes;
 mod comments;
 mod counter_list;
 mod dangers;
@@ -21,9 +22,11 @@ mod obstacles;
 mod own_changes;
 mod placeholders;
 mod plan;
+mod recognition;
 mod recount;
 mod registry;
 mod remove;
+mod restore;
 mod run_scripts;
 mod scope;
 mod shapes;
@@ -307,6 +310,7 @@ extension_sql_file!(
     "../../sql/extension/modules.sql",
     name = "module_comments",
     requires = [
+        restore::after_create,
         install_module,
         plan_module,
         remove_module,

@@ -1,0 +1,90 @@
+//! Keeps the objects of engines and modules as private after a restore as they were before it.
+//!
+//! A dump creates such an object like any other, so default privileges open it, and the dump has no REVOKE for them.
+//! This file revokes them in the statement that creates the object. The dump's GRANTs come later in every kind of restore.
+//! Triggers and the registry's rows may come in another session or never, so names and columns identify the objects.
+
+use super::recognition;
+use crate::engines;
+use crate::pg::catalog::{self, Required, latest, run};
+use crate::pg::ddl_command::Event;
+use crate::pg::keeper::as_owner;
+use crate::pg::{latest_snapshot, writer};
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use std::cell::RefCell;
+
+const HAS_DEFAULTS: &str = "SELECT true FROM pg_default_acl LIMIT 1";
+
+/// The kind of a schema in `pg_default_acl.defaclobjtype`.
+const SCHEMA: &str = "n";
+
+/// A row of `created.sql`.
+struct Object {
+    kind: String,
+    oid: Oid,
+    namespace: Oid,
+    schema: String,
+    name: String,
+    columns: Vec<String>,
+}
+
+thread_local! {
+    /// The objects that this session has restored and left open. A module's landmark may come after them.
+    static LEFT_OPEN: RefCell<Vec<Object>> = const { RefCell::new(Vec::new()) };
+}
+
+#[pg_extern(
+    sql = "CREATE FUNCTION after_create() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
+)]
+fn after_create(call: pg_sys::FunctionCallInfo) {
+    let user = catalog::current_user();
+    let is_restore = Event::of(&call).is_some() && writer::is_restore(user);
+    if !is_restore || latest::<bool>(HAS_DEFAULTS, &[]).is_empty() {
+        return;
+    }
+    as_owner(user, || {
+        for object in created() {
+            if recognition::is_landmark(&object.name) {
+                let is_near = |other: &mut Object| other.schema.starts_with(&object.schema);
+                let earlier =
+                    LEFT_OPEN.with_borrow_mut(|all| Vec::from_iter(all.extract_if(.., is_near)));
+                earlier.into_iter().for_each(close_if_ours);
+            }
+            close_if_ours(object);
+        }
+    });
+}
+
+fn created() -> Vec<Object> {
+    latest_snapshot::reading(|| {
+        catalog::rows(include_str!("created.sql"), &[], |row| {
+            Ok(Object {
+                kind: row.required(1)?,
+                oid: row.required(2)?,
+                namespace: row.required(3)?,
+                schema: row.required(4)?,
+                name: row.required(5)?,
+                columns: row.required(6)?,
+            })
+        })
+    })
+}
+
+fn close_if_ours(object: Object) {
+    let Object { schema, name, .. } = &object;
+    if recognition::is_private_schema(schema) {
+        // A dump creates its schemas before the extension, so no event trigger has seen this one.
+        close(SCHEMA, object.namespace);
+    } else if !engines::create(name, &object.columns) && !recognition::defines(schema, name) {
+        return LEFT_OPEN.with_borrow_mut(|all| all.push(object));
+    }
+    close(&object.kind, object.oid);
+}
+
+fn close(kind: &str, oid: Oid) {
+    let arguments = [kind.into(), oid.into()];
+    for statement in latest::<String>(include_str!("revoke_defaults.sql"), &arguments) {
+        run(&statement);
+    }
+}
