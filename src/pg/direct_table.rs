@@ -4,10 +4,12 @@
 use crate::error;
 use crate::pg::advisory_lock::{self, Of};
 use crate::pg::catalog;
+use crate::pg::jsonb_value;
 use crate::pg::open_table::{self, OpenTable};
 use pgrx::pg_sys::{self, Datum, Oid};
 use pgrx::{FromDatum, IntoDatum, PgRelation};
 use rustc_hash::FxBuildHasher;
+use serde_json::Value;
 use std::ffi::{CStr, CString};
 use std::hash::BuildHasher;
 use std::ptr::null_mut;
@@ -19,6 +21,8 @@ pub enum Field<'a> {
     /// Is read by the input function of the column's type.
     Text(&'a str),
     Bytes(&'a [u8]),
+    /// An array of objects, for a `jsonb`.
+    Objects(&'a Value),
     Number(i64),
     Time(pg_sys::TimestampTz),
 }
@@ -49,10 +53,9 @@ pub struct DirectTable<const COLUMNS: usize> {
 }
 
 impl<const COLUMNS: usize> DirectTable<COLUMNS> {
-    /// Opens an ordinary table to write these columns. The first one is the key of [`DirectTable::lock`]. `guards` are the
-    /// extension's functions that the table's statement triggers call.
-    pub fn open(oid: Oid, guards: &[&str], names: [&CStr; COLUMNS]) -> Self {
-        let table = OpenTable::open(open_table::lock(oid, guards));
+    /// Opens an ordinary table to write these columns. The first one is the key of [`DirectTable::lock`].
+    pub fn open(table: Oid, names: [&CStr; COLUMNS]) -> Self {
+        let table = OpenTable::open(open_table::lock(table, &[]));
         // SAFETY: the relation is open, and the name of a column is NUL-terminated.
         let columns = unsafe {
             let described = PgRelation::from_pg(table.relation);
@@ -143,6 +146,10 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                     Some(pg_sys::OidInputFunctionCall(function, text, parameter, -1))
                 }
             }
+            (Field::Objects(list), _) => (type_oid == pg_sys::JSONBOID)
+                .then(|| jsonb_value::of_objects(list))
+                .flatten()
+                .or_else(|| self.datum(Field::Text(&list.to_string()), type_oid)),
             (Field::Bytes(bytes), pg_sys::BYTEAOID) => bytes.into_datum(),
             (Field::Number(number), pg_sys::INT8OID)
             | (Field::Time(number), pg_sys::TIMESTAMPTZOID) => number.into_datum(),

@@ -28,6 +28,7 @@ pub mod heap;
 pub mod held_rows;
 pub mod invalidation;
 pub mod jsonb_text;
+mod jsonb_value;
 pub mod keeper;
 pub mod latest_snapshot;
 pub mod limited;

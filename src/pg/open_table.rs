@@ -51,8 +51,8 @@ pub(super) struct Executor {
 
 type Addresses = (pg_sys::Relation, pg_sys::TupleDesc);
 
-/// Locks an ordinary table for writing, and describes it. The triggers of a plain table call only the extension's functions
-/// `own_triggers`, and do not fire.
+/// Locks an ordinary table for writing, and describes it. No trigger of a plain table fires: the caller does the work of
+/// those that call the extension's functions `own_triggers`.
 pub(super) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Described>> {
     // SAFETY: takes a lock that the transaction's end releases, and reads the messages about changes to the table.
     unsafe { pg_sys::LockRelationOid(table, WRITING) };

@@ -95,7 +95,8 @@ pub(super) unsafe fn is_plain_table(relation: pg_sys::Relation, own_triggers: &[
             Vec::from_iter((0..all.num_check as usize).map(tree))
         });
         let functions = (*relation).trigdesc.as_ref().map(|all| {
-            Vec::from_iter((0..all.numtriggers as usize).map(|i| (*all.triggers.add(i)).tgfoid))
+            let all = std::slice::from_raw_parts(all.triggers, all.numtriggers as usize);
+            Vec::from_iter(all.iter().filter(|one| fires(one)).map(|one| one.tgfoid))
         });
         let is_own = |function| {
             let schema = pg_sys::get_namespace_name(pg_sys::get_func_namespace(function));
@@ -112,6 +113,13 @@ pub(super) unsafe fn is_plain_table(relation: pg_sys::Relation, own_triggers: &[
                 .iter_oid()
                 .all(|index| is_plain_index(index))
     }
+}
+
+/// Checks whether a trigger is for an INSERT, or for each row of an UPDATE. No other write goes without SQL.
+fn fires(trigger: &pg_sys::Trigger) -> bool {
+    let has = |flag: u32| trigger.tgtype as u32 & flag != 0;
+    has(pg_sys::TRIGGER_TYPE_INSERT)
+        || has(pg_sys::TRIGGER_TYPE_UPDATE) && has(pg_sys::TRIGGER_TYPE_ROW)
 }
 
 /// Other methods than B-tree and GIN keep more than memory from one row to the next. An index that is being built

@@ -25,7 +25,8 @@ SET search_path = public, community_core;
 
 CREATE INDEX CONCURRENTLY ON audit_log (actor_id);
 SELECT test.commits('CREATE INDEX ON audit_log_seal (entry)');
-SELECT test.equal(needs_sql(), false, 'nor does it with more indexes');
+SELECT set_option('audit_log', 'lanes', '4');
+SELECT test.equal(needs_sql(), false, 'nor does it with more indexes, or with an option');
 REINDEX INDEX CONCURRENTLY audit_log_seal_person_idx;
 SELECT test.dblink_exec('VACUUM FULL audit_log, audit_log_head');
 SELECT needs_sql();

@@ -55,7 +55,7 @@ pub struct DirectEntry {
 impl DirectEntry {
     /// Returns `None` for a log whose entries only SQL can read, or whose trigger for seals does not fire.
     pub fn new(log: &Log, sql: String, parameters: &[Oid]) -> Option<DirectEntry> {
-        const TRIGGERS: &[&str] = &["audit_append", "audit_append_only", "audit_time"];
+        const TRIGGERS: &[&str] = &["audit_append", "audit_time"];
         let seals = |one: &trigger::Trigger| one.function == "audit_append" && one.is_enabled;
         (log.direct.is_some() && trigger::on(&[log.table]).iter().any(seals)).then(|| DirectEntry {
             log: log.table,

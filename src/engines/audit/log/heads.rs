@@ -3,7 +3,6 @@
 //! A transaction takes its chains in the order of their names, and the lanes of a chain in the order of their numbers. So
 //! chains have no gaps and no forks, and writers of several chains do not deadlock.
 
-use super::find::PROTECT;
 use super::hash::{self, Hash, START};
 use super::note::CHAIN as NOTES;
 use super::unsealed::{Item, Wanted};
@@ -49,8 +48,8 @@ impl Heads {
             c"erasure",
         ];
         Heads {
-            heads: DirectTable::open(heads, &[PROTECT], [c"chain", c"size", c"hash"]),
-            seals: DirectTable::open(seals, &[PROTECT], of_seal),
+            heads: DirectTable::open(heads, [c"chain", c"size", c"hash"]),
+            seals: DirectTable::open(seals, of_seal),
             chains: BTreeMap::new(),
         }
     }
@@ -112,7 +111,7 @@ impl Heads {
         head.size += 1;
         head.hash = hash::link(&head.hash, &head.name, head.size, written_at, &item.digest);
         head.is_changed = true;
-        let secrets = item.secrets_text();
+        let secrets = item.secrets_document();
         self.seals.insert([
             Field::Text(&head.name),
             Field::Number(head.size),
@@ -120,7 +119,7 @@ impl Heads {
             written_at.map_or(Field::Null, Field::Time),
             Field::Bytes(&item.digest),
             Field::Bytes(&head.hash),
-            secrets.as_deref().map_or(Field::Null, Field::Text),
+            secrets.as_ref().map_or(Field::Null, Field::Objects),
             item.order.as_deref().map_or(Field::Null, Field::Text),
         ]);
     }

@@ -48,8 +48,8 @@ impl Item {
     }
 
     /// Returns the secrets as the table of seals has them.
-    pub fn secrets_text(&self) -> Option<String> {
-        (!self.secrets.is_empty()).then(|| argument::write(&self.secrets))
+    pub fn secrets_document(&self) -> Option<serde_json::Value> {
+        (!self.secrets.is_empty()).then(|| serde_json::json!(self.secrets))
     }
 }
 
