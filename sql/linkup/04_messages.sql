@@ -92,6 +92,8 @@ SELECT community_core.create_value_rules('sms_outbound_jobs', '{"to_e164": "phon
 CREATE INDEX sms_outbound_jobs_status_idx ON sms_outbound_jobs (status);
 CREATE INDEX sms_outbound_jobs_user_idx ON sms_outbound_jobs (user_id);
 CREATE INDEX sms_outbound_jobs_available_idx ON sms_outbound_jobs (available_at) WHERE status = 'pending';
+CREATE INDEX sms_outbound_jobs_given_up_idx ON sms_outbound_jobs (created_at)
+    WHERE status = 'failed' AND coalesce(last_error, '') !~ '^(no sms_consent|withheld: )';
 CREATE INDEX sms_outbound_jobs_created_idx ON sms_outbound_jobs (created_at)
     WHERE body_ciphertext IS NOT NULL OR body_iv IS NOT NULL OR body_tag IS NOT NULL;
 

@@ -128,7 +128,12 @@ fn run_all(checks: &str) -> Vec<Row> {
 
 /// Runs the checks that `list` reads from the registry, which another session may have locked.
 fn run_declared(name: &str, list: fn() -> Vec<String>) -> Vec<Row> {
-    guarded(name, || list().iter().flat_map(run).collect())
+    // The planner expects open rows all over a table, but they lie at its end. Only an index scan stops at the LIMIT.
+    let by_index = [(c"enable_seqscan", "off"), (c"enable_bitmapscan", "off")];
+    guarded(name, || {
+        let checks = list();
+        with_settings(&by_index, || checks.iter().flat_map(run).collect())
+    })
 }
 
 fn run(check: &String) -> Vec<Row> {
