@@ -182,15 +182,20 @@ pub fn bring_about(
     record_objects(schema, Origin::Kept, &Description::default());
 }
 
-/// Returns what the first `parts` parts define. An intact schema needs no rehearsal, which would lock `auth.users`.
+/// Returns what the first `parts` parts define.
 pub fn defined(module: &'static Module, schema: &str, parts: usize) -> Description {
+    intact(module, schema, parts).unwrap_or_else(|| rehearsed(module, schema, parts))
+}
+
+/// Returns the recorded definition of an intact schema. It needs no rehearsal, which would lock `auth.users`.
+pub fn intact(module: &'static Module, schema: &str, parts: usize) -> Option<Description> {
     if registry::is_of_this_release(module, schema, parts) && registry::is_of_this_server(schema) {
         let recorded = objects(schema, Origin::Module);
         if !recorded.facts.is_empty() && compare(&recorded, &describe(schema)).is_empty() {
-            return recorded;
+            return Some(recorded);
         }
     }
-    rehearsed(module, schema, parts)
+    None
 }
 
 /// Returns what the first `parts` parts define, found by installing them in a scratch schema and undoing that. Only

@@ -16,6 +16,7 @@ mod finding;
 mod install;
 mod kind;
 mod leave;
+mod lock_budget;
 mod migration;
 mod obstacles;
 mod own_changes;
@@ -207,11 +208,12 @@ fn migrate_modules() -> TableIterator<
     ),
 > {
     let own_tables = later_triggers::locks(&engines::all());
+    let mut budget = lock_budget::LockBudget::of_caller();
     let upgrades = as_keeper(|| {
         registry::create();
         migration::require_updated_extension();
         let rehearse = |schema: String| {
-            let upgrade = attempt(|| Upgrade::rehearse(&schema));
+            let upgrade = attempt(|| Upgrade::rehearse(&schema, &mut budget));
             (schema, upgrade)
         };
         let upgrades: Vec<_> = registry::schemas().into_iter().map(rehearse).collect();
@@ -220,16 +222,19 @@ fn migrate_modules() -> TableIterator<
                 .iter()
                 .filter_map(|(_, upgrade)| upgrade.as_ref().ok()),
             &own_tables,
+            &mut budget,
         );
         upgrades
     });
-    migration::migrate_engines();
-    let rows = as_keeper(|| Vec::from_iter(upgrades.into_iter().map(migrate)));
-    // A module that failed must stay as it was.
-    if rows.iter().all(|(.., failure)| failure.is_none()) {
-        later_triggers::add(&engines::all());
-    }
-    TableIterator::new(rows)
+    budget.within(|| {
+        migration::migrate_engines();
+        let rows = as_keeper(|| Vec::from_iter(upgrades.into_iter().map(migrate)));
+        // A module that failed must stay as it was.
+        if rows.iter().all(|(.., failure)| failure.is_none()) {
+            later_triggers::add(&engines::all());
+        }
+        TableIterator::new(rows)
+    })
 }
 
 /// Runs `work`, and returns the message of an ERROR. Raises a lock timeout, which is about the whole call.

@@ -1,10 +1,11 @@
 //! Brings installed modules to this version. All rehearsals and locks come before the first change.
 
 use super::adopt::Former;
-use super::definition::Module;
+use super::definition::{IDENTITY, Module};
 use super::describe::{Description, Key, describe};
-use super::install::{bring_about, defined, prepare};
+use super::install::{bring_about, intact, prepare, rehearsed};
 use super::kind::Kind;
+use super::lock_budget::LockBudget;
 use super::migration;
 use super::own_changes::{Gap, OwnChanges};
 use super::placeholders::in_schema;
@@ -13,7 +14,7 @@ use super::scope::Scope;
 use super::statements::qualified;
 use crate::attachment::later_triggers;
 use crate::pg::keeper::as_keeper;
-use crate::pg::table_lock::lock_all;
+use crate::pg::{catalog, subtransaction};
 use crate::{engines, error};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use pgrx::prelude::*;
@@ -29,10 +30,15 @@ pub struct Upgrade {
 }
 
 impl Upgrade {
-    pub fn rehearse(schema: &str) -> Upgrade {
+    pub fn rehearse(schema: &str, budget: &mut LockBudget) -> Upgrade {
         let module = registry::require(schema).module;
         let parts = prepare(module, schema).unwrap_or_default();
-        let expected = defined(module, schema, parts);
+        let expected = intact(module, schema, parts).unwrap_or_else(|| {
+            subtransaction::rehearse(|| {
+                budget.lock(rehearsal_lock(module).as_slice());
+                budget.within(|| rehearsed(module, schema, parts))
+            })
+        });
         let (ours, found) = (
             Former::recorded(schema).without_theirs(expected.clone()),
             describe(schema),
@@ -66,10 +72,20 @@ impl Upgrade {
     }
 }
 
+/// Returns the lock that a rehearsal needs for its foreign keys and triggers on `auth.users`.
+fn rehearsal_lock(module: &Module) -> Option<(Oid, LOCKMODE)> {
+    let users = catalog::find_named(c"auth", c"users").filter(|_| module.name != IDENTITY.name)?;
+    Some((users, pg_sys::ShareRowExclusiveLock as LOCKMODE))
+}
+
 /// Locks all relations that the upgrades change, together with `others`.
-pub fn lock<'a>(upgrades: impl Iterator<Item = &'a Upgrade>, others: &'a [(Oid, LOCKMODE)]) {
+pub fn lock<'a>(
+    upgrades: impl Iterator<Item = &'a Upgrade>,
+    others: &'a [(Oid, LOCKMODE)],
+    budget: &mut LockBudget,
+) {
     let locks = upgrades.flat_map(|upgrade| &upgrade.locks).chain(others);
-    lock_all(&locks.copied().collect::<Vec<_>>());
+    budget.lock(&locks.copied().collect::<Vec<_>>());
 }
 
 /// Returns the relations that will change and those to which new foreign keys refer, each with the strongest lock that
@@ -128,17 +144,20 @@ fn find(relation: &str) -> Option<Oid> {
 /// Brings the engines and every installed module to this version.
 pub fn upgrade() {
     let own_tables = later_triggers::locks(&engines::all());
+    let mut budget = LockBudget::of_caller();
     let upgrades = as_keeper(|| {
         let upgrades = Vec::from_iter(
             registry::schemas()
                 .iter()
-                .map(|schema| Upgrade::rehearse(schema)),
+                .map(|schema| Upgrade::rehearse(schema, &mut budget)),
         );
-        lock(upgrades.iter(), &own_tables);
+        lock(upgrades.iter(), &own_tables, &mut budget);
         upgrades
     });
-    // Writers lock a table before its side tables, so the engines' steps come after the modules' locks.
-    migration::migrate_engines();
-    as_keeper(|| upgrades.into_iter().for_each(Upgrade::run));
-    later_triggers::add(&engines::all());
+    budget.within(|| {
+        // Writers lock a table before its side tables, so the engines' steps come after the modules' locks.
+        migration::migrate_engines();
+        as_keeper(|| upgrades.into_iter().for_each(Upgrade::run));
+        later_triggers::add(&engines::all());
+    });
 }

@@ -1,0 +1,37 @@
+//! Spreads the caller's `lock_timeout` over all waits of an upgrade. The work between the waits does not count.
+
+use crate::pg::catalog;
+use crate::pg::context::with_settings;
+use crate::pg::table_lock::lock_all;
+use pgrx::pg_sys::{LOCKMODE, Oid};
+use std::time::{Duration, Instant};
+
+pub struct LockBudget {
+    /// `None` is no limit.
+    left: Option<Duration>,
+}
+
+impl LockBudget {
+    pub fn of_caller() -> LockBudget {
+        let timeout =
+            "SELECT setting::int8 FROM pg_settings WHERE name = 'lock_timeout' AND setting <> '0'";
+        let milliseconds = catalog::values::<i64>(timeout, &[]).pop();
+        LockBudget {
+            left: milliseconds.map(|all| Duration::from_millis(all.unsigned_abs())),
+        }
+    }
+
+    /// Locks the relations, and takes the wait off the budget.
+    pub fn lock(&mut self, relations: &[(Oid, LOCKMODE)]) {
+        let start = Instant::now();
+        self.within(|| lock_all(relations));
+        self.left = self.left.map(|left| left.saturating_sub(start.elapsed()));
+    }
+
+    /// Runs `work` with the rest of the budget as its `lock_timeout`.
+    pub fn within<T>(&self, work: impl FnOnce() -> T) -> T {
+        // 0 would mean no limit.
+        let timeout = self.left.map_or(0, |left| left.as_millis().max(1));
+        with_settings(&[(c"lock_timeout", &timeout.to_string())], work)
+    }
+}
