@@ -21,7 +21,17 @@ CREATE TABLE likes (post_id int);
 SELECT community_core.create_counter('likes', 'post_id', '"Own Posts"', 'likes');
 SELECT test.equal(string_agg(task, ', '), $$SELECT * FROM community_core.verify_counters('public."Own Posts"')$$)
 FROM community_core.maintenance_tasks() AS task WHERE task LIKE '%verify_counters%';
+CREATE VIEW left_out AS
+SELECT string_agg(concat_ws(': ', level, detail, hint), ', ') FROM community_core.status() WHERE object LIKE 'tables of %';
+SELECT test.equal((TABLE left_out), 'warn: maintain() acts as case_keeper, and leaves out shop.posts: GRANT case_shop_owner TO case_keeper');
 
 SET ROLE case_shop_owner;
 SELECT test.equal(string_agg(object || ' ' || level, ', '), 'shop.posts.likes ok') FROM community_core.status() WHERE check_name = 'counter_drift';
+
+RESET ROLE;
+GRANT case_shop_owner TO case_keeper;
+CREATE TABLE journal (id bigint PRIMARY KEY);
+SELECT community_core.create_audit_log('journal');
+SELECT test.equal((TABLE left_out),
+    'warn: maintain() acts as case_keeper, and leaves out public.journal: ALTER TABLE public.journal OWNER TO case_keeper, for each of them.');
 ROLLBACK;
