@@ -39,14 +39,13 @@ pub enum Call {
 /// counters have one parent, and the caller owns both tables.
 pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Counter>, call: Call) {
     let owner = catalog::owner(&open(child));
-    let new = Counters {
+    let mut new = Counters {
         counters,
         partition_of: None,
     };
     check::require(child, &new);
-    let counters = &new.counters;
     as_owner(owner, || {
-        for counter in counters {
+        for counter in &new.counters {
             require_zero_default(counter, child, parent, call);
             advice::warn_of_writers(counter, child, parent);
             if call == Call::Rollup {
@@ -57,14 +56,20 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Counter>, c
     maintain::flush(child);
     lock(child, parent);
     let mut spec = counters_of(child);
-    for new in counters {
+    for new in &mut new.counters {
         refuse_second_counter(new, child, parent);
         // A parent that does not exist was renamed.
-        spec.counters.retain(|old| {
-            old.column != new.column
-                || (old.parent != new.parent && find_table(&old.parent).is_some())
-        });
+        let is_replaced = |old: &mut Counter| {
+            old.column == new.column
+                && (old.parent == new.parent || find_table(&old.parent).is_none())
+        };
+        let replaced = spec.counters.extract_if(.., is_replaced).last();
+        // The released calls have no argument for these choices.
+        if let Some(old) = replaced.filter(|_| call == Call::Counter) {
+            (new.protect, new.at_commit) = (old.protect, old.at_commit);
+        }
     }
+    let counters = &new.counters;
     spec.counters.extend(counters.iter().cloned());
     // Attaching a counter again must not look like a change.
     spec.counters
