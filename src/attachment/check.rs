@@ -1,6 +1,7 @@
 //! The one check of an attachment. Create calls, the commit of a migration, `attachments()` and `status()` all use it.
 
 use super::kind::{Engine, Kind};
+use super::later_triggers;
 use super::names::{Memory, Names};
 use super::problem::{Check, Level, Problem};
 use super::store::Attachment;
@@ -98,7 +99,10 @@ fn run(check: &mut Check, engine: &Engine, spec: &dyn Kind, is_creating: bool) {
 /// Finds missing and disabled triggers, on the table and on its partitions.
 fn triggers(check: &mut Check, part: &Attachment) {
     let mut wanted = part.spec.triggers();
-    wanted.retain(|one| !one.is_optional || part.triggers.iter().any(|own| own.name == one.name));
+    if !later_triggers::are_expected() {
+        wanted
+            .retain(|one| !one.is_optional || part.triggers.iter().any(|own| own.name == one.name));
+    }
     for definition in &wanted {
         let found = part.triggers.iter().find(|one| one.name == definition.name);
         let is_enabled = found.map(|trigger| trigger.is_enabled);

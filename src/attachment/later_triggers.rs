@@ -12,6 +12,11 @@ SELECT format('ALTER TABLE ONLY %s %s TRIGGER %I', tgrelid::regclass,
               CASE tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE REPLICA' END, $2)
 FROM pg_trigger WHERE oid = $1 AND tgenabled <> 'O'";
 
+/// Checks whether the database was created or upgraded by a release that has these triggers. Earlier ones lack this table.
+pub fn are_expected() -> bool {
+    catalog::find_named(c"community_state", c"catch_up").is_some()
+}
+
 /// Returns the locks that [`add`] needs.
 pub fn locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
     let mode = pg_sys::ShareRowExclusiveLock as LOCKMODE;

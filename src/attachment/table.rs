@@ -46,13 +46,14 @@ const PRIMARY_KEY: &str = "
 SELECT a.attname::text FROM pg_constraint c JOIN pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = ANY (c.conkey)
 WHERE c.conrelid = $1 AND c.contype = 'p' ORDER BY array_position(c.conkey, a.attnum)";
 
-/// An application's BEFORE INSERT trigger may fill any column.
+/// A BEFORE INSERT trigger of the application or of a protected rollup may fill any column.
 const REQUIRED: &str = "
 SELECT attname::text FROM pg_attribute
 WHERE attrelid = $1 AND attnum > 0 AND attnotnull AND NOT atthasdef AND attidentity = ''
   AND (SELECT typdefault FROM pg_type WHERE oid = atttypid) IS NULL
   AND NOT EXISTS (SELECT FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid
-                  WHERE t.tgrelid = $1 AND t.tgtype & 7 = 7 AND f.pronamespace <> to_regnamespace('community_core'))";
+                  WHERE t.tgrelid = $1 AND t.tgtype & 7 = 7
+                    AND (f.pronamespace <> to_regnamespace('community_core') OR f.proname = 'maintain_new_parent'))";
 
 const IS_PART: &str = "SELECT true FROM pg_inherits WHERE inhrelid = $1";
 

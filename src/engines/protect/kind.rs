@@ -3,11 +3,21 @@
 use super::spec::Protection;
 use crate::attachment::kind::{Engine, Kind};
 use crate::attachment::names::Names;
-use crate::attachment::problem::Check;
+use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
+use crate::pg::catalog::latest;
 
 const FUNCTION: &str = "protect_row";
+
+/// Finds a role that may insert into table $1 without its owner's privileges. `service_role` counts only if $2.
+const HAS_CLIENT: &str = "
+SELECT true FROM pg_class c, pg_roles r
+WHERE c.oid = $1 AND r.rolname !~ '^pg_' AND NOT pg_has_role(r.oid, c.relowner, 'USAGE')
+  AND has_any_column_privilege(r.oid, c.oid, 'INSERT')
+  AND (NOT c.relrowsecurity OR r.rolbypassrls OR EXISTS (SELECT FROM pg_policy WHERE polrelid = $1 AND polcmd IN ('a', '*')))
+  AND ($2 OR pg_has_role(r.oid, to_regrole('service_role'), 'USAGE') IS NOT TRUE)
+LIMIT 1";
 
 impl Kind for Protection {
     fn engine() -> &'static Engine {
@@ -37,7 +47,23 @@ impl Kind for Protection {
     }
 
     /// A column of any type can be protected. PostgreSQL itself protects a generated one.
-    fn problems(&self, _check: &mut Check) -> Option<()> {
+    fn problems(&self, check: &mut Check) -> Option<()> {
+        if !check.wants_warnings {
+            return Some(());
+        }
+        let table = check.table;
+        for name in table.required_columns() {
+            let needs_default =
+                self.columns().any(|own| *own == name) && !self.immutable.contains(&name);
+            let arguments = [table.oid.into(), self.maintained.contains(&name).into()];
+            if needs_default && !latest::<bool>(HAS_CLIENT, &arguments).is_empty() {
+                let text = format!(
+                    "column \"{name}\" of {} is NOT NULL and has no default, so a client's INSERT fails",
+                    table.name
+                );
+                check.note(text, Level::Warns);
+            }
+        }
         Some(())
     }
 
