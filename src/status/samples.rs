@@ -22,46 +22,32 @@ pub fn retention() -> Vec<Row> {
         rows.extend(row::query(include_str!("retention_due.sql"), &arguments));
         if let Some(statement) = due.missing_index {
             let detail = "the age column has no index, so maintain() reads the whole table, and status() only a sample";
-            rows.push(missing_index(policy.clone(), detail.to_owned(), statement));
+            rows.extend(missing_index(&policy, detail, &statement));
         }
     }
     rows
 }
 
 pub fn counters() -> Vec<Row> {
-    let missing = counter::unindexed::of_caller();
-    let mut drifts = counter::drift(SAMPLED_PARENTS, &missing);
+    let (mut drifts, unindexed) = counter::sample::indexed(SAMPLED_PARENTS);
     drifts.sort();
-    let sampled = drifts.into_iter().map(|(parent, column, sampled, wrong)| {
-        let table = crate::pg::catalog::quote_literal(&parent);
-        (
-            "counter_drift".to_owned(),
-            Some(format!("{parent}.{column}")),
-            if wrong == 0 { "ok" } else { "error" }.to_owned(),
-            Some(wrong.into()),
-            Some("rows".to_owned()),
-            Some(format!("{wrong} of {sampled} sampled parents are wrong")),
-            (wrong > 0).then(|| format!("SELECT community_core.recount_counters({table})")),
-        )
-    });
-    let skipped = missing.into_iter().map(|index| {
+    let sampled = drifts
+        .into_iter()
+        .flat_map(|(parent, column, sampled, wrong)| {
+            let arguments = [parent.into(), column.into(), sampled.into(), wrong.into()];
+            row::query(include_str!("counter_drift.sql"), &arguments)
+        });
+    let skipped = unindexed.into_iter().flat_map(|rollup| {
         let detail = format!(
             "the key of {} has no index, so maintain() reads that whole table, and status() samples no parent",
-            index.child
+            rollup.child
         );
-        missing_index(format!("{}.{}", index.parent, index.column), detail, index.statement)
+        missing_index(&rollup.title, &detail, &rollup.statement)
     });
     sampled.chain(skipped).collect()
 }
 
-fn missing_index(object: String, detail: String, statement: String) -> Row {
-    (
-        "index".to_owned(),
-        Some(object),
-        "warn".to_owned(),
-        Some(1.into()),
-        Some("indexes".to_owned()),
-        Some(detail),
-        Some(statement),
-    )
+fn missing_index(object: &str, detail: &str, statement: &str) -> Vec<Row> {
+    let arguments = [object.into(), detail.into(), statement.into()];
+    row::query(include_str!("missing_index.sql"), &arguments)
 }

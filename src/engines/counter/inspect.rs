@@ -68,15 +68,18 @@ pub fn lock(child: &Table, spec: &Counters) -> bool {
     tables.into_iter().all(lookup::is_table)
 }
 
-/// Calls `work` as their owner for the counters of [`of_caller`] that `is_wanted` accepts.
+/// Calls `work` as their owner for the counters of [`of_caller`] that `is_wanted` accepts. Both run under the locks.
 fn each(
     parent: Option<pg_sys::Oid>,
-    is_wanted: fn(&Counter) -> bool,
+    mut is_wanted: impl FnMut(&Table, &Counter) -> bool,
     mut work: impl FnMut(&Group),
 ) {
     for (child, mut spec) in of_caller(parent) {
-        spec.counters.retain(is_wanted);
-        if !spec.counters.is_empty() && lock(&child, &spec) {
+        if !lock(&child, &spec) {
+            continue;
+        }
+        spec.counters.retain(|counter| is_wanted(&child, counter));
+        if !spec.counters.is_empty() {
             maintain::flush(child.oid);
             as_owner(child.owner, || {
                 groups(&spec, &open(child.oid)).iter().for_each(&mut work)
@@ -86,10 +89,19 @@ fn each(
 }
 
 /// As [`each`], without the rollups that wait for `validate_rollups` or for the recount of an upgrade.
-pub fn each_counted(parent: Option<pg_sys::Oid>, mut work: impl FnMut(&Group)) {
+pub fn each_counted(parent: Option<pg_sys::Oid>, work: impl FnMut(&Group)) {
+    each_counted_if(parent, |_, _| true, work);
+}
+
+/// As [`each_counted`]. `is_wanted` also sees the rollups that wait.
+pub fn each_counted_if(
+    parent: Option<pg_sys::Oid>,
+    mut is_wanted: impl FnMut(&Table, &Counter) -> bool,
+    mut work: impl FnMut(&Group),
+) {
     each(
         parent,
-        |counter| !counter.pending,
+        |child, counter| is_wanted(child, counter) && !counter.pending,
         |group| {
             if !awaits_recount(&group.parent) {
                 work(group);
@@ -116,7 +128,7 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
     let mut corrected = 0;
     each(
         parent,
-        |_| true,
+        |_, _| true,
         |group| {
             let (left, parents) = (
                 at_most.map(|at_most| (at_most - corrected).max(0)),

@@ -22,9 +22,9 @@ mod registry;
 mod request;
 mod resolve;
 mod rollups;
+pub mod sample;
 pub mod spec;
 mod target;
-pub mod unindexed;
 pub mod validate;
 
 use self::spec::{Counter, CounterKind};
@@ -261,32 +261,7 @@ fn counter_drift(
     if parents < 1 {
         error::raise(errors::bad_sample(parents));
     }
-    TableIterator::new(drift(parents, &[]))
-}
-
-/// Returns the rows of `counter_drift`, without those that would need one of the `missing` indexes.
-pub fn drift(parents: i32, missing: &[unindexed::Missing]) -> Vec<(String, String, i64, i64)> {
-    let mut all = Vec::new();
-    inspect::each_counted(None, |group| {
-        // As a constant, the share tells the planner how small the sample is.
-        // It has about 100 children for each of the parents at most.
-        let share = "SELECT 100::float8 * $3 / greatest(p.reltuples::float8, c.reltuples / 100, $3)
-                     FROM pg_class p, pg_class c WHERE p.oid = $1 AND c.oid = $2";
-        let (parent, child) = (group.parent_oid.into(), group.child_oid.into());
-        let percent = catalog::values(share, &[parent, child, parents.into()]).pop();
-        if missing.iter().any(|index| index.is_for(group)) {
-            return;
-        }
-        catalog::rows(&group.drift(percent.unwrap_or(100.0)), &[], |row| {
-            let looked_at = row.get::<i64>(1)?.unwrap_or_default();
-            for (i, figure) in group.figures.iter().enumerate() {
-                let wrong = row.get::<i64>(i + 2)?.unwrap_or_default();
-                all.push((group.parent.clone(), figure.name.clone(), looked_at, wrong));
-            }
-            Ok(())
-        });
-    });
-    all
+    TableIterator::new(sample::all(parents))
 }
 
 #[pg_extern(volatile, parallel_unsafe)]
