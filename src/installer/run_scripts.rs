@@ -8,6 +8,7 @@ use super::existing::{Existing, RULES, code};
 use super::kind::Kind;
 use super::placeholders::{self, Names, search_path};
 use super::registry::run;
+use crate::engines::counter::exact::ExactCalls;
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::parser::{Kind as Command, Statement, split};
@@ -41,6 +42,7 @@ impl Run<'_> {
             (c"default_table_access_method", "heap"),
             (c"row_security", "on"),
         ];
+        let _exact = ExactCalls::begin();
         let topics = module.topics(parts);
         let (mut tables, mut private_tables) = (Vec::new(), Vec::new());
         let mut routines = self.routine_names();

@@ -1,5 +1,6 @@
 //! Creates and drops counters.
 
+use super::exact::ExactCalls;
 use super::recount::{self, require_latest};
 use super::registry::{self, counters_of};
 use super::resolve::{constant_default, find_table, groups};
@@ -65,7 +66,7 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Counter>, c
         };
         let replaced = spec.counters.extract_if(.., is_replaced).last();
         // The released calls have no argument for these choices.
-        if let Some(old) = replaced.filter(|_| call == Call::Counter) {
+        if let Some(old) = replaced.filter(|_| call == Call::Counter && !ExactCalls::are_on()) {
             (new.protect, new.at_commit) = (old.protect, old.at_commit);
         }
     }

@@ -9,6 +9,7 @@ mod advice;
 mod attach;
 mod changes;
 mod checks;
+pub mod exact;
 mod figure;
 mod group;
 mod indexes;
