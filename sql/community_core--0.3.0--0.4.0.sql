@@ -76,6 +76,7 @@ CREATE OR REPLACE FUNCTION "account_deleted"(
 STRICT STABLE
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'account_deleted_wrapper';
+CREATE OR REPLACE FUNCTION after_create() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', 'after_create_wrapper';
 CREATE OR REPLACE FUNCTION after_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', 'after_ddl_wrapper';
 CREATE OR REPLACE FUNCTION "apply_retention_batch"(
 	"target" regclass,
@@ -202,16 +203,13 @@ AS 'MODULE_PATHNAME', 'automod_verdict_wrapper';
 CREATE OR REPLACE FUNCTION before_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', 'before_ddl_wrapper';
 CREATE EVENT TRIGGER community_core_before_drop_trigger ON ddl_command_start
     WHEN TAG IN ('DROP TRIGGER') EXECUTE FUNCTION @extschema@.before_ddl();
-CREATE EVENT TRIGGER community_core_after_create_trigger ON ddl_command_end
-    WHEN TAG IN ('CREATE TRIGGER') EXECUTE FUNCTION @extschema@.after_ddl();
-ALTER EVENT TRIGGER community_core_after_create_trigger ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_before_ddl ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_before_drop_trigger ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_after_ddl ENABLE ALWAYS;
 COMMENT ON FUNCTION before_ddl() IS
 'Event trigger function. Notes the objects that the engines of the affected tables name. Errors: 0A000 DETACH PARTITION CONCURRENTLY, 2BP01 the statement breaks an engine.';
 COMMENT ON FUNCTION after_ddl() IS
-'Event trigger function. Gives engines the present names, equips partitions and corrects figures. In a restore, revokes default privileges on the objects of engines and modules. Error at the commit: 2BP01 the transaction leaves an engine broken.';
+'Event trigger function. Gives engines the present names, equips partitions and corrects figures. Error at the commit: 2BP01 the transaction leaves an engine broken.';
 COMMENT ON FUNCTION attachments(regclass) IS
 $$Lists the engines that use a table.
 
@@ -2054,6 +2052,65 @@ Errors:
 Example:
 SELECT * FROM community_core.erase_audit_actor('7');
 $$;
+COMMENT ON FUNCTION verify_audit_since(text) IS
+$$Verifies what was sealed after a checkpoint, and that the chains continue it.
+
+The time depends on the number of new entries, and not on the size of the logs. It does not read older entries, and does
+not look for entries without a seal.
+
+Arguments:
+- checkpoint: A text that `audit_checkpoint` returned earlier. The caller must own or audit the logs that it names.
+
+Returns: One row for each fault, as `verify_audit` does.
+
+Errors:
+- 22004: `checkpoint` is NULL.
+- 22023: The checkpoint is invalid or empty.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+INSERT INTO staff_actions VALUES (3, NULL, 'refund');
+SELECT count(*) AS faults FROM community_core.verify_audit_since(:'checkpoint');
+$$;
+COMMENT ON FUNCTION export_audit_since(regclass, text) IS
+$$Exports what was sealed after a checkpoint, in the format of `export_audit`.
+
+Each chain and lane begins behind its line of the checkpoint, or at its start if it has none.
+
+Arguments:
+- log: A log that the caller owns or audits.
+- checkpoint: A text that `audit_checkpoint` returned earlier.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The checkpoint is invalid, or has no line about the log.
+- 42501: The caller neither owns nor audits the table.
+- 55000: The table is not an audit log.
+
+Example:
+SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
+SELECT count(*) AS lines FROM community_core.export_audit_since('staff_actions', :'checkpoint');
+$$;
+COMMENT ON FUNCTION seal_audit_note(regclass, text) IS
+$$Seals a note in your own words into an audit log, such as the reason why commits were lost.
+
+A checkpoint that the log does not continue still fails, and both verifiers quote the latest note since its date. The call
+also moves the sequence of the log's key behind its entries, as a logical copy needs. A note cannot be erased.
+
+Arguments:
+- log: A log of the caller.
+- note: The text, of at most 10,000 bytes.
+
+Errors:
+- 22004: A required argument is NULL.
+- 22023: The note is empty or too long.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log, or is still subscribed to another one.
+
+Example:
+SELECT community_core.seal_audit_note('staff_actions', 'The standby was promoted, and lacked the last 3 seconds.');
+SELECT erasure ->> 'text' AS note FROM staff_actions_seal WHERE chain = '~notes';
+$$;
 CREATE OR REPLACE PROCEDURE cut_audit_log(log regclass, before timestamptz DEFAULT NULL)
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -2249,65 +2306,6 @@ Errors:
 Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');
 $$;
-COMMENT ON FUNCTION verify_audit_since(text) IS
-$$Verifies what was sealed after a checkpoint, and that the chains continue it.
-
-The time depends on the number of new entries, and not on the size of the logs. It does not read older entries, and does
-not look for entries without a seal.
-
-Arguments:
-- checkpoint: A text that `audit_checkpoint` returned earlier. The caller must own or audit the logs that it names.
-
-Returns: One row for each fault, as `verify_audit` does.
-
-Errors:
-- 22004: `checkpoint` is NULL.
-- 22023: The checkpoint is invalid or empty.
-
-Example:
-SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
-INSERT INTO staff_actions VALUES (3, NULL, 'refund');
-SELECT count(*) AS faults FROM community_core.verify_audit_since(:'checkpoint');
-$$;
-COMMENT ON FUNCTION export_audit_since(regclass, text) IS
-$$Exports what was sealed after a checkpoint, in the format of `export_audit`.
-
-Each chain and lane begins behind its line of the checkpoint, or at its start if it has none.
-
-Arguments:
-- log: A log that the caller owns or audits.
-- checkpoint: A text that `audit_checkpoint` returned earlier.
-
-Errors:
-- 22004: A required argument is NULL.
-- 22023: The checkpoint is invalid, or has no line about the log.
-- 42501: The caller neither owns nor audits the table.
-- 55000: The table is not an audit log.
-
-Example:
-SELECT community_core.audit_checkpoint('staff_actions') AS checkpoint \gset
-SELECT count(*) AS lines FROM community_core.export_audit_since('staff_actions', :'checkpoint');
-$$;
-COMMENT ON FUNCTION seal_audit_note(regclass, text) IS
-$$Seals a note in your own words into an audit log, such as the reason why commits were lost.
-
-A checkpoint that the log does not continue still fails, and both verifiers quote the latest note since its date. The call
-also moves the sequence of the log's key behind its entries, as a logical copy needs. A note cannot be erased.
-
-Arguments:
-- log: A log of the caller.
-- note: The text, of at most 10,000 bytes.
-
-Errors:
-- 22004: A required argument is NULL.
-- 22023: The note is empty or too long.
-- 42501: The caller does not own the table.
-- 55000: The table is not an audit log, or is still subscribed to another one.
-
-Example:
-SELECT community_core.seal_audit_note('staff_actions', 'The standby was promoted, and lacked the last 3 seconds.');
-SELECT erasure ->> 'text' AS note FROM staff_actions_seal WHERE chain = '~notes';
-$$;
 CREATE OR REPLACE FUNCTION "benchmark_changed"()
 	RETURNS TRIGGER
 	LANGUAGE c
@@ -2330,7 +2328,8 @@ Arguments:
 - consent: A table with `user_id`, `category text` and `enabled boolean`. NULL means `consent_preferences` in the
   benchmark's schema.
 - watch: The tables of the source, as `{"table": "column with the person's id"}`. Without it, every refresh reads the
-  whole source, and only a withdrawn consent takes effect before the next refresh.
+  whole source, and only a withdrawn consent takes effect before the next refresh. A change in a table that it leaves
+  out takes effect at the first refresh of the next day.
 - minimum, maximum: The range of the value. Figures are rounded to 1 % of it, and values outside it do not count.
 - band: The number of contributors is rounded down to a multiple of it. NULL means k.
 
@@ -2371,11 +2370,12 @@ $$;
 COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
 $$Brings a benchmark up to date with the changes since the last refresh.
 
-It says how many people the source has in several groups, if there are any.
+It says how many people the source has in several groups or with several equally late rows, if there are any.
 
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
-- full: Reads the whole source again.
+- full: Reads the whole source again. The first refresh of each day (UTC) does so by itself if the source reads the clock,
+  a function that is not immutable, or a table that `watch` leaves out.
 
 Returns: False, with a notice, while another session refreshes the benchmark. False, with a warning, if its source is
 gone.
@@ -3789,6 +3789,12 @@ COMMENT ON FUNCTION upgrade_modules() IS
 'Internal. The last step of ALTER EXTENSION UPDATE: brings every installed module to this version. If one fails, nothing is upgraded. Volatile. Errors: those of install_module. Example: SELECT community_core.upgrade_modules()';
 COMMENT ON FUNCTION update_updated_at_column() IS
 'Row trigger BEFORE UPDATE: sets updated_at to now(), except where the counter engine keeps a counter. Error: 42703.';
+CREATE EVENT TRIGGER community_core_after_create ON ddl_command_end
+    WHEN TAG IN ('CREATE TABLE', 'ALTER TABLE', 'CREATE VIEW', 'CREATE FUNCTION', 'CREATE PROCEDURE')
+    EXECUTE FUNCTION @extschema@.after_create();
+ALTER EVENT TRIGGER community_core_after_create ENABLE ALWAYS;
+COMMENT ON FUNCTION after_create() IS
+'Event trigger function. In a restore, revokes default privileges on a new object of an engine or a module. Errors: None.';
 DO $$
 DECLARE
     routine regprocedure;
