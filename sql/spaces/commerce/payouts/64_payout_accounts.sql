@@ -121,7 +121,7 @@ CREATE INDEX payout_jobs_payout_account_id_idx ON payout_jobs (payout_account_id
 CREATE INDEX payout_jobs_open_idx ON payout_jobs (payout_account_id, scheduled_for, id)
     WHERE status IN ('queued', 'processing');
 CREATE INDEX payout_jobs_scheduled_for_idx ON payout_jobs (scheduled_for) WHERE status IN ('queued', 'processing');
-CREATE INDEX payout_jobs_sent_idx ON payout_jobs (first_sent_at)
+CREATE INDEX payout_jobs_sent_idx ON payout_jobs (payout_account_id)
     WHERE status IN ('queued', 'processing', 'dead') AND first_sent_at IS NOT NULL;
 CREATE INDEX payout_jobs_dead_idx ON payout_jobs (processed_at) WHERE status = 'dead';
 CREATE INDEX payout_jobs_processed_at_idx ON payout_jobs (processed_at);

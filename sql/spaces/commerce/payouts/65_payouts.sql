@@ -52,10 +52,10 @@ COMMENT ON FUNCTION may_send_payout(timestamptz, text, timestamptz) IS
 
 CREATE OR REPLACE VIEW @private@.waiting_payout_jobs WITH (security_invoker) AS
     SELECT j.id, j.payout_account_id, j.status, j.scheduled_for,
-           CASE WHEN j.payout_account_id NOT IN (
-                    SELECT o.payout_account_id FROM payout_jobs o
-                    WHERE o.status IN ('queued', 'processing') AND o.attempts > 0 AND o.first_sent_at IS NOT NULL
-                      AND NOT may_send_payout(o.first_sent_at, o.external_id, now()))
+           CASE WHEN NOT EXISTS (
+                    SELECT FROM payout_jobs o
+                    WHERE o.payout_account_id = j.payout_account_id AND o.status IN ('queued', 'processing') AND o.attempts > 0
+                      AND o.first_sent_at IS NOT NULL AND NOT may_send_payout(o.first_sent_at, o.external_id, now()))
                 THEN greatest(j.scheduled_for, j.available_at) END AS due_at,
            greatest(j.scheduled_for, j.available_at) AS ready_at, j.first_sent_at, j.external_id
     FROM payout_jobs j JOIN payout_accounts a ON a.id = j.payout_account_id
