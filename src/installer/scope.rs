@@ -10,10 +10,12 @@ use crate::pg::catalog::{self, quote_ident};
 use std::collections::HashSet;
 
 /// Reading a table of up to 256 kB takes no longer than changing its definition.
+/// OFFSET keeps the planner from measuring, and so locking, a table of the same name in another schema.
 const LARGE_TABLES: &str = "
-SELECT c.relname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = ANY ($2)
-  AND (c.relkind = 'p' OR c.relkind = 'r' AND pg_relation_size(c.oid) > 256 * 1024)";
+SELECT relname::text FROM (
+    SELECT c.oid, c.relname, c.relkind FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+    WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = ANY ($2) OFFSET 0) AS c
+WHERE (relkind = 'p' OR relkind = 'r' AND pg_relation_size(oid) > 256 * 1024)";
 
 /// The default is that of an installation or repair, which may change everything.
 #[derive(Default)]

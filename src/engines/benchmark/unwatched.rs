@@ -7,7 +7,7 @@ use pgrx::pg_sys::Oid;
 
 /// Lists what the view $1 reads, also through other views: its tables, and a NULL for each function that is not immutable
 /// and for each view that reads the clock. PostgreSQL records no dependency on its own functions, so the view's text tells
-/// that. The clock as `observed_at` changes no figure.
+/// that. The clock as `observed_at` changes no figure. OFFSET keeps the planner from reading the text of other views.
 const INPUTS: &str = r"
 WITH RECURSIVE used (class, object) AS (
     SELECT 'pg_class'::regclass::oid, $1
@@ -15,7 +15,8 @@ WITH RECURSIVE used (class, object) AS (
     SELECT d.refclassid, d.refobjid FROM used
     JOIN pg_class c ON (c.tableoid, c.oid, c.relkind) = (class, object, 'v') JOIN pg_rewrite r ON r.ev_class = c.oid
     JOIN pg_depend d ON (d.classid, d.objid) = (r.tableoid, r.oid))
-SELECT CASE WHEN relkind <> 'v' THEN c.oid END FROM used JOIN pg_class c ON (c.tableoid, c.oid) = (class, object)
+SELECT CASE WHEN relkind <> 'v' THEN c.oid END FROM (
+    SELECT c.oid, c.relkind FROM used JOIN pg_class c ON (c.tableoid, c.oid) = (class, object) OFFSET 0) AS c
 WHERE CASE relkind WHEN 'v' THEN pg_get_viewdef(c.oid)
     ~ '\m(age\(|(now\(\)|(clock|statement|transaction)_timestamp\(\)|CURRENT_DATE|CURRENT_TIME|LOCALTIME)(?!\w* AS observed_at))'
     ELSE true END

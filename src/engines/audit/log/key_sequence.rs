@@ -6,12 +6,14 @@ use crate::pg::{catalog, latest_snapshot};
 use pgrx::pg_sys::{self, Oid};
 
 /// Finds the ascending sequence that column $2 of table $1 owns, if the table has pages. $3 asks for an unused one.
+/// OFFSET keeps the planner from asking about other sequences, which raises an error if the owner may not read them.
 const SEQUENCE: &str = "
-SELECT s.seqrelid FROM pg_attribute a
-JOIN pg_depend d ON (d.classid, d.refclassid, d.refobjid, d.refobjsubid) = ('pg_class'::regclass, 'pg_class'::regclass, $1, a.attnum)
-JOIN pg_sequence s ON s.seqrelid = d.objid AND s.seqincrement > 0
-WHERE a.attrelid = $1 AND a.attname = $2 AND pg_relation_size($1) > 0
-  AND CASE WHEN $3 THEN pg_sequence_last_value(s.seqrelid) IS NULL ELSE true END";
+SELECT seqrelid FROM (
+    SELECT s.seqrelid FROM pg_attribute a
+    JOIN pg_depend d ON (d.classid, d.refclassid, d.refobjid, d.refobjsubid) = ('pg_class'::regclass, 'pg_class'::regclass, $1, a.attnum)
+    JOIN pg_sequence s ON s.seqrelid = d.objid AND s.seqincrement > 0
+    WHERE a.attrelid = $1 AND a.attname = $2 AND pg_relation_size($1) > 0 OFFSET 0) AS own
+WHERE CASE WHEN $3 THEN pg_sequence_last_value(seqrelid) IS NULL ELSE true END";
 
 const ADVANCE: &str = "
 SELECT setval($1, last) FROM (SELECT max(<key>)::int8 FROM ONLY <log> l) AS keys (last), pg_sequence s
