@@ -4,7 +4,7 @@
 use super::catalog;
 use super::context::{SAFE_SEARCH_PATH, with_settings};
 use super::open_table::{self, Described, OpenTable};
-use super::plain::is_plain;
+use super::plain::{Author, is_plain};
 use super::row::Stored;
 use super::sent_rows::{Sending, SentRow, send};
 use super::shelf::Shelf;
@@ -133,7 +133,8 @@ impl DirectInsert {
                 && is_a(source.cast(), NodeTag::T_Result)
                 && (*source).lefttree.is_null()
                 && (*source.cast::<pg_sys::Result>()).resconstantqual.is_null();
-            (is_one_row && is_plain((*source).targetlist.cast())).then(|| (*source).targetlist)
+            (is_one_row && is_plain((*source).targetlist.cast(), Author::Engine))
+                .then(|| (*source).targetlist)
         }
     }
 

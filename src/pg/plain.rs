@@ -7,23 +7,34 @@ use pgrx::{PgList, PgRelation, pg_guard};
 use std::ffi::c_void;
 use std::ptr::null_mut;
 
-/// The plain functions that are not immutable. `to_jsonb` and its like are plain for arguments of PostgreSQL's own types.
-const CHANGING: [u32; 12] = [
+/// The plain functions that are not immutable.
+const CHANGING: [u32; 7] = [
     pg_sys::F_CLOCK_TIMESTAMP,
-    pg_sys::F_CONVERT_TO,
-    pg_sys::F_CURRENT_SETTING_TEXT,
-    pg_sys::F_CURRENT_SETTING_TEXT_BOOL,
     pg_sys::F_GEN_RANDOM_UUID,
-    pg_sys::F_JSONB_BUILD_ARRAY_ANY,
     pg_sys::F_NEXTVAL,
     pg_sys::F_NOW,
     pg_sys::F_PG_CURRENT_XACT_ID,
     pg_sys::F_STATEMENT_TIMESTAMP,
-    pg_sys::F_TO_JSONB,
     pg_sys::F_TRANSACTION_TIMESTAMP,
 ];
 
-const NODES: [NodeTag; 22] = [
+/// These are plain only for some arguments. So an engine's statement may call them, but not a table's definition.
+const OF_ENGINES: [u32; 4] = [
+    pg_sys::F_CONVERT_TO,
+    pg_sys::F_CURRENT_SETTING_TEXT,
+    pg_sys::F_JSONB_BUILD_ARRAY_ANY,
+    pg_sys::F_TO_JSONB,
+];
+
+/// The author of an expression.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Author {
+    /// It sets a safe search path if an argument has a type that is not PostgreSQL's own.
+    Engine,
+    Owner,
+}
+
+const NODES: [NodeTag; 20] = [
     NodeTag::T_ArrayCoerceExpr,
     NodeTag::T_ArrayExpr,
     NodeTag::T_BoolExpr,
@@ -32,7 +43,6 @@ const NODES: [NodeTag; 22] = [
     NodeTag::T_CaseTestExpr,
     NodeTag::T_CoalesceExpr,
     NodeTag::T_CoerceViaIO,
-    NodeTag::T_Const,
     NodeTag::T_FuncExpr,
     NodeTag::T_List,
     NodeTag::T_NextValueExpr,
@@ -42,7 +52,6 @@ const NODES: [NodeTag; 22] = [
     NodeTag::T_Param,
     NodeTag::T_RelabelType,
     NodeTag::T_RowExpr,
-    NodeTag::T_SQLValueFunction,
     NodeTag::T_ScalarArrayOpExpr,
     NodeTag::T_TargetEntry,
     NodeTag::T_Var,
@@ -50,49 +59,64 @@ const NODES: [NodeTag; 22] = [
 
 /// # Safety
 /// `node` is NULL, an analyzed expression, or a list of them.
-pub(super) unsafe fn is_plain(node: *mut Node) -> bool {
-    // SAFETY: as the caller says. Neither callback reads its context.
+pub(super) unsafe fn is_plain(node: *mut Node, mut author: Author) -> bool {
+    if node.is_null() {
+        return true;
+    }
+    let context = (&raw mut author).cast();
+    // SAFETY: the tag of a node tells its struct. Both callbacks read the context as an author.
     unsafe {
-        node.is_null()
-            || NODES.contains(&(*node).type_)
-                && !pg_sys::check_functions_in_node(node, Some(is_other_function), null_mut())
-                && !pg_sys::expression_tree_walker(node, Some(is_other_node), null_mut())
+        let is_plain_kind = match (*node).type_ {
+            NodeTag::T_Const => is_builtin((*node.cast::<pg_sys::Const>()).consttype),
+            NodeTag::T_SQLValueFunction => {
+                (*node.cast::<pg_sys::SQLValueFunction>()).op
+                    != pg_sys::SQLValueFunctionOp::SVFOP_CURRENT_SCHEMA
+            }
+            other => NODES.contains(&other),
+        };
+        is_plain_kind
+            && !pg_sys::check_functions_in_node(node, Some(is_other_function), context)
+            && !pg_sys::expression_tree_walker(node, Some(is_other_node), context)
     }
 }
 
 #[pg_guard]
-unsafe extern "C-unwind" fn is_other_node(node: *mut Node, _context: *mut c_void) -> bool {
-    // SAFETY: PostgreSQL passes a part of the expression.
-    unsafe { !is_plain(node) }
+unsafe extern "C-unwind" fn is_other_node(node: *mut Node, author: *mut c_void) -> bool {
+    // SAFETY: PostgreSQL passes a part of the expression, and the context of `is_plain`.
+    unsafe { !is_plain(node, *author.cast()) }
 }
 
 #[pg_guard]
-unsafe extern "C-unwind" fn is_other_function(function: Oid, _context: *mut c_void) -> bool {
-    // SAFETY: the functions of an analyzed expression exist.
-    let is_immutable = unsafe { pg_sys::func_volatile(function) } as u8 == b'i';
-    !(is_builtin(function) && is_immutable || CHANGING.contains(&function.to_u32()))
+unsafe extern "C-unwind" fn is_other_function(function: Oid, author: *mut c_void) -> bool {
+    // SAFETY: the functions of an analyzed expression exist, and the context is that of `is_plain`.
+    let (volatility, author) = unsafe { (pg_sys::func_volatile(function), *author.cast()) };
+    !(is_builtin(function) && volatility as u8 == b'i'
+        || CHANGING.contains(&function.to_u32())
+        || OF_ENGINES.contains(&function.to_u32()) && Author::Engine == author)
 }
 
 fn is_builtin(oid: Oid) -> bool {
     oid.to_u32() < pg_sys::FirstGenbkiObjectId
 }
 
-/// Checks columns, constraints, rules, triggers and indexes. Triggers that call one of the extension's functions
+/// Checks columns, defaults, constraints, rules, triggers and indexes. Triggers that call one of the extension's functions
 /// `own_triggers` do not count. Reading an index can run code of the table's owner.
 ///
 /// # Safety
 /// The relation is an ordinary table, open, and locked for writing.
 pub(super) unsafe fn is_plain_table(relation: pg_sys::Relation, own_triggers: &[&str]) -> bool {
-    // SAFETY: each array of the relation's description has the length that stands beside it. The constraints are copied
+    // SAFETY: each array of the relation's description has the length that stands beside it. The trees are copied
     // before anything reads the catalog, which can replace that description.
     unsafe {
         let table = PgRelation::from_pg(relation);
         let is_plain_column = |column: &pg_sys::FormData_pg_attribute| {
             column.attisdropped || is_builtin(column.atttypid) && column.attgenerated == 0
         };
-        let checks = (*(*relation).rd_att).constr.as_ref().map(|all| {
-            let tree = |i| pg_sys::stringToNode((*all.check.add(i)).ccbin).cast::<Node>();
-            Vec::from_iter((0..all.num_check as usize).map(tree))
+        let trees = (*(*relation).rd_att).constr.as_ref().map(|all| {
+            let checks = (0..all.num_check as usize).map(|i| (*all.check.add(i)).ccbin);
+            let defaults = (0..all.num_defval as usize).map(|i| (*all.defval.add(i)).adbin);
+            let read = |text| pg_sys::stringToNode(text).cast::<Node>();
+            Vec::from_iter(checks.chain(defaults).map(|text| read(text)))
         });
         let functions = (*relation).trigdesc.as_ref().map(|all| {
             let all = std::slice::from_raw_parts(all.triggers, all.numtriggers as usize);
@@ -107,7 +131,10 @@ pub(super) unsafe fn is_plain_table(relation: pg_sys::Relation, own_triggers: &[
         (*relation).rd_rules.is_null()
             && !(*(*relation).rd_rel).relispartition
             && table.tuple_desc().iter().all(is_plain_column)
-            && checks.into_iter().flatten().all(|check| is_plain(check))
+            && trees
+                .into_iter()
+                .flatten()
+                .all(|tree| is_plain(tree, Author::Owner))
             && functions.into_iter().flatten().all(is_own)
             && PgList::<()>::from_pg(pg_sys::RelationGetIndexList(relation))
                 .iter_oid()
@@ -129,11 +156,20 @@ unsafe fn is_plain_index(index: Oid) -> bool {
     // SAFETY: the index is open while it is read.
     unsafe {
         let index = pg_sys::index_open(index, lock);
+        let keys = (*(*index).rd_index).indnkeyatts as usize;
+        let families = std::slice::from_raw_parts((*index).rd_opfamily, keys);
         let is_fit = [pg_sys::BTREE_AM_OID, pg_sys::GIN_AM_OID].contains(&(*(*index).rd_rel).relam)
+            && families.iter().copied().all(is_builtin)
             && (*(*index).rd_index).indisvalid
             && !(*(*index).rd_index).indisexclusion
-            && is_plain(pg_sys::RelationGetIndexExpressions(index).cast())
-            && is_plain(pg_sys::RelationGetIndexPredicate(index).cast());
+            && is_plain(
+                pg_sys::RelationGetIndexExpressions(index).cast(),
+                Author::Owner,
+            )
+            && is_plain(
+                pg_sys::RelationGetIndexPredicate(index).cast(),
+                Author::Owner,
+            );
         pg_sys::index_close(index, lock);
         is_fit
     }

@@ -60,6 +60,17 @@ ALTER TABLE audit_log ADD CONSTRAINT own CHECK (has_safe_path()) NOT VALID;
 ALTER TABLE audit_log_seal ADD CONSTRAINT own CHECK (has_safe_path()) NOT VALID;
 SELECT test.equal(needs_sql(), true, 'a constraint with a function of the owner needs SQL');
 ALTER TABLE audit_log DROP CONSTRAINT own;
+CREATE TYPE mood AS ENUM ('calm', 'echo');
+CREATE FUNCTION compare(text, text) RETURNS int LANGUAGE sql RETURN bttextcmp($1, $2);
+CREATE OPERATOR CLASS own FOR TYPE text USING btree AS OPERATOR 3 =, FUNCTION 1 compare(text, text);
+CREATE INDEX own ON audit_log (origin own);
+SELECT test.equal(needs_sql(), true, 'so does an operator class');
+DROP INDEX own;
+ALTER TABLE audit_log ALTER origin SET DEFAULT to_jsonb('calm'::mood) ->> 0;
+SELECT test.equal(needs_sql(), true, 'and a default that can call a cast of the owner');
+ALTER TABLE audit_log ALTER origin SET DEFAULT current_schema;
+SELECT test.equal(needs_sql(), true, 'and one that reads the search path');
+ALTER TABLE audit_log ALTER origin DROP DEFAULT;
 CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'the trigger fired'; END $$;
 CREATE TRIGGER own AFTER INSERT ON audit_log FOR EACH STATEMENT EXECUTE FUNCTION refuse();
 SELECT test.fails('SELECT needs_sql()', 'P0001', 'the trigger fired');
@@ -78,7 +89,6 @@ SELECT test.fails('SELECT needs_sql()', '42501', 'permission denied');
 ALTER TABLE wallets OWNER TO CURRENT_USER;
 
 -- A cast to json can write to the same table while an entry is computed.
-CREATE TYPE mood AS ENUM ('calm', 'echo');
 CREATE TABLE moods (id serial PRIMARY KEY, mood mood);
 CREATE FUNCTION echo(mood mood) RETURNS json LANGUAGE plpgsql AS $$
 BEGIN
