@@ -5,7 +5,6 @@ use super::lookup::text;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
 use pgrx::{PgList, PgRelation, pg_guard};
 use std::ffi::c_void;
-use std::ptr::null_mut;
 
 /// The plain functions that are not immutable.
 const CHANGING: [u32; 7] = [

@@ -3,7 +3,7 @@
 use super::spec;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
-use crate::pg::subtransaction::attempt;
+use crate::pg::subtransaction::attempt_unless_locked;
 use pgrx::PgRelation;
 
 /// The names of the consent table's columns. They differ from the defaults after a rename.
@@ -57,7 +57,9 @@ impl Columns {
             column_type = catalog::type_name(category.type_oid, category.type_mod),
             enabled = quote_ident(&enabled.name),
         );
-        if !attempt(|| catalog::values::<bool>(&query, &[])).is_ok_and(|fits| fits == [true]) {
+        if !attempt_unless_locked(|| catalog::values::<bool>(&query, &[]))
+            .is_ok_and(|fits| fits == [true])
+        {
             error::raise(error::benchmark::impossible_category(
                 wanted,
                 &catalog::qualified_name(table),

@@ -6,7 +6,7 @@ use super::subject::IdType;
 use super::{figures, rest, series};
 use crate::error;
 use crate::pg::catalog::{self, run};
-use crate::pg::subtransaction::attempt;
+use crate::pg::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 use std::collections::BTreeMap;
 
@@ -89,7 +89,7 @@ impl Definition<'_> {
             run(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));
         }
         let convert = || run(&name.sql(&CONVERT_IDS.replace("<id>", &id_type.name())));
-        if name.id_type() != id_type && attempt(convert).is_err() {
+        if name.id_type() != id_type && attempt_unless_locked(convert).is_err() {
             error::raise(error::benchmark::other_ids(&name.view(), &id_type.name()));
         }
     }

@@ -4,7 +4,7 @@ use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::row::{Row, Stored};
 use crate::pg::statement::Statement;
-use crate::pg::subtransaction::attempt;
+use crate::pg::subtransaction::attempt_unless_locked;
 use crate::pg::{lookup, tree};
 use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, pg_sys};
@@ -137,6 +137,7 @@ impl Query {
             arguments.extend(new.arguments(&[*column]).unwrap_or_else(null));
         }
         // The predicate may name a schema that the writer cannot use. The value then counts as new.
-        attempt(|| with_settings(&[SAFE_SEARCH_PATH], || has_row(&arguments))).unwrap_or(false)
+        attempt_unless_locked(|| with_settings(&[SAFE_SEARCH_PATH], || has_row(&arguments)))
+            .unwrap_or(false)
     }
 }

@@ -7,7 +7,7 @@ use crate::engines::audit::log::erase::{erase_sealed, erase_unsealed};
 use crate::engines::audit::log::{Log, find, personal, seal};
 use crate::engines::audit::{access, recording};
 use crate::pg::catalog;
-use crate::pg::subtransaction::attempt;
+use crate::pg::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -43,9 +43,9 @@ fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
         .map(|reader| reader.timeline.aliases.clone())
         .unwrap_or_default();
     let tables = recording::with_partitions(table);
-    // A log that cannot be read stops no erasure from the others.
+    // A log that cannot be read stops no erasure from the others. A locked one does, since it may hold the values.
     let has_left = |log: &Oid| {
-        attempt(|| {
+        attempt_unless_locked(|| {
             reader::timeline(&Log::open(*log), &tables, &names)
                 .left
                 .is_some()

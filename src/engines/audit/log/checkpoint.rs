@@ -8,7 +8,7 @@ use super::scope::{Range, Scope};
 use super::shape::Shape;
 use super::{Log, find, table_name};
 use crate::error;
-use crate::pg::subtransaction::{attempt, message};
+use crate::pg::subtransaction::{attempt, attempt_unless_locked, message};
 use crate::pg::transaction;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -83,7 +83,8 @@ impl Checkpoint {
             && marks
                 .iter()
                 .any(|mark| mark.size > 0 && chain.is_none_or(|chain| chain == mark.chain))
-            && attempt(|| Shape::of(&Log::open(table)).has_untyped_entries).unwrap_or_default()
+            && attempt_unless_locked(|| Shape::of(&Log::open(table)).has_untyped_entries)
+                .unwrap_or_default()
         {
             own.push(name.to_string());
         }
@@ -132,7 +133,7 @@ impl Checkpoint {
 
 /// Returns the present name of a log, then its former ones.
 fn names(table: Oid) -> Vec<String> {
-    let former = attempt(|| note::former_names(&Log::open(table)));
+    let former = attempt_unless_locked(|| note::former_names(&Log::open(table)));
     [vec![table_name(table)], former.unwrap_or_default()].concat()
 }
 

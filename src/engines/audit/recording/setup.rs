@@ -13,7 +13,7 @@ use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::quote_qualified;
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::subtransaction::{attempt, is_about_values, message};
+use crate::pg::subtransaction::{attempt, attempt_unless_locked, is_about_values, message};
 use crate::pg::unpinned::{self, Write};
 use crate::pg::{invalidation, keeper, latest_snapshot, table_lock};
 use crate::settings;
@@ -136,7 +136,7 @@ fn note_start(table: &PgRelation, log: &Log) {
             keeper::as_owner(owner, || catalog::values::<bool>(&any_row, &[]))
         })
     };
-    if seal::is_in_use(log) || attempt(read).is_ok_and(|rows| !rows.is_empty()) {
+    if seal::is_in_use(log) || attempt_unless_locked(read).is_ok_and(|rows| !rows.is_empty()) {
         seal::note_of(
             owner,
             log,
