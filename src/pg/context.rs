@@ -107,6 +107,9 @@ pub fn with_settings<T>(settings: &[(&CStr, &str)], work: impl FnOnce() -> T) ->
         &STANDARD_SQL
     };
     for (name, value) in standard.iter().chain(settings) {
+        if is_known_to_be(name, value) {
+            continue;
+        }
         let value = CString::new(*value).unwrap_or_default();
         if is_set_to(name, &value) {
             continue;
@@ -129,14 +132,35 @@ pub fn with_settings<T>(settings: &[(&CStr, &str)], work: impl FnOnce() -> T) ->
     work()
 }
 
-/// Checks whether the setting has this value already, which costs less than to set it. Debian and Docker spell UTC `Etc/UTC`.
+/// Checks the settings of each recorded write by their variables, which costs less than to look them up. Debian and Docker
+/// spell UTC `Etc/UTC`.
+fn is_known_to_be(name: &CStr, value: &str) -> bool {
+    // SAFETY: reads backend state. The session has a time zone, whose name is NUL-terminated.
+    unsafe {
+        match (name.to_bytes(), value) {
+            (b"DateStyle", "ISO, MDY") => {
+                pg_sys::DateStyle == pg_sys::USE_ISO_DATES as i32
+                    && pg_sys::DateOrder == pg_sys::DATEORDER_MDY as i32
+            }
+            (b"TimeZone", "UTC") => {
+                let zone = pg_sys::pg_get_timezone_name(pg_sys::session_timezone);
+                [c"UTC", c"Etc/UTC"].contains(&CStr::from_ptr(zone))
+            }
+            (b"client_encoding", "UTF8") => {
+                pg_sys::pg_get_client_encoding() == pg_sys::pg_enc::PG_UTF8 as i32
+            }
+            _ => false,
+        }
+    }
+}
+
+/// Checks whether the setting has this value already, which costs less than to set it.
 fn is_set_to(name: &CStr, value: &CStr) -> bool {
     // SAFETY: GetConfigOption returns NULL for a setting that does not exist, or a NUL-terminated string that stays
     // valid until the setting changes.
     unsafe {
         let current = pg_sys::GetConfigOption(name.as_ptr(), true, false);
-        let current = (!current.is_null()).then(|| CStr::from_ptr(current));
-        current == Some(value) || (name, current, value) == (c"TimeZone", Some(c"Etc/UTC"), c"UTC")
+        !current.is_null() && CStr::from_ptr(current) == value
     }
 }
 

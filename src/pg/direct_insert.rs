@@ -108,7 +108,8 @@ impl DirectInsert {
             let row = columns.map(|columns| {
                 let columns = pg_sys::copyObjectImpl(columns.cast()).cast();
                 let described = pg_sys::CreateTupleDescCopyConstr(relation.rd_att);
-                let slot = pg_sys::MakeTupleTableSlot(described, &raw const pg_sys::TTSOpsVirtual);
+                let slot =
+                    pg_sys::MakeTupleTableSlot(described, &raw const pg_sys::TTSOpsHeapTuple);
                 let context = pg_sys::CreateStandaloneExprContext();
                 pg_sys::ExecBuildProjectionInfo(columns, context, slot, null_mut(), null_mut())
             });
@@ -155,7 +156,7 @@ impl Ready<'_> {
     ) {
         let table = OpenTable::open(self.compiled.table.clone());
         let executor = &table.executor;
-        // SAFETY: this is ExecProject, which fills the projection's virtual slot, and compares the types of the arguments
+        // SAFETY: this is ExecProject, which fills the projection's slot, and compares the types of the arguments
         // with the plan's. The caller has read `replaced` and `sent` from the table while it was locked.
         table.write_row(|| unsafe {
             let (state, context) = (&raw mut (*self.row).pi_state, (*self.row).pi_exprContext);
@@ -172,8 +173,9 @@ impl Ready<'_> {
                 *(*slot).tts_isnull.add(place) = false;
             }
             pg_sys::ExecStoreVirtualTuple(slot);
+            let row = send(slot, sent);
             pg_sys::ExecSimpleRelationInsert(executor.target, executor.state, slot);
-            read(send(slot, sent));
+            read(row);
             pg_sys::ExecClearTuple(slot);
         });
         table.close();

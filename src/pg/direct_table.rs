@@ -4,13 +4,12 @@
 use crate::error;
 use crate::pg::advisory_lock::{self, Of};
 use crate::pg::catalog;
-use crate::pg::jsonb_value;
-use crate::pg::open_table::{self, OpenTable};
+use crate::pg::jsonb_value::{self, Object};
+use crate::pg::open_table::{self, Executor, OpenTable};
 use pgrx::pg_sys::{self, Datum, Oid};
 use pgrx::{FromDatum, IntoDatum, PgRelation};
 use rustc_hash::FxBuildHasher;
-use serde_json::Value;
-use std::ffi::{CStr, CString};
+use std::ffi::CString;
 use std::hash::BuildHasher;
 use std::ptr::null_mut;
 
@@ -21,8 +20,8 @@ pub enum Field<'a> {
     /// Is read by the input function of the column's type.
     Text(&'a str),
     Bytes(&'a [u8]),
-    /// An array of objects, for a `jsonb`.
-    Objects(&'a Value),
+    /// A `jsonb` array, or NULL if there is no object.
+    Objects(&'a [Object<'a>]),
     Number(i64),
     Time(pg_sys::TimestampTz),
 }
@@ -54,25 +53,9 @@ pub struct DirectTable<const COLUMNS: usize> {
 
 impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     /// Opens an ordinary table to write these columns. The first one is the key of [`DirectTable::lock`].
-    pub fn open(table: Oid, names: [&CStr; COLUMNS]) -> Self {
+    pub fn open(table: Oid, names: [&str; COLUMNS]) -> Self {
         let table = OpenTable::open(open_table::lock(table, &[]));
-        // SAFETY: the relation is open, and the name of a column is NUL-terminated.
-        let columns = unsafe {
-            let described = PgRelation::from_pg(table.relation);
-            let descriptor = described.tuple_desc();
-            names.map(|name| {
-                let is_named = |column: &&pg_sys::FormData_pg_attribute| {
-                    CStr::from_ptr(column.attname.data.as_ptr()) == name
-                };
-                match descriptor.iter().find(is_named) {
-                    Some(column) => (column.attnum as usize - 1, column.atttypid),
-                    None => error::raise(error::undefined_column(
-                        &catalog::qualified_name(&described),
-                        &name.to_string_lossy(),
-                    )),
-                }
-            })
-        };
+        let columns = names.map(|name| table.column(name));
         DirectTable { table, columns }
     }
 
@@ -87,30 +70,32 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     }
 
     pub fn insert(&self, row: [Field; COLUMNS]) {
+        let Executor {
+            target, state, new, ..
+        } = self.table.executor;
         // SAFETY: `write` has filled the slot with a row of the table.
         self.write(row, || unsafe {
-            pg_sys::ExecSimpleRelationInsert(
-                self.table.executor.target,
-                self.table.executor.state,
-                self.table.executor.new,
-            )
+            pg_sys::ExecSimpleRelationInsert(target, state, new)
         });
     }
 
     /// Replaces a locked row, at most once.
     pub fn update(&self, place: Place, row: [Field; COLUMNS]) {
+        let Executor {
+            target,
+            state,
+            new,
+            found,
+            ref updated,
+            ..
+        } = self.table.executor;
         // SAFETY: only the place of the old row is read. The row is locked, so no recheck needs the empty `EPQState`.
         self.write(row, || unsafe {
-            pg_sys::ExecClearTuple(self.table.executor.found);
-            (*self.table.executor.found).tts_tid = place.0;
+            pg_sys::ExecClearTuple(found);
+            (*found).tts_tid = place.0;
             let mut recheck = pg_sys::EPQState::default();
-            pg_sys::ExecSimpleRelationUpdate(
-                self.table.executor.target,
-                self.table.executor.state,
-                &mut recheck,
-                self.table.executor.found,
-                self.table.executor.new,
-            );
+            pg_sys::ExecSimpleRelationUpdate(target, state, &mut recheck, found, new);
+            updated.set(Some((*new).tts_tid));
         });
     }
 
@@ -134,7 +119,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
 
     fn datum(&self, field: Field, type_oid: Oid) -> Option<Datum> {
         match (field, type_oid) {
-            (Field::Null, _) => None,
+            (Field::Null | Field::Objects([]), _) => None,
             (Field::Text(text), pg_sys::TEXTOID) => text.into_datum(),
             (Field::Text(text), _) => {
                 let text = CString::new(text).unwrap_or_default();
@@ -146,10 +131,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                     Some(pg_sys::OidInputFunctionCall(function, text, parameter, -1))
                 }
             }
-            (Field::Objects(list), _) => (type_oid == pg_sys::JSONBOID)
-                .then(|| jsonb_value::of_objects(list))
-                .flatten()
-                .or_else(|| self.datum(Field::Text(&list.to_string()), type_oid)),
+            (Field::Objects(objects), pg_sys::JSONBOID) => Some(jsonb_value::array(objects)),
             (Field::Bytes(bytes), pg_sys::BYTEAOID) => bytes.into_datum(),
             (Field::Number(number), pg_sys::INT8OID)
             | (Field::Time(number), pg_sys::TIMESTAMPTZOID) => number.into_datum(),
@@ -276,7 +258,36 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                 }
             }
         };
-        self.scan(key, lock).unwrap_or(Attempt::Missing)
+        let attempt = self.recall(key, lock).or_else(|| self.scan(key, lock));
+        attempt.unwrap_or(Attempt::Missing)
+    }
+
+    /// As [`DirectTable::scan`], if the row is still where this session has last updated one. That needs no index.
+    fn recall<T>(
+        &self,
+        key: &str,
+        read: impl FnOnce(pg_sys::ItemPointerData, &mut pg_sys::SnapshotData) -> T,
+    ) -> Option<T> {
+        let (relation, found) = (self.table.relation, self.table.executor.found);
+        let mut place = self.table.executor.updated.get()?;
+        let mut dirty = dirty_snapshot();
+        // SAFETY: the page exists, and the fetch checks that the place holds a visible row. The slot of a heap pins its page.
+        // Pruning moves the row within that page, so nothing reads the slot until the lock fills it again.
+        unsafe {
+            let fork = pg_sys::ForkNumber::MAIN_FORKNUM;
+            let is_there = (*(*relation).rd_rel).relam == pg_sys::HEAP_TABLE_AM_OID
+                && pgrx::itemptr::item_pointer_get_block_number_no_check(place)
+                    < pg_sys::RelationGetNumberOfBlocksInFork(relation, fork)
+                && pg_sys::table_tuple_fetch_row_version(relation, &mut place, &mut dirty, found)
+                && self.get::<String>(0) == key;
+            if !is_there {
+                return None;
+            }
+            // An index scan does this too. Without it, the dead versions would fill the page.
+            let page = (*found.cast::<pg_sys::BufferHeapTupleTableSlot>()).buffer;
+            pg_sys::heap_page_prune_opt(relation, page);
+        }
+        Some(read(place, &mut dirty))
     }
 
     /// Passes the place of the row to `read`, also if it is uncommitted. The scan runs backwards, because the latest version
@@ -305,10 +316,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             let key = key.into_datum()?;
             pg_sys::ScanKeyInit(&mut equal, number, strategy, function.into(), key);
             equal.sk_collation = *(*index).rd_indcollation;
-            let mut dirty = pg_sys::SnapshotData {
-                snapshot_type: pg_sys::SnapshotType::SNAPSHOT_DIRTY,
-                ..Default::default()
-            };
+            let mut dirty = dirty_snapshot();
             let dirty = &raw mut dirty;
             let scan = pg_sys::systable_beginscan_ordered(
                 self.table.relation,
@@ -324,5 +332,13 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
 
             result
         }
+    }
+}
+
+/// Returns a snapshot that also shows uncommitted rows, and learns which transactions are writing them.
+fn dirty_snapshot() -> pg_sys::SnapshotData {
+    pg_sys::SnapshotData {
+        snapshot_type: pg_sys::SnapshotType::SNAPSHOT_DIRTY,
+        ..Default::default()
     }
 }

@@ -3,11 +3,13 @@
 
 use super::catalog;
 use super::keeper::as_owner;
+use super::lookup;
 use super::plain::is_plain_table;
 use super::shelf::Shelf;
 use super::trigger_cache::{Known, Registry, Remembered};
 use crate::error;
 use pgrx::pg_sys::{self, Oid};
+use std::cell::Cell;
 use std::ptr::null_mut;
 use std::rc::Rc;
 
@@ -18,6 +20,8 @@ pub(super) struct Described {
     table: Oid,
     owner: Oid,
     pub is_plain: bool,
+    /// The name and type of each column, in their order.
+    columns: Vec<(String, Oid)>,
     idle: Shelf<Executor>,
 }
 
@@ -45,6 +49,8 @@ pub(super) struct Executor {
     /// The row that is written, and the one that was read last.
     pub new: *mut pg_sys::TupleTableSlot,
     pub found: *mut pg_sys::TupleTableSlot,
+    /// The place of the row that was updated last. Any row may lie there now.
+    pub updated: Cell<Option<pg_sys::ItemPointerData>>,
     /// Each index, with the addresses at which it and its columns were described when it was open last.
     indexes: Vec<(Oid, Addresses)>,
 }
@@ -62,6 +68,10 @@ pub(super) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Described>> {
             error::raise(error::not_a_table(&catalog::qualified_name(&relation)));
         }
         let owner = catalog::owner(&relation);
+        let column = |column: &pg_sys::FormData_pg_attribute| {
+            let name = lookup::column_name(table, column.attnum);
+            (name.unwrap_or_default(), column.atttypid)
+        };
         Described {
             table,
             owner,
@@ -69,6 +79,7 @@ pub(super) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Described>> {
             is_plain: as_owner(owner, || unsafe {
                 is_plain_table(relation.as_ptr(), own_triggers)
             }),
+            columns: Vec::from_iter(relation.tuple_desc().iter().map(column)),
             idle: Shelf::default(),
         }
     };
@@ -100,6 +111,18 @@ impl OpenTable {
         self.described.is_plain
     }
 
+    /// Returns the place and the type of a column, or raises 42703.
+    pub fn column(&self, name: &str) -> (usize, Oid) {
+        let mut columns = self.described.columns.iter().enumerate();
+        match columns.find(|(_, column)| column.0 == name) {
+            Some((place, (_, type_oid))) => (place, *type_oid),
+            None => {
+                let table = catalog::qualified_name(&catalog::open(self.described.table));
+                error::raise(error::undefined_column(&table, name))
+            }
+        }
+    }
+
     /// Runs `write` in the memory of one row, and then the row's AFTER triggers.
     pub fn write_row(&self, write: impl FnOnce()) {
         pgrx::check_for_interrupts!();
@@ -125,13 +148,16 @@ impl OpenTable {
         let Executor { state, target, .. } = self.executor;
         // SAFETY: `open` made each of these. With its indexes closed and its slots empty, an executor holds memory only.
         unsafe {
-            pg_sys::ExecCloseIndices(target);
             if self.is_plain() {
-                pg_sys::ExecClearTuple(self.executor.new);
+                // The commit releases the locks for less.
+                for (_, (index, _)) in &self.executor.indexes {
+                    pg_sys::index_close(*index, pg_sys::NoLock as pg_sys::LOCKMODE);
+                }
                 pg_sys::ExecClearTuple(self.executor.found);
                 let idle = &self.described.idle;
                 idle.put((*state).es_query_cxt, self.executor);
             } else {
+                pg_sys::ExecCloseIndices(target);
                 pg_sys::ExecCloseResultRelations(state);
                 pg_sys::ExecResetTupleTable((*state).es_tupleTable, false);
                 pg_sys::FreeExecutorState(state);
@@ -161,7 +187,7 @@ impl Executor {
             pg_sys::MakePerTupleExprContext(state);
             let columns = pg_sys::CreateTupleDescCopyConstr((*relation).rd_att);
             let slot = |kind| pg_sys::ExecInitExtraTupleSlot(state, columns, kind);
-            let new = slot(&raw const pg_sys::TTSOpsVirtual);
+            let new = slot(&raw const pg_sys::TTSOpsHeapTuple);
             let found = slot(pg_sys::table_slot_callbacks(relation));
             pg_sys::MemoryContextSwitchTo(caller);
             let indexes = (0..(*target).ri_NumIndices as usize).map(|i| {
@@ -173,6 +199,7 @@ impl Executor {
                 target,
                 new,
                 found,
+                updated: Cell::new(None),
                 indexes: indexes.collect(),
             }
         }

@@ -1,9 +1,10 @@
 //! Reports which subtransactions were rolled back, and runs work right before the transaction commits.
 
 use pgrx::pg_sys::{self, TransactionId};
-use pgrx::{PgMemoryContexts, PgXactCallbackEvent, register_xact_callback};
+use pgrx::{PgMemoryContexts, pg_guard};
 use std::cell::RefCell;
 use std::collections::VecDeque;
+use std::ffi::c_void;
 
 /// Returns the subtransaction that is writing: the one of the innermost savepoint.
 pub fn current() -> TransactionId {
@@ -37,32 +38,39 @@ pub fn start() -> pg_sys::TimestampTz {
 }
 
 thread_local! {
-    /// The work that is left before the commit; `None` while no callback is registered.
-    static WAITING: RefCell<Option<VecDeque<fn()>>> = const { RefCell::new(None) };
+    /// The work that is left before the commit.
+    static WAITING: RefCell<VecDeque<fn()>> = {
+        // SAFETY: the callback lives as long as the library, which is never unloaded.
+        unsafe { pg_sys::RegisterXactCallback(Some(at_end), std::ptr::null_mut()) };
+        RefCell::default()
+    };
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn at_end(event: pg_sys::XactEvent::Type, _argument: *mut c_void) {
+    use pg_sys::XactEvent::{XACT_EVENT_PRE_COMMIT, XACT_EVENT_PRE_PREPARE};
+    if [XACT_EVENT_PRE_COMMIT, XACT_EVENT_PRE_PREPARE].contains(&event) {
+        run_waiting();
+    } else {
+        // At the process's exit, thread-local values may be gone.
+        let _ = WAITING.try_with(|waiting| waiting.borrow_mut().clear());
+    }
 }
 
 /// Runs `work` right before the running transaction commits or is prepared, after every deferred trigger. `work` may call
 /// this function again, as a recount does that writes an audit log.
 pub fn before_commit(work: fn()) {
-    if WAITING.with_borrow(Option::is_none) {
-        register_xact_callback(PgXactCallbackEvent::PreCommit, run_waiting);
-        register_xact_callback(PgXactCallbackEvent::PrePrepare, run_waiting);
-        register_xact_callback(PgXactCallbackEvent::Abort, || {
-            // At the process's exit, thread-local values may be gone.
-            let _ = WAITING.try_with(RefCell::take);
-        });
-    }
-    WAITING.with_borrow_mut(|waiting| waiting.get_or_insert_default().push_back(work));
+    WAITING.with_borrow_mut(|waiting| waiting.push_back(work));
 }
 
 /// As [`before_commit`], ahead of the work that is waiting. It is for work that writes the application's tables.
 pub fn first_before_commit(work: fn()) {
     before_commit(work);
-    WAITING.with_borrow_mut(|waiting| waiting.get_or_insert_default().rotate_right(1));
+    WAITING.with_borrow_mut(|waiting| waiting.rotate_right(1));
 }
 
 fn run_waiting() {
-    while let Some(work) = WAITING.with_borrow_mut(|waiting| waiting.as_mut()?.pop_front()) {
+    while let Some(work) = WAITING.with_borrow_mut(VecDeque::pop_front) {
         // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives the call. Memory that
         // was current before may belong to a procedure that commits many times.
         unsafe {
@@ -71,5 +79,4 @@ fn run_waiting() {
             pg_sys::PopActiveSnapshot();
         }
     }
-    WAITING.take();
 }

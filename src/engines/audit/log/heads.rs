@@ -5,6 +5,7 @@
 
 use super::hash::{self, Hash, START};
 use super::note::CHAIN as NOTES;
+use super::personal::Secret;
 use super::unsealed::{Item, Wanted};
 use super::{Log, lane};
 use crate::pg::direct_table::{DirectTable, Field, IfBusy, Place};
@@ -38,17 +39,17 @@ impl Heads {
     pub fn open(log: &Log) -> Heads {
         let [seals, heads] = log.side_tables();
         let of_seal = [
-            c"chain",
-            c"sequence",
-            c"entry",
-            c"written_at",
-            c"digest",
-            c"hash",
-            c"personal",
-            c"erasure",
+            "chain",
+            "sequence",
+            "entry",
+            "written_at",
+            "digest",
+            "hash",
+            "personal",
+            "erasure",
         ];
         Heads {
-            heads: DirectTable::open(heads, [c"chain", c"size", c"hash"]),
+            heads: DirectTable::open(heads, ["chain", "size", "hash"]),
             seals: DirectTable::open(seals, of_seal),
             chains: BTreeMap::new(),
         }
@@ -111,7 +112,7 @@ impl Heads {
         head.size += 1;
         head.hash = hash::link(&head.hash, &head.name, head.size, written_at, &item.digest);
         head.is_changed = true;
-        let secrets = item.secrets_document();
+        let secrets = Vec::from_iter(item.secrets.iter().map(Secret::object));
         self.seals.insert([
             Field::Text(&head.name),
             Field::Number(head.size),
@@ -119,7 +120,7 @@ impl Heads {
             written_at.map_or(Field::Null, Field::Time),
             Field::Bytes(&item.digest),
             Field::Bytes(&head.hash),
-            secrets.as_ref().map_or(Field::Null, Field::Objects),
+            Field::Objects(&secrets),
             item.order.as_deref().map_or(Field::Null, Field::Text),
         ]);
     }

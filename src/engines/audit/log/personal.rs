@@ -7,6 +7,8 @@
 
 use super::hash::{Hash, hash_of};
 use crate::pg::claims::uuid;
+use crate::pg::jsonb_value::{Object, Scalar};
+use crate::pg::random;
 use pgrx::Uuid;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -103,7 +105,7 @@ impl Secret {
             column: column.to_owned(),
             inside,
             person: Some(person.to_string()),
-            salt: Some(hex::encode(uuid::Uuid::new_v4().as_bytes())),
+            salt: Some(format!("{:032x}", u128::from_be_bytes(random::bytes()))),
             commitment: None,
         }
     }
@@ -112,6 +114,19 @@ impl Secret {
     pub fn list(text: Option<String>) -> Vec<Secret> {
         text.and_then(|text| serde_json::from_str(&text).ok())
             .unwrap_or_default()
+    }
+
+    /// Returns the secret as [`Secret::list`] reads it.
+    pub fn object(&self) -> Object<'_> {
+        let values = [
+            ("column", Some(Scalar::Text(&self.column))),
+            ("inside", self.inside.then_some(Scalar::True)),
+            ("person", self.person.as_deref().map(Scalar::Text)),
+            ("salt", self.salt.as_deref().map(Scalar::Text)),
+            ("commitment", self.commitment.as_deref().map(Scalar::Text)),
+        ];
+        let present = values.into_iter();
+        Vec::from_iter(present.filter_map(|(key, value)| Some((key, value?))))
     }
 
     pub fn is_of(&self, person: &str) -> bool {

@@ -46,11 +46,6 @@ impl Item {
     pub fn names(&self, person: &str) -> bool {
         self.secrets.iter().any(|secret| secret.is_of(person))
     }
-
-    /// Returns the secrets as the table of seals has them.
-    pub fn secrets_document(&self) -> Option<serde_json::Value> {
-        (!self.secrets.is_empty()).then(|| serde_json::json!(self.secrets))
-    }
 }
 
 /// The number of items that are written, read and passed on together.
