@@ -13,6 +13,9 @@ pub const TABLES: &str = "CREATE TABLE log (id uuid PRIMARY KEY DEFAULT gen_rand
          SELECT community_core.audit_changes('goods', 'history');
          INSERT INTO goods (org, name) SELECT i % 3, 'old' FROM generate_series(1, 9) i";
 
+/// The sessions update the same rows in any order, and each deadlock would otherwise take a second.
+const SHORT_DEADLOCKS: &str = "SET deadlock_timeout = '20ms'";
+
 /// A generator that gives the same numbers for the same seed.
 pub struct Dice(pub u64);
 
@@ -82,6 +85,7 @@ fn random_transactions_leave_every_entry_sealed_and_none_reported() {
     let database = Database::engines();
     let mut client = database.connect();
     run(&mut client, TABLES);
+    run(&mut client, SHORT_DEADLOCKS);
     let set = |name: &str, value: &str| {
         format!(
             "SELECT community_core.set_option(log, '{name}', {value}) FROM unnest('{{log,history}}'::regclass[]) AS log"
@@ -97,6 +101,7 @@ fn random_transactions_leave_every_entry_sealed_and_none_reported() {
             scope.spawn(move || {
                 let mut dice = Dice(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15));
                 let mut session = database.connect();
+                run(&mut session, SHORT_DEADLOCKS);
                 for _ in 0..60 {
                     for statement in transaction(&mut dice) {
                         let state = sqlstate(session.batch_execute(&statement));
@@ -120,11 +125,10 @@ fn random_transactions_leave_every_entry_sealed_and_none_reported() {
                 1..=3 => set("hold", "NULL"),
                 _ => "SELECT community_core.cut_audit_batch(log::regclass) FROM community_core.audit_logs_to_cut() AS log".to_owned(),
             };
-            let state = sqlstate(client.batch_execute(&work));
-            assert!(
-                ["", "00000", "40P01"].contains(&state.as_str()),
-                "{work}: {state}"
-            );
+            if let Err(error) = client.batch_execute(&work) {
+                let state = error.code().map(|state| state.code());
+                assert_eq!(state, Some("40P01"), "{work}: {error:?}");
+            }
             assert_eq!(
                 count(
                     &mut client,

@@ -39,7 +39,9 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     if ranges.is_empty() {
         return (0, false);
     }
-    let faults = verify::faults(&log, &shape, &Scope::Ranges(ranges.clone()));
+    // With a snapshot for each query, an erasure that commits meanwhile would seem to lack its order.
+    let scope = Scope::Ranges(ranges.clone());
+    let faults = latest_snapshot::reading(|| verify::faults(&log, &shape, &scope));
     let varying = varying_fills(&log, &shape, &ranges).map(|compared| compared.faults);
     let is_harmless = |kind| kind == FaultKind::Unsealed;
     if let Some(fault) = faults
