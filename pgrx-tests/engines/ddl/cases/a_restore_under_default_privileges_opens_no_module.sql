@@ -14,14 +14,16 @@ CREATE TABLE public.comments (id int);
 
 -- The application's own objects get the default privileges.
 \set own '"App", "App".choices, "App".matches, comments, side'
+-- So does the schema that only a build for tests has.
+\set of_test_build ', tests([.][^,]*)?'
 \setenv RESTORE 'pg_restore -e -j 2 -d "$d" "$f"'
 \set differences `:restore`
-SELECT test.equal(:'differences', :'own', 'a whole restore');
+SELECT test.equal(regexp_replace(:'differences', :'of_test_build', '', 'g'), :'own', 'a whole restore');
 
 \setenv RESTORE 'for s in pre-data data post-data; do pg_restore -e -d "$d" --section=$s "$f"; done'
 \set differences `:restore`
-SELECT test.equal(:'differences', :'own', 'a restore by sections');
+SELECT test.equal(regexp_replace(:'differences', :'of_test_build', '', 'g'), :'own', 'a restore by sections');
 
 \setenv RESTORE 'pg_dump --schema-only --quote-all-identifiers --no-comments | sed -E "s/^CREATE (FUNCTION|VIEW)/CREATE OR REPLACE \\1/; s/^CREATE TABLE/& IF NOT EXISTS/" | psql -qX -o /dev/null -d "$d"'
 \set differences `:restore`
-SELECT test.equal(:'differences', :'own', 'the schema alone, as the Supabase CLI writes it');
+SELECT test.equal(regexp_replace(:'differences', :'of_test_build', '', 'g'), :'own', 'the schema alone, as the Supabase CLI writes it');
