@@ -11,6 +11,7 @@ pub mod backtrace;
 pub mod catalog;
 pub mod check;
 pub mod claims;
+pub mod clock;
 pub mod column_default;
 pub mod column_order;
 pub mod column_origin;

@@ -38,6 +38,10 @@ SELECT test.equal(is_read_in_full(source), is_needed, source) FROM (VALUES
     ('at AS observed_at, team::text AS site FROM scores s WHERE at > now() - interval ''1 year''', true),
     ('at AS observed_at, (current_date - at::date)::text AS site FROM scores s', true),
     ('at AS observed_at, extract(year FROM age(at))::text AS site FROM scores s', true),
+    ('at AS observed_at, left(timeofday(), 3) AS site FROM scores s', true),
+    ('at AS observed_at, team::text AS site FROM scores s WHERE EXISTS (SELECT WHERE at < localtimestamp(0) + ''1 year'')', true),
+    ('at AS observed_at, extract(year FROM age(at, ''2020-01-01''))::text AS site FROM scores s', false),
+    ('at AS observed_at, ''apply now()'' AS site FROM scores s', false),
     ('at AS observed_at, site FROM with_number s', false),
     ('now() AS observed_at, number_of(team) AS site FROM scores s', false),
     ('current_timestamp AS observed_at, team::text AS site FROM scores s', false)) AS sources (source, is_needed);
