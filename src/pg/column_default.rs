@@ -9,18 +9,26 @@ pub enum ColumnDefault {
 }
 
 impl ColumnDefault {
-    /// The planned default of a column. It lies in the current memory context. A generated column has none: its
-    /// expression reads a row, which an [`Evaluator`] lacks.
-    pub fn of(relation: &PgRelation, number: i16) -> ColumnDefault {
-        let columns = relation.tuple_desc();
-        let column = columns.get(number as usize - 1);
-        if column.is_none_or(|column| column.attgenerated != 0) {
+    /// The planned default of a column in the first of the tables that gives it one. It lies in the current memory context.
+    /// A generated column has none: its expression reads a row, which an [`Evaluator`] lacks.
+    pub fn of(tables: &[PgRelation], name: &str) -> ColumnDefault {
+        let columns = Vec::from_iter(tables.iter().filter_map(|table| {
+            let columns = table.tuple_desc();
+            let column = columns.iter().find(|column| column.name() == name)?;
+            Some((table, *column))
+        }));
+        let has_default =
+            |column: &pg_sys::FormData_pg_attribute| column.atthasdef || column.attidentity != 0;
+        let found = columns.iter().find(|(_, column)| has_default(column));
+        // Without one, the column's domain can have a default.
+        let found = found.or(columns.first());
+        let Some((relation, column)) = found.filter(|(_, column)| column.attgenerated == 0) else {
             return ColumnDefault::Constant(None);
-        }
+        };
         // SAFETY: the relation is open and has the column. The planned tree belongs to this memory context,
         // and a Const node holds its value there.
         unsafe {
-            let default = pg_sys::build_column_default(relation.as_ptr(), number.into());
+            let default = pg_sys::build_column_default(relation.as_ptr(), column.attnum.into());
             if default.is_null() {
                 return ColumnDefault::Constant(None);
             }

@@ -5,6 +5,11 @@ use pgrx::pg_sys::{self, Oid};
 use std::ffi::{CStr, CString, c_char};
 use std::fmt;
 
+/// Checks whether an object is compiled into PostgreSQL. Those of `information_schema` and of extensions are not.
+pub fn is_builtin(oid: Oid) -> bool {
+    oid.to_u32() < pg_sys::FirstGenbkiObjectId
+}
+
 /// The name of a relation. It prints as SQL writes it.
 #[derive(Clone, Default, PartialEq, Eq, Hash)]
 pub struct Name {
@@ -123,6 +128,12 @@ pub(super) unsafe fn text(text: *const c_char) -> Option<String> {
 const PARTITIONS: &str = "
 WITH RECURSIVE tree (oid) AS (SELECT $1 UNION ALL SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = oid)
 SELECT oid FROM tree WHERE oid <> $1 ORDER BY oid";
+
+/// Returns the tables of which a table is a partition, the nearest first.
+pub fn ancestors(table: Oid) -> Vec<Oid> {
+    let above = "SELECT relid::oid FROM pg_partition_ancestors($1) WHERE relid <> $1";
+    super::catalog::values(above, &[table.into()])
+}
 
 /// Returns the partitions of all levels.
 pub fn partitions(table: Oid) -> Vec<Oid> {

@@ -331,7 +331,5 @@ pub fn is_always_referenced(child: Oid, parent: Oid, key: &[(String, String)]) -
 }
 
 pub fn is_partition(table: Oid, root: Oid) -> bool {
-    let ancestors =
-        "SELECT true FROM pg_partition_ancestors($1) AS a(oid) WHERE a.oid = $2 AND a.oid <> $1";
-    !catalog::values::<bool>(ancestors, &[table.into(), root.into()]).is_empty()
+    lookup::ancestors(table).contains(&root)
 }

@@ -3,16 +3,17 @@
 use super::spec::Protection;
 use crate::attachment::argument;
 use crate::error::{self, protect as errors};
-use crate::pg::catalog;
 use crate::pg::column_default::{ColumnDefault, Evaluator, OwnMemory};
 use crate::pg::row::{Row, Stored, is_same};
 use crate::pg::trigger_cache::{Registry, Remembered};
+use crate::pg::{catalog, lookup};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
 
 /// The protection of one table, with what the catalog says of its columns.
 struct Protected {
-    table: pg_sys::Oid,
+    /// The table, and those of which it is a partition.
+    tables: Vec<pg_sys::Oid>,
     name: String,
     owner: pg_sys::Oid,
     service_role: Option<pg_sys::Oid>,
@@ -37,7 +38,7 @@ struct Column {
 
 impl Remembered for Protected {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
-        table == self.table
+        self.tables.contains(&table)
     }
 }
 
@@ -73,14 +74,17 @@ impl Protected {
         let name = catalog::qualified_name(relation);
         let protection: Protection = argument::of(trigger);
         let memory = OwnMemory::new();
+        // An attached partition has no defaults, and before PostgreSQL 17 no partition has the identity of its table.
+        let oids = [vec![relation.oid()], lookup::ancestors(relation.oid())].concat();
+        let tables = Vec::from_iter(oids.iter().copied().map(catalog::open));
         let columns = |names: Vec<String>| -> Vec<Column> {
             let names = names.into_iter();
             names
-                .filter_map(|name| Column::of(relation, name, &memory))
+                .filter_map(|name| Column::of(&tables, name, &memory))
                 .collect()
         };
         Protected {
-            table: relation.oid(),
+            tables: oids,
             owner: catalog::owner(relation),
             service_role: catalog::role(c"service_role"),
             maintained: columns(protection.maintained),
@@ -91,11 +95,11 @@ impl Protected {
                 .functions
                 .into_iter()
                 .filter_map(|(name, function)| {
-                    Some((Column::of(relation, name, &memory)?, function))
+                    Some((Column::of(&tables, name, &memory)?, function))
                 })
                 .collect(),
             key: catalog::single_primary_key(relation)
-                .and_then(|name| Column::of(relation, name, &memory)),
+                .and_then(|name| Column::of(&tables, name, &memory)),
             name,
             _memory: memory,
         }
@@ -175,13 +179,13 @@ impl Protected {
 }
 
 impl Column {
-    /// Returns `None` for a generated column, which no client can write.
-    fn of(relation: &PgRelation, name: String, memory: &OwnMemory) -> Option<Column> {
-        let column = catalog::column(relation, &name);
+    /// Returns `None` for a generated column, which no client can write. The first table is the trigger's.
+    fn of(tables: &[PgRelation], name: String, memory: &OwnMemory) -> Option<Column> {
+        let column = catalog::column(&tables[0], &name);
         let base_type = catalog::base_type(column.type_oid);
         (column.generated == 0).then(|| Column {
             is_timestamp: [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&base_type),
-            default: memory.within(|| ColumnDefault::of(relation, column.number)),
+            default: memory.within(|| ColumnDefault::of(tables, &name)),
             stored: catalog::stored(&column),
             name,
         })
