@@ -1,5 +1,6 @@
 //! Recognizes stored expressions that are constants.
 
+use crate::pg::lookup::is_builtin;
 use crate::pg::utf8;
 use pgrx::PgList;
 use pgrx::pg_sys::{self, CoercionForm, Node, NodeTag};
@@ -26,10 +27,9 @@ unsafe fn is_constant_node(node: *mut Node) -> bool {
             NodeTag::T_ArrayExpr => return all((*node.cast::<pg_sys::ArrayExpr>()).elements),
             NodeTag::T_FuncExpr => {
                 let call = &*node.cast::<pg_sys::FuncExpr>();
-                let is_built_in = call.funcid.to_u32() < pg_sys::FirstGenbkiObjectId;
                 return match call.funcformat {
                     CoercionForm::COERCE_IMPLICIT_CAST => all(call.args),
-                    CoercionForm::COERCE_EXPLICIT_CAST => is_built_in && all(call.args),
+                    CoercionForm::COERCE_EXPLICIT_CAST => is_builtin(call.funcid) && all(call.args),
                     _ => false,
                 };
             }

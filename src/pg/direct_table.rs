@@ -180,18 +180,14 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
 
     /// Returns a column of the row that was just locked. `column` counts among those of `open`.
     pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> T {
-        let (place, type_oid) = self.columns[column];
+        let ((place, type_oid), row) = (self.columns[column], self.table.executor.found);
         // SAFETY: `lock` has left a row of the table in the slot. `try_from_datum` compares the column's type with T.
         let value = unsafe {
-            if (*self.table.executor.found).tts_nvalid as usize <= place {
-                pg_sys::slot_getsomeattrs_int(self.table.executor.found, place as i32 + 1);
+            if (*row).tts_nvalid as usize <= place {
+                pg_sys::slot_getsomeattrs_int(row, place as i32 + 1);
             }
-            let is_null = *(*self.table.executor.found).tts_isnull.add(place);
-            T::try_from_datum(
-                *(*self.table.executor.found).tts_values.add(place),
-                is_null,
-                type_oid,
-            )
+            let is_null = *(*row).tts_isnull.add(place);
+            T::try_from_datum(*(*row).tts_values.add(place), is_null, type_oid)
         };
         match value {
             Ok(Some(value)) => value,
@@ -219,6 +215,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     }
 
     fn try_lock(&self, key: &str, if_busy: IfBusy) -> Attempt {
+        let Executor { state, found, .. } = self.table.executor;
         let lock = |mut place: pg_sys::ItemPointerData, seen: &mut pg_sys::SnapshotData| {
             // The snapshot names the running transactions that have written this version, or are replacing it.
             let is_uncommitted = seen.xmin != pg_sys::InvalidTransactionId;
@@ -242,16 +239,14 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                     self.table.relation,
                     &mut place,
                     seen,
-                    self.table.executor.found,
-                    (*self.table.executor.state).es_output_cid,
+                    found,
+                    (*state).es_output_cid,
                     pg_sys::LockTupleMode::LockTupleNoKeyExclusive,
                     policy,
                     pg_sys::TUPLE_LOCK_FLAG_FIND_LAST_VERSION as u8,
                     &mut pg_sys::TM_FailureData::default(),
                 ) {
-                    pg_sys::TM_Result::TM_Ok => {
-                        Attempt::Locked(Place((*self.table.executor.found).tts_tid))
-                    }
+                    pg_sys::TM_Result::TM_Ok => Attempt::Locked(Place((*found).tts_tid)),
                     pg_sys::TM_Result::TM_WouldBlock => Attempt::Busy,
                     pg_sys::TM_Result::TM_Deleted | pg_sys::TM_Result::TM_Updated => Attempt::Stale,
                     _ => self.refuse("a row was written twice in one command"),
@@ -297,12 +292,12 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         key: &str,
         read: impl FnOnce(pg_sys::ItemPointerData, &mut pg_sys::SnapshotData) -> T,
     ) -> Option<T> {
-        let (place, type_oid) = self.columns[0];
+        let ((place, type_oid), target) = (self.columns[0], self.table.executor.target);
         // SAFETY: `open` has opened and locked the indexes. A primary key is a B-tree, whose first column is
         // checked to be the text that the scan key compares. Snapshot and key outlive the scan.
         unsafe {
-            let mut indexes = (0..(*self.table.executor.target).ri_NumIndices as usize)
-                .map(|i| *(*self.table.executor.target).ri_IndexRelationDescs.add(i));
+            let mut indexes = (0..(*target).ri_NumIndices as usize)
+                .map(|i| *(*target).ri_IndexRelationDescs.add(i));
             let primary = indexes.find(|index| (*(**index).rd_index).indisprimary);
             let Some(index) = primary.filter(|_| type_oid == pg_sys::TEXTOID) else {
                 self.refuse("its primary key is missing")

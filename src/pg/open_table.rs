@@ -15,7 +15,7 @@ use std::rc::Rc;
 
 const WRITING: pg_sys::LOCKMODE = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
 
-/// What is known of a table until it changes.
+/// Facts about a table that hold until it changes.
 pub(super) struct Described {
     table: Oid,
     owner: Oid,

@@ -1,7 +1,7 @@
 //! Tells whether an expression, or a write to a table, is plain: it runs PostgreSQL's own code only, which looks up no name.
 //! Plain work needs no safe search path, and what is compiled for it stays right in later transactions.
 
-use super::lookup::text;
+use super::lookup::{is_builtin, text};
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
 use pgrx::{PgList, PgRelation, pg_guard};
 use std::ffi::c_void;
@@ -92,10 +92,6 @@ unsafe extern "C-unwind" fn is_other_function(function: Oid, author: *mut c_void
     !(is_builtin(function) && volatility as u8 == b'i'
         || CHANGING.contains(&function.to_u32())
         || OF_ENGINES.contains(&function.to_u32()) && Author::Engine == author)
-}
-
-fn is_builtin(oid: Oid) -> bool {
-    oid.to_u32() < pg_sys::FirstGenbkiObjectId
 }
 
 /// Checks columns, defaults, constraints, rules, triggers and indexes. Triggers that call one of the extension's functions

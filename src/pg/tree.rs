@@ -1,6 +1,6 @@
 //! Reads PostgreSQL's expression trees.
 
-use super::lookup::text;
+use super::lookup::{is_builtin, text};
 use super::record::output;
 use super::utf8;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
@@ -37,10 +37,6 @@ pub fn stored_columns(tree: &str) -> Vec<i16> {
 unsafe fn read(tree: &str) -> *mut Node {
     // SAFETY: the text is NUL-terminated.
     unsafe { pg_sys::stringToNode(utf8::to_server(tree)).cast() }
-}
-
-fn is_builtin(oid: Oid) -> bool {
-    oid.to_u32() < pg_sys::FirstNormalObjectId
 }
 
 /// # Safety

@@ -2,6 +2,7 @@
 
 use super::personal::{Column, Kind};
 use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::lookup::is_builtin;
 use crate::pg::sent_rows::Sending;
 use pgrx::pg_sys::{self, Oid};
 
@@ -30,9 +31,7 @@ impl Bytes {
     pub fn direct(&self) -> Option<Sending> {
         match self {
             Bytes::Integer(type_oid) => Some(Sending::Integer(*type_oid)),
-            Bytes::Sent(function, _) if function.to_u32() < pg_sys::FirstGenbkiObjectId => {
-                Some(Sending::like(*function))
-            }
+            Bytes::Sent(function, _) if is_builtin(*function) => Some(Sending::like(*function)),
             _ => None,
         }
     }

@@ -198,18 +198,18 @@ impl Recorder {
         let of_row = (0..images_of_row(operation))
             .flat_map(|_| columns.iter().map(|column| column.type_oid));
         let with_row = Vec::from_iter(shared.into_iter().chain(of_row));
-        let one_small = Variant {
+        let insert_one = entries.insert(Variant {
             is_one_small: true,
             ..Variant::default()
-        };
+        });
         Recorder {
             table: table.oid(),
             owner: catalog::owner(table),
             log: log.table,
             settings: settings(table),
             insert: Statement::new(entries.insert(Variant::default()), &shared),
-            insert_one: Statement::new(entries.insert(one_small), &with_row),
-            direct: DirectEntry::new(&log, entries.insert(one_small), &with_row),
+            insert_one: Statement::new(insert_one.clone(), &with_row),
+            direct: DirectEntry::new(&log, insert_one, &with_row),
             columns,
             probes: unfit_json::probes(&entries),
             entries,
