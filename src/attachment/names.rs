@@ -26,6 +26,8 @@ pub struct Uses {
     pub relations: Vec<Oid>,
     pub columns: Vec<(Oid, i16)>,
     pub expressions: Vec<String>,
+    /// The dropped columns to which the attachment gave a property.
+    pub dropped: Vec<String>,
     /// An expression casts an enum to text. This is known only if expressions were parsed.
     pub reads_labels: bool,
     /// The number of names without an object.
@@ -149,7 +151,7 @@ impl<'a> Names<'a> {
     /// and a dropped column leaves the others in force.
     pub fn marked(&mut self, list: &mut Vec<String>) {
         for name in std::mem::take(list) {
-            for present in self.heirs_of(self.now.oid, &name) {
+            for present in self.marked_heirs_of(&name) {
                 if !list.contains(&present) {
                     list.push(present);
                 }
@@ -160,12 +162,20 @@ impl<'a> Names<'a> {
     /// As [`Names::marked`], for the keys of a map.
     pub fn marked_keys<V: Clone>(&mut self, map: &mut BTreeMap<String, V>) {
         for (name, value) in std::mem::take(map) {
-            for present in self.heirs_of(self.now.oid, &name) {
+            for present in self.marked_heirs_of(&name) {
                 if present == name || !map.contains_key(&present) {
                     map.insert(present, value.clone());
                 }
             }
         }
+    }
+
+    fn marked_heirs_of(&mut self, name: &str) -> Vec<String> {
+        let heirs = self.heirs_of(self.now.oid, name);
+        if heirs.is_empty() && !self.uses.dropped.iter().any(|known| known == name) {
+            self.uses.dropped.push(name.to_owned());
+        }
+        heirs
     }
 
     /// Checks whether a column of the attachment's table has this name, or has had it in this transaction.

@@ -162,6 +162,7 @@ fn commit() {
             migration.catch_up();
             migration.all().for_each(Watch::adopt_columns);
         }
+        migration.all().for_each(Watch::report_dropped_columns);
         *migration = Migration::default();
     });
 }

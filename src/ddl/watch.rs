@@ -278,6 +278,19 @@ impl Watch {
         }
     }
 
+    /// Names each dropped column whose rule ends, because a later migration may add it again.
+    pub fn report_dropped_columns(&self) {
+        let is_unchanged = |now: Attachment| now.triggers == self.last.triggers;
+        if !self.uses.dropped.is_empty() && self.last.reload().is_some_and(is_unchanged) {
+            for column in &self.uses.dropped {
+                let (engine, table) = (self.last.engine.name, &self.last.table.name);
+                pgrx::notice!(
+                    "column \"{column}\" of {table} leaves the {engine}, and a new column of that name needs the create call again"
+                );
+            }
+        }
+    }
+
     /// Checks whether the attachment's names now stand for other columns.
     pub fn has_other_columns(&self) -> bool {
         self.uses.columns != self.base_uses.columns

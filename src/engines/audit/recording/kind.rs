@@ -46,6 +46,7 @@ impl Kind for Recording {
         let returned = self.absent.iter().filter(|name| names.has_known(name));
         self.exclude.extend(returned.cloned());
         names.marked(&mut self.exclude);
+        names.uses.dropped.clear();
         self.absent = Vec::from_iter(all.into_iter().filter(|name| !self.exclude.contains(name)));
     }
 

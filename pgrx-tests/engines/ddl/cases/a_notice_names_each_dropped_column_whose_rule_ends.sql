@@ -1,0 +1,19 @@
+-- modules: none
+CREATE TABLE members (id bigint PRIMARY KEY, is_admin boolean DEFAULT false, email text, secret text, score int DEFAULT 0, note text);
+CREATE TABLE letters (sender_id bigint REFERENCES members, address text);
+SELECT community_core.protect_columns('members', server => '{is_admin,score}');
+SELECT community_core.create_value_rules('members', '{"email": "email"}');
+SELECT community_core.audit_changes('members', exclude => '{secret}');
+SELECT community_core.declare_people('members');
+SELECT community_core.declare_personal_data('letters', 'sender_id', exclude => '{address}');
+\setenv PGOPTIONS
+
+\set said `psql -Xqc 'ALTER TABLE members DROP is_admin, DROP email' -c 'ALTER TABLE letters DROP address' 2>&1`
+SELECT test.holds(:'said' ~ ('NOTICE: +column "' || ended || '.* create call again'), :'said')
+FROM unnest(ARRAY['is_admin" of public.members leaves the protection', 'email" of public.members leaves the value rules',
+                  'address" of public.letters leaves the personal data']) AS ended;
+
+\set said `psql -Xqc 'ALTER TABLE members DROP note' -c 'ALTER TABLE members DROP score; ALTER TABLE members ADD score int' 2>&1`
+SELECT test.equal(:'said'::text, '', 'a column without a rule, and one that returns in the same transaction');
+\set said `psql -Xqc 'ALTER TABLE members DROP secret' 2>&1`
+SELECT test.holds(:'said' !~ 'recording|audit', 'a recording remembers an excluded name: ' || :'said');
