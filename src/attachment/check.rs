@@ -49,13 +49,14 @@ pub fn damage(part: &Attachment, without_index: Option<Oid>) -> Vec<Problem> {
     check.problems
 }
 
-/// Returns all problems of one part in a line, if it has any.
+/// Returns all problems of one part in a line, if it has any. A part that another session has dropped meanwhile has none.
 pub fn report(part: &Attachment) -> Option<String> {
     let mut check = start(&part.table, None, true);
     run(&mut check, part.engine, &*part.spec, false);
     triggers(&mut check, part);
     let texts = check.problems.into_iter().map(|problem| problem.text);
-    texts.reduce(|all, one| format!("{all}; {one}"))
+    let line = texts.reduce(|all, one| format!("{all}; {one}"));
+    line.filter(|_| part.reload().is_some())
 }
 
 /// Checks whether the table and its partitions have all triggers of the attachment, and all are enabled.

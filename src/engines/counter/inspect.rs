@@ -162,13 +162,11 @@ pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<Attached> {
         let is_wanted = parent_name
             .as_ref()
             .is_none_or(|parent| *parent == counter.parent);
-        let attached = is_wanted.then(|| Attached {
+        is_wanted.then(|| Attached {
             child: part.table.name.to_string(),
             problem: check::report(&part),
             counter,
-        });
-        // A table that another session has dropped meanwhile has no problem.
-        attached.filter(|one| one.problem.is_none() || part.reload().is_some())
+        })
     };
     all.iter()
         .flat_map(Attachment::parts)
