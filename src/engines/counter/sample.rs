@@ -5,7 +5,7 @@ use super::spec::{Counter, Counters};
 use super::{indexes, inspect};
 use crate::attachment::check;
 use crate::attachment::table::Table;
-use crate::pg::catalog::{self, open};
+use crate::pg::catalog::{self, Required, open};
 use crate::pg::unindexed::affordable_percent;
 
 /// The parent, the column, the number of sampled parents, and the number of wrong ones.
@@ -54,15 +54,35 @@ fn unindexed(child: &Table, counter: &Counter) -> Option<Unindexed> {
     })
 }
 
+/// Returns the percentage of parent $1 that has $3 rows, or less if those have over 100 children each in $2. The second
+/// column is true in that case, and if the sample is the whole table.
+const SHARE: &str = "
+SELECT 100::float8 * $3 / greatest(p.reltuples::float8, c.reltuples / 100, $3), p.reltuples <= greatest(c.reltuples / 100, $3)
+FROM pg_class p, pg_class c WHERE p.oid = $1 AND c.oid = $2";
+
+/// A sample has whole pages, and one page can hold more parents than are wanted. So many samples are empty.
+const MOST_TRIES: usize = 20;
+
 fn drift(group: &Group, parents: i32) -> Vec<Drift> {
-    // As a constant, the share tells the planner how small the sample is.
-    // It has about 100 children for each of the parents at most.
-    let share = "SELECT 100::float8 * $3 / greatest(p.reltuples::float8, c.reltuples / 100, $3)
-                 FROM pg_class p, pg_class c WHERE p.oid = $1 AND c.oid = $2";
     let (parent, child) = (group.parent_oid.into(), group.child_oid.into());
-    let percent = catalog::values(share, &[parent, child, parents.into()]).pop();
+    let share = catalog::rows(SHARE, &[parent, child, parents.into()], |row| {
+        Ok((row.required(1)?, row.required(2)?))
+    });
+    let (percent, is_final) = share.first().copied().unwrap_or((100.0, true));
+    let mut all = sample(group, percent);
+    for _ in 1..MOST_TRIES {
+        if is_final || all.iter().any(|(_, _, looked_at, _)| *looked_at > 0) {
+            break;
+        }
+        all = sample(group, percent);
+    }
+    all
+}
+
+/// As a constant, the percentage tells the planner how small the sample is.
+fn sample(group: &Group, percent: f64) -> Vec<Drift> {
     let mut all = Vec::new();
-    catalog::rows(&group.drift(percent.unwrap_or(100.0)), &[], |row| {
+    catalog::rows(&group.drift(percent), &[], |row| {
         let looked_at = row.get::<i64>(1)?.unwrap_or_default();
         for (i, figure) in group.figures.iter().enumerate() {
             let wrong = row.get::<i64>(i + 2)?.unwrap_or_default();
