@@ -18,7 +18,10 @@ errors! {
         "Give the same number of columns on both sides, in the same order.";
     counter_type(column: &str, parent: &str, found: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{column}\" of {parent} has type {found} and cannot hold the figure",
-        "Use an ordinary column. A count or a sum needs type integer, bigint, smallint or numeric.";
+        "A count or a sum needs type integer, bigint, smallint or numeric.";
+    counter_generated(column: &str, parent: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column \"{column}\" of {parent} is generated and cannot hold the figure",
+        "Use an ordinary column.";
     counter_default(column: &str, parent: &str, quoted: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "column \"{column}\" of {parent} does not start at 0",
         "ALTER TABLE {parent} ALTER COLUMN {quoted} SET DEFAULT 0";

@@ -284,7 +284,7 @@ mod tests {
             ),
             (
                 "generated",
-                "42804 | column \"generated\" of s.other has type integer",
+                "42804 | column \"generated\" of s.other is generated",
             ),
             (
                 "started",

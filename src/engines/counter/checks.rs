@@ -57,7 +57,9 @@ fn figure(check: &mut Check, counter: &Counter, parent: &Table) -> Option<()> {
     let fits = counter.kind.picks()
         || EXACT.contains(&column.base_type)
         || is_average && FLOATING.contains(&column.base_type);
-    if !fits || column.is_generated {
+    if column.is_generated {
+        check.refuse(errors::counter_generated(name, &column.table));
+    } else if !fits {
         check.refuse(errors::counter_type(name, &column.table, &column.type_name));
     }
     if counter.key.iter().any(|(_, key)| key == name) {
