@@ -120,8 +120,21 @@ $$;
 -- A procedure, because only a procedure can commit between batches.
 CREATE PROCEDURE @extschema@.catch_up()
 LANGUAGE plpgsql AS $$
+DECLARE
+    failures int := 0;
 BEGIN
-    WHILE @extschema@.catch_up_batch() LOOP
+    LOOP
+        BEGIN
+            EXIT WHEN NOT @extschema@.catch_up_batch();
+            failures := 0;
+        EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+            failures := failures OPERATOR(pg_catalog.+) 1;
+            IF failures OPERATOR(pg_catalog.=) 60 THEN
+                RAISE EXCEPTION 'catch_up cannot get a lock that another transaction holds'
+                    USING ERRCODE = 'lock_not_available', HINT = 'Call it again when that transaction has ended.';
+            END IF;
+            PERFORM pg_catalog.pg_sleep(1);
+        END;
         COMMIT;
     END LOOP;
     IF EXISTS (SELECT FROM @extschema@.rollups() r WHERE NOT r.validated) THEN
@@ -136,11 +149,12 @@ $$Does the recounts and backfills that an upgrade has left, while other sessions
 Then it validates the caller's rollups that were created with `validate => false`.
 
 It commits after each batch, so an interrupted call loses nothing and the next one goes on. `maintain()` does the same
-work, and `status()` lists what is left.
+work, and `status()` lists what is left. A batch that meets a lock gives its own locks back, and tries again a second later.
 
 Errors:
 - 2D000: Work is left, and the call is inside a transaction block.
 - 42501: The caller does not own the modules.
+- 55P03: Another transaction has held a needed lock for a minute.
 
 Example:
 CALL community_core.catch_up();

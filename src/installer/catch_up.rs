@@ -11,7 +11,11 @@ use super::placeholders::in_schema;
 use super::registry::run;
 use crate::error;
 use crate::pg::catalog::{self, Required};
+use crate::pg::context::with_settings;
 use pgrx::prelude::*;
+
+/// Writers queue behind a batch that waits for a lock, so it gives way. The callers try again.
+const LONGEST_WAIT: &str = "100ms";
 
 /// Locks the step, so that two sessions take turns.
 const NEXT: &str = "
@@ -47,7 +51,9 @@ pub fn run_batch() -> bool {
     let Some((schema, ordinal, statement, position)) = is_possible().then(next).flatten() else {
         return false;
     };
-    let position = in_schema(&schema, || batch(&statement, position));
+    let position = with_settings(&[(c"lock_timeout", LONGEST_WAIT)], || {
+        in_schema(&schema, || batch(&statement, position))
+    });
     let record = match position {
         Some(_) => {
             "UPDATE community_state.catch_up SET position = $3 WHERE (schema, ordinal) = ($1, $2)"
