@@ -32,9 +32,11 @@ INSERT INTO forum.community_posts (author_id, content) VALUES (test.id(:person),
 \sleep 10 ms
 SQL
 
-# Prints the milliseconds of the slowest request while a copy of the site is updated.
+# Prints the milliseconds of the slowest request while a copy of database $1 is updated.
 longest_wait() {
-    psql -d postgres -c 'DROP DATABASE IF EXISTS bench WITH (FORCE)' -c 'CREATE DATABASE bench TEMPLATE site STRATEGY FILE_COPY'
+    psql -d postgres -c 'DROP DATABASE IF EXISTS bench WITH (FORCE)' -c "CREATE DATABASE bench TEMPLATE $1 STRATEGY FILE_COPY"
+    # Otherwise the kernel writes the copy to disk during the update.
+    sync --file-system "$cluster"
     rm -f "$cluster"/waits.*
     "$bin/pgbench" -n -c 2 -T 3600 -f "$cluster/requests.sql" -l --log-prefix "$cluster/waits" bench >"$cluster/pgbench" 2>&1 &
     local requests=$!
@@ -45,10 +47,12 @@ longest_wait() {
     awk '$3 > longest { longest = $3 } END { print longest / 1000 }' "$cluster"/waits.*
 }
 
-for size in $((rows / 10)) "$rows"; do
-    psql -d site -v size="$size" -f pgrx-tests/requests/site/all.sql
-    for _ in $(seq "$rounds"); do longest_wait >>"$cluster/$size"; done
+psql -d site -v size=$((rows / 10)) -f pgrx-tests/requests/site/all.sql
+psql -d postgres -c 'CREATE DATABASE tenth TEMPLATE site STRATEGY FILE_COPY'
+psql -d site -v size="$rows" -f pgrx-tests/requests/site/all.sql
+for _ in $(seq "$rounds"); do
+    for database in tenth site; do longest_wait "$database" >>"$cluster/$database"; done
 done
 
 report_heading
-report_rounds upgrade 'longest wait of a request, update from 0.3.0' 'a tenth of the rows' ms "$cluster/$rows" "$cluster/$((rows / 10))" '<= 1.5'
+report_rounds upgrade 'longest wait of a request, update from 0.3.0' 'a tenth of the rows' ms "$cluster/site" "$cluster/tenth" '<= 1.5'
