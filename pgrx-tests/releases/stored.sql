@@ -31,6 +31,40 @@ SELECT community_core.create_benchmark('shop.by_team', 'SELECT user_id AS subjec
     dimensions => '{team}', minimum => 0, maximum => 100, watch => '{"shop.scores": "user_id"}');
 SELECT community_core.refresh_benchmark('shop.by_team');
 
+-- Rollups of each timing, one of them not yet validated.
+CREATE TABLE shop.members (id bigint PRIMARY KEY, name text, spent numeric NOT NULL DEFAULT 0, largest numeric, last_order bigint);
+CREATE TABLE shop.orders (id bigint PRIMARY KEY, member_id bigint REFERENCES shop.members ON DELETE CASCADE, amount numeric, placed_on date);
+INSERT INTO shop.members SELECT n, 'Member ' || n FROM generate_series(1, 30) AS n;
+SELECT community_core.create_rollup('shop.members', 'spent', 'sum(amount)', 'shop.orders', at_commit => true);
+SELECT community_core.create_rollup('shop.members', 'last_order', 'last(id ORDER BY placed_on)', 'shop.orders', filter => 'placed_on > ''2026-01-02''');
+INSERT INTO shop.orders SELECT n, 1 + n % 30, n, date '2026-01-01' + n FROM generate_series(1, 90) AS n;
+SELECT community_core.create_rollup('shop.members', 'largest', 'max(amount)', 'shop.orders', validate => false);
+
+-- A default log in a side schema, with lanes, a cut, a note, a hold and an erased person of the application's own.
+SET community_core.side_schema = 'shop_side';
+SELECT community_core.declare_people('shop.members');
+SELECT community_core.audit_changes('shop.orders', erasable => true);
+SELECT community_core.set_option('shop_side.audit_log', 'lanes', '4');
+UPDATE shop.orders SET amount = amount + 1;
+SELECT clock_timestamp() AS cut \gset
+UPDATE shop.orders SET amount = amount + 1 WHERE id <= 10;
+CALL community_core.cut_audit_log('shop_side.audit_log', :'cut');
+DELETE FROM shop.members WHERE id = 2;
+SELECT community_core.seal_audit_note('shop_side.audit_log', 'Checked by the auditor.');
+SELECT community_core.set_option('shop_side.audit_log', 'hold', 'A dispute');
+
+-- A survey with a series for each question.
+CREATE TABLE shop.answers (member_id bigint, question text, team text, stars int, given_at timestamptz DEFAULT now(), PRIMARY KEY (member_id, question));
+CREATE TABLE shop.consents (user_id bigint, category text, enabled boolean, PRIMARY KEY (user_id, category));
+INSERT INTO shop.answers SELECT id, question, 'team ' || id % 2, 1 + id % 5 FROM shop.members, unnest('{pay,workload}'::text[]) AS question;
+INSERT INTO shop.consents SELECT id, 'benchmarks', true FROM shop.members;
+SELECT community_core.create_benchmark('survey',
+    'SELECT member_id AS subject, stars AS value, given_at AS observed_at, question AS series, team FROM shop.answers',
+    dimensions => '{team}', consent => 'shop.consents', minimum => 1, maximum => 5, watch => '{"shop.answers": "member_id"}');
+SELECT community_core.set_option('shop_side.survey', 'unanimous', 'show');
+SELECT community_core.refresh_benchmark('shop_side.survey');
+RESET community_core.side_schema;
+
 CREATE TABLE public.kept_checkpoint AS SELECT community_core.audit_checkpoint() AS checkpoint;
 CREATE TABLE public.kept_exports AS
 SELECT l.log, e.number, e.line FROM community_core.audit_logs() l, community_core.export_audit(l.log::regclass) WITH ORDINALITY AS e (line, number);
