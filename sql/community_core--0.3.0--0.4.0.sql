@@ -2052,6 +2052,45 @@ Errors:
 Example:
 SELECT * FROM community_core.erase_audit_actor('7');
 $$;
+CREATE OR REPLACE PROCEDURE cut_audit_log(log regclass, before timestamptz DEFAULT NULL)
+LANGUAGE plpgsql AS $$
+DECLARE
+    is_unfinished boolean;
+BEGIN
+    LOOP
+        SELECT b.has_more INTO is_unfinished FROM community_core.cut_audit_batch(log, before) AS b;
+        COMMIT;
+        EXIT WHEN NOT is_unfinished;
+    END LOOP;
+END;
+$$;
+COMMENT ON PROCEDURE cut_audit_log(regclass, timestamptz) IS
+$$Deletes the oldest entries of an audit log, as far as its option `keep` allows.
+
+Each transaction verifies up to 10,000 entries, deletes them, and seals a note of it. Each chain is cut up to its first
+younger entry. The seals stay, so older checkpoints still match. `maintain` does this for every log with `keep`.
+
+Arguments:
+- log: A log of the caller.
+- before: Entries of transactions that began before this time go. NULL means the time that `maintain` would choose.
+
+Errors:
+- 22004: `log` is NULL.
+- 22023: `before` is more recent than `keep` allows.
+- 25000: The isolation level is not READ COMMITTED.
+- 2D000: The call is inside a transaction block.
+- 42501: The caller does not own the table.
+- 55000: The table is not an audit log, has no `keep`, is on `hold`, or has a fault in the part to cut.
+
+Example:
+SELECT community_core.set_option('staff_actions', 'keep', '7 years');
+CALL community_core.cut_audit_log('staff_actions', now() - interval '8 years');
+SELECT count(*) AS younger_entries FROM staff_actions;
+$$;
+COMMENT ON FUNCTION cut_audit_batch(regclass, timestamptz) IS
+'Internal. Does one batch of cut_audit_log in the caller''s transaction. Returns the number of deleted entries, and whether to commit and call again.';
+COMMENT ON FUNCTION audit_logs_to_cut() IS
+'Internal. Lists the audit logs of the caller that have the option keep and no hold. For maintain().';
 COMMENT ON FUNCTION verify_audit_since(text) IS
 $$Verifies what was sealed after a checkpoint, and that the chains continue it.
 
@@ -2111,45 +2150,6 @@ Example:
 SELECT community_core.seal_audit_note('staff_actions', 'The standby was promoted, and lacked the last 3 seconds.');
 SELECT erasure ->> 'text' AS note FROM staff_actions_seal WHERE chain = '~notes';
 $$;
-CREATE OR REPLACE PROCEDURE cut_audit_log(log regclass, before timestamptz DEFAULT NULL)
-LANGUAGE plpgsql AS $$
-DECLARE
-    is_unfinished boolean;
-BEGIN
-    LOOP
-        SELECT b.has_more INTO is_unfinished FROM community_core.cut_audit_batch(log, before) AS b;
-        COMMIT;
-        EXIT WHEN NOT is_unfinished;
-    END LOOP;
-END;
-$$;
-COMMENT ON PROCEDURE cut_audit_log(regclass, timestamptz) IS
-$$Deletes the oldest entries of an audit log, as far as its option `keep` allows.
-
-Each transaction verifies up to 10,000 entries, deletes them, and seals a note of it. Each chain is cut up to its first
-younger entry. The seals stay, so older checkpoints still match. `maintain` does this for every log with `keep`.
-
-Arguments:
-- log: A log of the caller.
-- before: Entries of transactions that began before this time go. NULL means the time that `maintain` would choose.
-
-Errors:
-- 22004: `log` is NULL.
-- 22023: `before` is more recent than `keep` allows.
-- 25000: The isolation level is not READ COMMITTED.
-- 2D000: The call is inside a transaction block.
-- 42501: The caller does not own the table.
-- 55000: The table is not an audit log, has no `keep`, is on `hold`, or has a fault in the part to cut.
-
-Example:
-SELECT community_core.set_option('staff_actions', 'keep', '7 years');
-CALL community_core.cut_audit_log('staff_actions', now() - interval '8 years');
-SELECT count(*) AS younger_entries FROM staff_actions;
-$$;
-COMMENT ON FUNCTION cut_audit_batch(regclass, timestamptz) IS
-'Internal. Does one batch of cut_audit_log in the caller''s transaction. Returns the number of deleted entries, and whether to commit and call again.';
-COMMENT ON FUNCTION audit_logs_to_cut() IS
-'Internal. Lists the audit logs of the caller that have the option keep and no hold. For maintain().';
 COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
 $$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
 
@@ -3756,8 +3756,21 @@ SELECT module, schema, error FROM community_core.migrate_modules();
 $$;
 CREATE OR REPLACE PROCEDURE @extschema@.catch_up()
 LANGUAGE plpgsql AS $$
+DECLARE
+    failures int := 0;
 BEGIN
-    WHILE @extschema@.catch_up_batch() LOOP
+    LOOP
+        BEGIN
+            EXIT WHEN NOT @extschema@.catch_up_batch();
+            failures := 0;
+        EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+            failures := failures OPERATOR(pg_catalog.+) 1;
+            IF failures OPERATOR(pg_catalog.=) 60 THEN
+                RAISE EXCEPTION 'catch_up cannot get a lock that another transaction holds'
+                    USING ERRCODE = 'lock_not_available', HINT = 'Call it again when that transaction has ended.';
+            END IF;
+            PERFORM pg_catalog.pg_sleep(1);
+        END;
         COMMIT;
     END LOOP;
     IF EXISTS (SELECT FROM @extschema@.rollups() r WHERE NOT r.validated) THEN
@@ -3771,11 +3784,12 @@ $$Does the recounts and backfills that an upgrade has left, while other sessions
 Then it validates the caller's rollups that were created with `validate => false`.
 
 It commits after each batch, so an interrupted call loses nothing and the next one goes on. `maintain()` does the same
-work, and `status()` lists what is left.
+work, and `status()` lists what is left. A batch that meets a lock gives its own locks back, and tries again a second later.
 
 Errors:
 - 2D000: Work is left, and the call is inside a transaction block.
 - 42501: The caller does not own the modules.
+- 55P03: Another transaction has held a needed lock for a minute.
 
 Example:
 CALL community_core.catch_up();

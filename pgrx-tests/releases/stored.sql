@@ -34,6 +34,8 @@ SELECT community_core.refresh_benchmark('shop.by_team');
 -- Rollups of each timing, one of them not yet validated.
 CREATE TABLE shop.members (id bigint PRIMARY KEY, name text, spent numeric NOT NULL DEFAULT 0, largest numeric, last_order bigint);
 CREATE TABLE shop.orders (id bigint PRIMARY KEY, member_id bigint REFERENCES shop.members ON DELETE CASCADE, amount numeric, placed_on date);
+CREATE INDEX ON shop.orders (member_id, placed_on);
+CREATE INDEX ON shop.orders (member_id, amount);
 INSERT INTO shop.members SELECT n, 'Member ' || n FROM generate_series(1, 30) AS n;
 SELECT community_core.create_rollup('shop.members', 'spent', 'sum(amount)', 'shop.orders', at_commit => true);
 SELECT community_core.create_rollup('shop.members', 'last_order', 'last(id ORDER BY placed_on)', 'shop.orders', filter => 'placed_on > ''2026-01-02''');
@@ -46,9 +48,10 @@ SELECT community_core.declare_people('shop.members');
 SELECT community_core.audit_changes('shop.orders', erasable => true);
 SELECT community_core.set_option('shop_side.audit_log', 'lanes', '4');
 UPDATE shop.orders SET amount = amount + 1;
-SELECT clock_timestamp() AS cut \gset
+SELECT community_core.set_option('shop_side.audit_log', 'keep', '1 microsecond');
+CALL community_core.cut_audit_log('shop_side.audit_log');
+SELECT community_core.set_option('shop_side.audit_log', 'keep', '7 years');
 UPDATE shop.orders SET amount = amount + 1 WHERE id <= 10;
-CALL community_core.cut_audit_log('shop_side.audit_log', :'cut');
 DELETE FROM shop.members WHERE id = 2;
 SELECT community_core.seal_audit_note('shop_side.audit_log', 'Checked by the auditor.');
 SELECT community_core.set_option('shop_side.audit_log', 'hold', 'A dispute');
