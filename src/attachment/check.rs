@@ -8,7 +8,7 @@ use super::store::Attachment;
 use super::table::Table;
 use super::trigger;
 use crate::error;
-use crate::pg::lookup;
+use crate::pg::catalog::lookup;
 use pgrx::pg_sys::Oid;
 
 /// Raises the first error that keeps `spec` from working on the table, and warns of lesser problems.

@@ -3,11 +3,11 @@
 
 use super::table::Table;
 use crate::error::{self, attachment as errors};
-use crate::pg::expression::Expression;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{self, side_table};
 use crate::pg::keeper::as_owner;
-use crate::pg::lookup::{self, Name};
-use crate::pg::subtransaction::{attempt_unless_locked, rehearse};
-use crate::pg::{catalog, side_table};
+use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
+use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::{BTreeMap, HashMap};

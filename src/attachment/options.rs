@@ -7,7 +7,7 @@ use super::argument;
 use super::table::Table;
 use super::trigger::{self, Definition};
 use crate::error;
-use crate::pg::lookup;
+use crate::pg::catalog::lookup;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
 

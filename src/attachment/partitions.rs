@@ -4,10 +4,11 @@
 use super::store::Attachment;
 use super::table::Table;
 use super::trigger::{self, Trigger};
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{self, alter};
 use crate::pg::keeper::as_owner;
-use crate::pg::lookup::{self, Name};
-use crate::pg::subtransaction::attempt_unless_locked;
-use crate::pg::{alter, catalog, latest_snapshot};
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 
 /// Returns the triggers of a partition that stand for those of the attachment: inherited ones and copied ones.

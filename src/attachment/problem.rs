@@ -3,9 +3,9 @@
 use super::table::{Column, Table};
 use super::trigger;
 use crate::error::{self, attachment as errors};
+use crate::pg::catalog::unpinned::{self, Write};
 use crate::pg::catalog::{base_type, latest};
-use crate::pg::unpinned::{self, Write};
-use crate::pg::{lookup, operators};
+use crate::pg::catalog::{lookup, operators};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use std::collections::BTreeSet;

@@ -3,9 +3,9 @@
 
 use super::table::Table;
 use super::trigger;
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident, written};
-use crate::pg::lookup;
-use crate::pg::subtransaction::{attempt, is_about_values};
+use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::pg_sys::Oid;
 use serde::Deserialize;
 use std::collections::BTreeMap;

@@ -3,8 +3,8 @@
 
 use super::table::Table;
 use super::trigger;
+use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self};
-use crate::pg::side_table::{self, SideTable};
 use crate::{error, settings};
 use serde::Deserialize;
 

@@ -5,7 +5,7 @@ use super::names::{Memory, Names, Uses};
 use super::options;
 use super::table::Table;
 use super::trigger::{self, Trigger};
-use crate::pg::{catalog, lookup};
+use crate::pg::catalog::{self, lookup};
 use pgrx::pg_sys::Oid;
 use std::any::Any;
 

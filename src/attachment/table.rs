@@ -1,9 +1,9 @@
 //! Describes a table from the latest catalog, without a lock.
 
 use crate::error;
+use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Required, latest};
-use crate::pg::latest_snapshot;
-use crate::pg::lookup::{self, Name};
+use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeSet;
 

@@ -1,8 +1,8 @@
 //! Reads the extension's triggers from the latest catalog, and defines new ones. Reading takes no lock.
 
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
-use crate::pg::latest_snapshot;
-use crate::pg::lookup::Name;
+use crate::pg::transaction::latest_snapshot;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::Oid;
 
@@ -149,7 +149,7 @@ impl Definition {
         ]
     }
 
-    /// As [`Definition::for_all_writes`], with the trigger that tells [`crate::pg::open_statements`] of each start.
+    /// As [`Definition::for_all_writes`], with the trigger that tells [`crate::pg::transaction::open_statements`] of each start.
     pub fn around_all_writes(function: &'static str) -> Vec<Definition> {
         let events = "BEFORE INSERT OR UPDATE OR DELETE OR TRUNCATE";
         let mut all = Definition::for_all_writes(function);

@@ -5,7 +5,7 @@ use crate::attachment::store::Attachment;
 use crate::attachment::{check, partitions, trigger};
 use crate::error::ddl as errors;
 use crate::pg::catalog::latest;
-use crate::pg::side_table;
+use crate::pg::catalog::side_table;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 

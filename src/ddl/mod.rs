@@ -18,9 +18,9 @@ use crate::attachment::table::Table;
 use crate::attachment::{check, trigger};
 use crate::engines;
 use crate::pg::arguments::Regclass;
+use crate::pg::catalog::invalidation;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::ddl_command::Event;
-use crate::pg::invalidation;
+use crate::pg::trees::ddl_command::Event;
 use pgrx::prelude::*;
 use scope::Scope;
 

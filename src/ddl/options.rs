@@ -5,7 +5,7 @@ use crate::engines;
 use crate::error::{self, attachment as errors, required};
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::table_lock::lock_all;
+use crate::pg::transaction::table_lock::lock_all;
 use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
 use pgrx::prelude::*;
 

@@ -3,9 +3,9 @@
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines;
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{latest, quote_ident, type_name};
-use crate::pg::ddl_command::{Command, Target};
-use crate::pg::lookup::Name;
+use crate::pg::trees::ddl_command::{Command, Target};
 use pgrx::pg_sys::Oid;
 use serde_json::json;
 use std::collections::HashSet;

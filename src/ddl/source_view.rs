@@ -2,7 +2,7 @@
 
 use crate::attachment::store::Attachment;
 use crate::pg::catalog::latest;
-use crate::pg::lookup::{self, Name};
+use crate::pg::catalog::lookup::{self, Name};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 

@@ -2,10 +2,10 @@
 
 use crate::attachment::{store, trigger};
 use crate::engines;
-use crate::pg::ddl_command::Event;
-use crate::pg::table_lock::lock_all;
-use crate::pg::trigger_command::{Switch, TriggerCommand};
-use crate::pg::{catalog, lookup};
+use crate::pg::catalog::{self, lookup};
+use crate::pg::transaction::table_lock::lock_all;
+use crate::pg::trees::ddl_command::Event;
+use crate::pg::trees::trigger_command::{Switch, TriggerCommand};
 use crate::settings;
 
 pub fn start(event: &Event) {

@@ -8,10 +8,10 @@ use crate::attachment::problem::{Level, Problem};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::{check, partitions};
 use crate::error::{self, ddl as errors};
-use crate::pg::alter;
+use crate::pg::catalog::alter;
+use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{quote_ident, run};
-use crate::pg::ddl_command::{Action, Command, Target};
-use crate::pg::lookup::{self, Name};
+use crate::pg::trees::ddl_command::{Action, Command, Target};
 use pgrx::pg_sys::Oid;
 
 #[derive(Clone)]

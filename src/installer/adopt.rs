@@ -11,7 +11,7 @@ use super::registry::{Origin, objects, run};
 use super::{clashes, obstacles, statements};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::subtransaction::{attempt, attempt_unless_locked, message};
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, message};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 

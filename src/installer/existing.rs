@@ -7,7 +7,7 @@ use super::statements::qualified;
 use super::wording::{engine_call, mentions};
 use crate::engines;
 use crate::pg::catalog::quote_ident;
-use crate::pg::parser::{Kind as Command, Statement};
+use crate::pg::trees::parser::{Kind as Command, Statement};
 
 /// Starts of the names of the functions that attach an engine. They lock the tables that they name.
 const ATTACHING: &[&str] = &[

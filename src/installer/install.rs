@@ -17,7 +17,7 @@ use super::{clashes, comments, defaults, migration, obstacles, recount, statemen
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::as_keeper;
-use crate::pg::subtransaction::{attempt, message, rehearse, sql_error_code};
+use crate::pg::transaction::subtransaction::{attempt, message, rehearse, sql_error_code};
 use pgrx::prelude::*;
 
 /// A trigger outside the schema bears the schema's name and its task, in 63 bytes.

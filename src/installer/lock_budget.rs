@@ -2,7 +2,7 @@
 
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
-use crate::pg::table_lock::lock_all;
+use crate::pg::transaction::table_lock::lock_all;
 use pgrx::pg_sys::{LOCKMODE, Oid};
 use std::time::{Duration, Instant};
 

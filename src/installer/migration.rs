@@ -19,7 +19,7 @@ use super::registry::{self, Origin, objects, record_objects, run};
 use super::statements::callable;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::{as_owner, engine_owners};
-use crate::pg::parser::split;
+use crate::pg::trees::parser::split;
 use crate::{error, sql_files};
 
 /// Runs the engines' steps on all tables whose owner's privileges the caller has.

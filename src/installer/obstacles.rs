@@ -10,7 +10,7 @@ use super::placeholders::in_schema;
 use super::wording::{engine_call, mentions};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::subtransaction::attempt_unless_locked;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgSqlErrorCode::*;
 use pgrx::prelude::*;
 use std::collections::HashSet;

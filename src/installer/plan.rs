@@ -10,7 +10,7 @@ use super::kind::Kind;
 use super::{obstacles, registry};
 use crate::pg::context::with_settings;
 use crate::pg::keeper::as_keeper;
-use crate::pg::subtransaction::{attempt, message, rehearse, sql_error_code};
+use crate::pg::transaction::subtransaction::{attempt, message, rehearse, sql_error_code};
 use pgrx::PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE;
 
 /// Returns the obstacles first, then the dangers, then the changes.

@@ -3,7 +3,7 @@
 use super::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
 use super::placeholders::{Names, fill_types};
 use crate::pg::catalog::latest;
-use crate::pg::parser::{Kind as Command, split};
+use crate::pg::trees::parser::{Kind as Command, split};
 use std::cell::OnceCell;
 use std::collections::HashSet;
 

@@ -10,10 +10,10 @@ use super::registry::{self, Origin, objects, record_objects, run};
 use super::scope::Scope;
 use super::{adopt, dangers, defaults, leave, migration, statements};
 use crate::error;
+use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::as_keeper;
-use crate::pg::side_table;
-use crate::pg::subtransaction::{attempt, sql_error_code};
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::prelude::*;
 
 /// Removes the module in `schema`, or the parts from `part` on.

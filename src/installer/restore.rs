@@ -7,9 +7,10 @@
 use super::recognition;
 use crate::engines;
 use crate::pg::catalog::{self, Required, latest, run};
-use crate::pg::ddl_command::Event;
 use crate::pg::keeper::as_owner;
-use crate::pg::{latest_snapshot, writer};
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::trees::ddl_command::Event;
+use crate::pg::writer;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::cell::RefCell;

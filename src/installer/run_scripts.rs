@@ -11,8 +11,8 @@ use super::registry::run;
 use crate::engines::counter::exact::ExactCalls;
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::context::with_settings;
-use crate::pg::parser::{Kind as Command, Statement, split};
-use crate::pg::subtransaction::{attempt, sql_error_code};
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use crate::pg::trees::parser::{Kind as Command, Statement, split};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 

@@ -9,7 +9,7 @@ use super::kind::Kind;
 use super::wording::{engine_call, mentions};
 use crate::attachment::table::Table;
 use crate::engines::counter::spec::{CHILD, PARENT};
-use crate::pg::{catalog, lookup};
+use crate::pg::catalog::{self, lookup};
 use pgrx::PgSqlErrorCode::*;
 
 /// The trigger functions of the engines that need one ordinary table: logs and mutual choices.

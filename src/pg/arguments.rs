@@ -28,7 +28,7 @@ impl Regclass {
 
     /// Opens the relation for reading.
     pub fn open(self) -> PgRelation {
-        super::catalog::open_relation(self.0, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
+        crate::pg::catalog::open_relation(self.0, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Reads a query portion by portion, under the snapshot of the calling statement.
 
-use crate::pg::record::{Receiver, Record};
+use crate::pg::rows::record::{Receiver, Record};
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use std::ffi::{CStr, CString, c_char};

@@ -3,8 +3,8 @@
 //! Rust aborts the backend when an allocation fails, and PostgreSQL then restarts all sessions. So the size of an argument
 //! is read from its header, before it is decompressed or copied.
 
-use super::utf8::{self, Utf8};
 use crate::error;
+use crate::pg::utf8::{self, Utf8};
 use pgrx::callconv::{Arg, ArgAbi};
 use pgrx::pgrx_sql_entity_graph::metadata::{
     ArgumentError, ReturnsError, ReturnsRef, SqlMappingRef, SqlTranslatable, TypeOrigin,

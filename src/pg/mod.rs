@@ -1,71 +1,31 @@
 //! Calls to PostgreSQL's C functions. No other folder has `unsafe` code.
 //!
-//! Read [`catalog`], [`context`] and [`statement`] first: most engines use them.
+//! Read [`catalog`], [`context`] and [`statement`] first: most engines use them. The folders hold the rest by subject:
+//! [`catalog`] reads the catalog and caches it, [`trees`] reads parse trees, [`rows`] reads rows, [`transaction`] has locks,
+//! snapshots and the work before a commit, and [`direct`] writes without an executor.
 
-pub mod advisory_lock;
 pub mod aggregate;
-pub mod aggregate_call;
-pub mod alter;
 pub mod arguments;
 pub mod backtrace;
 pub mod catalog;
-pub mod check;
 pub mod claims;
-pub mod clock;
-pub mod column_default;
-pub mod column_order;
-pub mod column_origin;
-pub mod column_value;
-pub mod constant;
 pub mod context;
 pub mod cursor;
-pub mod ddl_command;
-pub mod deadline;
-pub mod direct_insert;
-pub mod direct_table;
-pub mod expression;
+pub mod direct;
 #[cfg(any(test, feature = "pg_test"))]
 pub mod heap;
-pub mod held_rows;
-pub mod invalidation;
-pub mod jsonb_text;
-pub mod jsonb_value;
 pub mod keeper;
-pub mod latest_snapshot;
 pub mod limited;
-pub mod lookup;
-pub mod maintenance_lock;
 pub mod memoized;
-pub mod open_statements;
-mod open_table;
-pub mod operators;
-pub mod parser;
-mod plain;
 mod plan;
 pub mod random;
-pub mod record;
 pub mod refusal;
 pub mod removal;
-mod rollback;
-pub mod row;
-pub mod row_set;
-pub mod sent_rows;
-mod shelf;
-pub mod side_table;
-pub mod spool;
+pub mod rows;
 pub mod statement;
-pub mod stored_jsonb;
-pub mod subtransaction;
-pub mod table_lock;
 pub mod text_search;
 pub mod transaction;
-pub mod transition_tables;
-pub mod tree;
-pub mod trigger_cache;
-pub mod trigger_command;
-pub mod unindexed;
-pub mod unpinned;
+pub mod trees;
 pub mod upkeep;
 pub mod utf8;
-pub mod value;
 pub mod writer;

@@ -1,7 +1,7 @@
 //! Raises check violations with their table, column and constraint. An error that passes through pgrx loses these
 //! fields, so the trigger returns its refusal, and the error is raised outside pgrx's guard.
 
-use crate::pg::row::Row;
+use crate::pg::rows::row::Row;
 use crate::pg::utf8;
 use pgrx::pg_sys::panic::{ErrorReport, pgrx_extern_c_guard};
 use pgrx::prelude::*;

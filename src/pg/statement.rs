@@ -3,8 +3,8 @@
 
 use crate::error;
 use crate::pg::plan::Plan;
-use crate::pg::record::{Receiver, Record};
-use crate::pg::{latest_snapshot, transaction};
+use crate::pg::rows::record::{Receiver, Record};
+use crate::pg::transaction::{self, latest_snapshot};
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use pgrx::spi::{self, SpiClient, SpiHeapTupleData};

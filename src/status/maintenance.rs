@@ -6,7 +6,7 @@ use super::run::Run;
 use super::task::{self, Task};
 use crate::error::required;
 use crate::pg::keeper::as_keeper;
-use crate::pg::subtransaction::{attempt, message};
+use crate::pg::transaction::subtransaction::{attempt, message};
 use pgrx::datum::Interval;
 use pgrx::prelude::*;
 use std::cell::Cell;

@@ -1,7 +1,7 @@
 //! Lists the side tables of the caller's tables, and repairs their protection.
 
 use crate::attachment;
-use crate::pg::side_table;
+use crate::pg::catalog::side_table;
 use pgrx::prelude::*;
 
 #[pg_extern(stable)]

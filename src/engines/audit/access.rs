@@ -3,7 +3,7 @@
 use super::log::{Log, auditor, find, table_name};
 use crate::error;
 use crate::pg::arguments::Regclass;
-use crate::pg::{catalog, lookup};
+use crate::pg::catalog::{self, lookup};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 

@@ -31,7 +31,7 @@ mod undo;
 use crate::error::{self, required};
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
 use crate::pg::catalog;
-use crate::pg::subtransaction::{attempt, message};
+use crate::pg::transaction::subtransaction::{attempt, message};
 use access::{audited, owned};
 use log::checkpoint::{self, Checkpoint};
 use log::export::{Export, Since};

@@ -10,10 +10,11 @@ use crate::error;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::as_role;
 use crate::pg::context::with_settings;
-use crate::pg::record::Record;
-use crate::pg::sent_rows::each_new_row;
-use crate::pg::transition_tables::{count_rows, with_transition_tables};
-use crate::pg::{latest_snapshot, row, transaction};
+use crate::pg::rows::record::Record;
+use crate::pg::rows::row;
+use crate::pg::rows::sent_rows::each_new_row;
+use crate::pg::rows::transition_tables::{count_rows, with_transition_tables};
+use crate::pg::transaction::{self, latest_snapshot};
 use pgrx::Uuid;
 use pgrx::prelude::*;
 

@@ -6,7 +6,8 @@ use super::recording::{self, gap, setup};
 use super::spec::Recording;
 use crate::attachment::store;
 use crate::error;
-use crate::pg::{catalog, latest_snapshot, side_table, table_lock};
+use crate::pg::catalog::{self, side_table};
+use crate::pg::transaction::{latest_snapshot, table_lock};
 use pgrx::pg_sys::{self, Oid};
 use std::collections::BTreeMap;
 

@@ -4,7 +4,7 @@ use super::anonymous;
 use super::figures::Histogram;
 use super::name::Name;
 use super::read::{Benchmark, Label};
-use crate::pg::record::Record;
+use crate::pg::rows::record::Record;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::BTreeMap;
 

@@ -4,7 +4,7 @@ use super::deal::{self, Value};
 use super::name::Name;
 use super::statements as sql;
 use super::subject::IdType;
-use crate::pg::record::Record;
+use crate::pg::rows::record::Record;
 use pgrx::datum::DatumWithOid;
 use rustc_hash::FxHashMap;
 use std::cell::OnceCell;

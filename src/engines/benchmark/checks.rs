@@ -3,8 +3,8 @@
 use super::name::{Name, SOURCE};
 use super::triggers;
 use crate::pg::catalog;
-use crate::pg::column_origin::{self, Origin};
-use crate::{error, pg::lookup};
+use crate::pg::trees::column_origin::{self, Origin};
+use crate::{error, pg::catalog::lookup};
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,7 +3,7 @@
 use super::spec;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
-use crate::pg::subtransaction::attempt_unless_locked;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgRelation;
 
 /// The names of the consent table's columns. They differ from the defaults after a rename.

@@ -6,7 +6,7 @@ use super::subject::IdType;
 use super::{figures, rest, series};
 use crate::error;
 use crate::pg::catalog::{self, run};
-use crate::pg::subtransaction::attempt_unless_locked;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 use std::collections::BTreeMap;
 

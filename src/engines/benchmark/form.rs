@@ -3,7 +3,7 @@
 use super::blocks::{Blocks, Series};
 use super::deal::{self, Value};
 use super::subject::Subject;
-use crate::pg::record::Record;
+use crate::pg::rows::record::Record;
 use crate::pg::statement::Statement;
 use pgrx::Spi;
 use pgrx::datum::DatumWithOid;

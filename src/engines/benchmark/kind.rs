@@ -9,11 +9,11 @@ use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::side_table;
 use crate::pg::catalog::{latest, quote_literal, run};
-use crate::pg::ddl_command::{Action, Target};
 use crate::pg::keeper::as_owner;
-use crate::pg::lookup::{self, Name};
-use crate::pg::side_table;
+use crate::pg::trees::ddl_command::{Action, Target};
 use pgrx::pg_sys::Oid;
 
 const FUNCTION: &str = "benchmark_changed";

@@ -1,8 +1,10 @@
 //! The name of a benchmark, and the names of its tables and view.
 
 use super::subject::IdType;
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::{lookup, record::Record, statement::each_row};
+use crate::pg::rows::record::Record;
+use crate::pg::statement::each_row;
 use crate::{error, pg, settings};
 use pgrx::prelude::*;
 use pgrx::{PgRelation, datum::DatumWithOid};

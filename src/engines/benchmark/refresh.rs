@@ -11,7 +11,7 @@ use super::{
     unwatched, waiting,
 };
 use crate::error;
-use crate::pg::record::Record;
+use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use crate::pg::transaction;
 use pgrx::prelude::*;

@@ -6,7 +6,7 @@
 
 use super::blocks::{Blocks, Series, buckets, values};
 use super::deal::{self, Value};
-use crate::pg::record::Record;
+use crate::pg::rows::record::Record;
 use std::iter::repeat_n;
 
 /// The labels whose time of day has passed since their last review.

@@ -2,8 +2,8 @@
 
 use super::name::{Name, SOURCE};
 use super::triggers;
-use crate::pg::clock;
-use crate::pg::record::Record;
+use crate::pg::rows::record::Record;
+use crate::pg::trees::clock;
 use pgrx::pg_sys::Oid;
 
 /// Lists the view $1 and what it reads, also through other views. The second column is true for a view, false for a table,

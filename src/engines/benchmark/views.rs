@@ -8,7 +8,7 @@ use super::subject::IdType;
 use crate::attachment::options::{self, Known};
 use crate::error;
 use crate::pg::catalog::{self, quote_ident, quote_literal, run};
-use crate::pg::subtransaction::{attempt, sql_error_code};
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::prelude::*;
 
 /// The statements that give the readers of view $1 their grants again. Guests are left out unless $2.

@@ -5,7 +5,7 @@ use super::blocks::{Blocks, Series};
 use super::deal::{self, Value};
 use super::form::{Candidate, Dealer, array};
 use super::labels::{Census, Label, Waiting};
-use crate::pg::record::Record;
+use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;

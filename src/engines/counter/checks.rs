@@ -6,9 +6,9 @@ use crate::attachment::names::parse;
 use crate::attachment::problem::{Check, are_comparable};
 use crate::attachment::table::{Column, Table};
 use crate::error::counter as errors;
-use crate::pg::expression::Expression;
-use crate::pg::unpinned::Write;
-use crate::pg::{catalog, lookup, operators};
+use crate::pg::catalog::unpinned::Write;
+use crate::pg::catalog::{self, lookup, operators};
+use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::{self, Oid};
 
 const EXACT: [Oid; 4] = [

@@ -1,9 +1,9 @@
 //! Finds out whether the child has the index that a rollup reads it by.
 
 use super::spec::{Counter, CounterKind};
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, Required, qualified_name, quote_ident};
-use crate::pg::expression::Expression;
-use crate::pg::lookup;
+use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
 
 /// A column ends in ` NULLS` if neither direction of the index has its NULLs where a plain ORDER BY has them.

@@ -10,10 +10,10 @@ use crate::attachment::check;
 use crate::attachment::kind::Kind;
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::table::Table;
+use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, open};
 use crate::pg::keeper::as_owner;
-use crate::pg::lookup::{self, Name};
-use crate::pg::table_lock::lock_all;
+use crate::pg::transaction::table_lock::lock_all;
 use crate::pg::upkeep::upkeep;
 use pgrx::prelude::*;
 

@@ -8,10 +8,10 @@ use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::quote_literal;
-use crate::pg::ddl_command::Action;
 use crate::pg::keeper::as_owner;
-use crate::pg::lookup::Name;
+use crate::pg::trees::ddl_command::Action;
 
 impl Kind for Counters {
     fn engine() -> &'static Engine {

@@ -1,7 +1,7 @@
 //! The work of the child's triggers: they decide when the written rows are applied to the parents.
 //!
 //! Rows are applied when the last open statement on the child ends, or right before the commit. Until then
-//! [`crate::pg::held_rows`] keeps them, together with the parents that need a recount.
+//! [`crate::pg::transaction::held_rows`] keeps them, together with the parents that need a recount.
 
 use super::changes::{self, new_parents_name, row_names};
 use super::group::Group;
@@ -12,14 +12,14 @@ use super::spec::Counters;
 use super::target::Target;
 use crate::attachment::argument;
 use crate::error;
+use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::as_role_safely;
-use crate::pg::held_rows::Purpose;
-use crate::pg::row_set::Changes;
+use crate::pg::rows::row_set::Changes;
 use crate::pg::statement::Statement;
-use crate::pg::trigger_cache::{Known, Registry, Remembered};
+use crate::pg::transaction::held_rows::Purpose;
+use crate::pg::transaction::{self, open_statements};
 use crate::pg::upkeep::upkeep;
-use crate::pg::{open_statements, transaction};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;

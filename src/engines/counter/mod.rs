@@ -32,7 +32,7 @@ use self::spec::{Counter, CounterKind};
 use crate::error::{self, counter as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog;
-use crate::pg::expression::Expression;
+use crate::pg::trees::expression::Expression;
 use pgrx::prelude::*;
 
 type TriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError>;

@@ -4,9 +4,9 @@
 //! A transaction locks its first few keys one by one. After that it locks all keys of the table, so that a load does not
 //! fill the lock table.
 
-use crate::pg::advisory_lock::{self, Of};
 use crate::pg::statement::Statement;
 use crate::pg::transaction;
+use crate::pg::transaction::advisory_lock::{self, Of};
 use pgrx::pg_sys::{self, Oid, TransactionId};
 use pgrx::spi::SpiClient;
 use std::cell::Cell;

@@ -7,7 +7,7 @@ use super::group::Group;
 use crate::error::{self, counter as errors};
 use crate::pg::context::message_start;
 use crate::pg::statement::Statement;
-use crate::pg::{latest_snapshot, transaction};
+use crate::pg::transaction::{self, latest_snapshot};
 use pgrx::prelude::*;
 use pgrx::spi::SpiClient;
 use std::cell::RefCell;

@@ -3,9 +3,9 @@
 use super::resolve::primary_key;
 use super::spec::{Counter, CounterKind, Sort};
 use crate::error::{self, counter as errors};
-use crate::pg::aggregate_call::{self, AggregateCall};
 use crate::pg::catalog::{self, Required, open, qualified_name, quote_ident};
-use crate::pg::expression::Expression;
+use crate::pg::trees::aggregate_call::{self, AggregateCall};
+use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
 
 pub struct Request {

@@ -6,11 +6,11 @@ use super::group::{Group, Identity, Key};
 use super::indexes;
 use super::spec::{Counter, CounterKind, Counters, Sort};
 use crate::error::{self, counter as errors};
+use crate::pg::catalog::column_value::base_type;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
-use crate::pg::column_value::base_type;
-use crate::pg::expression::Expression;
-use crate::pg::lookup::{self, Name};
-use crate::pg::operators;
+use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 

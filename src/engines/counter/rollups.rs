@@ -10,9 +10,9 @@ use crate::attachment::table::Table;
 use crate::error::attachment::owners_differ;
 use crate::error::{self, counter as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, open, quote_literal};
 use crate::pg::keeper::as_owner;
-use crate::pg::lookup;
 use pgrx::prelude::*;
 
 fn request(

@@ -6,7 +6,7 @@ use super::{indexes, inspect};
 use crate::attachment::check;
 use crate::attachment::table::Table;
 use crate::pg::catalog::{self, Required, open};
-use crate::pg::unindexed::affordable_percent;
+use crate::pg::trees::unindexed::affordable_percent;
 
 /// The parent, the column, the number of sampled parents, and the number of wrong ones.
 pub type Drift = (String, String, i64, i64);

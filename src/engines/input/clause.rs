@@ -1,6 +1,6 @@
 //! Puts the common conditions of CHECK constraints into words.
 
-use crate::pg::tree::Term;
+use crate::pg::trees::tree::Term;
 
 /// The start of the pattern for which module files write `@visible@`.
 const VISIBLE: &str = r"[^\s\u0001-\u001F\u007F-\u00A0";

@@ -8,7 +8,7 @@ use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::error::input as errors;
-use crate::pg::value::Family;
+use crate::pg::rows::value::Family;
 
 const NAME: &str = "value rules";
 const WRITES: &str = "BEFORE INSERT OR UPDATE";

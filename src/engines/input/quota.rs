@@ -5,9 +5,10 @@ use super::{quota_settings, spec};
 use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::error;
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::rows::transition_tables;
 use crate::pg::statement::Statement;
-use crate::pg::trigger_cache::{Registry, Remembered};
-use crate::pg::{catalog, claims, context, keeper, transition_tables, writer};
+use crate::pg::{catalog, claims, context, keeper, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 

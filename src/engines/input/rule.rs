@@ -1,8 +1,8 @@
 //! The kinds of values, their limits, and the judgement of one value.
 
 use crate::error;
-use crate::pg::row::Row;
-use crate::pg::value::{self, Family, Field};
+use crate::pg::rows::row::Row;
+use crate::pg::rows::value::{self, Family, Field};
 use crate::text::{clean, link, phone};
 
 const JSON_LEVELS: usize = 32;

@@ -1,11 +1,12 @@
 //! Recognizes an upsert that repeats a stored value. Its BEFORE INSERT trigger has no old row to compare with.
 
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
-use crate::pg::row::{Row, Stored};
+use crate::pg::rows::row::{Row, Stored};
 use crate::pg::statement::Statement;
-use crate::pg::subtransaction::attempt_unless_locked;
-use crate::pg::{lookup, tree};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::pg::trees::tree;
 use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, pg_sys};
 

@@ -6,11 +6,12 @@ use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
 use crate::error::{self, pair as errors};
+use crate::pg::catalog::lookup;
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
-use crate::pg::column_order::ColumnOrder;
-use crate::pg::row::Row;
-use crate::pg::trigger_cache::{Registry, Remembered};
-use crate::pg::{latest_snapshot, lookup};
+use crate::pg::rows::column_order::ColumnOrder;
+use crate::pg::rows::row::Row;
+use crate::pg::transaction::latest_snapshot;
 use pgrx::AllocatedByPostgres;
 use pgrx::prelude::*;
 

@@ -4,9 +4,9 @@ use super::spec::{CanonicalPair, MutualChoice};
 use crate::attachment::problem::{Check, Level, are_comparable};
 use crate::attachment::table::{Column, Table};
 use crate::error::{self, pair as errors};
+use crate::pg::catalog::lookup;
+use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{has_privileges_of, quote_ident};
-use crate::pg::lookup;
-use crate::pg::unpinned::Write;
 use pgrx::pg_sys::BOOLOID;
 
 pub fn pair(check: &mut Check, spec: &CanonicalPair) -> Option<()> {

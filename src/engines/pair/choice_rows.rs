@@ -7,13 +7,14 @@ use super::spec::MutualChoice;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, store};
 use crate::error::{self, pair as errors};
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
+use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_safely, with_settings};
-use crate::pg::held_rows::Purpose;
-use crate::pg::row_set::Changes;
+use crate::pg::rows::row_set::Changes;
 use crate::pg::statement::Statement;
-use crate::pg::trigger_cache::{Registry, Remembered};
-use crate::pg::{latest_snapshot, lookup, open_statements, operators};
+use crate::pg::transaction::held_rows::Purpose;
+use crate::pg::transaction::{latest_snapshot, open_statements};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 

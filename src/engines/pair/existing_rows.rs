@@ -4,8 +4,9 @@ use super::setup::is_ordered;
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
+use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, latest, quote_ident};
-use crate::pg::{latest_snapshot, operators};
+use crate::pg::transaction::latest_snapshot;
 use pgrx::PgLogLevel;
 
 /// Finds the columns that may depend on the direction of a pair: all but those of the pair and the primary key.

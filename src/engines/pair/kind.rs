@@ -7,9 +7,9 @@ use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
+use crate::pg::catalog::lookup::Name;
 use crate::pg::keeper::as_owner;
-use crate::pg::lookup::Name;
-use crate::pg::subtransaction::attempt_unless_locked;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 
 impl Kind for CanonicalPair {

@@ -8,9 +8,9 @@ use crate::attachment::problem::are_comparable;
 use crate::attachment::table::Table;
 use crate::attachment::{check, side_tables, store};
 use crate::error::{self, pair as errors};
+use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self, qualified_name, run};
-use crate::pg::latest_snapshot;
-use crate::pg::side_table::{self, SideTable};
+use crate::pg::transaction::latest_snapshot;
 use pgrx::prelude::*;
 use std::collections::BTreeSet;
 

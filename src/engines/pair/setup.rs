@@ -3,8 +3,8 @@
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
+use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
-use crate::pg::{lookup, operators};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 

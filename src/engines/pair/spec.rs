@@ -1,8 +1,8 @@
 //! The arguments of the triggers of pairs and choices.
 
 use crate::attachment::table::Table;
-use crate::pg::lookup::Name;
-use crate::pg::side_table::{self, SideTable};
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::side_table::{self, SideTable};
 use serde::{Deserialize, Serialize};
 
 /// The columns of a table whose pairs are kept in order: the argument of `canonicalize_pair`.

@@ -3,7 +3,7 @@
 use crate::error::{self, person as errors};
 use crate::pg::catalog;
 use crate::pg::keeper::as_owner;
-use crate::pg::subtransaction::{attempt, message};
+use crate::pg::transaction::subtransaction::{attempt, message};
 use pgrx::Uuid;
 use pgrx::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Follows the database's foreign keys from a table of people to the columns that hold its ids.
 
 use crate::pg::catalog::{self, Required};
-use crate::pg::latest_snapshot;
+use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 

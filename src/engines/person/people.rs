@@ -7,7 +7,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, qualified_name, quote_literal};
-use crate::pg::row::Row;
+use crate::pg::rows::row::Row;
 use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
 

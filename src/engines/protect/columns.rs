@@ -3,10 +3,10 @@
 use super::spec::Protection;
 use crate::attachment::argument;
 use crate::error::{self, protect as errors};
-use crate::pg::column_default::{ColumnDefault, Evaluator, OwnMemory};
-use crate::pg::row::{Row, Stored, is_same};
-use crate::pg::trigger_cache::{Registry, Remembered};
-use crate::pg::{catalog, lookup};
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::{self, lookup};
+use crate::pg::rows::column_default::{ColumnDefault, Evaluator, OwnMemory};
+use crate::pg::rows::row::{Row, Stored, is_same};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
 

@@ -4,7 +4,7 @@ use super::batch::Batch;
 use super::policy::{self, Policy, safely};
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::as_role_restricted;
-use crate::pg::unindexed::affordable_percent;
+use crate::pg::trees::unindexed::affordable_percent;
 use pgrx::prelude::*;
 
 #[derive(Clone, Copy)]

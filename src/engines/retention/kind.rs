@@ -9,10 +9,10 @@ use crate::attachment::problem::{Check, Level, accepts};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::error::retention as errors;
+use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::keeper::as_owner;
-use crate::pg::subtransaction::attempt_unless_locked;
-use crate::pg::unpinned::Write;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 
 const FUNCTION: &str = "retention_policy";

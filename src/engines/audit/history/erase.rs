@@ -7,7 +7,7 @@ use crate::engines::audit::log::erase::{erase_sealed, erase_unsealed};
 use crate::engines::audit::log::{Log, find, personal, seal};
 use crate::engines::audit::{access, recording};
 use crate::pg::catalog;
-use crate::pg::subtransaction::attempt_unless_locked;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 use std::rc::Rc;

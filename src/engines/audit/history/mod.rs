@@ -14,9 +14,9 @@ mod trail;
 
 use crate::error::required;
 use crate::pg::arguments::Regclass;
-use crate::pg::jsonb_text::JsonbText;
 use crate::pg::limited::Short;
-use crate::pg::stored_jsonb::StoredJsonb;
+use crate::pg::rows::jsonb_text::JsonbText;
+use crate::pg::rows::stored_jsonb::StoredJsonb;
 use image::Image;
 use pgrx::prelude::*;
 use reader::Reader;

@@ -3,8 +3,8 @@
 use super::key::Key;
 use super::reader::{Change, Reader};
 use crate::pg::context::with_settings;
-use crate::pg::jsonb_text::JsonbText;
-use crate::pg::record::Record as Row;
+use crate::pg::rows::jsonb_text::JsonbText;
+use crate::pg::rows::record::Record as Row;
 use pgrx::datum::DatumWithOid;
 use serde_json::{Map, Value};
 use std::rc::Rc;

@@ -3,10 +3,11 @@
 use super::record::Record;
 use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS, table_name};
 use crate::engines::audit::source::Source;
+use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
 use crate::pg::context::with_settings;
-use crate::pg::subtransaction::{attempt, sql_error_code};
-use crate::pg::{keeper, operators};
+use crate::pg::keeper;
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, Oid};
 

@@ -2,8 +2,9 @@
 
 use super::find;
 use crate::attachment::options;
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::{keeper, lookup};
+use crate::pg::keeper;
 use pgrx::pg_sys::Oid;
 
 pub const OPTION: &str = "auditor";

@@ -1,9 +1,9 @@
 //! Describes the columns of a log as they are sealed.
 
 use super::personal::{Column, Kind};
+use crate::pg::catalog::lookup::is_builtin;
 use crate::pg::catalog::{self, Required, quote_ident};
-use crate::pg::lookup::is_builtin;
-use crate::pg::sent_rows::Sending;
+use crate::pg::rows::sent_rows::Sending;
 use pgrx::pg_sys::{self, Oid};
 
 /// The way in which the values of a column become the bytes that are hashed.

@@ -14,8 +14,10 @@ use crate::engines::audit::spec::AuditLog;
 use crate::error;
 use crate::pg::catalog::{self, Required, quote_ident};
 
+use crate::pg::catalog::side_table;
+use crate::pg::keeper;
 use crate::pg::statement::Statement;
-use crate::pg::{keeper, latest_snapshot, side_table};
+use crate::pg::transaction::latest_snapshot;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;

@@ -11,7 +11,7 @@ use super::statements;
 use super::unsealed;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
-use crate::pg::record::Record;
+use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use rustc_hash::FxHashMap;
 use sha2::{Digest, Sha256};

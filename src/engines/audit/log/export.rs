@@ -7,7 +7,7 @@ use super::shape::Shape;
 use super::{Log, checkpoint, lane, pack, protection, statements, unsealed};
 use crate::error;
 use crate::pg::catalog;
-use crate::pg::record::Record;
+use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
 use serde_json::{Map, Value, json};

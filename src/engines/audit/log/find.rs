@@ -2,7 +2,7 @@
 
 use crate::attachment::trigger;
 use crate::pg::catalog::{self, Required};
-use crate::pg::latest_snapshot;
+use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::Oid;
 
 /// The name and the function of the trigger on each side table.

@@ -8,7 +8,7 @@ use super::note::CHAIN as NOTES;
 use super::personal::Secret;
 use super::unsealed::{Item, Wanted};
 use super::{Log, lane};
-use crate::pg::direct_table::{DirectTable, Field, IfBusy, Place};
+use crate::pg::direct::direct_table::{DirectTable, Field, IfBusy, Place};
 use pgrx::pg_sys::TimestampTz;
 use std::cell::Cell;
 use std::collections::BTreeMap;

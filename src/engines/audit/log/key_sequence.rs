@@ -1,8 +1,9 @@
 //! Moves the sequence of a log's key behind its entries. Logical replication copies rows, but no sequences.
 
 use super::Log;
-use crate::pg::advisory_lock::{self, Of};
-use crate::pg::{catalog, latest_snapshot};
+use crate::pg::catalog;
+use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::{self, Oid};
 
 /// Finds the ascending sequence that column $2 of table $1 owns, if the table has pages. $3 asks for an unused one.

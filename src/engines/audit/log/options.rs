@@ -4,9 +4,10 @@ use super::cuts::Cuts;
 use super::note::{self, Event, Terms};
 use super::{LANES, Log, auditor, lane, seal};
 use crate::attachment::options::{self, Known};
+use crate::pg::catalog;
 use crate::pg::context::with_settings;
-use crate::pg::subtransaction::attempt;
-use crate::pg::{catalog, latest_snapshot};
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::transaction::subtransaction::attempt;
 use pgrx::pg_sys::Oid;
 
 const KEEP: &str = "keep";

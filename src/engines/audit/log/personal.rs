@@ -7,8 +7,8 @@
 
 use super::hash::{Hash, hash_of};
 use crate::pg::claims::uuid;
-use crate::pg::jsonb_value::{Object, Scalar};
 use crate::pg::random;
+use crate::pg::rows::jsonb_value::{Object, Scalar};
 use pgrx::Uuid;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};

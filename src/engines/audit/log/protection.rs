@@ -5,8 +5,8 @@ use super::Log;
 use super::find::PROTECT;
 use crate::attachment::trigger::{self, Definition};
 use crate::attachment::{argument, store};
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_literal};
-use crate::pg::lookup::Name;
 use pgrx::pg_sys::Oid;
 
 /// A trigger, as `pg_get_triggerdef` shows it.

@@ -9,9 +9,10 @@ use super::personal::{Erasable, secrets};
 use super::unsealed::{self, Item, Wanted};
 use super::{Log, Row, lane, statements};
 use crate::attachment::argument;
+use crate::pg::catalog::{self, invalidation};
 use crate::pg::context::as_role;
 use crate::pg::keeper::as_owner;
-use crate::pg::{catalog, invalidation, latest_snapshot, transaction};
+use crate::pg::transaction::{self, latest_snapshot};
 use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::RefCell;
 

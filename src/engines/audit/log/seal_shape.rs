@@ -6,7 +6,7 @@ use super::note::{Event, Fill};
 use super::scope::Scope;
 use super::seal;
 use super::shape::Shape;
-use crate::pg::latest_snapshot;
+use crate::pg::transaction::latest_snapshot;
 use std::collections::BTreeMap;
 
 /// Seals what neither the digests nor earlier notes cover, and returns the shape. `added` has the fills of the columns

@@ -10,8 +10,8 @@ use super::note::{self, Event, Fill, Note};
 use super::personal::{Secret, Values, digest, types};
 use super::statements;
 use crate::pg::catalog::{self, Required, quote_ident};
-use crate::pg::constant::is_constant;
 use crate::pg::statement::each_row;
+use crate::pg::trees::constant::is_constant;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

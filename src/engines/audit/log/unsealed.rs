@@ -8,7 +8,7 @@ use super::hash::Hash;
 use super::personal::Secret;
 use crate::attachment::argument;
 use crate::error;
-use crate::pg::spool::{self, Extent, Spool};
+use crate::pg::rows::spool::{self, Extent, Spool};
 use crate::pg::transaction;
 use pgrx::pg_sys::{Oid, TransactionId};
 use rustc_hash::{FxBuildHasher, FxHashMap};

@@ -14,7 +14,7 @@ use super::shape::Shape;
 use super::{Log, lane, pack, protection, statements, table_name, unsealed};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
-use crate::pg::subtransaction::{attempt, message, sql_error_code};
+use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};

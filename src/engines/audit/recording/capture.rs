@@ -14,14 +14,14 @@ use crate::engines::audit::log::{DATE_SETTINGS, Log, TEXT_SETTINGS, key_sequence
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, Required};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role, with_settings};
 use crate::pg::removal;
-use crate::pg::row::Stored;
+use crate::pg::rows::row::Stored;
+use crate::pg::rows::transition_tables::{count_rows, with_one_row, with_transition_tables};
 use crate::pg::statement::Statement;
-use crate::pg::subtransaction::{attempt, is_about_values};
-use crate::pg::transition_tables::{count_rows, with_one_row, with_transition_tables};
-use crate::pg::trigger_cache::{Registry, Remembered};
+use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;

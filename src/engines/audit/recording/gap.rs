@@ -5,7 +5,7 @@ use crate::engines::audit::log::note::{Cause, Event, Identity};
 use crate::engines::audit::log::{Log, seal, unsealed};
 use crate::engines::audit::spec::Recording;
 use crate::error;
-use crate::pg::subtransaction::{attempt, message};
+use crate::pg::transaction::subtransaction::{attempt, message};
 use pgrx::PgLogLevel;
 use std::cell::Cell;
 

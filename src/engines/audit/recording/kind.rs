@@ -11,9 +11,9 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::audit as errors;
 use crate::pg::catalog::latest;
-use crate::pg::latest_snapshot;
-use crate::pg::lookup::Name;
-use crate::pg::unpinned::Write;
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::unpinned::Write;
+use crate::pg::transaction::latest_snapshot;
 
 const HAS_CAST: &str = "
 SELECT true FROM pg_cast WHERE (castsource, casttarget) = ($1, $2)

@@ -11,11 +11,15 @@ use crate::engines::audit::log::{Log, create, seal};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
+use crate::pg::catalog::invalidation;
 use crate::pg::catalog::quote_qualified;
+use crate::pg::catalog::unpinned::{self, Write};
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::subtransaction::{attempt, attempt_unless_locked, is_about_values, message};
-use crate::pg::unpinned::{self, Write};
-use crate::pg::{invalidation, keeper, latest_snapshot, table_lock};
+use crate::pg::keeper;
+use crate::pg::transaction::subtransaction::{
+    attempt, attempt_unless_locked, is_about_values, message,
+};
+use crate::pg::transaction::{latest_snapshot, table_lock};
 use crate::settings;
 use crate::text::secret::looks_secret;
 use pgrx::PgRelation;

@@ -1,9 +1,9 @@
 //! Finds the `json` values of a statement that `jsonb` cannot hold, such as those with `\u0000` or half an emoji.
 
 use super::entry_sql::Entries;
+use crate::pg::rows::transition_tables::with_transition_tables;
 use crate::pg::statement::Statement;
-use crate::pg::subtransaction::{attempt, is_about_values};
-use crate::pg::transition_tables::with_transition_tables;
+use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::prelude::*;
 
 /// The statements for one column. They only read, so their subtransactions take no transaction ids.

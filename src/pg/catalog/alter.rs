@@ -1,0 +1,105 @@
+//! Changes the engines' own objects as a consequence of a user's DDL, as PostgreSQL changes a table's indexes with the
+//! table. The user needs no privilege on the extension, and no event trigger fires.
+
+use crate::pg::catalog;
+use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::transaction::table_lock::lock_all;
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::{self, LOCKMODE, Oid};
+use pgrx::prelude::*;
+use std::ffi::CString;
+use std::ptr::null_mut;
+
+/// `work` must touch PostgreSQL's catalog only.
+fn as_superuser<T>(work: impl FnOnce() -> T) -> T {
+    let superuser = Oid::from(pg_sys::BOOTSTRAP_SUPERUSERID);
+    as_role_restricted(superuser, || with_settings(&[SAFE_SEARCH_PATH], work))
+}
+
+/// Replaces the one argument of a trigger. CREATE OR REPLACE TRIGGER would also enable a disabled trigger.
+pub fn set_trigger_argument(table: Oid, trigger: Oid, argument: &str) {
+    let update = "UPDATE pg_trigger SET tgargs = $2 WHERE oid = $1 AND tgnargs = 1";
+    let argument = [argument.as_bytes(), &[0]].concat();
+    update_trigger(table, update, &[trigger.into(), argument.into()]);
+}
+
+pub fn disable_trigger(table: Oid, trigger: Oid) {
+    let update = "UPDATE pg_trigger SET tgenabled = 'D' WHERE oid = $1";
+    update_trigger(table, update, &[trigger.into()]);
+}
+
+fn update_trigger(table: Oid, update: &str, arguments: &[DatumWithOid]) {
+    lock_all(&[(table, pg_sys::ShareRowExclusiveLock as LOCKMODE)]);
+    as_superuser(|| Spi::connect_mut(|_| latest_snapshot::execute(update, arguments)));
+    // SAFETY: raises an ordinary ERROR if the table is gone.
+    unsafe {
+        pg_sys::CacheInvalidateRelcacheByRelid(table);
+        pg_sys::CommandCounterIncrement();
+    }
+}
+
+/// Creates a copy of a trigger on another table. Skips a trigger with a WHEN clause, which is a user's code.
+pub fn copy_trigger(trigger: Oid, table: Oid) {
+    let definition =
+        "SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE oid = $1 AND tgqual IS NULL";
+    for definition in
+        latest_snapshot::reading(|| catalog::values::<String>(definition, &[trigger.into()]))
+    {
+        let (sql, none) = (CString::new(definition).unwrap_or_default(), Oid::INVALID);
+        // SAFETY: the text is one CREATE TRIGGER. CreateTrigger prefers the given table to the statement's, and locks it.
+        as_superuser(|| unsafe {
+            let statements =
+                pg_sys::raw_parser(sql.as_ptr(), pg_sys::RawParseMode::RAW_PARSE_DEFAULT);
+            let raw = (*(*statements).elements)
+                .ptr_value
+                .cast::<pg_sys::RawStmt>();
+            pg_sys::CreateTrigger(
+                (*raw).stmt.cast(),
+                sql.as_ptr(),
+                table,
+                none,
+                none,
+                none,
+                none,
+                none,
+                null_mut(),
+                false,
+                false,
+            );
+            pg_sys::CommandCounterIncrement();
+        });
+    }
+}
+
+pub fn drop_trigger(trigger: Oid) {
+    let address = pg_sys::ObjectAddress {
+        classId: pg_sys::TriggerRelationId,
+        objectId: trigger,
+        objectSubId: 0,
+    };
+    // SAFETY: locks the trigger's table, and raises an ordinary ERROR if the trigger is gone.
+    unsafe {
+        pg_sys::performDeletion(
+            &address,
+            pg_sys::DropBehavior::DROP_RESTRICT,
+            pg_sys::PERFORM_DELETION_INTERNAL as i32,
+        );
+        pg_sys::CommandCounterIncrement();
+    }
+}
+
+/// Gives a relation to a role, whatever the caller's rights are.
+pub fn set_owner(relation: Oid, owner: Oid) {
+    // SAFETY: opens the relation itself; one that was dropped meanwhile is an ordinary ERROR. `true` says that the
+    // relation is part of another one, as indexes are.
+    unsafe {
+        pg_sys::ATExecChangeOwner(
+            relation,
+            owner,
+            true,
+            pg_sys::AccessExclusiveLock as LOCKMODE,
+        );
+        pg_sys::CommandCounterIncrement();
+    }
+}

@@ -1,0 +1,148 @@
+//! Looks up relations and columns in the catalog. Takes no lock and needs no privilege.
+
+use pgrx::PgList;
+use pgrx::pg_sys::{self, Oid};
+use std::ffi::{CStr, CString, c_char};
+use std::fmt;
+
+/// Checks whether an object is compiled into PostgreSQL. Those of `information_schema` and of extensions are not.
+pub fn is_builtin(oid: Oid) -> bool {
+    oid.to_u32() < pg_sys::FirstGenbkiObjectId
+}
+
+/// The name of a relation. It prints as SQL writes it.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+pub struct Name {
+    pub schema: String,
+    pub relation: String,
+}
+
+impl Name {
+    pub fn new(schema: &str, relation: &str) -> Name {
+        Name {
+            schema: schema.to_owned(),
+            relation: relation.to_owned(),
+        }
+    }
+
+    pub fn of(relation: Oid) -> Option<Name> {
+        // SAFETY: both look-ups return a NUL-terminated string, or NULL for an unknown OID.
+        unsafe {
+            Some(Name {
+                relation: text(pg_sys::get_rel_name(relation))?,
+                schema: text(pg_sys::get_namespace_name(pg_sys::get_rel_namespace(
+                    relation,
+                )))?,
+            })
+        }
+    }
+
+    /// Reads `schema.relation` as SQL does.
+    pub fn parse(qualified: &str) -> Option<Name> {
+        let mut bytes = CString::new(qualified).ok()?.into_bytes_with_nul();
+        let mut parts = std::ptr::null_mut();
+        // SAFETY: the function splits the NUL-terminated buffer in place. The list points into it.
+        unsafe {
+            pg_sys::SplitIdentifierString(bytes.as_mut_ptr().cast(), b'.' as c_char, &mut parts)
+                .then_some(())?;
+            let parts = Vec::from_iter(PgList::<c_char>::from_pg(parts).iter_ptr());
+            let [schema, relation] = parts[..] else {
+                return None;
+            };
+            Some(Name {
+                schema: text(schema)?,
+                relation: text(relation)?,
+            })
+        }
+    }
+
+    pub fn find(&self) -> Option<Oid> {
+        crate::pg::catalog::find(&self.schema, &self.relation)
+    }
+
+    pub fn find_table(&self) -> Option<Oid> {
+        self.find().filter(|oid| is_table(*oid))
+    }
+}
+
+impl fmt::Display for Name {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        out.write_str(&crate::pg::catalog::quote_qualified(
+            &self.schema,
+            &self.relation,
+        ))
+    }
+}
+
+fn kind(relation: Oid) -> u8 {
+    // SAFETY: any OID is acceptable; an unknown one gives 0.
+    unsafe { pg_sys::get_rel_relkind(relation) as u8 }
+}
+
+pub fn is_table(relation: Oid) -> bool {
+    matches!(kind(relation), b'r' | b'p')
+}
+
+pub fn is_partitioned(relation: Oid) -> bool {
+    kind(relation) == b'p'
+}
+
+pub fn owner(relation: Oid) -> Option<Oid> {
+    // SAFETY: the cache returns a row of pg_class or NULL. The row is read before it is released.
+    unsafe {
+        let row =
+            pg_sys::SearchSysCache1(pg_sys::SysCacheIdentifier::RELOID as i32, relation.into());
+        row.as_ref()?;
+        let owner = (*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_class>(row)).relowner;
+        pg_sys::ReleaseSysCache(row);
+        Some(owner)
+    }
+}
+
+pub fn column_number(relation: Oid, name: &str) -> Option<i16> {
+    let name = CString::new(name).ok()?;
+    // SAFETY: the name is NUL-terminated. A missing or dropped column gives 0.
+    let number = unsafe { pg_sys::get_attnum(relation, name.as_ptr()) };
+    (number > 0).then_some(number)
+}
+
+/// Returns `None` for a dropped column.
+pub fn column_name(relation: Oid, number: i16) -> Option<String> {
+    // SAFETY: returns a NUL-terminated string, or NULL for a missing column.
+    let name = unsafe { text(pg_sys::get_attname(relation, number, true)) };
+    name.filter(|name| column_number(relation, name).is_some())
+}
+
+/// # Safety
+/// `text` is NULL or NUL-terminated.
+pub(in crate::pg) unsafe fn text(text: *const c_char) -> Option<String> {
+    // SAFETY: as the caller says.
+    (!text.is_null()).then(|| {
+        unsafe { CStr::from_ptr(text) }
+            .to_string_lossy()
+            .into_owned()
+    })
+}
+
+/// `pg_partition_tree` would lock each partition. Foreign tables cannot have the engines' triggers.
+const PARTITIONS: &str = "
+WITH RECURSIVE tree (oid) AS (SELECT $1 UNION ALL SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = oid)
+SELECT oid FROM tree WHERE oid <> $1 ORDER BY oid";
+
+/// Returns the tables of which a table is a partition, the nearest first.
+pub fn ancestors(table: Oid) -> Vec<Oid> {
+    let above = "SELECT relid::oid FROM pg_partition_ancestors($1) WHERE relid <> $1";
+    crate::pg::catalog::values(above, &[table.into()])
+}
+
+/// Returns the partitions of all levels.
+pub fn partitions(table: Oid) -> Vec<Oid> {
+    if !is_partitioned(table) {
+        return Vec::new();
+    }
+    let mut partitions = crate::pg::transaction::latest_snapshot::reading(|| {
+        crate::pg::catalog::values(PARTITIONS, &[table.into()])
+    });
+    partitions.retain(|partition| is_table(*partition));
+    partitions
+}

@@ -1,0 +1,314 @@
+//! Looks up tables, columns, types and roles, and quotes their names.
+
+pub mod alter;
+pub mod column_value;
+pub mod invalidation;
+pub mod lookup;
+pub mod operators;
+pub mod side_table;
+pub mod trigger_cache;
+pub mod unpinned;
+
+use crate::error;
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::rows::row::Stored;
+use crate::pg::statement::Statement;
+use crate::pg::transaction::latest_snapshot;
+use pgrx::datum::DatumWithOid;
+use pgrx::prelude::*;
+use pgrx::{PgRelation, pg_sys};
+use rustc_hash::FxHashMap;
+use std::cell::RefCell;
+use std::ffi::{CStr, CString};
+use std::ops::Deref;
+
+/// Returns the name as SQL writes it, with quotes only if it needs them.
+pub fn quote_ident(name: &str) -> String {
+    with_settings(&[], || pgrx::spi::quote_identifier(name))
+}
+
+/// Returns `schema.name` as SQL writes it.
+pub fn quote_qualified(schema: &str, name: &str) -> String {
+    format!("{}.{}", quote_ident(schema), quote_ident(name))
+}
+
+pub fn quote_literal(text: &str) -> String {
+    pgrx::spi::quote_literal(text)
+}
+
+/// Returns the quoted `schema.table`, whatever the search path is.
+pub fn qualified_name(relation: &PgRelation) -> String {
+    quote_qualified(relation.namespace(), relation.name())
+}
+
+/// Finds a relation. The current user needs no right to use the schema.
+pub fn find(schema: &str, name: &str) -> Option<pg_sys::Oid> {
+    find_named(&CString::new(schema).ok()?, &CString::new(name).ok()?)
+}
+
+/// As [`find`].
+pub fn find_named(schema: &CStr, name: &CStr) -> Option<pg_sys::Oid> {
+    // SAFETY: both names are NUL-terminated, and both look-ups answer InvalidOid for what is not there.
+    let oid = unsafe {
+        let schema = pg_sys::get_namespace_oid(schema.as_ptr(), true);
+        pg_sys::get_relname_relid(name.as_ptr(), schema)
+    };
+    (oid != pg_sys::InvalidOid).then_some(oid)
+}
+
+/// Opens an ordinary or partitioned table for reading.
+pub fn open(table: pg_sys::Oid) -> PgRelation {
+    open_table(table, pg_sys::AccessShareLock as pg_sys::LOCKMODE)
+}
+
+/// Opens a relation, or returns `None` if it was dropped, also while this session waited for the lock.
+pub fn try_open(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> Option<PgRelation> {
+    // SAFETY: any OID is acceptable. The first lock keeps the relation from being dropped until the second is taken, which
+    // PgRelation gives back when it is dropped.
+    unsafe {
+        let first = pg_sys::try_relation_open(oid, lock);
+        first.as_ref()?;
+        let relation = PgRelation::with_lock(oid, lock);
+        pg_sys::relation_close(first, lock);
+        Some(relation)
+    }
+}
+
+/// As [`try_open`], but raises 42P01.
+pub fn open_relation(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> PgRelation {
+    try_open(oid, lock).unwrap_or_else(|| error::raise(error::undefined_relation(oid.to_u32())))
+}
+
+/// Opens an ordinary or partitioned table with `lock`, or raises 42809.
+pub fn open_table(oid: pg_sys::Oid, lock: pg_sys::LOCKMODE) -> PgRelation {
+    let relation = open_relation(oid, lock);
+    if !(relation.is_table() || relation.is_partitioned_table()) {
+        error::raise(error::not_a_table(&qualified_name(&relation)));
+    }
+    relation
+}
+
+/// Checks whether `role` owns the relation, is a member of its owner, or is a superuser.
+pub fn is_owner(relation: &PgRelation, role: pg_sys::Oid) -> bool {
+    let owner = owner(relation);
+    // SAFETY: has_privs_of_role reads the role catalog; any two OIDs are acceptable.
+    unsafe { pg_sys::has_privs_of_role(role, owner) }
+}
+
+pub fn owner(relation: &PgRelation) -> pg_sys::Oid {
+    // SAFETY: rd_rel of an open relation points to its pg_class row.
+    unsafe { (*(*relation.as_ptr()).rd_rel).relowner }
+}
+
+/// Raises 42501 unless the current user owns the table.
+pub fn require_owner(relation: &PgRelation) {
+    // SAFETY: GetUserId only reads backend state.
+    if !is_owner(relation, unsafe { pg_sys::GetUserId() }) {
+        error::raise(error::not_owner(&qualified_name(relation)));
+    }
+}
+
+pub struct Column {
+    pub name: String,
+    pub number: i16,
+    pub type_oid: pg_sys::Oid,
+    pub type_mod: i32,
+    pub collation: pg_sys::Oid,
+    pub not_null: bool,
+    /// 0, or `s` and `v` for stored and virtual generated columns.
+    pub generated: u8,
+}
+
+/// Returns a column, or raises 42703 with its name and the table's.
+pub fn column(relation: &PgRelation, name: &str) -> Column {
+    relation
+        .tuple_desc()
+        .iter()
+        .find(|attribute| !attribute.is_dropped() && attribute.name() == name)
+        .map(|attribute| Column {
+            name: name.to_owned(),
+            number: attribute.attnum,
+            type_oid: attribute.atttypid,
+            type_mod: attribute.atttypmod,
+            collation: attribute.attcollation,
+            not_null: attribute.attnotnull,
+            generated: attribute.attgenerated as u8,
+        })
+        .unwrap_or_else(|| error::raise(error::undefined_column(&qualified_name(relation), name)))
+}
+
+pub fn has_column(relation: &PgRelation, name: &str) -> bool {
+    let columns = relation.tuple_desc();
+    columns
+        .iter()
+        .any(|column| !column.is_dropped() && column.name() == name)
+}
+
+/// Returns the type that a domain is based on, or else the type itself.
+pub fn base_type(type_oid: pg_sys::Oid) -> pg_sys::Oid {
+    // SAFETY: a look-up in the catalog's cache, which raises an ordinary ERROR for an unknown type.
+    unsafe { pg_sys::getBaseType(type_oid) }
+}
+
+/// The text of a query. A constant is planned once per backend, because planning a query of the catalog takes longer than
+/// running it. A text that was built is planned each time.
+pub trait Query {
+    fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement>;
+}
+
+impl Query for &'static str {
+    fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement> {
+        thread_local! {
+            /// Never freed: when the process exits, the memory contexts of the plans are gone.
+            static KEPT: RefCell<FxHashMap<&'static str, &'static Statement>> = RefCell::default();
+        }
+        let new = || &*Box::leak(Box::new(Statement::like(self, arguments)));
+        KEPT.with_borrow_mut(|kept| *kept.entry(self).or_insert_with(new))
+    }
+}
+
+impl Query for &String {
+    fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement> {
+        Box::new(Statement::once(self, arguments))
+    }
+}
+
+/// Runs a query of the catalog and returns its first column without NULLs.
+pub fn values<T: FromDatum + IntoDatum>(sql: impl Query, arguments: &[DatumWithOid]) -> Vec<T> {
+    let values = rows(sql, arguments, |row| row.get::<T>(1));
+    values.into_iter().flatten().collect()
+}
+
+/// Runs a query of the catalog and returns what `read` makes of each row.
+pub fn rows<T>(
+    sql: impl Query,
+    arguments: &[DatumWithOid],
+    read: impl FnMut(pgrx::spi::SpiHeapTupleData) -> pgrx::spi::Result<T>,
+) -> Vec<T> {
+    with_settings(&[SAFE_SEARCH_PATH], || {
+        sql.statement(arguments).select(arguments, read)
+    })
+}
+
+/// As [`values`], on the catalog as it is now, whatever the transaction's snapshot shows.
+pub fn latest<T: FromDatum + IntoDatum>(sql: &'static str, arguments: &[DatumWithOid]) -> Vec<T> {
+    latest_snapshot::reading(|| values(sql, arguments))
+}
+
+/// Runs a statement that writes, locks, or must see the latest writes. Returns its first column without NULLs.
+pub fn written<T: FromDatum + IntoDatum>(sql: &str, arguments: &[DatumWithOid]) -> Vec<T> {
+    let values = Spi::connect_mut(|client| -> pgrx::spi::Result<Vec<Option<T>>> {
+        let rows = client.update(sql, None, arguments)?;
+        rows.map(|row| row.get(1)).collect()
+    });
+    let values = values.unwrap_or_else(|failure| error::spi(failure));
+    values.into_iter().flatten().collect()
+}
+
+/// Reads a column of a row that is never NULL.
+pub trait Required {
+    fn required<T: FromDatum + IntoDatum>(&self, column: usize) -> pgrx::spi::Result<T>;
+}
+
+impl Required for pgrx::spi::SpiHeapTupleData<'_> {
+    fn required<T: FromDatum + IntoDatum>(&self, column: usize) -> pgrx::spi::Result<T> {
+        let value = self.get(column)?;
+        Ok(value.unwrap_or_else(|| error::raise(error::unexpected_null(column))))
+    }
+}
+
+/// Runs statements that define objects, in which names are qualified. NOTICEs are not shown.
+pub fn run(sql: &str) {
+    let settings = [SAFE_SEARCH_PATH, (c"client_min_messages", "warning")];
+    with_settings(&settings, || Spi::run(sql)).unwrap_or_else(|failure| error::spi(failure));
+}
+
+/// Returns a type as SQL writes it, such as `numeric(5,2)`.
+pub fn type_name(type_oid: pg_sys::Oid, type_mod: i32) -> String {
+    // SAFETY: format_type_extended returns a palloc'ed NUL-terminated string for any OID.
+    unsafe {
+        let name = pg_sys::format_type_extended(
+            type_oid,
+            type_mod,
+            (pg_sys::FORMAT_TYPE_TYPEMOD_GIVEN | pg_sys::FORMAT_TYPE_FORCE_QUALIFY) as u16,
+        );
+        CStr::from_ptr(name).to_string_lossy().into_owned()
+    }
+}
+
+/// Returns how the column's values are stored.
+pub fn stored(column: &Column) -> Stored {
+    let (mut length, mut by_value) = (0, false);
+    // SAFETY: a look-up in the type cache that raises an ordinary ERROR for an unknown type.
+    unsafe { pg_sys::get_typlenbyval(column.type_oid, &mut length, &mut by_value) };
+    Stored {
+        type_oid: column.type_oid,
+        number: column.number,
+        by_value,
+        length,
+    }
+}
+
+/// Returns the primary key's column if it has one column.
+pub fn single_primary_key(relation: &PgRelation) -> Option<String> {
+    values::<String>(
+        "SELECT a.attname::text FROM pg_catalog.pg_constraint AS c
+             JOIN pg_catalog.pg_attribute AS a ON a.attrelid = c.conrelid AND c.conkey = ARRAY[a.attnum]
+         WHERE c.conrelid = $1 AND c.contype = 'p'",
+        &[relation.oid().into()],
+    )
+    .pop()
+}
+
+pub fn current_user() -> pg_sys::Oid {
+    // SAFETY: reads backend state.
+    unsafe { pg_sys::GetUserId() }
+}
+
+pub fn role(name: &CStr) -> Option<pg_sys::Oid> {
+    // SAFETY: the name is NUL-terminated, and a missing role gives InvalidOid.
+    let oid = unsafe { pg_sys::get_role_oid(name.as_ptr(), true) };
+    (oid != pg_sys::InvalidOid).then_some(oid)
+}
+
+/// Checks whether `member` has the privileges of `role`; a superuser has everybody's.
+pub fn has_privileges_of(member: pg_sys::Oid, role: pg_sys::Oid) -> bool {
+    // SAFETY: reads the role catalog; any two OIDs are acceptable.
+    unsafe { pg_sys::has_privs_of_role(member, role) }
+}
+
+/// Checks whether the current user may SELECT from the relation.
+pub fn may_select(relation: pg_sys::Oid) -> bool {
+    // SAFETY: reads the access list of a relation; any OID is acceptable.
+    let access = unsafe {
+        pg_sys::pg_class_aclcheck(
+            relation,
+            current_user(),
+            pg_sys::ACL_SELECT as pg_sys::AclMode,
+        )
+    };
+    access == pg_sys::AclResult::ACLCHECK_OK
+}
+
+/// The trigger that fired, and its table.
+pub struct TriggerIdentity {
+    pub oid: pg_sys::Oid,
+    pub relation: PgRelation,
+    pub is_before: bool,
+}
+
+pub fn trigger_identity(trigger: &PgTrigger) -> TriggerIdentity {
+    let data = trigger.trigger_data();
+    // SAFETY: the trigger's descriptor and its relation are there while the trigger runs.
+    let (oid, relation) = unsafe {
+        (
+            (*data.tg_trigger).tgoid,
+            PgRelation::from_pg(data.tg_relation),
+        )
+    };
+    TriggerIdentity {
+        oid,
+        relation,
+        is_before: data.tg_event & pg_sys::TRIGGER_EVENT_TIMINGMASK == pg_sys::TRIGGER_EVENT_BEFORE,
+    }
+}

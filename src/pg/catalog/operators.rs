@@ -1,0 +1,73 @@
+//! Looks up the operators that compare a type: those of its default btree operator class.
+
+use crate::pg::catalog::quote_ident;
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys;
+use std::ffi::CStr;
+use std::ptr;
+
+/// `<` between two types, as SQL that no search path changes.
+pub fn less(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<String> {
+    operator(left, right, pg_sys::BTLessStrategyNumber)
+}
+
+/// `=` between two types, as SQL that no search path changes.
+pub fn equal(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<String> {
+    operator(left, right, pg_sys::BTEqualStrategyNumber)
+}
+
+/// Returns `None` if no index compares the types.
+pub(in crate::pg) fn find(
+    left: pg_sys::Oid,
+    right: pg_sys::Oid,
+    strategy: u32,
+) -> Option<pg_sys::Oid> {
+    // SAFETY: look-ups in the catalog, which give InvalidOid for what is missing. The type cache's entries live
+    // as long as the backend.
+    unsafe {
+        let wanted = pg_sys::TYPECACHE_BTREE_OPFAMILY as i32;
+        let entry = |oid| &*pg_sys::lookup_type_cache(pg_sys::getBaseType(oid), wanted);
+        let (left, right) = (entry(left), entry(right));
+        let operator = pg_sys::get_opfamily_member(
+            left.btree_opf,
+            left.btree_opintype,
+            right.btree_opintype,
+            strategy as i16,
+        );
+        (operator != pg_sys::InvalidOid).then_some(operator)
+    }
+}
+
+/// Returns the operator as SQL, bare if it is PostgreSQL's own.
+fn operator(left: pg_sys::Oid, right: pg_sys::Oid, strategy: u32) -> Option<String> {
+    let operator = find(left, right, strategy)?;
+    // SAFETY: format_operator_parts returns a list of two strings, the schema and the operator.
+    unsafe {
+        let (mut names, mut types) = (ptr::null_mut::<pg_sys::List>(), ptr::null_mut());
+        pg_sys::format_operator_parts(operator, &mut names, &mut types, false);
+        let name = |i: usize| {
+            CStr::from_ptr((*(*names).elements.add(i)).ptr_value.cast()).to_string_lossy()
+        };
+        Some(match name(0).as_ref() {
+            "pg_catalog" => name(1).into_owned(),
+            schema => format!("OPERATOR({}.{})", quote_ident(schema), name(1)),
+        })
+    }
+}
+
+/// The hash of a value, which equal values of one type share; 0 for NULL and for types that cannot be hashed.
+pub fn hash(value: &DatumWithOid, collation: pg_sys::Oid) -> u32 {
+    let (Some(datum), type_oid) = (value.datum(), value.oid()) else {
+        return 0;
+    };
+    // SAFETY: the value is of the type, whose hash function takes it and returns an int4.
+    unsafe {
+        let flags = pg_sys::TYPECACHE_HASH_PROC_FINFO as i32;
+        let entry = pg_sys::lookup_type_cache(type_oid, flags);
+        if (*entry).hash_proc == pg_sys::InvalidOid {
+            return 0;
+        }
+        let function = &raw mut (*entry).hash_proc_finfo;
+        pg_sys::FunctionCall1Coll(function, collation, datum.sans_lifetime()).value() as u32
+    }
+}

@@ -1,0 +1,108 @@
+//! Tables that an engine keeps beside a table, in the same schema. A side table depends on its table as an
+//! index does: PostgreSQL refuses to drop it alone, even with CASCADE, and drops it with its table.
+//!
+//! An engine calls [`bind`] when it has made the side table, and names it in the argument of one of the
+//! triggers on the table.
+
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{self, alter};
+use pgrx::pg_sys;
+
+/// Makes the side table part of the table. Both must have one owner.
+pub fn bind(side: pg_sys::Oid, table: pg_sys::Oid) {
+    release(side);
+    let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
+    // SAFETY: relation_open raises an ERROR for a table that was dropped meanwhile. The lock that it takes
+    // stays until the transaction ends, so that the table cannot be dropped before the dependency is visible.
+    unsafe {
+        pg_sys::relation_close(pg_sys::relation_open(table, lock), 0);
+        let internal = pg_sys::DependencyType::DEPENDENCY_INTERNAL;
+        pg_sys::recordDependencyOn(&address(side), &address(table), internal);
+        pg_sys::CommandCounterIncrement();
+    }
+}
+
+/// Lets a side table be dropped alone.
+pub fn release(side: pg_sys::Oid) {
+    let class = pg_sys::RelationRelationId;
+    let internal = pg_sys::DependencyType::DEPENDENCY_INTERNAL as i8;
+    // SAFETY: deletes the matching rows of pg_depend, if there are any; all arguments are plain values.
+    unsafe {
+        pg_sys::deleteDependencyRecordsForClass(class, side, class, internal as _);
+        pg_sys::CommandCounterIncrement();
+    }
+}
+
+/// Gives the side tables that are bound to a table to its owner, who may have changed.
+pub fn follow_owner(table: pg_sys::Oid) {
+    let others = catalog::rows(OF_OTHERS, &[table.into()], |row| {
+        Ok((row.get::<pg_sys::Oid>(1)?, row.get::<pg_sys::Oid>(2)?))
+    });
+    for (side, owner) in others {
+        if let (Some(side), Some(owner)) = (side, owner) {
+            alter::set_owner(side, owner);
+        }
+    }
+}
+
+const OF_OTHERS: &str = "
+SELECT c.oid, t.relowner FROM pg_class AS t JOIN pg_depend AS d ON (d.refclassid, d.refobjid, d.refobjsubid, d.deptype)
+                                                               = ('pg_class'::regclass, t.oid, 0, 'i')
+JOIN pg_class AS c ON d.classid = 'pg_class'::regclass AND c.oid = d.objid AND c.relkind IN ('r', 'p')
+WHERE t.oid = $1 AND c.relowner <> t.relowner";
+
+fn address(table: pg_sys::Oid) -> pg_sys::ObjectAddress {
+    pg_sys::ObjectAddress {
+        classId: pg_sys::RelationRelationId,
+        objectId: table,
+        objectSubId: 0,
+    }
+}
+
+pub struct SideTable {
+    pub oid: pg_sys::Oid,
+    /// Qualified and quoted as in SQL.
+    pub name: String,
+    pub is_bound: bool,
+}
+
+impl SideTable {
+    pub fn drop_table(&self) {
+        release(self.oid);
+        catalog::run(&format!("DROP TABLE {}", self.name));
+    }
+}
+
+/// Returns the side table of that name: one that is bound to the table, also if either has moved to another
+/// schema, or else a table of the same owner beside it.
+pub fn find(table: pg_sys::Oid, name: &str) -> Option<SideTable> {
+    let found = catalog::rows(FIND, &[table.into(), name.into()], |row| {
+        Ok(SideTable {
+            oid: row.get(1)?.unwrap_or(pg_sys::InvalidOid),
+            name: row.get(2)?.unwrap_or_default(),
+            is_bound: row.get(3)?.unwrap_or_default(),
+        })
+    });
+    found.into_iter().next()
+}
+
+/// Returns a side table in another schema than its table's. It is never bound: dropping that schema with CASCADE would
+/// then drop the table too.
+pub fn find_apart(name: &Name, owner: pg_sys::Oid) -> Option<SideTable> {
+    let oid = name.find_table()?;
+    (lookup::owner(oid) == Some(owner)).then(|| SideTable {
+        oid,
+        name: name.to_string(),
+        is_bound: false,
+    })
+}
+
+const FIND: &str = "
+SELECT c.oid, format('%I.%I', n.nspname, c.relname), d.objid IS NOT NULL
+FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = c.relnamespace
+JOIN pg_class AS t ON t.oid = $1 AND t.oid <> c.oid
+LEFT JOIN pg_depend AS d ON (d.classid, d.objid, d.refclassid, d.refobjid, d.deptype)
+                          = ('pg_class'::regclass, c.oid, 'pg_class'::regclass, t.oid, 'i')
+WHERE c.relname = $2 AND c.relkind IN ('r', 'p')
+  AND (d.objid IS NOT NULL OR (c.relnamespace, c.relowner) = (t.relnamespace, t.relowner))
+ORDER BY d.objid IS NULL LIMIT 1";

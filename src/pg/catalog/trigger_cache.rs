@@ -1,0 +1,100 @@
+//! Per-backend cache of what a trigger reads from the catalog. PostgreSQL's invalidation messages say when an entry is
+//! out of date.
+
+use crate::pg::catalog::invalidation::{self, Change, Watcher};
+use crate::pg::transaction::latest_snapshot;
+use pgrx::pg_sys;
+use rustc_hash::FxHashMap;
+use std::cell::{Cell, RefCell};
+use std::ops::Deref;
+use std::rc::Rc;
+
+/// An entry of the cache.
+pub trait Remembered {
+    /// Checks whether the entry was made from this table: its columns, indexes, constraints, triggers, owner or rights.
+    fn depends_on(&self, table: pg_sys::Oid) -> bool;
+}
+
+pub struct Known<T> {
+    what: T,
+    valid: Cell<bool>,
+}
+
+impl<T> Known<T> {
+    /// Checks whether nothing has changed from which the entry was made.
+    fn is_valid(&self) -> bool {
+        self.valid.get()
+    }
+}
+
+impl<T> Deref for Known<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.what
+    }
+}
+
+/// The entries by trigger.
+pub struct Registry<T>(RefCell<FxHashMap<pg_sys::Oid, Rc<Known<T>>>>);
+
+impl<T: Remembered> Registry<T> {
+    /// Makes a cache that is never freed: when the process exits, the memory contexts of its entries are gone.
+    pub fn leak() -> &'static Registry<T> {
+        let registry: &'static Registry<T> = Box::leak(Box::new(Registry(RefCell::default())));
+        invalidation::tell(registry);
+        registry
+    }
+
+    /// Returns the trigger's entry, made by `work_out` if there is no valid one.
+    pub fn get(&self, trigger: pg_sys::Oid, work_out: impl FnOnce() -> T) -> Rc<Known<T>> {
+        let known = self.0.borrow().get(&trigger).cloned();
+        if let Some(known) = known.filter(|known| known.is_valid()) {
+            return known;
+        }
+        let before = CHANGES.get();
+        // The entry outlives the transaction, whose own snapshot may be older than the last ALTER TABLE.
+        let what = latest_snapshot::reading(work_out);
+        // If something changed meanwhile, `work_out` may have read it before. Such an entry is used once.
+        let fresh = Rc::new(Known {
+            what,
+            valid: Cell::new(CHANGES.get() == before),
+        });
+        let old: Vec<_> = {
+            let mut known = self.0.borrow_mut();
+            let mut old: Vec<_> = known
+                .extract_if(|_, known| !known.is_valid())
+                .map(|(_, old)| old)
+                .collect();
+            old.extend(known.insert(trigger, Rc::clone(&fresh)));
+            old
+        };
+        // Freeing a plan calls PostgreSQL, so nothing may borrow the registry here.
+        drop(old);
+        fresh
+    }
+}
+
+impl<T: Remembered> Watcher for Registry<T> {
+    /// No call to PostgreSQL happens while the registry is borrowed for writing, so it can be read here.
+    fn changed(&self, change: Change) {
+        CHANGES.set(CHANGES.get().wrapping_add(1));
+        let Ok(known) = self.0.try_borrow() else {
+            return;
+        };
+        for known in known.values() {
+            let concerned = match change {
+                Change::Table(table) => known.depends_on(table),
+                Change::Other => true,
+            };
+            if concerned {
+                known.valid.set(false);
+            }
+        }
+    }
+}
+
+thread_local! {
+    /// The number of invalidation messages that this backend has received.
+    static CHANGES: Cell<u64> = const { Cell::new(0) };
+}

@@ -1,0 +1,184 @@
+//! Runs an INSERT of one row without starting an executor, if the statement and its table are [plain](crate::pg::direct::plain).
+//! PostgreSQL plans the statement, with the table's defaults, and the planned row is compiled once.
+
+use crate::pg::catalog;
+use crate::pg::catalog::trigger_cache::Known;
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::direct::open_table::{self, Described, OpenTable};
+use crate::pg::direct::plain::{Author, is_plain};
+use crate::pg::direct::shelf::Shelf;
+use crate::pg::rows::row::Stored;
+use crate::pg::rows::sent_rows::{Sending, SentRow, send};
+use crate::pg::statement::parameter_list;
+use crate::pg::utf8;
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::{self, NodeTag, Oid};
+use pgrx::{PgList, is_a};
+use std::ptr::null_mut;
+use std::rc::Rc;
+
+pub struct DirectInsert {
+    table: Oid,
+    own_triggers: &'static [&'static str],
+    sql: String,
+    parameters: Vec<Oid>,
+    compiled: Shelf<Compiled>,
+}
+
+struct Compiled {
+    /// The table as it was when the statement was planned.
+    table: Rc<Known<Described>>,
+    memory: pg_sys::MemoryContext,
+    /// Computes the row, if the statement is plain.
+    row: Option<*mut pg_sys::ProjectionInfo>,
+}
+
+/// An INSERT that can run, since its table is locked and plain.
+pub struct Ready<'a> {
+    insert: &'a DirectInsert,
+    compiled: Compiled,
+    row: *mut pg_sys::ProjectionInfo,
+}
+
+impl DirectInsert {
+    /// `sql` inserts into `table`. The caller does the work of the triggers that call the extension's functions `own_triggers`.
+    pub fn new(
+        table: Oid,
+        own_triggers: &'static [&'static str],
+        sql: String,
+        parameters: &[Oid],
+    ) -> DirectInsert {
+        DirectInsert {
+            table,
+            own_triggers,
+            sql,
+            parameters: parameters.to_vec(),
+            compiled: Shelf::default(),
+        }
+    }
+
+    /// Returns `None` if the statement must run as SQL, which also raises the errors about rights.
+    pub fn ready(&self) -> Option<Ready<'_>> {
+        let table = open_table::lock(self.table, self.own_triggers);
+        if !table.is_plain || !self.is_allowed() {
+            return None;
+        }
+        let compiled = match self.compiled.take() {
+            Some(compiled) if Rc::ptr_eq(&compiled.table, &table) => compiled,
+            _ => with_settings(&[SAFE_SEARCH_PATH], || self.compile(table)),
+        };
+        let Some(row) = compiled.row else {
+            self.keep(compiled);
+            return None;
+        };
+        Some(Ready {
+            insert: self,
+            compiled,
+            row,
+        })
+    }
+
+    fn is_allowed(&self) -> bool {
+        // SAFETY: reads the state of the session, and the catalog for a table that is locked.
+        unsafe {
+            let (user, insert) = (pg_sys::GetUserId(), pg_sys::ACL_INSERT as pg_sys::AclMode);
+            !pg_sys::XactReadOnly
+                && pg_sys::SessionReplicationRole != pg_sys::SESSION_REPLICATION_ROLE_REPLICA as i32
+                && pg_sys::pg_class_aclcheck(self.table, user, insert)
+                    == pg_sys::AclResult::ACLCHECK_OK
+                && pg_sys::check_enable_rls(self.table, user, true)
+                    != pg_sys::CheckEnableRlsResult::RLS_ENABLED as i32
+        }
+    }
+
+    fn compile(&self, table: Rc<Known<Described>>) -> Compiled {
+        let relation = catalog::open(self.table);
+        // SAFETY: the planned row has a value of the right type for each column of the table. It is copied, with the table's
+        // description, into the memory in which it is compiled.
+        unsafe {
+            let columns = self.planned_row();
+            let memory = pg_sys::AllocSetContextCreateExtended(
+                pg_sys::CurrentMemoryContext,
+                c"community_core direct insert".as_ptr(),
+                pg_sys::ALLOCSET_SMALL_MINSIZE as usize,
+                pg_sys::ALLOCSET_SMALL_INITSIZE as usize,
+                pg_sys::ALLOCSET_SMALL_MAXSIZE as usize,
+            );
+            let caller = pg_sys::MemoryContextSwitchTo(memory);
+            let row = columns.map(|columns| {
+                let columns = pg_sys::copyObjectImpl(columns.cast()).cast();
+                let described = pg_sys::CreateTupleDescCopyConstr(relation.rd_att);
+                let slot =
+                    pg_sys::MakeTupleTableSlot(described, &raw const pg_sys::TTSOpsHeapTuple);
+                let context = pg_sys::CreateStandaloneExprContext();
+                pg_sys::ExecBuildProjectionInfo(columns, context, slot, null_mut(), null_mut())
+            });
+            pg_sys::MemoryContextSwitchTo(caller);
+            Compiled { table, memory, row }
+        }
+    }
+
+    /// Returns the expression for each column of the table, if the plan is one plain row.
+    fn planned_row(&self) -> Option<*mut pg_sys::List> {
+        // SAFETY: the text is one INSERT into a table without rules, so it stays one query, whose plan modifies the table.
+        unsafe {
+            let sql = utf8::to_server(&self.sql);
+            let parsed = PgList::<pg_sys::RawStmt>::from_pg(pg_sys::pg_parse_query(sql)).head()?;
+            let (types, count) = (self.parameters.as_ptr(), self.parameters.len() as i32);
+            let queries =
+                pg_sys::pg_analyze_and_rewrite_fixedparams(parsed, sql, types, count, null_mut());
+            let query = PgList::<pg_sys::Query>::from_pg(queries).head()?;
+            let planned = &*pg_sys::pg_plan_query(query, sql, 0, null_mut());
+            let source = (*planned.planTree).lefttree;
+            let is_one_row = planned.subplans.is_null()
+                && is_a(source.cast(), NodeTag::T_Result)
+                && (*source).lefttree.is_null()
+                && (*source.cast::<pg_sys::Result>()).resconstantqual.is_null();
+            (is_one_row && is_plain((*source).targetlist.cast(), Author::Engine))
+                .then(|| (*source).targetlist)
+        }
+    }
+
+    fn keep(&self, compiled: Compiled) {
+        // SAFETY: the memory is that of `compiled` alone, whose slot is empty.
+        unsafe { self.compiled.put(compiled.memory, compiled) };
+    }
+}
+
+impl Ready<'_> {
+    /// Inserts the row, with the values of `replaced` in the place of the statement's. Passes its columns `sent` to `read`.
+    pub fn run(
+        self,
+        arguments: &[DatumWithOid],
+        replaced: impl Iterator<Item = (Stored, pg_sys::Datum)>,
+        sent: &[(i16, Sending)],
+        read: impl FnOnce(SentRow),
+    ) {
+        let table = OpenTable::open(self.compiled.table.clone());
+        let executor = &table.executor;
+        // SAFETY: this is ExecProject, which fills the projection's slot, and compares the types of the arguments
+        // with the plan's. The caller has read `replaced` and `sent` from the table while it was locked.
+        table.write_row(|| unsafe {
+            let (state, context) = (&raw mut (*self.row).pi_state, (*self.row).pi_exprContext);
+            let slot = (*state).resultslot;
+            (*context).ecxt_param_list_info = parameter_list(arguments);
+            pg_sys::ffi::pg_guard_ffi_boundary(|| {
+                (*state)
+                    .evalfunc
+                    .map(|evaluate| evaluate(state, context, &mut false))
+            });
+            for (column, value) in replaced {
+                let place = column.number as usize - 1;
+                *(*slot).tts_values.add(place) = value;
+                *(*slot).tts_isnull.add(place) = false;
+            }
+            pg_sys::ExecStoreVirtualTuple(slot);
+            let row = send(slot, sent);
+            pg_sys::ExecSimpleRelationInsert(executor.target, executor.state, slot);
+            read(row);
+            pg_sys::ExecClearTuple(slot);
+        });
+        table.close();
+        self.insert.keep(self.compiled);
+    }
+}

@@ -1,0 +1,339 @@
+//! Writes an engine's own side table without SPI. Indexes, constraints, row triggers and logical replication work as for
+//! SQL. Statement triggers, defaults and privileges do not apply.
+
+use crate::error;
+use crate::pg::catalog;
+use crate::pg::direct::open_table::{self, Executor, OpenTable};
+use crate::pg::rows::jsonb_value::{self, Object};
+use crate::pg::transaction::advisory_lock::{self, Of};
+use pgrx::pg_sys::{self, Datum, Oid};
+use pgrx::{FromDatum, IntoDatum, PgRelation};
+use rustc_hash::FxBuildHasher;
+use std::ffi::CString;
+use std::hash::BuildHasher;
+use std::ptr::null_mut;
+
+/// The value of a column.
+#[derive(Clone, Copy)]
+pub enum Field<'a> {
+    Null,
+    /// Is read by the input function of the column's type.
+    Text(&'a str),
+    Bytes(&'a [u8]),
+    /// A `jsonb` array, or NULL if there is no object.
+    Objects(&'a [Object<'a>]),
+    Number(i64),
+    Time(pg_sys::TimestampTz),
+}
+
+/// The place of a row version that this transaction has locked.
+#[derive(Clone, Copy)]
+pub struct Place(pg_sys::ItemPointerData);
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum IfBusy {
+    Wait,
+    Skip,
+}
+
+enum Attempt {
+    Locked(Place),
+    Busy,
+    Missing,
+    /// Another transaction has ended meanwhile, so the row must be looked up again.
+    Stale,
+}
+
+/// An open table. After an ERROR, the abort releases what [`DirectTable::close`] would.
+pub struct DirectTable<const COLUMNS: usize> {
+    table: OpenTable,
+    /// The place and type of each column that the caller writes.
+    columns: [(usize, Oid); COLUMNS],
+}
+
+impl<const COLUMNS: usize> DirectTable<COLUMNS> {
+    /// Opens an ordinary table to write these columns. The first one is the key of [`DirectTable::lock`].
+    pub fn open(table: Oid, names: [&str; COLUMNS]) -> Self {
+        let table = OpenTable::open(open_table::lock(table, &[]));
+        let columns = names.map(|name| table.column(name));
+        DirectTable { table, columns }
+    }
+
+    /// Checks whether writing runs PostgreSQL's own code only, and none of the table's owner.
+    pub fn is_plain(&self) -> bool {
+        self.table.is_plain()
+    }
+
+    /// Closes the table, and keeps its lock. Later commands see what was written.
+    pub fn close(self) {
+        self.table.close();
+    }
+
+    pub fn insert(&self, row: [Field; COLUMNS]) {
+        let Executor {
+            target, state, new, ..
+        } = self.table.executor;
+        // SAFETY: `write` has filled the slot with a row of the table.
+        self.write(row, || unsafe {
+            pg_sys::ExecSimpleRelationInsert(target, state, new)
+        });
+    }
+
+    /// Replaces a locked row, at most once.
+    pub fn update(&self, place: Place, row: [Field; COLUMNS]) {
+        let Executor {
+            target,
+            state,
+            new,
+            found,
+            ref updated,
+            ..
+        } = self.table.executor;
+        // SAFETY: only the place of the old row is read. The row is locked, so no recheck needs the empty `EPQState`.
+        self.write(row, || unsafe {
+            pg_sys::ExecClearTuple(found);
+            (*found).tts_tid = place.0;
+            let mut recheck = pg_sys::EPQState::default();
+            pg_sys::ExecSimpleRelationUpdate(target, state, &mut recheck, found, new);
+            updated.set(Some((*new).tts_tid));
+        });
+    }
+
+    fn write(&self, row: [Field; COLUMNS], store: impl FnOnce()) {
+        let new = self.table.executor.new;
+        // SAFETY: the slot has a value and a flag for each column, and each value has its column's type.
+        self.table.write_row(|| unsafe {
+            let width = (*(*new).tts_tupleDescriptor).natts as usize;
+            std::slice::from_raw_parts_mut((*new).tts_isnull, width).fill(true);
+            for (field, (place, type_oid)) in row.into_iter().zip(self.columns) {
+                if let Some(value) = self.datum(field, type_oid) {
+                    *(*new).tts_values.add(place) = value;
+                    *(*new).tts_isnull.add(place) = false;
+                }
+            }
+            pg_sys::ExecStoreVirtualTuple(new);
+            store();
+            pg_sys::ExecClearTuple(new);
+        });
+    }
+
+    fn datum(&self, field: Field, type_oid: Oid) -> Option<Datum> {
+        match (field, type_oid) {
+            (Field::Null | Field::Objects([]), _) => None,
+            (Field::Text(text), pg_sys::TEXTOID) => text.into_datum(),
+            (Field::Text(text), _) => {
+                let text = CString::new(text).unwrap_or_default();
+                let (mut function, mut parameter) = (Oid::INVALID, Oid::INVALID);
+                // SAFETY: an input function reads a NUL-terminated string and returns a value of its type.
+                unsafe {
+                    pg_sys::getTypeInputInfo(type_oid, &mut function, &mut parameter);
+                    let text = text.as_ptr().cast_mut();
+                    Some(pg_sys::OidInputFunctionCall(function, text, parameter, -1))
+                }
+            }
+            (Field::Objects(objects), pg_sys::JSONBOID) => Some(jsonb_value::array(objects)),
+            (Field::Bytes(bytes), pg_sys::BYTEAOID) => bytes.into_datum(),
+            (Field::Number(number), pg_sys::INT8OID)
+            | (Field::Time(number), pg_sys::TIMESTAMPTZOID) => number.into_datum(),
+            _ => self.refuse("a column has another type"),
+        }
+    }
+
+    fn refuse(&self, reason: &str) -> ! {
+        // SAFETY: the relation is open.
+        let table = unsafe { PgRelation::from_pg(self.table.relation) };
+        let name = catalog::qualified_name(&table);
+        error::raise(error::audit::altered_side_table(&name, reason))
+    }
+
+    /// Locks the latest version of the row with this text as its primary key, which is inserted as `initial` if there is
+    /// none. Returns `None` if it skips a row that another transaction holds.
+    ///
+    /// This uses no MVCC snapshot. So it neither fails under REPEATABLE READ, nor takes a predicate lock.
+    pub fn lock(&self, key: &str, if_busy: IfBusy, initial: [Field; COLUMNS]) -> Option<Place> {
+        loop {
+            pgrx::check_for_interrupts!();
+            match self.try_lock(key, if_busy) {
+                Attempt::Locked(place) => return Some(place),
+                Attempt::Busy => return None,
+                Attempt::Missing => self.insert_once(key, initial),
+                Attempt::Stale => (),
+            }
+        }
+    }
+
+    /// Counts a wait where all sessions can see it: as a sequential scan of the table's TOAST table, which nothing else scans.
+    /// An extension without shared memory has no counter of its own.
+    pub fn count_wait(&self) {
+        let reading = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
+        // SAFETY: the TOAST table is open while the scan begins and ends. The scan reads no row.
+        unsafe {
+            let toast = (*(*self.table.relation).rd_rel).reltoastrelid;
+            if toast != Oid::INVALID {
+                let toast = pg_sys::table_open(toast, reading);
+                let snapshot = &raw mut pg_sys::SnapshotSelfData;
+                pg_sys::table_endscan(pg_sys::table_beginscan(toast, snapshot, 0, null_mut()));
+                pg_sys::table_close(toast, reading);
+            }
+        }
+    }
+
+    /// Returns a column of the row that was just locked. `column` counts among those of `open`.
+    pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> T {
+        let ((place, type_oid), row) = (self.columns[column], self.table.executor.found);
+        // SAFETY: `lock` has left a row of the table in the slot. `try_from_datum` compares the column's type with T.
+        let value = unsafe {
+            if (*row).tts_nvalid as usize <= place {
+                pg_sys::slot_getsomeattrs_int(row, place as i32 + 1);
+            }
+            let is_null = *(*row).tts_isnull.add(place);
+            T::try_from_datum(*(*row).tts_values.add(place), is_null, type_oid)
+        };
+        match value {
+            Ok(Some(value)) => value,
+            _ => self.refuse("a column is NULL or has another type"),
+        }
+    }
+
+    /// Inserts the row unless another transaction does. That one's row is visible to `scan` as soon as it is written, so the
+    /// lock is short, and a transaction can insert any number of rows.
+    fn insert_once(&self, key: &str, row: [Field; COLUMNS]) {
+        // SAFETY: the relation is open.
+        let table = unsafe { (*self.table.relation).rd_id };
+        let turn = Of::Row(table, FxBuildHasher.hash_one(key) as u32);
+        advisory_lock::take(turn, pg_sys::ExclusiveLock);
+        // A scan can miss a row that moves to another page at that moment.
+        if (0..3).all(|_| self.scan(key, |_, _| ()).is_none()) {
+            self.insert(row);
+            // SAFETY: makes the row visible to this transaction's next lock.
+            unsafe {
+                pg_sys::CommandCounterIncrement();
+                (*self.table.executor.state).es_output_cid = pg_sys::GetCurrentCommandId(true);
+            }
+        }
+        advisory_lock::release(turn, pg_sys::ExclusiveLock);
+    }
+
+    fn try_lock(&self, key: &str, if_busy: IfBusy) -> Attempt {
+        let Executor { state, found, .. } = self.table.executor;
+        let lock = |mut place: pg_sys::ItemPointerData, seen: &mut pg_sys::SnapshotData| {
+            // The snapshot names the running transactions that have written this version, or are replacing it.
+            let is_uncommitted = seen.xmin != pg_sys::InvalidTransactionId;
+            if if_busy == IfBusy::Skip
+                && (is_uncommitted || seen.xmax != pg_sys::InvalidTransactionId)
+            {
+                return Attempt::Busy;
+            }
+            let policy = match if_busy {
+                IfBusy::Wait => pg_sys::LockWaitPolicy::LockWaitBlock,
+                IfBusy::Skip => pg_sys::LockWaitPolicy::LockWaitSkip,
+            };
+            // SAFETY: the scan keeps the page of this version pinned. The lock leaves the latest version in the slot.
+            unsafe {
+                if is_uncommitted {
+                    let purpose = pg_sys::XLTW_Oper::XLTW_Lock;
+                    pg_sys::XactLockTableWait(seen.xmin, self.table.relation, &mut place, purpose);
+                    return Attempt::Stale;
+                }
+                match pg_sys::table_tuple_lock(
+                    self.table.relation,
+                    &mut place,
+                    seen,
+                    found,
+                    (*state).es_output_cid,
+                    pg_sys::LockTupleMode::LockTupleNoKeyExclusive,
+                    policy,
+                    pg_sys::TUPLE_LOCK_FLAG_FIND_LAST_VERSION as u8,
+                    &mut pg_sys::TM_FailureData::default(),
+                ) {
+                    pg_sys::TM_Result::TM_Ok => Attempt::Locked(Place((*found).tts_tid)),
+                    pg_sys::TM_Result::TM_WouldBlock => Attempt::Busy,
+                    pg_sys::TM_Result::TM_Deleted | pg_sys::TM_Result::TM_Updated => Attempt::Stale,
+                    _ => self.refuse("a row was written twice in one command"),
+                }
+            }
+        };
+        let attempt = self.recall(key, lock).or_else(|| self.scan(key, lock));
+        attempt.unwrap_or(Attempt::Missing)
+    }
+
+    /// As [`DirectTable::scan`], if the row is still where this session has last updated one. That needs no index.
+    fn recall<T>(
+        &self,
+        key: &str,
+        read: impl FnOnce(pg_sys::ItemPointerData, &mut pg_sys::SnapshotData) -> T,
+    ) -> Option<T> {
+        let (relation, found) = (self.table.relation, self.table.executor.found);
+        let mut place = self.table.executor.updated.get()?;
+        let mut dirty = dirty_snapshot();
+        // SAFETY: the page exists, and the fetch checks that the place holds a visible row. The slot of a heap pins its page.
+        // Pruning moves the row within that page, so nothing reads the slot until the lock fills it again.
+        unsafe {
+            let fork = pg_sys::ForkNumber::MAIN_FORKNUM;
+            let is_there = (*(*relation).rd_rel).relam == pg_sys::HEAP_TABLE_AM_OID
+                && pgrx::itemptr::item_pointer_get_block_number_no_check(place)
+                    < pg_sys::RelationGetNumberOfBlocksInFork(relation, fork)
+                && pg_sys::table_tuple_fetch_row_version(relation, &mut place, &mut dirty, found)
+                && self.get::<String>(0) == key;
+            if !is_there {
+                return None;
+            }
+            // An index scan does this too. Without it, the dead versions would fill the page.
+            let page = (*found.cast::<pg_sys::BufferHeapTupleTableSlot>()).buffer;
+            pg_sys::heap_page_prune_opt(relation, page);
+        }
+        Some(read(place, &mut dirty))
+    }
+
+    /// Passes the place of the row to `read`, also if it is uncommitted. The scan runs backwards, because the latest version
+    /// usually lies last. So the dead versions that a long snapshot keeps cost nothing.
+    fn scan<T>(
+        &self,
+        key: &str,
+        read: impl FnOnce(pg_sys::ItemPointerData, &mut pg_sys::SnapshotData) -> T,
+    ) -> Option<T> {
+        let ((place, type_oid), target) = (self.columns[0], self.table.executor.target);
+        // SAFETY: `open` has opened and locked the indexes. A primary key is a B-tree, whose first column is
+        // checked to be the text that the scan key compares. Snapshot and key outlive the scan.
+        unsafe {
+            let mut indexes = (0..(*target).ri_NumIndices as usize)
+                .map(|i| *(*target).ri_IndexRelationDescs.add(i));
+            let primary = indexes.find(|index| (*(**index).rd_index).indisprimary);
+            let Some(index) = primary.filter(|_| type_oid == pg_sys::TEXTOID) else {
+                self.refuse("its primary key is missing")
+            };
+            let number = place as i16 + 1;
+            if *(*(*index).rd_index).indkey.values.as_ptr() != number {
+                self.refuse("it has another primary key");
+            }
+            let mut equal = pg_sys::ScanKeyData::default();
+            let (strategy, function) = (pg_sys::BTEqualStrategyNumber as u16, pg_sys::F_TEXTEQ);
+            let key = key.into_datum()?;
+            pg_sys::ScanKeyInit(&mut equal, number, strategy, function.into(), key);
+            equal.sk_collation = *(*index).rd_indcollation;
+            let mut dirty = dirty_snapshot();
+            let dirty = &raw mut dirty;
+            let scan = pg_sys::systable_beginscan_ordered(
+                self.table.relation,
+                index,
+                dirty,
+                1,
+                &mut equal,
+            );
+            let backwards = pg_sys::ScanDirection::BackwardScanDirection;
+            let found = pg_sys::systable_getnext_ordered(scan, backwards).as_ref();
+            let result = found.map(|row| read(row.t_self, &mut *dirty));
+            pg_sys::systable_endscan_ordered(scan);
+
+            result
+        }
+    }
+}
+
+/// Returns a snapshot that also shows uncommitted rows, and learns which transactions are writing them.
+fn dirty_snapshot() -> pg_sys::SnapshotData {
+    pg_sys::SnapshotData {
+        snapshot_type: pg_sys::SnapshotType::SNAPSHOT_DIRTY,
+        ..Default::default()
+    }
+}

@@ -1,0 +1,226 @@
+//! Opens a table for writing without SPI. The executor's state for a [plain](crate::pg::direct::plain) table is kept for the next
+//! transaction: to prepare its indexes costs more than to write a row.
+
+use crate::error;
+use crate::pg::catalog;
+use crate::pg::catalog::lookup;
+use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
+use crate::pg::direct::plain::is_plain_table;
+use crate::pg::direct::shelf::Shelf;
+use crate::pg::keeper::as_owner;
+use pgrx::pg_sys::{self, Oid};
+use std::cell::Cell;
+use std::ptr::null_mut;
+use std::rc::Rc;
+
+const WRITING: pg_sys::LOCKMODE = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
+
+/// Facts about a table that hold until it changes.
+pub(in crate::pg) struct Described {
+    table: Oid,
+    owner: Oid,
+    pub is_plain: bool,
+    /// The name and type of each column, in their order.
+    columns: Vec<(String, Oid)>,
+    idle: Shelf<Executor>,
+}
+
+impl Remembered for Described {
+    fn depends_on(&self, table: Oid) -> bool {
+        table == self.table
+    }
+}
+
+thread_local! {
+    static TABLES: &'static Registry<Described> = Registry::leak();
+}
+
+/// An open table. After an ERROR, the abort releases what [`OpenTable::close`] would.
+pub(in crate::pg) struct OpenTable {
+    pub relation: pg_sys::Relation,
+    described: Rc<Known<Described>>,
+    pub executor: Executor,
+}
+
+/// All of this lies in the memory of `state`.
+pub(in crate::pg) struct Executor {
+    pub state: *mut pg_sys::EState,
+    pub target: *mut pg_sys::ResultRelInfo,
+    /// The row that is written, and the one that was read last.
+    pub new: *mut pg_sys::TupleTableSlot,
+    pub found: *mut pg_sys::TupleTableSlot,
+    /// The place of the row that was updated last. Any row may lie there now.
+    pub updated: Cell<Option<pg_sys::ItemPointerData>>,
+    /// Each index, with the addresses at which it and its columns were described when it was open last.
+    indexes: Vec<(Oid, Addresses)>,
+}
+
+type Addresses = (pg_sys::Relation, pg_sys::TupleDesc);
+
+/// Locks an ordinary table for writing, and describes it. No trigger of a plain table fires: the caller does the work of
+/// those that call the extension's functions `own_triggers`.
+pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Described>> {
+    // SAFETY: takes a lock that the transaction's end releases, and reads the messages about changes to the table.
+    unsafe { pg_sys::LockRelationOid(table, WRITING) };
+    let describe = || {
+        let relation = catalog::open_relation(table, WRITING);
+        if !relation.is_table() {
+            error::raise(error::not_a_table(&catalog::qualified_name(&relation)));
+        }
+        let owner = catalog::owner(&relation);
+        let column = |column: &pg_sys::FormData_pg_attribute| {
+            let name = lookup::column_name(table, column.attnum);
+            (name.unwrap_or_default(), column.atttypid)
+        };
+        Described {
+            table,
+            owner,
+            // SAFETY: the relation is open and locked.
+            is_plain: as_owner(owner, || unsafe {
+                is_plain_table(relation.as_ptr(), own_triggers)
+            }),
+            columns: Vec::from_iter(relation.tuple_desc().iter().map(column)),
+            idle: Shelf::default(),
+        }
+    };
+    TABLES.with(|tables| tables.get(table, describe))
+}
+
+impl OpenTable {
+    /// Opens a table that [`lock`] has just described.
+    pub fn open(described: Rc<Known<Described>>) -> OpenTable {
+        // SAFETY: the relation stays open until `close`. An idle executor was made for the table as it is described.
+        unsafe {
+            let relation = pg_sys::table_open(described.table, pg_sys::NoLock as pg_sys::LOCKMODE);
+            let executor = match described.idle.take() {
+                Some(idle) => idle.resume(relation),
+                None => as_owner(described.owner, || {
+                    Executor::new(relation, described.is_plain)
+                }),
+            };
+            (*executor.state).es_output_cid = pg_sys::GetCurrentCommandId(true);
+            OpenTable {
+                relation,
+                described,
+                executor,
+            }
+        }
+    }
+
+    pub fn is_plain(&self) -> bool {
+        self.described.is_plain
+    }
+
+    /// Returns the place and the type of a column, or raises 42703.
+    pub fn column(&self, name: &str) -> (usize, Oid) {
+        let mut columns = self.described.columns.iter().enumerate();
+        match columns.find(|(_, column)| column.0 == name) {
+            Some((place, (_, type_oid))) => (place, *type_oid),
+            None => {
+                let table = catalog::qualified_name(&catalog::open(self.described.table));
+                error::raise(error::undefined_column(&table, name))
+            }
+        }
+    }
+
+    /// Runs `write` in the memory of one row, and then the row's AFTER triggers.
+    pub fn write_row(&self, write: impl FnOnce()) {
+        pgrx::check_for_interrupts!();
+        let state = self.executor.state;
+        // SAFETY: the state has memory for one row, which nothing reads once the row is stored.
+        unsafe {
+            let memory = (*(*state).es_per_tuple_exprcontext).ecxt_per_tuple_memory;
+            let caller = pg_sys::MemoryContextSwitchTo(memory);
+            if self.is_plain() {
+                write();
+            } else {
+                pg_sys::AfterTriggerBeginQuery();
+                write();
+                pg_sys::AfterTriggerEndQuery(state);
+            }
+            pg_sys::MemoryContextSwitchTo(caller);
+            pg_sys::MemoryContextReset(memory);
+        }
+    }
+
+    /// Closes the table, and keeps its lock. Later commands see what was written.
+    pub fn close(self) {
+        let Executor { state, target, .. } = self.executor;
+        // SAFETY: `open` made each of these. With its indexes closed and its slots empty, an executor holds memory only.
+        unsafe {
+            if self.is_plain() {
+                // The commit releases the locks for less.
+                for (_, (index, _)) in &self.executor.indexes {
+                    pg_sys::index_close(*index, pg_sys::NoLock as pg_sys::LOCKMODE);
+                }
+                pg_sys::ExecClearTuple(self.executor.found);
+                let idle = &self.described.idle;
+                idle.put((*state).es_query_cxt, self.executor);
+            } else {
+                pg_sys::ExecCloseIndices(target);
+                pg_sys::ExecCloseResultRelations(state);
+                pg_sys::ExecResetTupleTable((*state).es_tupleTable, false);
+                pg_sys::FreeExecutorState(state);
+            }
+            pg_sys::table_close(self.relation, pg_sys::NoLock as pg_sys::LOCKMODE);
+            pg_sys::CommandCounterIncrement();
+        }
+    }
+}
+
+impl Executor {
+    /// # Safety
+    /// The relation is an ordinary table, and open for writing.
+    unsafe fn new(relation: pg_sys::Relation, is_plain: bool) -> Executor {
+        // SAFETY: a result relation with index 0 needs no range table. The slots have a description of their own, which
+        // needs no pin.
+        unsafe {
+            let state = pg_sys::CreateExecutorState();
+            let caller = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
+            let target: *mut pg_sys::ResultRelInfo =
+                pg_sys::palloc0(size_of::<pg_sys::ResultRelInfo>()).cast();
+            pg_sys::InitResultRelInfo(target, relation, 0, null_mut(), 0);
+            if is_plain {
+                (*target).ri_TrigDesc = null_mut();
+            }
+            pg_sys::ExecOpenIndices(target, false);
+            pg_sys::MakePerTupleExprContext(state);
+            let columns = pg_sys::CreateTupleDescCopyConstr((*relation).rd_att);
+            let slot = |kind| pg_sys::ExecInitExtraTupleSlot(state, columns, kind);
+            let new = slot(&raw const pg_sys::TTSOpsHeapTuple);
+            let found = slot(pg_sys::table_slot_callbacks(relation));
+            pg_sys::MemoryContextSwitchTo(caller);
+            let indexes = (0..(*target).ri_NumIndices as usize).map(|i| {
+                let index = *(*target).ri_IndexRelationDescs.add(i);
+                ((*index).rd_id, (index, (*index).rd_att))
+            });
+            Executor {
+                state,
+                target,
+                new,
+                found,
+                updated: Cell::new(None),
+                indexes: indexes.collect(),
+            }
+        }
+    }
+
+    /// Opens the indexes again.
+    ///
+    /// # Safety
+    /// The executor was made for this relation, which is open for writing and has not changed since.
+    unsafe fn resume(mut self, relation: pg_sys::Relation) -> Executor {
+        // SAFETY: the arrays of the target have a place for each index. What GIN caches points to the two addresses.
+        unsafe {
+            (*self.target).ri_RelationDesc = relation;
+            for (i, (oid, before)) in self.indexes.iter_mut().enumerate() {
+                let index = pg_sys::index_open(*oid, WRITING);
+                *(*self.target).ri_IndexRelationDescs.add(i) = index;
+                if std::mem::replace(before, (index, (*index).rd_att)) != *before {
+                    (**(*self.target).ri_IndexRelationInfo.add(i)).ii_AmCache = null_mut();
+                }
+            }
+        }
+        self
+    }
+}

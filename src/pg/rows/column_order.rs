@@ -1,0 +1,85 @@
+//! Compares and exchanges the values of two columns of a row. Their types may differ within one operator family, as they
+//! do while a migration widens one column after the other.
+
+use crate::pg::catalog::operators;
+use crate::pg::catalog::{Column, stored};
+use crate::pg::rows::row::{Row, Stored};
+use pgrx::pg_sys::{self, Datum, Oid};
+
+pub struct ColumnOrder {
+    /// The lower and the higher column, each with its type modifier.
+    columns: [(Stored, i32); 2],
+    /// The function of `high < low`.
+    is_reversed: Oid,
+    /// The function of `low < high`.
+    is_ordered: Oid,
+    collation: Oid,
+}
+
+impl ColumnOrder {
+    /// Returns `None` if the columns' types do not compare.
+    pub fn of(low: &Column, high: &Column) -> Option<ColumnOrder> {
+        let less = operators::find(high.type_oid, low.type_oid, pg_sys::BTLessStrategyNumber)?;
+        let ordered = operators::find(low.type_oid, high.type_oid, pg_sys::BTLessStrategyNumber)?;
+        Some(ColumnOrder {
+            columns: [low, high].map(|column| (stored(column), column.type_mod)),
+            // SAFETY: a look-up of an operator that exists.
+            is_reversed: unsafe { pg_sys::get_opcode(less) },
+            // SAFETY: as above.
+            is_ordered: unsafe { pg_sys::get_opcode(ordered) },
+            collation: low.collation,
+        })
+    }
+
+    /// Checks whether the two columns of a row have equal values.
+    pub fn are_equal(&self, row: &Row) -> bool {
+        let (Some(a), Some(b)) = (row.value(self.columns[0].0), row.value(self.columns[1].0))
+        else {
+            return false;
+        };
+        // SAFETY: the values have the columns' types, which the operators take.
+        let holds = |less, a, b| unsafe {
+            pg_sys::OidFunctionCall2Coll(less, self.collation, a, b).value() != 0
+        };
+        !holds(self.is_ordered, a, b) && !holds(self.is_reversed, b, a)
+    }
+
+    /// Puts the smaller value into the lower column. The row belongs to the columns' table.
+    pub fn sort(&self, row: &mut Row) {
+        let [low, high] = self.columns;
+        let (Some(a), Some(b)) = (row.value(low.0), row.value(high.0)) else {
+            return;
+        };
+        // SAFETY: the values have the columns' types, which the operator takes.
+        unsafe {
+            if pg_sys::OidFunctionCall2Coll(self.is_reversed, self.collation, b, a).value() != 0 {
+                row.replace(&[
+                    (low.0, Some(convert(b, high, low))),
+                    (high.0, Some(convert(a, low, high))),
+                ]);
+            }
+        }
+    }
+}
+
+/// Converts a value for another column, or raises the type's error if it does not fit.
+///
+/// # Safety
+/// The value has the type of `from`.
+unsafe fn convert(value: Datum, from: (Stored, i32), to: (Stored, i32)) -> Datum {
+    if (from.0.type_oid, from.1) == (to.0.type_oid, to.1) {
+        return value;
+    }
+    let (mut output, mut input, mut parameter) = (Oid::INVALID, Oid::INVALID, Oid::INVALID);
+    // SAFETY: the output function takes the value, and the input function its text.
+    unsafe {
+        pg_sys::getTypeOutputInfo(from.0.type_oid, &mut output, &mut false);
+        pg_sys::getTypeInputInfo(to.0.type_oid, &mut input, &mut parameter);
+        pg_sys::OidInputFunctionCall(
+            input,
+            pg_sys::OidOutputFunctionCall(output, value),
+            parameter,
+            to.1,
+        )
+    }
+}

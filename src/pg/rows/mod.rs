@@ -1,0 +1,15 @@
+//! Reads and changes rows and their values: those of row triggers, of transition tables and of query results.
+
+pub mod check;
+pub mod column_default;
+pub mod column_order;
+pub mod jsonb_text;
+pub mod jsonb_value;
+pub mod record;
+pub mod row;
+pub mod row_set;
+pub mod sent_rows;
+pub mod spool;
+pub mod stored_jsonb;
+pub mod transition_tables;
+pub mod value;

@@ -1,0 +1,194 @@
+//! Hands the rows of a statement to Rust one by one, without storing or copying them.
+
+use crate::error;
+use crate::pg::rows::stored_jsonb::StoredJsonb;
+use pgrx::array::Scalar;
+use pgrx::datum::UnboxDatum;
+use pgrx::prelude::*;
+use pgrx::varlena;
+use std::ffi::CStr;
+
+/// The row that the executor has just produced. Columns count from 1.
+pub struct Record<'a> {
+    types: &'a [pg_sys::Oid],
+    values: &'a [pg_sys::Datum],
+    nulls: &'a [bool],
+}
+
+impl Record<'_> {
+    /// Returns the value of a column, unless it is NULL.
+    pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> Option<T> {
+        let i = column - 1;
+        // SAFETY: the value has this type, which `try_from_datum` compares with T.
+        let value = unsafe { T::try_from_datum(self.values[i], self.nulls[i], self.types[i]) };
+        value.unwrap_or_else(|failure| error::spi(failure.into()))
+    }
+
+    /// Returns the value of a column, or `T::default()` for NULL.
+    pub fn value<T: FromDatum + IntoDatum + Default + 'static>(&self, column: usize) -> T {
+        self.get(column).unwrap_or_default()
+    }
+
+    /// Returns the value of a column that is never NULL.
+    pub fn required<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> T {
+        self.get(column)
+            .unwrap_or_else(|| error::raise(error::unexpected_null(column)))
+    }
+
+    /// Copies an array of numbers at once, which is faster than reading a `Vec`. NULL and an array with a NULL have none.
+    pub fn numbers<T>(&self, column: usize) -> Vec<T>
+    where
+        T: Scalar + UnboxDatum + IntoDatum + Copy + 'static,
+    {
+        let array = self.get::<Array<T>>(column);
+        let numbers = array.as_ref().and_then(|array| array.as_slice().ok());
+        numbers.unwrap_or_default().to_vec()
+    }
+
+    /// Returns the stored bytes of a `bytea`, `text` or `text[]`. NULL and values of other types have none.
+    pub fn bytes(&self, column: usize) -> Option<&[u8]> {
+        let i = column - 1;
+        let types = [pg_sys::BYTEAOID, pg_sys::TEXTOID, pg_sys::TEXTARRAYOID];
+        if self.nulls[i] || !types.contains(&self.types[i]) {
+            return None;
+        }
+        let mut value: *mut pg_sys::varlena = self.values[i].cast_mut_ptr();
+        // SAFETY: values of these types have a variable length, and live as long as the row.
+        unsafe {
+            if varlena::varatt_is_1b_e(value) || varlena::varatt_is_4b_c(value) {
+                value = pg_sys::pg_detoast_datum_packed(value);
+            }
+            Some(varlena::varlena_to_byte_slice(value))
+        }
+    }
+
+    /// Returns a copy of a `jsonb`. NULL and values of other types have none.
+    pub fn jsonb(&self, column: usize) -> Option<StoredJsonb> {
+        let i = column - 1;
+        // SAFETY: the value is a jsonb.
+        (!self.nulls[i] && self.types[i] == pg_sys::JSONBOID)
+            .then(|| unsafe { StoredJsonb::copy(self.values[i]) })
+    }
+
+    /// Returns a value of any type as text.
+    pub fn text(&self, column: usize) -> Option<String> {
+        let i = column - 1;
+        // SAFETY: the value has this type.
+        (!self.nulls[i]).then(|| unsafe { output(self.values[i], self.types[i]) })
+    }
+}
+
+/// Returns a value as its type's output function writes it.
+///
+/// # Safety
+/// The value has this type.
+pub(in crate::pg) unsafe fn output(value: pg_sys::Datum, type_oid: pg_sys::Oid) -> String {
+    let (mut function, mut is_varlena) = (pg_sys::InvalidOid, false);
+    // SAFETY: an output function returns a palloc'ed NUL-terminated string.
+    unsafe {
+        pg_sys::getTypeOutputInfo(type_oid, &mut function, &mut is_varlena);
+        let text = pg_sys::OidOutputFunctionCall(function, value);
+        let length = CStr::from_ptr(text).count_bytes() as i32;
+        let converted = pg_sys::pg_server_to_any(text, length, pg_sys::pg_enc::PG_UTF8 as i32);
+        let copy = CStr::from_ptr(converted).to_string_lossy().into_owned();
+        pg_sys::pfree(text.cast());
+        copy
+    }
+}
+
+/// A destination of rows. PostgreSQL knows its first field only.
+#[repr(C)]
+pub struct Receiver<'a> {
+    callbacks: pg_sys::DestReceiver,
+    types: Vec<pg_sys::Oid>,
+    read: &'a mut dyn FnMut(&Record),
+    /// The memory in which `read` runs, or NULL before the first row. The executor's own would grow with every row.
+    of_row: pg_sys::MemoryContext,
+}
+
+impl<'a> Receiver<'a> {
+    pub fn new(read: &'a mut dyn FnMut(&Record)) -> Receiver<'a> {
+        let callbacks = pg_sys::DestReceiver {
+            rStartup: Some(start),
+            receiveSlot: Some(receive),
+            rShutdown: Some(finish),
+            rDestroy: Some(finish),
+            // SPI has special cases for DestNone and DestSPI, and none for this kind.
+            mydest: pg_sys::CommandDest::DestTuplestore,
+        };
+        Receiver {
+            callbacks,
+            types: Vec::new(),
+            read,
+            of_row: std::ptr::null_mut(),
+        }
+    }
+
+    pub fn as_ptr(&mut self) -> *mut pg_sys::DestReceiver {
+        std::ptr::from_mut(self).cast()
+    }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn start(
+    receiver: *mut pg_sys::DestReceiver,
+    _operation: i32,
+    columns: pg_sys::TupleDesc,
+) {
+    // SAFETY: the pointer comes from `as_ptr`, and the executor describes the rows that follow.
+    unsafe {
+        let types = (1..=(*columns).natts).map(|number| pg_sys::SPI_gettypeid(columns, number));
+        (*receiver.cast::<Receiver>()).types = types.collect();
+    }
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn receive(
+    slot: *mut pg_sys::TupleTableSlot,
+    receiver: *mut pg_sys::DestReceiver,
+) -> bool {
+    // SAFETY: the pointer comes from `as_ptr`. A deformed slot has a value and a flag for each column that `start` saw.
+    // `read` keeps only Rust's copies of values. After an ERROR, `of_row` goes with the executor's memory, its parent.
+    unsafe {
+        let Receiver {
+            types,
+            read,
+            of_row,
+            ..
+        } = &mut *receiver.cast::<Receiver>();
+        if of_row.is_null() {
+            *of_row = pg_sys::AllocSetContextCreateInternal(
+                pg_sys::CurrentMemoryContext,
+                c"community_core received row".as_ptr(),
+                pg_sys::ALLOCSET_DEFAULT_MINSIZE as usize,
+                pg_sys::ALLOCSET_DEFAULT_INITSIZE as usize,
+                pg_sys::ALLOCSET_DEFAULT_MAXSIZE as usize,
+            );
+        }
+        if ((*slot).tts_nvalid as usize) < types.len() {
+            pg_sys::slot_getsomeattrs_int(slot, types.len() as i32);
+        }
+        let executor = pg_sys::MemoryContextSwitchTo(*of_row);
+        read(&Record {
+            types,
+            values: std::slice::from_raw_parts((*slot).tts_values, types.len()),
+            nulls: std::slice::from_raw_parts((*slot).tts_isnull, types.len()),
+        });
+        pg_sys::MemoryContextSwitchTo(executor);
+        if !(**of_row).isReset {
+            pg_sys::MemoryContextReset(*of_row);
+        }
+    }
+    true
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn finish(receiver: *mut pg_sys::DestReceiver) {
+    // SAFETY: the pointer comes from `as_ptr`, and the executor that `receive` ran in still exists.
+    unsafe {
+        let of_row = std::mem::take(&mut (*receiver.cast::<Receiver>()).of_row);
+        if !of_row.is_null() {
+            pg_sys::MemoryContextDelete(of_row);
+        }
+    }
+}

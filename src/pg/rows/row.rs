@@ -1,0 +1,139 @@
+//! Reads the rows of a row trigger, and changes the new row of a BEFORE trigger.
+
+use pgrx::datum::DatumWithOid;
+use pgrx::prelude::*;
+use pgrx::{AllocatedByPostgres, PgTupleDesc, pg_sys};
+use std::ffi::CStr;
+
+/// A column as its values are stored.
+#[derive(Clone, Copy)]
+pub struct Stored {
+    pub type_oid: pg_sys::Oid,
+    pub number: i16,
+    pub by_value: bool,
+    pub length: i16,
+}
+
+pub struct Row<'a> {
+    tuple: pg_sys::HeapTuple,
+    relation: &'a pg_sys::RelationData,
+}
+
+impl<'a> Row<'a> {
+    /// The rows before and after the event. An INSERT has no old row, a DELETE no new one.
+    pub fn old_and_new(trigger: &'a PgTrigger<'a>) -> (Option<Row<'a>>, Option<Row<'a>>) {
+        let data = trigger.trigger_data();
+        // SAFETY: the relation of a trigger is open while the trigger runs.
+        let relation = unsafe { &*data.tg_relation };
+        let row = |tuple: PgHeapTuple<'a, AllocatedByPostgres>| Row {
+            tuple: tuple.into_pg(),
+            relation,
+        };
+        (trigger.old().map(row), trigger.new().map(row))
+    }
+
+    pub fn value(&self, column: Stored) -> Option<pg_sys::Datum> {
+        let mut is_null = false;
+        // SAFETY: the tuple is a row of the relation, whose descriptor tells where the column lies.
+        let value = unsafe {
+            pg_sys::heap_getattr(
+                self.tuple,
+                column.number.into(),
+                self.relation.rd_att,
+                &mut is_null,
+            )
+        };
+        (!is_null).then_some(value)
+    }
+
+    /// Returns the value of a column as T, unless it is NULL or of another type.
+    pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: Stored) -> Option<T> {
+        // SAFETY: the value has the column's type, which `try_from_datum` compares with T.
+        unsafe { T::try_from_datum(self.value(column)?, false, column.type_oid) }.ok()?
+    }
+
+    /// Returns the value of a column of any type as text.
+    pub fn text(&self, column: Stored) -> Option<String> {
+        // SAFETY: the value has the column's type.
+        Some(unsafe { crate::pg::rows::record::output(self.value(column)?, column.type_oid) })
+    }
+
+    /// Returns the stored bytes of a value of variable length.
+    pub fn bytes(&self, column: Stored) -> Option<Vec<u8>> {
+        let value = self.value(column).filter(|_| column.length == -1)?;
+        // SAFETY: every value of variable length is stored as a bytea is.
+        unsafe { Vec::<u8>::from_datum(value, false) }
+    }
+
+    /// The values of some columns as arguments of a statement, or `None` if one is NULL.
+    pub fn arguments(&self, columns: &[Stored]) -> Option<Vec<DatumWithOid<'_>>> {
+        let argument = |column: &Stored| {
+            let value = self.value(*column)?;
+            // SAFETY: the value is of the column's type and lives as long as the row.
+            Some(unsafe { DatumWithOid::new(value, column.type_oid) })
+        };
+        columns.iter().map(argument).collect()
+    }
+
+    /// Replaces the values of these columns.
+    pub fn replace(&mut self, columns: &[(Stored, Option<pg_sys::Datum>)]) {
+        if columns.is_empty() {
+            return;
+        }
+        let mut numbers: Vec<_> = columns.iter().map(|(c, _)| i32::from(c.number)).collect();
+        let mut values: Vec<_> = columns
+            .iter()
+            .map(|(_, value)| value.unwrap_or(pg_sys::Datum::null()))
+            .collect();
+        let mut nulls: Vec<_> = columns.iter().map(|(_, value)| value.is_none()).collect();
+        // SAFETY: three arrays of one length, values of the columns' types; the new tuple copies them.
+        self.tuple = unsafe {
+            pg_sys::heap_modify_tuple_by_cols(
+                self.tuple,
+                self.relation.rd_att,
+                numbers.len() as i32,
+                numbers.as_mut_ptr(),
+                values.as_mut_ptr(),
+                nulls.as_mut_ptr(),
+            )
+        };
+    }
+
+    /// Returns the row in the form in which a trigger returns it.
+    pub fn into_result(self) -> PgHeapTuple<'a, AllocatedByPostgres> {
+        // SAFETY: the tuple is a row of the relation; both outlive the trigger.
+        unsafe {
+            let descriptor = PgTupleDesc::from_pg_unchecked(self.relation.rd_att);
+            PgHeapTuple::from_heap_tuple(descriptor, self.tuple)
+        }
+    }
+}
+
+/// Checks whether two values of a column are stored alike, as `IS NOT DISTINCT FROM` would say of all
+/// types whose equal values have one form.
+pub fn is_same(column: Stored, a: Option<pg_sys::Datum>, b: Option<pg_sys::Datum>) -> bool {
+    let (a, b) = match (a, b) {
+        (Some(a), Some(b)) => (a, b),
+        (a, b) => return a.is_none() && b.is_none(),
+    };
+    if column.by_value || a == b {
+        return a == b;
+    }
+    // SAFETY: both values are of the column's type, whose length says how they are stored.
+    unsafe {
+        match column.length {
+            -1 => {
+                let [a, b] =
+                    [a, b].map(|value| pg_sys::pg_detoast_datum_packed(value.cast_mut_ptr()));
+                pgrx::varlena::varlena_to_byte_slice(a) == pgrx::varlena::varlena_to_byte_slice(b)
+            }
+            -2 => CStr::from_ptr(a.cast_mut_ptr()) == CStr::from_ptr(b.cast_mut_ptr()),
+            length => {
+                let [a, b] = [a, b].map(|value| {
+                    std::slice::from_raw_parts(value.cast_mut_ptr::<u8>(), length as usize)
+                });
+                a == b
+            }
+        }
+    }
+}

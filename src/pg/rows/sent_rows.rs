@@ -1,0 +1,93 @@
+//! Reads the rows that a statement inserted as the bytes of their send functions, without SPI.
+
+use crate::pg::rows::transition_tables::start_reading;
+use pgrx::prelude::*;
+use pgrx::{PgMemoryContexts, varlena};
+use std::borrow::Cow;
+
+/// The way in which the values of a column become bytes.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Sending {
+    /// An integer of any size becomes 8 bytes.
+    Integer(pg_sys::Oid),
+    /// The stored bytes of a text, in a database whose encoding is UTF8.
+    Text,
+    /// The send function of the column's type, which is one of PostgreSQL's own.
+    Function(pg_sys::Oid),
+}
+
+impl Sending {
+    /// Returns the quickest way to the bytes that one of PostgreSQL's own send functions writes.
+    pub fn like(function: pg_sys::Oid) -> Sending {
+        // SAFETY: reads backend state.
+        let is_utf8 = unsafe { pg_sys::GetDatabaseEncoding() } == pg_sys::pg_enc::PG_UTF8 as i32;
+        match function.to_u32() {
+            pg_sys::F_TEXTSEND | pg_sys::F_VARCHARSEND if is_utf8 => Sending::Text,
+            pg_sys::F_TIMESTAMPTZ_SEND | pg_sys::F_XID8SEND => Sending::Integer(pg_sys::INT8OID),
+            _ => Sending::Function(function),
+        }
+    }
+}
+
+/// The bytes of each column. NULL is None.
+pub type SentRow<'a> = Vec<Option<Cow<'a, [u8]>>>;
+
+/// Passes each row of the trigger's new transition table to `read`. `columns` has the number of each column in the trigger's
+/// table as it is now.
+pub fn each_new_row(
+    trigger: &PgTrigger,
+    columns: &[(i16, Sending)],
+    mut read: impl FnMut(SentRow),
+) {
+    let data = trigger.trigger_data();
+    let rows = data.tg_newtable;
+    if rows.is_null() {
+        return;
+    }
+    let mut of_row = PgMemoryContexts::new("community_core sent row");
+    // SAFETY: the transition table holds rows of the trigger's relation, and other readers have pointers of their own. The
+    // bytes live in the slot or in `of_row`, which is reset after `read` has dropped them.
+    unsafe {
+        let descriptor = (*data.tg_relation).rd_att;
+        let slot = start_reading(trigger, rows);
+        while pg_sys::tuplestore_gettupleslot(rows, true, false, slot) {
+            pgrx::check_for_interrupts!();
+            pg_sys::slot_getsomeattrs_int(slot, (*descriptor).natts);
+            let caller = pg_sys::MemoryContextSwitchTo(of_row.value());
+            let values = send(slot, columns);
+            pg_sys::MemoryContextSwitchTo(caller);
+            read(values);
+            of_row.reset();
+        }
+        pg_sys::ExecDropSingleTupleTableSlot(slot);
+    }
+}
+
+/// # Safety
+/// All values of the slot are read, and `columns` describes them. The bytes live as long as both the slot's row and the current
+/// memory context.
+pub(in crate::pg) unsafe fn send<'a>(
+    slot: *mut pg_sys::TupleTableSlot,
+    columns: &[(i16, Sending)],
+) -> SentRow<'a> {
+    // SAFETY: each function gets a value of its type.
+    let send = |&(number, sending): &(i16, Sending)| unsafe {
+        let place = number as usize - 1;
+        let value = *(*slot).tts_values.add(place);
+        let bytes = |value| varlena::varlena_to_byte_slice(value).into();
+        (!*(*slot).tts_isnull.add(place)).then(|| match sending {
+            Sending::Integer(type_oid) => integer(value, type_oid).to_be_bytes().to_vec().into(),
+            Sending::Text => bytes(pg_sys::pg_detoast_datum_packed(value.cast_mut_ptr())),
+            Sending::Function(function) => bytes(pg_sys::OidSendFunctionCall(function, value)),
+        })
+    };
+    columns.iter().map(send).collect()
+}
+
+fn integer(value: pg_sys::Datum, type_oid: pg_sys::Oid) -> i64 {
+    match type_oid {
+        pg_sys::INT2OID => (value.value() as i16).into(),
+        pg_sys::INT4OID => (value.value() as i32).into(),
+        _ => value.value() as i64,
+    }
+}

@@ -1,0 +1,175 @@
+//! Measures the values of a row. A value's size is known without reading or decompressing it.
+
+use crate::pg::catalog::{self, Column};
+use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::utf8::Utf8;
+use pgrx::{FromDatum, pg_sys};
+use std::ffi::{CStr, CString};
+
+/// The families of types that can be measured.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Family {
+    Text,
+    Array,
+    Jsonb,
+    Number,
+    Time,
+    Other,
+}
+
+/// A column with the family of its type.
+#[derive(Clone, Copy)]
+pub struct Field {
+    pub stored: Stored,
+    family: Family,
+    base_type: pg_sys::Oid,
+}
+
+impl Family {
+    pub fn of(base_type: pg_sys::Oid) -> Family {
+        // SAFETY: look-ups in the catalog's cache, for a type that exists.
+        let (category, length, element) = unsafe {
+            (
+                pg_sys::TypeCategory(base_type),
+                pg_sys::get_typlen(base_type),
+                pg_sys::get_element_type(base_type),
+            )
+        };
+        match (base_type, category as u8) {
+            (pg_sys::JSONBOID, _) => Family::Jsonb,
+            (_, b'N') => Family::Number,
+            (_, b'D') => Family::Time,
+            (_, b'S') if length == -1 => Family::Text,
+            _ if element != pg_sys::InvalidOid => Family::Array,
+            _ => Family::Other,
+        }
+    }
+}
+
+impl Field {
+    pub fn of(column: &Column) -> Field {
+        let base_type = catalog::base_type(column.type_oid);
+        Field {
+            stored: catalog::stored(column),
+            family: Family::of(base_type),
+            base_type,
+        }
+    }
+
+    pub fn family(self) -> Family {
+        self.family
+    }
+
+    fn value(self, row: &Row, family: Family) -> Option<pg_sys::Datum> {
+        row.value(self.stored).filter(|_| self.family == family)
+    }
+
+    /// Returns the bytes of a value of variable length, uncompressed; 0 for others and for NULL.
+    pub fn size(self, row: &Row) -> usize {
+        let value = row.value(self.stored).filter(|_| self.stored.length == -1);
+        // SAFETY: the value has a variable length.
+        value.map_or(
+            0,
+            |value| unsafe { pg_sys::toast_raw_datum_size(value) } - pg_sys::VARHDRSZ,
+        )
+    }
+
+    /// Compares two rows. A value that the UPDATE did not set is not fetched from its TOAST table.
+    pub fn is_unchanged(self, old: &Row, new: &Row) -> bool {
+        let (before, after) = (old.value(self.stored), new.value(self.stored));
+        if let (Some(before), Some(after), -1) = (before, after, self.stored.length) {
+            // SAFETY: each value begins with the number of bytes that it has in the row.
+            let [before, after] = [before, after].map(|value| unsafe {
+                let length = pgrx::varlena::varsize_any(value.cast_mut_ptr());
+                std::slice::from_raw_parts(value.cast_mut_ptr::<u8>(), length)
+            });
+            if before == after {
+                return true;
+            }
+        }
+        self.size(old) == self.size(new) && is_same(self.stored, before, after)
+    }
+
+    pub fn text(self, row: &Row) -> Option<String> {
+        // SAFETY: the types of this family are stored as text is.
+        unsafe { Utf8::from_datum(self.value(row, Family::Text)?, false) }.map(|text| text.0)
+    }
+
+    /// Returns the number of an array's elements.
+    pub fn cardinality(self, row: &Row) -> usize {
+        // SAFETY: the value is an array, which the function takes.
+        let count = self.value(row, Family::Array).and_then(|array| unsafe {
+            pgrx::direct_function_call::<i32>(pg_sys::array_cardinality, &[Some(array)])
+        });
+        count.unwrap_or_default() as usize
+    }
+
+    /// Checks the depth of a document, and the digits of all its numbers: `1e100000` is stored in a few bytes.
+    pub fn is_document_within(self, row: &Row, levels: usize, digits: usize) -> bool {
+        use pg_sys::JsonbIteratorToken::*;
+        let Some(document) = self.value(row, Family::Jsonb) else {
+            return true;
+        };
+        let (mut depth, mut printed, mut item) = (0, 0, pg_sys::JsonbValue::default());
+        // SAFETY: the value is a jsonb. The iterator fills `item` for each scalar, and its type tells the union's member.
+        unsafe {
+            let document =
+                pg_sys::pg_detoast_datum(document.cast_mut_ptr()).cast::<pg_sys::Jsonb>();
+            let mut items = pg_sys::JsonbIteratorInit(&raw mut (*document).root);
+            while depth <= levels && printed <= digits {
+                match pg_sys::JsonbIteratorNext(&mut items, &mut item, false) {
+                    WJB_DONE => return true,
+                    WJB_BEGIN_ARRAY | WJB_BEGIN_OBJECT => depth += 1,
+                    WJB_END_ARRAY | WJB_END_OBJECT => depth -= 1,
+                    _ if item.type_ == pg_sys::jbvType::jbvNumeric => {
+                        let number = [Some(item.val.numeric.into())];
+                        let text =
+                            pgrx::direct_function_call::<&CStr>(pg_sys::numeric_out, &number);
+                        printed += text.map_or(0, CStr::count_bytes);
+                    }
+                    _ => {}
+                }
+            }
+        }
+        false
+    }
+
+    /// Checks whether a number or a time is neither NaN nor infinite. NULL is finite.
+    pub fn is_finite(self, row: &Row) -> bool {
+        let Some(value) = row.value(self.stored) else {
+            return true;
+        };
+        // SAFETY: each arm reads the value as its own type.
+        unsafe {
+            match self.base_type {
+                pg_sys::NUMERICOID => {
+                    let number = pg_sys::pg_detoast_datum(value.cast_mut_ptr()).cast();
+                    !pg_sys::numeric_is_nan(number) && !pg_sys::numeric_is_inf(number)
+                }
+                pg_sys::FLOAT4OID => f32::from_datum(value, false).is_some_and(f32::is_finite),
+                pg_sys::FLOAT8OID => f64::from_datum(value, false).is_some_and(f64::is_finite),
+                pg_sys::DATEOID => {
+                    !matches!(i32::from_datum(value, false), Some(i32::MIN | i32::MAX))
+                }
+                pg_sys::TIMESTAMPOID | pg_sys::TIMESTAMPTZOID => {
+                    !matches!(i64::from_datum(value, false), Some(i64::MIN | i64::MAX))
+                }
+                _ => true,
+            }
+        }
+    }
+}
+
+/// Returns a time zone's name as the IANA database spells it.
+pub fn time_zone(name: &str) -> Option<String> {
+    let name = CString::new(name).ok().filter(|_| name.is_ascii())?;
+    // SAFETY: pg_tzset returns NULL for an unknown name, or a zone that lives as long as the backend.
+    unsafe {
+        let zone = pg_sys::pg_tzset(name.as_ptr()).as_mut()?;
+        Some(
+            CStr::from_ptr(pg_sys::pg_get_timezone_name(zone))
+                .to_string_lossy()
+                .into_owned(),
+        )
+    }
+}

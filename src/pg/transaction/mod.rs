@@ -1,0 +1,92 @@
+//! Reports which subtransactions were rolled back, and runs work right before the transaction commits.
+
+pub mod advisory_lock;
+pub mod deadline;
+pub mod held_rows;
+pub mod latest_snapshot;
+pub mod maintenance_lock;
+pub mod open_statements;
+pub(super) mod rollback;
+pub mod subtransaction;
+pub mod table_lock;
+
+use pgrx::pg_sys::{self, TransactionId};
+use pgrx::{PgMemoryContexts, pg_guard};
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::ffi::c_void;
+
+/// Returns the subtransaction that is writing: the one of the innermost savepoint.
+pub fn current() -> TransactionId {
+    // SAFETY: gives the running transaction an id if it has none.
+    unsafe { pg_sys::GetCurrentTransactionId() }
+}
+
+/// Checks whether a subtransaction was rolled back, alone or together with one around it.
+pub fn is_rolled_back(subtransaction: TransactionId) -> bool {
+    // SAFETY: reads the commit log; every id that `current` returned is in it.
+    Some(subtransaction) != id() && unsafe { pg_sys::TransactionIdDidAbort(subtransaction) }
+}
+
+/// Returns the id of the running transaction if it has written something.
+pub fn id() -> Option<TransactionId> {
+    // SAFETY: reads the state of the transaction.
+    let id = unsafe { pg_sys::GetTopTransactionIdIfAny() };
+    (id != pg_sys::InvalidTransactionId).then_some(id)
+}
+
+/// Checks whether an id belongs to the running transaction, or to a subtransaction that it has not rolled back.
+pub fn is_own(id: TransactionId) -> bool {
+    // SAFETY: reads the state of the transaction; any id is acceptable.
+    unsafe { pg_sys::TransactionIdIsCurrentTransactionId(id) }
+}
+
+/// Returns `now()`.
+pub fn start() -> pg_sys::TimestampTz {
+    // SAFETY: reads the state of the transaction.
+    unsafe { pg_sys::GetCurrentTransactionStartTimestamp() }
+}
+
+thread_local! {
+    /// The work that is left before the commit.
+    static WAITING: RefCell<VecDeque<fn()>> = {
+        // SAFETY: the callback lives as long as the library, which is never unloaded.
+        unsafe { pg_sys::RegisterXactCallback(Some(at_end), std::ptr::null_mut()) };
+        RefCell::default()
+    };
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn at_end(event: pg_sys::XactEvent::Type, _argument: *mut c_void) {
+    use pg_sys::XactEvent::{XACT_EVENT_PRE_COMMIT, XACT_EVENT_PRE_PREPARE};
+    if [XACT_EVENT_PRE_COMMIT, XACT_EVENT_PRE_PREPARE].contains(&event) {
+        run_waiting();
+    } else {
+        // At the process's exit, thread-local values may be gone.
+        let _ = WAITING.try_with(|waiting| waiting.borrow_mut().clear());
+    }
+}
+
+/// Runs `work` right before the running transaction commits or is prepared, after every deferred trigger. `work` may call
+/// this function again, as a recount does that writes an audit log.
+pub fn before_commit(work: fn()) {
+    WAITING.with_borrow_mut(|waiting| waiting.push_back(work));
+}
+
+/// As [`before_commit`], ahead of the work that is waiting. It is for work that writes the application's tables.
+pub fn first_before_commit(work: fn()) {
+    before_commit(work);
+    WAITING.with_borrow_mut(|waiting| waiting.rotate_right(1));
+}
+
+fn run_waiting() {
+    while let Some(work) = WAITING.with_borrow_mut(VecDeque::pop_front) {
+        // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives the call. Memory that
+        // was current before may belong to a procedure that commits many times.
+        unsafe {
+            pg_sys::PushActiveSnapshot(pg_sys::GetTransactionSnapshot());
+            PgMemoryContexts::TopTransactionContext.switch_to(|_| work());
+            pg_sys::PopActiveSnapshot();
+        }
+    }
+}

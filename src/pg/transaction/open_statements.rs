@@ -1,0 +1,125 @@
+//! Tracks the statements that are writing a table: from their BEFORE STATEMENT trigger to their AFTER STATEMENT trigger.
+//!
+//! Several are open at once in an upsert, a MERGE, a cascade, or while a trigger writes its own table. Their AFTER
+//! triggers then fire in another order than the rows were written in.
+
+use crate::pg::transaction::rollback::{self, Forget};
+use pgrx::PgTrigger;
+use pgrx::pg_sys::{self, Oid, SubTransactionId};
+use std::cell::RefCell;
+
+struct Open {
+    engine: &'static str,
+    /// The table, or the partitioned table above it.
+    table: Oid,
+    /// The trigger's own table and operation. It is `None` while the engine itself is at work.
+    statement: Option<(Oid, u32)>,
+    by: SubTransactionId,
+}
+
+thread_local! {
+    static OPEN: RefCell<Vec<Open>> = {
+        rollback::tell(&Forget(forget));
+        RefCell::default()
+    };
+}
+
+fn forget(first: SubTransactionId) {
+    // At the process's exit, thread-local values may be gone.
+    let _ = OPEN.try_with(|open| open.borrow_mut().retain(|one| one.by < first));
+}
+
+fn push(engine: &'static str, table: Oid, statement: Option<(Oid, u32)>) {
+    let open = Open {
+        engine,
+        table,
+        statement,
+        by: rollback::subtransaction(),
+    };
+    OPEN.with_borrow_mut(|all| all.push(open));
+}
+
+fn remove(engine: &str, table: Oid, statement: Option<(Oid, u32)>) {
+    OPEN.with_borrow_mut(|all| {
+        let is_it =
+            |one: &Open| (one.table, one.statement, one.engine) == (table, statement, engine);
+        if let Some(place) = all.iter().rposition(is_it) {
+            all.remove(place);
+        }
+    });
+}
+
+fn statement_of(trigger: &PgTrigger) -> (Oid, u32) {
+    let data = trigger.trigger_data();
+    // SAFETY: the relation of a trigger is open while the trigger runs.
+    let table = unsafe { (*data.tg_relation).rd_id };
+    (table, data.tg_event & pg_sys::TRIGGER_EVENT_OPMASK)
+}
+
+/// Checks whether the trigger fired before a statement.
+pub fn is_start(trigger: &PgTrigger) -> bool {
+    let mask = pg_sys::TRIGGER_EVENT_TIMINGMASK | pg_sys::TRIGGER_EVENT_ROW;
+    trigger.trigger_data().tg_event & mask == pg_sys::TRIGGER_EVENT_BEFORE
+}
+
+/// Notes the statement of a BEFORE trigger, unless no AFTER trigger with the same function would end it.
+pub fn start(engine: &'static str, table: Oid, trigger: &PgTrigger) {
+    let statement = statement_of(trigger);
+    let wanted = match statement.1 {
+        pg_sys::TRIGGER_EVENT_INSERT => pg_sys::TRIGGER_TYPE_INSERT,
+        pg_sys::TRIGGER_EVENT_UPDATE => pg_sys::TRIGGER_TYPE_UPDATE,
+        pg_sys::TRIGGER_EVENT_DELETE => pg_sys::TRIGGER_TYPE_DELETE,
+        _ => return,
+    };
+    let ends = |other: &pg_sys::Trigger| {
+        other.tgfoid == trigger.trigger().tgfoid
+            && other.tgtype as u32 == wanted
+            && matches!(other.tgenabled as u8, b'O' | b'A')
+    };
+    // SAFETY: the relation is open, and its descriptor lists as many triggers as it says.
+    let is_ended = unsafe {
+        let all = (*trigger.trigger_data().tg_relation).trigdesc.as_ref();
+        all.is_some_and(|all| {
+            let all = std::slice::from_raw_parts(all.triggers, all.numtriggers as usize);
+            all.iter().any(ends)
+        })
+    };
+    if is_ended {
+        push(engine, table, Some(statement));
+    }
+}
+
+/// Ends the statement of an AFTER trigger.
+pub fn end(engine: &str, table: Oid, trigger: &PgTrigger) {
+    remove(engine, table, Some(statement_of(trigger)));
+}
+
+/// Runs `work` as an open statement on each of the tables.
+pub fn during(engine: &'static str, tables: &[Oid], work: impl FnOnce()) {
+    tables.iter().for_each(|table| push(engine, *table, None));
+    work();
+    tables.iter().for_each(|table| remove(engine, *table, None));
+}
+
+pub fn is_open(engine: &str, table: Oid) -> bool {
+    any(engine, table, |_| true)
+}
+
+/// Checks whether only the engine's own work is open, as while a parent's trigger runs.
+pub fn is_only_applying(engine: &str, table: Oid) -> bool {
+    is_open(engine, table) && !any(engine, table, |one| one.statement.is_some())
+}
+
+/// Checks whether a statement other than an INSERT is open.
+pub fn may_remove_rows(engine: &str, table: Oid) -> bool {
+    any(engine, table, |one| {
+        !matches!(one.statement, Some((_, pg_sys::TRIGGER_EVENT_INSERT)))
+    })
+}
+
+fn any(engine: &str, table: Oid, counts: impl Fn(&Open) -> bool) -> bool {
+    OPEN.with_borrow(|all| {
+        all.iter()
+            .any(|one| one.table == table && one.engine == engine && counts(one))
+    })
+}

@@ -1,0 +1,105 @@
+//! Runs work in a subtransaction, which can fail or be rolled back without ending the transaction.
+
+use pgrx::pg_sys::panic::CaughtError;
+use pgrx::prelude::*;
+use std::panic::AssertUnwindSafe;
+
+/// State of the surrounding transaction that is restored after a subtransaction.
+struct Surroundings {
+    context: pg_sys::MemoryContext,
+    owner: pg_sys::ResourceOwner,
+}
+
+impl Surroundings {
+    fn enter() -> Surroundings {
+        // SAFETY: reads two globals and opens a subtransaction; both are valid in any backend that
+        // runs a statement, which is the only place this is called from.
+        unsafe {
+            let here = Surroundings {
+                context: pg_sys::CurrentMemoryContext,
+                owner: pg_sys::CurrentResourceOwner,
+            };
+            pg_sys::BeginInternalSubTransaction(std::ptr::null());
+            pg_sys::MemoryContextSwitchTo(here.context);
+            here
+        }
+    }
+
+    fn leave(&self, keep: bool) {
+        // SAFETY: called exactly once for the subtransaction that `enter` opened; the context and
+        // the owner belong to the surrounding transaction and outlive it.
+        unsafe {
+            if keep {
+                pg_sys::ReleaseCurrentSubTransaction();
+            } else {
+                pg_sys::RollbackAndReleaseCurrentSubTransaction();
+            }
+            pg_sys::MemoryContextSwitchTo(self.context);
+            pg_sys::CurrentResourceOwner = self.owner;
+        }
+    }
+}
+
+/// Runs `work`. An ERROR undoes its changes and is returned. A cancel or `statement_timeout` is about the whole
+/// statement, and is raised.
+pub fn attempt<T>(work: impl FnOnce() -> T) -> Result<T, CaughtError> {
+    run(true, work).map_err(|error| match sql_error_code(&error) {
+        PgSqlErrorCode::ERRCODE_QUERY_CANCELED => error.rethrow(),
+        _ => error,
+    })
+}
+
+/// As [`attempt`], but returns the message. A lock timeout or a deadlock says nothing about `work`, and is raised.
+pub fn attempt_unless_locked<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+    use PgSqlErrorCode::{ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_T_R_DEADLOCK_DETECTED};
+    attempt(work).map_err(|failure| match sql_error_code(&failure) {
+        ERRCODE_LOCK_NOT_AVAILABLE | ERRCODE_T_R_DEADLOCK_DETECTED => failure.rethrow(),
+        _ => message(&failure),
+    })
+}
+
+/// Runs `work`, undoes its changes to the database, and returns its value. Raises its ERROR.
+pub fn rehearse<T>(work: impl FnOnce() -> T) -> T {
+    run(false, work).unwrap_or_else(|error| error.rethrow())
+}
+
+pub(in crate::pg) fn run<T>(keep: bool, work: impl FnOnce() -> T) -> Result<T, CaughtError> {
+    let surroundings = Surroundings::enter();
+    let result = PgTryBuilder::new(AssertUnwindSafe(|| Ok(work())))
+        .catch_others(Err)
+        .execute();
+    surroundings.leave(keep && result.is_ok());
+    result
+}
+
+/// Returns the message of an ERROR.
+pub fn message(error: &CaughtError) -> String {
+    use CaughtError::{ErrorReport, PostgresError, RustPanic};
+    match error {
+        PostgresError(report) | ErrorReport(report) => report.message().to_owned(),
+        RustPanic { ereport, .. } => ereport.message().to_owned(),
+    }
+}
+
+pub fn sql_error_code(error: &CaughtError) -> PgSqlErrorCode {
+    use CaughtError::{ErrorReport, PostgresError, RustPanic};
+    match error {
+        PostgresError(report) | ErrorReport(report) => report.sql_error_code(),
+        RustPanic { ereport, .. } => ereport.sql_error_code(),
+    }
+}
+
+/// Checks whether an ERROR says that a value does not fit its type, its column or a limit.
+pub fn is_about_values(error: &CaughtError) -> bool {
+    use PgSqlErrorCode::*;
+    let code = sql_error_code(error);
+    let classes = [
+        ERRCODE_DATA_EXCEPTION,
+        ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION,
+        ERRCODE_PROGRAM_LIMIT_EXCEEDED,
+    ];
+    classes
+        .map(|class| class as i32)
+        .contains(&(code as i32 & 0xfff))
+        || [ERRCODE_CANNOT_COERCE, ERRCODE_GENERATED_ALWAYS].contains(&code)
+}

@@ -1,0 +1,106 @@
+//! Takes apart a call such as `last(author ORDER BY created_at)`, whether or not a function of that name exists.
+
+use crate::pg::catalog::lookup::text;
+use crate::pg::catalog::qualified_name;
+use crate::pg::trees::expression::deparse;
+use pgrx::pg_sys::{self, Node, NodeTag};
+use pgrx::{PgList, PgRelation, is_a};
+use std::ffi::CString;
+use std::ptr;
+
+/// The expressions read the table as `t`, and mean the same under every search path.
+pub struct AggregateCall {
+    pub function: String,
+    /// `None` stands for `*`.
+    pub argument: Option<String>,
+    pub is_distinct: bool,
+    pub order: Vec<SortKey>,
+}
+
+pub struct SortKey {
+    pub expression: String,
+    pub is_descending: bool,
+    pub has_nulls_first: bool,
+}
+
+/// Resolves the call under the current search path. Returns `None` for other expressions, for several arguments, and for
+/// FILTER, OVER, WITHIN GROUP and USING.
+pub fn parse(sql: &str, table: &PgRelation) -> Option<AggregateCall> {
+    let query = format!("SELECT ({sql}\n) FROM {} AS t", qualified_name(table));
+    let query = CString::new(query).ok()?;
+    // SAFETY: PostgreSQL's own parse trees, in which the tag of a node tells its struct. `count` takes an argument of any
+    // type, so the analyzed query has an Aggref where the raw one has the call.
+    unsafe {
+        let statements =
+            pg_sys::raw_parser(query.as_ptr(), pg_sys::RawParseMode::RAW_PARSE_DEFAULT);
+        let statement = only::<pg_sys::RawStmt>(statements)?;
+        let select = of_kind::<pg_sys::SelectStmt>((*statement).stmt, NodeTag::T_SelectStmt)?;
+        let target = only::<pg_sys::ResTarget>((*select).targetList)?;
+        let call = &mut *of_kind::<pg_sys::FuncCall>((*target).val, NodeTag::T_FuncCall)?;
+        let function = text((*only::<pg_sys::String>(call.funcname)?).sval)?;
+        let order = PgList::<pg_sys::SortBy>::from_pg(call.agg_order);
+        if !call.agg_filter.is_null()
+            || !call.over.is_null()
+            || call.agg_within_group
+            || call.func_variadic
+            || !call.agg_star && only::<Node>(call.args).is_none()
+            || order.iter_ptr().any(|key| !(*key).useOp.is_null())
+        {
+            return None;
+        }
+        let mut count = PgList::<pg_sys::String>::new();
+        for name in [c"pg_catalog", c"count"] {
+            count.push(pg_sys::makeString(pg_sys::pstrdup(name.as_ptr())));
+        }
+        call.funcname = count.into_pg();
+        let (is_distinct, has_argument) = (call.agg_distinct, !call.agg_star);
+        let analyzed = pg_sys::parse_analyze_fixedparams(
+            statement,
+            query.as_ptr(),
+            ptr::null(),
+            0,
+            ptr::null_mut(),
+        );
+        let target = only::<pg_sys::TargetEntry>((*analyzed).targetList)?;
+        let call = &*of_kind::<pg_sys::Aggref>((*target).expr.cast(), NodeTag::T_Aggref)?;
+        let argument = PgList::<pg_sys::TargetEntry>::from_pg(call.args).head();
+        let order = PgList::<pg_sys::SortGroupClause>::from_pg(call.aggorder);
+        let key = |key: *mut pg_sys::SortGroupClause| {
+            let node = (*pg_sys::get_sortgroupclause_tle(key, call.args))
+                .expr
+                .cast();
+            let flags = pg_sys::TYPECACHE_GT_OPR as i32;
+            let greater = (*pg_sys::lookup_type_cache(pg_sys::exprType(node), flags)).gt_opr;
+            SortKey {
+                expression: deparse(node, table.oid(), true),
+                is_descending: (*key).sortop == greater,
+                has_nulls_first: (*key).nulls_first,
+            }
+        };
+        Some(AggregateCall {
+            function,
+            argument: argument
+                .filter(|_| has_argument)
+                .map(|entry| deparse((*entry).expr.cast(), table.oid(), true)),
+            is_distinct,
+            order: order.iter_ptr().map(key).collect(),
+        })
+    }
+}
+
+/// Returns the element of a list that has exactly one.
+///
+/// # Safety
+/// `list` is a list of pointers to T, or NULL.
+unsafe fn only<T>(list: *mut pg_sys::List) -> Option<*mut T> {
+    // SAFETY: as the caller says.
+    let list = unsafe { PgList::<T>::from_pg(list) };
+    list.head().filter(|_| list.len() == 1)
+}
+
+/// # Safety
+/// `node` is a node or NULL, and `tag` is that of T.
+unsafe fn of_kind<T>(node: *mut Node, tag: NodeTag) -> Option<*mut T> {
+    // SAFETY: as the caller says.
+    unsafe { is_a(node, tag) }.then_some(node.cast())
+}

@@ -1,0 +1,72 @@
+//! Finds out whether a view reads the clock. PostgreSQL records no dependency on its own functions, so this walks the query.
+
+use crate::pg::catalog;
+use pgrx::pg_guard;
+use pgrx::pg_sys::{self, Node, NodeTag, Oid};
+use std::ffi::{CStr, c_void};
+
+/// `age` reads the clock only if it has one argument.
+const FUNCTIONS: [u32; 7] = [
+    pg_sys::F_AGE_TIMESTAMP,
+    pg_sys::F_AGE_TIMESTAMPTZ,
+    pg_sys::F_CLOCK_TIMESTAMP,
+    pg_sys::F_NOW,
+    pg_sys::F_STATEMENT_TIMESTAMP,
+    pg_sys::F_TIMEOFDAY,
+    pg_sys::F_TRANSACTION_TIMESTAMP,
+];
+
+/// Checks the view's own query, without the views that it reads. A column named `exempt` may be the clock itself.
+pub fn is_read_by(view: Oid, mut exempt: &CStr) -> bool {
+    let view = catalog::try_open(view, pg_sys::AccessShareLock as _);
+    // SAFETY: the view stays open and locked, and the walk changes nothing in its query.
+    view.filter(|view| view.is_view())
+        .is_some_and(|view| unsafe {
+            let query = pg_sys::get_view_query(view.as_ptr());
+            pg_sys::query_tree_walker(query, Some(has_clock), (&raw mut exempt).cast(), 0)
+        })
+}
+
+#[pg_guard]
+unsafe extern "C-unwind" fn has_clock(node: *mut Node, exempt: *mut c_void) -> bool {
+    // SAFETY: the tag of a node tells its struct, and the context is that of `is_read_by`.
+    unsafe {
+        match node.as_ref().map(|node| node.type_) {
+            None => false,
+            Some(NodeTag::T_Query) => {
+                pg_sys::query_tree_walker(node.cast(), Some(has_clock), exempt, 0)
+            }
+            Some(NodeTag::T_TargetEntry) if is_clock_as(&*node.cast(), *exempt.cast()) => false,
+            Some(_) => {
+                is_clock(node) || pg_sys::expression_tree_walker(node, Some(has_clock), exempt)
+            }
+        }
+    }
+}
+
+/// # Safety
+/// `column` belongs to an analyzed query.
+unsafe fn is_clock_as(column: &pg_sys::TargetEntry, name: &CStr) -> bool {
+    // SAFETY: a column has an expression, and its name is NULL or NUL-terminated.
+    unsafe {
+        !column.resname.is_null()
+            && CStr::from_ptr(column.resname) == name
+            && is_clock(column.expr.cast())
+    }
+}
+
+/// # Safety
+/// `node` is a part of an analyzed query.
+unsafe fn is_clock(node: *mut Node) -> bool {
+    // SAFETY: the tag of a node tells its struct.
+    unsafe {
+        match (*node).type_ {
+            NodeTag::T_FuncExpr => {
+                FUNCTIONS.contains(&(*node.cast::<pg_sys::FuncExpr>()).funcid.to_u32())
+            }
+            // CURRENT_USER and its kin are names. All others are dates or times.
+            NodeTag::T_SQLValueFunction => pg_sys::exprType(node) != pg_sys::NAMEOID,
+            _ => false,
+        }
+    }
+}

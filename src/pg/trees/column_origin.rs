@@ -1,0 +1,136 @@
+//! Finds the columns of tables from which a view computes one of its columns.
+
+use crate::pg::catalog;
+use pgrx::pg_sys::{self, Node, NodeTag, Oid, Query, RTEKind, RangeTblEntry};
+use pgrx::{PgList, pg_guard};
+use std::collections::BTreeSet;
+use std::ffi::{CStr, c_void};
+
+/// A table's OID and the number of its column.
+pub type Origin = (u32, i16);
+
+#[derive(Default)]
+struct Search {
+    /// The query that is being searched, after those that enclose it.
+    queries: Vec<*mut Query>,
+    /// The views that are being searched. Views can read each other in a circle.
+    views: Vec<Oid>,
+    found: BTreeSet<Origin>,
+}
+
+/// Follows a column through joins, subqueries, WITH queries and other views. Conditions do not count.
+pub fn of(relation: Oid, column: i16) -> BTreeSet<Origin> {
+    let mut search = Search::default();
+    search.relation(relation, column);
+    search.found
+}
+
+impl Search {
+    fn relation(&mut self, oid: Oid, column: i16) {
+        let Some(relation) = catalog::try_open(oid, pg_sys::AccessShareLock as _) else {
+            return;
+        };
+        if !relation.is_view() {
+            self.found.insert((oid.to_u32(), column));
+        } else if !self.views.contains(&oid) {
+            self.views.push(oid);
+            // SAFETY: the relation is a view. It stays open and locked, and the search changes nothing in its query.
+            unsafe { self.output(pg_sys::get_view_query(relation.as_ptr()), column, 0) };
+            self.views.pop();
+        }
+    }
+
+    /// # Safety
+    /// `query` is an analyzed query, and the first `enclosing` queries of the search enclose it.
+    unsafe fn output(&mut self, query: *mut Query, column: i16, enclosing: usize) {
+        let inner = self.queries.split_off(enclosing);
+        self.queries.push(query);
+        // SAFETY: the lists of an analyzed query hold nodes of these types.
+        unsafe {
+            if (*query).setOperations.is_null() {
+                let target = pg_sys::get_tle_by_resno((*query).targetList, column);
+                visit(target.cast(), std::ptr::from_mut(self).cast());
+            } else {
+                for branch in PgList::<RangeTblEntry>::from_pg((*query).rtable).iter_ptr() {
+                    if (*branch).rtekind == RTEKind::RTE_SUBQUERY {
+                        self.output((*branch).subquery, column, enclosing + 1);
+                    }
+                }
+            }
+        }
+        self.queries.pop();
+        self.queries.extend(inner);
+    }
+
+    /// # Safety
+    /// `var` belongs to the innermost query of the search.
+    unsafe fn variable(&mut self, var: &pg_sys::Var) -> Option<()> {
+        let level = self
+            .queries
+            .len()
+            .checked_sub(var.varlevelsup as usize + 1)?;
+        let (column, place) = (var.varattno, usize::try_from(var.varattno - 1).ok()?);
+        // SAFETY: the kind of a range table entry says which of its fields are set.
+        unsafe {
+            let entries = PgList::<RangeTblEntry>::from_pg((*self.queries[level]).rtable);
+            let entry = &*entries.get_ptr(usize::try_from(var.varno - 1).ok()?)?;
+            let nth = |list| PgList::<Node>::from_pg(list).get_ptr(place);
+            match entry.rtekind {
+                RTEKind::RTE_RELATION => self.relation(entry.relid, column),
+                RTEKind::RTE_SUBQUERY => self.output(entry.subquery, column, level + 1),
+                RTEKind::RTE_JOIN => self.expression(nth(entry.joinaliasvars)?, level),
+                RTEKind::RTE_FUNCTION => self.expression(entry.functions.cast(), level),
+                RTEKind::RTE_VALUES => self.expression(entry.values_lists.cast(), level),
+                #[cfg(feature = "pg18")]
+                RTEKind::RTE_GROUP => self.expression(nth(entry.groupexprs)?, level),
+                RTEKind::RTE_CTE if !entry.self_reference => {
+                    let level = level.checked_sub(entry.ctelevelsup as usize)?;
+                    let all = (*self.queries[level]).cteList;
+                    let all = PgList::<pg_sys::CommonTableExpr>::from_pg(all);
+                    let name = CStr::from_ptr(entry.ctename);
+                    let mut all = all.iter_ptr();
+                    let named = all.find(|one| CStr::from_ptr((**one).ctename) == name)?;
+                    self.output((*named).ctequery.cast(), column, level + 1);
+                }
+                _ => (),
+            }
+        }
+        Some(())
+    }
+
+    /// # Safety
+    /// `node` is an expression of the search's query at `level`.
+    unsafe fn expression(&mut self, node: *mut Node, level: usize) {
+        let inner = self.queries.split_off(level + 1);
+        // SAFETY: that query is the innermost one during the call.
+        unsafe { visit(node, std::ptr::from_mut(self).cast()) };
+        self.queries.extend(inner);
+    }
+}
+
+/// Only PostgreSQL may call this: the guard turns an error into a jump past all callers in Rust.
+#[pg_guard]
+unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> bool {
+    // SAFETY: PostgreSQL passes on the arguments that `visit` gave it.
+    unsafe { visit(node, context) }
+}
+
+unsafe fn visit(node: *mut Node, context: *mut c_void) -> bool {
+    // SAFETY: the context is a `Search`, and the node is NULL or an expression of its innermost query.
+    unsafe {
+        pg_sys::check_stack_depth();
+        match node.as_ref().map(|node| node.type_) {
+            None => (),
+            Some(NodeTag::T_Var) => {
+                (*context.cast::<Search>()).variable(&*node.cast());
+            }
+            Some(NodeTag::T_SubLink) => {
+                let search = &mut *context.cast::<Search>();
+                let query = (*node.cast::<pg_sys::SubLink>()).subselect;
+                search.output(query.cast(), 1, search.queries.len());
+            }
+            Some(_) => return pg_sys::expression_tree_walker(node, Some(walker), context),
+        }
+    }
+    false
+}

@@ -1,0 +1,347 @@
+//! Reads the statement that fired an event trigger from its parse tree.
+
+use crate::pg::catalog;
+use crate::pg::catalog::lookup::text;
+use pgrx::pg_sys::{self, AlterTableType as Alter, Node, NodeTag, ObjectType as Object, Oid};
+use pgrx::{PgList, is_a};
+use std::ptr::null_mut;
+
+/// An object that a statement changes or drops.
+pub enum Target {
+    Relation(Oid),
+    Schema(String),
+    Type(Oid),
+    /// The name without its schema.
+    Function(String),
+    /// All objects of a role.
+    Role(Oid),
+}
+
+#[derive(Default, PartialEq)]
+pub enum Action {
+    /// Adds columns, or changes defaults or NOT NULL.
+    Adjust,
+    #[default]
+    Alter,
+    /// RENAME or SET SCHEMA.
+    Rename,
+    /// Renames this label of an enum.
+    RenameLabel(String),
+    CreateTable,
+    Attach,
+    Drop,
+    DropTable,
+    /// Drops tables with CASCADE.
+    Cascade,
+    DetachConcurrently,
+    DropIndexConcurrently(Oid),
+}
+
+#[derive(Default)]
+pub struct Command {
+    pub action: Action,
+    pub targets: Vec<Target>,
+    /// The lock that PostgreSQL takes before all others, on the first target.
+    pub lock: Option<pg_sys::LOCKMODE>,
+    /// Columns that get another type.
+    pub retyped: Vec<String>,
+    /// Columns whose values are computed anew, by more than a cast.
+    pub rewritten: Vec<String>,
+    /// Columns whose default is set or dropped.
+    pub defaulted: Vec<String>,
+}
+
+/// The call of an event trigger.
+pub struct Event(*mut Node);
+
+impl Event {
+    /// Returns `None` outside an event trigger, and during `pg_upgrade`.
+    pub fn of(call: &pg_sys::FunctionCallInfo) -> Option<Event> {
+        // SAFETY: PostgreSQL passes a valid call, whose context is NULL or a node. The tag of a node tells its struct.
+        unsafe {
+            let context = (**call).context;
+            (is_a(context, NodeTag::T_EventTriggerData) && !pg_sys::IsBinaryUpgrade)
+                .then(|| Event((*context.cast::<pg_sys::EventTriggerData>()).parsetree))
+        }
+    }
+
+    /// Checks whether the statement can change the name or the default of a type.
+    pub fn may_change_a_type(&self) -> bool {
+        // SAFETY: the tree lives as long as the statement.
+        let tag = unsafe { (*self.0).type_ };
+        matches!(
+            tag,
+            NodeTag::T_RenameStmt | NodeTag::T_AlterObjectSchemaStmt | NodeTag::T_AlterDomainStmt
+        )
+    }
+
+    pub(in crate::pg) fn tree(&self) -> *mut Node {
+        self.0
+    }
+
+    /// Identifies the statement from its start to its end.
+    pub fn id(&self) -> usize {
+        self.0 as usize
+    }
+
+    /// Resolves the statement's names under the caller's search path, without locks. Returns `None` for statements that
+    /// cannot affect an engine.
+    pub fn command(&self) -> Option<Command> {
+        let node = self.0;
+        // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
+        unsafe {
+            Some(match (*node).type_ {
+                NodeTag::T_AlterTableStmt => alter_table(&*node.cast())?,
+                NodeTag::T_RenameStmt => {
+                    let rename = &*node.cast::<pg_sys::RenameStmt>();
+                    renaming(match rename.renameType {
+                        Object::OBJECT_SCHEMA => Target::Schema(text(rename.subname)?),
+                        Object::OBJECT_TABCONSTRAINT => return None,
+                        kind => {
+                            relation(rename.relation).or_else(|| object(kind, rename.object))?
+                        }
+                    })
+                }
+                NodeTag::T_AlterObjectSchemaStmt => {
+                    let moved = &*node.cast::<pg_sys::AlterObjectSchemaStmt>();
+                    renaming(match moved.objectType {
+                        Object::OBJECT_EXTENSION => {
+                            schema_of(&text((*moved.object.cast::<pg_sys::String>()).sval)?)?
+                        }
+                        kind => relation(moved.relation).or_else(|| object(kind, moved.object))?,
+                    })
+                }
+                NodeTag::T_AlterEnumStmt => {
+                    let alter = &*node.cast::<pg_sys::AlterEnumStmt>();
+                    let action = Action::RenameLabel(text(alter.oldVal)?);
+                    command(action, object(Object::OBJECT_TYPE, alter.typeName.cast()))
+                }
+                NodeTag::T_AlterFunctionStmt => {
+                    let function = (*node.cast::<pg_sys::AlterFunctionStmt>()).func;
+                    command(
+                        Action::Alter,
+                        object(Object::OBJECT_FUNCTION, function.cast()),
+                    )
+                }
+                NodeTag::T_CreateStmt => command(Action::CreateTable, parents(node)),
+                // The statements inside it fire no event trigger.
+                NodeTag::T_CreateSchemaStmt => {
+                    let parts = items((*node.cast::<pg_sys::CreateSchemaStmt>()).schemaElts);
+                    command(Action::CreateTable, parts.flat_map(|part| parents(part)))
+                }
+                NodeTag::T_CreateTableAsStmt => command(Action::CreateTable, None),
+                NodeTag::T_DropStmt => dropping(&*node.cast())?,
+                NodeTag::T_DropOwnedStmt => {
+                    let roles = items((*node.cast::<pg_sys::DropOwnedStmt>()).roles);
+                    let role = |role: *mut pg_sys::RoleSpec| {
+                        Target::Role(pg_sys::get_rolespec_oid(role, true))
+                    };
+                    command(Action::Cascade, roles.map(role))
+                }
+                _ => return None,
+            })
+        }
+    }
+}
+
+fn command(action: Action, targets: impl IntoIterator<Item = Target>) -> Command {
+    Command {
+        action,
+        targets: Vec::from_iter(targets),
+        ..Command::default()
+    }
+}
+
+/// Returns the schema that holds an extension's types, functions and operators.
+fn schema_of(extension: &str) -> Option<Target> {
+    let sql = "SELECT nspname::text FROM pg_extension JOIN pg_namespace n ON n.oid = extnamespace WHERE extname = $1::name";
+    catalog::values(sql, &[extension.into()])
+        .pop()
+        .map(Target::Schema)
+}
+
+fn renaming(target: Target) -> Command {
+    Command {
+        lock: Some(pg_sys::AccessExclusiveLock as pg_sys::LOCKMODE),
+        ..command(Action::Rename, [target])
+    }
+}
+
+/// Returns the tables of which a CREATE TABLE makes a partition or an heir.
+///
+/// # Safety
+/// `statement` is part of a raw parse tree.
+unsafe fn parents(statement: *mut Node) -> Vec<Target> {
+    // SAFETY: the tag of a node tells its struct.
+    unsafe {
+        if !is_a(statement, NodeTag::T_CreateStmt) {
+            return Vec::new();
+        }
+        items((*statement.cast::<pg_sys::CreateStmt>()).inhRelations)
+            .filter_map(|parent| relation(parent))
+            .collect()
+    }
+}
+
+/// # Safety
+/// The statement is part of a raw parse tree.
+unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<Command> {
+    // SAFETY: the grammar gives each kind of subcommand the definition that it is cast to here.
+    unsafe {
+        let mut command = command(Action::Adjust, [relation(statement.relation)?]);
+        let mut matters = false;
+        for part in items::<pg_sys::AlterTableCmd>(statement.cmds).map(|part| &*part) {
+            match part.subtype {
+                Alter::AT_AddColumn
+                | Alter::AT_SetNotNull
+                | Alter::AT_DropNotNull
+                | Alter::AT_DropIdentity
+                | Alter::AT_DropExpression
+                | Alter::AT_SetUnLogged => (),
+                Alter::AT_ColumnDefault => command.defaulted.extend(text(part.name)),
+                Alter::AT_DropColumn | Alter::AT_DropConstraint | Alter::AT_ChangeOwner => {
+                    command.action = Action::Alter
+                }
+                Alter::AT_AlterColumnType => {
+                    let (column, using) = (
+                        text(part.name)?,
+                        (*part.def.cast::<pg_sys::ColumnDef>()).raw_default,
+                    );
+                    if !using.is_null() && !is_cast_of(using, &column) {
+                        command.rewritten.push(column.clone());
+                    }
+                    command.retyped.push(column);
+                    command.action = Action::Alter;
+                }
+                #[cfg(not(any(feature = "pg15", feature = "pg16")))]
+                Alter::AT_SetExpression => {
+                    command.retyped.extend(text(part.name));
+                    command.rewritten.extend(text(part.name));
+                    command.action = Action::Alter;
+                }
+                Alter::AT_AddInherit => {
+                    command.targets.extend(relation(part.def.cast()));
+                    command.action = Action::Alter;
+                }
+                Alter::AT_AttachPartition
+                | Alter::AT_DetachPartition
+                | Alter::AT_DetachPartitionFinalize => {
+                    let partition = &*part.def.cast::<pg_sys::PartitionCmd>();
+                    command.targets.extend(relation(partition.name));
+                    command.action = match part.subtype {
+                        Alter::AT_AttachPartition => Action::Attach,
+                        _ if partition.concurrent => Action::DetachConcurrently,
+                        _ => Action::Alter,
+                    };
+                }
+                _ => continue,
+            }
+            matters = true;
+        }
+        command.lock = Some(pg_sys::AlterTableGetLockLevel(statement.cmds));
+        matters.then_some(command)
+    }
+}
+
+/// # Safety
+/// `node` is a raw expression.
+unsafe fn is_cast_of(mut node: *mut Node, column: &str) -> bool {
+    // SAFETY: the tag of a node tells its struct.
+    unsafe {
+        while is_a(node, NodeTag::T_TypeCast) {
+            node = (*node.cast::<pg_sys::TypeCast>()).arg;
+        }
+        is_a(node, NodeTag::T_ColumnRef)
+            && last_name((*node.cast::<pg_sys::ColumnRef>()).fields).as_deref() == Some(column)
+    }
+}
+
+/// # Safety
+/// The statement is part of a raw parse tree.
+unsafe fn dropping(statement: &pg_sys::DropStmt) -> Option<Command> {
+    let kind = statement.removeType;
+    // SAFETY: the statement lists objects of its kind.
+    let mut targets: Vec<_> = unsafe {
+        items(statement.objects)
+            .filter_map(|name| object(kind, name))
+            .collect()
+    };
+    let cascades = statement.behavior == pg_sys::DropBehavior::DROP_CASCADE;
+    let action = match (kind, targets.first()?) {
+        (Object::OBJECT_TABLE | Object::OBJECT_SCHEMA, _) if cascades => Action::Cascade,
+        (_, Target::Relation(index)) if statement.concurrent => {
+            Action::DropIndexConcurrently(*index)
+        }
+        (Object::OBJECT_TABLE, _) => Action::DropTable,
+        _ => Action::Drop,
+    };
+    for target in &mut targets {
+        if let (Object::OBJECT_INDEX, Target::Relation(index)) = (kind, target) {
+            // SAFETY: a look-up that answers InvalidOid for other relations than indexes.
+            *index = unsafe { pg_sys::IndexGetRelation(*index, true) };
+        }
+    }
+    Some(command(action, targets))
+}
+
+/// # Safety
+/// `name` is the node by which the grammar names an object of this kind, or NULL.
+unsafe fn object(kind: Object::Type, name: *mut Node) -> Option<Target> {
+    if name.is_null() {
+        return None;
+    }
+    // SAFETY: as the caller says.
+    unsafe {
+        match kind {
+            Object::OBJECT_TABLE
+            | Object::OBJECT_VIEW
+            | Object::OBJECT_MATVIEW
+            | Object::OBJECT_INDEX => relation(pg_sys::makeRangeVarFromNameList(name.cast())),
+            Object::OBJECT_SCHEMA => {
+                text((*name.cast::<pg_sys::String>()).sval).map(Target::Schema)
+            }
+            Object::OBJECT_FUNCTION | Object::OBJECT_ROUTINE => {
+                last_name((*name.cast::<pg_sys::ObjectWithArgs>()).objname).map(Target::Function)
+            }
+            Object::OBJECT_TYPE | Object::OBJECT_DOMAIN => {
+                let name = match is_a(name, NodeTag::T_TypeName) {
+                    true => name.cast(),
+                    false => pg_sys::makeTypeNameFromNameList(name.cast()),
+                };
+                let oid = pg_sys::LookupTypeNameOid(null_mut(), name, true);
+                (oid != Oid::INVALID).then_some(Target::Type(oid))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// # Safety
+/// `name` is valid or NULL.
+unsafe fn relation(name: *mut pg_sys::RangeVar) -> Option<Target> {
+    let missing_ok = pg_sys::RVROption::RVR_MISSING_OK;
+    // SAFETY: as the caller says.
+    let oid = unsafe {
+        pg_sys::RangeVarGetRelidExtended(name.as_ref()?, 0, missing_ok, None, null_mut())
+    };
+    (oid != Oid::INVALID).then_some(Target::Relation(oid))
+}
+
+/// # Safety
+/// `names` is a list of nodes.
+unsafe fn last_name(names: *mut pg_sys::List) -> Option<String> {
+    // SAFETY: the tag of a node tells its struct.
+    unsafe {
+        let last = items::<Node>(names)
+            .next_back()
+            .filter(|last| is_a(*last, NodeTag::T_String))?;
+        text((*last.cast::<pg_sys::String>()).sval)
+    }
+}
+
+/// # Safety
+/// `list` is a list of pointers to T, or NULL.
+unsafe fn items<T>(list: *mut pg_sys::List) -> std::vec::IntoIter<*mut T> {
+    // SAFETY: as the caller says.
+    Vec::from_iter(unsafe { PgList::<T>::from_pg(list) }.iter_ptr()).into_iter()
+}

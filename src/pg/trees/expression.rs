@@ -1,0 +1,138 @@
+//! Resolves SQL expressions that a user writes over the rows of a table. The table's alias is `t`.
+
+use crate::error;
+use crate::pg::catalog::qualified_name;
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::trees::tree::{self, Labels};
+use pgrx::{PgRelation, pg_sys};
+use std::ffi::{CStr, CString};
+use std::ptr;
+
+#[derive(Clone)]
+pub struct Expression {
+    /// SQL that means the same in every session, if `with_settings` runs it. Columns are those of `t`.
+    pub sql: String,
+    /// The name of PostgreSQL's own aggregate of which the whole expression is a call, without DISTINCT.
+    pub aggregate: Option<String>,
+    pub type_oid: pg_sys::Oid,
+    pub type_mod: i32,
+    /// The numbers of the columns that it reads.
+    pub columns: Vec<i16>,
+    /// The value changes only if one of the columns does.
+    pub is_immutable: bool,
+    pub labels: Labels,
+    /// The parse tree, which refers to objects by their numbers.
+    tree: CString,
+}
+
+impl Expression {
+    /// Resolves an expression under the current search path, which is its author's.
+    pub fn resolve(sql: &str, table: &PgRelation) -> Expression {
+        // On a line of its own, the parenthesis cannot be part of a comment in `sql`.
+        let text = format!("SELECT ({sql}\n) FROM {} AS t", qualified_name(table));
+        let text = CString::new(text).unwrap_or_default();
+        // SAFETY: PostgreSQL's own parse trees. The text is parsed into a list of statements, of which there must be one, and
+        // that is analyzed into a query. The query's target list is a list of TargetEntry, its only relation has number 1.
+        unsafe {
+            let mode = pg_sys::RawParseMode::RAW_PARSE_DEFAULT;
+            let statements = pg_sys::raw_parser(text.as_ptr(), mode);
+            if statements.is_null() || (*statements).length != 1 {
+                error::raise(error::not_an_expression(&qualified_name(table), sql));
+            }
+            let statement = (*(*statements).elements).ptr_value.cast();
+            let none = ptr::null_mut();
+            let query =
+                &*pg_sys::parse_analyze_fixedparams(statement, text.as_ptr(), ptr::null(), 0, none);
+            let targets = query.targetList;
+            if targets.is_null() || (*targets).length != 1 {
+                error::raise(error::not_an_expression(&qualified_name(table), sql));
+            }
+            let target = (*(*targets).elements)
+                .ptr_value
+                .cast::<pg_sys::TargetEntry>();
+            let node = (*target).expr.cast::<pg_sys::Node>();
+
+            let columns = tree::columns(node);
+            let (sql, stored) = (
+                deparse(node, table.oid(), true),
+                pg_sys::nodeToString(node.cast()),
+            );
+            let reads_more = query.hasSubLinks
+                || query.hasAggs
+                || query.hasWindowFuncs
+                || query.hasTargetSRFs
+                || columns.iter().any(|number| *number <= 0);
+            Expression {
+                sql,
+                tree: CStr::from_ptr(stored).to_owned(),
+                labels: tree::take_labels(node),
+                aggregate: aggregate(node),
+                type_oid: pg_sys::exprType(node),
+                type_mod: pg_sys::exprTypmod(node),
+                is_immutable: !reads_more && !pg_sys::contain_mutable_functions(node),
+                columns,
+            }
+        }
+    }
+
+    /// Writes the expression with the names that its objects have now. Raises an error for most dropped objects.
+    pub fn with_present_names(&self, table: pg_sys::Oid) -> String {
+        // SAFETY: nodeToString wrote the tree of an analyzed expression.
+        unsafe { deparse(pg_sys::stringToNode(self.tree.as_ptr()).cast(), table, true) }
+    }
+
+    /// Writes the expression as in the definition of an index.
+    pub fn without_alias(&self, table: pg_sys::Oid) -> String {
+        // SAFETY: nodeToString wrote the tree of an analyzed expression.
+        unsafe {
+            deparse(
+                pg_sys::stringToNode(self.tree.as_ptr()).cast(),
+                table,
+                false,
+            )
+        }
+    }
+}
+
+/// Constants that are printed under these settings mean the same in every session.
+const PORTABLE: [(&CStr, &str); 4] = [
+    SAFE_SEARCH_PATH,
+    (c"DateStyle", "ISO"),
+    (c"IntervalStyle", "postgres"),
+    (c"extra_float_digits", "1"),
+];
+
+/// # Safety
+/// `node` is an analyzed expression over the table.
+pub(in crate::pg) unsafe fn deparse(
+    node: *mut pg_sys::Node,
+    table: pg_sys::Oid,
+    has_alias: bool,
+) -> String {
+    // SAFETY: as the caller says. The result is NUL-terminated.
+    with_settings(&PORTABLE, || unsafe {
+        let context = pg_sys::deparse_context_for(c"t".as_ptr(), table);
+        CStr::from_ptr(pg_sys::deparse_expression(node, context, has_alias, false))
+            .to_string_lossy()
+            .into_owned()
+    })
+}
+
+/// # Safety
+/// `node` is an analyzed expression.
+unsafe fn aggregate(node: *mut pg_sys::Node) -> Option<String> {
+    // SAFETY: the tag of a node tells its struct. get_func_name returns a NUL-terminated string for a function that exists.
+    unsafe {
+        if (*node).type_ != pg_sys::NodeTag::T_Aggref {
+            return None;
+        }
+        let call = &*node.cast::<pg_sys::Aggref>();
+        let schema = pg_sys::get_func_namespace(call.aggfnoid);
+        if !call.aggdistinct.is_null() || schema != pg_sys::Oid::from(pg_sys::PG_CATALOG_NAMESPACE)
+        {
+            return None;
+        }
+        let name = CStr::from_ptr(pg_sys::get_func_name(call.aggfnoid));
+        Some(name.to_string_lossy().into_owned())
+    }
+}

@@ -1,0 +1,187 @@
+//! Reads PostgreSQL's expression trees.
+
+use crate::pg::catalog::lookup::{is_builtin, text};
+use crate::pg::rows::record::output;
+use crate::pg::utf8;
+use pgrx::pg_sys::{self, Node, NodeTag, Oid};
+use pgrx::{FromDatum, PgList, is_a, pg_guard};
+use std::ffi::c_void;
+
+/// An expression without its casts. Functions and operators are PostgreSQL's own.
+pub enum Term {
+    Column,
+    Text(String),
+    Number(String),
+    /// A function or an operator, with its arguments.
+    Call(String, Vec<Term>),
+    /// `term = ANY (ARRAY[…])`.
+    OneOf(Box<Term>, Vec<Term>),
+    And(Vec<Term>),
+    Other,
+}
+
+impl Term {
+    /// Reads a `pg_node_tree` of the catalog.
+    pub fn stored(tree: &str) -> Term {
+        // SAFETY: PostgreSQL wrote the tree of an analyzed expression.
+        unsafe { term(read(tree)) }
+    }
+}
+
+/// Returns the columns that a `pg_node_tree` of the catalog reads.
+pub fn stored_columns(tree: &str) -> Vec<i16> {
+    // SAFETY: PostgreSQL wrote the tree of analyzed expressions over one table.
+    unsafe { columns(read(tree)) }
+}
+
+unsafe fn read(tree: &str) -> *mut Node {
+    // SAFETY: the text is NUL-terminated.
+    unsafe { pg_sys::stringToNode(utf8::to_server(tree)).cast() }
+}
+
+/// # Safety
+/// `node` is an analyzed expression.
+unsafe fn term(node: *mut Node) -> Term {
+    // SAFETY: the tag of a node tells its struct, and the functions and operators of a stored tree exist.
+    unsafe {
+        let terms = |list| {
+            Vec::from_iter(
+                PgList::<Node>::from_pg(list)
+                    .iter_ptr()
+                    .map(|one| term(one)),
+            )
+        };
+        let call = |name, arguments| Term::Call(text(name).unwrap_or_default(), terms(arguments));
+        match (*node).type_ {
+            NodeTag::T_Var => Term::Column,
+            NodeTag::T_Const => constant(&*node.cast()),
+            NodeTag::T_RelabelType => term((*node.cast::<pg_sys::RelabelType>()).arg.cast()),
+            NodeTag::T_FuncExpr => match &*node.cast::<pg_sys::FuncExpr>() {
+                function if !is_builtin(function.funcid) => Term::Other,
+                function if function.funcformat == pg_sys::CoercionForm::COERCE_EXPLICIT_CALL => {
+                    call(pg_sys::get_func_name(function.funcid), function.args)
+                }
+                // A cast of a column can change its value.
+                cast => match terms(cast.args).into_iter().next() {
+                    Some(number @ Term::Number(_)) => number,
+                    _ => Term::Other,
+                },
+            },
+            NodeTag::T_OpExpr => match &*node.cast::<pg_sys::OpExpr>() {
+                operator if is_builtin(operator.opno) => {
+                    call(pg_sys::get_opname(operator.opno), operator.args)
+                }
+                _ => Term::Other,
+            },
+            NodeTag::T_ScalarArrayOpExpr => {
+                let test = &*node.cast::<pg_sys::ScalarArrayOpExpr>();
+                let arguments = Vec::from_iter(PgList::<Node>::from_pg(test.args).iter_ptr());
+                let mut list = arguments[1];
+                if is_a(list, NodeTag::T_ArrayCoerceExpr) {
+                    list = (*list.cast::<pg_sys::ArrayCoerceExpr>()).arg.cast();
+                }
+                let is_equality = is_builtin(test.opno)
+                    && text(pg_sys::get_opname(test.opno)).as_deref() == Some("=");
+                match test.useOr && is_equality && is_a(list, NodeTag::T_ArrayExpr) {
+                    true => Term::OneOf(
+                        Box::new(term(arguments[0])),
+                        terms((*list.cast::<pg_sys::ArrayExpr>()).elements),
+                    ),
+                    false => Term::Other,
+                }
+            }
+            NodeTag::T_BoolExpr => match &*node.cast::<pg_sys::BoolExpr>() {
+                all if all.boolop == pg_sys::BoolExprType::AND_EXPR => Term::And(terms(all.args)),
+                _ => Term::Other,
+            },
+            _ => Term::Other,
+        }
+    }
+}
+
+fn constant(constant: &pg_sys::Const) -> Term {
+    // SAFETY: a constant that is not NULL has a value of its type.
+    let value = || unsafe { output(constant.constvalue, constant.consttype) };
+    match constant.consttype {
+        _ if constant.constisnull => Term::Other,
+        pg_sys::TEXTOID | pg_sys::VARCHAROID => Term::Text(value()),
+        pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID | pg_sys::NUMERICOID => {
+            Term::Number(value())
+        }
+        _ => Term::Other,
+    }
+}
+
+/// The numbers of the columns, with 0 for the whole row and less for system columns.
+///
+/// # Safety
+/// `node` is an analyzed expression over one relation, whose number is 1.
+pub(in crate::pg) unsafe fn columns(node: *mut Node) -> Vec<i16> {
+    let (mut used, mut member) = (std::ptr::null_mut(), -1);
+    // SAFETY: as the caller says. The null pointer is the empty set.
+    unsafe { pg_sys::pull_varattnos(node, 1, &mut used) };
+    let next = || {
+        // SAFETY: the set that pull_varattnos made.
+        member = unsafe { pg_sys::bms_next_member(used, member) };
+        (member >= 0).then_some((member + pg_sys::FirstLowInvalidHeapAttributeNumber) as i16)
+    };
+    std::iter::from_fn(next).collect()
+}
+
+/// The parts of an expression that can compare the label of an enum as text.
+#[derive(Clone, Default)]
+pub struct Labels {
+    /// The enums whose values it casts to another type.
+    pub cast_enums: Vec<Oid>,
+    /// Its constants of a text type, and the elements of its constant arrays.
+    pub texts: Vec<String>,
+}
+
+/// Collects the labels of an expression. Changes each cast of an enum so that PostgreSQL takes it for immutable: only
+/// renaming a label changes its result, and the event triggers see that.
+///
+/// # Safety
+/// `node` is an analyzed expression that is neither printed nor run afterwards.
+pub(in crate::pg) unsafe fn take_labels(node: *mut Node) -> Labels {
+    let mut labels = Labels::default();
+    // SAFETY: the context is what `visit` expects.
+    unsafe { visit(node, std::ptr::from_mut(&mut labels).cast()) };
+    labels
+}
+
+/// Only PostgreSQL may call this: the guard turns an error into a jump past all callers in Rust.
+#[pg_guard]
+unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> bool {
+    // SAFETY: PostgreSQL passes on the arguments that `visit` gave it.
+    unsafe { visit(node, context) }
+}
+
+unsafe fn visit(node: *mut Node, context: *mut c_void) -> bool {
+    if node.is_null() {
+        return false;
+    }
+    // SAFETY: the tag of a node tells its struct, and `take_labels` passed the context.
+    unsafe {
+        let labels = &mut *context.cast::<Labels>();
+        if is_a(node, NodeTag::T_CoerceViaIO) {
+            let cast = &mut *node.cast::<pg_sys::CoerceViaIO>();
+            let source = pg_sys::getBaseType(pg_sys::exprType(cast.arg.cast()));
+            if pg_sys::type_is_enum(source) {
+                labels.cast_enums.push(source);
+                let implicit = pg_sys::CoercionForm::COERCE_IMPLICIT_CAST;
+                cast.arg =
+                    pg_sys::makeRelabelType(cast.arg, pg_sys::TEXTOID, -1, Oid::INVALID, implicit)
+                        .cast();
+            }
+        } else if is_a(node, NodeTag::T_Const) {
+            let value = &*node.cast::<pg_sys::Const>();
+            if let Term::Text(text) = constant(value) {
+                labels.texts.push(text);
+            } else if [pg_sys::TEXTARRAYOID, pg_sys::VARCHARARRAYOID].contains(&value.consttype) {
+                let items = Vec::<Option<String>>::from_datum(value.constvalue, value.constisnull);
+                labels.texts.extend(items.into_iter().flatten().flatten());
+            }
+        }
+        pg_sys::expression_tree_walker(node, Some(walker), context)
+    }
+}
