@@ -1,4 +1,5 @@
-//! The description that each engine gives of itself. The type of a trigger's argument implements [`Kind`].
+//! The description that each engine gives of itself. The type of a trigger's argument implements [`Kind`]
+//! and [`Hooks`].
 
 use super::argument;
 use super::names::{Names, Uses};
@@ -72,7 +73,7 @@ impl Engine {
 }
 
 /// In each method, `table` is the table with the attachment's triggers.
-pub trait Kind: Argument {
+pub trait Kind: Hooks {
     fn engine() -> &'static Engine
     where
         Self: Sized;
@@ -88,7 +89,10 @@ pub trait Kind: Argument {
 
     /// Returns the call of the extension that removes a part and leaves the rows.
     fn undo(&self, table: &Table) -> String;
+}
 
+/// The methods that few engines need. Each has a default, so a new engine begins with an empty `impl`.
+pub trait Hooks: Argument {
     /// Returns the name that tells a part from others of its engine, or the table that it writes.
     fn label(&self, _table: &Table) -> Option<String> {
         None

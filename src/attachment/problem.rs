@@ -1,6 +1,6 @@
 //! Collects the reasons why an attachment cannot work, and has the checks that several engines share.
 
-use super::table::{Column, Table};
+use super::table::{Table, TableColumn};
 use super::trigger;
 use crate::error::{self, attachment as errors};
 use crate::pg::catalog::unpinned::{self, Write};
@@ -129,7 +129,7 @@ impl Check<'_> {
     }
 
     /// Checks that the engine can write the column.
-    pub fn is_assignable(&mut self, column: &Column) {
+    pub fn is_assignable(&mut self, column: &TableColumn) {
         if column.is_generated {
             self.refuse(errors::generated(&column.name, &column.table));
         }
@@ -156,12 +156,12 @@ impl Check<'_> {
 }
 
 /// Checks whether an INSERT can put a value of this type into the column.
-pub fn accepts(column: &Column, type_oid: Oid) -> bool {
+pub fn accepts(column: &TableColumn, type_oid: Oid) -> bool {
     let types = [base_type(type_oid).into(), column.base_type.into()];
     !latest::<bool>(HAS_ASSIGNMENT_CAST, &types).is_empty()
 }
 
 /// Checks whether an index can compare the values of both columns.
-pub fn are_comparable(a: &Column, b: &Column) -> bool {
+pub fn are_comparable(a: &TableColumn, b: &TableColumn) -> bool {
     operators::equal(a.base_type, b.base_type).is_some()
 }

@@ -14,7 +14,7 @@ pub struct Table {
     pub owner: Oid,
 }
 
-pub struct Column {
+pub struct TableColumn {
     pub name: String,
     /// The qualified name of its table.
     pub table: String,
@@ -99,10 +99,10 @@ impl Table {
         catalog::quote_literal(&self.name.to_string())
     }
 
-    pub fn column(&self, name: &str) -> Option<Column> {
+    pub fn column(&self, name: &str) -> Option<TableColumn> {
         let read = || {
             catalog::rows(COLUMN, &[self.oid.into(), name.into()], |row| {
-                Ok(Column {
+                Ok(TableColumn {
                     name: name.to_owned(),
                     table: self.name.to_string(),
                     number: row.required(1)?,
@@ -156,7 +156,7 @@ impl Table {
     }
 
     /// Checks whether one CHECK constraint reads all these columns.
-    pub fn has_check_on(&self, columns: &[&Column]) -> bool {
+    pub fn has_check_on(&self, columns: &[&TableColumn]) -> bool {
         let numbers = Vec::from_iter(columns.iter().map(|column| column.number));
         !latest::<bool>(HAS_CHECK, &[self.oid.into(), numbers.into()]).is_empty()
     }

@@ -8,13 +8,13 @@ use std::collections::HashSet;
 
 #[derive(Clone, Default)]
 pub struct SourceView {
-    columns: Vec<Column>,
+    columns: Vec<ViewColumn>,
     /// The partitions of the view's tables.
     partitions: Vec<Oid>,
 }
 
 #[derive(Clone)]
-struct Column {
+struct ViewColumn {
     object: (Oid, i16),
     table: Name,
     name: String,
@@ -31,7 +31,7 @@ impl SourceView {
         };
         let column = |found: Vec<Oid>| {
             let (table, number) = (found[0], found[1].to_u32() as i16);
-            Some(Column {
+            Some(ViewColumn {
                 object: (table, number),
                 table: Name::of(table)?,
                 name: lookup::column_name(table, number)?,

@@ -6,7 +6,7 @@ use super::definition::Module;
 use super::describe::{Description, Key};
 use super::difference::compare;
 use super::finding::Finding;
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::registry::{Origin, objects, run};
 use super::{clashes, obstacles, statements};
 use crate::error;
@@ -47,7 +47,7 @@ impl Former {
             .collect();
         let wanted = expected.index();
         let tables = found
-            .of_kind(Kind::Table)
+            .of_kind(ObjectKind::Table)
             .filter(|(key, _)| wanted.contains_key(key) && !ours.contains(key));
         let adopted: Vec<String> = tables.map(|(key, _)| key.relation.clone()).collect();
         let theirs = found
@@ -84,7 +84,7 @@ impl Former {
         let mut with_columns = found.clone();
         with_columns
             .facts
-            .extend(ours.of_kind(Kind::Column).cloned());
+            .extend(ours.of_kind(ObjectKind::Column).cloned());
         let mut new = compare(&ours, &with_columns);
         new.retain(|difference| self.adopted.contains(&difference.key.relation));
         findings.extend(obstacles::in_rows(schema, &ours, found, &new));
@@ -104,10 +104,11 @@ impl Former {
     pub fn without_theirs(&self, expected: Description) -> Description {
         let theirs = self.facts.index();
         let is_theirs = |key: &Key, definition: &str| match key.kind {
-            Kind::Table | Kind::Default | Kind::Constraint | Kind::Index => {
-                theirs.get(key).is_some_and(|found| *found != definition)
-            }
-            Kind::Trigger => theirs.contains_key(key),
+            ObjectKind::Table
+            | ObjectKind::Default
+            | ObjectKind::Constraint
+            | ObjectKind::Index => theirs.get(key).is_some_and(|found| *found != definition),
+            ObjectKind::Trigger => theirs.contains_key(key),
             _ => false,
         };
         let facts = expected.facts.into_iter();
@@ -132,7 +133,7 @@ pub fn supersede(module: &str, schema: &str) -> Description {
 
 /// Creates again what [`supersede`] dropped. The application may have dropped what an object needs.
 pub fn restore_superseded(schema: &str) {
-    for (key, definition) in objects(schema, Origin::Before).of_kind(Kind::Superseded) {
+    for (key, definition) in objects(schema, Origin::Before).of_kind(ObjectKind::Superseded) {
         if let Err(failure) = attempt(|| run(definition, &[])) {
             warning!("{} is not restored: {}", key.name, message(&failure));
         }
@@ -162,9 +163,9 @@ pub fn require_own_schema(schema: &str) {
 /// Gives an adopted table the columns, defaults and keys that later statements need.
 pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
-    for key in missing.clone().filter(|key| key.kind == Kind::Column) {
-        let fact = |kind: Kind| expected.get(&key.as_kind(kind)).unwrap_or_default();
-        let default = match fact(Kind::Default) {
+    for key in missing.clone().filter(|key| key.kind == ObjectKind::Column) {
+        let fact = |kind: ObjectKind| expected.get(&key.as_kind(kind)).unwrap_or_default();
+        let default = match fact(ObjectKind::Default) {
             "" => String::new(),
             text if text.starts_with("identity ") => " GENERATED ALWAYS AS IDENTITY".to_owned(),
             text => match text.strip_prefix("stored ") {
@@ -174,7 +175,7 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
         };
         // With a constant default, NOT NULL needs no scan. Otherwise it comes last, when a topic file has filled the column.
         let is_constant = default.starts_with(" DEFAULT") && !default.contains('(');
-        let is_required = is_constant && expected.get(&key.as_kind(Kind::NotNull)).is_some();
+        let is_required = is_constant && expected.get(&key.as_kind(ObjectKind::NotNull)).is_some();
         let default = default + if is_required { " NOT NULL" } else { "" };
         // A topic file may have added the column already.
         run(
@@ -182,20 +183,23 @@ pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
                 "ALTER TABLE {} ADD COLUMN IF NOT EXISTS {} {}{default}",
                 quote_ident(table),
                 quote_ident(&key.name),
-                fact(Kind::Column)
+                fact(ObjectKind::Column)
             ),
             &[],
         );
     }
     // An ORM may keep its defaults out of the database, and counters and logs need them. A default that calls a function of
     // a later topic file fails here, and is set with the other repairs.
-    for key in missing.clone().filter(|key| key.kind == Kind::Default) {
+    for key in missing
+        .clone()
+        .filter(|key| key.kind == ObjectKind::Default)
+    {
         if let Some(statement) = statements::set_default(key, expected.get(key).unwrap_or_default())
         {
             attempt_unless_locked(|| run(&statement, &[])).ok();
         }
     }
-    let constraints = missing.filter(|key| key.kind == Kind::Constraint);
+    let constraints = missing.filter(|key| key.kind == ObjectKind::Constraint);
     for key in constraints.clone() {
         let definition = expected.get(key).unwrap_or_default();
         if definition.starts_with("UNIQUE") || definition.starts_with("PRIMARY KEY") {
@@ -224,7 +228,11 @@ fn leads_to_parent(table: &str, constraint: &str, expected: &Description) -> boo
     let Some((column, _)) = rest.and_then(|rest| rest.split_once(')')) else {
         return false;
     };
-    let entry = Key::of(Kind::Trigger, table, &format!("personal_data_{column}"));
+    let entry = Key::of(
+        ObjectKind::Trigger,
+        table,
+        &format!("personal_data_{column}"),
+    );
     let entry = expected.get(&entry);
     entry.is_some_and(|trigger| trigger.contains(r#""holds":"parent""#))
 }

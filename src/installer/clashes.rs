@@ -2,7 +2,7 @@
 
 use super::describe::{Description, Key};
 use super::finding::{Effect, Finding};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use crate::engines;
 use crate::pg::catalog::{self, Required};
 use pgrx::PgSqlErrorCode::{ERRCODE_DUPLICATE_OBJECT, ERRCODE_DUPLICATE_TABLE};
@@ -39,16 +39,16 @@ impl Named {
         let what = self.what.as_str();
         let is_key = definition.starts_with("PRIMARY KEY") || definition.starts_with("UNIQUE");
         let (name, may_stay) = match key.kind {
-            Kind::Table | Kind::View => (
+            ObjectKind::Table | ObjectKind::View => (
                 &key.relation,
                 matches!(what, "table" | "view" | "materialized view"),
             ),
-            Kind::EnumType => (
+            ObjectKind::EnumType => (
                 &key.name,
                 matches!(what, "enum type" | "index" | "sequence"),
             ),
-            Kind::Constraint if !is_key => return false,
-            Kind::Constraint | Kind::Index => (
+            ObjectKind::Constraint if !is_key => return false,
+            ObjectKind::Constraint | ObjectKind::Index => (
                 &key.name,
                 self.table == key.relation || matches!(what, "enum type" | "type"),
             ),
@@ -85,8 +85,8 @@ pub fn all(schema: &str, expected: &Description, found: &Description) -> Vec<Fin
             return Some(Effect::Stop(ERRCODE_DUPLICATE_TABLE).of(key, detail));
         }
         let detail = match key.kind {
-            Kind::Table => unfit_for_engine(key, expected, found),
-            Kind::EnumType => lacking_labels(key, expected, found),
+            ObjectKind::Table => unfit_for_engine(key, expected, found),
+            ObjectKind::EnumType => lacking_labels(key, expected, found),
             _ => None,
         };
         Some(Effect::Stop(ERRCODE_DUPLICATE_OBJECT).of(key, detail?))
@@ -100,7 +100,7 @@ fn unfit_for_engine(table: &Key, expected: &Description, found: &Description) ->
     let name = &table.relation;
     let is_of_engine = |description: &Description| {
         let columns = description
-            .of_kind(Kind::Column)
+            .of_kind(ObjectKind::Column)
             .filter(|(key, _)| key.relation == *name);
         engines::create(
             name,
@@ -108,7 +108,7 @@ fn unfit_for_engine(table: &Key, expected: &Description, found: &Description) ->
         )
     };
     let has_key = |description: &Description| {
-        let mut constraints = description.of_kind(Kind::Constraint);
+        let mut constraints = description.of_kind(ObjectKind::Constraint);
         constraints.any(|(key, text)| key.relation == *name && text.starts_with("PRIMARY KEY"))
     };
     let is_fit = is_of_engine(found) && (has_key(found) || !has_key(expected));
@@ -123,7 +123,7 @@ fn lacking_labels(of_type: &Key, expected: &Description, found: &Description) ->
     let is_used = |label: &str| {
         let constant = format!("{label}::{name}");
         let mut facts = expected.facts.iter();
-        facts.any(|(key, text)| key.kind != Kind::Function && text.contains(&constant))
+        facts.any(|(key, text)| key.kind != ObjectKind::Function && text.contains(&constant))
     };
     let labels = expected.get(of_type)?.split(", ");
     let lacking = Vec::from_iter(labels.filter(|label| !present.contains(label) && is_used(label)));

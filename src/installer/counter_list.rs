@@ -1,7 +1,7 @@
 //! Reads and compares the triggers of counters. All counters of a table share them, so they also list those of the application.
 
 use super::describe::{Description, Key};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::wording::engine_call;
 use crate::engines::counter::spec::{CHILD, Children, Counters, PARENT};
 use serde::de::DeserializeOwned;
@@ -35,7 +35,7 @@ fn arguments<T: DeserializeOwned>(function: &str, found: &str, wanted: &str) -> 
 /// Returns the columns that the counters of a description maintain.
 pub fn columns(description: &Description) -> Vec<Key> {
     let lists = description
-        .of_kind(Kind::Trigger)
+        .of_kind(ObjectKind::Trigger)
         .map(|(_, trigger)| listed(trigger));
     let mut columns = Vec::new();
     for counter in lists.flatten() {
@@ -43,7 +43,7 @@ pub fn columns(description: &Description) -> Vec<Key> {
             (counter["parent"].as_str(), counter["column"].as_str())
         {
             let key = Key::of(
-                Kind::Column,
+                ObjectKind::Column,
                 parent.rsplit('.').next().unwrap_or(parent),
                 column,
             );

@@ -4,7 +4,7 @@ use super::counter_list;
 use super::describe::{Description, Key};
 use super::difference::Difference;
 use super::finding::{Effect, Finding};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::obstacles::count;
 use super::wording::mentions;
 use crate::pg::catalog::quote_ident;
@@ -44,9 +44,9 @@ impl Adoption<'_> {
             .filter(|(key, _)| self.tables.contains(&key.relation));
         let theirs = theirs.filter_map(|(key, definition)| {
             let detail = match key.kind {
-                Kind::NotNull => self.required_column(key),
-                Kind::Policy => self.open_policy(key, definition),
-                Kind::Table => self.open_table(key),
+                ObjectKind::NotNull => self.required_column(key),
+                ObjectKind::Policy => self.open_policy(key, definition),
+                ObjectKind::Table => self.open_table(key),
                 _ => None,
             };
             Some(Effect::Warn.of(key, detail?))
@@ -62,8 +62,11 @@ impl Adoption<'_> {
     }
 
     fn required_column(&self, key: &Key) -> Option<String> {
-        let is_unknown = self.expected.get(&key.as_kind(Kind::Column)).is_none();
-        let is_filled = self.found.get(&key.as_kind(Kind::Default)).is_some();
+        let is_unknown = self
+            .expected
+            .get(&key.as_kind(ObjectKind::Column))
+            .is_none();
+        let is_filled = self.found.get(&key.as_kind(ObjectKind::Default)).is_some();
         (is_unknown && !is_filled).then(|| {
             format!(
                 "column {} of table {} is NOT NULL without a default, so the module's triggers and functions cannot insert rows",
@@ -74,7 +77,7 @@ impl Adoption<'_> {
 
     /// Checks whether the module decides which rows of the table app roles reach.
     fn has_policies(&self, table: &str) -> bool {
-        let mut policies = self.expected.of_kind(Kind::Policy);
+        let mut policies = self.expected.of_kind(ObjectKind::Policy);
         policies.any(|(key, _)| key.relation == table && !key.name.ends_with("_all_service_role"))
     }
 
@@ -89,8 +92,11 @@ impl Adoption<'_> {
     }
 
     fn open_table(&self, key: &Key) -> Option<String> {
-        let mut grants = self.found.of_kind(Kind::Grant);
-        let is_open = self.found.get(&key.as_kind(Kind::RowSecurity)).is_none()
+        let mut grants = self.found.of_kind(ObjectKind::Grant);
+        let is_open = self
+            .found
+            .get(&key.as_kind(ObjectKind::RowSecurity))
+            .is_none()
             && grants
                 .any(|(grant, _)| grant.relation == key.relation && names_app_role(&grant.name));
         (is_open && self.has_policies(&key.relation)).then(|| {
@@ -106,15 +112,20 @@ impl Adoption<'_> {
         let (key, definition) = (&rule.key, rule.expected.as_deref()?);
         let (name, table) = (&key.name, &key.relation);
         let is_about_theirs = |text: &str| {
-            let mut columns = self.found.of_kind(Kind::Column);
+            let mut columns = self.found.of_kind(ObjectKind::Column);
             columns.any(|(column, _)| column.relation == *table && mentions(text, &column.name))
         };
         let own_columns = definition.split(" REFERENCES ").next()?;
         match key.kind {
-            Kind::Constraint if is_about_theirs(own_columns) => {}
-            Kind::Index
+            ObjectKind::Constraint if is_about_theirs(own_columns) => {}
+            ObjectKind::Index
                 if definition.starts_with("CREATE UNIQUE") && is_about_theirs(definition) => {}
-            Kind::NotNull if self.expected.get(&key.as_kind(Kind::Default)).is_none() => {
+            ObjectKind::NotNull
+                if self
+                    .expected
+                    .get(&key.as_kind(ObjectKind::Default))
+                    .is_none() =>
+            {
                 return Some(format!(
                     "column {name} of table {table} becomes NOT NULL, so your writes must fill it"
                 ));
@@ -144,8 +155,9 @@ impl Adoption<'_> {
 
     fn moved(&self) -> Vec<Finding> {
         let moved = |(table, column, secrets, _): (&str, &str, &str, &str)| {
-            self.expected.get(&Key::of(Kind::Table, secrets, ""))?;
-            let key = Key::of(Kind::Column, table, column);
+            self.expected
+                .get(&Key::of(ObjectKind::Table, secrets, ""))?;
+            let key = Key::of(ObjectKind::Column, table, column);
             let rows = self.rows_with(&key, "::text <> '{}'")?;
             let detail = format!(
                 "the values of column {column} in {rows} rows of table {table} move to table {secrets}"

@@ -6,7 +6,7 @@
 
 use super::definition::Module;
 use super::describe::{Description, Key, describe};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::placeholders::in_schema;
 use super::registry::{Origin, objects, run};
 use crate::pg::catalog::{self, quote_ident};
@@ -47,7 +47,7 @@ pub fn in_force(module: &Module, schema: &str, own: &Description) -> Vec<(Key, S
 
 fn has_table(description: &Description, trigger: &Key) -> bool {
     description
-        .of_kind(Kind::Table)
+        .of_kind(ObjectKind::Table)
         .any(|(table, _)| table.relation == trigger.relation)
 }
 
@@ -58,7 +58,7 @@ fn defaults(module: &Module) -> Vec<(Key, String)> {
             .find_map(|line| line.strip_prefix("-- Trigger: "))?;
         let (name, table) = line.split_once(" ON ")?;
         let trigger = Key {
-            kind: Kind::Trigger,
+            kind: ObjectKind::Trigger,
             is_private: false,
             relation: table.to_owned(),
             name: name.to_owned(),

@@ -1,6 +1,6 @@
 //! Describes the objects of a schema as facts, so that two schemas can be compared.
 
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::placeholders::{Names, search_path};
 use crate::error;
 use crate::pg::catalog;
@@ -11,7 +11,7 @@ use std::collections::HashMap;
 /// `relation` is empty for what belongs to no relation; `name` for what a relation has but once.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Key {
-    pub kind: Kind,
+    pub kind: ObjectKind,
     /// True if the object lies in the module's private schema.
     pub is_private: bool,
     pub relation: String,
@@ -30,11 +30,11 @@ impl std::fmt::Display for Key {
 impl Key {
     /// Stands for a schema that was there before its module.
     pub fn schema() -> Key {
-        Key::of(Kind::Schema, "", "")
+        Key::of(ObjectKind::Schema, "", "")
     }
 
     /// Returns the key of an object that is not private.
-    pub fn of(kind: Kind, relation: &str, name: &str) -> Key {
+    pub fn of(kind: ObjectKind, relation: &str, name: &str) -> Key {
         Key {
             kind,
             is_private: false,
@@ -44,7 +44,7 @@ impl Key {
     }
 
     /// Returns the key of another fact about the same object.
-    pub fn as_kind(&self, kind: Kind) -> Key {
+    pub fn as_kind(&self, kind: ObjectKind) -> Key {
         Key {
             kind,
             ..self.clone()
@@ -66,7 +66,7 @@ impl Key {
         let text = |column: usize| row.get::<String>(column).map(Option::unwrap_or_default);
         let kind = text(1)?;
         let key = Key {
-            kind: Kind::named(&kind)
+            kind: ObjectKind::named(&kind)
                 .unwrap_or_else(|| error::raise(error::module::unknown_kind(&kind))),
             is_private: row.get(5)?.unwrap_or_default(),
             relation: text(2)?,
@@ -95,7 +95,7 @@ impl Description {
         fact.map(|(_, definition)| definition.as_str())
     }
 
-    pub fn of_kind(&self, kind: Kind) -> impl Iterator<Item = &(Key, String)> {
+    pub fn of_kind(&self, kind: ObjectKind) -> impl Iterator<Item = &(Key, String)> {
         self.facts.iter().filter(move |(key, _)| key.kind == kind)
     }
 

@@ -2,7 +2,7 @@
 //! count.
 
 use super::describe::{Description, Key};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::{counter_list, value_list};
 use std::collections::{HashMap, HashSet};
 
@@ -15,45 +15,49 @@ pub struct Difference {
 }
 
 /// Facts of these kinds are about a relation's parts, and go without saying when it is missing.
-const PARTS: &[Kind] = &[
-    Kind::Column,
-    Kind::Default,
-    Kind::NotNull,
-    Kind::Constraint,
-    Kind::Index,
-    Kind::Trigger,
-    Kind::TriggerState,
-    Kind::RowSecurity,
-    Kind::Policy,
-    Kind::ReplicaIdentity,
-    Kind::Grant,
+const PARTS: &[ObjectKind] = &[
+    ObjectKind::Column,
+    ObjectKind::Default,
+    ObjectKind::NotNull,
+    ObjectKind::Constraint,
+    ObjectKind::Index,
+    ObjectKind::Trigger,
+    ObjectKind::TriggerState,
+    ObjectKind::RowSecurity,
+    ObjectKind::Policy,
+    ObjectKind::ReplicaIdentity,
+    ObjectKind::Grant,
 ];
 
 pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> {
     let there = actual.index();
-    let mut missing: HashSet<(Kind, &str, &str)> = HashSet::new();
+    let mut missing: HashSet<(ObjectKind, &str, &str)> = HashSet::new();
     let mut differences = Vec::new();
     for (key, definition) in &expected.facts {
         let relation_missing = PARTS.contains(&key.kind)
-            && (missing.contains(&(Kind::Table, &key.relation, ""))
-                || missing.contains(&(Kind::View, &key.relation, "")));
+            && (missing.contains(&(ObjectKind::Table, &key.relation, ""))
+                || missing.contains(&(ObjectKind::View, &key.relation, "")));
         let implied = match key.kind {
-            Kind::Default | Kind::NotNull => {
-                missing.contains(&(Kind::Column, &key.relation, &key.name))
+            ObjectKind::Default | ObjectKind::NotNull => {
+                missing.contains(&(ObjectKind::Column, &key.relation, &key.name))
             }
-            Kind::TriggerState => missing.contains(&(Kind::Trigger, &key.relation, &key.name)),
-            Kind::FunctionGrant => missing.contains(&(Kind::Function, "", &key.relation)),
+            ObjectKind::TriggerState => {
+                missing.contains(&(ObjectKind::Trigger, &key.relation, &key.name))
+            }
+            ObjectKind::FunctionGrant => {
+                missing.contains(&(ObjectKind::Function, "", &key.relation))
+            }
             // The owner of a schema decides who may look into it.
-            Kind::SchemaGrant => true,
+            ObjectKind::SchemaGrant => true,
             // `status()` recommends it.
-            Kind::UsefulIndex => true,
+            ObjectKind::UsefulIndex => true,
             _ => false,
         };
         if relation_missing || implied || holds(key, definition, &there, actual) {
             continue;
         }
         let what = match there.get(key) {
-            Some(_) if key.kind == Kind::TriggerState => "not enabled as defined",
+            Some(_) if key.kind == ObjectKind::TriggerState => "not enabled as defined",
             Some(_) => "changed",
             None => {
                 missing.insert((key.kind, &key.relation, &key.name));
@@ -89,19 +93,19 @@ fn is_satisfied(key: &Key, wanted: &str, found: &str) -> bool {
     found == wanted
         || wanted.strip_suffix(" NOT VALID") == Some(found)
         || match key.kind {
-            Kind::Constraint | Kind::EnumType => value_list::extends(found, wanted),
-            Kind::Trigger => counter_list::extends(found, wanted),
+            ObjectKind::Constraint | ObjectKind::EnumType => value_list::extends(found, wanted),
+            ObjectKind::Trigger => counter_list::extends(found, wanted),
             _ => false,
         }
 }
 
 /// A user's own `users_pk` does what `users_pkey` would; an adopted table keeps its names.
 fn is_there_by_another_name(key: &Key, definition: &str, actual: &Description) -> bool {
-    if key.kind != Kind::Constraint && key.kind != Kind::Index {
+    if key.kind != ObjectKind::Constraint && key.kind != ObjectKind::Index {
         return false;
     }
     let nameless = |name: &str, definition: &str| match definition.split_once(" ON ") {
-        Some((head, tail)) if key.kind == Kind::Index => {
+        Some((head, tail)) if key.kind == ObjectKind::Index => {
             format!("{} ON {tail}", head.replace(name, ""))
         }
         _ => definition.to_owned(),
@@ -117,12 +121,12 @@ fn is_there_by_another_name(key: &Key, definition: &str, actual: &Description) -
 fn extras(expected: &Description, actual: &Description) -> Vec<Difference> {
     let wanted = expected.index();
     let tables: HashSet<&str> = expected
-        .of_kind(Kind::Table)
+        .of_kind(ObjectKind::Table)
         .map(|(key, _)| key.relation.as_str())
         .collect();
     let facts = actual.facts.iter().filter(|(key, _)| match key.kind {
-        Kind::Rule => tables.contains(key.relation.as_str()),
-        Kind::SchemaGrant => key.is_private,
+        ObjectKind::Rule => tables.contains(key.relation.as_str()),
+        ObjectKind::SchemaGrant => key.is_private,
         _ => false,
     });
     facts
@@ -140,7 +144,7 @@ fn extras(expected: &Description, actual: &Description) -> Vec<Difference> {
 mod comparing {
     use super::*;
 
-    fn description(facts: &[(Kind, &str, &str, &str)]) -> Description {
+    fn description(facts: &[(ObjectKind, &str, &str, &str)]) -> Description {
         let facts = facts
             .iter()
             .map(|(kind, relation, name, definition)| {
@@ -159,28 +163,31 @@ mod comparing {
     #[test]
     fn a_missing_table_is_named_once_and_not_its_columns() {
         let expected = description(&[
-            (Kind::Table, "t", "", "ordinary"),
-            (Kind::Column, "t", "a", "text"),
+            (ObjectKind::Table, "t", "", "ordinary"),
+            (ObjectKind::Column, "t", "a", "text"),
         ]);
         let found = compare(&expected, &description(&[]));
         assert_eq!(found.len(), 1);
-        assert_eq!((found[0].key.kind, found[0].what), (Kind::Table, "missing"));
+        assert_eq!(
+            (found[0].key.kind, found[0].what),
+            (ObjectKind::Table, "missing")
+        );
     }
 
     #[test]
     fn objects_that_the_application_added_are_no_difference_but_a_rewrite_rule_is() {
         let expected = description(&[
-            (Kind::Table, "t", "", "ordinary"),
-            (Kind::Column, "t", "a", "text"),
+            (ObjectKind::Table, "t", "", "ordinary"),
+            (ObjectKind::Column, "t", "a", "text"),
         ]);
         let actual = description(&[
-            (Kind::Table, "t", "", "ordinary"),
-            (Kind::Table, "mine", "", "ordinary"),
-            (Kind::Column, "t", "a", "text"),
-            (Kind::Column, "t", "extra", "text"),
-            (Kind::Policy, "t", "mine", "permissive"),
-            (Kind::Grant, "t", "INSERT to anon", ""),
-            (Kind::Rule, "t", "swallow", "DO INSTEAD NOTHING"),
+            (ObjectKind::Table, "t", "", "ordinary"),
+            (ObjectKind::Table, "mine", "", "ordinary"),
+            (ObjectKind::Column, "t", "a", "text"),
+            (ObjectKind::Column, "t", "extra", "text"),
+            (ObjectKind::Policy, "t", "mine", "permissive"),
+            (ObjectKind::Grant, "t", "INSERT to anon", ""),
+            (ObjectKind::Rule, "t", "swallow", "DO INSTEAD NOTHING"),
         ]);
         let found: Vec<_> = compare(&expected, &actual)
             .into_iter()
@@ -192,18 +199,18 @@ mod comparing {
     #[test]
     fn an_equal_constraint_or_index_under_another_name_counts() {
         let expected = description(&[
-            (Kind::Constraint, "t", "t_pkey", "PRIMARY KEY (id)"),
+            (ObjectKind::Constraint, "t", "t_pkey", "PRIMARY KEY (id)"),
             (
-                Kind::Index,
+                ObjectKind::Index,
                 "t",
                 "t_a_idx",
                 "CREATE INDEX t_a_idx ON t USING btree (a)",
             ),
         ]);
         let actual = description(&[
-            (Kind::Constraint, "t", "t_pk", "PRIMARY KEY (id)"),
+            (ObjectKind::Constraint, "t", "t_pk", "PRIMARY KEY (id)"),
             (
-                Kind::Index,
+                ObjectKind::Index,
                 "t",
                 "other",
                 "CREATE INDEX other ON t USING btree (a)",

@@ -1,13 +1,13 @@
 //! Decides which statements of the topic files have work to do in a schema that held something before.
 
 use super::describe::{Description, Key};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::scope::Scope;
 use super::statements::qualified;
 use super::wording::{engine_call, mentions};
 use crate::engines;
 use crate::pg::catalog::quote_ident;
-use crate::pg::trees::parser::{Kind as Command, Statement};
+use crate::pg::trees::parser::{Statement, StatementKind};
 
 /// Starts of the names of the functions that attach an engine. They lock the tables that they name.
 const ATTACHING: &[&str] = &[
@@ -30,12 +30,12 @@ const READING: &[(&str, &str)] = &[
 ];
 
 /// Kinds of facts that a table has beside its structure.
-pub const RULES: &[Kind] = &[
-    Kind::Policy,
-    Kind::RowSecurity,
-    Kind::Grant,
-    Kind::Trigger,
-    Kind::TriggerState,
+pub const RULES: &[ObjectKind] = &[
+    ObjectKind::Policy,
+    ObjectKind::RowSecurity,
+    ObjectKind::Grant,
+    ObjectKind::Trigger,
+    ObjectKind::TriggerState,
 ];
 
 pub struct Existing<'a> {
@@ -51,8 +51,9 @@ impl Existing<'_> {
     /// Checks whether a repair concerns the table, named as SQL names it: the whole of it, or `part` of it.
     pub fn concerns(&self, table: &str, part: impl Fn(&Key) -> bool) -> bool {
         let mut repairs = self.repairs.iter();
-        repairs
-            .any(|key| qualified(&key.relation) == table && (key.kind == Kind::Table || part(key)))
+        repairs.any(|key| {
+            qualified(&key.relation) == table && (key.kind == ObjectKind::Table || part(key))
+        })
     }
 
     /// Checks whether the owner's version of some object stays.
@@ -64,51 +65,57 @@ impl Existing<'_> {
     pub fn has(&self, statement: &Statement) -> bool {
         let code = code(statement);
         match &statement.kind {
-            Command::CreateTable { table, .. } => {
-                self.keeps(|key| key.kind == Kind::Table && key.relation == *table)
+            StatementKind::CreateTable { table, .. } => {
+                self.keeps(|key| key.kind == ObjectKind::Table && key.relation == *table)
                     && !self.concerns(&quote_ident(table), |_| true)
             }
-            Command::CreateView(view) => !self.concerns(&quote_ident(view), |key| {
-                key.kind == Kind::View || !self.scope.is_upgrade
+            StatementKind::CreateView(view) => !self.concerns(&quote_ident(view), |key| {
+                key.kind == ObjectKind::View || !self.scope.is_upgrade
             }),
-            Command::CreateFunction { function, .. } => {
+            StatementKind::CreateFunction { function, .. } => {
                 let mut repairs = self.repairs.iter();
-                !repairs.any(|key| key.kind == Kind::Function && key.bare_name() == function)
+                !repairs.any(|key| key.kind == ObjectKind::Function && key.bare_name() == function)
             }
-            Command::ChangeTable(table) => {
+            StatementKind::ChangeTable(table) => {
                 // Skipping the statement loses nothing: the later comparison repairs each missing change.
                 let is_structure = |key: &Key| !RULES.contains(&key.kind);
                 let is_safe = !self.scope.is_brief
                     && !self.keeps(|key| key.relation == *table && is_structure(key));
                 !self.concerns(&quote_ident(table), |key| is_safe && is_structure(key))
             }
-            Command::CreatePolicy { policy, table } => !self.concerns(&quote_ident(table), |key| {
-                key.kind == Kind::Policy && key.name == *policy
+            StatementKind::CreatePolicy { policy, table } => !self
+                .concerns(&quote_ident(table), |key| {
+                    key.kind == ObjectKind::Policy && key.name == *policy
+                }),
+            StatementKind::CreateTrigger { trigger, table } => !self.concerns(table, |key| {
+                matches!(key.kind, ObjectKind::Trigger | ObjectKind::TriggerState)
+                    && key.name == *trigger
             }),
-            Command::CreateTrigger { trigger, table } => !self.concerns(table, |key| {
-                matches!(key.kind, Kind::Trigger | Kind::TriggerState) && key.name == *trigger
-            }),
-            Command::Call if self.scope.is_brief && engine_read_by(code) == Some("counter") => {
+            StatementKind::Call
+                if self.scope.is_brief && engine_read_by(code) == Some("counter") =>
+            {
                 !self.creates_table_of(code)
             }
-            Command::Call if ATTACHING.iter().any(|function| calls(code, function)) => {
+            StatementKind::Call if ATTACHING.iter().any(|function| calls(code, function)) => {
                 !self.repairs.iter().any(|key| self.may_repair(code, key))
             }
-            Command::Call if calls(code, "") && !calls(code, "publish_realtime(") => false,
-            Command::Other if code.starts_with("GRANT ") => self.keeps(|key| {
-                matches!(key.kind, Kind::Grant | Kind::FunctionGrant)
+            StatementKind::Call if calls(code, "") && !calls(code, "publish_realtime(") => false,
+            StatementKind::Other if code.starts_with("GRANT ") => self.keeps(|key| {
+                matches!(key.kind, ObjectKind::Grant | ObjectKind::FunctionGrant)
                     && mentions(code, key.bare_name())
             }),
-            Command::Other if code.starts_with("COMMENT ON ") => self.has_comment(code),
-            Command::Other if !code.starts_with("UPDATE ") => false,
+            StatementKind::Other if code.starts_with("COMMENT ON ") => self.has_comment(code),
+            StatementKind::Other if !code.starts_with("UPDATE ") => false,
             // These fill and publish tables that the module adopts or creates.
-            Command::Call | Command::Other => self.scope.is_brief && !self.creates_table_of(code),
+            StatementKind::Call | StatementKind::Other => {
+                self.scope.is_brief && !self.creates_table_of(code)
+            }
         }
     }
 
     fn creates_table_of(&self, code: &str) -> bool {
         let mut repairs = self.repairs.iter();
-        repairs.any(|key| key.kind == Kind::Table && mentions(code, &key.relation))
+        repairs.any(|key| key.kind == ObjectKind::Table && mentions(code, &key.relation))
     }
 
     /// COMMENT would wait for VACUUM and ANALYZE, even to write the same text.
@@ -135,8 +142,16 @@ impl Existing<'_> {
     fn may_repair(&self, call: &str, key: &Key) -> bool {
         let mut names = call.split(|letter: char| letter != '_' && !letter.is_alphanumeric());
         match key.kind {
-            Kind::Trigger | Kind::TriggerState if self.is_of_other_engine(call, key) => false,
-            Kind::Table | Kind::View | Kind::RowSecurity | Kind::Trigger | Kind::TriggerState => {
+            ObjectKind::Trigger | ObjectKind::TriggerState
+                if self.is_of_other_engine(call, key) =>
+            {
+                false
+            }
+            ObjectKind::Table
+            | ObjectKind::View
+            | ObjectKind::RowSecurity
+            | ObjectKind::Trigger
+            | ObjectKind::TriggerState => {
                 // No call names a table outside the schema.
                 key.relation.contains('.')
                     || names.any(|name| {
@@ -145,7 +160,9 @@ impl Existing<'_> {
                             && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
                     })
             }
-            Kind::Column => names.any(|name| name == key.name) && call.contains(&key.relation),
+            ObjectKind::Column => {
+                names.any(|name| name == key.name) && call.contains(&key.relation)
+            }
             _ => false,
         }
     }
@@ -155,7 +172,7 @@ impl Existing<'_> {
         let Some(engine) = engine_read_by(call) else {
             return false;
         };
-        let definition = self.expected.get(&trigger.as_kind(Kind::Trigger));
+        let definition = self.expected.get(&trigger.as_kind(ObjectKind::Trigger));
         match definition.and_then(engine_call) {
             None | Some(("update_updated_at_column", _)) => true,
             Some((function, _)) => {

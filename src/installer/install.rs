@@ -8,7 +8,7 @@ use super::describe::{Description, Key, describe};
 use super::difference::{Difference, compare};
 use super::existing::Existing;
 use super::finding::{self, refuse_obstacles};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::placeholders::{Names, in_schema};
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::run_scripts::Run;
@@ -102,7 +102,7 @@ pub fn bring_about(
         && found
             .facts
             .iter()
-            .all(|(key, _)| key.kind == Kind::SchemaGrant)
+            .all(|(key, _)| key.kind == ObjectKind::SchemaGrant)
         && clashes::is_vacant(schema)
     {
         // Nothing has to be kept: the files tell what the module defines.
@@ -141,11 +141,11 @@ pub fn bring_about(
     record_objects(schema, Origin::Before, &former.facts);
     adopt::keep_access(schema, &former.adopted);
     let rules = [
-        Kind::Trigger,
-        Kind::Policy,
-        Kind::Constraint,
-        Kind::Index,
-        Kind::Grant,
+        ObjectKind::Trigger,
+        ObjectKind::Policy,
+        ObjectKind::Constraint,
+        ObjectKind::Index,
+        ObjectKind::Grant,
     ];
     drop_obsolete(schema, &expected, scope, &rules);
     let repairs = scope.differences(&expected, &describe(schema));
@@ -169,7 +169,12 @@ pub fn bring_about(
             }
             scope.own.put_back(schema, &expected);
         }
-        let kinds = [Kind::Default, Kind::NotNull, Kind::View, Kind::Function];
+        let kinds = [
+            ObjectKind::Default,
+            ObjectKind::NotNull,
+            ObjectKind::View,
+            ObjectKind::Function,
+        ];
         drop_obsolete(schema, &expected, scope, &kinds);
     });
     if is_new {
@@ -218,7 +223,7 @@ pub fn rehearsed(module: &'static Module, schema: &str, parts: usize) -> Descrip
     // The type of an adopted column may lie in the schema itself, whose name `describe` leaves out.
     let own = format!("{}.", quote_ident(schema));
     for (key, definition) in &mut description.facts {
-        if key.kind == Kind::Column {
+        if key.kind == ObjectKind::Column {
             *definition = definition.replace(&own, "");
         }
     }
@@ -237,17 +242,17 @@ fn grant_usage(schema: &str) {
 
 /// Drops objects of `kinds` that the version before defined and this one does not. Tables and columns hold data and
 /// stay, except generated columns. The application's objects on adopted tables stay, too.
-fn drop_obsolete(schema: &str, expected: &Description, scope: &Scope, kinds: &[Kind]) {
+fn drop_obsolete(schema: &str, expected: &Description, scope: &Scope, kinds: &[ObjectKind]) {
     let former = objects(schema, Origin::Before);
     let (wanted, former) = (expected.index(), former.index());
-    let has_column = |key: &Key| wanted.contains_key(&key.as_kind(Kind::Column));
+    let has_column = |key: &Key| wanted.contains_key(&key.as_kind(ObjectKind::Column));
     let mut obsolete = scope.obsolete(schema, expected);
     obsolete.retain(|(key, definition)| {
         kinds.contains(&key.kind)
             && !former.contains_key(key)
             && match key.kind {
-                Kind::Default => definition.starts_with("stored ") && !has_column(key),
-                Kind::NotNull => has_column(key),
+                ObjectKind::Default => definition.starts_with("stored ") && !has_column(key),
+                ObjectKind::NotNull => has_column(key),
                 _ => true,
             }
     });
@@ -259,7 +264,7 @@ fn drop_obsolete(schema: &str, expected: &Description, scope: &Scope, kinds: &[K
     in_schema(schema, || {
         let there = obsolete.iter().filter(|(key, _)| found.contains_key(key));
         for (key, definition) in there {
-            if key.kind == Kind::Function {
+            if key.kind == ObjectKind::Function {
                 migration::pass_on_grants(schema, key, expected);
             }
             if let Some(statement) = statements::undo(key, definition) {

@@ -3,23 +3,23 @@
 macro_rules! kinds {
     ($($kind:ident = $name:literal,)*) => {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-        pub enum Kind {
+        pub enum ObjectKind {
             $($kind),*
         }
 
-        impl Kind {
-            pub fn named(name: &str) -> Option<Kind> {
+        impl ObjectKind {
+            pub fn named(name: &str) -> Option<ObjectKind> {
                 match name {
-                    $($name => Some(Kind::$kind),)*
+                    $($name => Some(ObjectKind::$kind),)*
                     _ => None,
                 }
             }
         }
 
-        impl std::fmt::Display for Kind {
+        impl std::fmt::Display for ObjectKind {
             fn fmt(&self, formatter: &mut std::fmt::Formatter) -> std::fmt::Result {
                 formatter.write_str(match self {
-                    $(Kind::$kind => $name),*
+                    $(ObjectKind::$kind => $name),*
                 })
             }
         }

@@ -2,7 +2,7 @@
 
 use super::definition::IDENTITY_SCHEMA;
 use super::describe::{Description, Key};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::registry::{self, run};
 use super::statements;
 use super::wording::mentions;
@@ -13,7 +13,10 @@ use crate::pg::catalog::{self, quote_ident};
 /// Drops the defaults, CHECKs and indexes of `ours` that call such a function. Ids get PostgreSQL's own default.
 /// An installation brings everything back.
 pub fn drop_calls(own: &Description, ours: &[&(Key, String)]) {
-    let functions = Vec::from_iter(own.of_kind(Kind::Function).map(|(key, _)| key.bare_name()));
+    let functions = Vec::from_iter(
+        own.of_kind(ObjectKind::Function)
+            .map(|(key, _)| key.bare_name()),
+    );
     let is_our_auth = registry::installed(IDENTITY_SCHEMA).is_some();
     let calls = |definition: &str| {
         let has =
@@ -24,11 +27,11 @@ pub fn drop_calls(own: &Description, ours: &[&(Key, String)]) {
     };
     for (key, definition) in ours {
         let is_expression = match key.kind {
-            Kind::Default => !definition.starts_with("stored "),
-            Kind::Constraint => definition.starts_with("CHECK"),
-            kind => kind == Kind::Index,
+            ObjectKind::Default => !definition.starts_with("stored "),
+            ObjectKind::Constraint => definition.starts_with("CHECK"),
+            kind => kind == ObjectKind::Index,
         };
-        if key.kind == Kind::Default && definition.ends_with("uuid_v7()") {
+        if key.kind == ObjectKind::Default && definition.ends_with("uuid_v7()") {
             let (table, column) = (quote_ident(&key.relation), quote_ident(&key.name));
             run(
                 &format!(
@@ -54,7 +57,9 @@ pub fn drop_options(schema: &str, own: &Description) {
             &key.relation,
         )
     };
-    let triggers = trigger::on(&Vec::from_iter(own.of_kind(Kind::Table).filter_map(find)));
+    let triggers = trigger::on(&Vec::from_iter(
+        own.of_kind(ObjectKind::Table).filter_map(find),
+    ));
     for triggers in triggers.chunk_by(|one, other| one.table == other.table) {
         if let [only] = triggers
             && only.function == "stored_options"

@@ -13,7 +13,7 @@
 use super::catch_up;
 use super::definition::VERSION;
 use super::describe::{Description, Key, describe};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::placeholders::{Names, in_schema};
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::statements::callable;
@@ -132,9 +132,9 @@ fn moves(
     };
     let statements = |key: &Key| {
         let (kind, name) = match key.kind {
-            Kind::Table | Kind::View => ("TABLE", quote_ident(&key.relation)),
-            Kind::Function => ("ROUTINE", callable(&key.name)),
-            Kind::EnumType => ("TYPE", quote_ident(&key.name)),
+            ObjectKind::Table | ObjectKind::View => ("TABLE", quote_ident(&key.relation)),
+            ObjectKind::Function => ("ROUTINE", callable(&key.name)),
+            ObjectKind::EnumType => ("TYPE", quote_ident(&key.name)),
             _ => return None,
         };
         let twin = Key {
@@ -210,7 +210,7 @@ fn run_step(step: &str) {
 /// Copies the grants of a module's obsolete function to the function of that name with further arguments.
 pub fn pass_on_grants(schema: &str, obsolete: &Key, expected: &Description) {
     let start = obsolete.name.trim_end_matches(')');
-    let mut functions = expected.of_kind(Kind::Function);
+    let mut functions = expected.of_kind(ObjectKind::Function);
     if !obsolete.is_private && functions.any(|(key, _)| key.name.starts_with(start)) {
         grant_to_successors(schema, start.split('(').next());
     }

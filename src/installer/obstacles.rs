@@ -5,7 +5,7 @@ use super::definition::Module;
 use super::describe::{Description, Key};
 use super::difference::Difference;
 use super::finding::{Effect, Finding};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::placeholders::in_schema;
 use super::wording::{engine_call, mentions};
 use crate::error;
@@ -41,7 +41,7 @@ pub fn in_auth(module: &Module, parts: usize) -> Vec<Finding> {
     );
     let missing = missing
         .iter()
-        .map(|name| Key::of(Kind::Function, "", &format!("auth.{name}()")));
+        .map(|name| Key::of(ObjectKind::Function, "", &format!("auth.{name}()")));
     let stop = Effect::Stop(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE);
     let lack = |key: Key| {
         stop.of(
@@ -66,29 +66,33 @@ pub fn among_objects(
             &key.name
         };
         let (code, detail) = match (key.kind, there.get(key)) {
-            (Kind::Table, _) if there.contains_key(&key.as_kind(Kind::View)) => (
+            (ObjectKind::Table, _) if there.contains_key(&key.as_kind(ObjectKind::View)) => (
                 ERRCODE_WRONG_OBJECT_TYPE,
                 format!("{name} is a view, not a table"),
             ),
-            (Kind::Table, Some(found)) if found.contains("owned by another") => (
+            (ObjectKind::Table, Some(found)) if found.contains("owned by another") => (
                 ERRCODE_INSUFFICIENT_PRIVILEGE,
                 format!("table {name} belongs to another role"),
             ),
-            (Kind::Column, Some(found)) if found != wanted => (
+            (ObjectKind::Column, Some(found)) if found != wanted => (
                 ERRCODE_DATATYPE_MISMATCH,
                 format!(
                     "column {name} of table {} has type {found}, not {wanted}",
                     key.relation
                 ),
             ),
-            (Kind::View, _) if there.contains_key(&key.as_kind(Kind::Table)) => (
+            (ObjectKind::View, _) if there.contains_key(&key.as_kind(ObjectKind::Table)) => (
                 ERRCODE_WRONG_OBJECT_TYPE,
                 format!("{name} is a table, not a view"),
             ),
-            (Kind::Trigger, Some(_)) if name.ends_with(UPDATED_AT) => return None,
-            (kind @ (Kind::Function | Kind::View | Kind::Policy | Kind::Trigger), Some(_))
-                if !ours.contains(key) =>
-            {
+            (ObjectKind::Trigger, Some(_)) if name.ends_with(UPDATED_AT) => return None,
+            (
+                kind @ (ObjectKind::Function
+                | ObjectKind::View
+                | ObjectKind::Policy
+                | ObjectKind::Trigger),
+                Some(_),
+            ) if !ours.contains(key) => {
                 (ERRCODE_DUPLICATE_OBJECT, format!("a {kind} {name} exists"))
             }
             _ => return None,
@@ -119,7 +123,7 @@ pub fn in_rows(
     let obstacle = |difference: &Difference| {
         let (key, table) = (&difference.key, difference.key.relation.as_str());
         let rule = match key.kind {
-            Kind::NotNull => &key.name,
+            ObjectKind::NotNull => &key.name,
             _ => difference.expected.as_ref()?,
         };
         if is_rewritten(table, rule) || rule.ends_with(" NOT VALID") {
@@ -129,7 +133,7 @@ pub fn in_rows(
         let rows = completed(table, rule, expected, found)?;
         let count = count(schema, &format!("SELECT FROM {rows} {breaking}"))?;
         let detail = match key.kind {
-            Kind::NotNull => format!(
+            ObjectKind::NotNull => format!(
                 "column {} of table {table} must not be NULL, and would be in {count} rows",
                 key.name
             ),
@@ -152,10 +156,13 @@ pub fn count(schema: &str, query: &str) -> Option<i64> {
 }
 
 fn orders_pairs(expected: &Description, table: &str) -> bool {
-    expected.of_kind(Kind::Trigger).any(|(key, definition)| {
-        key.relation == table
-            && engine_call(definition).is_some_and(|(function, _)| function == "canonicalize_pair")
-    })
+    expected
+        .of_kind(ObjectKind::Trigger)
+        .any(|(key, definition)| {
+            key.relation == table
+                && engine_call(definition)
+                    .is_some_and(|(function, _)| function == "canonicalize_pair")
+        })
 }
 
 /// Returns the end of a query for the rows that break a rule, with the rule's SQLSTATE.
@@ -172,22 +179,22 @@ fn breaking_rows(
         Some((ERRCODE_UNIQUE_VIOLATION, rows))
     };
     match key.kind {
-        Kind::NotNull => Some((
+        ObjectKind::NotNull => Some((
             ERRCODE_NOT_NULL_VIOLATION,
             format!("WHERE {} IS NULL", quote_ident(rule)),
         )),
-        Kind::Index if rule.starts_with("CREATE UNIQUE") => {
+        ObjectKind::Index if rule.starts_with("CREATE UNIQUE") => {
             let (index, condition) = rule.split_once(" WHERE ").unwrap_or((rule, "true"));
             repeated(index.split_once('(')?.1.strip_suffix(')')?, condition)
         }
-        Kind::Constraint if rule.starts_with("CHECK") => Some((
+        ObjectKind::Constraint if rule.starts_with("CHECK") => Some((
             ERRCODE_CHECK_VIOLATION,
             format!("WHERE NOT {}", rule.strip_prefix("CHECK")?),
         )),
-        Kind::Constraint if rule.starts_with("FOREIGN KEY") => {
+        ObjectKind::Constraint if rule.starts_with("FOREIGN KEY") => {
             let (columns, rest) = rule.split_once('(')?.1.split_once(") REFERENCES ")?;
             let (parent, keys) = rest.split_once(')')?.0.split_once('(')?;
-            let table = Key::of(Kind::Table, parent, "");
+            let table = Key::of(ObjectKind::Table, parent, "");
             let mut rows = format!("WHERE ROW({columns}) IS NOT NULL");
             if found.get(&table).is_some() || expected.get(&table).is_none() {
                 let aliases = Vec::from_iter(
@@ -200,7 +207,7 @@ fn breaking_rows(
             }
             Some((ERRCODE_FOREIGN_KEY_VIOLATION, rows))
         }
-        Kind::Constraint if rule.starts_with("UNIQUE") || rule.starts_with("PRIMARY KEY") => {
+        ObjectKind::Constraint if rule.starts_with("UNIQUE") || rule.starts_with("PRIMARY KEY") => {
             repeated(rule.split_once('(')?.1.split_once(')')?.0, "true")
         }
         _ => None,
@@ -215,9 +222,11 @@ fn completed(
     found: &Description,
 ) -> Option<String> {
     let mut columns = vec!["*".to_owned()];
-    for (key, of_type) in expected.of_kind(Kind::Column) {
+    for (key, of_type) in expected.of_kind(ObjectKind::Column) {
         if key.relation == table && mentions(rule, &key.name) && found.get(key).is_none() {
-            let default = expected.get(&key.as_kind(Kind::Default)).unwrap_or("NULL");
+            let default = expected
+                .get(&key.as_kind(ObjectKind::Default))
+                .unwrap_or("NULL");
             if default.starts_with("stored ") || default.starts_with("identity ") {
                 return None;
             }

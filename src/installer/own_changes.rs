@@ -6,7 +6,7 @@
 
 use super::describe::{Description, Key, describe};
 use super::difference::{Difference, holds};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::placeholders::{in_schema, without_directive};
 use super::registry::{Origin, objects, run};
 use super::statements;
@@ -49,8 +49,8 @@ impl OwnChanges {
                 .filter(|(key, wanted)| is_changed(key, wanted)),
         );
         let is_needed = |key: &Key| match key.kind {
-            Kind::Table | Kind::Column | Kind::EnumType => gap.is_other_release,
-            Kind::Function | Kind::View => release
+            ObjectKind::Table | ObjectKind::Column | ObjectKind::EnumType => gap.is_other_release,
+            ObjectKind::Function | ObjectKind::View => release
                 .iter()
                 .any(|(other, text)| other != key && mentions(text, key.bare_name())),
             _ => false,
@@ -65,19 +65,21 @@ impl OwnChanges {
                 Some(old) => !holds(key, old, &there, &found),
                 None => there.get(key).is_some_and(|own| engine_call(own).is_some()),
             };
-            if !is_own || key.kind == Kind::SchemaGrant {
+            if !is_own || key.kind == ObjectKind::SchemaGrant {
                 continue;
             }
             let (is_there, is_changed) = (there.contains_key(key), is_changed(key, wanted));
             let is_replaced = match key.kind {
-                Kind::EnumType | Kind::Column => is_changed,
-                Kind::Function | Kind::View | Kind::Constraint => is_changed && is_there,
+                ObjectKind::EnumType | ObjectKind::Column => is_changed,
+                ObjectKind::Function | ObjectKind::View | ObjectKind::Constraint => {
+                    is_changed && is_there
+                }
                 _ => {
                     is_changed
                         && is_there
                         && gap.is_other_server
                         && before.contains_key(key)
-                        && key.kind == Kind::Policy
+                        && key.kind == ObjectKind::Policy
                 }
             };
             let is_restored = !is_there && is_needed(key);
@@ -97,7 +99,7 @@ impl OwnChanges {
     /// The triggers of one attachment share their argument. A release adds none to an attachment that the owner changed.
     fn keep_whole_attachments(&mut self, expected: &Description) {
         let calls = expected
-            .of_kind(Kind::Trigger)
+            .of_kind(ObjectKind::Trigger)
             .filter_map(|(key, definition)| Some((key, (&key.relation, engine_call(definition)?))));
         let calls = Vec::from_iter(calls.filter(|(_, (_, (_, argument)))| argument.contains('{')));
         let changed = calls.iter().filter(|(key, _)| self.kept.contains(key));
@@ -106,15 +108,19 @@ impl OwnChanges {
         for (key, (table, (_, argument))) in calls {
             if changed.contains(&(table, argument)) {
                 self.kept
-                    .extend([key.clone(), key.as_kind(Kind::TriggerState)]);
+                    .extend([key.clone(), key.as_kind(ObjectKind::TriggerState)]);
             }
         }
     }
 
     /// Undoes what engine calls and replaced triggers have done to the kept objects.
     pub fn put_back(&self, schema: &str, expected: &Description) {
-        let is_at_risk =
-            |key: &&Key| matches!(key.kind, Kind::Trigger | Kind::TriggerState | Kind::Grant);
+        let is_at_risk = |key: &&Key| {
+            matches!(
+                key.kind,
+                ObjectKind::Trigger | ObjectKind::TriggerState | ObjectKind::Grant
+            )
+        };
         let mut keys = Vec::from_iter(self.kept.iter().filter(is_at_risk));
         if keys.is_empty() {
             return;
@@ -123,11 +129,11 @@ impl OwnChanges {
         let (wanted, recorded) = (expected.index(), objects(schema, Origin::Module));
         let tables = Vec::from_iter(
             keys.iter()
-                .filter(|key| key.kind == Kind::Trigger)
+                .filter(|key| key.kind == ObjectKind::Trigger)
                 .map(|key| &key.relation),
         );
         let recorded = recorded.index();
-        let triggers = self.found.of_kind(Kind::Trigger).map(|(key, _)| key);
+        let triggers = self.found.of_kind(ObjectKind::Trigger).map(|(key, _)| key);
         keys.extend(triggers.filter(|key| {
             tables.contains(&&key.relation)
                 && !wanted.contains_key(key)
@@ -140,7 +146,7 @@ impl OwnChanges {
             let now = now.index();
             for key in keys
                 .iter()
-                .filter(|key| (key.kind == Kind::TriggerState) == is_state)
+                .filter(|key| (key.kind == ObjectKind::TriggerState) == is_state)
             {
                 if let Some(statement) =
                     reversal(key, before.get(key).copied(), now.get(key).copied())
@@ -167,8 +173,8 @@ impl OwnChanges {
 fn is_part_of(whole: &Key, key: &Key, definition: &str) -> bool {
     whole.relation == key.relation
         && match whole.kind {
-            Kind::Table => true,
-            Kind::Column => key.name == whole.name || mentions(definition, &whole.name),
+            ObjectKind::Table => true,
+            ObjectKind::Column => key.name == whole.name || mentions(definition, &whole.name),
             _ => false,
         }
 }
@@ -178,7 +184,7 @@ fn reversal(key: &Key, before: Option<&str>, now: Option<&str>) -> Option<String
     match (before, now) {
         _ if before == now => None,
         (None, now) => statements::undo(key, now?),
-        (Some(definition), _) if key.kind == Kind::Trigger => Some(format!(
+        (Some(definition), _) if key.kind == ObjectKind::Trigger => Some(format!(
             "CREATE OR REPLACE TRIGGER {}{definition}",
             quote_ident(&key.name)
         )),

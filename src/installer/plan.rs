@@ -6,7 +6,7 @@ use super::describe::{Key, describe};
 use super::difference::compare;
 use super::finding::{Effect, Finding};
 use super::install::{check_schema_name, defined, prepare, schema_exists, wanted_parts};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::{obstacles, registry};
 use crate::pg::context::with_settings;
 use crate::pg::keeper::as_keeper;
@@ -27,7 +27,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     let new_schemas = [IDENTITY_SCHEMA, schema]
         .into_iter()
         .filter(|name| !schema_exists(name));
-    let add = |name| Effect::Add.of(&Key::of(Kind::Schema, "", name), String::new());
+    let add = |name| Effect::Add.of(&Key::of(ObjectKind::Schema, "", name), String::new());
     let new_schemas = Vec::from_iter(new_schemas.map(add));
     // Until a subtransaction has an id, its queries do not see its earlier changes.
     registry::run("SELECT", &[]);
@@ -35,7 +35,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         Ok(installed) => installed,
         Err(failure) if sql_error_code(&failure) == ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
         Err(failure) => {
-            let key = Key::of(Kind::Schema, "", schema);
+            let key = Key::of(ObjectKind::Schema, "", schema);
             return vec![Effect::Stop(sql_error_code(&failure)).of(&key, message(&failure))];
         }
     };
@@ -83,7 +83,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         // The body of a function or view would drown the list.
         let definition = difference
             .expected
-            .filter(|_| !matches!(difference.key.kind, Kind::Function | Kind::View));
+            .filter(|_| !matches!(difference.key.kind, ObjectKind::Function | ObjectKind::View));
         effect.of(&difference.key, definition.unwrap_or_default())
     }));
     findings

@@ -3,7 +3,7 @@
 use super::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
 use super::placeholders::{Names, fill_types};
 use crate::pg::catalog::latest;
-use crate::pg::trees::parser::{Kind as Command, split};
+use crate::pg::trees::parser::{StatementKind, split};
 use std::cell::OnceCell;
 use std::collections::HashSet;
 
@@ -67,9 +67,9 @@ fn names(module: &Module) -> HashSet<String> {
         .iter()
         .flat_map(|text| split(&schema.fill(&fill_types(text, |_, _| None))));
     let names = statements.filter_map(|statement| match statement.kind {
-        Command::CreateTable { table: name, .. }
-        | Command::CreateView(name)
-        | Command::CreateFunction { function: name, .. } => Some(name),
+        StatementKind::CreateTable { table: name, .. }
+        | StatementKind::CreateView(name)
+        | StatementKind::CreateFunction { function: name, .. } => Some(name),
         _ => None,
     });
     names.chain(RETIRED.map(str::to_owned)).collect()

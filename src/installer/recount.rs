@@ -2,7 +2,7 @@
 //! itself, and leaves the recount to `catch_up`.
 
 use super::describe::{Description, describe};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::placeholders::in_schema;
 use super::registry::{Origin, objects, run};
 use super::scope::Scope;
@@ -19,7 +19,7 @@ pub fn replace_triggers(schema: &str, expected: &Description, scope: &Scope) {
     let mut parents = BTreeSet::new();
     for difference in scope.differences(expected, &found) {
         let (key, wanted) = (&difference.key, difference.expected.unwrap_or_default());
-        if key.kind != Kind::Trigger || !counter_list::is_counter(&wanted) {
+        if key.kind != ObjectKind::Trigger || !counter_list::is_counter(&wanted) {
             continue;
         }
         let list_in = |description: &Description| list(description, &key.relation, &wanted);
@@ -55,7 +55,7 @@ pub fn replace_triggers(schema: &str, expected: &Description, scope: &Scope) {
 /// Returns the list of the table's triggers that call the same function as `wanted`. They all have the same.
 fn list(description: &Description, table: &str, wanted: &str) -> Vec<Value> {
     let function = |trigger| engine_call(trigger).map(|(function, _)| function);
-    let mut triggers = description.of_kind(Kind::Trigger);
+    let mut triggers = description.of_kind(ObjectKind::Trigger);
     let twin = triggers
         .find(|(key, trigger)| key.relation == table && function(trigger) == function(wanted));
     twin.map(|(_, trigger)| counter_list::listed(trigger))

@@ -4,7 +4,7 @@
 use super::definition::IDENTITY;
 use super::describe::{Description, Key, describe};
 use super::install::{bring_about, rehearsed, schema_exists};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::placeholders::in_schema;
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::scope::Scope;
@@ -102,7 +102,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
     let (found, before) = (describe(schema), objects(schema, Origin::Before));
     let (there, former) = (found.index(), before.index());
     let adopted: Vec<&str> = before
-        .of_kind(Kind::Table)
+        .of_kind(ObjectKind::Table)
         .map(|(key, _)| key.relation.as_str())
         .collect();
     let is_adopted = |key: &Key| adopted.contains(&key.relation.as_str());
@@ -111,7 +111,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         .iter()
         .filter(|(key, _)| there.contains_key(key) && !former.contains_key(key))
         .collect();
-    let of_kinds = |kinds: &[Kind]| -> Vec<String> {
+    let of_kinds = |kinds: &[ObjectKind]| -> Vec<String> {
         let facts = kinds
             .iter()
             .flat_map(|kind| ours.iter().filter(move |(key, _)| key.kind == *kind));
@@ -121,12 +121,12 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
     };
     let tables: Vec<_> = ours
         .iter()
-        .filter(|(key, _)| key.kind == Kind::Table && !is_adopted(key))
+        .filter(|(key, _)| key.kind == ObjectKind::Table && !is_adopted(key))
         .copied()
         .collect();
     announce(schema, &ours, &tables, drop_data);
     in_schema(schema, || {
-        of_kinds(&[Kind::Trigger, Kind::Policy])
+        of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy])
             .iter()
             .for_each(|statement| run(statement, &[]));
         for (table, _, secrets, statement) in dangers::MOVED_COLUMNS {
@@ -137,13 +137,13 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         leave::drop_options(schema, own);
         leave::drop_calls(own, &ours);
         // A function may return rows of a view or a table, and be called by a view or a default.
-        let functions = of_kinds(&[Kind::Function]);
+        let functions = of_kinds(&[ObjectKind::Function]);
         functions
             .iter()
             .for_each(|statement| drop_unless_needed(statement));
         drop_together(
             "VIEW",
-            ours.iter().filter(|(key, _)| key.kind == Kind::View),
+            ours.iter().filter(|(key, _)| key.kind == ObjectKind::View),
         );
         functions
             .iter()
@@ -152,7 +152,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
             // An adopted table may refer to one that goes.
             give_back(
                 &ours,
-                &|key| is_adopted(key) && key.kind == Kind::Constraint,
+                &|key| is_adopted(key) && key.kind == ObjectKind::Constraint,
                 false,
             );
             // PostgreSQL drops a side table with its table alone, and an adopted table stays.
@@ -167,7 +167,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
             .iter()
             .for_each(|statement| drop_unless_needed(statement));
         if drop_data {
-            of_kinds(&[Kind::EnumType])
+            of_kinds(&[ObjectKind::EnumType])
                 .iter()
                 .for_each(|statement| drop_unless_needed(statement));
         }
@@ -205,16 +205,16 @@ fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (Key, S
 /// Takes from adopted tables what the module added to them. Columns hold data, and go only with it.
 fn give_back(ours: &[&(Key, String)], is_adopted: &dyn Fn(&Key) -> bool, drop_data: bool) {
     let mut kinds = vec![
-        Kind::Grant,
-        Kind::RowSecurity,
-        Kind::ReplicaIdentity,
-        Kind::Constraint,
-        Kind::Index,
-        Kind::NotNull,
-        Kind::Default,
+        ObjectKind::Grant,
+        ObjectKind::RowSecurity,
+        ObjectKind::ReplicaIdentity,
+        ObjectKind::Constraint,
+        ObjectKind::Index,
+        ObjectKind::NotNull,
+        ObjectKind::Default,
     ];
     if drop_data {
-        kinds.push(Kind::Column);
+        kinds.push(ObjectKind::Column);
     }
     for kind in kinds {
         let facts = ours
@@ -255,13 +255,13 @@ fn announce(schema: &str, ours: &[&(Key, String)], tables: &[&(Key, String)], dr
             tables.len()
         );
     } else {
-        let count = |kind: Kind| ours.iter().filter(|(key, _)| key.kind == kind).count();
+        let count = |kind: ObjectKind| ours.iter().filter(|(key, _)| key.kind == kind).count();
         notice!(
             "dropping {} triggers, {} policies, {} views and {} functions in schema {schema_name}; tables and rows stay",
-            count(Kind::Trigger),
-            count(Kind::Policy),
-            count(Kind::View),
-            count(Kind::Function)
+            count(ObjectKind::Trigger),
+            count(ObjectKind::Policy),
+            count(ObjectKind::View),
+            count(ObjectKind::Function)
         );
     }
 }

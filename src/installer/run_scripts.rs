@@ -5,14 +5,14 @@ use super::adopt;
 use super::definition::Module;
 use super::describe::Key;
 use super::existing::{Existing, RULES, code};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::placeholders::{self, Names, search_path};
 use super::registry::run;
 use crate::engines::counter::exact::ExactCalls;
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
-use crate::pg::trees::parser::{Kind as Command, Statement, split};
+use crate::pg::trees::parser::{Statement, StatementKind, split};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
@@ -59,7 +59,7 @@ impl Run<'_> {
                     column_type(home, table, column)
                 });
                 for statement in split(&names.fill(&text)) {
-                    if let Command::CreateTable { table, schema } = &statement.kind {
+                    if let StatementKind::CreateTable { table, schema } = &statement.kind {
                         let is_private = quote_ident(schema) == names.private;
                         if is_private {
                             &mut private_tables
@@ -74,7 +74,9 @@ impl Run<'_> {
             let is_open = |table: &&String| {
                 let existing = self.existing.as_ref();
                 existing.is_none_or(|existing| {
-                    existing.concerns(&quote_ident(table), |key| key.kind == Kind::RowSecurity)
+                    existing.concerns(&quote_ident(table), |key| {
+                        key.kind == ObjectKind::RowSecurity
+                    })
                 })
             };
             for table in private_tables.iter().filter(is_open) {
@@ -95,12 +97,12 @@ impl Run<'_> {
     /// Gives a table the rules that all tables have, but for those that the owner has changed.
     fn add_table_rules(&self, table: &str) {
         let (existing, name) = (self.existing.as_ref(), quote_ident(table));
-        let is_rule = |key: &Key| RULES.contains(&key.kind) || key.kind == Kind::Column;
+        let is_rule = |key: &Key| RULES.contains(&key.kind) || key.kind == ObjectKind::Column;
         if existing.is_some_and(|existing| !existing.concerns(&name, is_rule)) {
             return;
         }
         let policies = existing.map(|existing| {
-            let policies = existing.expected.of_kind(Kind::Policy);
+            let policies = existing.expected.of_kind(ObjectKind::Policy);
             let policies = policies.filter(|(key, _)| key.relation == table);
             Vec::from_iter(policies.map(|(key, _)| key.name.clone()))
         });
@@ -113,7 +115,7 @@ impl Run<'_> {
         for (kind, name, statement) in rules {
             let is_changed = |key: &Key| {
                 key.relation == table
-                    && Some(key.kind) == Kind::named(&kind)
+                    && Some(key.kind) == ObjectKind::named(&kind)
                     && name.as_ref().is_none_or(|name| *name == key.name)
             };
             if !existing.is_some_and(|existing| existing.keeps(is_changed)) {
@@ -131,7 +133,7 @@ impl Run<'_> {
             return;
         }
         match &statement.kind {
-            Command::CreateTable { table, .. } => match &self.existing {
+            StatementKind::CreateTable { table, .. } => match &self.existing {
                 Some(existing) if is_there(self.schema, table) => {
                     adopt::complete(table, existing.expected, &existing.repairs)
                 }
@@ -140,14 +142,14 @@ impl Run<'_> {
                     close("TABLE", &quote_ident(table));
                 }
             },
-            Command::CreateView(view) => {
+            StatementKind::CreateView(view) => {
                 let is_new = !is_there(self.schema, view);
                 run(&statement.text, &[]);
                 if is_new {
                     close("TABLE", &quote_ident(view));
                 }
             }
-            Command::CreateFunction { schema, function } => {
+            StatementKind::CreateFunction { schema, function } => {
                 // The only function of its name needs no arguments to be told from others.
                 let is_only = routines.insert(function.clone());
                 let before = if is_only {
@@ -170,7 +172,7 @@ impl Run<'_> {
                     close("ROUTINE", signature);
                 }
             }
-            Command::CreatePolicy { policy, table } => {
+            StatementKind::CreatePolicy { policy, table } => {
                 if self.existing.is_some() {
                     let (policy, table) = (quote_ident(policy), quote_ident(table));
                     run(&format!("DROP POLICY IF EXISTS {policy} ON {table}"), &[]);

@@ -3,7 +3,7 @@
 use super::catch_up;
 use super::describe::{Description, Key};
 use super::difference::{Difference, compare};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::own_changes::OwnChanges;
 use super::registry::{Origin, objects};
 use crate::pg::catalog::{self, quote_ident};
@@ -46,10 +46,10 @@ impl Scope {
         costly.retain(|difference| {
             let definition = difference.expected.as_deref().unwrap_or_default();
             match difference.key.kind {
-                Kind::Index => {
+                ObjectKind::Index => {
                     difference.actual.is_none() && definition.starts_with("CREATE INDEX")
                 }
-                Kind::Constraint if !definition.ends_with(" NOT VALID") => {
+                ObjectKind::Constraint if !definition.ends_with(" NOT VALID") => {
                     definition.starts_with("CHECK") || definition.starts_with("FOREIGN KEY")
                 }
                 _ => false,
@@ -59,7 +59,7 @@ impl Scope {
         let large = catalog::values::<String>(LARGE_TABLES, &[schema.into(), tables.into()]);
         for Difference { key, .. } in costly {
             if !large.contains(&key.relation) {
-            } else if key.kind == Kind::Index {
+            } else if key.kind == ObjectKind::Index {
                 self.unbuilt.insert(key);
             } else {
                 self.unvalidated.push(key);
@@ -82,8 +82,8 @@ impl Scope {
     pub fn obsolete(&self, schema: &str, expected: &Description) -> Vec<(Key, String)> {
         let mut facts = objects(schema, Origin::Module).without(expected).facts;
         facts.retain(|(key, _)| match key.kind {
-            Kind::Index => !self.unbuilt.iter().any(|new| new.relation == key.relation),
-            kind => kind != Kind::UsefulIndex,
+            ObjectKind::Index => !self.unbuilt.iter().any(|new| new.relation == key.relation),
+            kind => kind != ObjectKind::UsefulIndex,
         });
         facts
     }
@@ -101,7 +101,7 @@ impl Scope {
     pub fn recorded(&self, mut expected: Description) -> Description {
         for (key, _) in &mut expected.facts {
             if self.unbuilt.contains(key) {
-                key.kind = Kind::UsefulIndex;
+                key.kind = ObjectKind::UsefulIndex;
             }
         }
         expected

@@ -5,7 +5,7 @@ use super::dangers::Adoption;
 use super::describe::Key;
 use super::difference::Difference;
 use super::finding::{Effect, Finding};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::wording::{engine_call, mentions};
 use crate::attachment::table::Table;
 use crate::engines::counter::spec::{CHILD, PARENT};
@@ -35,7 +35,7 @@ impl Adoption<'_> {
                 unfit_partition_key(name, &table, new),
             ];
             findings.extend(reasons.into_iter().flatten().map(|reason| {
-                let key = Key::of(Kind::Table, name, "");
+                let key = Key::of(ObjectKind::Table, name, "");
                 Effect::Stop(ERRCODE_INVALID_TABLE_DEFINITION)
                     .of(&key, format!("table {name} {reason}"))
             }));
@@ -48,10 +48,12 @@ impl Adoption<'_> {
     /// Returns the foreign keys that would change the entries of a log, but for those that `topics` drop.
     pub fn keys_that_write_logs(&self, topics: &str) -> Vec<Finding> {
         let is_log = |table: &String| {
-            self.expected.of_kind(Kind::Trigger).any(|(key, text)| {
-                key.relation == *table
-                    && engine_call(text).is_some_and(|(function, _)| function == LOG)
-            })
+            self.expected
+                .of_kind(ObjectKind::Trigger)
+                .any(|(key, text)| {
+                    key.relation == *table
+                        && engine_call(text).is_some_and(|(function, _)| function == LOG)
+                })
         };
         let writes = |(key, text): &&(Key, String)| {
             text.starts_with("FOREIGN KEY")
@@ -67,14 +69,14 @@ impl Adoption<'_> {
             Effect::Stop(ERRCODE_INVALID_TABLE_DEFINITION).of(key, detail)
         };
         self.found
-            .of_kind(Kind::Constraint)
+            .of_kind(ObjectKind::Constraint)
             .filter(writes)
             .map(obstacle)
             .collect()
     }
 
     fn unfit_storage(&self, name: &str, table: &Table) -> Option<String> {
-        let triggers = self.expected.of_kind(Kind::Trigger);
+        let triggers = self.expected.of_kind(ObjectKind::Trigger);
         let triggers = Vec::from_iter(triggers.filter(|(key, _)| key.relation == name));
         let calls = |function| {
             let mut calls = triggers.iter().filter_map(|(_, text)| engine_call(text));
@@ -98,8 +100,14 @@ impl Adoption<'_> {
     fn other_primary_key(&self, name: &str, new: &[Difference]) -> Option<String> {
         let is_primary =
             |(key, text): &&(Key, String)| key.relation == name && text.starts_with("PRIMARY KEY");
-        let (key, wanted) = self.expected.of_kind(Kind::Constraint).find(is_primary)?;
-        let (_, found) = self.found.of_kind(Kind::Constraint).find(is_primary)?;
+        let (key, wanted) = self
+            .expected
+            .of_kind(ObjectKind::Constraint)
+            .find(is_primary)?;
+        let (_, found) = self
+            .found
+            .of_kind(ObjectKind::Constraint)
+            .find(is_primary)?;
         let columns = wanted.strip_prefix("PRIMARY KEY ")?;
         let is_unique = self.found.facts.iter().any(|(key, text)| {
             key.relation == name
@@ -115,14 +123,14 @@ impl Adoption<'_> {
     fn is_referenced(&self, name: &str, columns: &str) -> bool {
         let columns = columns.strip_prefix('(').unwrap_or_default();
         let reference = format!(" REFERENCES {name}({columns}");
-        let mut constraints = self.expected.of_kind(Kind::Constraint);
+        let mut constraints = self.expected.of_kind(ObjectKind::Constraint);
         constraints.any(|(key, text)| {
             text.contains(&reference) && (key.relation != name || !columns.is_empty())
         })
     }
 
     fn unfit_counter(&self, column: &Key) -> Option<Finding> {
-        let key = column.as_kind(Kind::Default);
+        let key = column.as_kind(ObjectKind::Default);
         let found = self.found.get(&key)?;
         let is_other_number = found.parse::<f64>().is_ok_and(|start| start != 0.0);
         let reason = if found.starts_with("stored ") {

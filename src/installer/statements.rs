@@ -2,7 +2,7 @@
 
 use super::describe::Key;
 use super::difference::Difference;
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::value_list;
 use crate::pg::catalog::quote_ident;
 
@@ -13,14 +13,14 @@ pub fn mend(difference: &Difference) -> Option<String> {
     let definition = difference.expected.as_deref().unwrap_or_default();
     let actual = difference.actual.as_deref().unwrap_or_default();
     Some(match (key.kind, difference.what) {
-        (Kind::Constraint, "missing") => {
+        (ObjectKind::Constraint, "missing") => {
             format!("ALTER TABLE {relation} ADD CONSTRAINT {name} {definition}")
         }
-        (Kind::Constraint, _) => format!(
+        (ObjectKind::Constraint, _) => format!(
             "ALTER TABLE {relation} DROP CONSTRAINT {name}, ADD CONSTRAINT {name} {}",
             value_list::merged(actual, definition)
         ),
-        (Kind::EnumType, "changed") => {
+        (ObjectKind::EnumType, "changed") => {
             let labels = definition
                 .split(", ")
                 .filter(|label| !actual.contains(label));
@@ -28,11 +28,11 @@ pub fn mend(difference: &Difference) -> Option<String> {
                 .map(|label| format!("ALTER TYPE {name} ADD VALUE {label};"))
                 .collect()
         }
-        (Kind::Index, "missing") => definition.to_owned(),
-        (Kind::Index, _) => format!("DROP INDEX {name}; {definition}"),
-        (Kind::NotNull, _) => format!("ALTER TABLE {relation} ALTER {name} SET NOT NULL"),
-        (Kind::Default, _) => set_default(key, definition)?,
-        (Kind::TriggerState, _) => {
+        (ObjectKind::Index, "missing") => definition.to_owned(),
+        (ObjectKind::Index, _) => format!("DROP INDEX {name}; {definition}"),
+        (ObjectKind::NotNull, _) => format!("ALTER TABLE {relation} ALTER {name} SET NOT NULL"),
+        (ObjectKind::Default, _) => set_default(key, definition)?,
+        (ObjectKind::TriggerState, _) => {
             let state = match definition {
                 "enabled" => "ENABLE",
                 "disabled" => "DISABLE",
@@ -41,25 +41,25 @@ pub fn mend(difference: &Difference) -> Option<String> {
             };
             format!("ALTER TABLE {relation} {state} TRIGGER {name}")
         }
-        (Kind::Table, "changed") if actual.contains("forced") => {
+        (ObjectKind::Table, "changed") if actual.contains("forced") => {
             format!("ALTER TABLE {relation} NO FORCE ROW LEVEL SECURITY")
         }
-        (Kind::Grant, "missing") => {
+        (ObjectKind::Grant, "missing") => {
             format!(
                 "GRANT {} ON TABLE {relation} TO {}",
                 privilege(&key.name),
                 role(&key.name)
             )
         }
-        (Kind::FunctionGrant, "missing") => format!(
+        (ObjectKind::FunctionGrant, "missing") => format!(
             "GRANT EXECUTE ON ROUTINE {} TO {}",
             callable(&key.relation),
             role(&key.name)
         ),
-        (Kind::RowSecurity, "missing") => {
+        (ObjectKind::RowSecurity, "missing") => {
             format!("ALTER TABLE {relation} ENABLE ROW LEVEL SECURITY")
         }
-        (Kind::ReplicaIdentity, _) => format!("ALTER TABLE {relation} REPLICA IDENTITY FULL"),
+        (ObjectKind::ReplicaIdentity, _) => format!("ALTER TABLE {relation} REPLICA IDENTITY FULL"),
         _ => return None,
     })
 }
@@ -77,7 +77,7 @@ pub fn undo(key: &Key, definition: &str) -> Option<String> {
     let change = |change: &str| format!("ALTER TABLE {relation} {change}");
     Some(match key.kind {
         // A trigger on a table of another owner goes with its function.
-        Kind::Trigger if key.relation.contains('.') => {
+        ObjectKind::Trigger if key.relation.contains('.') => {
             let function = definition
                 .rsplit_once("EXECUTE FUNCTION ")?
                 .1
@@ -85,23 +85,23 @@ pub fn undo(key: &Key, definition: &str) -> Option<String> {
                 .next()?;
             format!("DROP FUNCTION IF EXISTS {function}() CASCADE")
         }
-        Kind::Trigger => format!("DROP TRIGGER {name} ON {relation}"),
-        Kind::Policy => format!("DROP POLICY {name} ON {relation}"),
-        Kind::View => format!("DROP VIEW {relation}"),
-        Kind::Function => format!("DROP ROUTINE IF EXISTS {}", callable(&key.name)),
-        Kind::EnumType => format!("DROP TYPE {name}"),
-        Kind::Index => format!("DROP INDEX IF EXISTS {name}"),
-        Kind::Constraint => change(&format!("DROP CONSTRAINT IF EXISTS {name}")),
-        Kind::Column => change(&format!("DROP COLUMN {name}")),
-        Kind::NotNull => change(&format!("ALTER {name} DROP NOT NULL")),
-        Kind::Default if definition.starts_with("stored ") => {
+        ObjectKind::Trigger => format!("DROP TRIGGER {name} ON {relation}"),
+        ObjectKind::Policy => format!("DROP POLICY {name} ON {relation}"),
+        ObjectKind::View => format!("DROP VIEW {relation}"),
+        ObjectKind::Function => format!("DROP ROUTINE IF EXISTS {}", callable(&key.name)),
+        ObjectKind::EnumType => format!("DROP TYPE {name}"),
+        ObjectKind::Index => format!("DROP INDEX IF EXISTS {name}"),
+        ObjectKind::Constraint => change(&format!("DROP CONSTRAINT IF EXISTS {name}")),
+        ObjectKind::Column => change(&format!("DROP COLUMN {name}")),
+        ObjectKind::NotNull => change(&format!("ALTER {name} DROP NOT NULL")),
+        ObjectKind::Default if definition.starts_with("stored ") => {
             change(&format!("DROP COLUMN {name}"))
         }
-        Kind::Default if definition.starts_with("identity ") => return None,
-        Kind::Default => change(&format!("ALTER {name} DROP DEFAULT")),
-        Kind::RowSecurity => change("DISABLE ROW LEVEL SECURITY"),
-        Kind::ReplicaIdentity => change("REPLICA IDENTITY DEFAULT"),
-        Kind::Grant => format!(
+        ObjectKind::Default if definition.starts_with("identity ") => return None,
+        ObjectKind::Default => change(&format!("ALTER {name} DROP DEFAULT")),
+        ObjectKind::RowSecurity => change("DISABLE ROW LEVEL SECURITY"),
+        ObjectKind::ReplicaIdentity => change("REPLICA IDENTITY DEFAULT"),
+        ObjectKind::Grant => format!(
             "REVOKE {} ON TABLE {relation} FROM {}",
             privilege(&key.name),
             role(&key.name)

@@ -4,7 +4,7 @@ use super::adopt::Former;
 use super::definition::{IDENTITY, Module};
 use super::describe::{Description, Key, describe};
 use super::install::{bring_about, intact, prepare, rehearsed};
-use super::kind::Kind;
+use super::kind::ObjectKind;
 use super::lock_budget::LockBudget;
 use super::migration;
 use super::own_changes::{Gap, OwnChanges};
@@ -108,17 +108,18 @@ fn locks(
         !key.relation.is_empty()
             && !matches!(
                 key.kind,
-                Kind::Grant | Kind::FunctionGrant | Kind::SchemaGrant
+                ObjectKind::Grant | ObjectKind::FunctionGrant | ObjectKind::SchemaGrant
             )
     });
     let is_new = |constraint: &Key| {
         let mut changes = changes.iter();
         changes.any(|key| {
-            key == constraint || key.kind == Kind::Table && key.relation == constraint.relation
+            key == constraint
+                || key.kind == ObjectKind::Table && key.relation == constraint.relation
         })
     };
     let referenced = expected
-        .of_kind(Kind::Constraint)
+        .of_kind(ObjectKind::Constraint)
         .filter(|(key, _)| is_new(key))
         .filter_map(|(_, definition)| definition.split_once(" REFERENCES ")?.1.split('(').next())
         .map(|table| (table.to_owned(), pg_sys::ShareRowExclusiveLock));

@@ -4,7 +4,7 @@ use super::name::{SOURCE, TABLES};
 use super::options::OPTIONS;
 use super::refresh;
 use super::spec::{Benchmark, Holds};
-use crate::attachment::kind::{Engine, Kind, Loss, Shape, Step, Unseen};
+use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
@@ -121,7 +121,9 @@ impl Kind for Benchmark {
             quote_literal(&self.view(table).to_string())
         )
     }
+}
 
+impl Hooks for Benchmark {
     fn label(&self, table: &Table) -> Option<String> {
         Some(self.view(table).to_string())
     }

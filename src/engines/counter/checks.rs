@@ -4,7 +4,7 @@ use super::resolve::{default_of, plain_type_name};
 use super::spec::{Counter, CounterKind, PARENT, PROTECT};
 use crate::attachment::names::parse;
 use crate::attachment::problem::{Check, are_comparable};
-use crate::attachment::table::{Column, Table};
+use crate::attachment::table::{Table, TableColumn};
 use crate::error::counter as errors;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, lookup, operators};
@@ -75,12 +75,12 @@ fn figure(check: &mut Check, counter: &Counter, parent: &Table) -> Option<()> {
 }
 
 /// Checks whether the column has a constant default.
-fn has_start(parent: &Table, column: &Column) -> bool {
+fn has_start(parent: &Table, column: &TableColumn) -> bool {
     let default = || default_of(parent.oid, column.number).unwrap_or_default();
     column.has_default && parse(parent, default).is_ok_and(|default| default.is_immutable)
 }
 
-fn argument(check: &mut Check, counter: &Counter, column: &Column) -> Option<()> {
+fn argument(check: &mut Check, counter: &Counter, column: &TableColumn) -> Option<()> {
     let Some(sql) = counter.argument() else {
         return Some(());
     };

@@ -3,7 +3,7 @@
 use super::resolve::find_table;
 use super::spec::{CHILD, Children, Counter, CounterKind, Counters, PARENT, PROTECT};
 use super::{attach, checks, inspect, maintain, registry};
-use crate::attachment::kind::{Engine, Kind, Step, Unseen};
+use crate::attachment::kind::{Engine, Hooks, Kind, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
@@ -79,7 +79,9 @@ impl Kind for Counters {
         });
         Vec::from_iter(calls).join(", community_core.")
     }
+}
 
+impl Hooks for Counters {
     fn label(&self, _table: &Table) -> Option<String> {
         Some(self.counters.first()?.title())
     }
@@ -182,17 +184,19 @@ impl Kind for Children {
         self.children = self.children.iter().filter_map(present).collect();
     }
 
-    /// The trigger belongs to the parts of the children, which check and undo it.
-    fn parts(&self) -> Vec<Box<dyn Kind>> {
-        Vec::new()
-    }
-
     fn problems(&self, _check: &mut Check) -> Option<()> {
         Some(())
     }
 
     fn undo(&self, table: &Table) -> String {
         format!("counters({})", table.literal())
+    }
+}
+
+impl Hooks for Children {
+    /// The trigger belongs to the parts of the children, which check and undo it.
+    fn parts(&self) -> Vec<Box<dyn Kind>> {
+        Vec::new()
     }
 
     fn before_ddl(&self, table: &Table) {

@@ -2,7 +2,7 @@
 
 use super::rule::Rule;
 use super::spec::{Quota, Sentences, ValueRules};
-use crate::attachment::kind::{Engine, Kind};
+use crate::attachment::kind::{Engine, Hooks, Kind};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
@@ -57,7 +57,9 @@ impl Kind for ValueRules {
     fn undo(&self, table: &Table) -> String {
         undo(table)
     }
+}
 
+impl Hooks for ValueRules {
     fn label(&self, _table: &Table) -> Option<String> {
         Some(VALUES.to_owned())
     }
@@ -85,7 +87,9 @@ impl Kind for Sentences {
     fn undo(&self, table: &Table) -> String {
         undo(table)
     }
+}
 
+impl Hooks for Sentences {
     fn label(&self, _table: &Table) -> Option<String> {
         Some(SENTENCES.to_owned())
     }
@@ -114,7 +118,9 @@ impl Kind for Quota {
     fn undo(&self, table: &Table) -> String {
         undo(table)
     }
+}
 
+impl Hooks for Quota {
     fn label(&self, _table: &Table) -> Option<String> {
         Some(QUOTA.to_owned())
     }

@@ -9,7 +9,7 @@ const JSON_LEVELS: usize = 32;
 const BYTES_PER_ENTRY: usize = 1000;
 
 #[derive(Clone, Copy, PartialEq)]
-enum Kind {
+enum RuleKind {
     Text,
     Name,
     Code,
@@ -26,36 +26,36 @@ enum Kind {
 }
 
 /// Each kind with its name and its default limit.
-const KINDS: [(&str, Kind, usize); 13] = [
-    ("text", Kind::Text, 10_000),
-    ("name", Kind::Name, 500),
-    ("code", Kind::Code, 200),
-    ("slug", Kind::Slug, 200),
-    ("tag", Kind::Tag, 60),
-    ("currency", Kind::Currency, 100),
-    ("zone", Kind::Zone, 100),
-    ("email", Kind::Email, 254),
-    ("phone", Kind::Phone, 100),
-    ("link", Kind::Link, 8000),
-    ("list", Kind::List, 100),
-    ("json", Kind::Json, 100_000),
-    ("finite", Kind::Finite, 0),
+const KINDS: [(&str, RuleKind, usize); 13] = [
+    ("text", RuleKind::Text, 10_000),
+    ("name", RuleKind::Name, 500),
+    ("code", RuleKind::Code, 200),
+    ("slug", RuleKind::Slug, 200),
+    ("tag", RuleKind::Tag, 60),
+    ("currency", RuleKind::Currency, 100),
+    ("zone", RuleKind::Zone, 100),
+    ("email", RuleKind::Email, 254),
+    ("phone", RuleKind::Phone, 100),
+    ("link", RuleKind::Link, 8000),
+    ("list", RuleKind::List, 100),
+    ("json", RuleKind::Json, 100_000),
+    ("finite", RuleKind::Finite, 0),
 ];
 
 #[derive(Clone, Copy)]
 pub struct Rule {
     pub name: &'static str,
-    kind: Kind,
+    kind: RuleKind,
     limit: usize,
 }
 
 impl Rule {
     /// Reads a kind and perhaps a limit, such as `text 300`.
     pub fn read(text: &str) -> Option<Rule> {
-        let read = |&(name, kind, default): &(&'static str, Kind, usize)| {
+        let read = |&(name, kind, default): &(&'static str, RuleKind, usize)| {
             let limit = match text.strip_prefix(name)? {
                 "" => default,
-                _ if kind == Kind::Finite => return None,
+                _ if kind == RuleKind::Finite => return None,
                 rest => rest.strip_prefix(' ')?.parse::<u32>().ok()? as usize,
             };
             Some(Rule { name, kind, limit })
@@ -75,9 +75,9 @@ impl Rule {
 
     pub fn fits(self, family: Family) -> bool {
         match self.kind {
-            Kind::List => family == Family::Array,
-            Kind::Json => family == Family::Jsonb,
-            Kind::Finite => matches!(family, Family::Number | Family::Time),
+            RuleKind::List => family == Family::Array,
+            RuleKind::Json => family == Family::Jsonb,
+            RuleKind::Finite => matches!(family, Family::Number | Family::Time),
             _ => family == Family::Text,
         }
     }
@@ -86,12 +86,12 @@ impl Rule {
     pub fn bound(self) -> String {
         let limit = self.limit;
         match self.kind {
-            Kind::List => format!(
+            RuleKind::List => format!(
                 "must have at most {limit} entries and {} bytes",
                 limit * BYTES_PER_ENTRY
             ),
-            Kind::Json => format!("must have at most {limit} bytes and {JSON_LEVELS} levels"),
-            Kind::Finite => "must be finite, not NaN or infinity".to_owned(),
+            RuleKind::Json => format!("must have at most {limit} bytes and {JSON_LEVELS} levels"),
+            RuleKind::Finite => "must be finite, not NaN or infinity".to_owned(),
             _ => format!("must have at most {limit} characters"),
         }
     }
@@ -107,26 +107,28 @@ impl Rule {
             return Err(self.bound());
         }
         let cleaned = match self.kind {
-            Kind::Text | Kind::List | Kind::Json | Kind::Finite => text.to_owned(),
-            Kind::Name => clean::name(text),
-            Kind::Code => clean::code(text),
-            Kind::Slug => clean::slug(text),
-            Kind::Tag => clean::tag(text),
-            Kind::Currency => clean::currency(text),
-            Kind::Zone => value::time_zone(&clean::code(text)).unwrap_or_else(|| text.to_owned()),
+            RuleKind::Text | RuleKind::List | RuleKind::Json | RuleKind::Finite => text.to_owned(),
+            RuleKind::Name => clean::name(text),
+            RuleKind::Code => clean::code(text),
+            RuleKind::Slug => clean::slug(text),
+            RuleKind::Tag => clean::tag(text),
+            RuleKind::Currency => clean::currency(text),
+            RuleKind::Zone => {
+                value::time_zone(&clean::code(text)).unwrap_or_else(|| text.to_owned())
+            }
             // Forms send an empty text for a field that was left out.
-            Kind::Email if clean::trim(text).is_empty() => String::new(),
-            Kind::Email => {
+            RuleKind::Email if clean::trim(text).is_empty() => String::new(),
+            RuleKind::Email => {
                 clean::email(text).ok_or("must be one e-mail address, such as ada@example.org")?
             }
-            Kind::Phone => phone::clean(text)
+            RuleKind::Phone => phone::clean(text)
                 .ok_or("must be a phone number with its country, such as +14155550100")?,
-            Kind::Link if link::runs_code(text) => {
+            RuleKind::Link if link::runs_code(text) => {
                 return Err(
                     "must be a link that runs no code, such as https://example.org".to_owned(),
                 );
             }
-            Kind::Link => clean::trim(text).to_owned(),
+            RuleKind::Link => clean::trim(text).to_owned(),
         };
         if cleaned.chars().count() > self.limit {
             return Err(self.bound());
@@ -136,7 +138,7 @@ impl Rule {
 
     /// Checks whether prose or a document that was beyond its limit already has not grown.
     pub fn is_shortened(self, field: Field, old: &Row, new: &Row) -> bool {
-        matches!(self.kind, Kind::Text | Kind::Json)
+        matches!(self.kind, RuleKind::Text | RuleKind::Json)
             && field.size(new) <= field.size(old)
             && self.judge(field, old).is_err()
     }
@@ -145,10 +147,10 @@ impl Rule {
     pub fn judge(self, field: Field, row: &Row) -> Result<Option<String>, String> {
         let (size, limit) = (field.size(row), self.limit);
         let is_within = match self.kind {
-            Kind::Finite => field.is_finite(row),
-            Kind::List => size <= limit * BYTES_PER_ENTRY && field.cardinality(row) <= limit,
-            Kind::Json => size <= limit && field.is_document_within(row, JSON_LEVELS, limit),
-            Kind::Text if size <= limit => true,
+            RuleKind::Finite => field.is_finite(row),
+            RuleKind::List => size <= limit * BYTES_PER_ENTRY && field.cardinality(row) <= limit,
+            RuleKind::Json => size <= limit && field.is_document_within(row, JSON_LEVELS, limit),
+            RuleKind::Text if size <= limit => true,
             _ if size > self.most_bytes() => false,
             _ => match field.text(row) {
                 Some(text) => {

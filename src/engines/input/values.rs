@@ -15,14 +15,14 @@ use pgrx::PgRelation;
 use pgrx::prelude::*;
 use std::cell::OnceCell;
 
-pub struct Column {
+pub struct RuledColumn {
     pub name: String,
     pub rule: Rule,
     field: Field,
     stored: OnceCell<StoredValue>,
 }
 
-struct Table(pg_sys::Oid, Vec<Column>);
+struct Table(pg_sys::Oid, Vec<RuledColumn>);
 
 impl Remembered for Table {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
@@ -35,11 +35,11 @@ thread_local! {
 }
 
 /// Returns the columns that have a rule. A rule lapses while its column has a type that it does not fit.
-pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<Column> {
+pub fn columns(table: &PgRelation, spec: ValueRules) -> Vec<RuledColumn> {
     spec.columns
         .into_iter()
         .filter(|(name, _)| catalog::has_column(table, name))
-        .map(|(name, rule)| Column {
+        .map(|(name, rule)| RuledColumn {
             rule: Rule::parse(&rule),
             field: Field::of(&catalog::column(table, &name)),
             stored: OnceCell::new(),
@@ -87,7 +87,7 @@ pub fn apply<'a>(
     Ok(new)
 }
 
-impl Column {
+impl RuledColumn {
     /// Checks whether the value was in the database before: a dump restores it, an upsert repeats it, or the owner's
     /// code edits it. An erasure must not fail because the text that it redacts is older than the limit.
     fn is_old_value(&self, table: &PgRelation, old: Option<&Row>, new: &Row) -> bool {

@@ -2,7 +2,7 @@
 
 use super::spec::{CanonicalPair, MutualChoice};
 use crate::attachment::problem::{Check, Level, are_comparable};
-use crate::attachment::table::{Column, Table};
+use crate::attachment::table::{Table, TableColumn};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::unpinned::Write;
@@ -82,7 +82,7 @@ fn is_unique(check: &mut Check, table: &Table, mut key: Vec<&String>) {
     }
 }
 
-fn are_two_people(check: &mut Check, a: &Column, b: &Column) {
+fn are_two_people(check: &mut Check, a: &TableColumn, b: &TableColumn) {
     if a.number == b.number {
         check.refuse(errors::same_column(&a.table, &a.name));
     } else if a.base_type == b.base_type && !are_comparable(a, b) {
@@ -93,7 +93,7 @@ fn are_two_people(check: &mut Check, a: &Column, b: &Column) {
 }
 
 /// The types may differ, as they do while a migration widens one column after the other.
-fn are_ordered_alike(check: &mut Check, a: &Column, b: &Column) {
+fn are_ordered_alike(check: &mut Check, a: &TableColumn, b: &TableColumn) {
     if !are_comparable(a, b) || a.collation != b.collation {
         check.refuse(errors::different_types(
             &a.table,
@@ -107,7 +107,7 @@ fn are_ordered_alike(check: &mut Check, a: &Column, b: &Column) {
 }
 
 /// The engine orders its own rows without the CHECK, but other writers could then add a pair twice.
-fn has_order_check(check: &mut Check, table: &Table, low: &Column, high: &Column) {
+fn has_order_check(check: &mut Check, table: &Table, low: &TableColumn, high: &TableColumn) {
     if check.wants_warnings && !table.has_check_on(&[low, high]) {
         let [low, high] = [low, high].map(|column| quote_ident(&column.name));
         check.note(

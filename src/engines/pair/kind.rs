@@ -2,7 +2,7 @@
 
 use super::spec::{CanonicalPair, MutualChoice};
 use super::{canonical, checks, mutual_choice};
-use crate::attachment::kind::{Engine, Kind, Loss, Shape, Unseen};
+use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
@@ -41,7 +41,9 @@ impl Kind for CanonicalPair {
     fn undo(&self, table: &Table) -> String {
         format!("drop_canonical_pair({})", table.literal())
     }
+}
 
+impl Hooks for CanonicalPair {
     /// The CHECK and NOT NULL belong to the former columns, and the rows may be out of order.
     fn adopt_columns(&self, table: &Table, former: &[(Oid, i16)]) -> Result<(), String> {
         let former = Vec::from_iter(former.iter().map(|(_, number)| *number));
@@ -98,7 +100,9 @@ impl Kind for MutualChoice {
     fn undo(&self, table: &Table) -> String {
         format!("drop_mutual_choice({})", table.literal())
     }
+}
 
+impl Hooks for MutualChoice {
     fn label(&self, table: &Table) -> Option<String> {
         Some(table.beside(&self.schema, &self.matches).to_string())
     }

@@ -3,7 +3,7 @@
 use super::link::Link;
 use super::spec::{Entry, Holds, Id, People};
 use super::{defaults, map};
-use crate::attachment::kind::{Engine, Kind};
+use crate::attachment::kind::{Engine, Hooks, Kind};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
@@ -33,10 +33,6 @@ impl Kind for Entry {
             "BEFORE TRUNCATE",
             FUNCTION,
         )]
-    }
-
-    fn read_name(&mut self, trigger: &str) {
-        trigger.clone_into(&mut self.trigger);
     }
 
     fn names(&mut self, names: &mut Names) {
@@ -97,6 +93,12 @@ impl Kind for Entry {
     fn undo(&self, table: &Table) -> String {
         let key = quote_literal(&self.key());
         format!("undeclare_personal_data({}, {key})", table.literal())
+    }
+}
+
+impl Hooks for Entry {
+    fn read_name(&mut self, trigger: &str) {
+        trigger.clone_into(&mut self.trigger);
     }
 
     fn label(&self, _table: &Table) -> Option<String> {
@@ -179,3 +181,5 @@ impl Kind for People {
         format!("undeclare_people({})", table.literal())
     }
 }
+
+impl Hooks for People {}

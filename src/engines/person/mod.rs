@@ -27,7 +27,7 @@ use crate::pg::limited::{self, List, Long, Short, Text};
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::trees::expression::Expression;
 use crate::pg::utf8::Utf8;
-use crate::text::redact::{Kind, Redactor};
+use crate::text::redact::{Redactor, TextKind};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, Uuid};
 use std::collections::BTreeMap;
@@ -222,10 +222,10 @@ fn redactor<'a>(
     mark: Option<&'a str>,
 ) -> Redactor<'a> {
     let kind = match &*required(kind, "kind") {
-        "own" => Kind::Own,
-        "shared" => Kind::Shared,
-        "record" => Kind::Record,
-        "evidence" => Kind::Evidence,
+        "own" => TextKind::Own,
+        "shared" => TextKind::Shared,
+        "record" => TextKind::Record,
+        "evidence" => TextKind::Evidence,
         other => error::raise(errors::unknown_choice(
             "kind",
             other,

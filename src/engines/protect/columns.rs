@@ -17,19 +17,19 @@ struct Protected {
     name: String,
     owner: pg_sys::Oid,
     service_role: Option<pg_sys::Oid>,
-    maintained: Vec<Column>,
-    immutable: Vec<Column>,
-    server: Vec<Column>,
-    initial: Vec<Column>,
+    maintained: Vec<ProtectedColumn>,
+    immutable: Vec<ProtectedColumn>,
+    server: Vec<ProtectedColumn>,
+    initial: Vec<ProtectedColumn>,
     /// Each with the call that changes it.
-    functions: Vec<(Column, String)>,
+    functions: Vec<(ProtectedColumn, String)>,
     /// The primary key, where it is one column: kept on UPDATE.
-    key: Option<Column>,
+    key: Option<ProtectedColumn>,
     /// Holds the defaults; declared last, so that it is freed last.
     _memory: OwnMemory,
 }
 
-struct Column {
+struct ProtectedColumn {
     name: String,
     stored: Stored,
     is_timestamp: bool,
@@ -77,10 +77,10 @@ impl Protected {
         // An attached partition has no defaults, and before PostgreSQL 17 no partition has the identity of its table.
         let oids = [vec![relation.oid()], lookup::ancestors(relation.oid())].concat();
         let tables = Vec::from_iter(oids.iter().copied().map(catalog::open));
-        let columns = |names: Vec<String>| -> Vec<Column> {
+        let columns = |names: Vec<String>| -> Vec<ProtectedColumn> {
             let names = names.into_iter();
             names
-                .filter_map(|name| Column::of(&tables, name, &memory))
+                .filter_map(|name| ProtectedColumn::of(&tables, name, &memory))
                 .collect()
         };
         Protected {
@@ -95,18 +95,18 @@ impl Protected {
                 .functions
                 .into_iter()
                 .filter_map(|(name, function)| {
-                    Some((Column::of(&tables, name, &memory)?, function))
+                    Some((ProtectedColumn::of(&tables, name, &memory)?, function))
                 })
                 .collect(),
             key: catalog::single_primary_key(relation)
-                .and_then(|name| Column::of(&tables, name, &memory)),
+                .and_then(|name| ProtectedColumn::of(&tables, name, &memory)),
             name,
             _memory: memory,
         }
     }
 
     /// Columns whose value is the database's, for this client.
-    fn kept(&self, is_server: bool) -> impl Iterator<Item = &Column> {
+    fn kept(&self, is_server: bool) -> impl Iterator<Item = &ProtectedColumn> {
         let server = if is_server { &[][..] } else { &self.server };
         self.maintained.iter().chain(server)
     }
@@ -122,7 +122,7 @@ impl Protected {
     }
 
     fn keep_old_values(&self, old: &Row, new: &mut Row, is_server: bool) {
-        let is_changed = |column: &&Column| {
+        let is_changed = |column: &&ProtectedColumn| {
             !is_same(
                 column.stored,
                 old.value(column.stored),
@@ -166,7 +166,8 @@ impl Protected {
     /// Runs after the INSERT: a reset before it would also reset what ON CONFLICT DO UPDATE reads as excluded.
     fn require_defaults(&self, new: &Row) {
         let evaluator = Evaluator::new();
-        let is_reset = |column: &&Column| self.server.iter().any(|reset| reset.name == column.name);
+        let is_reset =
+            |column: &&ProtectedColumn| self.server.iter().any(|reset| reset.name == column.name);
         let functions = self.functions.iter().map(|(column, _)| column);
         let functions = functions.filter(|column| !is_reset(column));
         for column in self.initial.iter().chain(functions) {
@@ -178,12 +179,12 @@ impl Protected {
     }
 }
 
-impl Column {
+impl ProtectedColumn {
     /// Returns `None` for a generated column, which no client can write. The first table is the trigger's.
-    fn of(tables: &[PgRelation], name: String, memory: &OwnMemory) -> Option<Column> {
+    fn of(tables: &[PgRelation], name: String, memory: &OwnMemory) -> Option<ProtectedColumn> {
         let column = catalog::column(&tables[0], &name);
         let base_type = catalog::base_type(column.type_oid);
-        (column.generated == 0).then(|| Column {
+        (column.generated == 0).then(|| ProtectedColumn {
             is_timestamp: [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&base_type),
             default: memory.within(|| ColumnDefault::of(tables, &name)),
             stored: catalog::stored(&column),

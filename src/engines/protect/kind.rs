@@ -1,7 +1,7 @@
 //! Describes the protection of a table.
 
 use super::spec::Protection;
-use crate::attachment::kind::{Engine, Kind};
+use crate::attachment::kind::{Engine, Hooks, Kind};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
@@ -71,3 +71,5 @@ impl Kind for Protection {
         format!("unprotect_columns({})", table.literal())
     }
 }
+
+impl Hooks for Protection {}

@@ -2,7 +2,7 @@
 
 use super::copies::ERASE_LOG;
 use super::spec::{LOGGED, Retention, TRIGGER};
-use crate::attachment::kind::{Engine, Kind, Loss, Shape};
+use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape};
 use crate::attachment::names::Names;
 use crate::attachment::names::parse;
 use crate::attachment::problem::{Check, Level, accepts};
@@ -38,11 +38,6 @@ impl Kind for Retention {
         )]
     }
 
-    fn read_name(&mut self, trigger: &str) {
-        let name = trigger.strip_prefix(TRIGGER).unwrap_or(trigger);
-        name.clone_into(&mut self.name);
-    }
-
     fn names(&mut self, names: &mut Names) {
         names.own_column(&mut self.age_column);
         names.beside(&mut self.log_schema, &mut self.log);
@@ -76,6 +71,13 @@ impl Kind for Retention {
     fn undo(&self, table: &Table) -> String {
         let name = quote_literal(&self.name);
         format!("drop_retention_policy({}, {name})", table.literal())
+    }
+}
+
+impl Hooks for Retention {
+    fn read_name(&mut self, trigger: &str) {
+        let name = trigger.strip_prefix(TRIGGER).unwrap_or(trigger);
+        name.clone_into(&mut self.name);
     }
 
     fn label(&self, _table: &Table) -> Option<String> {

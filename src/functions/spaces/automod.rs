@@ -24,7 +24,7 @@ impl Action {
 }
 
 #[derive(Debug, PartialEq)]
-enum Kind {
+enum AutomodKind {
     /// Refuses more than so many within the seconds that the facts are about.
     RateLimit(u32),
     /// Concerns the first so many.
@@ -35,7 +35,7 @@ enum Kind {
 
 #[derive(Debug, PartialEq)]
 pub struct Rule {
-    kind: Kind,
+    kind: AutomodKind,
     /// NULL means every type of content.
     content: Option<Vec<Content>>,
     pub action: Action,
@@ -103,20 +103,20 @@ pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
     let (kind, action, message) = match (rule_type, own) {
         ("rate_limit", (Some(Count(count)), Some(_), None, None)) => {
             let message = "Too much at once. Try again later.";
-            (Kind::RateLimit(count), Action::Refuse, message)
+            (AutomodKind::RateLimit(count), Action::Refuse, message)
         }
         ("first_post", (count, None, None, None)) => {
             let message = "What a new member writes is looked at first.";
             let count = count.map_or(1, |Count(count)| count);
-            (Kind::FirstPost(count), Action::Hold, message)
+            (AutomodKind::FirstPost(count), Action::Hold, message)
         }
         ("banned_domain", (None, None, Some(Domains(domains)), None)) => {
             let message = "It names a site that is banned here.";
-            (Kind::BannedDomain(domains), Action::Refuse, message)
+            (AutomodKind::BannedDomain(domains), Action::Refuse, message)
         }
         ("trust_score", (None, None, None, Some(Points(minimum)))) => {
             let message = "It is looked at until its author is better known.";
-            (Kind::TrustScore(minimum), Action::Hold, message)
+            (AutomodKind::TrustScore(minimum), Action::Hold, message)
         }
         _ => return Err(format!("$: {FIELDS}")),
     };
@@ -143,10 +143,10 @@ impl Rule {
         let mut contents = self.content.iter().flatten();
         (self.content.is_none() || contents.any(|Content(name)| name == content))
             && match &self.kind {
-                Kind::RateLimit(count) => fact >= f64::from(*count),
-                Kind::FirstPost(count) => fact < f64::from(*count),
-                Kind::TrustScore(minimum) => fact < *minimum,
-                Kind::BannedDomain(domains) => texts.iter().any(|text| names(text, domains)),
+                AutomodKind::RateLimit(count) => fact >= f64::from(*count),
+                AutomodKind::FirstPost(count) => fact < f64::from(*count),
+                AutomodKind::TrustScore(minimum) => fact < *minimum,
+                AutomodKind::BannedDomain(domains) => texts.iter().any(|text| names(text, domains)),
             }
     }
 }

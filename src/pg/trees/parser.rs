@@ -6,7 +6,7 @@ use std::ffi::{CStr, CString};
 
 /// The statement's kind, with the object that it is about.
 #[derive(Debug, PartialEq)]
-pub enum Kind {
+pub enum StatementKind {
     CreateTable {
         table: String,
         /// Empty where the statement gives none.
@@ -36,7 +36,7 @@ pub enum Kind {
 
 pub struct Statement {
     pub text: String,
-    pub kind: Kind,
+    pub kind: StatementKind,
 }
 
 /// Splits `text` into statements. PostgreSQL raises syntax errors itself.
@@ -67,28 +67,28 @@ pub fn split(text: &str) -> Vec<Statement> {
 
 /// # Safety
 /// `node` is a statement of a raw parse tree.
-unsafe fn kind(node: *mut pg_sys::Node) -> Kind {
+unsafe fn kind(node: *mut pg_sys::Node) -> StatementKind {
     // SAFETY: the tag of a node tells its struct, and the parser fills the names that its grammar
     // demands; a name it may leave out is checked for NULL in `text`.
     unsafe {
         match (*node).type_ {
             pg_sys::NodeTag::T_CreateStmt => {
                 let create = node.cast::<pg_sys::CreateStmt>();
-                Kind::CreateTable {
+                StatementKind::CreateTable {
                     table: name((*(*create).relation).relname),
                     schema: name((*(*create).relation).schemaname),
                 }
             }
             pg_sys::NodeTag::T_ViewStmt => {
                 let create = node.cast::<pg_sys::ViewStmt>();
-                Kind::CreateView(name((*(*create).view).relname))
+                StatementKind::CreateView(name((*(*create).view).relname))
             }
             pg_sys::NodeTag::T_CreateFunctionStmt => {
                 let create = node.cast::<pg_sys::CreateFunctionStmt>();
                 let parts = PgList::<pg_sys::Node>::from_pg((*create).funcname);
                 let part = |index: usize| parts.get_ptr(index).unwrap_or(std::ptr::null_mut());
                 let last = parts.len().saturating_sub(1);
-                Kind::CreateFunction {
+                StatementKind::CreateFunction {
                     schema: if last > 0 {
                         string_value(part(0))
                     } else {
@@ -101,7 +101,7 @@ unsafe fn kind(node: *mut pg_sys::Node) -> Kind {
                 let create = node.cast::<pg_sys::CreateTrigStmt>();
                 let table = quote_ident(&name((*(*create).relation).relname));
                 let schema = name((*(*create).relation).schemaname);
-                Kind::CreateTrigger {
+                StatementKind::CreateTrigger {
                     trigger: name((*create).trigname),
                     table: if schema.is_empty() {
                         table
@@ -112,21 +112,21 @@ unsafe fn kind(node: *mut pg_sys::Node) -> Kind {
             }
             pg_sys::NodeTag::T_CreatePolicyStmt => {
                 let create = node.cast::<pg_sys::CreatePolicyStmt>();
-                Kind::CreatePolicy {
+                StatementKind::CreatePolicy {
                     policy: name((*create).policy_name),
                     table: name((*(*create).table).relname),
                 }
             }
             pg_sys::NodeTag::T_IndexStmt => {
                 let create = node.cast::<pg_sys::IndexStmt>();
-                Kind::ChangeTable(name((*(*create).relation).relname))
+                StatementKind::ChangeTable(name((*(*create).relation).relname))
             }
             pg_sys::NodeTag::T_AlterTableStmt => {
                 let alter = node.cast::<pg_sys::AlterTableStmt>();
-                Kind::ChangeTable(name((*(*alter).relation).relname))
+                StatementKind::ChangeTable(name((*(*alter).relation).relname))
             }
-            pg_sys::NodeTag::T_SelectStmt => Kind::Call,
-            _ => Kind::Other,
+            pg_sys::NodeTag::T_SelectStmt => StatementKind::Call,
+            _ => StatementKind::Other,
         }
     }
 }

@@ -15,7 +15,7 @@ const LONGEST_IDENTIFIER: usize = 254;
 
 /// The kind of a text, which decides how much of it may go.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Kind {
+pub enum TextKind {
     /// The person wrote it alone. Every address and international number goes too.
     Own,
     /// Other people may have written parts of it. Only the given identifiers go.
@@ -39,7 +39,7 @@ pub struct Redactor<'a> {
     /// Addresses as URLs write them.
     encoded: Vec<Vec<Token>>,
     numbers: Vec<String>,
-    kind: Kind,
+    kind: TextKind,
     mark: &'a str,
     guard: Guard,
 }
@@ -49,7 +49,7 @@ impl<'a> Redactor<'a> {
     pub fn new(
         names: &[String],
         contacts: &[String],
-        kind: Kind,
+        kind: TextKind,
         mark: &'a str,
         guard: Guard,
     ) -> Self {
@@ -118,12 +118,12 @@ impl<'a> Redactor<'a> {
             (self.guard)(3 * size_of::<Range<usize>>() * (runs.len() + tokens.len()));
             runs.extend(found);
         };
-        if self.kind == Kind::Evidence {
+        if self.kind == TextKind::Evidence {
             let names = self.names.iter().inspect(|_| (self.guard)(0));
             add(names::in_evidence(names, text, tokens));
         } else {
             for name in &self.names {
-                add(name.find(text, tokens, self.kind == Kind::Record));
+                add(name.find(text, tokens, self.kind == TextKind::Record));
             }
         }
         for key in &self.keys {
@@ -141,9 +141,9 @@ impl<'a> Redactor<'a> {
         runs.extend(contacts::numbers(
             tokens,
             &self.numbers,
-            self.kind == Kind::Own,
+            self.kind == TextKind::Own,
         ));
-        if self.kind == Kind::Own {
+        if self.kind == TextKind::Own {
             runs.extend(addresses);
         }
         runs

@@ -1,6 +1,6 @@
 //! Properties of the redactor. Its examples are in the plain SQL tests of the engine `person`.
 
-use super::{Kind, Redactor};
+use super::{Redactor, TextKind};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::{Value, json};
@@ -14,7 +14,7 @@ proptest! {
     fn a_document_is_redacted_as_its_texts_are_and_keeps_its_keys(before in TEXT, name in TEXT, contact in TEXT) {
         let text = format!("{before}{name} {contact}");
         let (names, contacts) = ([name], [contact]);
-        for kind in [Kind::Own, Kind::Shared, Kind::Record, Kind::Evidence] {
+        for kind in [TextKind::Own, TextKind::Shared, TextKind::Record, TextKind::Evidence] {
             let redactor = Redactor::new(&names, &contacts, kind, "…", drop);
             let redacted: Value = serde_json::from_str(&redactor.json(&json!({&text: [&text, -1]}).to_string()))?;
             prop_assert_eq!(redacted, json!({&text: [redactor.text(&text), -1]}));
@@ -23,7 +23,7 @@ proptest! {
 
     #[test]
     fn the_name_goes_and_every_other_byte_stays(before in TEXT, after in TEXT) {
-        let redactor = Redactor::new(&["Zoë Quill".to_owned()], &[], Kind::Shared, "…", drop);
+        let redactor = Redactor::new(&["Zoë Quill".to_owned()], &[], TextKind::Shared, "…", drop);
         prop_assert_eq!(redactor.text(&format!("{before}, ZOE\u{308}\nquill, {after}")), format!("{before}, …, {after}"));
     }
 }

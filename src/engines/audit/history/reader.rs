@@ -6,7 +6,7 @@ use super::statements;
 use super::timeline::{Alias, Timeline};
 use crate::attachment::store;
 use crate::engines::audit::log::note::{self, Identity};
-use crate::engines::audit::log::personal::Kind;
+use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::{HAPPENED_AT, Log, OpenLog, table_name};
 use crate::engines::audit::recording::entry_sql::BULK_IDS;
 use crate::engines::audit::recording::operation::Operation;
@@ -278,9 +278,9 @@ impl Reader {
     fn id(&self, source: Source) -> Option<(String, &'static str)> {
         let name = self.recording.column_of(&[source])?;
         let type_name = match (self.log.kind(name)?, self.key.columns.len()) {
-            (Kind::Text, _) => "text",
-            (Kind::Uuid, 1) => "uuid",
-            (Kind::Integer, 1) => "int8",
+            (ValueFormat::Text, _) => "text",
+            (ValueFormat::Uuid, 1) => "uuid",
+            (ValueFormat::Integer, 1) => "int8",
             _ => return None,
         };
         Some((of_log(name), type_name))
@@ -298,7 +298,8 @@ impl Reader {
 
     fn is_of_table(&self) -> String {
         let column = self.recording.column_of(&[Source::Table]);
-        let Some(column) = column.filter(|name| self.log.kind(name) == Some(Kind::Text)) else {
+        let Some(column) = column.filter(|name| self.log.kind(name) == Some(ValueFormat::Text))
+        else {
             return "true".to_owned();
         };
         let names = Vec::from_iter(

@@ -3,7 +3,7 @@
 use super::image::{self, Image};
 use super::reader::{Change, Reader};
 use super::record::Record;
-use super::timeline::Kind;
+use super::timeline::ChangeKind;
 use super::trail::trail;
 use crate::engines::audit::log::{KeyType, table_name};
 use crate::engines::audit::recording::operation::Operation;
@@ -148,7 +148,7 @@ pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
     let gap = known.and_then(|known| {
         let between = known.min(time)..=known.max(time);
         let mut breaks = reader.timeline.breaks.iter();
-        breaks.find(|one| one.kind == Kind::Gap && between.contains(&one.at))
+        breaks.find(|one| one.kind == ChangeKind::Gap && between.contains(&one.at))
     });
     if let Some(gap) = gap {
         error::audit::doubtful_past(&table(), &gap.reason()).report(PgLogLevel::WARNING);

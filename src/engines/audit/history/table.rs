@@ -5,7 +5,7 @@
 
 use super::image::{self, Image};
 use super::reader::{Change, Reader};
-use super::timeline::Kind;
+use super::timeline::ChangeKind;
 use super::{replay, statements};
 use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS, table_name};
 use crate::engines::audit::recording::operation::Operation;
@@ -225,7 +225,7 @@ fn obstacle(reader: &Reader, at: TimestampWithTimeZone) -> Option<String> {
     let has_started = at.into_inner() >= crate::pg::transaction::start()
         || breaks
             .iter()
-            .any(|one| matches!(one.kind, Kind::Start | Kind::Cut))
+            .any(|one| matches!(one.kind, ChangeKind::Start | ChangeKind::Cut))
         || has_earlier();
     (!has_started).then(|| "the first entry of its recording is later".to_owned())
 }

@@ -15,7 +15,7 @@ pub struct Alias {
 }
 
 #[derive(Clone, Copy, PartialEq)]
-pub enum Kind {
+pub enum ChangeKind {
     Start,
     /// Rows may have changed without entries.
     Gap,
@@ -27,7 +27,7 @@ pub enum Kind {
 /// An event across which the past cannot be read.
 pub struct Break {
     pub at: i64,
-    pub kind: Kind,
+    pub kind: ChangeKind,
     what: String,
 }
 
@@ -49,7 +49,7 @@ pub struct Timeline {
 impl Timeline {
     /// Returns the cut that reaches furthest. Of the entries before its time, any may be gone.
     pub fn last_cut(&self) -> Option<&Break> {
-        let cuts = self.breaks.iter().filter(|one| one.kind == Kind::Cut);
+        let cuts = self.breaks.iter().filter(|one| one.kind == ChangeKind::Cut);
         cuts.max_by_key(|cut| cut.at)
     }
 
@@ -84,31 +84,41 @@ impl Timeline {
                         identity: partition,
                         until: note.at,
                     });
-                    (note.at, Kind::Gap, what)
+                    (note.at, ChangeKind::Gap, what)
                 }
-                Event::RecordingStarted { table } if is_own(&table) => {
-                    (note.at, Kind::Start, "the recording started".to_owned())
-                }
+                Event::RecordingStarted { table } if is_own(&table) => (
+                    note.at,
+                    ChangeKind::Start,
+                    "the recording started".to_owned(),
+                ),
                 Event::RecordingStopped { table, mapping } if is_own(&table) => {
                     timeline.left.get_or_insert(mapping);
-                    (note.at, Kind::Gap, "the recording was stopped".to_owned())
+                    (
+                        note.at,
+                        ChangeKind::Gap,
+                        "the recording was stopped".to_owned(),
+                    )
                 }
-                Event::TableTruncated { table } if is_own(&table) => {
-                    (note.at, Kind::Gap, "the table was truncated".to_owned())
-                }
+                Event::TableTruncated { table } if is_own(&table) => (
+                    note.at,
+                    ChangeKind::Gap,
+                    "the table was truncated".to_owned(),
+                ),
                 Event::Gap {
                     table,
                     cause,
                     detail,
                 } if is_own(&table) => match cause {
                     Cause::ColumnsChanged | Cause::PartitionAttached => {
-                        (note.at, Kind::Border, detail)
+                        (note.at, ChangeKind::Border, detail)
                     }
-                    _ => (note.at, Kind::Gap, detail),
+                    _ => (note.at, ChangeKind::Gap, detail),
                 },
-                Event::Cut { before, .. } => {
-                    (before, Kind::Cut, "the cut part of the log ends".to_owned())
-                }
+                Event::Cut { before, .. } => (
+                    before,
+                    ChangeKind::Cut,
+                    "the cut part of the log ends".to_owned(),
+                ),
                 _ => continue,
             };
             timeline.breaks.push(Break { at, kind, what });

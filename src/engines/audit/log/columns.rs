@@ -1,6 +1,6 @@
 //! Describes the columns of a log as they are sealed.
 
-use super::personal::{Column, Kind};
+use super::personal::{PersonalColumn, ValueFormat};
 use crate::pg::catalog::lookup::is_builtin;
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::rows::sent_rows::Sending;
@@ -50,7 +50,7 @@ WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated
 ORDER BY a.attname::text COLLATE \"C\"";
 
 /// Returns the columns in the order of their names.
-pub fn of(table: Oid) -> Vec<(Column, Bytes)> {
+pub fn of(table: Oid) -> Vec<(PersonalColumn, Bytes)> {
     let rows = catalog::rows(COLUMNS, &[table.into()], |row| {
         let type_oid = row.required(2)?;
         let bytes = match catalog::base_type(type_oid) {
@@ -62,15 +62,15 @@ pub fn of(table: Oid) -> Vec<(Column, Bytes)> {
     });
     let described = |(name, type_oid, number, bytes)| {
         let kind = match type_oid {
-            pg_sys::UUIDOID => Kind::Uuid,
-            pg_sys::TEXTOID | pg_sys::VARCHAROID => Kind::Text,
-            pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => Kind::Integer,
-            pg_sys::JSONBOID => Kind::Document(1),
-            pg_sys::JSONOID => Kind::Document(0),
-            _ => Kind::Other,
+            pg_sys::UUIDOID => ValueFormat::Uuid,
+            pg_sys::TEXTOID | pg_sys::VARCHAROID => ValueFormat::Text,
+            pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => ValueFormat::Integer,
+            pg_sys::JSONBOID => ValueFormat::Document(1),
+            pg_sys::JSONOID => ValueFormat::Document(0),
+            _ => ValueFormat::Other,
         };
         (
-            Column {
+            PersonalColumn {
                 name,
                 number,
                 type_name: sealed_type(type_oid),

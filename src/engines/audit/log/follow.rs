@@ -1,7 +1,7 @@
 //! Follows DDL on a log: seals what has changed, or refuses a change that would alter entries.
 
 use super::note::{Event, Fill};
-use super::personal::Column;
+use super::personal::PersonalColumn;
 use super::scope::Scope;
 use super::shape::constant_defaults;
 use super::{KeyType, Log, create, entries, seal, seal_shape};
@@ -23,7 +23,7 @@ struct Description {
     name: String,
     key: String,
     key_type: KeyType,
-    columns: Vec<Column>,
+    columns: Vec<PersonalColumn>,
     /// Facts on which the bytes of the entries depend. The entries are compared again if one no longer holds.
     storage: BTreeSet<String>,
     /// The columns that each INSERT must fill, and those that take no NULL.
@@ -165,8 +165,8 @@ fn follow_log(log: &Log, before: &Description) {
     }
 }
 
-fn follow_columns(log: &Log, before: &[Column], may_differ: bool) {
-    if let Some(Column {
+fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
+    if let Some(PersonalColumn {
         name, type_name, ..
     }) = before
         .iter()

@@ -4,7 +4,7 @@ use super::find::PROTECT;
 use super::follow;
 use super::options::OPTIONS;
 use super::protection::CHANGES;
-use crate::attachment::kind::{Engine, Kind, Shape};
+use crate::attachment::kind::{Engine, Hooks, Kind, Shape};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
@@ -76,7 +76,9 @@ impl Kind for AuditLog {
     fn undo(&self, table: &Table) -> String {
         format!("drop_audit_log({})", table.literal())
     }
+}
 
+impl Hooks for AuditLog {
     fn side_tables(&self) -> &[String] {
         &self.side_tables
     }

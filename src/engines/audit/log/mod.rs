@@ -51,7 +51,7 @@ use crate::pg::utf8;
 use crate::text::holes;
 use columns::Bytes;
 use hash::{Hash, typed};
-use personal::{Column, Erasable, Kind, Secret, Values};
+use personal::{Erasable, PersonalColumn, Secret, ValueFormat, Values};
 use pgrx::pg_sys::{Oid, TEXTOID};
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
@@ -74,7 +74,7 @@ pub struct Log {
     /// The option `lanes`.
     pub lanes: u8,
     /// In the order of their names, in which they are hashed.
-    pub columns: Vec<Column>,
+    pub columns: Vec<PersonalColumn>,
     types: Hash,
     /// New digests cover the types. They do once the extension's SQL can seal a change of the shape.
     pub is_typed: bool,
@@ -342,7 +342,7 @@ impl Log {
         self.columns.iter().position(|column| column.name == name)
     }
 
-    pub fn kind(&self, name: &str) -> Option<Kind> {
+    pub fn kind(&self, name: &str) -> Option<ValueFormat> {
         Some(self.columns[self.place(name)?].kind)
     }
 
@@ -383,8 +383,8 @@ impl Log {
 
     pub fn key_type(&self) -> KeyType {
         match self.kind(&self.spec.key) {
-            Some(Kind::Uuid) => KeyType::Uuid,
-            Some(Kind::Text) => KeyType::Text,
+            Some(ValueFormat::Uuid) => KeyType::Uuid,
+            Some(ValueFormat::Text) => KeyType::Text,
             _ => KeyType::Integer,
         }
     }

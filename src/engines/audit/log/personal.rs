@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, HashSet};
 
 /// The format of a column's bytes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum ValueFormat {
     Uuid,
     Text,
     Integer,
@@ -27,17 +27,17 @@ pub enum Kind {
 }
 
 #[derive(Clone, PartialEq)]
-pub struct Column {
+pub struct PersonalColumn {
     pub name: String,
     pub number: i16,
     /// The type as it is sealed. Types whose values have the same bytes and meaning share a name.
     pub type_name: String,
-    pub kind: Kind,
+    pub kind: ValueFormat,
 }
 
-impl Column {
+impl PersonalColumn {
     /// Checks whether both are one column of the table, and are sealed alike.
-    pub fn is_like(&self, other: &Column) -> bool {
+    pub fn is_like(&self, other: &PersonalColumn) -> bool {
         (self.number, &self.name, &self.type_name) == (other.number, &other.name, &other.type_name)
     }
 
@@ -47,15 +47,18 @@ impl Column {
     }
 
     pub fn is_id(&self) -> bool {
-        matches!(self.kind, Kind::Uuid | Kind::Integer | Kind::Text)
+        matches!(
+            self.kind,
+            ValueFormat::Uuid | ValueFormat::Integer | ValueFormat::Text
+        )
     }
 
     /// Returns the text of a value that can be an id.
     pub fn id(&self, value: Option<&[u8]>) -> Option<String> {
         match self.kind {
-            Kind::Uuid => Some(uuid::Uuid::from_slice(value?).ok()?.to_string()),
-            Kind::Integer => Some(i64::from_be_bytes(value?.try_into().ok()?).to_string()),
-            Kind::Text => Some(String::from_utf8_lossy(value?).into_owned()),
+            ValueFormat::Uuid => Some(uuid::Uuid::from_slice(value?).ok()?.to_string()),
+            ValueFormat::Integer => Some(i64::from_be_bytes(value?.try_into().ok()?).to_string()),
+            ValueFormat::Text => Some(String::from_utf8_lossy(value?).into_owned()),
             _ => None,
         }
     }
@@ -160,7 +163,7 @@ impl Secret {
 }
 
 /// Finds the erasable values of an entry. If a column has several secrets as a whole, the first one is hashed.
-pub fn secrets(columns: &[Column], values: &Values, erasable: &Erasable) -> Vec<Secret> {
+pub fn secrets(columns: &[PersonalColumn], values: &Values, erasable: &Erasable) -> Vec<Secret> {
     let mut secrets = personal_secrets(columns, values, &erasable.personal);
     let all = || columns.iter().zip(values);
     let keys = all().filter(|(column, _)| erasable.record_keys.contains(&column.name));
@@ -173,7 +176,11 @@ pub fn secrets(columns: &[Column], values: &Values, erasable: &Erasable) -> Vec<
     secrets
 }
 
-fn personal_secrets(columns: &[Column], values: &Values, erasable: &[String]) -> Vec<Secret> {
+fn personal_secrets(
+    columns: &[PersonalColumn],
+    values: &Values,
+    erasable: &[String],
+) -> Vec<Secret> {
     let mut secrets: Vec<Secret> = Vec::new();
     let mut owner = None;
     // The document whose keys tell its owner.
@@ -188,12 +195,12 @@ fn personal_secrets(columns: &[Column], values: &Values, erasable: &[String]) ->
             },
             _ => continue,
         };
-        let Column { name, kind, .. } = &columns[place];
+        let PersonalColumn { name, kind, .. } = &columns[place];
         let value = values[place].as_deref();
         // A text or a number names a person only where the list begins with it.
         match kind {
-            Kind::Uuid => owner = columns[place].id(value),
-            Kind::Text | Kind::Integer if number == 0 => {
+            ValueFormat::Uuid => owner = columns[place].id(value),
+            ValueFormat::Text | ValueFormat::Integer if number == 0 => {
                 owner = columns[place].id(value).map(|id| person(&id))
             }
             _ => (),
@@ -201,7 +208,7 @@ fn personal_secrets(columns: &[Column], values: &Values, erasable: &[String]) ->
         let Some(value) = value else {
             continue;
         };
-        if let Kind::Document(start) = kind {
+        if let ValueFormat::Document(start) = kind {
             let text = String::from_utf8_lossy(&value[*start..]);
             let mut ids: Vec<Uuid> = ids(&text, key).map(|(_, id)| id).collect();
             ids.sort_unstable_by_key(|id| *id.as_bytes());
@@ -228,7 +235,7 @@ fn personal_secrets(columns: &[Column], values: &Values, erasable: &[String]) ->
 }
 
 /// Returns the hash of the names and types of the columns, without those at the places `absent`.
-pub fn types(columns: &[Column], absent: &[usize]) -> Hash {
+pub fn types(columns: &[PersonalColumn], absent: &[usize]) -> Hash {
     let present = columns
         .iter()
         .enumerate()
@@ -239,7 +246,12 @@ pub fn types(columns: &[Column], absent: &[usize]) -> Hash {
 }
 
 /// Returns the hash of an entry's values. `absent` are the places of the columns that the log did not have yet.
-pub fn digest(columns: &[Column], values: &Values, secrets: &[Secret], absent: &[usize]) -> Hash {
+pub fn digest(
+    columns: &[PersonalColumn],
+    values: &Values,
+    secrets: &[Secret],
+    absent: &[usize],
+) -> Hash {
     let mut parts: Vec<(&[u8], [u8; 1], Cow<[u8]>)> = Vec::with_capacity(columns.len());
     for place in (0..columns.len()).filter(|place| !absent.contains(place)) {
         let column = &columns[place];
@@ -268,7 +280,7 @@ pub fn digest(columns: &[Column], values: &Values, secrets: &[Secret], absent: &
 
 /// Erases what belongs to `person`. Returns the new text of each column that changes.
 pub fn erase(
-    columns: &[Column],
+    columns: &[PersonalColumn],
     values: &Values,
     secrets: &mut [Secret],
     person: &str,
@@ -294,7 +306,7 @@ pub fn erase(
             let value = column
                 .and_then(|column| Some((&columns[column], values.get_mut(column)?.as_mut()?)));
             let commitment = value.map(|(column, value)| match column.kind {
-                Kind::Document(start) if inside => {
+                ValueFormat::Document(start) if inside => {
                     *value = hide(start, value, &secret).into();
                     let text = String::from_utf8_lossy(&value[start..]).into_owned();
                     changes.insert(secret.column.clone(), Some(text));
@@ -317,8 +329,8 @@ pub fn erase(
 }
 
 /// Puts pseudonyms in the place of the ids that are secrets inside the column.
-fn hide_ids<'a>(column: &Column, value: &'a [u8], secrets: &[Secret]) -> Cow<'a, [u8]> {
-    let Kind::Document(start) = column.kind else {
+fn hide_ids<'a>(column: &PersonalColumn, value: &'a [u8], secrets: &[Secret]) -> Cow<'a, [u8]> {
+    let ValueFormat::Document(start) = column.kind else {
         return value.into();
     };
     secrets

@@ -2,14 +2,14 @@
 //! for each changed row.
 
 use super::entry_sql::{Entries, arguments};
-use super::images::{Column, LARGE, Variant};
+use super::images::{ImageColumn, LARGE, Variant};
 use super::mapping;
 use super::operation::Operation;
 use super::unfit_json::{self, Probe};
 use crate::attachment::argument;
 use crate::engines::audit::log::append::DirectEntry;
 use crate::engines::audit::log::note::{Event, Identity};
-use crate::engines::audit::log::personal::{Erasable, Kind};
+use crate::engines::audit::log::personal::{Erasable, ValueFormat};
 use crate::engines::audit::log::{DATE_SETTINGS, Log, TEXT_SETTINGS, key_sequence, seal};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
@@ -192,7 +192,7 @@ impl Recorder {
         key_sequence::advance_unused(&log);
         let people = People::of(table, &recording, &log);
         let entries = Entries::new(table, &recording, &people.owners, &log, operation);
-        let stored = |column: &Column| catalog::stored(&catalog::column(table, &column.name));
+        let stored = |column: &ImageColumn| catalog::stored(&catalog::column(table, &column.name));
         let columns = Vec::from_iter(entries.columns.iter().map(stored));
         let shared = arguments(false, None).map(|argument| argument.oid());
         let of_row = (0..images_of_row(operation))
@@ -317,7 +317,7 @@ fn personal(recording: &Recording, people: &People, log: &Log) -> Vec<String> {
     // An actor that is no uuid names a person only at the start of the list.
     let actor = recording
         .column_of(&[Source::User])
-        .filter(|actor| log.kind(actor) != Some(Kind::Uuid));
+        .filter(|actor| log.kind(actor) != Some(ValueFormat::Uuid));
     if let Some(place) = personal.iter().position(|column| Some(column) == actor) {
         personal.rotate_left(place);
     }

@@ -1,6 +1,6 @@
 //! Builds the INSERT that writes audit entries from a statement's transition tables, `old_rows` and `new_rows`.
 
-use super::images::{self, Column, Variant, images, row_of_arguments};
+use super::images::{self, ImageColumn, Variant, images, row_of_arguments};
 use super::mapping::{self, Field};
 use super::operation::Operation;
 use crate::engines::audit::log::Log;
@@ -32,7 +32,7 @@ pub struct Entries {
     operation: Operation,
     table: Identity,
     /// The recorded columns of the table.
-    pub columns: Vec<Column>,
+    pub columns: Vec<ImageColumn>,
     /// The columns that identify the people to whom the row belongs.
     owners: Vec<String>,
     is_erasable: bool,
@@ -134,7 +134,7 @@ impl Entries {
     /// Returns the query for the size of the largest image, roughly.
     pub fn largest_image(&self) -> String {
         let variable = self.columns.iter().filter(|column| column.is_variable);
-        let sizes = variable.map(|Column { quoted, .. }| {
+        let sizes = variable.map(|ImageColumn { quoted, .. }| {
             format!(
                 " + coalesce(CASE WHEN pg_column_compression(r.{quoted}) IS NULL THEN pg_column_size(r.{quoted})
                                   ELSE octet_length(r.{quoted}::text) END, 0)"
@@ -270,7 +270,7 @@ impl Entries {
             _ => return NULL.to_owned(),
         };
         let may_be_long =
-            |column: &Column| column.is_variable && self.table.key.contains(&column.name);
+            |column: &ImageColumn| column.is_variable && self.table.key.contains(&column.name);
         let mut limits = Vec::new();
         if field.is_text && field.is_indexed {
             limits.push(format!("octet_length(({key})::text) > {LONG_KEY}"));

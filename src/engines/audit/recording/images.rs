@@ -38,7 +38,7 @@ SELECT a.attname::text, CASE
 FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
 WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY octet_length(a.attname), a.attname";
 
-pub struct Column {
+pub struct ImageColumn {
     pub name: String,
     pub quoted: String,
     /// SQL over row `r` for the value's size, unless the type limits it, and for the bytes to hash.
@@ -50,7 +50,7 @@ pub struct Column {
     pub json_type: Option<String>,
 }
 
-impl Column {
+impl ImageColumn {
     /// Returns SQL that checks whether the value of row `r` is recorded as its hash.
     pub fn is_large(&self) -> String {
         format!("{} > {LARGE}", self.size.as_deref().unwrap_or("0"))
@@ -58,10 +58,10 @@ impl Column {
 }
 
 /// Returns the recorded columns of the table.
-pub fn columns(table: Oid, recording: &Recording) -> Vec<Column> {
+pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
     let mut columns = catalog::rows(COLUMNS, &[table.into()], |row| {
         let name: String = row.required(1)?;
-        Ok(Column {
+        Ok(ImageColumn {
             quoted: quote_ident(&name),
             name,
             size: row.get(2)?,
@@ -76,10 +76,15 @@ pub fn columns(table: Oid, recording: &Recording) -> Vec<Column> {
 }
 
 /// Returns a subquery that adds an image to each row of a transition table.
-pub fn images(transition_table: &str, columns: &[Column], place: &str, variant: Variant) -> String {
+pub fn images(
+    transition_table: &str,
+    columns: &[ImageColumn],
+    place: &str,
+    variant: Variant,
+) -> String {
     let whole = Vec::from_iter(columns.iter().map(|column| format!("r.{}", column.quoted)));
     let short = columns.iter().map(|column| {
-        let Column { quoted, bytes, .. } = column;
+        let ImageColumn { quoted, bytes, .. } = column;
         if column.size.is_none() {
             return format!("r.{quoted}");
         }
@@ -114,7 +119,7 @@ pub fn images(transition_table: &str, columns: &[Column], place: &str, variant: 
 }
 
 /// Returns a subquery for one row and its image. The row's values are the arguments from number `first` on.
-pub fn row_of_arguments(columns: &[Column], first: usize) -> String {
+pub fn row_of_arguments(columns: &[ImageColumn], first: usize) -> String {
     let values = (first..).zip(columns);
     let values = values.map(|(number, column)| format!("${number} AS {}", column.quoted));
     let row = Vec::from_iter(values).join(", ");
@@ -122,6 +127,6 @@ pub fn row_of_arguments(columns: &[Column], first: usize) -> String {
 }
 
 /// Returns a subquery with the image of each row of a table, as an entry would have it.
-pub fn of_table(table: &str, columns: &[Column]) -> String {
+pub fn of_table(table: &str, columns: &[ImageColumn]) -> String {
     images(table, columns, "1", Variant::default())
 }

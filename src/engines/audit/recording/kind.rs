@@ -1,7 +1,7 @@
 //! Describes a recording.
 
 use super::{follow, gap, mapping};
-use crate::attachment::kind::{Engine, Kind, Loss, Step, Unseen};
+use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, are_comparable};
 use crate::attachment::table::Table;
@@ -94,7 +94,9 @@ impl Kind for Recording {
     fn undo(&self, table: &Table) -> String {
         format!("stop_audit_changes({})", table.literal())
     }
+}
 
+impl Hooks for Recording {
     fn label(&self, table: &Table) -> Option<String> {
         Some(table.beside(&self.schema, &self.log).to_string())
     }

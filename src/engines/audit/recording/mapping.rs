@@ -3,7 +3,7 @@
 use super::operation::Operation;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::Identity;
-use crate::engines::audit::log::personal::Kind;
+use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::error;
@@ -366,7 +366,12 @@ fn check_erasable(log: &Log, recording: &Recording, key: &[String]) {
     let kind = recording
         .column_of(&[Source::Key])
         .and_then(|column| log.kind(column));
-    if key.is_empty() || !matches!(kind, Some(Kind::Uuid | Kind::Text | Kind::Integer)) {
+    if key.is_empty()
+        || !matches!(
+            kind,
+            Some(ValueFormat::Uuid | ValueFormat::Text | ValueFormat::Integer)
+        )
+    {
         refuse("no column records the primary key of the row");
     }
     for (column, source) in &recording.mapping {
