@@ -38,6 +38,9 @@ pub struct Recording {
     /// `erase_audit_record` can erase the entries of one row.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub erasable: bool,
+    /// The option `record` is `changes`: the images of an UPDATE that keeps the key hold the key and the changed columns.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub changes_only: bool,
 }
 
 impl Recording {

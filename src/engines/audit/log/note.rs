@@ -62,11 +62,6 @@ pub enum Event {
         #[serde(default)]
         mapping: Option<Mapping>,
     },
-    /// The option `record` was changed. From here on, the entry of an UPDATE holds its `changes`, or else whole rows.
-    RecordSwitched {
-        table: Identity,
-        changes: bool,
-    },
     /// The entries do not show all that happened to the table.
     Gap {
         table: Identity,

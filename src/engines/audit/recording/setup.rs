@@ -77,6 +77,7 @@ pub fn attach(
         exclude,
         absent: Vec::new(),
         erasable: erasable.unwrap_or(before.as_ref().is_some_and(|before| before.erasable)),
+        changes_only: before.as_ref().is_some_and(|before| before.changes_only),
     };
     let kept = before
         .as_ref()
