@@ -8,10 +8,11 @@ TEST ?=
 DUMP ?=
 KEEP ?=
 CHECK ?=
+SINCE ?= HEAD
 ROUNDS ?= 50
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo app screenshots clients test faults types docs upgrade install package bench clean
+.PHONY: help setup demo app screenshots clients check test faults types docs upgrade install package bench clean
 
 help: ## list these targets
 	@grep -hE '^[a-z]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -32,6 +33,9 @@ screenshots: setup ## click through the web application in headless Chromium, an
 clients: setup ## play one story with each client of examples/clients, through PgBouncer
 	@scripts/clients $(PG)
 
+check: setup ## run format, clippy and the tests of the folders that changed; SINCE=commit counts from there
+	@scripts/check $(PG) $(SINCE)
+
 test: setup ## run every test; TEST=name runs those whose name contains it
 	@scripts/test $(PG) $(TEST)
 
@@ -44,8 +48,8 @@ types: setup ## write types/database.ts from a database and check it; CHECK=1 on
 docs: setup ## write docs/reference from the catalogue of a database; CHECK=1 only compares
 	@scripts/docs $(PG) $(if $(CHECK),--check)
 
-upgrade: setup ## write the script of ALTER EXTENSION UPDATE from each stored release
-	@scripts/write-upgrades $(PG)
+upgrade: setup ## write the script of ALTER EXTENSION UPDATE from the last release; CHECK=1 only compares
+	@scripts/write-upgrades $(PG) $(if $(CHECK),--check)
 
 install: setup ## install a release build into the PostgreSQL of PG_CONFIG=/path/pg_config
 	@scripts/install $(PG_CONFIG)

@@ -1,15 +1,11 @@
 //! The tests, a folder per engine, module and concern. A `#[pg_test]` runs inside a backend, in a transaction that is
-//! rolled back. A `#[test]` connects to a throwaway cluster. Files in a folder `cases` are plain SQL tests.
+//! rolled back. `client.rs` lists the tests that connect to a throwaway cluster. Files in a folder `cases` are plain SQL tests.
 
 mod clients;
 mod engines;
 mod modules;
 mod operations;
-#[cfg(test)]
-mod releases;
 mod security;
-#[cfg(test)]
-mod sql_cases;
 mod support;
 
 #[pgrx::pg_schema]
@@ -22,7 +18,6 @@ mod tests {
         crate::pg::heap::bytes_in_use() as i64
     }
 
-    /// `support::cluster` runs this one first: pgrx installs the library before its first test.
     #[pg_test]
     fn the_library_is_installed() {
         let loaded = Spi::get_one::<bool>(

@@ -1,4 +1,4 @@
-//! A test for each file in a folder `cases`, written by `scripts/build.rs`. `scripts/test-sql` describes the files.
+//! A test for each file in a folder `cases`, written by `build.rs`. `scripts/test-sql` describes the files.
 
 use crate::claims::support::cluster::{Cluster, Database};
 use crate::claims::support::stored::not_updated;
@@ -22,7 +22,7 @@ fn run_in(database: &Database, file: &str) {
 }
 
 fn run(path: &str) {
-    let file = format!("{}/{path}", env!("CARGO_MANIFEST_DIR"));
+    let file = format!("{}/{path}", env!("CHECKOUT"));
     let case = std::fs::read_to_string(&file).expect(path);
     run_in(&database_of(&case), &file);
 }

@@ -1,110 +1,19 @@
 //! Builds the crate again when a file is added to `sql/`, which `include_dir!` does not notice by itself.
-//! Tells the tests which optional things this machine has; a test that lacks one is reported as ignored.
-//! Writes a named test for each SQL case, each page of the manual, and each page of a stored release's manual.
-
-use std::path::{Path, PathBuf};
-
-const STORED_MANUALS: &str = "pgrx-tests/releases/manual";
 
 fn main() {
-    println!("cargo::rerun-if-changed=sql");
-    println!("cargo::rustc-check-cfg=cfg(has, values(any()))");
+    println!("cargo::rerun-if-changed=scripts/build.rs");
+    if std::env::var_os("CARGO_FEATURE_EXTERNAL_SQL").is_none() {
+        println!("cargo::rerun-if-changed=sql");
+    }
     if std::env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system != "macos") {
         // The linker would drop the section in which pgrx describes the functions.
         println!("cargo::rustc-link-arg-cdylib=-Wl,--no-gc-sections");
     }
     if std::env::var_os("CARGO_FEATURE_PG_TEST").is_some() {
-        // `scripts/test` passes a checksum of the files' names, so that an edited case or page needs no build.
-        println!("cargo::rerun-if-env-changed=COMMUNITY_CORE_TEST_FILES");
-        if std::env::var_os("COMMUNITY_CORE_TEST_FILES").is_none() {
-            println!("cargo::rerun-if-changed=pgrx-tests");
-            println!("cargo::rerun-if-changed=docs");
-        }
-        println!("cargo::rerun-if-env-changed=COMMUNITY_CORE_HAS");
-        let things = std::env::var("COMMUNITY_CORE_HAS").unwrap_or_default();
-        for thing in things.split_whitespace() {
-            println!("cargo::rustc-cfg=has=\"{thing}\"");
-        }
-    }
-    let out = PathBuf::from(std::env::var_os("OUT_DIR").expect("cargo sets OUT_DIR"));
-    for (file, tests) in [
-        ("sql_cases.rs", sql_cases(Path::new("pgrx-tests"))),
-        ("pages.rs", pages()),
-        ("stored_pages.rs", stored_pages()),
-    ] {
-        std::fs::write(out.join(file), tests).expect(file);
+        declare_optional_things();
+    } else {
+        println!("cargo::rustc-check-cfg=cfg(has, values(any()))");
     }
 }
 
-/// Returns a test for each file in a folder `cases`, in modules that are named after the folders above.
-fn sql_cases(folder: &Path) -> String {
-    let inner = entries(folder).filter(|path| path.is_dir());
-    let tests = inner.map(|path| match stem(&path) {
-        "cases" => test_per_file(&path, "sql"),
-        name => module(name, &sql_cases(&path)),
-    });
-    tests.collect()
-}
-
-fn pages() -> String {
-    test("readme", &["README.md"])
-        + &test_per_file(Path::new("docs"), "md")
-        + &module("details", &test_per_file(Path::new("docs/details"), "md"))
-}
-
-/// A stored manual is one file, in which a line `# Page <path>` begins each page.
-fn stored_pages() -> String {
-    let manuals = entries(Path::new(STORED_MANUALS)).filter(|path| path.is_file());
-    let tests = manuals.map(|manual| {
-        let version = stem(&manual);
-        let text = std::fs::read_to_string(&manual).expect(version);
-        let pages = text.lines().filter_map(|line| line.strip_prefix("# Page "));
-        let tests = pages.map(|page| {
-            let name = page.trim_start_matches("docs/").trim_end_matches(".md");
-            test(name, &[version, page])
-        });
-        module(&format!("v{version}"), &tests.collect::<String>())
-    });
-    tests.collect()
-}
-
-fn test_per_file(folder: &Path, extension: &str) -> String {
-    entries(folder)
-        .filter(|path| path.extension().is_some_and(|found| found == extension))
-        .map(|path| test(stem(&path), &[&path.to_string_lossy()]))
-        .collect()
-}
-
-/// The module that includes the tests defines their function `run`.
-fn test(name: &str, arguments: &[&str]) -> String {
-    let arguments: Vec<_> = arguments.iter().map(|text| format!("{text:?}")).collect();
-    let (name, arguments) = (identifier(name), arguments.join(", "));
-    format!("#[test]\nfn {name}() {{ self::run({arguments}); }}\n")
-}
-
-fn module(name: &str, tests: &str) -> String {
-    if tests.is_empty() {
-        return String::new();
-    }
-    format!("mod {} {{\nuse super::run;\n{tests}}}\n", identifier(name))
-}
-
-fn identifier(name: &str) -> String {
-    let name = name.replace(|letter: char| !letter.is_ascii_alphanumeric(), "_");
-    let starts_with_digit = name.starts_with(|letter: char| letter.is_ascii_digit());
-    let prefix = if starts_with_digit { "_" } else { "r#" };
-    format!("{prefix}{}", name.to_ascii_lowercase())
-}
-
-fn stem(path: &Path) -> &str {
-    let stem = path.file_stem().and_then(|stem| stem.to_str());
-    stem.expect("a file name in UTF-8")
-}
-
-/// Returns a folder's entries in order, and none if it is missing: a source package needs neither tests nor pages.
-fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    let mut paths: Vec<_> = entries.map(|entry| entry.path()).collect();
-    paths.sort();
-    paths.into_iter()
-}
+include!("optional_things.rs");

@@ -1,11 +1,15 @@
 //! Reads the files of `sql/`, which are part of the library. A debug build prefers files in the folders that
-//! COMMUNITY_CORE_SQL lists, so that a new or edited file needs no new build.
+//! COMMUNITY_CORE_SQL lists, so that a new or edited file needs no new build. With the feature `external_sql`, the library
+//! has no files of its own, and reads the folder `community_core_sql` beside the server's program.
 
-use include_dir::{Dir, DirEntry, include_dir};
+use include_dir::{Dir, DirEntry};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-static BUILT: Dir = include_dir!("$CARGO_MANIFEST_DIR/sql");
+#[cfg(not(feature = "external_sql"))]
+static BUILT: Dir = include_dir::include_dir!("$CARGO_MANIFEST_DIR/sql");
+#[cfg(feature = "external_sql")]
+static BUILT: Dir = Dir::new("", &[]);
 
 /// Texts by their paths below `sql/`.
 type Files = BTreeMap<PathBuf, String>;
@@ -41,7 +45,12 @@ pub fn subfolders(folder: &str) -> BTreeSet<String> {
 fn read(folder: &str) -> Files {
     let mut files = Files::new();
     let roots = std::env::var_os("COMMUNITY_CORE_SQL").filter(|_| cfg!(debug_assertions));
-    let roots: Vec<_> = roots.iter().flat_map(std::env::split_paths).collect();
+    let mut roots: Vec<_> = roots.iter().flat_map(std::env::split_paths).collect();
+    if cfg!(feature = "external_sql") {
+        roots.extend(
+            std::env::current_exe().map(|server| server.with_file_name("community_core_sql")),
+        );
+    }
     // A checkout replaces the built files, so that a file can be deleted.
     let has_checkout = roots.iter().any(|root| root.join("extension").is_dir());
     let built = if folder.is_empty() {

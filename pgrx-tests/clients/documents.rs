@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 const QUOTED: [&str; 3] = ["python", "rust", "ts"];
 
 fn pages() -> Vec<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = Path::new(env!("CHECKOUT"));
     let folders = ["docs", "docs/details"].map(|folder| std::fs::read_dir(root.join(folder)));
     let mut pages: Vec<PathBuf> = (folders.into_iter().flatten().flatten())
         .map(|entry| entry.expect("an entry").path())
@@ -19,14 +19,14 @@ fn pages() -> Vec<PathBuf> {
     pages
 }
 
-/// A test for each page, written by `scripts/build.rs`.
+/// A test for each page, written by `pgrx-tests/build.rs`.
 mod every_page_prints_what_it_says {
     use super::{Path, blocks, run_blocks};
 
     include!(concat!(env!("OUT_DIR"), "/pages.rs"));
 
     fn run(page: &str) {
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(page);
+        let file = Path::new(env!("CHECKOUT")).join(page);
         let text = std::fs::read_to_string(file).expect(page);
         let wrong = run_blocks(page, &blocks(&text));
         assert!(wrong.is_empty(), "\n{wrong}");
@@ -44,7 +44,7 @@ fn a_wrong_output_and_a_failing_block_are_reported() {
 /// The workflows of a module, `examples/<module>/*.sql`, are scripts to copy: each runs on a new database.
 #[test]
 fn every_workflow_in_the_examples_runs() {
-    let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples");
+    let examples = Path::new(env!("CHECKOUT")).join("examples");
     let mut run = 0;
     for module in ["founders", "forum", "spaces", "linkup", "tenancy"] {
         for entry in std::fs::read_dir(examples.join(module))
@@ -70,7 +70,7 @@ fn every_workflow_in_the_examples_runs() {
 #[test]
 fn the_page_of_linkup_shows_its_workflow() {
     let read = |name: &str| {
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(name);
+        let path = Path::new(env!("CHECKOUT")).join(name);
         std::fs::read_to_string(path).expect(name)
     };
     let shown: String = (blocks(&read("docs/linkup.md")).iter())
@@ -92,7 +92,7 @@ fn the_page_of_linkup_shows_its_workflow() {
 fn the_pages_of_spaces_show_its_workflows() {
     let read = |path: PathBuf| std::fs::read_to_string(path).expect("a file");
     let shown: String = pages().into_iter().map(read).collect();
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/spaces");
+    let folder = Path::new(env!("CHECKOUT")).join("examples/spaces");
     for script in std::fs::read_dir(folder).expect("the folder") {
         let script = script.expect("an entry").path();
         let text = read(script.clone());
@@ -107,7 +107,7 @@ fn the_pages_of_spaces_show_its_workflows() {
 #[test]
 fn the_seed_fills_every_module_and_every_verifier_finds_nothing() {
     let database = Database::after(Cluster::shared(), CREATE_EXTENSION);
-    let seed = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/seed.sql");
+    let seed = Path::new(env!("CHECKOUT")).join("examples/seed.sql");
     let output = (database.cluster.program("psql"))
         .args(["-qXAt", "-v", "ON_ERROR_STOP=1", "-f"])
         .arg(&seed)
@@ -162,7 +162,7 @@ fn programs(folder: &Path, found: &mut Vec<String>) {
 #[test]
 fn programs_on_a_page_are_quoted_from_the_examples() {
     let mut examples = Vec::new();
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("examples/clients");
+    let folder = Path::new(env!("CHECKOUT")).join("examples/clients");
     programs(&folder, &mut examples);
     let mut quotes = 0;
     for page in pages() {

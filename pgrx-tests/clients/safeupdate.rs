@@ -1,6 +1,6 @@
 //! Supabase loads the library `safeupdate`, which refuses an UPDATE or a DELETE without WHERE, also inside a function.
 
-use include_dir::{Dir, include_dir};
+use std::path::Path;
 
 /// Returns the first words of each UPDATE and DELETE that has no WHERE of its own.
 fn without_where(text: &str) -> Vec<String> {
@@ -49,15 +49,24 @@ fn the_where_of_a_subquery_or_of_the_next_statement_does_not_count() {
     assert_eq!(without_where(text), ["DELETE FROM t", "UPDATE u SET"]);
 }
 
-fn texts_below(folder: &'static Dir) -> Vec<&'static str> {
-    let own = folder.files().filter_map(|file| file.contents_utf8());
-    own.chain(folder.dirs().flat_map(texts_below)).collect()
+fn texts_below(path: &Path) -> Vec<String> {
+    match std::fs::read_dir(path) {
+        Ok(entries) => (entries.flatten())
+            .flat_map(|entry| texts_below(&entry.path()))
+            .collect(),
+        Err(_) => vec![std::fs::read_to_string(path).expect("a file")],
+    }
 }
 
 #[test]
 fn each_update_and_delete_of_a_refresh_and_of_the_modules_has_a_where() {
-    static SQL: Dir = include_dir!("$CARGO_MANIFEST_DIR/sql");
-    let files = SQL.dirs().flat_map(texts_below);
-    let texts = files.chain([include_str!("../../src/engines/benchmark/statements.rs")]);
-    assert_eq!(Vec::from_iter(texts.flat_map(without_where)), [""; 0]);
+    let root = Path::new(env!("CHECKOUT"));
+    let entries = std::fs::read_dir(root.join("sql")).expect("sql").flatten();
+    let folders = entries
+        .map(|entry| entry.path())
+        .filter(|path| path.is_dir());
+    let paths = folders.chain([root.join("src/engines/benchmark/statements.rs")]);
+    let texts = Vec::from_iter(paths.flat_map(|path| texts_below(&path)));
+    let found = texts.iter().flat_map(|text| without_where(text));
+    assert_eq!(Vec::from_iter(found), [""; 0]);
 }

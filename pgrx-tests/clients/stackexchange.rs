@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 fn loader() -> &'static Path {
     static LOADER: OnceLock<PathBuf> = OnceLock::new();
     LOADER.get_or_init(|| {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+        let root = Path::new(env!("CHECKOUT"));
         let target = root.join("target/examples");
         // The flags that pgrx builds the extension with are not this program's.
         let status = Command::new("cargo")

@@ -19,8 +19,10 @@ fn installing_again_leaves_running_sessions_alone() {
     let library = library_directory().join("community_core.so");
     let inode = || std::fs::metadata(&library).expect("the library").ino();
     let before = inode();
-    let installed = Command::new(concat!(env!("CARGO_MANIFEST_DIR"), "/scripts/install"))
+    let installed = Command::new(concat!(env!("CHECKOUT"), "/scripts/install"))
         .args([&pg_config_program().display().to_string(), "--test"])
+        // `scripts/test` sets it for the times of the tests, and Cargo would build everything again.
+        .env_remove("RUSTC_BOOTSTRAP")
         .output()
         .expect("run scripts/install");
     let error = String::from_utf8_lossy(&installed.stderr);

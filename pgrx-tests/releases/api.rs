@@ -6,7 +6,7 @@ use std::path::Path;
 
 /// Returns the lines of all pinned lists that the database and this checkout no longer offer.
 fn lost(database: &Database) -> Vec<String> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = Path::new(env!("CHECKOUT"));
     let offered = database.cluster.script("list-api", &database.name, &[]);
     let offered: HashSet<_> = offered.lines().collect();
     let lists = std::fs::read_dir(root.join("pgrx-tests/releases/api")).expect("the pinned lists");

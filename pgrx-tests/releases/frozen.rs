@@ -6,7 +6,7 @@ use std::path::Path;
 const FROZEN: &str = include_str!("frozen.sha256");
 
 fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
+    Path::new(env!("CHECKOUT"))
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn corrected_blocks(manual: &str, list: &str) -> Vec<Block> {
         let block = blocks.iter_mut().find(|block| block.line == line);
         let stored = block.and_then(|block| block.output.as_mut());
         let stored = stored.unwrap_or_else(|| panic!("no block with an output at line {line}"));
-        *stored = output.replace("@version@", env!("CARGO_PKG_VERSION"));
+        *stored = output.replace("@version@", env!("EXTENSION_VERSION"));
     }
     blocks
 }

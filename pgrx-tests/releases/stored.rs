@@ -65,7 +65,7 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
 #[test]
 fn an_update_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation() {
     // There is no update from this version to itself.
-    let is_earlier = |version: &String| version != env!("CARGO_PKG_VERSION");
+    let is_earlier = |version: &String| version != env!("EXTENSION_VERSION");
     for version in versions().into_iter().filter(is_earlier) {
         assert_opens_whole(
             &version,
@@ -92,7 +92,7 @@ fn a_step_renames_retypes_and_fills_a_column_once() {
     let database = Database::with_modules(&cluster, "founders");
     let folder = cluster.directory.join(concat!(
         "sql/founders/migrations/",
-        env!("CARGO_PKG_VERSION")
+        env!("EXTENSION_VERSION")
     ));
     std::fs::create_dir_all(&folder).expect("a folder");
     let step = "-- Table: cohorts

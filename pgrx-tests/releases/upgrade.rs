@@ -18,13 +18,13 @@ pub const UPDATE: &str = "ALTER EXTENSION community_core UPDATE TO 'next'";
 const AS_IF_NEW: &str = "UPDATE community_state.module SET fingerprint = NULL WHERE schema = 'founders';
     DELETE FROM community_state.module_object o
     USING community_core.verify_module('founders') v WHERE (o.schema, o.kind, o.name) = (v.schema, v.kind, v.name)";
-const THIS_VERSION: &str = env!("CARGO_PKG_VERSION");
+const THIS_VERSION: &str = env!("EXTENSION_VERSION");
 /// Without identity, which comes with the first module.
 const MODULES: &str =
     "SELECT schema FROM community_core.modules() WHERE module <> 'identity' ORDER BY schema";
 
 fn repository() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
+    Path::new(env!("CHECKOUT"))
 }
 
 /// A next version of the extension, for one cluster: it has another column, check, index and comment, and lacks a policy.

@@ -1,8 +1,8 @@
 //! A throwaway cluster: its socket lies in its own directory, it listens nowhere else, and it is
 //! stopped by the pid that was started. `Database` gives each test a database of its own.
 
+use super::installation::{at_exit, library_is_installed, pg_config};
 pub use super::sessions::{at_once, sqlstate, wait_until, wait_until_blocked};
-use pgrx_pg_config::{PgConfig, Pgrx};
 use postgres::{Client, Config, NoTls};
 use std::collections::HashMap;
 use std::os::unix::process::CommandExt;
@@ -351,25 +351,9 @@ pub fn send(signal: &str, pid: i64) -> bool {
 
 /// Returns the path of a data set for real-input tests.
 pub fn shared_data(name: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
+    Path::new(env!("CHECKOUT"))
         .join("../shared/data")
         .join(name)
-}
-
-fn library_is_installed() {
-    static INSTALLED: OnceLock<()> = OnceLock::new();
-    INSTALLED.get_or_init(|| {
-        let settings = crate::pg_test::postgresql_conf_options();
-        pgrx_tests::run_test("the_library_is_installed", None, settings)
-            .expect("pgrx installs the library before its first test");
-    });
-}
-
-fn pg_config() -> PgConfig {
-    let version = format!("pg{}", pgrx::pg_sys::get_pg_major_version_num());
-    Pgrx::from_config()
-        .and_then(|pgrx| pgrx.get(&version))
-        .expect("`cargo pgrx init` has been run for this version")
 }
 
 pub fn bin_directory() -> PathBuf {
@@ -389,7 +373,7 @@ pub fn add_extension_file(name: &str, content: &[u8]) {
     let draft = file.with_extension(format!("draft{}", NEXT.fetch_add(1, Ordering::Relaxed)));
     std::fs::write(&draft, content).expect(name);
     std::fs::rename(draft, &file).expect(name);
-    pgrx_tests::add_shutdown_hook(move || drop(std::fs::remove_file(&file)));
+    at_exit(move || drop(std::fs::remove_file(&file)));
 }
 
 /// Returns the folder of libraries.
@@ -404,7 +388,7 @@ pub fn pg_config_program() -> PathBuf {
 /// The user to run a server as when the tests run as root, which Postgres refuses.
 pub fn server_user() -> Option<(u32, u32)> {
     // SAFETY: geteuid has no preconditions and cannot fail.
-    if unsafe { geteuid() } != 0 {
+    if unsafe { libc::geteuid() } != 0 {
         return None;
     }
     let name = std::env::var("CARGO_PGRX_TEST_RUNAS").unwrap_or_else(|_| "postgres".to_owned());
@@ -419,8 +403,4 @@ pub fn server_user() -> Option<(u32, u32)> {
             .expect("a user id")
     };
     Some((number("-u"), number("-g")))
-}
-
-unsafe extern "C" {
-    fn geteuid() -> u32;
 }

@@ -109,7 +109,7 @@ pub fn run_blocks(name: &str, blocks: &[Block]) -> String {
         .cluster
         .program("psql")
         // Pages include files by their path in the repository.
-        .current_dir(env!("CARGO_MANIFEST_DIR"))
+        .current_dir(env!("CHECKOUT"))
         .args(["-qX", "-v", "ON_ERROR_STOP=1", "-P", "footer=off", "-f"])
         .args([&file.display().to_string(), &database.name])
         .output()

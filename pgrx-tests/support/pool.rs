@@ -2,6 +2,7 @@
 //! Tests that run side by side thus never see each other's roles, prepared transactions or snapshots.
 
 use super::cluster::{Cluster, Database};
+use super::installation::at_exit;
 use postgres::NoTls;
 use std::sync::Mutex;
 
@@ -47,7 +48,7 @@ fn start() -> &'static Cluster {
         "max_connections = 200",
     ];
     let cluster: &'static Cluster = Box::leak(Box::new(Cluster::start(&settings)));
-    pgrx_tests::add_shutdown_hook(|| cluster.remove());
+    at_exit(|| cluster.remove());
     // The extension creates its roles, so that the first test finds the same ones as the last.
     drop(Database::with_modules(cluster, "none"));
     cluster

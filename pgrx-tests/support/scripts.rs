@@ -7,7 +7,7 @@ impl Cluster {
     /// Returns what the script prints. A failure shows its output.
     pub fn script(&self, name: &str, database: &str, arguments: &[&str]) -> String {
         let path = std::env::var("PATH").unwrap_or_default();
-        let output = Command::new(format!("{}/scripts/{name}", env!("CARGO_MANIFEST_DIR")))
+        let output = Command::new(format!("{}/scripts/{name}", env!("CHECKOUT")))
             .args(arguments)
             .env("PATH", format!("{}:{path}", bin_directory().display()))
             .env("PGHOST", &self.directory)

@@ -3,7 +3,7 @@
 use super::cluster::{Cluster, Database, add_extension_file};
 use std::process::Command;
 
-pub const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/pgrx-tests/releases");
+pub const FOLDER: &str = concat!(env!("CHECKOUT"), "/pgrx-tests/releases");
 
 pub fn unpacked(version: &str, file: &str) -> String {
     let archive = format!("{FOLDER}/{version}.tar.gz");

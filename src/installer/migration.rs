@@ -36,15 +36,19 @@ pub fn migrate_engines() {
     }
 }
 
-/// Raises an error before ALTER EXTENSION UPDATE, because this library's modules need the extension's new functions.
-pub fn require_updated_extension() {
+/// Returns the version of the extension if it is older than this library.
+pub fn outdated_extension() -> Option<String> {
     let installed =
         "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'community_core'";
-    for version in catalog::values::<String>(installed, &[]) {
-        let release = numbers(&version);
-        if !release.is_empty() && release < numbers(VERSION) {
-            error::raise(error::module::update_first(&version));
-        }
+    let version = catalog::values::<String>(installed, &[]).pop()?;
+    let release = numbers(&version);
+    (!release.is_empty() && release < numbers(VERSION)).then_some(version)
+}
+
+/// Raises an error before ALTER EXTENSION UPDATE, because this library's modules need the extension's new functions.
+pub fn require_updated_extension() {
+    if let Some(version) = outdated_extension() {
+        error::raise(error::module::update_first(&version));
     }
 }
 

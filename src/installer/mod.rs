@@ -285,10 +285,15 @@ fn install_chosen_modules() {
 
 #[pg_extern]
 fn upgrade_modules() {
+    // An update from an older release chains several scripts, and each ends with this call. Only the last has all functions.
+    let is_last =
+        !crate::pg::context::is_extension_script() || migration::outdated_extension().is_none();
     with_ordinary_objects(|| {
-        as_keeper(registry::create);
         migration::pass_on_extension_grants();
-        upgrade::upgrade();
+        if is_last {
+            as_keeper(registry::create);
+            upgrade::upgrade();
+        }
     });
 }
 

@@ -187,3 +187,9 @@ pub fn with_ordinary_objects<T>(work: impl FnOnce() -> T) -> T {
     drop(restore);
     result
 }
+
+/// Checks whether a script of CREATE EXTENSION or ALTER EXTENSION UPDATE is running.
+pub fn is_extension_script() -> bool {
+    // SAFETY: reads a plain flag of this backend.
+    unsafe { pg_sys::creating_extension }
+}

@@ -1,5 +1,3 @@
 //! Tests of audit logs.
 
-#[cfg(test)]
-mod chain;
 mod one_session;

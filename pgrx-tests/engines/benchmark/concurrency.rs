@@ -1,8 +1,9 @@
 //! Benchmarks with several sessions: withdrawals that meet a refresh, crashes, dumps.
 
-use crate::claims::engines::benchmark::COMMUNITY;
 use crate::claims::support::cluster::{Cluster, Database, send, wait_until, wait_until_blocked};
 use postgres::Client;
+
+const COMMUNITY: &str = include_str!("by_stage.sql");
 
 /// A database with six people: 50, 60, 70, 80, 90 and 100, all consenting, not yet refreshed.
 fn community() -> Database<'static> {

@@ -1,7 +1,7 @@
 //! The attacker reads histories in two sessions. Values and consents change and return. Withdrawals are rolled back, or
 //! commit during a refresh.
 
-use super::attacker::{Sum, isolated};
+use super::algebra::{Sum, isolated};
 use crate::claims::support::client::run;
 use crate::claims::support::cluster::Database;
 use postgres::Client;
@@ -130,4 +130,22 @@ fn the_attacker_wins_if_a_member_reads_as_the_owner_does_before_a_rollback() {
             ..Weakening::default()
         }
     ));
+}
+
+#[test]
+fn the_attacker_subtracts() {
+    let sums = |groups: &[&str]| -> BTreeSet<Sum> {
+        let sum = |group: &&str| {
+            group
+                .chars()
+                .map(|person| (person.to_string(), String::new()))
+                .collect()
+        };
+        groups.iter().map(sum).collect()
+    };
+    assert_eq!(isolated(&sums(&["abc", "def", "abcdef", "abcxyz"])), None);
+    assert!(isolated(&sums(&["abcd", "abc"])).is_some());
+    assert!(isolated(&sums(&["abcde", "abc"])).is_some());
+    // Twice b and c: the first and the second without the third.
+    assert!(isolated(&sums(&["abcx", "bcdy", "adxy"])).is_some());
 }

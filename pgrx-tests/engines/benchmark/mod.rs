@@ -5,42 +5,16 @@ use pgrx::prelude::*;
 
 mod access;
 mod aggregates;
+mod algebra;
 mod attacker;
 mod blocks;
-#[cfg(test)]
-mod concurrency;
 mod coverage;
-#[cfg(test)]
-mod histories;
 mod publication;
 mod recount;
 mod years;
 
 /// A community with a consent table, profiles and scores, and a benchmark by stage.
-pub const COMMUNITY: &str = r#"
-    CREATE SCHEMA figures;
-    SET LOCAL search_path = figures;
-    CREATE TABLE people (id uuid PRIMARY KEY);
-    CREATE TABLE consent_preferences (
-        user_id uuid REFERENCES people ON DELETE CASCADE, category text, enabled boolean);
-    CREATE TABLE profiles (id uuid PRIMARY KEY REFERENCES people ON DELETE CASCADE, stage text, industry text);
-    CREATE TABLE scores (
-        user_id uuid REFERENCES people ON DELETE CASCADE, overall_score numeric, created_at timestamptz DEFAULT now());
-    CREATE FUNCTION person(number integer) RETURNS uuid LANGUAGE sql IMMUTABLE
-        AS $$ SELECT lpad(to_hex(number), 32, '0')::uuid $$;
-    CREATE FUNCTION join_in(number integer, stage text, industry text, score numeric) RETURNS void LANGUAGE sql AS $$
-        INSERT INTO people VALUES (person(number));
-        INSERT INTO profiles VALUES (person(number), stage, industry);
-        INSERT INTO consent_preferences VALUES (person(number), 'benchmarks', true);
-        INSERT INTO scores SELECT person(number), score WHERE score IS NOT NULL;
-    $$;
-    SELECT community_core.create_benchmark('irs_by_stage',
-        'SELECT p.id AS subject, s.overall_score AS value, s.created_at AS observed_at, p.stage
-         FROM profiles p JOIN scores s ON s.user_id = p.id',
-        dimensions => '{stage}', consent_category => 'benchmarks', consent => 'consent_preferences',
-        watch => '{"profiles": "id", "scores": "user_id"}',
-        minimum => 0, maximum => 100);
-"#;
+pub const COMMUNITY: &str = include_str!("by_stage.sql");
 
 pub fn community(scores: &[i32]) {
     Spi::run(COMMUNITY).expect("the community is made");

@@ -1,8 +1,6 @@
 //! Claims about the counter. Every test that asks for figures also has them recounted.
 
 mod attaching;
-#[cfg(test)]
-mod committed;
 mod figures;
 mod keys;
 mod partitions;

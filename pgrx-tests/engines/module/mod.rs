@@ -1,11 +1,7 @@
 //! Claims about the module engine that one backend can show.
 
 mod adoption;
-#[cfg(test)]
-mod ownership;
 mod parts;
-#[cfg(test)]
-mod removal;
 
 use crate::claims::support::request::count;
 use crate::claims::support::request::run;

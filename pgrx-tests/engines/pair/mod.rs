@@ -3,8 +3,6 @@
 mod attached;
 mod canonical;
 mod choices;
-#[cfg(test)]
-mod concurrency;
 
 use crate::claims::support::request::run;
 use crate::claims::support::request::text;

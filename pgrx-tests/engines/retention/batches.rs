@@ -369,10 +369,9 @@ fn pg_cron_runs_the_documented_line() {
         .batch_execute("SET community_core.modules = 'none'; CREATE EXTENSION community_core; CREATE EXTENSION pg_cron")
         .expect("extensions");
     client.batch_execute(NOTES).expect("notes");
-    let page = std::fs::read_to_string(
-        std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/retention.md"),
-    )
-    .expect("the page");
+    let page =
+        std::fs::read_to_string(std::path::Path::new(env!("CHECKOUT")).join("docs/retention.md"))
+            .expect("the page");
     let line = page
         .lines()
         .find(|line| line.contains("cron.schedule"))

@@ -1,5 +1,3 @@
 //! Tests of retention policies.
 
-#[cfg(test)]
-mod batches;
 mod policies;

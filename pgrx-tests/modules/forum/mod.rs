@@ -2,8 +2,6 @@
 //! another.
 
 mod access;
-#[cfg(test)]
-mod concurrency;
 mod downloads;
 mod goals;
 mod metrics;

@@ -3,8 +3,6 @@
 mod access;
 mod cohorts;
 mod communities;
-#[cfg(test)]
-mod concurrency;
 mod connections;
 mod consent;
 mod directory;

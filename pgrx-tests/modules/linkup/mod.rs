@@ -4,23 +4,17 @@
 mod access;
 mod admin;
 mod billing;
-#[cfg(test)]
-mod concurrency;
 mod contacts;
 mod erasure;
 mod invites;
 mod leaving;
 mod meetings;
 mod messages;
-#[cfg(test)]
-mod place_races;
 mod places;
 mod plans;
 mod profiles;
 mod safety;
 mod schema;
-#[cfg(test)]
-mod snapshots;
 mod story;
 mod upserts;
 mod users;

@@ -8,8 +8,6 @@ mod bans;
 mod blocks;
 mod cases;
 mod comments;
-#[cfg(test)]
-mod content_races;
 mod events;
 mod feed;
 mod first_use;
@@ -21,8 +19,6 @@ mod leaving;
 mod membership;
 mod messages;
 mod moderation;
-#[cfg(test)]
-mod moderation_races;
 mod money;
 mod notifications;
 mod posts;
@@ -30,8 +26,6 @@ mod questions;
 mod reports;
 mod reputation;
 mod retention;
-#[cfg(test)]
-mod story;
 mod tags;
 mod webhooks;
 mod workshops;

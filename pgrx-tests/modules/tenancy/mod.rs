@@ -3,8 +3,6 @@
 mod access;
 mod ai_usage;
 mod audit;
-#[cfg(test)]
-mod concurrency;
 mod customers;
 mod isolation;
 mod members;

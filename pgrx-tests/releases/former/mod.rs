@@ -20,7 +20,7 @@ const QUERIES: &str = "
 fn a_database_of_9ff1082_keeps_every_row_and_gets_the_present_rules() {
     let cluster = Cluster::shared();
     let stored = concat!(
-        env!("CARGO_MANIFEST_DIR"),
+        env!("CHECKOUT"),
         "/pgrx-tests/releases/former/9ff1082.sql.gz"
     );
     let mut dump = Command::new("gzip")

@@ -9,10 +9,7 @@ pub fn review(export: impl AsRef<[u8]>, arguments: &[&str]) -> Output {
     let number = NUMBER.fetch_add(1, Ordering::Relaxed);
     let file = std::env::temp_dir().join(format!("audit-export-{}-{number}", std::process::id()));
     std::fs::write(&file, export).expect("write the export");
-    let program = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/examples/verify_export/verify_export.py"
-    );
+    let program = concat!(env!("CHECKOUT"), "/examples/verify_export/verify_export.py");
     let output = Command::new("python3")
         .arg(program)
         .arg(&file)

@@ -143,10 +143,7 @@ fn files_verify_in_each_encoding_and_an_error_names_file_and_line() {
 
 #[test]
 fn the_exports_of_release_0_2_0_continue_its_checkpoint() {
-    let archive = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/pgrx-tests/releases/0.2.0.tar.gz"
-    );
+    let archive = concat!(env!("CHECKOUT"), "/pgrx-tests/releases/0.2.0.tar.gz");
     let dump = std::process::Command::new("tar")
         .args(["-xzOf", archive, "./database.sql"])
         .output()

@@ -1,7 +1,5 @@
 //! Claims about events, tickets and coupons that one session can show.
 
-#[cfg(test)]
-mod concurrency;
 mod paid;
 mod waitlist;
 

@@ -1,19 +1,13 @@
 //! Claims about money: donations, pledges, payment data, payouts and bounties. What needs two
 //! sessions is in `sessions/spaces_money.rs`.
 
-#[cfg(test)]
-mod amount_properties;
 mod amounts;
 mod bounties;
 mod bounty_payouts;
 mod cards;
-#[cfg(test)]
-mod concurrency;
 mod donations;
 mod keys;
 mod news;
-#[cfg(test)]
-mod payout_races;
 mod payouts;
 mod pledges;
 mod saving;

@@ -1,0 +1,53 @@
+//! Finds the PostgreSQL that the tests use, installs the extension into it, and cleans up when the tests end.
+
+use pgrx_pg_config::{PgConfig, Pgrx};
+use std::process::Command;
+use std::sync::{Mutex, Once, PoisonError};
+
+const VERSION: &str = cfg_select! {
+    feature = "pg18" => "pg18",
+    feature = "pg17" => "pg17",
+    feature = "pg16" => "pg16",
+    _ => "pg15",
+};
+
+pub fn pg_config() -> PgConfig {
+    Pgrx::from_config()
+        .and_then(|pgrx| pgrx.get(VERSION))
+        .expect("`cargo pgrx init` has been run for this version")
+}
+
+/// Installs the extension once, with the command that pgrx runs before its first `#[pg_test]`.
+pub fn library_is_installed() {
+    static INSTALLED: Once = Once::new();
+    INSTALLED.call_once(|| {
+        let program = std::env::var_os("CARGO_PGRX").unwrap_or_else(|| env!("CARGO").into());
+        let needs_sudo = std::env::var_os("CARGO_PGRX_TEST_RUNAS").is_some();
+        let output = Command::new(program)
+            .current_dir(env!("CHECKOUT"))
+            .args(["pgrx", "install", "--test", "--no-default-features"])
+            .args(["--features", &format!("{VERSION} pg_test"), "--pg-config"])
+            .arg(pg_config().path().expect("pg_config"))
+            .args(needs_sudo.then_some("--sudo"))
+            .output()
+            .expect("run cargo pgrx");
+        let error = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "cargo pgrx install: {error}");
+    });
+}
+
+/// Runs `work` when the process ends.
+pub fn at_exit(work: impl FnOnce() + Send + 'static) {
+    static WORK: Mutex<Vec<Box<dyn FnOnce() + Send>>> = Mutex::new(Vec::new());
+    static REGISTERED: Once = Once::new();
+    extern "C" fn run_all() {
+        let mut all = WORK.lock().unwrap_or_else(PoisonError::into_inner);
+        for work in all.drain(..) {
+            // The panic has printed its message, and the other clusters must still stop.
+            let _ = std::panic::catch_unwind(std::panic::AssertUnwindSafe(work));
+        }
+    }
+    // SAFETY: `run_all` does not unwind.
+    REGISTERED.call_once(|| assert_eq!(unsafe { libc::atexit(run_all) }, 0));
+    WORK.lock().expect("the work at exit").push(Box::new(work));
+}
