@@ -8,6 +8,7 @@
 //! - [`ddl`]: the event triggers by which engines follow migrations.
 //! - [`installer`]: installs, compares, migrates and removes modules.
 //! - [`status`]: `status()`, `maintain()` and `metrics()`.
+//! - [`state`]: the tables of schema `community_state`, which the last two fill.
 //! - [`functions`]: native functions without state. [`text`] has their pure logic.
 //! - [`pg`]: calls to PostgreSQL's C functions. [`error`]: SQLSTATE, sentence and hint of each error.
 
@@ -22,6 +23,7 @@ mod installer;
 mod pg;
 mod settings;
 mod sql_files;
+mod state;
 mod status;
 mod text;
 

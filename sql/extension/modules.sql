@@ -117,6 +117,24 @@ Example:
 SELECT module, schema, error FROM community_core.migrate_modules();
 $$;
 
+COMMENT ON FUNCTION hand_over_modules() IS
+$$Gives the modules to the owner of the database.
+
+Call it as a superuser after a database with modules was copied for another role, or given to one. All that the former owner
+has in the modules' schemas changes hands, your own objects included. None of their code runs. A database without modules
+needs no call.
+
+Returns: The number of schemas with a module. It is 0 if the owner of the database has them already.
+
+Errors:
+- 2BP01: At the commit, an engine joins a table of a module with one of the former owner. Change its owner in the same transaction.
+- 42501: The caller is no superuser, or the new owner cannot read the application's `auth.users`.
+- 55000: The owner of the database is a superuser.
+
+Example:
+SELECT community_core.hand_over_modules();
+$$;
+
 -- A procedure, because only a procedure can commit between batches.
 CREATE PROCEDURE @extschema@.catch_up()
 LANGUAGE plpgsql AS $$

@@ -1,6 +1,7 @@
 //! Finds the application's relations and types that bear a name which the module needs for something else.
 
 use super::describe::{Description, Key};
+use super::difference::holds;
 use super::finding::{Effect, Finding};
 use super::kind::ObjectKind;
 use crate::engines;
@@ -35,9 +36,10 @@ struct Named {
 
 impl Named {
     /// Checks whether it prevents the creation of an object of the module. Two objects of one kind are compared elsewhere.
-    fn is_in_place_of(&self, key: &Key, definition: &str) -> bool {
+    fn is_in_place_of(&self, key: &Key, definition: &str, found: &Description) -> bool {
         let what = self.what.as_str();
-        let is_key = definition.starts_with("PRIMARY KEY") || definition.starts_with("UNIQUE");
+        let keys = ["PRIMARY KEY", "UNIQUE", "EXCLUDE"];
+        let is_key = keys.iter().any(|start| definition.starts_with(start));
         let (name, may_stay) = match key.kind {
             ObjectKind::Table | ObjectKind::View => (
                 &key.relation,
@@ -54,7 +56,16 @@ impl Named {
             ),
             _ => return false,
         };
-        (name, key.is_private) == (&self.name, self.is_private) && !may_stay
+        if (name, key.is_private) != (&self.name, self.is_private) {
+            return false;
+        }
+        // An index cannot become the constraint of its name. Nor can a constraint's index be replaced alone.
+        let is_of_other_kind = || {
+            let there = found.index();
+            let is_index = what == "index" && key.kind != ObjectKind::EnumType;
+            is_index && !there.contains_key(key) && !holds(key, definition, &there, found)
+        };
+        !may_stay || is_of_other_kind()
     }
 }
 
@@ -78,8 +89,9 @@ pub fn is_vacant(schema: &str) -> bool {
 pub fn all(schema: &str, expected: &Description, found: &Description) -> Vec<Finding> {
     let named = named(schema);
     let obstacle = |(key, definition): &(Key, String)| {
-        if let Some(Named { what, name, .. }) =
-            named.iter().find(|one| one.is_in_place_of(key, definition))
+        if let Some(Named { what, name, .. }) = named
+            .iter()
+            .find(|one| one.is_in_place_of(key, definition, found))
         {
             let detail = format!("{what} {name} has the name of the module's {}", key.kind);
             return Some(Effect::Stop(ERRCODE_DUPLICATE_TABLE).of(key, detail));

@@ -18,6 +18,7 @@ use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::as_keeper;
 use crate::pg::transaction::subtransaction::{attempt, message, rehearse, sql_error_code};
+use crate::state;
 use pgrx::prelude::*;
 
 /// A trigger outside the schema bears the schema's name and its task, in 63 bytes.
@@ -42,7 +43,7 @@ pub fn wanted_parts(module: &Module, installed: Option<usize>, wanted: Option<us
 
 /// Returns the number of installed parts, or None where the module is not installed.
 pub fn prepare(module: &Module, schema: &str) -> Option<usize> {
-    registry::create();
+    state::create();
     adopt::require_own_schema(schema);
     let installed = registry::installed(schema);
     if let Some(installed) = &installed
@@ -352,9 +353,10 @@ pub fn schema_exists(schema: &str) -> bool {
 pub fn install_chosen(words: &[String]) {
     let chosen = definition::chosen(words);
     if !registry::is_restoring() {
-        as_keeper(registry::create);
+        as_keeper(state::create);
         for (module, part) in chosen {
             install(module, module.name, part);
         }
+        as_keeper(state::follow_modules);
     }
 }

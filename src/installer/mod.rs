@@ -14,6 +14,7 @@ mod describe;
 mod difference;
 mod existing;
 mod finding;
+mod handover;
 mod install;
 mod kind;
 mod leave;
@@ -36,7 +37,6 @@ mod upgrade;
 mod value_list;
 mod wording;
 
-pub use catch_up::is_possible as has_catch_up;
 pub use definition::VERSION;
 
 use crate::attachment::later_triggers;
@@ -47,6 +47,7 @@ use crate::pg::context::with_ordinary_objects;
 use crate::pg::keeper::as_keeper;
 use crate::pg::transaction::subtransaction;
 use crate::settings;
+use crate::state;
 use pgrx::prelude::*;
 use upgrade::Upgrade;
 
@@ -214,7 +215,8 @@ fn migrate_modules() -> TableIterator<
     let own_tables = later_triggers::locks(&engines::all());
     let mut budget = lock_budget::LockBudget::of_caller();
     let upgrades = as_keeper(|| {
-        registry::create();
+        state::create();
+        state::follow_modules();
         migration::require_updated_extension();
         let rehearse = |schema: String| {
             let upgrade = attempt(|| Upgrade::rehearse(&schema, &mut budget));
@@ -268,8 +270,16 @@ fn migrate(
 }
 
 #[pg_extern]
+fn hand_over_modules() -> i32 {
+    handover::hand_over()
+}
+
+#[pg_extern]
 fn catch_up_batch() -> bool {
-    as_keeper(catch_up::run_batch)
+    as_keeper(|| {
+        state::take_over();
+        catch_up::run_batch()
+    })
 }
 
 #[pg_extern]
@@ -291,7 +301,7 @@ fn upgrade_modules() {
     with_ordinary_objects(|| {
         migration::pass_on_extension_grants();
         if is_last {
-            as_keeper(registry::create);
+            as_keeper(state::create);
             upgrade::upgrade();
         }
     });
@@ -328,6 +338,7 @@ extension_sql_file!(
         modules,
         verify_module,
         migrate_modules,
+        hand_over_modules,
         catch_up_batch,
         install_chosen_modules,
         upgrade_modules,

@@ -5,6 +5,7 @@ use super::definition::{self, Module, VERSION};
 use super::describe::{Description, Key};
 use crate::error;
 use crate::pg::catalog;
+use crate::state;
 use pgrx::prelude::*;
 
 pub struct Installed {
@@ -30,21 +31,6 @@ pub fn is_restoring() -> bool {
 
 fn is_true(query: &'static str) -> bool {
     catalog::values::<bool>(query, &[]) == [true]
-}
-
-/// Creates the registry, or brings it to the present format.
-pub fn create() {
-    let is_current = "SELECT true FROM pg_attribute
-                      WHERE attrelid = to_regclass('community_state.module_object') AND attname = 'is_private'";
-    if !exists() {
-        run(include_str!("registry.sql"), &[]);
-    } else if !is_true(is_current) {
-        run(include_str!("registry_of_0_2_0.sql"), &[]);
-    }
-    if catalog::find_named(c"community_state", c"catch_up").is_none() {
-        run(include_str!("catch_up.sql"), &[]);
-    }
-    crate::status::progress::create();
 }
 
 pub fn installed(schema: &str) -> Option<Installed> {
@@ -106,6 +92,7 @@ pub fn record(module: &Module, schema: &str, parts: usize, adopted: &[String]) {
             module.fingerprint(parts).into(),
         ],
     );
+    state::follow_modules();
 }
 
 /// Checks whether this release recorded the schema's objects from the same topic files.
@@ -146,7 +133,7 @@ fn notify_postgrest() {
     run("NOTIFY pgrst, 'reload schema'", &[]);
 }
 
-/// Objects that the registry holds of a schema, by their origin: see `registry.sql`.
+/// Objects that the registry holds of a schema, by their origin: see `state/registry.sql`.
 #[derive(Clone, Copy)]
 pub enum Origin {
     Module,

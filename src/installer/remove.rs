@@ -23,7 +23,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             Some(installed) if !installed.is_removed || drop_data => installed,
             _ => error::raise(error::module::not_installed(schema, &registry::schemas())),
         };
-        registry::create();
+        crate::state::create();
         let module = installed.module;
         let others: Vec<_> = registry::schemas()
             .into_iter()

@@ -148,6 +148,7 @@ pub fn upgrade() {
     let own_tables = later_triggers::locks(&engines::all());
     let mut budget = LockBudget::of_caller();
     let upgrades = as_keeper(|| {
+        crate::state::follow_modules();
         let upgrades = Vec::from_iter(
             registry::schemas()
                 .iter()

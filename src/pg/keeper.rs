@@ -6,15 +6,29 @@ use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
 use pgrx::pg_sys;
 
-/// Runs `work` as the owner of schema `community_state`, or of the database before that schema exists.
+/// The owner of the database is the keeper while `community_state` is missing, and inherits an open one unless it is a
+/// superuser. `crate::state` has the rules.
+const KEEPER: &str = "
+SELECT CASE WHEN n.oid IS NULL OR NOT r.rolsuper AND NOT c.relrowsecurity
+                 AND EXISTS (SELECT FROM aclexplode(n.nspacl) WHERE grantee = 'pg_database_owner'::regrole)
+            THEN d.datdba ELSE n.nspowner END
+FROM pg_database d JOIN pg_roles r ON r.oid = d.datdba LEFT JOIN pg_namespace n ON n.nspname = 'community_state'
+LEFT JOIN pg_class c ON (c.relnamespace, c.relname) = (n.oid, 'module') WHERE d.datname = current_database()";
+
+fn keeper() -> pg_sys::Oid {
+    let found = catalog::values(KEEPER, &[]).pop();
+    found.unwrap_or_else(catalog::current_user)
+}
+
+/// Checks whether the caller may use [`as_keeper`].
+pub fn is_keeper() -> bool {
+    catalog::has_privileges_of(catalog::current_user(), keeper())
+}
+
+/// Runs `work` as the owner of schema `community_state`, or as the owner of the database who will create or inherit it.
 pub fn as_keeper<T>(work: impl FnOnce() -> T) -> T {
-    let owner = "SELECT coalesce((SELECT nspowner FROM pg_namespace WHERE nspname = 'community_state'), datdba)
-                 FROM pg_database WHERE datname = current_database()";
-    let user = catalog::current_user();
-    let keeper = catalog::values::<pg_sys::Oid>(owner, &[])
-        .pop()
-        .unwrap_or(user);
-    if !catalog::has_privileges_of(user, keeper) {
+    let keeper = keeper();
+    if !catalog::has_privileges_of(catalog::current_user(), keeper) {
         let name = "SELECT rolname::text FROM pg_roles WHERE oid = $1";
         let name = catalog::values::<String>(name, &[keeper.into()]).concat();
         error::raise(error::module::not_keeper(&name));

@@ -5,10 +5,17 @@ SELECT 'extension', 'community_core', CASE WHEN e.extversion = l.version THEN 'o
        CASE WHEN e.extversion <> l.version THEN 'ALTER EXTENSION community_core UPDATE, then reconnect all sessions.' END
 FROM pg_extension e, community_core.library_version() AS l (version) WHERE e.extname = 'community_core';
 
-SELECT 'owner', n.nspname::text, CASE WHEN n.nspowner = d.datdba THEN 'ok' ELSE 'error' END, 1::numeric, 'schemas',
-       format('modules belong to %s, the database to %s', pg_get_userbyid(n.nspowner), pg_get_userbyid(d.datdba)),
-       CASE WHEN n.nspowner <> d.datdba THEN format('ALTER DATABASE %I OWNER TO %I', d.datname, pg_get_userbyid(n.nspowner)) END
-FROM pg_namespace n, pg_database d WHERE n.nspname = 'community_state' AND d.datname = current_database();
+-- An owner who is no superuser inherits a registry without modules, which is open to pg_database_owner.
+SELECT 'owner', n.nspname::text, CASE WHEN is_owned THEN 'ok' ELSE 'error' END, 1::numeric, 'schemas',
+       CASE WHEN is_open AND is_owned THEN format('no module is installed, and the database belongs to %s', r.rolname)
+            ELSE format('modules belong to %s, the database to %s', pg_get_userbyid(n.nspowner), r.rolname) END,
+       CASE WHEN is_owned THEN NULL WHEN r.rolsuper THEN format('ALTER DATABASE %I OWNER TO %I', d.datname, pg_get_userbyid(n.nspowner))
+            ELSE 'SELECT community_core.hand_over_modules() -- as a superuser' END
+FROM pg_namespace n, pg_database d JOIN pg_roles r ON r.oid = d.datdba,
+     LATERAL (SELECT EXISTS (SELECT FROM pg_class c, aclexplode(n.nspacl) g WHERE (c.relnamespace, c.relname) = (n.oid, 'module')
+                             AND NOT c.relrowsecurity AND g.grantee = 'pg_database_owner'::regrole)) AS registry (is_open),
+     LATERAL (SELECT n.nspowner = d.datdba OR is_open AND NOT r.rolsuper) AS verdict (is_owned)
+WHERE n.nspname = 'community_state' AND d.datname = current_database();
 
 -- A publication needs a replica identity. Its column list must cover that identity, and its row filter must keep within it.
 SELECT 'publication', p.pubname::text, 'error', count(*)::numeric, 'tables',
@@ -32,7 +39,7 @@ SELECT 'backup_role', m.rolname::text, 'warn', 1::numeric, 'roles', 'row securit
 FROM pg_roles m
 WHERE NOT m.rolbypassrls AND NOT m.rolsuper AND m.rolname NOT LIKE 'pg\_%' AND pg_has_role(m.oid, 'pg_read_all_data', 'MEMBER')
   AND m.rolname NOT IN ('anon', 'authenticated') -- the check grant names these
-  AND EXISTS (SELECT FROM pg_namespace WHERE nspname = 'community_state');
+  AND EXISTS (SELECT FROM pg_class WHERE relrowsecurity);
 
 SELECT 'follow_ddl', off.name, 'warn', 1::numeric, 'settings', 'engines do not follow migrations', off.hint
 FROM (SELECT evtname::text, format('ALTER EVENT TRIGGER %I ENABLE ALWAYS', evtname) FROM pg_event_trigger

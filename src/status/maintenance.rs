@@ -49,6 +49,7 @@ fn run_maintenance_batch(task: Option<&str>) -> bool {
 /// Runs and records a statement outside a run.
 fn run_alone(statement: &str) -> Outcome {
     as_keeper(|| {
+        crate::state::take_over();
         let outcome = attempt(|| task::execute(statement));
         let outcome = outcome.unwrap_or_else(|failure| Outcome::Problem(message(&failure)));
         progress::finish(statement, outcome.problem());

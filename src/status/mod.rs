@@ -14,7 +14,7 @@ mod verification;
 
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
-use crate::pg::keeper::{as_keeper, as_owner, engine_owners};
+use crate::pg::keeper::{as_keeper, as_owner, engine_owners, is_keeper};
 use crate::pg::transaction::subtransaction;
 use crate::pg::trees::parser;
 use pgrx::AnyNumeric;
@@ -45,7 +45,7 @@ fn status() -> TableIterator<
         if catalog::values::<bool>(MAY_LIST, &[]) == [true] {
             rows.extend(run_all(include_str!("attachments.sql")));
         }
-        if catalog::values::<bool>(IS_KEEPER, &[]) == [true] {
+        if crate::state::has("module_object") && is_keeper() {
             as_keeper(|| {
                 rows.extend(run_all(include_str!("modules.sql")));
                 rows.extend(run_all(include_str!("maintenance.sql")));
@@ -53,7 +53,7 @@ fn status() -> TableIterator<
                     rows.extend(run_all(include_str!("late_tasks.sql")));
                 }
                 rows.extend(run_all(include_str!("grants.sql")));
-                if crate::installer::has_catch_up() {
+                if crate::state::has("catch_up") {
                     rows.extend(run_all(include_str!("catch_up.sql")));
                 }
                 rows.extend(run_declared("queue", recurring::queue_checks));
@@ -91,10 +91,6 @@ fn status() -> TableIterator<
     rows.retain(|row| seen.insert((row.0.clone(), row.1.clone())));
     TableIterator::new(rows)
 }
-
-/// Checks whether there are modules, and the caller has the privileges of the role that they belong to.
-const IS_KEEPER: &str = "SELECT pg_has_role(nspowner, 'USAGE') FROM pg_namespace n
-    JOIN pg_class c ON c.relnamespace = n.oid WHERE nspname = 'community_state' AND relname = 'module_object'";
 
 /// A function of a later release is missing before ALTER EXTENSION UPDATE, and an owner may have no grant for it afterwards.
 fn may_call(owner: pg_sys::Oid, function: &str) -> bool {

@@ -30,15 +30,10 @@ pub fn exists() -> bool {
     catalog::find_named(c"community_state", c"maintenance_progress").is_some()
 }
 
-pub fn create() {
-    if !exists() {
-        catalog::run(include_str!("progress.sql"));
-    }
-}
-
 /// Adds the new tasks, and returns the tries of the known ones. If `is_complete`, it forgets all other tasks.
 pub fn list(tasks: Vec<String>, is_complete: bool) -> HashMap<String, Tries> {
-    create();
+    crate::state::create_progress();
+    crate::state::follow_modules();
     write(
         "WITH gone AS (DELETE FROM community_state.maintenance_progress WHERE $2 AND task <> ALL ($1) RETURNING task),
               results AS (DELETE FROM community_state.maintenance WHERE task IN (TABLE gone))

@@ -52,6 +52,7 @@ impl Run {
             return None;
         }
         limit_waits(deadline);
+        as_keeper(crate::state::take_over);
         let queue = plan(deadline);
         let mut run = Run {
             occasion,

@@ -103,3 +103,11 @@ pub fn set_owner(relation: Oid, owner: Oid) {
         pg_sys::CommandCounterIncrement();
     }
 }
+
+/// Gives a schema to a role, whatever the caller's rights are.
+pub fn set_schema_owner(schema: Oid, owner: Oid) {
+    let statement = "SELECT format('ALTER SCHEMA %s OWNER TO %s', $1::regnamespace, $2::regrole)";
+    for statement in catalog::values::<String>(statement, &[schema.into(), owner.into()]) {
+        as_superuser(|| catalog::run(&statement));
+    }
+}

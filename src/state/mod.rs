@@ -1,0 +1,64 @@
+//! Creates the tables of schema `community_state`, and decides who owns them. The installer and `maintain` fill them.
+//!
+//! The schema belongs to the role that owned the database when it was created. A copy of a template can have another owner.
+//! While no module is installed, the schema is *open*: any owner of the database may read it, as `pg_dump` must, and the
+//! first call that writes takes it over. The first module closes it. Modules change hands through `hand_over_modules`.
+//! A superuser never takes anything over, because the former owner's triggers would then run with a superuser's rights.
+
+use crate::pg::catalog::{self, alter};
+use pgrx::pg_sys::Oid;
+
+const HAS_PRESENT_FORMAT: &str = "
+SELECT true FROM pg_attribute WHERE attrelid = to_regclass('community_state.module_object') AND attname = 'is_private'";
+
+/// Returns the schema and its tables, if their owner is not the current user.
+const OF_FORMER_OWNER: &str = "
+SELECT n.oid || ARRAY(
+           SELECT c.oid FROM pg_depend d JOIN pg_class c ON (d.classid, d.objid) = ('pg_class'::regclass, c.oid)
+           WHERE (d.refclassid, d.refobjid) = ('pg_namespace'::regclass, n.oid) AND c.relkind = 'r' AND c.relowner = n.nspowner)
+FROM pg_namespace n WHERE n.nspname = 'community_state' AND pg_get_userbyid(n.nspowner) <> current_user";
+
+/// Checks whether a table exists. One of a later release is missing before the update, and in a restored dump.
+pub fn has(table: &str) -> bool {
+    catalog::find("community_state", table).is_some()
+}
+
+/// Creates the tables, or brings them to the present format. The caller acts as the keeper.
+pub fn create() {
+    take_over();
+    if !has("module") {
+        catalog::run(include_str!("registry.sql"));
+    } else if catalog::values::<bool>(HAS_PRESENT_FORMAT, &[]).is_empty() {
+        catalog::run(include_str!("registry_of_0_2_0.sql"));
+    }
+    if !has("catch_up") {
+        catalog::run(include_str!("catch_up.sql"));
+    }
+    create_progress();
+}
+
+/// Creates the table that `maintain` needs even before the update.
+pub fn create_progress() {
+    if !has("maintenance_progress") {
+        catalog::run(include_str!("progress.sql"));
+    }
+}
+
+/// Gives an open schema to the keeper, as whom the caller acts. No statement runs as the former owner.
+pub fn take_over() {
+    let keeper = catalog::current_user();
+    for found in catalog::latest::<Vec<Oid>>(OF_FORMER_OWNER, &[]) {
+        if let [schema, tables @ ..] = &found[..] {
+            alter::set_schema_owner(*schema, keeper);
+            tables.iter().for_each(|one| alter::set_owner(*one, keeper));
+        }
+    }
+}
+
+/// Opens the schema if it has no module, and closes it otherwise. The caller acts as the keeper.
+pub fn follow_modules() {
+    if has("module") {
+        let statements = catalog::values::<String>(include_str!("open.sql"), &[]);
+        statements.iter().for_each(|one| catalog::run(one));
+    }
+}
