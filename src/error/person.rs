@@ -27,13 +27,31 @@ errors! {
         "Call community_core.declare_people for it first.";
     rows_left_out(table: &str, column: &str, reason: &str, call: &str) ERRCODE_SUCCESSFUL_COMPLETION,
         "the export leaves out the rows of {table} by \"{column}\": {reason}",
-        "To export them, call community_core.{call}).";
+        "To export them, call community_core.{call}.";
     secrets_left_out(table: &str, columns: &str, call: &str) ERRCODE_SUCCESSFUL_COMPLETION,
         "the export leaves out columns of {table} that look like secrets: {columns}",
-        "To choose them yourself, change the list in community_core.{call}).";
+        "To choose them yourself, change the list in community_core.{call}.";
     secrets_exported(table: &str, columns: &str) ERRCODE_WARNING,
         "the export has columns of {table} that look like secrets: {columns}",
         "To keep them out, repeat the call with these columns in exclude.";
+    unfit_parent(table: &str, column: &str, parent: &str, type_name: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column \"{column}\" of {table} cannot hold the primary key of {parent}",
+        "Name a column of type {type_name}.";
+    held(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "audit log {log} is on hold, so no person can be erased from it",
+        "Call this again after the option hold of {log} is reset.";
+    empty_text() ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"texts\" contains an empty text, which every row has",
+        "Leave the empty text out.";
+    not_verified(table: &str) ERRCODE_WARNING,
+        "{table} was left out of the search, because you may not read it",
+        "Run the call as a role with SELECT on {table}.";
+    partly_verified(table: &str) ERRCODE_WARNING,
+        "row security may hide rows of {table} from the search",
+        "Run the call as a role that bypasses row security on {table}.";
+    no_note(id: &str) ERRCODE_WARNING,
+        "no erasure of person {id} is noted, so rows behind deleted parents are not found",
+        "Pass texts of the person to find such rows.";
     no_accounts() ERRCODE_UNDEFINED_TABLE,
         "table auth.users does not exist",
         "Install a module first.";

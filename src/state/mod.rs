@@ -34,6 +34,9 @@ pub fn create() {
     if !has("catch_up") {
         catalog::run(include_str!("catch_up.sql"));
     }
+    if !has("erasure") {
+        catalog::run(include_str!("erasure.sql"));
+    }
     create_progress();
 }
 

@@ -3,6 +3,7 @@
 
 mod maintenance;
 mod outcome;
+mod personal_data;
 pub mod progress;
 mod recurring;
 mod row;
@@ -60,6 +61,8 @@ fn status() -> TableIterator<
                 rows.extend(run_declared("module", recurring::module_checks));
             });
         }
+        rows.extend(guarded("personal_data", personal_data::gaps));
+        rows.extend(guarded("erasure_index", personal_data::indexes));
         for owner in engine_owners() {
             rows.extend(as_owner(owner, || run_all(include_str!("engines.sql"))));
             rows.extend(as_owner(owner, || {

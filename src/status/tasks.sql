@@ -18,4 +18,6 @@ SELECT 2, 1, format('SELECT community_core.refresh_benchmark(%L)', b.name) FROM 
 -- A run replaces this by one task for each policy.
 SELECT 3, 1, 'CALL community_core.apply_retention()';
 
+SELECT 3, 0, 'SELECT community_core.repeat_erasures()' WHERE community_core.has_due_erasures();
+
 SELECT 3, 2, format('SELECT FROM community_core.cut_audit_batch(%L) WHERE has_more', log) FROM community_core.audit_logs_to_cut() AS log;

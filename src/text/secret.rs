@@ -63,7 +63,8 @@ pub fn looks_secret(column: &str) -> bool {
         && (words.iter().any(|word| SECRETS.contains(word)) || words.windows(2).any(is_secret_pair))
 }
 
-fn words(name: &str) -> Vec<String> {
+/// Splits a name in snake case or camel case into its words, in lower case.
+pub fn words(name: &str) -> Vec<String> {
     let (mut spaced, mut follows_lowercase) = (String::new(), false);
     for letter in name.chars() {
         if letter.is_uppercase() && follows_lowercase {

@@ -1,24 +1,19 @@
 //! Works out the entries that a declared table of people implies. They are never stored, so they follow each migration.
 
+use super::column_names::only_acts;
 use super::foreign_keys::{Action, ForeignKeys, Place};
-use super::link::Link;
-use super::spec::{Entry, Holds, Id, People, Role};
+use super::link::{Link, Takes};
+use super::spec::{Holds, Id, People};
 use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::pg::catalog::{self, latest};
-use crate::text::secret::looks_secret;
+use crate::pg::catalog;
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::HashSet;
 
+const ACTING: &str = "the name says that the person only acted on the row";
 const SEVERAL: &str = "the person is one of several parties";
 const OTHER_OWNER: &str = "the table has another owner";
 const INDIRECT: &str = "the rows refer to the person only through another table";
-
-/// A flag or a time is no secret, whatever its name.
-const MAY_BE_SECRET: &str = "
-SELECT attname::text FROM pg_attribute
-WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped
-  AND (SELECT typcategory FROM pg_type WHERE oid = atttypid) NOT IN ('B', 'D')";
 
 /// A declared table of people.
 pub struct Declared {
@@ -84,12 +79,25 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
         .iter()
         .filter(|one| one.is_alone && is_people(one.to.0));
     parties.extend(by_name.map(|one| one.from.clone()));
+    let freed = Vec::from_iter(
+        links
+            .iter()
+            .filter(|link| link.frees_table())
+            .map(|link| link.table.oid),
+    );
+    for link in links
+        .iter()
+        .filter(|link| link.entry.holds == Holds::Nobody)
+    {
+        parties.remove(&link.place);
+    }
     for (people, holders) in all.iter().zip(&holders) {
         let mut defaults = Defaults {
             links,
             people,
             keys,
             parties: &parties,
+            freed: &freed,
         };
         defaults.add_parties(holders);
         while defaults.add_children() {}
@@ -124,6 +132,8 @@ struct Defaults<'a> {
     keys: &'a ForeignKeys,
     /// The columns that refer to a person of any table.
     parties: &'a HashSet<Place>,
+    /// The tables that are declared to have nobody's rows.
+    freed: &'a [Oid],
 }
 
 impl Defaults<'_> {
@@ -170,7 +180,10 @@ impl Defaults<'_> {
     fn add_children(&mut self) -> bool {
         let (people, mut has_grown) = (self.people.table.oid, false);
         let reached = self.links.iter().filter(|link| link.serves(Some(people)));
-        let is_deleted = |link: &Link| link.is_dependent() || link.table.oid == people;
+        let is_deleted = |link: &Link| {
+            let goes = link.is_dependent() || link.action.is_none();
+            goes && link.takes() != Takes::Nothing || link.table.oid == people
+        };
         let reached = Vec::from_iter(reached.map(|link| (link.table.oid, is_deleted(link))));
         for link in self
             .links
@@ -186,7 +199,7 @@ impl Defaults<'_> {
             .keys
             .0
             .iter()
-            .filter(|key| key.action == Action::Deletes)
+            .filter(|key| key.action != Action::Clears)
         {
             // The rows of a table that names people itself are those people's.
             let is_named = |link: &Link| {
@@ -217,34 +230,33 @@ impl Defaults<'_> {
             }
             return false;
         }
-        let Some(table) = Table::of(place.0) else {
+        let Some(table) = Table::of(place.0).filter(|table| !self.freed.contains(&table.oid))
+        else {
             return false;
         };
         let withheld = (table.owner != people.owner)
             .then_some(OTHER_OWNER)
             .or(withheld);
-        let secrets = latest::<String>(MAY_BE_SECRET, &[table.oid.into()]).into_iter();
-        let secrets = secrets.filter(|name| looks_secret(name));
-        let mut columns = BTreeMap::from_iter(secrets.map(|name| (name, vec![Role::Excluded])));
-        columns.insert(place.1.clone(), vec![Role::Key]);
+        let mut link = Link::of_default(table, &place.1, holds, self.keys);
         let is_key = *place == (people.oid, self.people.key.clone());
-        let action = self.keys.action(place).filter(|_| !is_key);
-        let entry = Entry {
-            trigger: String::new(),
-            columns,
-            holds,
-            exported: withheld.is_none(),
-            condition: None,
-            erasure: Some(action.unwrap_or(Action::Deletes).sentence()),
-            stays: false,
+        let action = link.action.filter(|_| !is_key).unwrap_or(Action::Deletes);
+        let outlives = action != Action::Deletes && withheld != Some(INDIRECT);
+        link.only_acts = outlives && only_acts(&place.1);
+        link.withheld = match withheld {
+            Some(OTHER_OWNER) => withheld,
+            _ if link.only_acts => Some(ACTING),
+            _ => withheld,
         };
-        self.links.push(Link {
-            people: vec![people.oid],
-            is_of_accounts: false,
-            is_default: true,
-            withheld,
-            ..Link::new(table, entry, self.keys)
-        });
+        link.doubt = match link.withheld {
+            Some(ACTING) => Some("names a person who may only have acted on the row"),
+            Some(SEVERAL) if link.is_nullable => Some("names one of several parties"),
+            None if link.is_nullable && outlives => Some("has rows that can outlive the person"),
+            _ => None,
+        };
+        link.entry.exported = link.withheld.is_none();
+        link.entry.erasure = Some(action.sentence());
+        link.people = vec![people.oid];
+        self.links.push(link);
         true
     }
 }

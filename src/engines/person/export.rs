@@ -59,8 +59,8 @@ pub fn export(person: Option<Uuid>) -> Vec<(String, String)> {
     rows
 }
 
-/// As [`export`], for a person of a declared table. EXECUTE on the function decides who may call it.
-pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
+/// Returns a person of a declared table, with the id as the table spells it.
+pub fn person_of(people: Oid, id: &str) -> Person {
     let table = Table::existing(people);
     let Some(People { key }) = store::read(people) else {
         error::raise(errors::not_people(&table.name.to_string()))
@@ -71,6 +71,15 @@ pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
         catalog::type_name(catalog::base_type(key.type_oid), -1)
     );
     let ids = as_owner(table.owner, || catalog::values(&spell, &[id.into()]));
+    Person {
+        ids,
+        ..Person::default()
+    }
+}
+
+/// As [`export`], for a person of a declared table. EXECUTE on the function decides who may call it.
+pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
+    let (person, table) = (person_of(people, id), Table::existing(people));
     let mut links = map::links();
     links.retain(|link| link.serves(Some(people)) && link.entry.exported);
     if links
@@ -79,13 +88,7 @@ pub fn export_of(people: Oid, id: &str) -> Vec<(String, String)> {
     {
         require_complete_map();
     }
-    collect(
-        &links,
-        &Person {
-            ids,
-            ..Person::default()
-        },
-    )
+    collect(&links, &person)
 }
 
 fn require_complete_map() {
@@ -97,10 +100,7 @@ fn require_complete_map() {
 
 fn collect(links: &[Link], person: &Person) -> Vec<(String, String)> {
     links.iter().for_each(search::require_fit);
-    let mut values = search::start(links, person);
-    search::descend(links, &mut values, |link, values, columns| {
-        search::read_table(link, values, columns, person)
-    });
+    let values = search::in_tables(links, person);
     let conditions = links.iter().zip(values);
     let conditions = Vec::from_iter(conditions.map(|(link, values)| {
         (

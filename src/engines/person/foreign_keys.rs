@@ -61,6 +61,7 @@ FROM pg_constraint k CROSS JOIN LATERAL unnest(k.conkey, k.confkey) WITH ORDINAL
      LATERAL (SELECT attname FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = c.there OFFSET 0) b
 WHERE k.contype = 'f' AND k.conparentid = 0 ORDER BY k.oid, c.place";
 
+#[derive(Default)]
 pub struct ForeignKeys(pub Vec<Reference>);
 
 impl ForeignKeys {

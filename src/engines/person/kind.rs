@@ -5,8 +5,8 @@ use super::spec::{Entry, Holds, Id, People};
 use super::{defaults, map};
 use crate::attachment::kind::{Engine, Hooks, Kind};
 use crate::attachment::names::Names;
-use crate::attachment::problem::{Check, Level};
-use crate::attachment::table::Table;
+use crate::attachment::problem::{Check, Level, are_comparable};
+use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::trigger::Definition;
 use crate::error::person as errors;
 use crate::pg::catalog::{self, latest, quote_literal};
@@ -22,6 +22,7 @@ impl Kind for Entry {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
             is_labelled: true,
+            names_bare_tables: true,
             ..Engine::of::<Entry>("personal data", &[FUNCTION])
         };
         &ENGINE
@@ -37,6 +38,9 @@ impl Kind for Entry {
 
     fn names(&mut self, names: &mut Names) {
         names.marked_keys(&mut self.columns);
+        if let Some(parent) = &mut self.parent {
+            names.qualified(parent);
+        }
         if let Some(condition) = &mut self.condition {
             names.expression(condition);
         }
@@ -66,7 +70,11 @@ impl Kind for Entry {
             // These refuse no migration, because `pg_restore --clean` drops foreign keys before triggers.
             Holds::Parent => {
                 let parent = latest(REFERENCED, &[table.oid.into(), key.number.into()]).pop();
-                let text = match parent.and_then(Table::of) {
+                let declared = self.parent.as_deref().and_then(Table::parse);
+                if let Some(parent) = &declared {
+                    check_parent(check, &key, parent);
+                }
+                let text = match declared.or(parent.and_then(Table::of)) {
                     None => Some(format!("{title} has no foreign key")),
                     Some(parent) => (parent.owner != table.owner).then(|| {
                         format!("{} and {} have different owners", table.name, parent.name)
@@ -106,6 +114,26 @@ impl Hooks for Entry {
     }
 }
 
+/// Checks that a column can hold the primary key of its declared parent.
+fn check_parent(check: &mut Check, column: &TableColumn, parent: &Table) {
+    let key = <[String; 1]>::try_from(parent.primary_key()).ok();
+    match key.and_then(|[key]| parent.column(&key)) {
+        // `pg_restore --clean` drops primary keys before triggers.
+        None => check.note(
+            format!("table {} has no primary key of one column", parent.name),
+            Level::Warns,
+        ),
+        Some(key) if are_comparable(column, &key) || Id::of(column.base_type) == Some(Id::Text) => {
+        }
+        Some(key) => check.refuse(errors::unfit_parent(
+            &column.table,
+            &column.name,
+            &key.table,
+            &key.type_name,
+        )),
+    }
+}
+
 fn reaches_a_person(table: Oid, column: &str) -> bool {
     let mut links = map::links();
     links.retain(|link| link.entry.exported);
@@ -118,7 +146,7 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
             !link.people.is_empty() || matches!(id, Some(Id::Uuid | Id::Text))
         }
         Holds::Address => catalog::find("auth", "users").is_some(),
-        Holds::Parent | Holds::Copy => false,
+        Holds::Parent | Holds::Copy | Holds::Nobody => false,
     };
     let mut open = Vec::from_iter(
         links

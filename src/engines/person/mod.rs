@@ -4,25 +4,32 @@
 //! dumped, renamed and dropped with the table. In a module's tables, each foreign key to a person is an entry by itself.
 //! So is each foreign key to a declared table of people. Deleting a person erases the copies in erasable recordings.
 
+mod column_names;
 mod declare;
 mod defaults;
 mod due;
 mod erase;
 mod export;
 mod foreign_keys;
+pub mod gaps;
+mod job;
 mod kind;
 mod link;
 mod map;
+mod notes;
 mod people;
+mod request;
 mod search;
 pub mod spec;
+mod verify;
 
 use self::link::Link;
 use self::spec::{Entry, Holds, Role};
+use crate::attachment::table::Table;
 use crate::error::{self, person as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::context::with_settings;
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::limited::{self, List, Long, Short, Text};
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::trees::expression::Expression;
@@ -66,15 +73,98 @@ fn declare_personal_data(
         trigger: String::new(),
         columns,
         holds,
-        exported: required(exported, "exported") && holds != Holds::Copy,
+        exported: required(exported, "exported") && !matches!(holds, Holds::Copy | Holds::Nobody),
         condition: condition.map(|text| Expression::resolve(text, &table).sql),
         erasure,
         stays: required(stays, "stays"),
+        parent: None,
     };
     if entry.stays && entry.erasure.is_none() {
         error::raise(errors::stays_without_reason(&qualified_name(&table), key));
     }
     declare::declare(table.oid(), entry);
+}
+
+#[pg_extern]
+fn declare_parent(target: Option<Regclass>, column_name: Option<&str>, parent: Option<Regclass>) {
+    let table = map::open_own(required(target, "target").oid());
+    let key = catalog::column(&table, required(column_name, "column_name")).name;
+    let parent = Table::existing(catalog::open(required(parent, "parent").oid()).oid());
+    if parent.primary_key().len() != 1 {
+        error::raise(errors::no_key_of_people(&parent.name.to_string()));
+    }
+    let default = Link::of_default(
+        Table::existing(table.oid()),
+        &key,
+        Holds::Parent,
+        &Default::default(),
+    );
+    let secrets = default.entry.columns_with(Role::Excluded);
+    if !secrets.is_empty() {
+        pgrx::notice!(
+            "the export leaves out columns of {} that look like secrets: {}",
+            default.table.name,
+            secrets.join(", ")
+        );
+    }
+    let entry = Entry {
+        parent: Some(parent.name.to_string()),
+        ..default.entry
+    };
+    declare::declare(table.oid(), entry);
+}
+
+#[pg_extern]
+fn erase_person(
+    people: Option<Regclass>,
+    id: Option<&str>,
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(erased, i64),
+        name!(kept, i64),
+    ),
+> {
+    let (people, id) = (required(people, "people").oid(), required(id, "id"));
+    TableIterator::new(searching(|| request::erase_person(people, id)))
+}
+
+#[pg_extern(stable)]
+fn verify_erasure(
+    people: Option<Regclass>,
+    id: Option<&str>,
+    texts: default!(Option<Texts>, "'{}'"),
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(column_name, String),
+        name!(found_in, String),
+        name!(count, i64),
+    ),
+> {
+    let (people, id) = (required(people, "people").oid(), required(id, "id"));
+    TableIterator::new(searching(|| {
+        verify::verify(people, id, &required(texts, "texts").0)
+    }))
+}
+
+#[pg_extern(stable)]
+fn has_due_erasures() -> bool {
+    notes::is_due()
+}
+
+#[pg_extern]
+fn repeat_erasures() {
+    searching(request::search_again);
+}
+
+fn searching<T>(work: impl FnOnce() -> T) -> T {
+    with_settings(
+        &[SAFE_SEARCH_PATH, (c"timezone", "UTC"), (c"jit", "off")],
+        work,
+    )
 }
 
 #[pg_extern]
@@ -282,5 +372,16 @@ extension_sql_file!(
         export_person_of,
         account_deleted,
         person_deleted
+    ]
+);
+extension_sql_file!(
+    "../../../sql/extension/erasure.sql",
+    name = "erasure_comments",
+    requires = [
+        declare_parent,
+        erase_person,
+        verify_erasure,
+        has_due_erasures,
+        repeat_erasures
     ]
 );

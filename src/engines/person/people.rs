@@ -6,7 +6,7 @@ use super::{erase, map};
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
 use crate::error::{self, person as errors};
-use crate::pg::catalog::{self, qualified_name, quote_literal};
+use crate::pg::catalog::{self, qualified_name};
 use crate::pg::rows::row::Row;
 use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
@@ -29,18 +29,7 @@ pub fn declare(table: Oid) -> Vec<Link> {
 /// Tells the owner what a default leaves out, and the call that decides it.
 fn report(link: &Link) {
     let (table, key) = (link.table.name.to_string(), &link.place.1);
-    let holds = link.parent.as_ref().map_or("", |_| ", holds => 'parent'");
-    let mut call = format!(
-        "declare_personal_data({}, {}{holds}",
-        link.table.literal(),
-        quote_literal(key)
-    );
-    let secrets = link.entry.columns_with(Role::Excluded);
-    if !secrets.is_empty() {
-        // An entry replaces the whole default.
-        let names = Vec::from_iter(secrets.iter().map(|name| quote_literal(name)));
-        call += &format!(", exclude => ARRAY[{}]", names.join(", "));
-    }
+    let (call, secrets) = (link.call(true), link.entry.columns_with(Role::Excluded));
     let notice = match link.withheld {
         Some(reason) => errors::rows_left_out(&table, key, reason, &call),
         None if secrets.is_empty() => return,

@@ -62,6 +62,15 @@ pub fn descend(
     }
 }
 
+/// Returns the values of all links that the person's present rows have.
+pub fn in_tables(links: &[Link], person: &Person) -> Values {
+    let mut values = start(links, person);
+    descend(links, &mut values, |link, values, columns| {
+        read_table(link, values, columns, person)
+    });
+    values
+}
+
 /// Reads keys of a link's present rows, as the table's owner.
 pub fn read_table(
     link: &Link,
@@ -158,7 +167,7 @@ impl Compared {
 /// Raises 22023 if an export would miss the link's rows.
 pub fn require_fit(link: &Link) {
     let needed = match (link.entry.holds, &link.parent) {
-        (Holds::Parent, None) => "a foreign key",
+        (Holds::Parent, None) => "a foreign key, or a parent of declare_parent",
         (Holds::Parent, Some(parent)) if lookup::owner(parent.table) != Some(link.table.owner) => {
             "a foreign key to a table of the same owner"
         }
@@ -197,7 +206,7 @@ fn has_address(link: &Link, key: &str, person: &Person) -> String {
     }))
 }
 
-fn array(values: &[String]) -> String {
+pub fn array(values: &[String]) -> String {
     let quoted =
         |value: &String| format!("\"{}\"", value.replace('\\', "\\\\").replace('"', "\\\""));
     quote_literal(&format!(

@@ -46,6 +46,9 @@ pub struct Entry {
     pub condition: Option<String>,
     pub erasure: Option<String>,
     pub stays: bool,
+    /// The table of `declare_parent`, as SQL writes it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub parent: Option<String>,
 }
 
 /// The part that a column plays in an entry.
@@ -66,6 +69,7 @@ pub enum Holds {
     Address,
     Parent,
     Copy,
+    Nobody,
 }
 
 impl Holds {
@@ -74,7 +78,7 @@ impl Holds {
             error::raise(errors::unknown_choice(
                 "holds",
                 name,
-                "person, address, parent and copy",
+                "person, address, parent, copy and nobody",
             ))
         };
         serde_json::from_value(name.into()).unwrap_or_else(unknown)

@@ -1,0 +1,74 @@
+//! The searches that no deletion starts: that of `erase_person`, and the later ones of `maintain()`.
+
+use super::export;
+use super::job::{self, Job, Reason};
+use super::notes::{self, Note};
+use super::search::Person;
+use super::spec::People;
+use crate::attachment::store;
+use crate::error::{self, person as errors};
+use crate::pg::catalog;
+use pgrx::pg_sys::Oid;
+
+/// Returns each table with the numbers of entries that lost their values and that keep them.
+pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
+    let person = export::person_of(people, id);
+    let mut job = Job::new(Some(people), Reason::Request);
+    if let Some(log) = job.held_log() {
+        error::raise(errors::held(&log));
+    }
+    let id = person.ids.concat();
+    let mut known = job.in_tables(&person);
+    known.extend(
+        notes::read(Some((people, &id)))
+            .into_iter()
+            .flat_map(|note| note.parents),
+    );
+    let found = job.run(known);
+    notes::write(people, vec![(id, found)], true);
+    let counts = job.counts.into_iter();
+    Vec::from_iter(counts.map(|(table, (erased, kept))| (table, erased, kept)))
+}
+
+/// Searches for all noted people, those of one table together.
+pub fn search_again() {
+    let all = notes::read(None);
+    all.chunk_by(|one, other| one.people == other.people)
+        .for_each(search_table);
+}
+
+fn search_table(noted: &[Note]) {
+    let (people, ids) = (
+        noted[0].people,
+        Vec::from_iter(noted.iter().map(|note| note.id.clone())),
+    );
+    let (key, declared) = match store::read(people) {
+        Some(People { key }) => (key, Some(people)),
+        None if catalog::find("auth", "users") == Some(people) => ("id".to_owned(), None),
+        None => return notes::forget(people, ids),
+    };
+    let present = job::present(&(people, key), ids);
+    let (returned, noted): (Vec<_>, Vec<_>) = noted
+        .iter()
+        .partition(|note| !note.row_stays && present.contains(&note.id));
+    let ids = |notes: &[&Note]| Vec::from_iter(notes.iter().map(|note| note.id.clone()));
+    notes::forget(people, ids(&returned));
+    let Some(earliest) = noted.first() else {
+        return;
+    };
+    let mut job = Job::new(declared, Reason::Repetition(earliest.since));
+    if job.held_log().is_some() {
+        return;
+    }
+    let person = Person {
+        ids: ids(&noted),
+        ..Person::default()
+    };
+    let known = job.in_tables(&person);
+    job.run(
+        known
+            .into_iter()
+            .chain(noted.iter().flat_map(|note| note.parents.clone())),
+    );
+    notes::finish(people, person.ids);
+}
