@@ -1,6 +1,6 @@
 //! community_core: the data layer of a community, with rules that the database itself enforces.
 //!
-//! The extension's members are functions, aggregates and types in schema `community_core`, and event triggers.
+//! The extension's members are functions, aggregates, types and one empty table in schema `community_core`, and event triggers.
 //! [`installer`] creates the tables from the files in `sql/`. They are ordinary tables of the database's owner, so they
 //! are dumped, restored, moved and dropped like any table.
 //!

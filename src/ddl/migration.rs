@@ -13,6 +13,7 @@ use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_ordinary_objects, with_settings};
 use crate::pg::keeper::as_owner;
 use crate::pg::transaction;
+use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::table_lock::{lock_all, try_with_lock};
 use crate::pg::trees::ddl_command::{Action, Command, Event, Target};
 use crate::pg::trees::expression::Expression;
@@ -140,34 +141,48 @@ pub fn end(event: &Event) {
         if migration.is_behind() && migration.all().all(|watch| watch.new_problem().is_none()) {
             migration.catch_up();
         }
+        if migration.is_behind() || migration.all().any(Watch::has_other_columns) {
+            deferred::at_commit(Stage::Migration, catch_up_at_commit);
+        }
+    });
+}
+
+/// Corrects the figures that are still behind at the commit. That can fire the application's triggers.
+fn catch_up_at_commit() {
+    with_migration(|migration| {
+        if migration.is_behind() || migration.all().any(Watch::has_other_columns) {
+            migration.refuse_damage();
+            // An engine acts in a restricted context, where no trigger can be deferred.
+            catalog::run("SET CONSTRAINTS ALL IMMEDIATE");
+            migration.catch_up();
+            migration.all().for_each(Watch::adopt_columns);
+        }
     });
 }
 
 fn commit() {
     with_migration(|migration| {
-        let renamed = migration
-            .former_names
-            .iter()
-            .filter(|(table, name)| Name::of(*table) != *name);
-        let renamed = Vec::from_iter(renamed.map(|(table, _)| *table));
-        for watch in migration.all() {
-            watch.refuse_swap(&renamed);
-            if let Some((part, problem)) = watch.new_problem() {
-                refuse(&part, &problem);
-            }
-        }
-        if migration.is_behind() || migration.all().any(Watch::has_other_columns) {
-            // The time for deferred triggers is over.
-            catalog::run("SET CONSTRAINTS ALL IMMEDIATE");
-            migration.catch_up();
-            migration.all().for_each(Watch::adopt_columns);
-        }
+        migration.refuse_damage();
         migration.all().for_each(Watch::report_dropped_columns);
         *migration = Migration::default();
     });
 }
 
 impl Migration {
+    fn refuse_damage(&self) {
+        let renamed = self
+            .former_names
+            .iter()
+            .filter(|(table, name)| Name::of(*table) != *name);
+        let renamed = Vec::from_iter(renamed.map(|(table, _)| *table));
+        for watch in self.all() {
+            watch.refuse_swap(&renamed);
+            if let Some((part, problem)) = watch.new_problem() {
+                refuse(&part, &problem);
+            }
+        }
+    }
+
     fn all(&self) -> impl Iterator<Item = &Watch> {
         self.watches
             .values()

@@ -92,6 +92,9 @@ errors! {
     altered_with_held_rows(table: &str) ERRCODE_OBJECT_IN_USE,
         "a column of {table} was altered while changes to its rows waited for the commit",
         "Write the rows and alter the table in separate transactions.";
+    written_too_late(table: &str) ERRCODE_INVALID_TRANSACTION_TERMINATION,
+        "table {table} was written after the deferred triggers, so its changes cannot be applied",
+        "Write the table before the commit begins.";
     invalid_trigger(trigger: &str, table: &str, reason: &str) ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "trigger {trigger} on {table} has invalid arguments: {reason}",
         "Drop the trigger and call the function that creates it.";

@@ -46,7 +46,7 @@ mod tests {
     use pgrx::prelude::*;
 
     #[pg_test]
-    fn only_code_is_a_member_of_the_extension() {
+    fn only_code_and_one_empty_table_are_members_of_the_extension() {
         let others = count(
             "SELECT d.classid::regclass, d.objid FROM pg_depend d
              JOIN pg_extension e ON e.oid = d.refobjid AND d.refclassid = 'pg_extension'::regclass
@@ -55,6 +55,7 @@ mod tests {
                                      'pg_operator'::regclass, 'pg_opclass'::regclass,
                                      'pg_opfamily'::regclass, 'pg_amop'::regclass,
                                      'pg_amproc'::regclass, 'pg_event_trigger'::regclass)
+               AND NOT (d.classid = 'pg_class'::regclass AND d.objid = 'community_core.deferred_work'::regclass)
                -- the schema of these tests themselves
                AND NOT (d.classid = 'pg_namespace'::regclass AND d.objid = 'tests'::regnamespace)",
         );

@@ -13,6 +13,7 @@ use crate::pg::context::as_role_restricted;
 use crate::pg::rows::row::{Row, Stored, is_same};
 use crate::pg::statement::Statement;
 use crate::pg::transaction;
+use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::prelude::*;
 use rustc_hash::FxHashMap;
 use std::cell::RefCell;
@@ -239,11 +240,11 @@ impl Reporter {
         NOTED.with_borrow_mut(|(noted_by, noted)| {
             if *noted_by != transaction::id() {
                 (*noted_by, *noted) = (transaction::id(), FxHashMap::default());
-                transaction::before_commit(enqueue_noted);
             }
             let benchmark = (self.owner, self.benchmark.clone(), self.id_type);
             noted.entry(benchmark).or_default().push(person.clone());
         });
+        deferred::at_commit(Stage::BenchmarkQueues, enqueue_noted);
     }
 
     /// Returns the person of a row. A row of the consent table has one only while it gives the consent.

@@ -90,6 +90,7 @@ pub fn child_changed(trigger: &PgTrigger) {
                     apply(&[(&plan, &changes)], false);
                 });
             }
+            AT_COMMIT.wait_for_commit(child);
         }
     }
 }
@@ -106,6 +107,7 @@ pub fn recount_parent(
     if !at_commit && !open_statements::is_open(ENGINE, child) {
         AT_ONCE.drain(&[child]);
     }
+    purpose(at_commit).wait_for_commit(child);
 }
 
 /// Checks whether children may have left a parent, and that change has yet to be applied.

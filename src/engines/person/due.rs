@@ -3,6 +3,7 @@
 use crate::error::{self, person as errors};
 use crate::pg::catalog;
 use crate::pg::keeper::as_owner;
+use crate::pg::transaction::deferred::{Stage, finishing};
 use crate::pg::transaction::subtransaction::{attempt, message};
 use pgrx::Uuid;
 use pgrx::prelude::*;
@@ -33,7 +34,8 @@ pub fn delete_next(
         let next = Spi::get_one_with_args::<Uuid>(NEXT, &[cutoff.into(), after.into()]);
         let account = next.unwrap_or_else(|failure| error::spi(failure))?;
         let delete = "WITH gone AS (DELETE FROM auth.users WHERE id = $1 RETURNING 1) SELECT count(*) FROM gone";
-        let refusal = match attempt(|| Spi::get_one_with_args::<i64>(delete, &[account.into()])) {
+        let delete = || Spi::get_one_with_args::<i64>(delete, &[account.into()]);
+        let refusal = match finishing(Stage::Erasure, || attempt(delete)) {
             Ok(Ok(Some(0))) => Some("a trigger or a policy skipped the deletion".to_owned()),
             Ok(Ok(_)) => None,
             Ok(Err(failure)) => error::spi(failure),

@@ -12,6 +12,7 @@ use super::search::{self, Person};
 use crate::attachment::recorded::Recorded;
 use crate::pg::context::{SAFE_SEARCH_PATH, message_start, with_settings};
 use crate::pg::transaction;
+use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::pg_sys::{Oid, TimestampTz, TransactionId};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -21,6 +22,8 @@ pub type Source = (Place, Option<Oid>);
 
 struct Deleted {
     by: TransactionId,
+    /// An engine deleted the person in a restricted context, and erases right after its DELETE.
+    is_early: bool,
     source: Source,
     id: String,
     /// The values of each link, as far as the tables showed them.
@@ -47,7 +50,6 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
             transaction: transaction::id(),
             ..Noted::default()
         });
-        transaction::before_commit(erase_noted);
     }
     let links = cached_links(source.1);
     let Some(id) = old(&source.0.1).filter(|_| !links.is_empty()) else {
@@ -80,11 +82,13 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
     let values = job::found(&links, values);
     let deleted = Deleted {
         by,
+        is_early: deferred::is_finishing(Stage::Erasure),
         source,
         id,
         values,
     };
     NOTED.with_borrow_mut(|noted| noted.deleted.push(deleted));
+    deferred::at_commit(Stage::Erasure, erase_noted);
 }
 
 fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
@@ -108,7 +112,9 @@ fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
 }
 
 fn erase_noted() {
-    let mut deleted = NOTED.take().deleted;
+    let is_due = |one: &mut Deleted| one.is_early || !deferred::is_finishing(Stage::Erasure);
+    let mut deleted =
+        NOTED.with_borrow_mut(|noted| Vec::from_iter(noted.deleted.extract_if(.., is_due)));
     deleted.retain(|one| !transaction::is_rolled_back(one.by));
     while let Some(source) = deleted.first().map(|one| one.source.clone()) {
         let (own, others) = deleted.into_iter().partition(|one| one.source == source);

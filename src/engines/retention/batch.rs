@@ -8,6 +8,7 @@ use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run, written};
 use crate::pg::context::as_role_restricted;
 use crate::pg::removal::removing;
+use crate::pg::transaction::deferred::{Stage, finishing};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use crate::pg::trees::expression::Expression;
 use pgrx::prelude::*;
@@ -255,7 +256,7 @@ pub fn apply(
         run("SET CONSTRAINTS ALL IMMEDIATE");
         let cutoff = policy.cutoff(now);
         let apply = || Batch::of(&table, policy, cutoff).apply(size, after);
-        let outcome = attempt(|| removing(table.oid(), apply));
+        let outcome = finishing(Stage::Erasure, || attempt(|| removing(table.oid(), apply)));
         let mut outcome = outcome.unwrap_or_else(|error| Outcome {
             failure: Some(message(&error)),
             ..Outcome::default()

@@ -1,5 +1,5 @@
 //! Holds the rows that statements wrote until an engine applies them together: when the last open statement on their
-//! table ends, or right before the commit.
+//! table ends, or at the commit.
 //!
 //! A rollback to a savepoint drops the rows that were held since, and holds the earlier rows again that were applied since.
 //! Beyond `work_mem`, rows wait in a temporary file.
@@ -8,10 +8,11 @@ use crate::error;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::rows::row_set::{Changes, Copier, RowSet};
 use crate::pg::rows::spool::{self, Extent, Spool};
+use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::rollback::{self, Forget};
 use crate::pg::transaction::{self, open_statements};
 use pgrx::PgTrigger;
-use pgrx::pg_sys::{self, Oid, SubTransactionId};
+use pgrx::pg_sys::{Oid, SubTransactionId};
 use std::cell::RefCell;
 
 /// One use that an engine has for held rows.
@@ -102,6 +103,9 @@ impl Purpose {
         }
         if is_last {
             self.drain(&[table]);
+        } else if !open_statements::is_only_applying(self.engine, table) {
+            // A statement stays open if its AFTER trigger is dropped or disabled meanwhile.
+            self.wait_for_commit(table);
         }
     }
 
@@ -129,6 +133,19 @@ impl Purpose {
         self.with_queue(table, Part::Other(other), |queue, spool| {
             queue.push(&row, &copier, spool);
         });
+    }
+
+    /// Has the held rows applied at the commit. Where nothing can wait for the commit, it applies them as soon as no statement
+    /// on the table is open.
+    pub fn wait_for_commit(&self, table: Oid) {
+        if !self.holds(table) {
+            return;
+        }
+        if deferred::is_possible() {
+            deferred::at_commit(Stage::HeldRows, drain_all);
+        } else if !open_statements::is_open(self.engine, table) {
+            self.drain(&[table]);
+        }
     }
 
     pub fn holds(&self, table: Oid) -> bool {
@@ -183,7 +200,7 @@ impl Purpose {
     ) {
         HELD.with_borrow_mut(|Held { queues, spool }| {
             if queues.is_empty() {
-                transaction::first_before_commit(drain_all);
+                transaction::before_commit(close);
             }
             let is_it = |one: &Queue| one.is_for(self, table) && one.part == part;
             let place = queues.iter().position(is_it).unwrap_or_else(|| {
@@ -195,7 +212,7 @@ impl Purpose {
     }
 }
 
-/// Applies all rows before the commit. PostgreSQL has fired the deferred triggers by then, and would drop new ones.
+/// Applies all rows at the commit.
 fn drain_all() {
     let next = |held: &Held| {
         let waiting = || held.queues.iter().filter(|queue| queue.is_waiting());
@@ -208,15 +225,21 @@ fn drain_all() {
         tables.dedup();
         Some((purpose, tables))
     };
-    while HELD.with_borrow(next).is_some() {
-        while let Some((purpose, tables)) = HELD.with_borrow(next) {
-            pgrx::check_for_interrupts!();
-            purpose.drain(&tables);
-        }
-        // SAFETY: no statement is running before a commit, as when PostgreSQL itself calls this.
-        unsafe { pg_sys::AfterTriggerFireDeferred() };
+    while let Some((purpose, tables)) = HELD.with_borrow(next).filter(|_| !transaction::is_ending())
+    {
+        pgrx::check_for_interrupts!();
+        purpose.drain(&tables);
     }
-    if let Some(spool) = HELD.take().spool {
+}
+
+/// Runs in the pre-commit callback, where it is too late to apply rows.
+fn close() {
+    let held = HELD.take();
+    if let Some(queue) = held.queues.iter().find(|queue| queue.is_waiting()) {
+        let name = lookup::Name::of(queue.table).unwrap_or_default();
+        error::raise(error::written_too_late(&name.to_string()));
+    }
+    if let Some(spool) = held.spool {
         spool.close();
     }
 }

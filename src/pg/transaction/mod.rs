@@ -1,7 +1,11 @@
 //! Reports which subtransactions were rolled back, and runs work right before the transaction commits.
+//!
+//! A commit has two phases. First [`deferred`] runs the work that can fire the application's triggers, such as applying
+//! [`held_rows`]. Then the pre-commit callback runs that of [`before_commit`], which checks and seals.
 
 pub mod advisory_lock;
 pub mod deadline;
+pub mod deferred;
 pub mod held_rows;
 pub mod latest_snapshot;
 pub mod maintenance_lock;
@@ -12,7 +16,7 @@ pub mod table_lock;
 
 use pgrx::pg_sys::{self, TransactionId};
 use pgrx::{PgMemoryContexts, pg_guard};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::ffi::c_void;
 
@@ -54,12 +58,14 @@ thread_local! {
         unsafe { pg_sys::RegisterXactCallback(Some(at_end), std::ptr::null_mut()) };
         RefCell::default()
     };
+    static IS_ENDING: Cell<bool> = const { Cell::new(false) };
 }
 
 #[pg_guard]
 unsafe extern "C-unwind" fn at_end(event: pg_sys::XactEvent::Type, _argument: *mut c_void) {
     use pg_sys::XactEvent::{XACT_EVENT_PRE_COMMIT, XACT_EVENT_PRE_PREPARE};
-    if [XACT_EVENT_PRE_COMMIT, XACT_EVENT_PRE_PREPARE].contains(&event) {
+    IS_ENDING.set([XACT_EVENT_PRE_COMMIT, XACT_EVENT_PRE_PREPARE].contains(&event));
+    if is_ending() {
         run_waiting();
     } else {
         // At the process's exit, thread-local values may be gone.
@@ -67,14 +73,19 @@ unsafe extern "C-unwind" fn at_end(event: pg_sys::XactEvent::Type, _argument: *m
     }
 }
 
-/// Runs `work` right before the running transaction commits or is prepared, after every deferred trigger. `work` may call
-/// this function again, as a recount does that writes an audit log.
+/// Checks whether the pre-commit callback has begun. No deferred trigger fires after that.
+fn is_ending() -> bool {
+    IS_ENDING.get()
+}
+
+/// Runs `work` right before the running transaction commits or is prepared, after every deferred trigger. `work` must not
+/// fire a trigger of the application: [`deferred::at_commit`] is for that.
 pub fn before_commit(work: fn()) {
     WAITING.with_borrow_mut(|waiting| waiting.push_back(work));
 }
 
-/// As [`before_commit`], ahead of the work that is waiting. It is for work that writes the application's tables.
-pub fn first_before_commit(work: fn()) {
+/// As [`before_commit`], ahead of the work that is waiting.
+fn first_before_commit(work: fn()) {
     before_commit(work);
     WAITING.with_borrow_mut(|waiting| waiting.rotate_right(1));
 }

@@ -1,0 +1,31 @@
+-- The constraint trigger from which engines work at the commit. An event on a table of the application would forbid
+-- ALTER TABLE and TRUNCATE for the rest of the transaction, so the trigger has a table of its own.
+
+CREATE UNLOGGED TABLE IF NOT EXISTS @extschema@.deferred_work ();
+DO $$
+BEGIN
+    -- An update runs this file again.
+    IF NOT EXISTS (SELECT FROM pg_catalog.pg_trigger
+                   WHERE tgrelid = '@extschema@.deferred_work'::regclass AND tgname = 'deferred_work') THEN
+        CREATE CONSTRAINT TRIGGER deferred_work AFTER INSERT ON @extschema@.deferred_work
+            DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION @extschema@.run_deferred_work();
+        ALTER TABLE @extschema@.deferred_work ENABLE ALWAYS TRIGGER deferred_work;
+    END IF;
+END
+$$;
+
+CREATE EVENT TRIGGER community_core_before_drop_extension ON ddl_command_start
+    WHEN TAG IN ('DROP EXTENSION') EXECUTE FUNCTION @extschema@.suspend_deferred_work();
+CREATE EVENT TRIGGER community_core_after_drop_extension ON ddl_command_end
+    WHEN TAG IN ('DROP EXTENSION') EXECUTE FUNCTION @extschema@.resume_deferred_work();
+ALTER EVENT TRIGGER community_core_before_drop_extension ENABLE ALWAYS;
+ALTER EVENT TRIGGER community_core_after_drop_extension ENABLE ALWAYS;
+
+COMMENT ON TABLE @extschema@.deferred_work IS
+'Always empty. Its deferred trigger applies rollups, recounts after a migration and erases people at the commit.';
+COMMENT ON FUNCTION run_deferred_work() IS
+'Trigger function. Runs the work that waits for the commit, after all other deferred triggers.';
+COMMENT ON FUNCTION suspend_deferred_work() IS
+'Event trigger function. Applies waiting rollups before DROP EXTENSION, and lets the table deferred_work be dropped.';
+COMMENT ON FUNCTION resume_deferred_work() IS
+'Event trigger function. Has the remaining work run at the commit, after another extension was dropped.';

@@ -1,0 +1,298 @@
+//! Runs work at the commit that can fire the application's triggers. PostgreSQL allows that in a deferred trigger, and not
+//! in a pre-commit callback: by then it has closed the cursors, and `postgres_fdw` may have committed.
+//!
+//! While work waits, an event of the constraint trigger on `community_core.deferred_work` is queued. The event has no row,
+//! so the table stays empty and writers need no privilege on it. Each firing first queues the next event.
+//!
+//! - If the next event fires at once, SET CONSTRAINTS caused the firing. The trigger is deferred again, and the work waits.
+//! - Otherwise the transaction is committing. A firing runs one stage if nothing was written since the firing before.
+//!   No other event can be queued then, so the work sees the result of every deferred trigger and cascade.
+
+use crate::pg::catalog;
+use crate::pg::context::as_role;
+use crate::pg::transaction;
+use crate::pg::transaction::rollback::{self, Forget};
+use pgrx::pg_sys::{self, CommandId, Oid, SubTransactionId};
+use pgrx::{PgList, PgMemoryContexts, extension_sql_file, pg_extern};
+use std::cell::{Cell, RefCell};
+use std::ffi::CStr;
+use std::ptr::null_mut;
+
+/// The kinds of work, in the order in which they run. Each has one function.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Stage {
+    HeldRows,
+    Migration,
+    Erasure,
+    BenchmarkQueues,
+}
+
+struct Request {
+    stage: Stage,
+    work: fn(),
+    by: SubTransactionId,
+    /// The table with the event. A transaction can create or drop it.
+    table: Option<Oid>,
+}
+
+/// The state of [`finishing`]: its stage, and the work that was requested within it.
+type Finishing = Option<(Stage, Option<fn()>)>;
+
+const SCHEMA: &CStr = c"community_core";
+/// The name of the table and of its trigger.
+const NAME: &CStr = c"deferred_work";
+
+thread_local! {
+    static REQUESTS: RefCell<Vec<Request>> = {
+        rollback::tell(&Forget(forget));
+        RefCell::default()
+    };
+    /// The command of the last firing during this commit.
+    static LAST_FIRING: Cell<Option<CommandId>> = const { Cell::new(None) };
+    /// Is set while an event is being queued, and becomes true if that event fires at once.
+    static FIRED_AT_ONCE: Cell<Option<bool>> = const { Cell::new(None) };
+    static FINISHING: Cell<Finishing> = const { Cell::new(None) };
+}
+
+/// A rollback also drops the event that was queued with the first request, and restores one that has fired since.
+fn forget(first: SubTransactionId) {
+    LAST_FIRING.set(None);
+    FIRED_AT_ONCE.set(None);
+    // At the process's exit, thread-local values may be gone.
+    let _ = REQUESTS.try_with(|all| all.borrow_mut().retain(|one| one.by < first));
+}
+
+/// Has `work` run once at the commit or at PREPARE TRANSACTION, before audit entries are sealed. Call this whenever there
+/// is more to do, because a rollback to a savepoint takes the request back.
+///
+/// Where [`is_possible`] is false, `work` must restrict the context of each owner whose code it runs. Without the table,
+/// as before ALTER EXTENSION … UPDATE, it runs in the pre-commit callback.
+pub fn at_commit(stage: Stage, work: fn()) {
+    if is_finishing(stage) {
+        return FINISHING.set(Some((stage, Some(work))));
+    }
+    let table = table();
+    if has_request(|one| (one.stage, one.table) == (stage, table)) {
+        return;
+    }
+    if !has_request(|one| one.table == table) {
+        transaction::first_before_commit(run_remaining);
+        if let Some(table) = table.filter(|_| !transaction::is_ending()) {
+            queue_deferred(table);
+        }
+    }
+    let by = rollback::subtransaction();
+    REQUESTS.with_borrow_mut(|all| {
+        all.push(Request {
+            stage,
+            work,
+            by,
+            table,
+        })
+    });
+}
+
+/// Checks whether work can wait for the commit. Work of a restricted context cannot: it would run with the caller's rights.
+pub fn is_possible() -> bool {
+    !is_restricted() && !transaction::is_ending() && table().is_some()
+}
+
+/// Runs `statements`. In a restricted context, it then runs the work of one stage that they requested.
+pub fn finishing<T>(stage: Stage, statements: impl FnOnce() -> T) -> T {
+    struct Restore(Finishing);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            FINISHING.set(self.0);
+        }
+    }
+    if !is_restricted() {
+        return statements();
+    }
+    let _restore = Restore(FINISHING.replace(Some((stage, None))));
+    let result = statements();
+    while let Some((_, Some(work))) = FINISHING.replace(Some((stage, None))) {
+        run(work);
+    }
+    result
+}
+
+/// Checks whether [`finishing`] is running. The work then leaves alone what earlier statements noted for the commit.
+pub fn is_finishing(stage: Stage) -> bool {
+    FINISHING.get().is_some_and(|(own, _)| own == stage)
+}
+
+fn is_restricted() -> bool {
+    // SAFETY: reads a flag of this backend.
+    unsafe { pg_sys::InSecurityRestrictedOperation() }
+}
+
+fn has_request(is_it: impl Fn(&Request) -> bool) -> bool {
+    REQUESTS.with_borrow(|all| all.iter().any(is_it))
+}
+
+fn is_requested() -> bool {
+    has_request(|_| true)
+}
+
+fn table() -> Option<Oid> {
+    catalog::find_named(SCHEMA, NAME)
+}
+
+#[pg_extern(
+    sql = "CREATE FUNCTION run_deferred_work() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
+)]
+fn run_deferred_work() {
+    if FIRED_AT_ONCE.get().is_some() {
+        FIRED_AT_ONCE.set(Some(true));
+    } else if let Some(table) = table().filter(|_| is_requested()) {
+        pgrx::check_for_interrupts!();
+        let command = queue_deferred(table).then(next_command);
+        if LAST_FIRING.replace(command) == command && command.is_some() {
+            run_next();
+        }
+    }
+}
+
+/// PostgreSQL drops no table with a queued event. This applies the held rows while their engines exist, and discards the event.
+#[pg_extern(
+    sql = "CREATE FUNCTION suspend_deferred_work() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
+)]
+fn suspend_deferred_work() {
+    let held_rows = REQUESTS.with_borrow(|all| {
+        let request = all.iter().find(|one| one.stage == Stage::HeldRows);
+        request.map(|one| one.work)
+    });
+    held_rows.into_iter().for_each(run);
+    if table().is_some() {
+        FIRED_AT_ONCE.set(Some(false));
+        set_deferred(false);
+        set_deferred(true);
+        FIRED_AT_ONCE.set(None);
+    }
+}
+
+/// Queues the event again after another extension was dropped.
+#[pg_extern(
+    sql = "CREATE FUNCTION resume_deferred_work() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
+)]
+fn resume_deferred_work() {
+    if let Some(table) = table().filter(|_| is_requested()) {
+        queue_deferred(table);
+    }
+}
+
+/// Returns a number that changes with each write.
+fn next_command() -> CommandId {
+    // SAFETY: a transaction is running. The counter advances only if the present command was used.
+    unsafe {
+        pg_sys::CommandCounterIncrement();
+        pg_sys::GetCurrentCommandId(false)
+    }
+}
+
+fn run_next() {
+    let next = REQUESTS.with_borrow_mut(|all| {
+        let first = (0..all.len()).min_by_key(|i| all[*i].stage)?;
+        Some(all.remove(first))
+    });
+    next.into_iter().for_each(|request| run(request.work));
+}
+
+fn run_remaining() {
+    while is_requested() {
+        run_next();
+    }
+}
+
+fn run(work: fn()) {
+    next_command();
+    // SAFETY: the transaction still runs, so it can take a snapshot, and its memory outlives the call. After an ERROR its
+    // abort pops the snapshot.
+    unsafe {
+        pg_sys::PushActiveSnapshot(pg_sys::GetTransactionSnapshot());
+        PgMemoryContexts::CurTransactionContext.switch_to(|_| work());
+        pg_sys::PopActiveSnapshot();
+    }
+}
+
+/// Queues an event that waits for the commit. Returns false if SET CONSTRAINTS had made the trigger immediate.
+fn queue_deferred(table: Oid) -> bool {
+    FIRED_AT_ONCE.set(Some(false));
+    queue(table);
+    let was_deferred = FIRED_AT_ONCE.get() == Some(false);
+    if !was_deferred {
+        set_deferred(true);
+        queue(table);
+    }
+    FIRED_AT_ONCE.set(None);
+    was_deferred
+}
+
+/// Runs SET CONSTRAINTS for the extension's trigger alone. Naming it takes USAGE on its schema, which a writer may lack.
+fn set_deferred(deferred: bool) {
+    // SAFETY: AfterTriggerSetState only reads the statement and its names.
+    as_role(pg_sys::BOOTSTRAP_SUPERUSERID.into(), || unsafe {
+        let mut names = PgList::<pg_sys::RangeVar>::new();
+        let [schema, name] = [SCHEMA, NAME].map(|name| name.as_ptr().cast_mut());
+        names.push(pg_sys::makeRangeVar(schema, name, -1));
+        pg_sys::AfterTriggerSetState(&mut pg_sys::ConstraintsSetStmt {
+            type_: pg_sys::NodeTag::T_ConstraintsSetStmt,
+            constraints: names.as_ptr(),
+            deferred,
+        });
+    });
+}
+
+/// Queues an INSERT event in a query of its own, as logical replication does. Only the extension's trigger gets it, even if
+/// a tool has disabled that trigger or added others. It runs no other code, so a restricted context may queue it too.
+fn queue(table: Oid) {
+    // SAFETY: the lock lasts as long as the event, as ExecGetTriggerResultRel expects. InitResultRelInfo copies the triggers,
+    // so the relation's own stay as they are. AfterTriggerSaveEvent reads only the slot's place. That is invalid, so
+    // AfterTriggerExecute fetches no row, and `run_deferred_work` reads none. After an ERROR the abort restores the
+    // security context and the query depth, and releases the relation.
+    unsafe {
+        let relation = pg_sys::table_open(table, pg_sys::AccessShareLock as pg_sys::LOCKMODE);
+        let state = pg_sys::CreateExecutorState();
+        let memory = pg_sys::MemoryContextSwitchTo((*state).es_query_cxt);
+        let mut target = pg_sys::ResultRelInfo::default();
+        pg_sys::InitResultRelInfo(&mut target, relation, 0, null_mut(), 0);
+        pg_sys::MemoryContextSwitchTo(memory);
+        if let Some(triggers) = target.ri_TrigDesc.as_mut() {
+            let all = (0..triggers.numtriggers as usize).map(|i| triggers.triggers.add(i));
+            let mut own = all.filter(|one| CStr::from_ptr((**one).tgname) == NAME);
+            if let Some(own) = own.next() {
+                (*own).tgenabled = pg_sys::TRIGGER_FIRES_ALWAYS as _;
+                (triggers.triggers, triggers.numtriggers) = (own, 1);
+                let (mut user, mut flags) = (pg_sys::InvalidOid, 0);
+                pg_sys::GetUserIdAndSecContext(&mut user, &mut flags);
+                let restricted = pg_sys::SECURITY_RESTRICTED_OPERATION as i32;
+                pg_sys::SetUserIdAndSecContext(user, flags & !restricted);
+                let mut no_row = pg_sys::TupleTableSlot::default();
+                pg_sys::AfterTriggerBeginQuery();
+                pg_sys::ExecARInsertTriggers(
+                    state,
+                    &mut target,
+                    &mut no_row,
+                    null_mut(),
+                    null_mut(),
+                );
+                pg_sys::AfterTriggerEndQuery(state);
+                pg_sys::SetUserIdAndSecContext(user, flags);
+            }
+        }
+        pg_sys::ExecCloseResultRelations(state);
+        pg_sys::ExecResetTupleTable((*state).es_tupleTable, false);
+        pg_sys::FreeExecutorState(state);
+        pg_sys::table_close(relation, pg_sys::NoLock as pg_sys::LOCKMODE);
+    }
+}
+
+extension_sql_file!(
+    "../../../sql/extension/deferred.sql",
+    name = "deferred_work",
+    requires = [
+        run_deferred_work,
+        suspend_deferred_work,
+        resume_deferred_work
+    ]
+);
