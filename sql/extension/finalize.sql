@@ -8,7 +8,7 @@ DECLARE
     app_functions CONSTANT text[] := ARRAY[
         'request_claims', 'request_user', 'is_service', 'consent_gated', 'benchmark', 'benchmark_coverage', 'benchmark_position',
         'clean_value', 'email_spellings', 'search_vector', 'search_query', 'search_excerpt',
-        'audit_history', 'audit_row_at', 'audit_table_at', 'verify_recording',
+        'audit_history', 'audit_row_at', 'audit_table_at', 'verify_recording', 'undo_transaction',
         'k_anonymous_count', 'k_anonymous_avg', 'k_anonymous_percentile',
         'linkup_setting', 'linkup_document_fault', 'forum_setting', 'spaces_setting', 'uuid_v7',
         'export_person', 'export_person_as_text',

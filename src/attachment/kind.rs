@@ -127,6 +127,11 @@ pub trait Hooks: Argument {
         Vec::new()
     }
 
+    /// Returns the columns and rows that the engine computes. An undo leaves them to it.
+    fn derives(&self, _table: &Table) -> Vec<Derived> {
+        Vec::new()
+    }
+
     /// Returns a view through which the engine reads. A view keeps its column when another one takes the name.
     fn source_view(&self, _table: &Table) -> Option<Oid> {
         None
@@ -162,6 +167,17 @@ pub trait Hooks: Argument {
     fn adopt_columns(&self, _table: &Table, _former: &[(Oid, i16)]) -> Result<(), String> {
         Ok(())
     }
+}
+
+/// Data that an engine computes from other data.
+#[derive(PartialEq)]
+pub enum Derived {
+    /// A table, and the name of one of its columns.
+    Column(Oid, String),
+    /// The engine inserts rows into an application's `table` when `source` changes.
+    Rows { table: Oid, source: Oid },
+    /// Only the engine writes this table.
+    SideTable(Oid),
 }
 
 /// The change to an engine's rows that its triggers did not see.

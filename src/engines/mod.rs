@@ -10,6 +10,9 @@ pub mod protect;
 pub mod retention;
 
 use crate::attachment::kind::{Engine, Kind};
+use crate::error::required;
+use crate::pg::arguments::Regclass;
+use pgrx::prelude::*;
 
 /// Returns every kind of attachment.
 pub fn all() -> Vec<&'static Engine> {
@@ -35,4 +38,21 @@ pub fn all() -> Vec<&'static Engine> {
 pub fn create(name: &str, columns: &[String]) -> bool {
     let mut shapes = all().into_iter().flat_map(|engine| engine.creates);
     shapes.any(|shape| shape.fits(name, columns))
+}
+
+// This function of the audit engine lies here, because it asks every engine what that derives.
+#[pg_extern]
+fn undo_transaction(
+    target: Option<Regclass>,
+    entry: Option<&str>,
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(key, String),
+        name!(operation, &'static str),
+    ),
+> {
+    let (target, entry) = (required(target, "target"), required(entry, "entry"));
+    TableIterator::new(audit::revert::undo(target.oid(), entry, &all()))
 }

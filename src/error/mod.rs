@@ -27,6 +27,7 @@ pub mod person;
 pub mod protect;
 pub mod retention;
 pub mod spaces;
+pub mod undo;
 
 /// Raises the report as an ERROR. A trigger must use this: the `Err` of a `#[pg_trigger]` loses
 /// its SQLSTATE and hint.

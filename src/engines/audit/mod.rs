@@ -16,12 +16,13 @@
 //! - **cut**: the removal of a log's oldest entries. Their seals stay, packed into fewer rows.
 //!
 //! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
-//! reads the past of a row from them.
+//! reads the past of a row from them, and `revert` undoes a transaction.
 
 mod access;
 mod history;
 pub mod log;
 mod recording;
+pub mod revert;
 pub mod slices;
 mod source;
 pub mod spec;
@@ -316,7 +317,7 @@ extension_sql_file!(
 extension_sql_file!(
     "../../../sql/extension/audit_recording.sql",
     name = "audit_recording",
-    requires = ["audit_comments"]
+    requires = ["audit_comments", undo_transaction]
 );
 extension_sql_file!(
     "../../../sql/extension/audit_cuts.sql",

@@ -3,7 +3,7 @@
 use super::resolve::find_table;
 use super::spec::{CHILD, Children, Counter, CounterKind, Counters, PARENT, PROTECT};
 use super::{attach, checks, inspect, maintain, registry};
-use crate::attachment::kind::{Engine, Hooks, Kind, Step, Unseen};
+use crate::attachment::kind::{Derived, Engine, Hooks, Kind, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
@@ -98,6 +98,16 @@ impl Hooks for Counters {
 
     fn adapt_to_partition(&mut self, table: &Table, _partition: &Name) {
         self.partition_of = Some(table.name.to_string());
+    }
+
+    fn derives(&self, _table: &Table) -> Vec<Derived> {
+        let column = |one: &Counter| {
+            Some(Derived::Column(
+                find_table(&one.parent)?,
+                one.column.clone(),
+            ))
+        };
+        self.counters.iter().filter_map(column).collect()
     }
 
     fn is_of_partition(&self) -> bool {

@@ -2,7 +2,7 @@
 
 use super::spec::{CanonicalPair, MutualChoice};
 use super::{canonical, checks, mutual_choice};
-use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape, Unseen};
+use crate::attachment::kind::{Derived, Engine, Hooks, Kind, Loss, Shape, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
@@ -112,6 +112,15 @@ impl Hooks for MutualChoice {
             None => &self.side_tables,
             Some(_) => &[],
         }
+    }
+
+    fn derives(&self, choices: &Table) -> Vec<Derived> {
+        let (source, matches) = (choices.oid, choices.beside(&self.schema, &self.matches));
+        let matches = matches
+            .find_table()
+            .map(|table| Derived::Rows { table, source });
+        let side = self.side(choices).map(|side| Derived::SideTable(side.oid));
+        matches.into_iter().chain(side).collect()
     }
 
     fn owned_relations(&self, table: &Table) -> Vec<Oid> {

@@ -1,15 +1,15 @@
 //! Reads the past of a recorded table from its entries. This file has the SQL functions.
 
 mod erase;
-mod image;
+pub(super) mod image;
 mod key;
-mod reader;
+pub(super) mod reader;
 mod record;
-mod replay;
+pub(super) mod replay;
 mod spelling;
 mod statements;
 mod table;
-mod timeline;
+pub(super) mod timeline;
 mod trail;
 
 use crate::error::required;

@@ -1,0 +1,225 @@
+//! Reads the foreign keys and unique indexes that decide in which order an undo writes its rows.
+
+use super::plan::Write;
+use super::schedule::{Bond, Edge};
+use super::target::{Target, as_owner};
+use crate::engines::audit::history::image::Image;
+use crate::engines::audit::recording::operation::Operation;
+use crate::pg::catalog::{self, Required};
+use crate::pg::statement::each_row;
+use pgrx::pg_sys::Oid;
+use std::collections::HashMap;
+
+pub struct ForeignKey {
+    pub child: Oid,
+    pub parent: Oid,
+    /// The places of both tables among the targets.
+    pub child_target: Option<usize>,
+    pub parent_target: Option<usize>,
+    pub child_columns: Vec<String>,
+    pub parent_columns: Vec<String>,
+    pub on_delete: Action,
+    pub on_update: Action,
+}
+
+/// The effect on the child when its parent goes or changes its key.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Action {
+    Refuse,
+    Cascade,
+    /// SET NULL or SET DEFAULT.
+    Reset,
+}
+
+const FOREIGN_KEYS: &str = "
+SELECT conrelid, confrelid, confdeltype::text, confupdtype::text,
+       ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = conrelid AND attnum = ANY (conkey)
+             ORDER BY array_position(conkey, attnum)),
+       ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = confrelid AND attnum = ANY (confkey)
+             ORDER BY array_position(confkey, attnum))
+FROM pg_constraint WHERE contype = 'f' AND conparentid = 0 ORDER BY oid";
+
+/// Returns all foreign keys of the database.
+pub fn foreign_keys(targets: &[Target]) -> Vec<ForeignKey> {
+    let place = |table| {
+        targets
+            .iter()
+            .position(|target| target.relatives.contains(&table))
+    };
+    let action = |letter: String| match letter.as_str() {
+        "c" => Action::Cascade,
+        "n" | "d" => Action::Reset,
+        _ => Action::Refuse,
+    };
+    catalog::rows(FOREIGN_KEYS, &[], |row| {
+        let (child, parent) = (row.required(1)?, row.required(2)?);
+        Ok(ForeignKey {
+            child,
+            parent,
+            child_target: place(child),
+            parent_target: place(parent),
+            on_delete: action(row.required(3)?),
+            on_update: action(row.required(4)?),
+            child_columns: row.required(5)?,
+            parent_columns: row.required(6)?,
+        })
+    })
+}
+
+/// Returns the values of the columns before and after a write that changes them. A list with a NULL counts as none.
+fn values<'a>(write: &'a Write, columns: &[String]) -> [Option<Vec<&'a String>>; 2] {
+    let known = |value: Option<&'a String>| {
+        value.filter(|value| *value != "null" && write.changes(columns))
+    };
+    [
+        columns
+            .iter()
+            .map(|name| known(write.live.get(name)))
+            .collect(),
+        columns
+            .iter()
+            .map(|name| known(write.after(name)))
+            .collect(),
+    ]
+}
+
+impl ForeignKey {
+    /// Puts a parent's arrival before that of its children, and its leaving after theirs. Marks the columns that its cascade writes.
+    pub fn order(&self, writes: &mut [Write], edges: &mut Vec<Edge>) {
+        let of = |table| {
+            writes
+                .iter()
+                .enumerate()
+                .filter(move |(_, write)| Some(write.table) == table)
+        };
+        let (mut leaving, mut arriving, mut cascaded) =
+            (HashMap::new(), HashMap::new(), Vec::new());
+        for (parent, write) in of(self.parent_target) {
+            let [before, after] = values(write, &self.parent_columns);
+            leaving.extend(before.map(|values| (values, parent)));
+            arriving.extend(after.map(|values| (values, parent)));
+        }
+        for (child, write) in of(self.child_target) {
+            let [before, after] = values(write, &self.child_columns);
+            let left = before.and_then(|values| leaving.get(&values).copied());
+            let joined = after.and_then(|values| arriving.get(&values).copied());
+            let follows = self.on_update == Action::Cascade && left == joined;
+            let mut add = |first, then, bond| {
+                edges.extend((first != then).then_some(Edge { first, then, bond }))
+            };
+            match joined {
+                Some(parent) if follows && parent != child => {
+                    add(parent, child, Bond::Cascade);
+                    cascaded.push(child);
+                }
+                _ => {
+                    joined
+                        .into_iter()
+                        .for_each(|parent| add(parent, child, Bond::Loose));
+                    left.into_iter()
+                        .for_each(|parent| add(child, parent, Bond::Loose));
+                }
+            }
+        }
+        for child in cascaded {
+            writes[child].cascaded.extend(self.child_columns.clone());
+        }
+    }
+}
+
+/// A unique index or an exclusion constraint.
+pub struct UniqueIndex {
+    pub table: usize,
+    /// The columns that it reads.
+    pub columns: Vec<String>,
+    /// SQL for its values `v1`, `v2` and so on, for its predicate, and for the conflict of rows `a` and `b`.
+    values: String,
+    predicate: String,
+    conflict: String,
+    is_deferrable: bool,
+}
+
+const UNIQUE_INDEXES: &str = "
+SELECT ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = i.indrelid AND attnum > 0 AND (attnum = ANY (i.indkey) OR attnum IN (
+           SELECT refobjsubid FROM pg_depend WHERE (classid, objid, refobjid) = ('pg_class'::regclass, i.indexrelid, i.indrelid)))),
+       parts.values, coalesce(pg_get_expr(i.indpred, i.indrelid), 'true'), parts.conflict, NOT i.indimmediate
+FROM pg_index i LEFT JOIN pg_constraint c ON (c.conindid, c.conrelid) = (i.indexrelid, i.indrelid) AND c.conexclop IS NOT NULL,
+LATERAL (
+    SELECT string_agg(format('%s AS v%s', pg_get_indexdef(i.indexrelid, n, false), n), ', '),
+           string_agg(format('(a.v%1$s OPERATOR(%2$s.%3$s) b.v%1$s OR %4$L AND a.v%1$s IS NULL AND b.v%1$s IS NULL)',
+                             n, o.oprnamespace::regnamespace, o.oprname, i.indnullsnotdistinct), ' AND ')
+    FROM generate_series(1, i.indnkeyatts) n JOIN pg_operator o ON o.oid = coalesce(c.conexclop[n], (
+        SELECT amopopr FROM pg_opclass k JOIN pg_amop ON (amopfamily, amoplefttype, amoprighttype, amopstrategy)
+                                                       = (opcfamily, opcintype, opcintype, 3)
+        WHERE k.oid = i.indclass[n - 1]))) parts (values, conflict)
+WHERE i.indrelid = ANY ($1) AND (i.indisunique OR i.indisexclusion) AND parts.values IS NOT NULL
+  AND (i.indrelid = $1[1] OR NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = i.indexrelid))";
+
+pub fn unique_indexes(table: usize, target: &Target) -> Vec<UniqueIndex> {
+    catalog::rows(UNIQUE_INDEXES, &[target.relatives.clone().into()], |row| {
+        Ok(UniqueIndex {
+            table,
+            columns: row.required(1)?,
+            values: row.required(2)?,
+            predicate: row.required(3)?,
+            conflict: row.required(4)?,
+            is_deferrable: row.required(5)?,
+        })
+    })
+}
+
+impl UniqueIndex {
+    /// Puts the write that frees a value before the one that takes it.
+    pub fn order(&self, target: &Target, writes: &[Write], edges: &mut Vec<Edge>) {
+        let all_but = |operation| {
+            let is_concerned = |write: &Write| {
+                let is_cascade = write.operation == Operation::Update && write.written().is_empty();
+                write.table == self.table
+                    && write.operation != operation
+                    && write.changes(&self.columns)
+                    && !is_cascade
+            };
+            Vec::from_iter((0..writes.len()).filter(|place| is_concerned(&writes[*place])))
+        };
+        let (freeing, taking) = (all_but(Operation::Insert), all_but(Operation::Delete));
+        if freeing.is_empty() || taking.is_empty() || self.columns.is_empty() {
+            return;
+        }
+        let before = freeing
+            .iter()
+            .map(|place| target.encode(&writes[*place].live, &self.columns));
+        let after = taking.iter().map(|place| {
+            let pair = |name: &String| Some((name.clone(), writes[*place].after(name)?.clone()));
+            target.encode(
+                &Image::from_iter(self.columns.iter().filter_map(pair)),
+                &self.columns,
+            )
+        });
+        let [a, b] = [1, 2].map(|number| {
+            format!(
+                r#"(SELECT u."audit place" AS place, {} FROM unnest(${number}) WITH ORDINALITY u ("audit image", "audit place"), {}
+                    WHERE {})"#,
+                self.values,
+                target.record(r#"u."audit image""#, "k", &self.columns),
+                self.predicate
+            )
+        });
+        let sql = format!(
+            "WITH a AS MATERIALIZED {a}, b AS MATERIALIZED {b} SELECT a.place, b.place FROM a JOIN b ON {}",
+            self.conflict
+        );
+        let bond = if self.is_deferrable {
+            Bond::Loose
+        } else {
+            Bond::Unique
+        };
+        let arguments = [Vec::from_iter(before).into(), Vec::from_iter(after).into()];
+        as_owner(target.table.owner, || {
+            each_row(&sql, &arguments, |row| {
+                let [first, then] = [(&freeing, 1), (&taking, 2)]
+                    .map(|(all, column)| all[row.value::<i64>(column) as usize - 1]);
+                edges.extend((first != then).then_some(Edge { first, then, bond }));
+            })
+        });
+    }
+}

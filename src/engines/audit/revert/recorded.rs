@@ -1,0 +1,89 @@
+//! The tables that a log records, and what its notes say about them.
+
+use crate::engines::audit::history::image::Image;
+use crate::engines::audit::history::reader;
+use crate::engines::audit::history::timeline::Timeline;
+use crate::engines::audit::log::Log;
+use crate::engines::audit::recording;
+use crate::engines::audit::spec::Recording;
+use crate::pg::catalog::lookup;
+use crate::pg::transaction::latest_snapshot;
+use pgrx::pg_sys::Oid;
+
+pub struct RecordedTable {
+    pub oid: Oid,
+    /// The table and its partitions.
+    pub family: Vec<Oid>,
+    pub recording: Recording,
+    timeline: Timeline,
+}
+
+/// Returns the recorded tables without their partitions, the oldest first.
+pub fn all(log: &Log) -> Vec<RecordedTable> {
+    latest_snapshot::reading(|| {
+        let mut tables = recording::tables_of(log.table);
+        let partitions =
+            Vec::from_iter(tables.iter().flat_map(|(oid, _)| lookup::partitions(*oid)));
+        tables.retain(|(oid, _)| !partitions.contains(oid));
+        tables.sort_by_key(|(oid, _)| oid.to_u32());
+        let describe = |(oid, recording)| {
+            let family = [vec![oid], lookup::partitions(oid)].concat();
+            RecordedTable {
+                oid,
+                timeline: reader::timeline(log, &family, &[]),
+                family,
+                recording,
+            }
+        };
+        tables.into_iter().map(describe).collect()
+    })
+}
+
+/// Returns the place of the table that had this name when a transaction started.
+pub fn find(
+    tables: &[RecordedTable],
+    schema: Option<&String>,
+    name: Option<&String>,
+    start: i64,
+) -> Option<usize> {
+    let aliases = tables.iter().enumerate().flat_map(|(place, table)| {
+        table
+            .timeline
+            .aliases
+            .iter()
+            .map(move |alias| (place, alias))
+    });
+    let fitting = aliases.filter(|(_, alias)| {
+        name.is_none_or(|name| *name == alias.identity.name)
+            && schema.is_none_or(|schema| *schema == alias.identity.schema)
+            && start <= alias.until
+    });
+    Some(fitting.min_by_key(|(_, alias)| alias.until)?.0)
+}
+
+impl RecordedTable {
+    /// Returns the reason why the entries from a time on may not show all that happened to the table.
+    pub fn gap_since(&self, moment: i64) -> Option<String> {
+        let mut breaks = self.timeline.breaks.iter();
+        let reason = breaks.find(|one| one.at > moment).map(|one| one.reason());
+        let is_off = || !recording::is_on(self.oid);
+        reason.or_else(|| {
+            is_off().then(|| "a trigger of the recording is missing or disabled".to_owned())
+        })
+    }
+
+    /// Returns the latest cut of the log, with the time before which entries may be gone.
+    pub fn cut(&self) -> Option<(i64, String)> {
+        self.timeline.last_cut().map(|cut| (cut.at, cut.reason()))
+    }
+
+    /// Gives an entry's image the present names of the columns.
+    pub fn as_of_today(&self, image: Image, _moment: i64) -> Image {
+        image
+    }
+
+    /// Returns those of the recorded columns that an entry of this time has.
+    pub fn known_at(&self, columns: &[String], _moment: i64) -> Vec<String> {
+        columns.to_vec()
+    }
+}

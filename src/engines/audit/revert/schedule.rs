@@ -1,0 +1,181 @@
+//! Orders the writes of an undo, and puts them into few statements. Contains no calls to PostgreSQL.
+//!
+//! Writes are numbered, and each belongs to a group: those that one command can do. Lower groups go first if they can.
+
+use std::collections::BTreeMap;
+
+/// The reason for which one write must not come after another.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Bond {
+    /// A foreign key or a deferrable constraint, which PostgreSQL checks after the statement.
+    Loose,
+    /// The first write frees a unique value that the other one takes.
+    Unique,
+    /// The cascade of the first write changes the other one's row.
+    Cascade,
+}
+
+pub struct Edge {
+    pub first: usize,
+    pub then: usize,
+    pub bond: Bond,
+}
+
+pub enum Step {
+    /// One statement. Each of its parts has writes of one group. Only a circle needs several parts.
+    Write(Vec<Vec<usize>>),
+    /// Moves a row to values that no other row needs, so that rows can swap unique values.
+    Park(usize),
+}
+
+struct Graph<'a> {
+    groups: &'a [usize],
+    edges: &'a [Edge],
+    is_open: Vec<bool>,
+    /// The edges that start at each write, and those that end there.
+    leaving: Vec<Vec<usize>>,
+    arriving: Vec<Vec<usize>>,
+    /// The number of open edges that end at each write.
+    waits: Vec<usize>,
+    is_done: Vec<bool>,
+    /// For each group: the writes that wait for nothing, and the number of open edges from other groups.
+    ready: Vec<Vec<usize>>,
+    foreign_waits: Vec<usize>,
+}
+
+/// `groups` has the group of each write.
+pub fn steps<'a>(
+    groups: &'a [usize],
+    edges: &'a [Edge],
+    can_park: impl Fn(usize) -> bool + 'a,
+) -> impl Iterator<Item = Step> + 'a {
+    let mut graph = Graph::new(groups, edges);
+    std::iter::from_fn(move || {
+        let statement = graph.next_group().map(|group| graph.take(group));
+        statement
+            .or_else(|| graph.park(&can_park))
+            .or_else(|| graph.share())
+    })
+}
+
+impl<'a> Graph<'a> {
+    fn new(groups: &'a [usize], edges: &'a [Edge]) -> Graph<'a> {
+        let (writes, group_count) = (groups.len(), groups.iter().max().map_or(0, |last| last + 1));
+        let mut graph = Graph {
+            groups,
+            edges,
+            is_open: vec![true; edges.len()],
+            leaving: vec![Vec::new(); writes],
+            arriving: vec![Vec::new(); writes],
+            waits: vec![0; writes],
+            is_done: vec![false; writes],
+            ready: vec![Vec::new(); group_count],
+            foreign_waits: vec![0; group_count],
+        };
+        for (number, &Edge { first, then, .. }) in edges.iter().enumerate() {
+            graph.leaving[first].push(number);
+            graph.arriving[then].push(number);
+            graph.waits[then] += 1;
+            graph.foreign_waits[groups[then]] += usize::from(groups[first] != groups[then]);
+        }
+        for write in (0..writes).filter(|write| graph.waits[*write] == 0) {
+            graph.ready[groups[write]].push(write);
+        }
+        graph
+    }
+
+    /// Prefers a group that waits for no other, since one statement can then serve all of it.
+    fn next_group(&self) -> Option<usize> {
+        let ready = (0..self.ready.len()).filter(|group| !self.ready[*group].is_empty());
+        ready.min_by_key(|group| self.foreign_waits[*group] > 0)
+    }
+
+    fn take(&mut self, group: usize) -> Step {
+        let mut writes = Vec::new();
+        while !self.ready[group].is_empty() {
+            for write in std::mem::take(&mut self.ready[group]) {
+                self.is_done[write] = true;
+                self.close(write, |bond| bond == Bond::Loose);
+                writes.push(write);
+            }
+        }
+        for &write in &writes {
+            self.close(write, |_| true);
+        }
+        Step::Write(vec![writes])
+    }
+
+    fn close(&mut self, write: usize, is_met: impl Fn(Bond) -> bool) {
+        for &number in &self.leaving[write] {
+            let Edge { then, bond, .. } = self.edges[number];
+            if !(is_met(bond) && std::mem::take(&mut self.is_open[number])) {
+                continue;
+            }
+            let group = self.groups[then];
+            self.waits[then] -= 1;
+            self.foreign_waits[group] -= usize::from(self.groups[write] != group);
+            if self.waits[then] == 0 && !self.is_done[then] {
+                self.ready[group].push(then);
+            }
+        }
+    }
+
+    fn park(&mut self, can_park: impl Fn(usize) -> bool) -> Option<Step> {
+        let circles = self.circles(|bond| bond == Bond::Unique);
+        let write = circles.into_iter().find(|write| can_park(*write))?;
+        self.close(write, |bond| bond == Bond::Unique);
+        Some(Step::Park(write))
+    }
+
+    /// Puts the circles into one statement, in which a write still follows the one that frees its unique value.
+    fn share(&mut self) -> Option<Step> {
+        let mut rest = self.circles(|_| true);
+        let mut parts = Vec::new();
+        for &write in &rest {
+            self.is_done[write] = true;
+        }
+        while !rest.is_empty() {
+            let blocks =
+                |edge: &usize| self.is_open[*edge] && self.edges[*edge].bond != Bond::Loose;
+            let mut free;
+            (rest, free) = rest
+                .into_iter()
+                .partition(|write| self.arriving[*write].iter().any(blocks));
+            // No order serves these, and the constraint will say so.
+            if free.is_empty() {
+                free = std::mem::take(&mut rest);
+            }
+            let mut by_group = BTreeMap::<usize, Vec<usize>>::new();
+            for write in free {
+                self.close(write, |_| true);
+                by_group.entry(self.groups[write]).or_default().push(write);
+            }
+            parts.extend(by_group.into_values());
+        }
+        (!parts.is_empty()).then_some(Step::Write(parts))
+    }
+
+    /// Returns the writes on circles of open edges with such bonds, and on the paths between circles.
+    fn circles(&self, counts: impl Fn(Bond) -> bool) -> Vec<usize> {
+        let is_kept = |edge: &&usize| self.is_open[**edge] && counts(self.edges[**edge].bond);
+        let count = |edges: &Vec<usize>| edges.iter().filter(is_kept).count();
+        let [mut ins, mut outs] =
+            [&self.arriving, &self.leaving].map(|all| Vec::from_iter(all.iter().map(count)));
+        let mut is_left = vec![true; self.groups.len()];
+        let mut doubtful = Vec::from_iter(0..self.groups.len());
+        while let Some(write) = doubtful.pop() {
+            if ins[write] > 0 && outs[write] > 0 || !std::mem::take(&mut is_left[write]) {
+                continue;
+            }
+            for &edge in self.leaving[write].iter().filter(is_kept) {
+                ins[self.edges[edge].then] -= 1;
+                doubtful.push(self.edges[edge].then);
+            }
+            for &edge in self.arriving[write].iter().filter(is_kept) {
+                outs[self.edges[edge].first] -= 1;
+                doubtful.push(self.edges[edge].first);
+            }
+        }
+        Vec::from_iter((0..is_left.len()).filter(|write| is_left[*write]))
+    }
+}
