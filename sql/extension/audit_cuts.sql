@@ -7,6 +7,9 @@ DECLARE
 BEGIN
     LOOP
         SELECT b.has_more INTO is_unfinished FROM community_core.cut_audit_batch(log, before) AS b;
+        IF pg_catalog.has_function_privilege('community_core.require_commits(pg_catalog.text)', 'EXECUTE') THEN
+            PERFORM community_core.require_commits('cut_audit_log');
+        END IF;
         COMMIT;
         EXIT WHEN NOT is_unfinished;
     END LOOP;

@@ -43,7 +43,7 @@ Arguments:
 - parent_key: The unique column of the parent that `child_key` refers to.
 
 Errors:
-- 0A000: A table takes part in inheritance.
+- 0A000: A table takes part in inheritance, or has ON COMMIT DELETE ROWS.
 - 22004: A required argument is NULL.
 - 22023: The column does not start at 0.
 - 40001: Under REPEATABLE READ, another transaction has written newer rows.
@@ -210,7 +210,7 @@ The sample consists of whole pages of the table, and of other pages each time.
 
 Arguments:
 - parents: About how many parents to check for each counter of the caller. It checks fewer if they have over 100
-  children on average.
+  children on average, and none if one parent has over 10,000 times this number.
 
 Errors:
 - 22004: A required argument is NULL.

@@ -138,21 +138,11 @@ $$;
 -- A procedure, because only a procedure can commit between batches.
 CREATE PROCEDURE @extschema@.catch_up()
 LANGUAGE plpgsql AS $$
-DECLARE
-    failures int := 0;
 BEGIN
-    LOOP
-        BEGIN
-            EXIT WHEN NOT @extschema@.catch_up_batch();
-            failures := 0;
-        EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
-            failures := failures OPERATOR(pg_catalog.+) 1;
-            IF failures OPERATOR(pg_catalog.=) 60 THEN
-                RAISE EXCEPTION 'catch_up cannot get a lock that another transaction holds'
-                    USING ERRCODE = 'lock_not_available', HINT = 'Call it again when that transaction has ended.';
-            END IF;
-            PERFORM pg_catalog.pg_sleep(1);
-        END;
+    WHILE @extschema@.catch_up_batch() LOOP
+        IF pg_catalog.has_function_privilege('community_core.require_commits(pg_catalog.text)', 'EXECUTE') THEN
+            PERFORM community_core.require_commits('catch_up');
+        END IF;
         COMMIT;
     END LOOP;
     IF EXISTS (SELECT FROM @extschema@.rollups() r WHERE NOT r.validated) THEN
@@ -167,7 +157,7 @@ $$Does the recounts and backfills that an upgrade has left, while other sessions
 Then it validates the caller's rollups that were created with `validate => false`.
 
 It commits after each batch, so an interrupted call loses nothing and the next one goes on. `maintain()` does the same
-work, and `status()` lists what is left. A batch that meets a lock gives its own locks back, and tries again a second later.
+work, and `status()` lists what is left. A batch that meets a lock gives its own locks back, and tries again after a pause.
 
 Errors:
 - 2D000: Work is left, and the call is inside a transaction block.

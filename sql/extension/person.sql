@@ -39,6 +39,9 @@ BEGIN
         RAISE EXCEPTION 'accounts cannot be kept for %', quote_nullable(keep)
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Pass a period such as ''30 days''.';
     END IF;
+    IF pg_catalog.has_function_privilege('community_core.require_commits(pg_catalog.text)', 'EXECUTE') THEN
+        PERFORM community_core.require_commits('delete_due_accounts');
+    END IF;
     deleted := 0;
     -- A last admin can go once the other members have gone, so refused accounts get another try.
     LOOP

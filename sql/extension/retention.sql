@@ -18,6 +18,9 @@ BEGIN
     PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
     counts := '{}';
     FOR policy IN SELECT * FROM community_core.retention_policies() LOOP
+        IF pg_catalog.has_function_privilege('community_core.require_commits(pg_catalog.text)', 'EXECUTE') THEN
+            PERFORM community_core.require_commits('apply_retention');
+        END IF;
         total := 0;
         stayed := 0;
         reason := NULL;

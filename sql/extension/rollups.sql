@@ -7,29 +7,18 @@ DECLARE
     place     text[];
     checked   bigint := 0;
     corrected bigint := 0;
-    failures  int := 0;
     told      timestamptz := '-infinity';
 BEGIN
+    IF pg_catalog.has_function_privilege('community_core.require_commits(pg_catalog.text)', 'EXECUTE') THEN
+        PERFORM community_core.require_commits('validate_rollups');
+    END IF;
     LOOP
         COMMIT;
         SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
-        -- No operator of another role may run with the caller's rights. A COMMIT ends both settings.
+        -- No operator of another role may run with the caller's rights. A COMMIT ends the setting.
         PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
-        -- Writers queue behind a step that waits, so the step gives way and tries again.
-        PERFORM set_config('lock_timeout', (10 + 5 * least(failures, 98))::text, true);
-        BEGIN
-            SELECT * INTO step FROM community_core.validate_rollups_step(parent, place);
-            EXIT WHEN NOT FOUND;
-        EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
-            failures := failures + 1;
-            IF failures = 100 THEN
-                RAISE EXCEPTION 'validate_rollups cannot get a lock that another transaction holds'
-                    USING ERRCODE = 'lock_not_available', HINT = 'Call it again when that transaction has ended.';
-            END IF;
-            PERFORM pg_sleep(0.01 * least(failures, 30));
-            CONTINUE;
-        END;
-        failures := 0;
+        SELECT * INTO step FROM community_core.validate_rollups_step(parent, place);
+        EXIT WHEN NOT FOUND;
         place := step.next;
         checked := checked + step.checked;
         corrected := corrected + step.corrected;
@@ -37,7 +26,7 @@ BEGIN
             RAISE NOTICE 'validated %: replaced % stored figures in % parents', step.rollups, corrected, checked;
             checked := 0;
             corrected := 0;
-        ELSIF cardinality(place) > 1 AND told < clock_timestamp() - interval '1 second' THEN
+        ELSIF step.checked > 0 AND cardinality(place) > 1 AND told < clock_timestamp() - interval '1 second' THEN
             RAISE NOTICE 'validating %: % parents so far', step.rollups, checked;
             told := clock_timestamp();
         END IF;
@@ -48,8 +37,11 @@ $$;
 COMMENT ON FUNCTION create_rollup(regclass, text, text, regclass, text[], text[], text, boolean, boolean, boolean) IS
 $$Keeps a column of a parent table equal to an aggregate over its child rows.
 
-A NOTICE says how many stored figures it replaced. A WARNING names a missing index, or a trigger that writes the column
-too. Calling it again repairs or changes the rollup.
+A NOTICE says how many stored figures it replaced. Calling it again repairs or changes the rollup.
+
+A WARNING names a missing index, a trigger that writes the column too, and a trigger of the parent without a search path.
+It also names a unique index on the column, a foreign key on it without ON DELETE SET NULL or SET DEFAULT, a circle of
+tables, and a rollup of the same parent with another `at_commit`.
 
 Arguments:
 - parent: The table that stores the figure.
@@ -61,12 +53,13 @@ Arguments:
 - child_key, parent_key: The columns by which a child refers to its parent. NULL means those of the one foreign key
   between the tables. Without a foreign key, `parent_key` defaults to the primary key.
 - filter: A condition on the child's columns. Only rows for which it is true count. NULL counts all rows.
-- protect: Ignore the values that an INSERT or UPDATE gives the column, the owner's too.
+- protect: Ignore the values that an INSERT or UPDATE gives the column, the owner's too. The actions of foreign keys pass.
 - at_commit: Apply a transaction's changes right before it commits. Until then the transaction reads the old figure.
 - validate: Count the existing rows now, while writers wait. With false, `validate_rollups` counts them later.
 
 Errors:
-- 0A000: The aggregate is not in the list, the child is a partition, or a table takes part in inheritance.
+- 0A000: The aggregate is not in the list, the child is a partition, or a table takes part in inheritance or has ON COMMIT
+  DELETE ROWS.
 - 22004: A required argument is NULL.
 - 22023: The column's default is not 0 for a count or a sum, or a NOT NULL column has no constant default.
 - 40001: Under REPEATABLE READ, another transaction has written newer rows.
@@ -133,7 +126,8 @@ $$;
 COMMENT ON PROCEDURE validate_rollups(regclass) IS
 $$Counts the existing rows of the rollups that were created with `validate => false`, while other sessions go on writing.
 
-It commits after each 1,000 parents and reports its progress in NOTICEs. After an interruption, call it again.
+It commits after each 1,000 parents and reports its progress in NOTICEs. After an interruption, the next call goes on
+where it stopped. A batch that meets a lock gives way and tries again. The last step cancels an autovacuum of the child.
 
 Arguments:
 - parent: The table that stores the figures. NULL means each table that the caller owns.
@@ -149,4 +143,6 @@ SELECT id, reply_count FROM topics ORDER BY id;
 $$;
 
 COMMENT ON FUNCTION validate_rollups_step(regclass, text[]) IS
-'Internal. Takes one step of validate_rollups, in a transaction of its own. after is NULL, or next of the step before. Returns no row when all rollups are validated.';
+'Internal. Takes one step of validate_rollups, in a transaction of its own. after is NULL, or next of the step before. NULL goes on at the stored place. A step that meets a lock returns its place again. Returns no row when all rollups are validated.';
+COMMENT ON FUNCTION require_commits(text) IS
+'Internal. Raises 2D000 unless the calling procedure can commit. A role with the grants of an earlier release lacks EXECUTE on it, so the procedures check that first.';

@@ -38,6 +38,9 @@ $$;
 CREATE PROCEDURE @extschema@.maintain(time_limit interval DEFAULT '10 minutes')
 LANGUAGE plpgsql AS $$
 BEGIN
+    IF pg_catalog.has_function_privilege('community_core.require_commits(pg_catalog.text)', 'EXECUTE') THEN
+        PERFORM community_core.require_commits('maintain');
+    END IF;
     -- Inside a transaction block, this fails before the run takes its lock.
     COMMIT;
     PERFORM @extschema@.begin_maintenance(time_limit);

@@ -20,6 +20,7 @@ pub fn require<K: Kind>(table: Oid, spec: &K) {
 pub fn require_that(table: Oid, find: impl FnOnce(&mut Check)) {
     let table = Table::existing(table);
     let mut check = start(&table, None, true);
+    check.is_creating = true;
     find(&mut check);
     let mut warnings = Vec::new();
     for Problem { level, text } in check.problems {
@@ -71,6 +72,7 @@ fn start(table: &Table, without_index: Option<Oid>, wants_warnings: bool) -> Che
         table,
         without_index,
         wants_warnings,
+        is_creating: false,
         problems: Vec::new(),
     }
 }

@@ -151,6 +151,12 @@ pub trait Hooks: Argument {
         Unseen::Nothing
     }
 
+    /// Runs after a statement attached or detached these partitions with their rows. Returns whether it has corrected the
+    /// figures; otherwise the change counts as [`Unseen::Values`].
+    fn follow_rows(&self, _table: &Table, _added: &[Oid], _removed: &[Oid]) -> bool {
+        false
+    }
+
     /// Decides about a part that lost a table by CASCADE.
     fn on_loss(&self, _table: &Table) -> Loss {
         Loss::Detach

@@ -39,6 +39,8 @@ pub struct Check<'a> {
     pub without_index: Option<Oid>,
     /// Searching for warnings is slow, and a migration does not need them.
     pub wants_warnings: bool,
+    /// A create call also warns of what only might go wrong.
+    pub is_creating: bool,
     pub problems: Vec<Problem>,
 }
 
@@ -148,7 +150,11 @@ impl Check<'_> {
     /// Warns of the application's triggers that fail when the engine writes their table.
     pub fn writes(&mut self, table: &Table, write: Write) {
         if self.wants_warnings {
-            for text in unpinned::find(table.oid, write) {
+            let found = match self.is_creating {
+                true => unpinned::find_all(table.oid, write),
+                false => unpinned::find(table.oid, write),
+            };
+            for text in found {
                 self.note(text, Level::Warns);
             }
         }

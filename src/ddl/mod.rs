@@ -43,6 +43,7 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
     if event.may_change_a_type() {
         invalidation::announce_changed_type();
     }
+    catalog::emptied_tables::note(&event);
     migration::end(&event);
 }
 

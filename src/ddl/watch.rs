@@ -208,8 +208,18 @@ impl Watch {
         }
         let added = present.iter().filter(|one| !self.partitions.contains(one));
         let removed = self.partitions.iter().filter(|one| !present.contains(one));
+        let (added, removed) = (
+            Vec::from_iter(added.copied()),
+            Vec::from_iter(removed.copied()),
+        );
         let has_other_rows = command.action != Action::CreateTable
-            && !added.chain(removed).copied().all(partitions::is_empty);
+            && !added
+                .iter()
+                .chain(&removed)
+                .copied()
+                .all(partitions::is_empty)
+            && (self.unseen != Unseen::Nothing
+                || !now.spec.follow_rows(&now.table, &added, &removed));
         if self.source.follow_partitions() || has_other_rows {
             self.unseen = Unseen::Values;
         }

@@ -55,6 +55,21 @@ errors! {
     second_writer(trigger: &str, table: &str, rollup: &str) ERRCODE_WARNING,
         "trigger {trigger} on {table} seems to write {rollup} too",
         "Remove that write, or run DROP TRIGGER {trigger} ON {table}.";
+    circle(rollup: &str, tables: &str) ERRCODE_WARNING,
+        "the rollup {rollup} closes a circle of tables, so single statements can deadlock: {tables}",
+        "Keep one of these figures in a table of its own.";
+    mixed_timings(rollup: &str, other: &str) ERRCODE_WARNING,
+        "only one of the rollups {rollup} and {other} has at_commit, so transactions lock their table twice and can deadlock",
+        "Give all rollups of the table the same at_commit.";
+    blocking_foreign_key(constraint: &str, rollup: &str, table: &str) ERRCODE_WARNING,
+        "foreign key {constraint} on the rollup {rollup} can refuse a delete from {table}, or delete the parent with it",
+        "Give the foreign key ON DELETE SET NULL.";
+    unique_figure(index: &str, rollup: &str) ERRCODE_WARNING,
+        "unique index {index} has the rollup {rollup}, so each change locks the parent FOR UPDATE and can deadlock with a new child",
+        "Replace it by an index that is not unique.";
+    emptied_at_commit(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "table {table} has ON COMMIT DELETE ROWS, which removes its rows without firing a trigger",
+        "Create the table without ON COMMIT DELETE ROWS.";
     value_type(value: &str, found: &str) ERRCODE_DATATYPE_MISMATCH,
         "{value} has type {found} and cannot be summed exactly",
         "Use a column of type integer, bigint, smallint or numeric.";

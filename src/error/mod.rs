@@ -16,6 +16,7 @@ macro_rules! errors {
 
 pub mod attachment;
 pub mod audit;
+pub mod batch;
 pub mod benchmark;
 pub mod counter;
 pub mod ddl;

@@ -11,11 +11,8 @@ use super::placeholders::in_schema;
 use super::registry::run;
 use crate::error;
 use crate::pg::catalog::{self, Required};
-use crate::pg::context::with_settings;
+use crate::pg::transaction::batch::giving_way;
 use pgrx::prelude::*;
-
-/// Writers queue behind a batch that waits for a lock, so it gives way. The callers try again.
-const LONGEST_WAIT: &str = "100ms";
 
 /// Locks the step, so that two sessions take turns.
 const NEXT: &str = "
@@ -46,14 +43,16 @@ pub fn is_possible() -> bool {
     catalog::find_named(c"community_state", c"catch_up").is_some()
 }
 
-/// Does one batch of the first step. Returns false if there is no step.
+/// Does one batch of the first step, unless it meets a lock. Returns false if there is no step.
 pub fn run_batch() -> bool {
+    giving_way("catch_up", first_batch).unwrap_or(true)
+}
+
+fn first_batch() -> bool {
     let Some((schema, ordinal, statement, position)) = is_possible().then(next).flatten() else {
         return false;
     };
-    let position = with_settings(&[(c"lock_timeout", LONGEST_WAIT)], || {
-        in_schema(&schema, || batch(&statement, position))
-    });
+    let position = in_schema(&schema, || batch(&statement, position));
     let record = match position {
         Some(_) => {
             "UPDATE community_state.catch_up SET position = $3 WHERE (schema, ordinal) = ($1, $2)"

@@ -11,6 +11,7 @@ mod run;
 mod samples;
 mod side_tables;
 mod task;
+mod validation;
 mod verification;
 
 use crate::pg::catalog;

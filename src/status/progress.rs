@@ -35,7 +35,9 @@ pub fn list(tasks: Vec<String>, is_complete: bool) -> HashMap<String, Tries> {
     crate::state::create_progress();
     crate::state::follow_modules();
     write(
-        "WITH gone AS (DELETE FROM community_state.maintenance_progress WHERE $2 AND task <> ALL ($1) RETURNING task),
+        "WITH gone AS (DELETE FROM community_state.maintenance_progress WHERE $2 AND task <> ALL ($1)
+                       -- Another owner's validation goes on at its place.
+                       AND (tried_at IS NOT NULL OR place IS NULL OR listed_at < now() - interval '1 day') RETURNING task),
               results AS (DELETE FROM community_state.maintenance WHERE task IN (TABLE gone))
          INSERT INTO community_state.maintenance_progress (task) SELECT unnest($1) ON CONFLICT DO NOTHING",
         &[tasks.into(), is_complete.into()],

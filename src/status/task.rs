@@ -2,20 +2,20 @@
 
 use super::outcome::Outcome;
 use super::verification::{self, chains::Chains, pages::Pages};
-use super::{progress, recurring};
+use super::{recurring, validation};
 use crate::engines::audit;
 use crate::engines::counter::validate;
 use crate::error;
 use crate::pg::catalog::{self, Required, quote_literal};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::keeper::as_keeper;
+use crate::pg::transaction::batch;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use crate::pg::trees::parser;
 use pgrx::Uuid;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::CaughtError;
 use pgrx::prelude::*;
-use serde_json::json;
 
 pub struct Task {
     pub statement: String,
@@ -110,7 +110,7 @@ impl Task {
                 policy,
                 after,
             } => apply_retention(*table, policy, after, occasion, rows.min(RETENTION_BATCH)),
-            Work::Validation(parent) => as_keeper(|| validate_batch(statement, *parent)),
+            Work::Validation(parent) => as_keeper(|| validate_batch(*parent)),
             Work::Counters { parent, children } => as_keeper(|| {
                 let pages = Pages::of(parent, children);
                 verify(pages.and_then(|pages| verification::step(statement, &pages, rows)))
@@ -132,8 +132,7 @@ fn statements(query: &String) -> Vec<Placed> {
 
 fn validations() -> Vec<Placed> {
     let tasks = validate::parents().into_iter().map(|parent| {
-        let name = quote_literal(&parent.name.to_string());
-        let statement = format!("CALL community_core.validate_rollups({name})");
+        let statement = validation::task(&parent.name.to_string());
         let work = Work::Validation(parent.oid);
         (AFTER_CATCH_UP, Task { statement, work })
     });
@@ -175,19 +174,12 @@ pub fn execute(statement: &str) -> Outcome {
     }
 }
 
-/// Commits its place with each batch, so that the next run goes on there.
-fn validate_batch(task: &str, parent: Oid) -> Outcome {
-    let stored = progress::slices(task).place;
-    let after: Option<Vec<String>> = stored.and_then(|place| serde_json::from_value(place).ok());
-    // Writers queue behind a step that waits for a lock, so the step gives way early.
-    let step = with_settings(&[(c"lock_timeout", "100ms")], || {
-        validate::step(Some(parent), &after.unwrap_or_default())
-    });
-    let Some(step) = step else {
-        return Outcome::Done;
-    };
-    progress::save_slices(task, None, json!(step.next), None);
-    Outcome::HasMore
+fn validate_batch(parent: Oid) -> Outcome {
+    let step = || validation::step(Some(parent), &[]);
+    match batch::giving_way("validate_rollups", step) {
+        Some(None) => Outcome::Done,
+        _ => Outcome::HasMore,
+    }
 }
 
 /// Runs as the caller: the engine changes to the owner of the table.

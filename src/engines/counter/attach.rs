@@ -49,6 +49,7 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Counter>, c
         for counter in &new.counters {
             require_zero_default(counter, child, parent, call);
             advice::warn_of_writers(counter, child, parent);
+            advice::warn_of_constraints(counter, parent);
             if call == Call::Rollup {
                 advice::warn_of_missing_index(counter, child);
             }
@@ -80,6 +81,9 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Counter>, c
         replace_comment(parent, &counter.column, None, Some(COUNTER_COMMENT));
     }
     as_owner(owner, || {
+        for counter in counters {
+            advice::warn_of_lock_order(counter, child, parent);
+        }
         count(child, &new);
         tell_of_recounts(child, counters, spec);
     });

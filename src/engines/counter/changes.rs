@@ -58,15 +58,6 @@ impl Delta<'_> {
         self.0.refers(|i, _| format!("{alias}.k{i}"))
     }
 
-    /// Returns `FROM` and `WHERE` of the children of `p`.
-    fn children(self) -> String {
-        format!(
-            "FROM {} AS t WHERE {}",
-            self.0.child,
-            self.refers_to_child()
-        )
-    }
-
     /// Returns `FROM` and `WHERE` of the children in one set whose changes count.
     fn written(self, rows: &str) -> String {
         let group = self.0;
@@ -146,11 +137,11 @@ impl Delta<'_> {
             );
         }
         let distinct = each(&group.figures, "", |i, figure| match &figure.method {
-            Method::Distinct(equals) => {
+            Method::Distinct(has_value) => {
                 let refers = self.refers_to(&format!("e{i}"));
                 format!(
                     " LEFT JOIN ({}) AS e{i} ON {refers}",
-                    self.distinct(figure, equals)
+                    self.distinct(figure, has_value)
                 )
             }
             _ => String::new(),
@@ -195,7 +186,7 @@ impl Delta<'_> {
         match figure.method {
             Method::Add { is_numeric: false } => added(i),
             Method::Add { is_numeric: true } => {
-                let (sum, look) = (added(i), figure.look(&self.children()));
+                let (sum, look) = (added(i), figure.look());
                 format!("CASE WHEN {sum} - ({sum}) = 0 THEN {sum} ELSE {look} END")
             }
             Method::Divide { sum, count } => {
@@ -208,7 +199,7 @@ impl Delta<'_> {
                     "CASE WHEN {count} = 0 THEN {} WHEN scale({sum}) <= scale(trim_scale({sum}) / {count}) THEN {} ELSE {} END",
                     figure.start(),
                     figure.cast(&format!("{sum} / {count}")),
-                    figure.look(&self.children())
+                    figure.look()
                 )
             }
             Method::Distinct(_) => figure.plus(&format!("COALESCE(e{i}.n, 0)")),
@@ -222,7 +213,7 @@ impl Delta<'_> {
         let is_changed = each(&self.amounts(i), " OR ", |_, (name, _)| {
             format!("d.{name} <> 0")
         });
-        let look = figure.look(&self.children());
+        let look = figure.look();
         format!(
             "CASE WHEN {is_changed} THEN {look} ELSE {} END",
             figure.stored()
@@ -231,7 +222,7 @@ impl Delta<'_> {
 
     /// Returns the change `n` in the number of distinct values for each key. A value is new if only the added children
     /// have it, and gone if no child has it.
-    fn distinct(self, figure: &Figure, equals: &str) -> String {
+    fn distinct(self, figure: &Figure, has_value: &str) -> String {
         let (group, value, condition) = (self.0, &figure.value, figure.and_condition());
         let own_keys = group.keys(|i, key| format!("t.{} AS k{i}", key.child));
         let parts = each(&self.sides(), " UNION ALL ", |_, (rows, sign)| {
@@ -246,7 +237,7 @@ impl Delta<'_> {
         });
         format!(
             "SELECT {keys}, sum(CASE WHEN greatest(x.n, 0) = (SELECT count(*) FROM (SELECT FROM {} AS t \
-                 WHERE {is_sibling} AND {value} {equals} x.v{condition} LIMIT greatest(x.n, 0) + 1) AS found) \
+                 WHERE {is_sibling}{condition} AND {has_value} LIMIT greatest(x.n, 0) + 1) AS found) \
                  THEN sign(x.n)::int ELSE 0 END) AS n \
              FROM (SELECT {keys}, x.v, sum(x.n) AS n FROM ({parts}) AS x GROUP BY {keys}, x.v HAVING sum(x.n) <> 0) AS x \
              GROUP BY {keys}",

@@ -7,7 +7,7 @@ use crate::attachment::problem::{Check, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
 use crate::error::counter as errors;
 use crate::pg::catalog::unpinned::Write;
-use crate::pg::catalog::{self, lookup, operators};
+use crate::pg::catalog::{self, emptied_tables, lookup, operators};
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::{self, Oid};
 
@@ -26,6 +26,9 @@ pub fn counter(check: &mut Check, counter: &Counter) -> Option<()> {
         .filter(|table| table.inherits())
     {
         check.refuse(errors::inheritance(&table.name.to_string()));
+    }
+    for table in [child, &parent] {
+        refuse_emptied(check, table);
     }
     check.stands_alone();
     // The triggers of the child write the parent as the child's owner.
@@ -46,6 +49,15 @@ pub fn counter(check: &mut Check, counter: &Counter) -> Option<()> {
         Write::Update(std::slice::from_ref(&counter.column)),
     );
     Some(())
+}
+
+/// Refuses a table that loses its rows at each commit, which fires no trigger.
+fn refuse_emptied(check: &mut Check, table: &Table) {
+    for emptied in emptied_tables::all().into_iter().filter_map(Table::of) {
+        if emptied.oid == table.oid || lookup::ancestors(emptied.oid).contains(&table.oid) {
+            check.refuse(errors::emptied_at_commit(&emptied.name.to_string()));
+        }
+    }
 }
 
 /// Finds the kind of a type, such as numbers or times.

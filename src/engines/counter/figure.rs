@@ -1,5 +1,6 @@
 //! The SQL of one rollup. `p` is a parent and `t` a child.
 
+use super::child_query::ChildQuery;
 use super::spec::CounterKind;
 
 /// The way in which a write brings a figure up to date.
@@ -9,7 +10,8 @@ pub enum Method {
     Add { is_numeric: bool },
     /// Divides two other figures of the group, which these numbers name.
     Divide { sum: usize, count: usize },
-    /// Adds the values that are new to the parent, and subtracts those that are gone. It has their `=` operator.
+    /// Adds the values that are new to the parent, and subtracts those that are gone. It has the condition that
+    /// finds the children with the value `x.v`.
     Distinct(String),
     /// Reads the parent's children.
     Look,
@@ -31,6 +33,7 @@ pub struct Figure {
     pub condition: Option<String>,
     /// For a figure that is the value of one child: the order in which that child comes first.
     pub order: String,
+    pub children: ChildQuery,
     /// The expressions on which the figure depends, beside its key and its condition.
     pub inputs: Vec<String>,
     /// The figure of a parent without children, unless it is NULL.
@@ -122,16 +125,15 @@ impl Figure {
         }
     }
 
-    /// Computes the figure of `p` from its children, which a `FROM` and `WHERE` give.
-    pub fn look(&self, children: &str) -> String {
-        let children = format!("{children}{}", self.and_condition());
+    /// Computes the figure of `p` from its children.
+    pub fn look(&self) -> String {
+        let (value, children) = (&self.value, &self.children.sql);
         if !self.kind.picks() {
             return self.or_start(&format!("SELECT {} {children}", self.aggregate()), "true");
         }
-        let (value, order) = (&self.value, &self.order);
         format!(
             "(SELECT {} FROM (SELECT) AS one \
-              LEFT JOIN (SELECT {value} AS v, true AS is_found {children} ORDER BY {order} LIMIT 1) AS f ON true)",
+              LEFT JOIN (SELECT {value} AS v, true AS is_found {children}) AS f ON true)",
             self.or_start("f.v", "f.is_found")
         )
     }

@@ -4,9 +4,11 @@
 //! Aliases: `p` is a parent, `t` a child, `w` a parent's stored figures (`s0`, …) beside its actual ones (`a0`, …). The
 //! columns of a key are `k0`, …, those of an identity `i0`, …. An argument `parents` is a `FROM` and `WHERE` of `p`.
 
+use super::child_query::RANGE_SETTINGS;
 use super::figure::{Figure, Method};
 use crate::pg::catalog::{Column, quote_literal};
 use pgrx::pg_sys;
+use std::ffi::CStr;
 
 /// A column of the parent and the column of the child that refers to it, as SQL.
 pub struct Key {
@@ -64,6 +66,17 @@ impl Group {
 
     pub fn reads_children(&self) -> bool {
         self.has(|method| matches!(method, Method::Look | Method::Distinct(_)))
+    }
+
+    /// Returns the settings under which the figures are brought up to date. Values are compared as texts, which must have
+    /// all digits.
+    pub fn settings(groups: &[Group]) -> Vec<(&'static CStr, &'static str)> {
+        let mut figures = groups.iter().flat_map(|group| &group.figures);
+        let mut settings = vec![(c"extra_float_digits", "1")];
+        if figures.any(|figure| figure.children.has_range) {
+            settings.extend(RANGE_SETTINGS);
+        }
+        settings
     }
 
     pub fn keys(&self, one: impl Fn(usize, &Key) -> String) -> String {
@@ -262,10 +275,9 @@ impl Group {
         )
     }
 
-    /// Counts the parents in a sample of whole pages, and those that are wrong in each figure.
-    pub fn drift(&self, percent: f64) -> String {
+    /// Counts some parents, and those that are wrong in each figure.
+    pub fn drift(&self, parents: &str) -> String {
         let wrong = self.figures(|i, _| format!("count(*) FILTER (WHERE {})", self.differs(i)));
-        let sample = format!("{} TABLESAMPLE SYSTEM ({percent})", self.all_parents());
-        format!("SELECT count(*), {wrong} FROM {}", self.compared(&sample))
+        format!("SELECT count(*), {wrong} FROM {}", self.compared(parents))
     }
 }

@@ -2,7 +2,7 @@
 
 use super::resolve::find_table;
 use super::spec::{CHILD, Children, Counter, CounterKind, Counters, PARENT, PROTECT};
-use super::{attach, checks, inspect, maintain, registry};
+use super::{attach, checks, inspect, maintain, partition_rows, registry};
 use crate::attachment::kind::{Derived, Engine, Hooks, Kind, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
@@ -12,6 +12,7 @@ use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::quote_literal;
 use crate::pg::keeper::as_owner;
 use crate::pg::trees::ddl_command::Action;
+use pgrx::pg_sys::Oid;
 
 impl Kind for Counters {
     fn engine() -> &'static Engine {
@@ -135,6 +136,14 @@ impl Hooks for Counters {
         }
     }
 
+    fn follow_rows(&self, table: &Table, added: &[Oid], removed: &[Oid]) -> bool {
+        match (added, removed) {
+            (added, []) => partition_rows::of_child(table, self, added, true),
+            ([], removed) => partition_rows::of_child(table, self, removed, false),
+            _ => false,
+        }
+    }
+
     fn clean_up(&self, table: &Table) {
         for counter in &self.counters {
             if let Some(parent) =
@@ -213,6 +222,11 @@ impl Hooks for Children {
         registry::children_of(table.oid)
             .into_iter()
             .for_each(maintain::flush);
+    }
+
+    /// The figures of the parents that stay do not depend on those that leave.
+    fn follow_rows(&self, table: &Table, added: &[Oid], _removed: &[Oid]) -> bool {
+        added.is_empty() || partition_rows::of_parent(table, added)
     }
 
     fn catch_up(&self, table: &Table, _unseen: Unseen, done: &mut Vec<Name>) {

@@ -10,6 +10,7 @@ use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, stored};
 use crate::pg::context::as_role_safely;
 use crate::pg::rows::column_default::OwnMemory;
+use crate::pg::rows::referential_action;
 use crate::pg::rows::row::{Row, Stored, is_same};
 use crate::pg::upkeep::is_upkeep;
 use pgrx::pg_sys::{Datum, Oid};
@@ -65,7 +66,7 @@ pub fn parent_changed<'a>(
     let mut new = new?;
     if identity.is_before {
         if !is_upkeep() {
-            plan.protect(old.as_ref(), &mut new);
+            plan.protect(table.oid(), old.as_ref(), &mut new);
         }
         return Some(new.into_result());
     }
@@ -115,8 +116,9 @@ impl Plan {
         }
     }
 
-    /// Gives a new parent the figures of one without children, and an updated one those that it had.
-    fn protect(&self, old: Option<&Row>, new: &mut Row) {
+    /// Gives a new parent the figures of one without children, and an updated one those that it had. The action
+    /// of a foreign key passes, because the old figure refers to a row that is gone.
+    fn protect(&self, table: Oid, old: Option<&Row>, new: &mut Row) {
         let figures = self.links.iter().flat_map(|link| &link.figures);
         let kept = figures.filter(|figure| figure.is_protected).map(|figure| {
             (
@@ -125,6 +127,7 @@ impl Plan {
             )
         });
         let changed = kept.filter(|(column, value)| !is_same(*column, new.value(*column), *value));
+        let changed = changed.filter(|(column, _)| !referential_action::sets(table, column.number));
         new.replace(&Vec::from_iter(changed));
     }
 }

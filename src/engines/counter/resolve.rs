@@ -1,9 +1,10 @@
 //! Looks up the tables, columns and operators that the counters in a trigger's argument name, and chooses how each figure
 //! is maintained. It runs as the tables' owner, because parsing an expression can run the owner's code.
 
+use super::child_query::{Comparison, Siblings};
 use super::figure::{Figure, Method};
 use super::group::{Group, Identity, Key};
-use super::indexes;
+use super::indexes::{self, Indexes};
 use super::spec::{Counter, CounterKind, Counters, Sort};
 use crate::error::{self, counter as errors};
 use crate::pg::catalog::column_value::base_type;
@@ -40,16 +41,15 @@ fn group(counters: &[&Counter], child: &PgRelation) -> Group {
     let mut reads = Vec::from_iter(first.key.iter().map(|(reference, _)| reference.clone()));
     let figures = counters
         .iter()
-        .map(|counter| figure(counter, child, &parent, &mut reads));
+        .map(|counter| figure(counter, child, &parent, &keys, &mut reads));
     let mut figures = Vec::from_iter(figures);
     for i in 0..figures.len() {
         if let Some(method) = quotient(counters[i], counters, &figures, child) {
             figures[i].method = method;
         }
     }
-    let is_served = |(counter, figure): (&&Counter, &Figure)| {
-        !matches!(figure.method, Method::Look | Method::Distinct(_))
-            || indexes::has_key(counter, child)
+    let is_served = |figure: &Figure| {
+        !matches!(figure.method, Method::Look | Method::Distinct(_)) || figure.children.is_indexed
     };
     Group {
         parent_oid: parent.oid(),
@@ -58,7 +58,7 @@ fn group(counters: &[&Counter], child: &PgRelation) -> Group {
         child: child_name,
         at_commit: first.at_commit,
         child_first: !is_always_referenced(child.oid(), parent.oid(), &first.key),
-        is_indexed: counters.iter().zip(&figures).all(is_served),
+        is_indexed: figures.iter().all(is_served),
         identity: identity(&parent, &keys),
         keys,
         figures,
@@ -139,6 +139,7 @@ fn figure(
     counter: &Counter,
     child: &PgRelation,
     parent: &PgRelation,
+    keys: &[Key],
     reads: &mut Vec<String>,
 ) -> Figure {
     let (kind, found) = (counter.kind, column(parent, &counter.column, child));
@@ -171,6 +172,35 @@ fn figure(
     let conditions = counter.filter.iter().map(|filter| format!("({filter})"));
     let conditions = conditions.chain(skips_null.then(|| format!("{value} IS DISTINCT FROM NULL")));
     let is_reversed = matches!(kind, CounterKind::Max | CounterKind::Last);
+    let condition = conditions.reduce(|all, one| format!("{all} AND {one}"));
+    let adds = !counter.pending
+        && (kind == CounterKind::Count
+            || kind == CounterKind::Sum && scale((base, modifier)) >= scale(value_type));
+    let indexes = (!adds).then(|| Indexes::of(counter, child));
+    let fit = |order: &[Sort]| indexes.as_ref()?.fit(order);
+    let siblings = Siblings {
+        table: &qualified_name(child),
+        key: &Vec::from_iter(keys.iter().map(comparison)),
+        condition: condition.as_deref(),
+        is_indexed: indexes.as_ref().is_some_and(Indexes::has_key),
+    };
+    let scan = order.iter().map(|key| key.reversed_if(is_reversed));
+    let scan = indexes::varying(scan, counter, child);
+    let distinct = |equals: String| {
+        let same = Comparison {
+            known: "x.v".to_owned(),
+            child: value.clone(),
+            equals,
+            types: Some((value_type.0, value_type.0)),
+        };
+        // With few parents and few values, an equality would let the planner search the table for the first match.
+        let order = indexes::varying([Sort::ascending(value.clone())], counter, child);
+        let is_indexed = !order.is_empty() && fit(&order).is_some_and(|fit| fit.allows_range);
+        Method::Distinct(match same.range().filter(|_| is_indexed) {
+            Some(range) => format!("{range} ORDER BY {value}"),
+            None => same.equality(),
+        })
+    };
     Figure {
         name: counter.column.clone(),
         column: quote_ident(&counter.column),
@@ -180,33 +210,45 @@ fn figure(
         equals: operators::equal(base, base).filter(|_| counter.order.is_empty()),
         kind,
         method: match kind {
-            _ if counter.pending => Method::Look,
-            CounterKind::Count => Method::Add { is_numeric: false },
-            CounterKind::Sum if scale((base, modifier)) >= scale(value_type) => Method::Add {
-                is_numeric: value_type.0 == pg_sys::NUMERICOID,
+            _ if adds => Method::Add {
+                is_numeric: kind == CounterKind::Sum && value_type.0 == pg_sys::NUMERICOID,
             },
-            CounterKind::Distinct => {
-                operators::equal(value_type.0, value_type.0).map_or(Method::Look, Method::Distinct)
+            CounterKind::Distinct if !counter.pending => {
+                operators::equal(value_type.0, value_type.0).map_or(Method::Look, distinct)
             }
             _ => Method::Look,
         },
-        condition: conditions.reduce(|all, one| format!("{all} AND {one}")),
-        order: Vec::from_iter(order.iter().map(|key| key.sql(is_reversed))).join(", "),
+        children: match kind.picks() {
+            true => siblings.first(&scan, fit(&scan)),
+            false => siblings.all(),
+        },
+        condition,
+        order: match scan.is_empty() {
+            // All children of a parent have the same value.
+            true => format!("t.{}", keys[0].child),
+            false => Vec::from_iter(scan.iter().map(|key| key.sql(false))).join(", "),
+        },
         inputs: [&value].into_iter().chain(order_inputs).cloned().collect(),
         start: start_of(counter, parent),
         value,
     }
 }
 
+/// Compares a column of the key of `p` with that of a child.
+fn comparison(key: &Key) -> Comparison {
+    let (parent, child) = (&key.parent_column, &key.child_column);
+    Comparison {
+        known: format!("p.{}", key.parent),
+        child: format!("t.{}", key.child),
+        equals: key.equals.clone(),
+        types: (parent.collation == child.collation).then_some((parent.type_oid, child.type_oid)),
+    }
+}
+
 /// Returns the order in which a figure picks its child. The child's primary key breaks ties, or else the value's text.
 fn order(counter: &Counter, value: &str, child: &PgRelation) -> Vec<Sort> {
-    let ascending = |expression: String| Sort {
-        expression,
-        descending: false,
-        nulls_first: false,
-    };
     match counter.kind {
-        CounterKind::Min | CounterKind::Max => vec![ascending(value.to_owned())],
+        CounterKind::Min | CounterKind::Max => vec![Sort::ascending(value.to_owned())],
         CounterKind::First | CounterKind::Last => {
             let key = primary_key(child.oid());
             let mut ties =
@@ -218,7 +260,7 @@ fn order(counter: &Counter, value: &str, child: &PgRelation) -> Vec<Sort> {
                 .order
                 .iter()
                 .cloned()
-                .chain(ties.into_iter().map(ascending))
+                .chain(ties.into_iter().map(Sort::ascending))
                 .collect()
         }
         _ => Vec::new(),

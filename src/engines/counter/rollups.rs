@@ -4,7 +4,7 @@ use super::attach::{self, Call};
 use super::request::Request;
 use super::resolve::groups;
 use super::spec::{Counter, Counters};
-use super::{inspect, registry, validate};
+use super::{inspect, registry};
 use crate::attachment::check;
 use crate::attachment::table::Table;
 use crate::error::attachment::owners_differ;
@@ -212,25 +212,6 @@ fn definition(counter: &Counter, child: &str) -> String {
     )
 }
 
-#[pg_extern(volatile, parallel_unsafe)]
-#[allow(clippy::type_complexity)]
-fn validate_rollups_step(
-    parent: Option<Regclass>,
-    after: Option<Texts>,
-) -> TableIterator<
-    'static,
-    (
-        name!(rollups, String),
-        name!(checked, i64),
-        name!(corrected, i64),
-        name!(next, Option<Vec<String>>),
-    ),
-> {
-    let after = after.map(|Texts(after)| after).unwrap_or_default();
-    let step = validate::step(parent.map(Regclass::oid), &after);
-    TableIterator::new(step.map(|step| (step.title, step.checked, step.corrected, step.next)))
-}
-
 extension_sql_file!(
     "../../../sql/extension/rollups.sql",
     name = "rollup_comments",
@@ -239,6 +220,7 @@ extension_sql_file!(
         compare_rollup,
         drop_rollup,
         rollups,
-        validate_rollups_step
+        validate_rollups_step,
+        require_commits
     ]
 );

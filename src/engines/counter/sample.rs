@@ -1,12 +1,14 @@
 //! Compares the figures of a few parents with a recount, for `counter_drift` and `status`.
 
 use super::group::Group;
+use super::indexes::Indexes;
+use super::inspect;
 use super::spec::{Counter, Counters};
-use super::{indexes, inspect};
 use crate::attachment::check;
 use crate::attachment::table::Table;
-use crate::pg::catalog::{self, Required, open};
+use crate::pg::catalog::{self, open};
 use crate::pg::trees::unindexed::affordable_percent;
+use pgrx::pg_sys::Oid;
 
 /// The parent, the column, the number of sampled parents, and the number of wrong ones.
 pub type Drift = (String, String, i64, i64);
@@ -22,11 +24,14 @@ pub struct Unindexed {
 /// Samples about `parents` parents of each of the caller's rollups.
 pub fn all(parents: i32) -> Vec<Drift> {
     let mut drifts = Vec::new();
-    inspect::each_counted(None, |group| drifts.extend(drift(group, parents)));
+    inspect::each_counted(None, |group| {
+        drifts.extend(Sample::of(group, parents).drift(group))
+    });
     drifts
 }
 
-/// As [`all`], but lists the rollups that lack an index and does not sample them.
+/// As [`all`], but lists the rollups that lack an index and does not sample them. It leaves out those whose parents
+/// are too large for a sample, which only `maintain` verifies.
 pub fn indexed(parents: i32) -> (Vec<Drift>, Vec<Unindexed>) {
     let (mut drifts, mut skipped) = (Vec::new(), Vec::new());
     let has_index = |child: &Table, counter: &Counter| {
@@ -34,7 +39,10 @@ pub fn indexed(parents: i32) -> (Vec<Drift>, Vec<Unindexed>) {
         found.map(|one| skipped.push(one)).is_none()
     };
     inspect::each_counted_if(None, has_index, |group| {
-        drifts.extend(drift(group, parents))
+        let sample = Sample::of(group, parents);
+        if sample.most != Some(0) {
+            drifts.extend(sample.drift(group));
+        }
     });
     (drifts, skipped)
 }
@@ -43,52 +51,78 @@ fn unindexed(child: &Table, counter: &Counter) -> Option<Unindexed> {
     let key = Vec::from_iter(counter.key.iter().map(|(column, _)| column.clone()));
     let lacks_index = affordable_percent(child.oid, key).is_some()
         && check::is_resolved(child.oid, &Counters::of(counter.clone()))
-        && !indexes::has_key(counter, &open(child.oid));
+        && !Indexes::of(counter, &open(child.oid)).has_key();
     if !lacks_index {
         return None;
     }
     Some(Unindexed {
         title: counter.title(),
         child: child.name.to_string(),
-        statement: indexes::missing(counter, &open(child.oid))?,
+        statement: Indexes::of(counter, &open(child.oid)).missing()?,
     })
 }
 
-/// Returns the percentage of parent $1 that has $3 rows, or less if those have over 100 children each in $2. The second
-/// column is true in that case, and if the sample is the whole table.
-const SHARE: &str = "
-SELECT 100::float8 * $3 / greatest(p.reltuples::float8, c.reltuples / 100, $3), p.reltuples <= greatest(c.reltuples / 100, $3)
-FROM pg_class p, pg_class c WHERE p.oid = $1 AND c.oid = $2";
+/// Returns the estimated rows of table $1 with its partitions.
+const ROWS: &str = "
+SELECT greatest(sum(greatest(reltuples, 0)) FILTER (WHERE relkind = 'r'), max(reltuples), 1)::float8
+FROM pg_class WHERE oid = ANY ($1 || ARRAY(SELECT relid::oid FROM pg_partition_tree($1)))";
 
-/// A sample has whole pages, and one page can hold more parents than are wanted. So many samples are empty.
-const MOST_TRIES: usize = 20;
+/// A sample reads about this many children for each parent that the caller asked for.
+const CHILDREN_EACH: f64 = 100.0;
+/// To have one parent at all, it reads up to this many times as much.
+const MOST_EXCESS: f64 = 100.0;
 
-fn drift(group: &Group, parents: i32) -> Vec<Drift> {
-    let (parent, child) = (group.parent_oid.into(), group.child_oid.into());
-    let share = catalog::rows(SHARE, &[parent, child, parents.into()], |row| {
-        Ok((row.required(1)?, row.required(2)?))
-    });
-    let (percent, is_final) = share.first().copied().unwrap_or((100.0, true));
-    let mut all = sample(group, percent);
-    for _ in 1..MOST_TRIES {
-        if is_final || all.iter().any(|(_, _, looked_at, _)| *looked_at > 0) {
-            break;
-        }
-        all = sample(group, percent);
-    }
-    all
+struct Sample {
+    /// The share of the parent's pages.
+    percent: f64,
+    /// The number of parents to take from these pages, unless it is all.
+    most: Option<i64>,
 }
 
-/// As a constant, the percentage tells the planner how small the sample is.
-fn sample(group: &Group, percent: f64) -> Vec<Drift> {
-    let mut all = Vec::new();
-    catalog::rows(&group.drift(percent), &[], |row| {
-        let looked_at = row.get::<i64>(1)?.unwrap_or_default();
-        for (i, figure) in group.figures.iter().enumerate() {
-            let wrong = row.get::<i64>(i + 2)?.unwrap_or_default();
-            all.push((group.parent.clone(), figure.name.clone(), looked_at, wrong));
+impl Sample {
+    fn of(group: &Group, parents: i32) -> Sample {
+        let rows = |table: Oid| catalog::values(ROWS, &[table.into()]).pop().unwrap_or(1.0);
+        let (wanted, all): (f64, f64) = (parents.into(), rows(group.parent_oid));
+        let affordable = wanted * CHILDREN_EACH * all / rows(group.child_oid);
+        Sample {
+            percent: 100.0 * wanted / all.max(wanted),
+            most: (affordable < wanted).then(|| match affordable * MOST_EXCESS < 1.0 {
+                true => 0,
+                false => affordable.ceil() as i64,
+            }),
         }
-        Ok(())
-    });
-    all
+    }
+
+    /// One page can hold more parents than are wanted, so a sample is often empty. Each further try doubles the share.
+    fn drift(mut self, group: &Group) -> Vec<Drift> {
+        loop {
+            let all = self.take(group);
+            if self.percent >= 100.0 || all.iter().any(|(_, _, looked_at, _)| *looked_at > 0) {
+                return all;
+            }
+            self.percent = (2.0 * self.percent).min(100.0);
+        }
+    }
+
+    /// As constants, the percentage and the limit tell the planner how small the sample is.
+    fn take(&self, group: &Group) -> Vec<Drift> {
+        let mut parents = format!(
+            "{} TABLESAMPLE SYSTEM ({})",
+            group.all_parents(),
+            self.percent
+        );
+        if let Some(most) = self.most {
+            parents = format!("FROM (SELECT * {parents} ORDER BY random() LIMIT {most}) AS p");
+        }
+        let mut all = Vec::new();
+        catalog::rows(&group.drift(&parents), &[], |row| {
+            let looked_at = row.get::<i64>(1)?.unwrap_or_default();
+            for (i, figure) in group.figures.iter().enumerate() {
+                let wrong = row.get::<i64>(i + 2)?.unwrap_or_default();
+                all.push((group.parent.clone(), figure.name.clone(), looked_at, wrong));
+            }
+            Ok(())
+        });
+        all
+    }
 }

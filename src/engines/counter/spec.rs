@@ -132,6 +132,22 @@ impl CounterKind {
 }
 
 impl Sort {
+    pub fn ascending(expression: String) -> Sort {
+        Sort {
+            expression,
+            descending: false,
+            nulls_first: false,
+        }
+    }
+
+    pub fn reversed_if(&self, is_reversed: bool) -> Sort {
+        Sort {
+            expression: self.expression.clone(),
+            descending: self.descending != is_reversed,
+            nulls_first: self.nulls_first != is_reversed,
+        }
+    }
+
     /// Writes the key as in ORDER BY.
     pub fn sql(&self, is_reversed: bool) -> String {
         let descending = self.descending != is_reversed;

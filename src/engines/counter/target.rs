@@ -112,8 +112,7 @@ impl Target {
             let mut apply = || self.apply_children(client, changes, rows, can_add);
             match self.groups.iter().all(Group::only_adds) {
                 true => apply(),
-                // Values are compared as texts, which must have all digits.
-                false => with_settings(&[(c"extra_float_digits", "1")], apply),
+                false => with_settings(&Group::settings(&self.groups), apply),
             }
         }
         if let Some(parents) = self.new_parents(changes) {

@@ -4,7 +4,7 @@
 
 use super::group::{Group, each};
 use super::registry::counters_of;
-use super::resolve::groups;
+use super::resolve::{find_table, groups};
 use super::spec::{Counter, Counters};
 use super::{inspect, maintain, recount};
 use crate::attachment::kind::Argument;
@@ -13,6 +13,7 @@ use crate::attachment::{partitions, store};
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, open, quote_literal};
 use crate::pg::keeper::as_owner;
+use crate::pg::transaction::batch::keep_writers_out;
 use crate::pg::upkeep::upkeep;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -30,46 +31,71 @@ pub struct Step {
     pub next: Option<Vec<String>>,
 }
 
-/// Takes the next step for the first pending group of `parent`, or of any parent of the caller's. A place that belongs to
-/// other rollups means the beginning.
-pub fn step(parent: Option<Oid>, after: &[String]) -> Option<Step> {
-    let (child, spec) = inspect::of_caller(parent)
-        .into_iter()
-        .find_map(|(child, mut spec)| {
+/// Rollups that wait for their validation and have the same child, parent, key and timing.
+pub struct Pending {
+    child: Table,
+    /// Never empty.
+    spec: Counters,
+}
+
+impl Pending {
+    /// Finds the first ones of `parent`, or of any parent of the caller's, and locks their tables for reading.
+    pub fn next(parent: Option<Oid>) -> Option<Pending> {
+        let mut children = inspect::of_caller(parent).into_iter();
+        children.find_map(|(child, mut spec)| {
             let first = spec.counters.iter().find(|one| one.pending)?.clone();
-            let place = |one: &Counter| {
-                (
-                    one.pending,
-                    one.parent.clone(),
-                    one.key.clone(),
-                    one.at_commit,
-                )
-            };
-            spec.counters.retain(|one| place(one) == place(&first));
-            inspect::lock(&child, &spec).then_some((child, spec))
-        })?;
-    let mut step = Step {
-        title: Vec::from_iter(spec.counters.iter().map(Counter::title)).join(" and "),
-        checked: 0,
-        corrected: 0,
-        next: None,
-    };
-    let description = describe(&child, &spec);
-    let last = after
-        .split_first()
-        .filter(|(first, _)| **first == description);
-    if let Some((_, [])) = last {
-        mark(&child, &spec);
-        return Some(step);
+            spec.counters.retain(|one| {
+                one.pending
+                    && (&one.parent, &one.key, one.at_commit)
+                        == (&first.parent, &first.key, first.at_commit)
+            });
+            inspect::lock(&child, &spec).then_some(Pending { child, spec })
+        })
     }
-    maintain::before_recount(child.oid);
-    as_owner(child.owner, || {
-        for group in groups(&spec, &open(child.oid)) {
-            let end = batch(&group, last.map(|(_, key)| key), &mut step);
-            step.next = Some([description.clone()].into_iter().chain(end).collect());
+
+    pub fn parent(&self) -> &str {
+        &self.spec.counters[0].parent
+    }
+
+    /// Takes the step after a place. A place that belongs to other rollups means the beginning.
+    pub fn step(&self, after: &[String]) -> Step {
+        let Pending { child, spec } = self;
+        let mut step = Step {
+            title: Vec::from_iter(spec.counters.iter().map(Counter::title)).join(" and "),
+            checked: 0,
+            corrected: 0,
+            next: None,
+        };
+        let description = describe(child, spec);
+        let last = after
+            .split_first()
+            .filter(|(first, _)| **first == description);
+        if let Some((_, [])) = last {
+            mark(child, spec);
+            return step;
         }
-    });
-    Some(step)
+        maintain::before_recount(child.oid);
+        as_owner(child.owner, || {
+            for group in groups(spec, &open(child.oid)) {
+                let end = batch(&group, last.map(|(_, key)| key), &mut step);
+                step.next = Some([description.clone()].into_iter().chain(end).collect());
+            }
+        });
+        // A wait at the commit would hold the batch's locks, and could not be tried again.
+        flush_above(self.parent(), &mut Vec::new());
+        step
+    }
+}
+
+/// Applies the changes that `at_commit` holds back for the levels above a table.
+fn flush_above(table: &str, seen: &mut Vec<Oid>) {
+    if let Some(table) = find_table(table).filter(|table| !seen.contains(table)) {
+        seen.push(table);
+        maintain::flush(table);
+        for counter in counters_of(table).counters {
+            flush_above(&counter.parent, seen);
+        }
+    }
 }
 
 /// Identifies the rollups until their triggers are replaced or disabled. After that, the checked parents may be wrong again.
@@ -149,12 +175,7 @@ fn compare(group: &Group, key: &[String], is_after: bool) -> String {
 
 /// Marks rollups as validated, while no transaction is writing the child.
 fn mark(child: &Table, validated: &Counters) {
-    as_owner(child.owner, || {
-        catalog::run(&format!(
-            "LOCK TABLE {} IN SHARE ROW EXCLUSIVE MODE",
-            child.name
-        ))
-    });
+    keep_writers_out(child.oid);
     let mut spec = counters_of(child.oid);
     for counter in spec
         .counters

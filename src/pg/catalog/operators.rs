@@ -16,6 +16,12 @@ pub fn equal(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<String> {
     operator(left, right, pg_sys::BTEqualStrategyNumber)
 }
 
+/// `<=` and `>=` between two types, as SQL that no search path changes.
+pub fn bounds(left: pg_sys::Oid, right: pg_sys::Oid) -> Option<(String, String)> {
+    let at_most = operator(left, right, pg_sys::BTLessEqualStrategyNumber);
+    at_most.zip(operator(left, right, pg_sys::BTGreaterEqualStrategyNumber))
+}
+
 /// Returns `None` if no index compares the types.
 pub(in crate::pg) fn find(
     left: pg_sys::Oid,

@@ -1,7 +1,8 @@
 //! Finds an application's triggers that fail when an engine writes their table. Engines write with
 //! `search_path = pg_catalog, pg_temp`, where a function without a path of its own finds no unqualified name.
 
-use crate::pg::catalog;
+use crate::pg::catalog::{self, lookup};
+use pgrx::PgList;
 use pgrx::pg_sys::{self, Oid};
 
 #[derive(Clone, Copy)]
@@ -11,21 +12,51 @@ pub enum Write<'a> {
     Update(&'a [String]),
 }
 
-/// Returns a sentence with the remedy for each trigger that the write would make fail.
+impl Write<'_> {
+    fn event_and_columns(self) -> (i32, Vec<String>) {
+        let (event, columns) = match self {
+            Write::Insert => (pg_sys::TRIGGER_TYPE_INSERT, Vec::new()),
+            Write::Delete => (pg_sys::TRIGGER_TYPE_DELETE, Vec::new()),
+            Write::Update(columns) => (pg_sys::TRIGGER_TYPE_UPDATE, columns.to_vec()),
+        };
+        (event as i32, columns)
+    }
+}
+
+/// Returns a sentence with the remedy for each trigger whose text shows that the write would make it fail.
 pub fn find(table: Oid, write: Write) -> Vec<String> {
-    let (event, columns) = match write {
-        Write::Insert => (pg_sys::TRIGGER_TYPE_INSERT, Vec::new()),
-        Write::Delete => (pg_sys::TRIGGER_TYPE_DELETE, Vec::new()),
-        Write::Update(columns) => (pg_sys::TRIGGER_TYPE_UPDATE, columns.to_vec()),
-    };
-    catalog::values(
-        include_str!("unpinned.sql"),
-        &[table.into(), (event as i32).into(), columns.into()],
-    )
+    let (event, columns) = write.event_and_columns();
+    let arguments = [table.into(), event.into(), columns.into()];
+    catalog::values(include_str!("unpinned.sql"), &arguments)
+}
+
+/// As [`find`], for each procedural trigger that the write fires and that has no path, whatever its text is. A search of
+/// the text cannot see types and operators.
+pub fn find_all(table: Oid, write: Write) -> Vec<String> {
+    let (event, columns) = write.event_and_columns();
+    let arguments = [
+        table.into(),
+        event.into(),
+        columns.into(),
+        search_path().into(),
+    ];
+    catalog::values(include_str!("pathless.sql"), &arguments)
+}
+
+/// Returns the schemas of the present search path.
+fn search_path() -> Vec<String> {
+    // SAFETY: fetch_search_path returns a list of OIDs, and get_namespace_name NULL or a NUL-terminated string.
+    unsafe {
+        let schemas = PgList::<Oid>::from_pg(pg_sys::fetch_search_path(false));
+        let names = schemas
+            .iter_oid()
+            .map(|oid| pg_sys::get_namespace_name(oid));
+        names.filter_map(|name| lookup::text(name)).collect()
+    }
 }
 
 pub fn warn(table: Oid, write: Write) {
-    for sentence in find(table, write) {
+    for sentence in find_all(table, write) {
         pgrx::warning!("{sentence}");
     }
 }

@@ -6,6 +6,7 @@ pub mod column_order;
 pub mod jsonb_text;
 pub mod jsonb_value;
 pub mod record;
+pub mod referential_action;
 pub mod row;
 pub mod row_set;
 pub mod sent_rows;

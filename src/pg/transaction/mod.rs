@@ -4,6 +4,7 @@
 //! [`held_rows`]. Then the pre-commit callback runs that of [`before_commit`], which checks and seals.
 
 pub mod advisory_lock;
+pub mod batch;
 pub mod deadline;
 pub mod deferred;
 pub mod held_rows;

@@ -3,10 +3,10 @@
 use crate::pg::catalog::lookup::text;
 use crate::pg::catalog::qualified_name;
 use crate::pg::trees::expression::deparse;
+use crate::pg::trees::own_name;
 use pgrx::pg_sys::{self, Node, NodeTag};
 use pgrx::{PgList, PgRelation, is_a};
 use std::ffi::CString;
-use std::ptr;
 
 /// The expressions read the table as `t`, and mean the same under every search path.
 pub struct AggregateCall {
@@ -54,13 +54,7 @@ pub fn parse(sql: &str, table: &PgRelation) -> Option<AggregateCall> {
         }
         call.funcname = count.into_pg();
         let (is_distinct, has_argument) = (call.agg_distinct, !call.agg_star);
-        let analyzed = pg_sys::parse_analyze_fixedparams(
-            statement,
-            query.as_ptr(),
-            ptr::null(),
-            0,
-            ptr::null_mut(),
-        );
+        let analyzed = own_name::analyze(statement, &query);
         let target = only::<pg_sys::TargetEntry>((*analyzed).targetList)?;
         let call = &*of_kind::<pg_sys::Aggref>((*target).expr.cast(), NodeTag::T_Aggref)?;
         let argument = PgList::<pg_sys::TargetEntry>::from_pg(call.args).head();

@@ -3,10 +3,10 @@
 use crate::error;
 use crate::pg::catalog::qualified_name;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::trees::own_name;
 use crate::pg::trees::tree::{self, Labels};
 use pgrx::{PgRelation, pg_sys};
 use std::ffi::{CStr, CString};
-use std::ptr;
 
 #[derive(Clone)]
 pub struct Expression {
@@ -40,9 +40,7 @@ impl Expression {
                 error::raise(error::not_an_expression(&qualified_name(table), sql));
             }
             let statement = (*(*statements).elements).ptr_value.cast();
-            let none = ptr::null_mut();
-            let query =
-                &*pg_sys::parse_analyze_fixedparams(statement, text.as_ptr(), ptr::null(), 0, none);
+            let query = &*own_name::analyze(statement, &text);
             let targets = query.targetList;
             if targets.is_null() || (*targets).length != 1 {
                 error::raise(error::not_an_expression(&qualified_name(table), sql));

@@ -6,6 +6,7 @@ pub mod column_origin;
 pub mod constant;
 pub mod ddl_command;
 pub mod expression;
+mod own_name;
 pub mod parser;
 pub mod tree;
 pub mod trigger_command;

@@ -1,0 +1,86 @@
+//! Takes the steps of a validation for `validate_rollups`, `catch_up` and `maintain`. Each step commits its place in
+//! `community_state.maintenance_progress`, so any of them goes on where the last one stopped.
+
+use crate::engines::counter::validate::{Pending, Step};
+use crate::error::{self, batch as errors, required};
+use crate::pg::arguments::{Regclass, Texts};
+use crate::pg::catalog::{self, lookup, quote_literal};
+use crate::pg::keeper::as_owner;
+use crate::pg::transaction::batch;
+use pgrx::JsonB;
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use serde_json::json;
+
+const PLACE: &str = "SELECT place FROM community_state.maintenance_progress WHERE task = $1";
+
+const SAVE: &str = "
+INSERT INTO community_state.maintenance_progress (task, place) VALUES ($1, $2)
+ON CONFLICT (task) DO UPDATE SET place = excluded.place RETURNING true";
+
+/// `maintain` removes the rows of the tasks that it has begun.
+const FORGET: &str = "DELETE FROM community_state.maintenance_progress WHERE task = $1 AND tried_at IS NULL RETURNING true";
+
+/// Returns the name of the task that validates a parent.
+pub fn task(parent: &str) -> String {
+    let parent = quote_literal(parent);
+    format!("CALL community_core.validate_rollups({parent})")
+}
+
+/// Takes the next step for `parent`, or for any parent of the caller's. Without `after`, it goes on at the stored place.
+pub fn step(parent: Option<Oid>, after: &[String]) -> Option<Step> {
+    let pending = Pending::next(parent)?;
+    let task = task(pending.parent());
+    let stored = || {
+        let place = with_places(|| catalog::values::<JsonB>(PLACE, &[task.as_str().into()]).pop());
+        serde_json::from_value::<Vec<String>>(place??.0).ok()
+    };
+    let step = match after {
+        [] => pending.step(&stored().unwrap_or_default()),
+        after => pending.step(after),
+    };
+    with_places(|| {
+        let place = JsonB(json!(step.next));
+        catalog::written::<bool>(SAVE, &[task.as_str().into(), place.into()]);
+        if step.next.is_none() {
+            catalog::written::<bool>(FORGET, &[task.as_str().into()]);
+        }
+    });
+    Some(step)
+}
+
+/// Runs `work` as the owner of the table of places, unless an earlier release lacks it. The caller needs no right to it.
+fn with_places<T>(work: impl FnOnce() -> T) -> Option<T> {
+    let table = catalog::find_named(c"community_state", c"maintenance_progress")?;
+    Some(as_owner(lookup::owner(table)?, work))
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+#[allow(clippy::type_complexity)]
+fn validate_rollups_step(
+    parent: Option<Regclass>,
+    after: Option<Texts>,
+) -> TableIterator<
+    'static,
+    (
+        name!(rollups, String),
+        name!(checked, i64),
+        name!(corrected, i64),
+        name!(next, Option<Vec<String>>),
+    ),
+> {
+    let after = after.map(|Texts(after)| after).unwrap_or_default();
+    let next = || step(parent.map(Regclass::oid), &after);
+    TableIterator::new(match batch::giving_way("validate_rollups", next) {
+        Some(step) => step.map(|step| (step.title, step.checked, step.corrected, step.next)),
+        None => Some((String::new(), 0, 0, Some(after))),
+    })
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+fn require_commits(procedure: Option<String>) {
+    let procedure = required(procedure, "procedure");
+    if !batch::can_commit() {
+        error::raise(errors::cannot_commit(&procedure));
+    }
+}
