@@ -459,7 +459,6 @@ mod tests {
             &[
                 "community_core.benchmark(text) 0 EXECUTE",
                 "community_core.benchmark_coverage(text) 0 EXECUTE",
-                "community_core.benchmark_position(text) 0 EXECUTE",
                 "community_core.benchmark_shares(text) 0 EXECUTE",
                 "community_core.search_vector(text,text,text,boolean) 0 EXECUTE",
             ],

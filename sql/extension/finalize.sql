@@ -5,6 +5,10 @@
 DO $$
 DECLARE
     routine regprocedure;
+    -- Release 0.4.0 brought this function, together with the grants to PUBLIC.
+    lacks_public_grants CONSTANT boolean := NOT EXISTS (
+        SELECT FROM pg_catalog.pg_proc p, pg_catalog.aclexplode(p.proacl) g
+        WHERE p.oid = '@extschema@.benchmark_shares(text)'::regprocedure AND g.grantee = 'pg_database_owner'::regrole);
     app_functions CONSTANT text[] := ARRAY[
         'request_claims', 'request_user', 'is_service', 'consent_gated', 'benchmark', 'benchmark_coverage', 'benchmark_position',
         'clean_value', 'email_spellings', 'search_vector', 'search_query', 'search_excerpt',
@@ -38,14 +42,37 @@ BEGIN
                    WHERE n.nspname = '@extschema@' AND g.grantee = 'pg_database_owner'::regrole) THEN
         GRANT USAGE ON SCHEMA @extschema@ TO pg_database_owner, anon, authenticated, service_role;
     END IF;
+    IF lacks_public_grants THEN
+        -- Indexes call this pure function as the role that writes the row, which may be any role of the application.
+        GRANT EXECUTE ON FUNCTION @extschema@.search_vector(text, text, text, boolean) TO PUBLIC;
+        -- These check SELECT on the benchmark's view, and answer about groups only.
+        GRANT EXECUTE ON FUNCTION @extschema@.benchmark(text), @extschema@.benchmark_coverage(text),
+            @extschema@.benchmark_shares(text) TO PUBLIC;
+    END IF;
 END
 $$;
 
--- Indexes call this pure function as the role that writes the row, which may be any role of the application.
-GRANT EXECUTE ON FUNCTION @extschema@.search_vector(text, text, text, boolean) TO PUBLIC;
-
--- These check SELECT on the benchmark's view, so that grant is enough for any role.
-GRANT EXECUTE ON FUNCTION @extschema@.benchmark(text), @extschema@.benchmark_coverage(text), @extschema@.benchmark_position(text),
-    @extschema@.benchmark_shares(text) TO PUBLIC;
+-- Takes back the grant of benchmark_position to PUBLIC that release 0.4.0 made. Any role can set the claim sub.
+-- REVOKE in this script would copy the application's own grants to pg_init_privs, and dumps would then leave them out.
+DO $$
+DECLARE
+    routine CONSTANT regprocedure := '@extschema@.benchmark_position(text)';
+    item    CONSTANT aclitem := (
+        SELECT g FROM pg_catalog.pg_init_privs i, pg_catalog.unnest(i.initprivs) g
+        WHERE i.classoid = 'pg_catalog.pg_proc'::regclass AND i.objoid = routine AND pg_catalog.starts_with(g::text, '=') LIMIT 1);
+BEGIN
+    IF item IS NULL THEN
+        RETURN;
+    END IF;
+    UPDATE pg_catalog.pg_init_privs SET initprivs = pg_catalog.array_remove(initprivs, item)
+    WHERE classoid = 'pg_catalog.pg_proc'::regclass AND objoid = routine;
+    UPDATE pg_catalog.pg_proc SET proacl = pg_catalog.array_remove(proacl, item) WHERE oid = routine AND item = ANY (proacl);
+    IF FOUND THEN
+        RAISE WARNING 'PUBLIC may no longer call @extschema@.benchmark_position, which tells about the person in the claim sub'
+            USING DETAIL = 'The roles anon, authenticated and service_role, and the database owner, keep the privilege.',
+                  HINT = 'If your application has a role of its own: GRANT EXECUTE ON FUNCTION @extschema@.benchmark_position(text) TO your_role';
+    END IF;
+END
+$$;
 
 SELECT @extschema@.install_chosen_modules();

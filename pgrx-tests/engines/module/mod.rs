@@ -73,7 +73,7 @@ mod tests {
                      AND NOT 'internal'::regtype = ANY (p.proargtypes))
                     -- Indexes call search_vector as any role that writes a row. A benchmark's readers check SELECT on its view.
                     OR has_function_privilege('public', p.oid, 'EXECUTE') <> (p.proname IN (
-                        'search_vector', 'benchmark', 'benchmark_coverage', 'benchmark_position', 'benchmark_shares')))",
+                        'search_vector', 'benchmark', 'benchmark_coverage', 'benchmark_shares')))",
         );
         assert_eq!(silent, Ok(None));
     }
