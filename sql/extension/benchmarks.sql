@@ -6,9 +6,13 @@ $$Creates a benchmark, or repairs or changes the one of that name.
 With other dimensions, another rounding or category, or a larger k, its published people rest for 30 days. So they do
 if the source gains or loses the column `series`. The call warns if another benchmark publishes the same column.
 
+A series that stays readable for more than 30 days can reveal the answers of people who leave. Publish each closed round
+of a survey once, as the guide "Surveys" shows.
+
 Arguments:
 - name: `name` or `schema.name`, of at most 40 bytes. The schema defaults to `community_core.side_schema`, or else to
-  that of the consent table.
+  that of the consent table. Without a schema, the call refuses to replace a benchmark of another schema's tables, so
+  each tenant needs its own side schema.
 - source: A SELECT that returns `subject` (a uuid, an integer or a text), `value` (a number), `observed_at timestamptz`
   and a column for each dimension. The latest value of each subject counts. With a column `series`, such as a question,
   each series has values and figures of its own, and rows without a series do not count.
@@ -67,7 +71,8 @@ It says how many people the source has in several groups or with several equally
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 - full: Reads the whole source again. The first refresh of each day (UTC) does so by itself if the source reads the clock,
-  a function that is not immutable, or a table that `watch` leaves out.
+  a function that is not immutable, or a table that `watch` leaves out. With such a source, so does a refresh that meets a
+  new series, or twice the people.
 
 Returns: False, with a notice, while another session refreshes the benchmark. False, with a warning, if its source is
 gone.
@@ -138,7 +143,8 @@ $$Returns the share of each published group's people that is in its figure.
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
-Returns: The missing people are rounded down to a multiple of k, and `share` is then rounded down to tenths.
+Returns: `share` is rounded down to tenths, and counts the group's people at the last refresh. A share that changes can
+tell that somebody has taken part.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
@@ -153,6 +159,8 @@ $$Returns the caller's place in each published group that the caller belongs to.
 
 The caller is the claim `sub` of the request. A caller without consent or value gets no row.
 
+Any role can set that claim, and so ask about any person. Grant EXECUTE only to a role whose claims your server sets.
+
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 
@@ -160,7 +168,7 @@ Returns: Top quarter, upper half, lower half or bottom quarter. Without a median
 groups with the most dimensions come first.
 
 Errors:
-- 42501: The caller lacks SELECT on the benchmark's view.
+- 42501: The caller lacks EXECUTE, or SELECT on the benchmark's view.
 - 42P01: The benchmark does not exist.
 
 Example:
@@ -177,7 +185,7 @@ Arguments:
 
 Returns: `people` consent and have a value, and the share `covered` of them is in the figure. The published figures of a
 hidden group are NULL. `is_far` marks averages that differ by more than 5 rounding steps, or 15 % without a range; below
-100 people, by twice that.
+100 people, by twice that. Without a range, it ignores one or two values that would dominate any block.
 
 Errors:
 - 42501: The caller does not own the benchmark.

@@ -49,6 +49,12 @@ errors! {
     name_is_taken(name: &str, table: &str) ERRCODE_DUPLICATE_OBJECT,
         "table {table} already belongs to a benchmark {name} in another schema",
         "Choose another name.";
+    other_tenant(name: &str, former: &str, present: &str) ERRCODE_DUPLICATE_OBJECT,
+        "benchmark {name} belongs to the tables of schema {former}, not to those of {present}",
+        "Give each tenant its own community_core.side_schema, or pass the name {name} to replace that benchmark.";
+    has_series(name: &str) ERRCODE_SUCCESSFUL_COMPLETION,
+        "benchmark {name} has series, and a series that stays readable can reveal the answers of people who leave",
+        "Publish each closed round once, into a table, as the guide \"Surveys\" (docs/surveys.md) shows.";
     ambiguous_people(name: &str, people: i64) ERRCODE_WARNING,
         "the source of benchmark {name} has {people} people in several groups or with several equally late rows, and only one row of each counts",
         "If each row is a separate answer, name the question or round \"series\". If it is one value, choose one group in the source.";

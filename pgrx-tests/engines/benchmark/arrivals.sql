@@ -28,12 +28,13 @@ BEGIN
 END $$;
 
 -- Each group of at least five people, with the relative error of its mean before rounding. That is NULL for a hidden group.
+-- A value outside the range counts in neither mean.
 CREATE FUNCTION compared() RETURNS TABLE (people bigint, depth bigint, is_visible boolean, error numeric) LANGUAGE plpgsql AS $$
 BEGIN
     RETURN QUERY
     WITH truth AS (
         SELECT DISTINCT jsonb_strip_nulls(jsonb_build_object('a', a, 'b', b, 'c', c, 'd', d)) AS dimensions, count(*) AS size, avg(value) AS mean
-        FROM arrived GROUP BY CUBE (a, b, c, d) HAVING count(*) >= 5
+        FROM arrived WHERE id IN (SELECT subject FROM figures_source) GROUP BY CUBE (a, b, c, d) HAVING count(*) >= 5
     ), sums AS (
         SELECT jsonb_strip_nulls(jsonb_build_object('a', a, 'b', b, 'c', c, 'd', d)) AS dimensions, sum(total) / sum(members) AS mean, sum(members) AS size
         FROM (SELECT label[1] AS a, label[2] AS b, label[3] AS c, label[4] AS d, total, cardinality(members) AS members FROM figures_blocks) AS block

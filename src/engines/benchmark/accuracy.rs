@@ -1,9 +1,9 @@
 //! Compares the published figures with the true ones, for the benchmark's owner.
 
-use super::anonymous;
-use super::figures::Histogram;
+use super::figures::{Histogram, Rules};
 use super::name::Name;
 use super::read::{Benchmark, Label};
+use super::{anonymous, deal};
 use crate::pg::rows::record::Record;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::BTreeMap;
@@ -45,22 +45,42 @@ pub fn accuracy(name: &str, full: bool) -> Vec<Accuracy> {
                 let people = Some(truth.people()).filter(|people| *people > 0)?;
                 let group = figures.get(&label);
                 let [average, median, ..] = group.map_or([None; 5], |group| group.values);
-                let covered = group.map_or(0, |group| group.people) as f64 / people as f64;
-                let true_average = truth.mean(0..people);
-                let tolerance = tolerance(benchmark.rules.step, &truth);
+                let percent_covered = 100 * group.map_or(0, |group| group.people) / people;
                 Some((
                     benchmark.object(&label),
                     people,
-                    number((covered * 100.0).round() / 100.0),
+                    number(percent_covered as f64 / 100.0),
                     average.and_then(number),
-                    number(true_average),
+                    number(truth.mean(0..people)),
                     median.and_then(number),
                     number(truth.mean((people - 1) / 2..people / 2 + 1)),
-                    average.is_some_and(|average| (average - true_average).abs() > tolerance),
+                    average.is_some_and(|average| is_far(average, &truth, benchmark.rules)),
                 ))
             });
         groups.collect()
     })
+}
+
+/// Checks whether a published average is far from the true one. Without a range, one or two absurd values can move the
+/// true average anywhere, and enter no block. So the average must also be far from that of the other values.
+fn is_far(average: f64, truth: &Histogram, rules: Rules) -> bool {
+    let differs = |truth: &Histogram| {
+        (average - truth.mean(0..truth.people())).abs() > tolerance(rules.step, truth)
+    };
+    differs(truth) && (rules.step.is_some() || differs(&without_dominant(truth, rules.k)))
+}
+
+/// Leaves out up to two values that would dominate any block of k people.
+fn without_dominant(truth: &Histogram, k: i64) -> Histogram {
+    let mut rest = truth.clone();
+    for _ in 0..2 {
+        let largest = rest.largest(k.max(3) as usize);
+        if rest.people() <= k || deal::is_balanced(largest.iter().copied()) {
+            break;
+        }
+        rest.add(&Histogram::new(vec![(largest[0], -1)]));
+    }
+    rest
 }
 
 /// Returns the largest difference that rounding, resting people and pending renewals usually explain.

@@ -6,7 +6,7 @@ use super::name::{Name, SOURCE, TABLES, with_settings};
 use super::spec::Holds;
 use super::subject::IdType;
 use super::triggers::{self, Watched};
-use super::{checks, report, series, views};
+use super::{checks, report, series, tenant, views};
 use crate::attachment::{side_tables, table::Table};
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, quote_ident, run};
@@ -35,7 +35,7 @@ pub fn create(definition: &Definition) {
     require_one_spelling(consent.oid(), &columns.subject);
     let mut tables = vec![Watched::new(&consent, &columns.subject, Holds::Consent)];
     tables.extend(watched(definition, &consent, id_type));
-    let home = &tables[0].schema;
+    let (home, is_unqualified) = (&tables[0].schema, schema.is_none());
     let name = Name {
         schema: schema.unwrap_or_else(|| default_schema(&table, &consent)),
         table,
@@ -51,6 +51,9 @@ pub fn create(definition: &Definition) {
         };
         let types = source_types(definition, &name, id_type);
         let exists = name.oid("benchmark").is_some();
+        let former_schemas =
+            (exists && is_unqualified).then(|| with_settings(|| tenant::schemas(&name)));
+        let gains_series = definition.has_series && !name.has_series();
         with_settings(|| {
             if !exists {
                 run(&name.sql(&include_str!("tables.sql").replace("<id>", &id_type.name())));
@@ -71,6 +74,9 @@ pub fn create(definition: &Definition) {
             require_one_spelling(source, "subject");
         }
         with_settings(|| {
+            if let Some(former) = &former_schemas {
+                tenant::require_same(&name, former);
+            }
             views::keep_private(name.tables().chain(name.oid(SOURCE)).collect());
             if is_new {
                 // The next refresh reads everything again.
@@ -82,6 +88,9 @@ pub fn create(definition: &Definition) {
             }
             checks::warn_of_overlap(&name, tables.iter().map(|table| table.oid));
         });
+        if gains_series {
+            error::benchmark::has_series(&name.view()).report(PgLogLevel::NOTICE);
+        }
     });
     if name.schema == *home {
         for part in name.tables() {

@@ -100,6 +100,14 @@ impl Histogram {
         sizes.sum::<f64>() / self.people() as f64
     }
 
+    /// Returns the values of the `count` people who are farthest from 0, the farthest first.
+    pub fn largest(&self, count: usize) -> Vec<f64> {
+        let mut bins = self.0.clone();
+        bins.sort_by(|a, b| b.0.abs().total_cmp(&a.0.abs()));
+        let values = |(value, people)| (0..people).map(move |_: i64| value);
+        bins.into_iter().flat_map(values).take(count).collect()
+    }
+
     /// Returns the mean of the values around a quantile.
     pub fn quantile(&self, fraction: f64, k: i64) -> Option<f64> {
         let [one, other] = windows(self.people(), fraction, k)?;

@@ -44,6 +44,7 @@ mod series;
 pub mod spec;
 mod statements;
 mod subject;
+mod tenant;
 mod triggers;
 mod unwatched;
 mod views;

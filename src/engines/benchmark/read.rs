@@ -55,7 +55,7 @@ pub enum Hidden {
 pub struct Figures {
     pub label: Label,
     pub people: i64,
-    /// The group's people outside of the figure, rounded down to a multiple of k. It is 0 unless they were counted.
+    /// The group's people outside of the figure at the last refresh. It is 0 unless they were counted.
     pub missing: i64,
     /// The people, rounded down for readers.
     pub contributors: i64,
@@ -162,8 +162,7 @@ impl Benchmark {
             let histogram = sum.histogram;
             let people = Some(histogram.people()).filter(|people| *people >= k)?;
             let size = sizes.as_ref().and_then(|sizes| sizes.get(&label));
-            // Rounded, so that neither the share nor a figure's hiding follows a single person.
-            let missing = size.map_or(0, |size| (size - people).max(0) / k * k);
+            let missing = size.map_or(0, |size| (size - people).max(0));
             let hidden = if sum.is_withheld {
                 Some(Hidden::Withheld)
             } else if histogram.is_unanimous() && !self.shows_unanimous {

@@ -15,7 +15,7 @@ use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use crate::pg::transaction;
 use pgrx::prelude::*;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 struct Refresh<'a> {
     name: &'a Name,
@@ -32,6 +32,7 @@ struct Refresh<'a> {
 }
 
 /// The triggers' reports since the last refresh.
+#[derive(Default)]
 struct Reports {
     /// None means all people.
     changed: Option<Vec<Subject>>,
@@ -69,7 +70,8 @@ impl Refresh<'_> {
         };
         let (dimensions, flags, is_due) = name.rows(sql::LOCK, &[], read).pop()?;
         let [is_incremental, is_k_raised, is_resting, is_new_day] = flags;
-        let may_miss_changes = is_incremental && is_new_day && unwatched::is_in_source(name);
+        let may_miss_changes =
+            is_incremental && (is_new_day || is_due == Some(true)) && unwatched::is_in_source(name);
         // Tables of earlier releases cannot store a monthly deal.
         let is_first = is_due.is_none() && name.is_current();
         Some(Refresh {
@@ -93,7 +95,7 @@ impl Refresh<'_> {
                 &[blocks.id_type.array(reports.changed.as_ref())],
             );
         }
-        let before = self.sizes();
+        let (before, is_partial) = (self.sizes(), reports.changed.is_some());
         if reports.changed.is_none()
             && let Some(ambiguous) = first::fill(blocks)
         {
@@ -101,10 +103,14 @@ impl Refresh<'_> {
         } else {
             self.apply(reports);
         }
-        let mut doubled = self.sizes();
-        doubled.retain(|series, now| *now > 0 && *now >= 2 * before.get(series).unwrap_or(&0));
+        let mut doubled = self.doubled_since(&before);
+        // An unwatched table may have brought a whole series, of which this refresh has met only the changed people.
+        if is_partial && !doubled.is_empty() && unwatched::is_in_source(name) {
+            self.apply(Reports::default());
+            doubled = self.doubled_since(&before);
+        }
         let has_monthly = self.is_monthly || !doubled.is_empty();
-        let is_monthly = |series: &Series| self.is_monthly || doubled.contains_key(series);
+        let is_monthly = |series: &Series| self.is_monthly || doubled.contains(series);
         let has_unfit = waiting::deal(blocks, self.dimensions, has_monthly, is_monthly);
         if name.is_current() {
             if has_unfit {
@@ -123,6 +129,13 @@ impl Refresh<'_> {
         }
         let read = |row: &Record| (row.text(1), row.value(2));
         BTreeMap::from_iter(self.name.rows(sql::SIZES, &[], read))
+    }
+
+    /// Returns the series that are new, or have at least twice their former people.
+    fn doubled_since(&self, before: &BTreeMap<Series, i64>) -> BTreeSet<Series> {
+        let mut sizes = self.sizes();
+        sizes.retain(|series, now| *now > 0 && *now >= 2 * before.get(series).unwrap_or(&0));
+        sizes.into_keys().collect()
     }
 
     /// Notes which of the changed people are ambiguous, and tells the caller how many such people there are.

@@ -54,6 +54,13 @@ pub fn benchmarks_of(table: pg_sys::Oid) -> Vec<Name> {
     names(&store::attachments::<Benchmark>(table))
 }
 
+/// Returns the tables that have a trigger of the benchmark.
+pub fn tables(name: &Name) -> Vec<pg_sys::Oid> {
+    let all = store::all::<Benchmark>();
+    let is_own = |one: &&Attachment| benchmark_of(one).is_some_and(|(found, _)| found == *name);
+    all.iter().filter(is_own).map(|one| one.table.oid).collect()
+}
+
 fn names(attachments: &[Attachment]) -> Vec<Name> {
     let all = attachments.iter();
     all.filter_map(|one| Some(benchmark_of(one)?.0)).collect()

@@ -1,4 +1,5 @@
-//! Finds out whether a source can change without a trigger's report. Such a source is read in full once a day.
+//! Finds out whether a source can change without a trigger's report. Such a source is read in full once a day,
+//! and before each monthly deal.
 
 use super::name::{Name, SOURCE};
 use super::triggers;

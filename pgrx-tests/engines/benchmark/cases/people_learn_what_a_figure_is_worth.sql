@@ -10,20 +10,21 @@ CALL form_block(6);
 SELECT arrive(n, 90) FROM generate_series(11, 14) AS n;
 SELECT arrive(100 + n, n, 'idea') FROM generate_series(1, 30) AS n;
 CALL refresh();
-SELECT test.equal((TABLE shares), 1.0, 'four missing people do not show');
+SELECT test.equal((TABLE shares), 0.7, 'ten of fourteen');
 SELECT arrive(n, 90) FROM generate_series(15, 19) AS n;
 CALL refresh();
-SELECT test.equal((TABLE shares), 0.6, 'nine count as five');
-SELECT community_core.set_option('figures', 'min_coverage', '0.7');
+SELECT test.equal((TABLE shares), 0.5, 'ten of nineteen');
+SELECT community_core.set_option('figures', 'min_coverage', '0.6');
 SELECT test.equal(shown(), NULL), test.equal(reason('seed'), 'below min_coverage'), test.equal(shown('idea'), '30 at 16');
 
 -- A role of the application's own needs nothing but SELECT.
 BEGIN;
 CREATE ROLE case_dashboard;
-GRANT USAGE ON SCHEMA test TO case_dashboard;
+GRANT USAGE ON SCHEMA test, community_core TO case_dashboard;
 GRANT SELECT ON figures, shares TO case_dashboard;
 SET ROLE case_dashboard;
 SELECT count(*) AS groups FROM figures \gset
+SELECT test.fails($$SELECT community_core.benchmark_position('figures')$$, '42501', 'function benchmark_position');
 ROLLBACK;
 SELECT test.equal(:groups, 2);
 
