@@ -126,6 +126,25 @@ Example:
 SELECT phone_of('whatsapp:+14155550100');$$;
 GRANT EXECUTE ON FUNCTION phone_of(text) TO service_role;
 
+-- WhatsApp sends Mexico's mobile numbers with a 1 after the country code, and text messages come without it.
+CREATE OR REPLACE FUNCTION @private@.phone_spellings(phone text) RETURNS text[]
+LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE STRICT SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN CASE WHEN phone ~ '^[+]521?[0-9]{10}$' THEN ARRAY['+52' || right(phone, 10), '+521' || right(phone, 10)] ELSE ARRAY[phone] END;
+END;
+$$;
+COMMENT ON FUNCTION @private@.phone_spellings(text) IS 'Internal. Returns the stored forms that reach the same phone as a clean number. Immutable.';
+
+CREATE OR REPLACE FUNCTION @private@.user_of_phone(phone text) RETURNS uuid
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    spellings CONSTANT text[] := @private@.phone_spellings(phone);
+BEGIN
+    RETURN (SELECT u.id FROM @schema@.users u WHERE u.phone_e164 IN (spellings[1], spellings[2]) ORDER BY u.phone_e164 <> phone LIMIT 1);
+END;
+$$;
+COMMENT ON FUNCTION @private@.user_of_phone(text) IS 'Internal. Returns the user of a clean number, or NULL. It prefers the exact spelling. Stable.';
+
 CREATE OR REPLACE FUNCTION ingest_sms(
     message_sid text, from_e164 text, to_e164 text,
     body_ciphertext bytea, body_iv bytea, body_tag bytea,
@@ -139,7 +158,7 @@ BEGIN
     INSERT INTO @schema@.sms_messages AS m
         (user_id, direction, from_e164, to_e164, twilio_message_sid, body_ciphertext, body_iv, body_tag,
          key_version, media_count, correlation_id, status, last_status_at)
-    SELECT (SELECT u.id FROM @schema@.users u WHERE u.phone_e164 = @schema@.phone_of(ingest_sms.from_e164)), 'in',
+    SELECT @private@.user_of_phone(@schema@.phone_of(ingest_sms.from_e164)), 'in',
            ingest_sms.from_e164, ingest_sms.to_e164, ingest_sms.message_sid, ingest_sms.body_ciphertext,
            ingest_sms.body_iv, ingest_sms.body_tag, ingest_sms.key_version, ingest_sms.media_count,
            coalesce(ingest_sms.correlation_id, @schema@.request_correlation_id()), 'received', now()

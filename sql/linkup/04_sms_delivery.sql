@@ -11,15 +11,15 @@ CREATE OR REPLACE FUNCTION @private@.address_obstacle(job sms_outbound_jobs) RET
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
-    phone CONSTANT text := @schema@.phone_of(job.to_e164);
+    phones CONSTANT text[] := @private@.phone_spellings(@schema@.phone_of(job.to_e164));
 BEGIN
     RETURN CASE
-        WHEN EXISTS (SELECT FROM @schema@.users u WHERE (u.id = job.user_id OR u.phone_e164 = phone) AND NOT u.sms_consent)
+        WHEN EXISTS (SELECT FROM @schema@.users u WHERE (u.id = job.user_id OR u.phone_e164 IN (phones[1], phones[2])) AND NOT u.sms_consent)
             THEN 'no sms_consent'
         WHEN EXISTS (SELECT FROM @schema@.users u WHERE u.id = job.user_id AND u.deleted_at IS NOT NULL)
             THEN 'withheld: the user left'
         WHEN EXISTS (SELECT FROM @private@.former_user_identifiers f JOIN @schema@.users u ON u.id = f.person_id
-                     WHERE f.person_id = job.user_id AND f.kind = 'number' AND f.value = phone AND u.phone_e164 <> phone)
+                     WHERE f.person_id = job.user_id AND f.kind = 'number' AND f.value = ANY (phones) AND u.phone_e164 <> ALL (phones))
             THEN 'withheld: the user has another number'
         WHEN NOT @private@.is_sms_address(job.to_e164) THEN 'withheld: no phone number' END;
 END;
@@ -54,7 +54,7 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- The update fires require_sms_consent, which decides.
     UPDATE @schema@.sms_outbound_jobs j SET status = j.status
-    WHERE j.status = 'pending' AND (j.user_id = NEW.id OR strpos(j.to_e164, NEW.phone_e164) > 0);
+    WHERE j.status = 'pending' AND (j.user_id = NEW.id OR strpos(j.to_e164, right(NEW.phone_e164, 10)) > 0);
     RETURN NULL;
 END;
 $$;
@@ -66,8 +66,9 @@ CREATE OR REPLACE FUNCTION @private@.leave_former_number() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     UPDATE @schema@.sms_outbound_jobs j SET status = 'failed', last_error = 'withheld: the user has another number'
-    WHERE j.status = 'pending' AND coalesce(j.user_id, NEW.id) = NEW.id AND strpos(j.to_e164, OLD.phone_e164) > 0
-      AND @schema@.phone_of(j.to_e164) = OLD.phone_e164;
+    WHERE j.status = 'pending' AND coalesce(j.user_id, NEW.id) = NEW.id AND strpos(j.to_e164, right(OLD.phone_e164, 10)) > 0
+      AND @schema@.phone_of(j.to_e164) = ANY (@private@.phone_spellings(OLD.phone_e164))
+      AND @schema@.phone_of(j.to_e164) <> ALL (@private@.phone_spellings(NEW.phone_e164));
     -- A code that went to the former number must not verify the new one.
     UPDATE @schema@.otp_sessions o SET expires_at = now() WHERE o.user_id = NEW.id AND o.verified_at IS NULL AND o.expires_at > now();
     RETURN NULL;
@@ -86,7 +87,7 @@ DECLARE
 BEGIN
     INSERT INTO @schema@.sms_messages AS m
         (user_id, direction, from_e164, to_e164, twilio_message_sid, correlation_id, status, last_status_at)
-    SELECT coalesce(NEW.user_id, (SELECT u.id FROM @schema@.users u WHERE u.phone_e164 = phone)), 'out', 'unknown',
+    SELECT coalesce(NEW.user_id, @private@.user_of_phone(phone)), 'out', 'unknown',
            -- A job of an earlier release can have a number that the rules refuse today.
            coalesce(community_core.clean_value('phone', NEW.to_e164), 'unknown'), NEW.twilio_message_sid, NEW.correlation_id, 'accepted', now()
     ON CONFLICT (twilio_message_sid) DO UPDATE

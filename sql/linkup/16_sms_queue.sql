@@ -50,7 +50,7 @@ LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
     phone   CONSTANT text := @schema@.phone_of(job.to_e164);
-    person  CONSTANT uuid := coalesce(job.user_id, (SELECT u.id FROM @schema@.users u WHERE u.phone_e164 = phone));
+    person  CONSTANT uuid := coalesce(job.user_id, @private@.user_of_phone(phone));
     kind    CONSTANT text := CASE
         WHEN job.purpose ~* '(^|[^a-z])(otp|sign.?in|login|verification)(.code)?$' THEN 'code'
         WHEN job.purpose ~* '(^|[^a-z])(invite|invitation)$' THEN 'invitation'

@@ -135,6 +135,7 @@ BEGIN
            array_agg(i.value) FILTER (WHERE i.kind <> 'name') || @schema@.known_contacts(account)
     INTO names, phones, addresses, contacts
     FROM (SELECT * FROM @schema@.user_identifiers(person)
+          UNION SELECT 'number', unnest(@private@.phone_spellings(person.phone_e164))
           UNION SELECT f.kind, f.value FROM @private@.former_user_identifiers f WHERE f.person_id = person.id
           UNION SELECT 'number', @schema@.phone_of(CASE m.direction WHEN 'in' THEN m.from_e164 ELSE m.to_e164 END)
                 FROM @schema@.sms_messages m WHERE m.user_id = person.id

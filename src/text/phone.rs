@@ -23,6 +23,8 @@ const TRUNK_PREFIXES: &[(&str, &str, usize)] = &[
     ("7", "8", 10),
     ("36", "06", 8),
     ("36", "06", 9),
+    // Mexico's former mark of a mobile number.
+    ("52", "1", 10),
     ("370", "8", 8),
     ("375", "80", 9),
     ("375", "8", 9),
@@ -33,13 +35,17 @@ const TRUNK_PREFIXES: &[(&str, &str, usize)] = &[
 ];
 
 /// Returns an international number as `+` and digits, a short code as digits, and a sender with letters as it is.
-/// A longer number without its country has no clean form. Neither has an international number with words after it.
+/// A longer number without its country has no clean form. Neither has an international number with words after it,
+/// or a number with an exponent.
 pub fn clean(text: &str) -> Option<String> {
     let written = code(text);
     let written = without_scheme(&written, "tel:");
     let Some((start, _)) = written.split_once(char::is_alphabetic) else {
         return number(written);
     };
+    if is_scientific(written) {
+        return None;
+    }
     let digits = start.chars().filter(|c| c.is_numeric()).count();
     // Gateways for e-mail put their domain after the number.
     if start.trim_start().starts_with('+') && digits >= 7 && !start.ends_with('@') {
@@ -51,6 +57,13 @@ pub fn clean(text: &str) -> Option<String> {
     });
     let address = channel.and_then(|(channel, rest)| Some(format!("{channel}:{}", number(rest)?)));
     address.or_else(|| Some(trim(text).to_owned()))
+}
+
+/// Checks for a number such as `4.47400E+11`, as a spreadsheet saves it without its last digits. `3E8` can be a sender.
+fn is_scientific(written: &str) -> bool {
+    let mut parts = written.rsplit(':');
+    let number = parts.next().unwrap_or(written).trim().replace(',', ".");
+    number.contains(['.', '+']) && number.contains(['e', 'E']) && number.parse::<f64>().is_ok()
 }
 
 fn number(written: &str) -> Option<String> {
