@@ -48,11 +48,22 @@ BEGIN
     DELETE FROM @schema@.organization_invitations i
     WHERE i.organization_id = OLD.organization_id AND i.invited_by = OLD.user_id AND i.accepted_at IS NULL
       AND (TG_OP = 'DELETE' OR (NEW.role <> 'admin' AND i.role = 'admin'));
+    IF TG_OP = 'DELETE' AND EXISTS (SELECT FROM @schema@.organization_invitations i
+                                    WHERE i.organization_id = OLD.organization_id AND i.accepted_at IS NULL) THEN
+        -- The present address counts even if it is not confirmed, because the person could confirm it afterwards.
+        DELETE FROM @schema@.organization_invitations i
+        WHERE i.organization_id = OLD.organization_id AND i.accepted_at IS NULL AND lower(i.email) = ANY (ARRAY(
+            SELECT unnest(community_core.email_spellings(own.address))
+            FROM (SELECT a.address FROM @schema@.known_addresses(OLD.user_id) a
+                  UNION SELECT k.value FROM @schema@.known_identifiers(OLD.user_id) k
+                        WHERE k.kind = 'unconfirmed address' AND k.until = 'infinity'
+                  UNION SELECT lower(p.email) FROM @schema@.profiles p WHERE p.id = OLD.user_id) AS own (address)));
+    END IF;
     RETURN NULL;
 END
 $$;
 COMMENT ON FUNCTION withdraw_invitations() IS
-    'Trigger function of organization_members: deletes the open invitations that give more rights than their sender still has.';
+    'Trigger function of organization_members: deletes the open invitations that give more rights than their sender still has, and those to any address of a removed member.';
 CREATE OR REPLACE TRIGGER organization_members_withdraw_invitations
     AFTER UPDATE OF role OR DELETE ON organization_members FOR EACH ROW EXECUTE FUNCTION withdraw_invitations();
 
@@ -145,7 +156,7 @@ $$;
 COMMENT ON FUNCTION remove_member(uuid, uuid) IS
 $$Removes a member from an organization.
 
-A member leaves by passing the member's own id.
+A member leaves by passing the member's own id. The organization's open invitations to the member's present and former addresses end.
 Arguments:
 - member_id: The member, by the id of the account.
 - organization_id: The organization. NULL means the caller's current one. The service must pass it if the member belongs to several.
