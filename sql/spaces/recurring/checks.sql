@@ -1,4 +1,5 @@
 -- Further checks of status(): the name, and the function that returns the other columns.
 VALUES
+    ('payment_gone', 'check_returned_payments'),
     ('payment_unknown', 'check_unsettled_payments'),
     ('refund_due', 'check_refunds_due')

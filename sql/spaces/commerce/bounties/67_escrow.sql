@@ -20,6 +20,10 @@ BEGIN
         RAISE EXCEPTION 'bounty % is % and cannot be % from %', bounty.id, bounty.status, NEW.transaction_type, NEW.from_account
             USING ERRCODE = 'check_violation',
                   HINT = 'It is funded once, and released or refunded once.';
+    ELSIF NEW.transaction_type = 'funded' AND @private@.has_gone_back(NEW.reference)
+          OR NEW.transaction_type = 'released' AND @private@.has_lost_funding(bounty.id) THEN
+        RAISE EXCEPTION 'the payment of bounty % has gone back', bounty.id
+            USING ERRCODE = 'check_violation', HINT = 'Put up another bounty, with a new payment.';
     END IF;
     NEW.number := 1 + (SELECT pg_catalog.count(*) FROM @schema@.bounty_transactions t WHERE t.bounty_id = NEW.bounty_id);
     NEW.processed_at := now();
@@ -27,7 +31,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION enter_bounty_transaction() IS
-    'Trigger: numbers the transactions of a bounty, one after the other, fills in accounts that are left out, and refuses one that does not follow from where it is (23514) or moves a part of it (23514).';
+    'Trigger: numbers the transactions of a bounty, one after the other, fills in accounts that are left out, and refuses one that does not follow from where it is, moves a part of it, or spends a payment that has gone back (23514).';
 
 CREATE OR REPLACE FUNCTION follow_ledger() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -75,7 +75,7 @@ Arguments:
 - reference: The provider's id of the payment, which can fund only one bounty.
 Errors:
 - 23505: The payment has funded another bounty, or the target already has one.
-- 23514: The bounty does not exist, is not pending or has expired, or its sponsor or target is unavailable.
+- 23514: The bounty does not exist, is not pending or has expired, its sponsor or target is unavailable, or the payment has gone back.
 Example:
 -- As the service:
 SELECT status, escrow_balance FROM fund_bounty(:'bounty', 'pi_1');$$;
@@ -120,7 +120,7 @@ Arguments:
 - recipient_id: The recipient, by the id of the account. NULL means the author of the accepted answer.
 Errors:
 - 22023: There is no such recipient.
-- 23514: The bounty does not exist, is not funded, is disputed or closed, or would go to its sponsor.
+- 23514: The bounty does not exist, is not funded, is disputed or closed, has lost its payment, or would go to its sponsor.
 - 42501: The caller is neither the sponsor nor staff.
 Example:
 -- As the service:
@@ -236,7 +236,7 @@ DECLARE
 BEGIN
     SELECT b.id INTO open FROM @schema@.bounties b
     WHERE b.target_type = 'question' AND b.target_id = NEW.post_id AND b.status = 'funded'
-      AND b.sponsor_id = auth.uid() AND b.sponsor_id <> author;
+      AND b.sponsor_id = auth.uid() AND b.sponsor_id <> author AND NOT @private@.has_lost_funding(b.id);
     IF FOUND THEN
         PERFORM @schema@.release_bounty(open, author);
     END IF;

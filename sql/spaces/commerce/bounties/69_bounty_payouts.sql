@@ -19,6 +19,7 @@ BEGIN
     WHERE b.status = 'released' AND b.closed_at > now() - '7 years'::interval
       AND (enqueue_bounty_payouts.recipient_id IS NULL OR b.recipient_id = enqueue_bounty_payouts.recipient_id)
       AND NOT EXISTS (SELECT FROM @schema@.payout_jobs j WHERE j.idempotency_key = 'bounty:' || b.id)
+      AND NOT @private@.has_lost_funding(b.id)
     ORDER BY b.closed_at, b.id
     ON CONFLICT (idempotency_key) DO NOTHING;
     GET DIAGNOSTICS enqueued = ROW_COUNT;
@@ -29,6 +30,7 @@ COMMENT ON FUNCTION enqueue_bounty_payouts(uuid) IS
 $$Queues the missing payouts of released bounties, and returns their number.
 
 Each goes to the recipient's oldest verified and active account, under the key `bounty:<id>`. Without such an account, it stays due.
+A bounty whose payment has gone back gets none.
 Triggers call this function at a release, and when an account is verified. `maintain()` calls it.
 Arguments:
 - recipient_id: The recipient, by the id of the account. NULL means all recipients.

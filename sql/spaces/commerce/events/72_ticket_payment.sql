@@ -27,6 +27,9 @@ BEGIN
     ELSIF event.status IN ('completed', 'cancelled') OR event.end_at <= now() THEN
         RAISE EXCEPTION 'event % is over or cancelled', event.id
             USING ERRCODE = 'check_violation', HINT = 'Give the payment back.';
+    ELSIF @private@.has_gone_back(pay_ticket.payment_id) THEN
+        RAISE EXCEPTION 'payment % has gone back', pay_ticket.payment_id
+            USING ERRCODE = 'check_violation', HINT = 'Collect a new payment.';
     END IF;
     PERFORM @private@.require_access(ticket.profile_id, event.space_id, 'Give the payment back.');
     UPDATE @schema@.event_tickets t SET status = 'booked', reserved_until = NULL, payment_id = pay_ticket.payment_id
@@ -44,7 +47,7 @@ Arguments:
 - payment_id: The provider's id of the payment.
 Errors:
 - 23505: The payment has paid another ticket.
-- 23514: The ticket does not exist or is not unpaid, the event is over or cancelled, or the holder has lost access.
+- 23514: The ticket does not exist or is not unpaid, the event is over or cancelled, the holder has lost access, or the payment has gone back.
 Example:
 -- As the service:
 SELECT status FROM pay_ticket(:'unpaid_ticket', 'pi_1');$$;

@@ -1,4 +1,4 @@
--- The one test of whether money may move: its payer and its target still stand. New rows and the queues all ask it.
+-- The one test of whether money may move: its payer, its target and its payment still stand. New rows and the queues all ask it.
 
 CREATE OR REPLACE FUNCTION @private@.is_barred(person_id uuid, place uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
@@ -70,3 +70,31 @@ END;
 $$;
 COMMENT ON FUNCTION @private@.check_standing() IS
     'Internal. Trigger: refuses (23514) new money whose payer or target does not stand. Argument: the column with the payer.';
+
+CREATE OR REPLACE FUNCTION @private@.has_gone_back(payment text) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM @schema@.reported_payments r WHERE r.payment_id = payment AND r.status = 'refunded');
+END;
+$$;
+COMMENT ON FUNCTION @private@.has_gone_back(text) IS 'Internal. Checks whether report_refund has recorded a refund or chargeback of a payment. Stable.';
+
+CREATE OR REPLACE FUNCTION @private@.has_lost_funding(bounty uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN @private@.has_gone_back((SELECT t.reference FROM @schema@.bounty_transactions t WHERE t.bounty_id = bounty AND t.number = 1));
+END;
+$$;
+COMMENT ON FUNCTION @private@.has_lost_funding(uuid) IS 'Internal. Checks whether the payment that funded a bounty has gone back. Stable.';
+
+CREATE OR REPLACE FUNCTION @private@.is_unfunded_payout(job_key text) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NOT starts_with(job_key, 'bounty:') OR job_key !~ '^bounty:[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$' THEN
+        RETURN false;
+    END IF;
+    RETURN @private@.has_lost_funding(right(job_key, 36)::uuid);
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_unfunded_payout(text) IS
+    'Internal. Checks whether the idempotency key of a payout names a bounty whose payment has gone back. Stable.';

@@ -23,7 +23,7 @@ COMMENT ON TABLE reported_payments IS
 COMMENT ON COLUMN reported_payments.payment_id IS 'The payment provider''s id of the payment.';
 COMMENT ON COLUMN reported_payments.amount IS 'The price of the ticket or the amount of the bounty; NULL if the target was not there.';
 COMMENT ON COLUMN reported_payments.status IS 'booked: it paid for its target; refund_due: it must go back; refunded: report_refund was called.';
-COMMENT ON COLUMN reported_payments.reason IS 'The reason for which the payment must go back, in words.';
+COMMENT ON COLUMN reported_payments.reason IS 'The reason for which the payment must go back or went back, in words. Setting it ends the warning payment_gone.';
 COMMENT ON COLUMN reported_payments.refund_fee IS 'The provider''s fee for the refund or the chargeback.';
 SELECT community_core.create_value_rules('reported_payments', '{"amount": "finite", "refund_fee": "finite"}',
     checks => '{"reported_payments_payment_id_check": "payment_id must have 1 to 255 characters, without spaces",
@@ -113,13 +113,18 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 DECLARE
     payment @schema@.reported_payments;
+    bounty  @schema@.bounties;
 BEGIN
+    -- Locks the bounty before the payment, as report_bounty_payment does. A release at the same time comes wholly before or after.
+    SELECT b.* INTO bounty FROM @schema@.bounty_transactions t, @schema@.lock_bounty(t.bounty_id) b WHERE t.reference = payment_id AND t.number = 1;
     UPDATE @schema@.reported_payments r
     SET status = 'refunded', refund_id = coalesce(refund_id, r.refund_id), refund_fee = coalesce(fee_amount, r.refund_fee)
     WHERE r.payment_id = payment_id RETURNING r.* INTO payment;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'payment % was not reported', payment_id
-            USING ERRCODE = 'check_violation', HINT = 'Give a payment_id of reported_payments.';
+            USING ERRCODE = 'check_violation', HINT = 'Report it first, with report_ticket_payment or report_bounty_payment.';
+    ELSIF bounty.status IN ('funded', 'disputed') THEN
+        PERFORM @schema@.enter_transaction(bounty, 'refunded', NULL, 'sponsor', 'refund:' || bounty.id);
     END IF;
     RETURN payment;
 END;
@@ -127,7 +132,10 @@ $$;
 COMMENT ON FUNCTION report_refund(text, text, numeric) IS
 $$Records the refund or chargeback of a reported payment, and returns the payment.
 
-The payment leaves `refunds_due`. The call cancels no ticket. Call it again when the fee arrives.
+The payment leaves `refunds_due`. Call the function again when the fee arrives.
+
+A funded or disputed bounty becomes `refunded`. The payout of a released one is no longer claimed. The call cancels no ticket, because a
+refund can be partial. `status()` names such a ticket, and a payout that has already left, until you set the payment's `reason`.
 Arguments:
 - payment_id: The provider's id of the payment.
 - refund_id: The provider's id of the refund. NULL keeps the stored value.

@@ -50,17 +50,21 @@ $$;
 COMMENT ON FUNCTION may_send_payout(timestamptz, text, timestamptz) IS
     'Checks whether a payout''s provider_key is unused, or still protects a request that the provider has not confirmed. Stable. For the queue of payouts.';
 
+-- A job whose bounty has lost its payment is never ready. If it is under way, it holds its account until its result is known.
 CREATE OR REPLACE VIEW @private@.waiting_payout_jobs WITH (security_invoker) AS
     SELECT j.id, j.payout_account_id, j.status, j.scheduled_for,
            CASE WHEN NOT EXISTS (
                     SELECT FROM payout_jobs o
                     WHERE o.payout_account_id = j.payout_account_id AND o.status IN ('queued', 'processing') AND o.attempts > 0
                       AND o.first_sent_at IS NOT NULL AND NOT may_send_payout(o.first_sent_at, o.external_id, now()))
-                THEN greatest(j.scheduled_for, j.available_at) END AS due_at,
-           greatest(j.scheduled_for, j.available_at) AS ready_at, j.first_sent_at, j.external_id
+                THEN r.ready_at END AS due_at,
+           r.ready_at, j.first_sent_at, j.external_id
     FROM payout_jobs j JOIN payout_accounts a ON a.id = j.payout_account_id
+    CROSS JOIN LATERAL (SELECT CASE WHEN j.status = 'queued' OR NOT @private@.is_unfunded_payout(j.idempotency_key)
+                                    THEN greatest(j.scheduled_for, j.available_at) END) AS r (ready_at)
     WHERE j.status IN ('queued', 'processing') AND a.kyc_status = 'verified' AND a.status = 'active'
-      AND NOT @private@.is_barred(a.profile_id, NULL);
+      AND NOT @private@.is_barred(a.profile_id, NULL)
+      AND (j.status = 'processing' OR NOT @private@.is_unfunded_payout(j.idempotency_key));
 COMMENT ON VIEW @private@.waiting_payout_jobs IS
     'Open payouts, claimed one of each account at a time. due_at is ready_at, or NULL while the account waits for the provider''s result.';
 
@@ -99,7 +103,7 @@ BEGIN
         SET status = 'processing', attempts = j.attempts + 1, available_at = at + lease, external_id = NULL,
             first_sent_at = coalesce(j.first_sent_at, at)
         WHERE j.id = due AND j.status IN ('queued', 'processing') AND greatest(j.scheduled_for, j.available_at) <= at
-          AND @schema@.may_send_payout(j.first_sent_at, j.external_id, at)
+          AND @schema@.may_send_payout(j.first_sent_at, j.external_id, at) AND NOT @private@.is_unfunded_payout(j.idempotency_key)
         RETURNING j.*;
     END LOOP;
 END;
@@ -108,7 +112,8 @@ COMMENT ON FUNCTION claim_payout_jobs(int, timestamptz) IS
 $$Claims payouts for a worker, so that no other worker gets them.
 
 It returns the oldest job of each verified and active account, unless a job of that account is under way or waits for a retry. The jobs of a
-person who is soft-deleted or banned from the site wait. Pay with `provider_key` as the idempotency key.
+person who is soft-deleted or banned from the site wait. So does the job of a bounty whose payment has gone back.
+Pay with `provider_key` as the idempotency key.
 
 A job that is not finished within `spaces_payout_lease` seconds can be claimed again, unless it is submitted or its `provider_key` is 24
 hours old. After `spaces_payout_attempts` attempts it is dead.
