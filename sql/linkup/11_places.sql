@@ -124,14 +124,30 @@ CREATE OR REPLACE TRIGGER linkup_participants_follow_departure AFTER UPDATE OF s
 
 CREATE OR REPLACE FUNCTION follow_size() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    person uuid;
 BEGIN
-    PERFORM @schema@.fill_places(NEW.id);
+    IF NEW.max_size > OLD.max_size THEN
+        PERFORM @schema@.fill_places(NEW.id);
+        RETURN NULL;
+    END IF;
+    FOR person IN
+        UPDATE @schema@.linkup_invites i SET offered_at = NULL
+        WHERE i.id = ANY (ARRAY(
+            SELECT o.id FROM @schema@.linkup_invites o
+            WHERE o.linkup_id = NEW.id AND o.state = 'pending' AND o.offered_at IS NOT NULL AND o.expires_at > now()
+            ORDER BY o.offered_at DESC, o.waitlisted_at DESC, o.id DESC LIMIT greatest(-@schema@.free_places(NEW), 0)))
+        RETURNING i.invited_user_id
+    LOOP
+        PERFORM @schema@.drop_reminders(NEW.id, person);
+    END LOOP;
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION follow_size() IS 'Trigger: a larger LinkUp gives its new places to the waitlist.';
+COMMENT ON FUNCTION follow_size() IS
+    'Trigger: a larger LinkUp gives its new places to the waitlist. A smaller one takes back its newest offers, whose people wait again in their old order.';
 CREATE OR REPLACE TRIGGER linkups_follow_size AFTER UPDATE OF max_size ON linkups
-    FOR EACH ROW WHEN (NEW.max_size > OLD.max_size) EXECUTE FUNCTION follow_size();
+    FOR EACH ROW WHEN (NEW.max_size <> OLD.max_size) EXECUTE FUNCTION follow_size();
 
 CREATE OR REPLACE FUNCTION admit_participant() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$

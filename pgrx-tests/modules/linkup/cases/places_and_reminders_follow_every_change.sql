@@ -72,3 +72,12 @@ UPDATE linkups SET venue = '{"name": "Park"}';
 UPDATE linkups SET venue = '{"name": "Pier"}';
 SELECT test.equal(array_agg(test.number(user_id) ORDER BY user_id), '{1,2,3}')
 FROM linkup_reminders WHERE status = 'pending' AND reminder_type = 'moved';
+
+-- A smaller LinkUp takes back its newest offer.
+INSERT INTO test.things VALUES
+    ('offered', $$SELECT test.number(invited_user_id) FROM linkup_invites WHERE offered_at IS NOT NULL$$),
+    ('waiting', $$SELECT test.number(invited_user_id) FROM linkup_invites i WHERE is_waiting(i)$$),
+    ('told', $$SELECT test.number(user_id) FROM linkup_reminders WHERE status = 'pending' AND reminder_type = 'place_offered'$$);
+\set grow 'SELECT accept_invite(test.invite(4)); ' :lock 'UPDATE linkups SET max_size = 4; '
+INSERT INTO test.causes VALUES (:'grow', '3 4 | - | 3 4'), (:'grow' || 'UPDATE linkups SET max_size = 3', '3 | 4 | 3');
+CALL test.check_causes();

@@ -26,7 +26,6 @@ CREATE TABLE events (
     CONSTRAINT events_description_check CHECK (char_length(description) <= 100000),
     CONSTRAINT events_end_at_check CHECK (end_at > start_at),
     CONSTRAINT events_capacity_check CHECK (capacity > 0),
-    CONSTRAINT events_places_taken_check CHECK (places_taken <= capacity),
     CONSTRAINT events_price_check CHECK (price >= 0 AND (price = 0 OR currency IS NOT NULL)),
     CONSTRAINT events_currency_check CHECK (fits_currency(price, currency)),
     CONSTRAINT events_status_check CHECK (status IN ('draft', 'published', 'completed', 'cancelled'))
@@ -34,9 +33,9 @@ CREATE TABLE events (
 COMMENT ON TABLE events IS
     'Events of a space, on site or online. Only moderators see drafts. Everybody who reads the space sees the others.';
 COMMENT ON COLUMN events.timezone IS 'The zone that its times are shown in, by its IANA name: Europe/Berlin, UTC.';
-COMMENT ON COLUMN events.capacity IS 'The number of places; NULL: no limit. It cannot fall below the number of places taken.';
+COMMENT ON COLUMN events.capacity IS 'The number of places; NULL: no limit. A lower one takes back the newest offers of the waitlist. It cannot fall below the other places taken.';
 COMMENT ON COLUMN events.places_taken IS
-    'The number of tickets that are booked or reserved, maintained by the counter engine. Its CHECK prevents overbooking.';
+    'The number of tickets that are booked or reserved, maintained by the counter engine. The trigger events_keep_capacity prevents overbooking.';
 COMMENT ON COLUMN events.meeting_link IS
     'Write it here; a trigger moves it to event_access, for holders of a paid ticket and the moderators. NULL keeps it.';
 COMMENT ON COLUMN events.recording_url IS 'As meeting_link.';
@@ -46,8 +45,7 @@ SELECT community_core.create_value_rules('events',
       "accessibility_notes": "text 10000", "meeting_link": "link", "recording_url": "link"}', quota => 'listings',
     checks => '{"events_end_at_check": "end_at must be after start_at",
                 "events_price_check": "price must be 0, or more than 0 with a currency",
-                "events_currency_check": "currency must be a code of ISO 4217, such as EUR, that allows the decimals of price",
-                "events_places_taken_check": "capacity must cover the places that are taken"}');
+                "events_currency_check": "currency must be a code of ISO 4217, such as EUR, that allows the decimals of price"}');
 CREATE INDEX events_space_id_idx ON events (space_id, start_at);
 CREATE INDEX events_start_at_idx ON events (start_at);
 CREATE INDEX events_published_idx ON events (start_at) WHERE status = 'published';

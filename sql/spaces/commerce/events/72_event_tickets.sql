@@ -147,11 +147,12 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     event @schema@.events;
 BEGIN
-    -- The lock first: what is read after it stands until the end of the transaction.
-    PERFORM FROM @schema@.events e
+    -- Locks the person before the event, as a ban does. Access is checked again after the wait for the event.
+    PERFORM @private@.lock_access(auth.uid(), e.space_id) FROM @schema@.events e WHERE e.id = open_event.event_id;
+    SELECT e.* INTO event FROM @schema@.events e
     WHERE e.id = open_event.event_id AND e.status <> 'draft' AND @schema@.may_take_part(e.space_id)
     FOR NO KEY UPDATE;
-    IF NOT FOUND THEN
+    IF NOT FOUND OR NOT @schema@.may_take_part(event.space_id) THEN
         RAISE EXCEPTION 'event % is not open to you', event_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Sign in. People who read a space and are not banned there may take part.';
     END IF;

@@ -83,16 +83,17 @@ BEGIN
         PERFORM @schema@.offer_free_places(NEW.id);
     ELSE
         -- A booking locks the event before the type, so waiting could deadlock. The next booking or release_places catches up.
-        PERFORM FROM @schema@.events e WHERE e.id = NEW.event_id FOR NO KEY UPDATE SKIP LOCKED;
+        PERFORM FROM @schema@.events e WHERE e.id = coalesce(NEW.event_id, OLD.event_id) FOR NO KEY UPDATE SKIP LOCKED;
         IF FOUND THEN
-            PERFORM @schema@.offer_free_places(NEW.event_id);
+            PERFORM @private@.take_back_offers(coalesce(NEW.event_id, OLD.event_id));
+            PERFORM @schema@.offer_free_places(coalesce(NEW.event_id, OLD.event_id));
         END IF;
     END IF;
     RETURN NULL;
 END;
 $$;
 COMMENT ON FUNCTION offer_places() IS
-    'Trigger: places of a published event that got free are kept for the first of its waitlist, for the setting community_core.spaces_waitlist_hours, and they are told.';
+    'Trigger: places of a published event that got free are kept for the first of its waitlist, for the setting community_core.spaces_waitlist_hours, and they are told. Fewer places of the ticket types take offers back.';
 CREATE OR REPLACE TRIGGER events_offer_places
     AFTER UPDATE OF places_taken, capacity ON events FOR EACH ROW
     WHEN (NEW.status = 'published' AND NEW.end_at > now()
@@ -100,7 +101,7 @@ CREATE OR REPLACE TRIGGER events_offer_places
                OR NEW.capacity - NEW.places_taken > OLD.capacity - OLD.places_taken))
     EXECUTE FUNCTION offer_places();
 CREATE OR REPLACE TRIGGER event_ticket_types_offer_places
-    AFTER INSERT OR UPDATE OF capacity ON event_ticket_types FOR EACH ROW EXECUTE FUNCTION offer_places();
+    AFTER INSERT OR UPDATE OF capacity OR DELETE ON event_ticket_types FOR EACH ROW EXECUTE FUNCTION offer_places();
 
 CREATE OR REPLACE FUNCTION settle_offer() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -214,10 +215,14 @@ BEGIN
         SELECT e.id FROM @schema@.events e
         WHERE e.id IN (SELECT w.event_id FROM @schema@.event_waitlist w WHERE w.status = 'waiting')
           AND e.status = 'published' AND e.end_at > now() AND @schema@.has_free_place(e.id)
+        UNION
+        SELECT o.event_id FROM (SELECT DISTINCT w.event_id FROM @schema@.event_waitlist w WHERE w.status = 'offered' OFFSET 0) AS o
+        WHERE @private@.excess_places(o.event_id) > 0
         ORDER BY 1
     LOOP
         PERFORM FROM @schema@.events e WHERE e.id = lapsed FOR NO KEY UPDATE;
         released := released + @schema@.release_reservations(lapsed);
+        PERFORM @private@.take_back_offers(lapsed);
         PERFORM @schema@.offer_free_places(lapsed);
     END LOOP;
     RETURN released;

@@ -13,11 +13,13 @@ BEGIN
     FOR event IN
         SELECT e.* FROM @schema@.events e
         WHERE (space IS NULL OR e.space_id = space) AND e.status IN ('draft', 'published') AND e.end_at > now()
-          AND e.id IN (SELECT p.event_id FROM @private@.event_people p WHERE person_id IS NULL OR p.profile_id = person_id
+          AND e.id IN (SELECT p.event_id FROM @private@.event_people p WHERE p.profile_id = person_id
                        UNION ALL
                        -- A late payment may be booking a released ticket, so wait for its lock on the event.
-                       SELECT t.event_id FROM @schema@.event_tickets t
-                       WHERE t.status = 'cancelled' AND (person_id IS NULL OR t.profile_id = person_id))
+                       SELECT t.event_id FROM @schema@.event_tickets t WHERE t.status = 'cancelled' AND t.profile_id = person_id
+                       UNION ALL
+                       -- An outsider may be booking the first place of any event in a space that stops being public.
+                       SELECT o.id FROM @schema@.events o WHERE person_id IS NULL AND o.space_id = space)
         ORDER BY e.id FOR NO KEY UPDATE
     LOOP
         UPDATE @schema@.event_waitlist w SET status = 'closed'

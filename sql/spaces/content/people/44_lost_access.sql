@@ -38,6 +38,21 @@ $$;
 COMMENT ON FUNCTION @private@.require_access(uuid, uuid, text) IS
     'Raises 23514 with the hint if the holder of a place fails has_access. NULL passes. Stable. For other functions.';
 
+-- A ban or a removal ends only the places that it sees. With these locks it comes wholly before or after a new place.
+CREATE OR REPLACE FUNCTION @private@.lock_access(person_id uuid, space uuid) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM FROM @schema@.profiles p WHERE p.id = person_id FOR SHARE;
+    IF NOT FOUND THEN
+        PERFORM @schema@.provide_profile(person_id);
+        PERFORM FROM @schema@.profiles p WHERE p.id = person_id FOR SHARE;
+    END IF;
+    PERFORM FROM @schema@.space_members m WHERE m.space_id = space AND m.profile_id = person_id FOR KEY SHARE;
+END;
+$$;
+COMMENT ON FUNCTION @private@.lock_access(uuid, uuid) IS
+    'Waits for a running ban or removal of a person, and makes later ones wait. Volatile. For other functions, before they check access.';
+
 CREATE OR REPLACE FUNCTION @private@.note_guest() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -94,6 +109,9 @@ BEGIN
         IF @private@.has_access(person_id, space) THEN
             RETURN;
         END IF;
+    ELSE
+        -- Waits for running enrolments, which lock their workshop.
+        PERFORM FROM @schema@.workshops w WHERE w.space_id = space AND w.status = 'published' ORDER BY w.id FOR NO KEY UPDATE;
     END IF;
     -- Events come with a later part of the module.
     IF to_regclass('@schema@.event_waitlist') IS NOT NULL THEN
@@ -118,6 +136,8 @@ BEGIN
     IF TG_TABLE_NAME = 'spaces' THEN
         PERFORM @private@.end_access(NULL, NEW.id);
     ELSIF TG_TABLE_NAME = 'sanctions' THEN
+        -- Waits for lock_access, also if the server inserts the ban without calling sanction.
+        PERFORM FROM @schema@.profiles p WHERE p.id = NEW.profile_id AND NEW.status IN ('active', 'appealed') FOR NO KEY UPDATE;
         PERFORM @private@.end_access(s.profile_id, s.space_id) FROM @schema@.active_sanctions s WHERE s.id = NEW.id;
     ELSE
         -- A deleted space or person takes its rows along.

@@ -17,6 +17,7 @@ BEGIN
         END IF;
     -- The service imports past enrolments.
     ELSIF NOT community_core.is_service() THEN
+        PERFORM @private@.lock_access(NEW.profile_id, workshop.space_id);
         PERFORM @private@.require_access(NEW.profile_id, workshop.space_id, 'Make the person a member first.');
         IF workshop.status <> 'published'
            OR (SELECT max(s.end_at) FROM @schema@.workshop_sessions s WHERE s.workshop_id = workshop.id) <= now() THEN

@@ -109,7 +109,8 @@ CREATE TABLE space_members (
 );
 COMMENT ON TABLE space_members IS
     'Members of spaces: owners, moderators and members. pending: waits for a moderator''s approval; banned: a ban is in force.';
-SELECT community_core.create_value_rules('space_members', quota => 'invitations');
+SELECT community_core.create_value_rules('space_members', quota => 'invitations',
+    checks => '{"space_members_staff_active_check": "role must be member while the person is banned or has not joined"}');
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON space_members FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
 COMMENT ON COLUMN space_members.invited_at IS 'The time of invite_member. An invitation by the server has no invited_by.';

@@ -248,6 +248,8 @@ GRANT EXECUTE ON FUNCTION set_member_status(uuid, uuid, text) TO authenticated, 
 CREATE OR REPLACE FUNCTION set_member_role(space_id uuid, profile_id uuid, role text) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
+DECLARE
+    standing text;
 BEGIN
     PERFORM @schema@.require_owner(set_member_role.space_id, 'give roles');
     UPDATE @schema@.space_members m SET suspended_role = nullif(set_member_role.role, 'member')
@@ -255,6 +257,14 @@ BEGIN
       AND m.suspended_role <> set_member_role.role AND set_member_role.role IN ('owner', 'moderator', 'member');
     IF FOUND THEN
         RETURN true;
+    END IF;
+    SELECT m.status INTO standing FROM @schema@.space_members m
+    WHERE m.space_id = set_member_role.space_id AND m.profile_id = set_member_role.profile_id AND m.suspended_role IS NULL;
+    IF standing <> 'active' AND set_member_role.role IN ('owner', 'moderator') THEN
+        RAISE EXCEPTION 'person % is % in space %, and cannot become its %',
+            set_member_role.profile_id, standing, set_member_role.space_id, set_member_role.role
+            USING ERRCODE = 'check_violation', CONSTRAINT = 'space_members_staff_active_check',
+                  HINT = CASE standing WHEN 'banned' THEN 'Lift the ban first, with set_member_status.' ELSE 'Give the role after the person has joined.' END;
     END IF;
     UPDATE @schema@.space_members m SET role = set_member_role.role
     WHERE m.space_id = set_member_role.space_id AND m.profile_id = set_member_role.profile_id

@@ -1,0 +1,27 @@
+-- modules: spaces
+\ir ../../../support/consequences/table.sql
+SET search_path = spaces, public;
+INSERT INTO spaces (id, slug, name, created_by) VALUES (test.id(10), 'club', 'Club', test.id(1));
+INSERT INTO events (id, space_id, title, start_at, end_at, capacity, status)
+VALUES (test.id(21), test.id(10), 'Fair', now() + '8 days', now() + '9 days', 3, 'published');
+INSERT INTO event_ticket_types (event_id, name, capacity) VALUES (test.id(21), 'seat', 3);
+SELECT test.be(n), book_ticket(test.id(21), NULL, 'seat') FROM generate_series(1, 3) AS n;
+SELECT test.be(n), join_waitlist(test.id(21)) FROM generate_series(4, 6) AS n;
+SELECT test.be('none');
+SELECT cancel_ticket(id) FROM event_tickets WHERE profile_id <> test.id(1);
+
+INSERT INTO test.things VALUES
+    ('offered', $$SELECT test.number(profile_id) FROM event_waitlist JOIN event_tickets t USING (profile_id) WHERE t.status = 'reserved'$$),
+    ('waiting', $$SELECT test.number(profile_id) FROM event_waitlist WHERE status = 'waiting'$$),
+    ('taken', $$SELECT places_taken FROM events$$);
+INSERT INTO test.causes VALUES
+    ('SELECT test.be(1); UPDATE events SET capacity = 2', '4 | 5 6 | 2'),
+    ('UPDATE events SET capacity = 1', '- | 4 5 6 | 1'),
+    ('UPDATE events SET capacity = 1; UPDATE events SET capacity = 2', '4 | 5 6 | 2'),
+    ('SELECT test.be(1); UPDATE event_ticket_types SET capacity = 2', '4 | 5 6 | 2'),
+    ($$INSERT INTO event_ticket_types (event_id, name, capacity) VALUES (test.id(21), 'box', 2);
+       UPDATE event_ticket_types SET capacity = 1 WHERE name = 'seat'; DELETE FROM event_ticket_types WHERE name = 'box'$$, '- | 4 5 6 | 1'),
+    ($$SELECT test.be(5), book_ticket(test.id(21), NULL, 'seat'), test.be(1); UPDATE events SET capacity = 2$$, '- | 4 6 | 2'),
+    ($$SELECT test.be(5), book_ticket(test.id(21), NULL, 'seat'), test.be(1); UPDATE events SET capacity = 1$$, '23514'),
+    ('INSERT INTO event_tickets (event_id, profile_id, price) VALUES (test.id(21), test.id(2), 0)', '23514');
+CALL test.check_causes();
