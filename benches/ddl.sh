@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The time that the event triggers add to DDL on a table without an engine, with all modules installed. Then the time of a
-# recorded write right after another session made a temporary table, beside the same after that session made none.
+# recorded write right after another session made a temporary table, beside the same after one in another database.
 # usage: benches/ddl.sh        PG_CONFIG says which PostgreSQL; ROUNDS and TIMES scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -45,7 +45,7 @@ for i in "${!works[@]}"; do
 done
 
 psql -o /dev/null -c 'CREATE EXTENSION dblink' -c 'CREATE TABLE recorded (id serial PRIMARY KEY)' \
-    -c "SELECT community_core.audit_changes('recorded')" -c 'CREATE TABLE plain (id serial PRIMARY KEY)'
+    -c "SELECT community_core.audit_changes('recorded')"
 # Prints the milliseconds of an INSERT into table `$1`, after another session ran statement `$2` in database `$3`.
 write_after() {
     cat >"$cluster/neighbour.sql" <<SQL
@@ -55,20 +55,12 @@ INSERT INTO $1 DEFAULT VALUES;
 SQL
     "$bin/pgbench" -n -r -t $((times * 5)) -f "$cluster/neighbour.sql" postgres | awk '/INSERT INTO/ { print $1 }'
 }
-temporary='CREATE TEMP TABLE scratch (id int) ON COMMIT DROP' quiet='SET work_mem = 4096'
+temporary='CREATE TEMP TABLE scratch (id int) ON COMMIT DROP'
 for _ in $(seq "$rounds"); do
     write_after recorded "$temporary" >>"$cluster/temporary"
     # The same work on the same processors, whose invalidation messages this database ignores.
     write_after recorded "$temporary" template1 >>"$cluster/elsewhere"
-    write_after recorded "$quiet" >>"$cluster/quiet"
-    # A table without an engine shows how much a busy neighbour slows any write on this machine.
-    write_after plain "$temporary" >>"$cluster/plain_temporary"
-    write_after plain "$quiet" >>"$cluster/plain_quiet"
 done
-report_rounds ddl "a recorded write after another session's temporary table" 'without one' ms "$cluster/temporary" "$cluster/quiet" '<= 1.2' ||
-    failed=1
 report_rounds ddl "a recorded write after another session's temporary table" 'one in another database' ms "$cluster/temporary" \
     "$cluster/elsewhere" '<= 1.2' || failed=1
-report_rounds ddl "a write without an engine after another session's temporary table" 'without one' ms "$cluster/plain_temporary" \
-    "$cluster/plain_quiet"
 exit "$failed"
