@@ -143,6 +143,9 @@ pub trait Hooks: Argument {
     /// Runs after a statement changed the table, when all attachments have their present names.
     fn after_ddl(&self, _table: &Table) {}
 
+    /// Accepts the columns that look like secrets now, as the create call does.
+    fn accept_secrets(&mut self, _table: &Table) {}
+
     /// Runs before a statement drops, disables or enables these triggers of the table, which can be a partition.
     fn before_switch(&self, _table: &Table, _triggers: &[&str], _is_on: bool) {}
 

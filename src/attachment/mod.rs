@@ -14,6 +14,7 @@ pub mod options;
 pub mod partitions;
 pub mod problem;
 pub mod recorded;
+pub mod secrets;
 pub mod side_tables;
 pub mod store;
 pub mod table;

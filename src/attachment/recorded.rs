@@ -4,7 +4,7 @@
 use super::table::Table;
 use super::{options, trigger};
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, quote_ident, quote_literal, written};
+use crate::pg::catalog::{self, quote_ident, quote_literal, side_table, written};
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
@@ -25,6 +25,8 @@ struct Spec {
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct LogSpec {
+    side_tables: Vec<String>,
+    key: String,
     erasable: Vec<String>,
     times: Vec<String>,
 }
@@ -116,7 +118,9 @@ impl Recorded {
         values: &[String],
         since: Option<TimestampWithTimeZone>,
     ) -> Vec<(String, Past)> {
-        let rows = self.candidates(column, values, since).into_iter();
+        let rows = self
+            .candidates(&self.has_value(column, "$1"), values, since)
+            .into_iter();
         let rows = rows.filter_map(|key| self.past(&key).map(|past| (key, past)));
         let has_value = |past: &Past| {
             past.texts
@@ -144,7 +148,7 @@ impl Recorded {
     }
 
     /// As [`Recorded::filled`], as SQL for entry `l`.
-    fn of_entry(&self, sources: &[&str]) -> Vec<String> {
+    pub fn of_entry(&self, sources: &[&str]) -> Vec<String> {
         Vec::from_iter(
             self.filled(sources)
                 .iter()
@@ -242,10 +246,41 @@ impl Recorded {
         images.map(statement).collect()
     }
 
-    /// Reads the entries since a time, or else the whole log.
+    /// Returns SQL for the images of entry `l`, as rows `image`.
+    pub fn images(&self) -> String {
+        format!(
+            "unnest(ARRAY[{}]::jsonb[]) image",
+            self.of_entry(&IMAGES).join(", ")
+        )
+    }
+
+    /// Returns SQL that is true if the seal of entry `l` allows the erasure of its row.
+    pub fn is_erasable(&self) -> Option<String> {
+        let log = self.log().find()?;
+        let spec = LogSpec::of(log);
+        Some(format!(
+            "EXISTS (SELECT FROM {} s WHERE s.personal IS NOT NULL AND s.entry = l.{} \
+             AND jsonb_path_query_array(s.personal, '$[*].person') ? ('record:' || {}))",
+            side_table::find(log, spec.side_tables.first()?)?.name,
+            quote_ident(&spec.key),
+            self.logged_key()?
+        ))
+    }
+
+    /// Returns those of the keys whose rows are deleted, and have an entry with values since the time.
+    pub fn deleted_among(&self, keys: &[String], since: TimestampWithTimeZone) -> Vec<String> {
+        let key = self.logged_key().unwrap_or_default();
+        let test = format!("{key} = ANY ($1) AND ({})", self.has_values());
+        let mut keys = self.candidates(&test, keys, Some(since));
+        keys.retain(|key| self.past(key).is_some_and(|past| past.is_deleted));
+        keys
+    }
+
+    /// Returns the keys in the entries that pass `test`, which gets the values as $1. Reads the entries since a time, or
+    /// else the whole log.
     fn candidates(
         &self,
-        column: &str,
+        test: &str,
         values: &[String],
         since: Option<TimestampWithTimeZone>,
     ) -> Vec<String> {
@@ -258,7 +293,7 @@ impl Recorded {
         let sql = format!(
             "SELECT DISTINCT {key} FROM {} l WHERE ({}) AND ({}) AND {} ORDER BY 1",
             self.log(),
-            self.has_value(column, "$1"),
+            test,
             self.may_be_own(),
             time.map_or("true".to_owned(), |time| format!(
                 "l.{} >= $2",

@@ -37,6 +37,9 @@ errors! {
     unfit_parent(table: &str, column: &str, parent: &str, type_name: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{column}\" of {table} cannot hold the primary key of {parent}",
         "Name a column of type {type_name}.";
+    new_default(table: &str, column: &str, change: &str, call: &str) ERRCODE_WARNING,
+        "the default for column \"{column}\" of {table} has changed: {change}",
+        "To restore it, call community_core.{call}.";
     held(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} is on hold, so no person can be erased from it",
         "Call this again after the option hold of {log} is reset.";

@@ -1,6 +1,9 @@
 //! Errors of the retention engine.
 
 errors! {
+    cascades(table: &str, reached: &str) ERRCODE_WARNING,
+        "a policy of {table} also deletes rows of {reached} by cascade, whatever their age, and does not count them",
+        "To keep such rows, leave out their parents with a condition.";
     audit_log(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "{table} is an audit log, and its rows stay",
         "Erase people from it by community_core.erase_audit_subject(uuid).";

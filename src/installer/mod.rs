@@ -22,6 +22,7 @@ mod lock_budget;
 mod migration;
 mod obstacles;
 mod own_changes;
+mod personal_data;
 mod placeholders;
 mod plan;
 mod recognition;
@@ -214,6 +215,7 @@ fn migrate_modules() -> TableIterator<
 > {
     let own_tables = later_triggers::locks(&engines::all());
     let mut budget = lock_budget::LockBudget::of_caller();
+    let is_earlier = personal_data::are_due();
     let upgrades = as_keeper(|| {
         state::create();
         state::follow_modules();
@@ -239,6 +241,7 @@ fn migrate_modules() -> TableIterator<
         if rows.iter().all(|(.., failure)| failure.is_none()) {
             later_triggers::add(&engines::all());
         }
+        is_earlier.then(personal_data::run);
         TableIterator::new(rows)
     })
 }
@@ -301,8 +304,10 @@ fn upgrade_modules() {
     with_ordinary_objects(|| {
         migration::pass_on_extension_grants();
         if is_last {
+            let is_earlier = personal_data::are_due();
             as_keeper(state::create);
             upgrade::upgrade();
+            is_earlier.then(personal_data::run);
         }
     });
 }

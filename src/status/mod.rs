@@ -76,7 +76,14 @@ fn status() -> TableIterator<
                 guarded("benchmark_source", benchmark_warnings)
             }));
             rows.extend(as_owner(owner, || run_all(include_str!("copies.sql"))));
+            rows.extend(as_owner(owner, || {
+                guarded("retention_copies", personal_data::expired_copies)
+            }));
             for (function, checks) in [
+                (
+                    "community_core.retention_policies",
+                    include_str!("retention_cascades.sql"),
+                ),
                 ("community_core.rollups", include_str!("rollups.sql")),
                 ("community_core.options", include_str!("audit_waits.sql")),
                 (

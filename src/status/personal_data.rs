@@ -1,7 +1,7 @@
-//! The checks of the map of personal data.
+//! The checks of the map of personal data, and of expired values in logs.
 
 use super::row::Row;
-use crate::engines::person;
+use crate::engines::{person, retention};
 
 /// Returns one row for each table of people whose map has gaps.
 pub fn gaps() -> Vec<Row> {
@@ -35,6 +35,24 @@ pub fn indexes() -> Vec<Row> {
                 statements.into_iter().collect(),
             )
         });
+    rows.collect()
+}
+
+/// Returns one row for each table whose log has values that a policy has removed.
+pub fn expired_copies() -> Vec<Row> {
+    let rows = retention::expired::all().into_iter().map(|one| {
+        let detail = format!(
+            "expired values of at least {} rows stay in the log of {}",
+            one.rows, one.table
+        );
+        warning(
+            "retention_copies",
+            one.table,
+            "tables",
+            detail,
+            vec![one.remedy],
+        )
+    });
     rows.collect()
 }
 

@@ -63,6 +63,19 @@ pub fn looks_secret(column: &str) -> bool {
         && (words.iter().any(|word| SECRETS.contains(word)) || words.windows(2).any(is_secret_pair))
 }
 
+/// Words that a migration adds to the name of a column that it copies.
+const COPIES: &str = "copy new old backup bak tmp temp v previous prev former orig original legacy plain raw normalized lower";
+
+/// Checks whether a column is named as a copy of another one, as `pin_backup` and `pin2` are of `pin`.
+pub fn looks_like_copy(column: &str, source: &str) -> bool {
+    let core = |name| {
+        let mut words = words(name);
+        words.retain(|word| COPIES.split(' ').all(|copy| copy != word));
+        words
+    };
+    !core(source).is_empty() && core(column) == core(source)
+}
+
 /// Splits a name in snake case or camel case into its words, in lower case.
 pub fn words(name: &str) -> Vec<String> {
     let (mut spaced, mut follows_lowercase) = (String::new(), false);

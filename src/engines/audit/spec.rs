@@ -35,6 +35,9 @@ pub struct Recording {
     /// Excluded names whose columns were dropped or renamed. A new column of such a name is excluded.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub absent: Vec<String>,
+    /// The recorded columns that looked like secrets at the last create call.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accepted: Vec<String>,
     /// `erase_audit_record` can erase the entries of one row.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub erasable: bool,

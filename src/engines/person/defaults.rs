@@ -13,7 +13,7 @@ use std::collections::HashSet;
 const ACTING: &str = "the name says that the person only acted on the row";
 const SEVERAL: &str = "the person is one of several parties";
 const OTHER_OWNER: &str = "the table has another owner";
-const INDIRECT: &str = "the rows refer to the person only through another table";
+pub const INDIRECT: &str = "the rows refer to the person only through another table";
 
 /// A declared table of people.
 pub struct Declared {
@@ -242,6 +242,7 @@ impl Defaults<'_> {
         let action = link.action.filter(|_| !is_key).unwrap_or(Action::Deletes);
         let outlives = action != Action::Deletes && withheld != Some(INDIRECT);
         link.only_acts = outlives && only_acts(&place.1);
+        link.has_company = withheld.is_some();
         link.withheld = match withheld {
             Some(OTHER_OWNER) => withheld,
             _ if link.only_acts => Some(ACTING),

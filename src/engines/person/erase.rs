@@ -133,8 +133,10 @@ fn erase(source: &Source, mut deleted: Vec<Deleted>) {
     let mut persons = Vec::from_iter(deleted.into_iter().map(|one| (one.id, one.values)));
     let found = job.run(persons.iter().flat_map(|(_, values)| values.clone()));
     // People who share a search cannot be told apart in what it adds.
-    if let [(_, values)] = &mut persons[..] {
-        *values = found;
+    match &mut persons[..] {
+        [(_, values)] => *values = found,
+        [(_, values), ..] => values.extend(job::outliving(found)),
+        [] => (),
     }
     notes::write(source.0.0, persons, false);
 }

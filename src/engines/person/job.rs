@@ -1,7 +1,7 @@
 //! One search of the erasable recordings for people's rows. The commit of a deletion, `erase_person` and `maintain()`
 //! all run it.
 
-use super::foreign_keys::Place;
+use super::foreign_keys::{Action, Place};
 use super::link::{Link, Takes};
 use super::map;
 use super::search::{self, Person, Value, Values};
@@ -18,6 +18,10 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// The values of each link in a person's rows.
 pub type Found = Vec<(Place, Vec<Value>)>;
+
+/// Stands in [`Found`] in place of a column, beside the keys of rows that were erased and stayed in their table. After
+/// SET NULL, nothing else leads from their DELETE entry to the person.
+const OUTLIVING: &str = "";
 
 /// The reason for a search.
 #[derive(Clone, Copy)]
@@ -71,6 +75,12 @@ pub fn links(people: Option<Oid>, recorded: &[Oid]) -> Vec<Link> {
         link.entry.condition = None;
     }
     links
+}
+
+/// Returns the part of a search's result that names rows by their own keys.
+pub fn outliving(mut found: Found) -> Found {
+    found.retain(|(place, _)| place.1 == OUTLIVING);
+    found
 }
 
 /// Pairs the values with the columns of their links.
@@ -136,17 +146,45 @@ impl Job {
     /// Erases the rows that the values lead to. Returns the values, with those that the logs added.
     pub fn run(&mut self, known: impl IntoIterator<Item = (Place, Vec<Value>)>) -> Found {
         let mut values: Values = vec![Default::default(); self.links.len()];
+        let (mut outliving, known): (Found, Found) = known
+            .into_iter()
+            .partition(|(place, _)| place.1 == OUTLIVING);
         add(&self.links, &mut values, known);
+        self.erase_deleted(&outliving);
         let mut counts = BTreeMap::<String, (i64, i64)>::new();
         search::descend(&self.links, &mut values, |link, values, keys| {
             self.read_log(link, values, keys, |recorded, rows| {
+                if link.action == Some(Action::Clears) {
+                    let keys = Vec::from_iter(rows.iter().map(|key| vec![key.clone()]));
+                    outliving.push(((link.table.oid, OUTLIVING.to_owned()), keys));
+                }
                 let (erased, kept) = recorded.erase(rows);
                 let sum = counts.entry(link.table.name.to_string()).or_default();
                 *sum = (sum.0 + erased, sum.1.max(kept));
             })
         });
         self.counts = counts;
-        found(&self.links, values)
+        [found(&self.links, values), outliving].concat()
+    }
+
+    /// Erases those of the rows that were deleted since the last search.
+    fn erase_deleted(&self, rows: &Found) {
+        let Reason::Repetition(since) = self.reason else {
+            return;
+        };
+        for link in self
+            .links
+            .iter()
+            .filter(|link| link.action == Some(Action::Clears))
+        {
+            let own = rows.iter().filter(|(place, _)| place.0 == link.table.oid);
+            let keys = Vec::from_iter(own.flat_map(|(_, keys)| search::texts(keys, 0)));
+            if let Some(recorded) = self.recording(link).filter(|_| !keys.is_empty()) {
+                as_owner(link.table.owner, || {
+                    recorded.erase(recorded.deleted_among(&keys, since))
+                });
+            }
+        }
     }
 
     fn recording(&self, link: &Link) -> Option<Recorded> {

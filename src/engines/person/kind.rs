@@ -6,6 +6,7 @@ use super::{defaults, map};
 use crate::attachment::kind::{Engine, Hooks, Kind};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level, are_comparable};
+use crate::attachment::secrets;
 use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::trigger::Definition;
 use crate::error::person as errors;
@@ -38,6 +39,7 @@ impl Kind for Entry {
 
     fn names(&mut self, names: &mut Names) {
         names.marked_keys(&mut self.columns);
+        secrets::follow(names, &mut self.accepted);
         if let Some(parent) = &mut self.parent {
             names.qualified(parent);
         }
@@ -47,6 +49,7 @@ impl Kind for Entry {
     }
 
     fn problems(&self, check: &mut Check) -> Option<()> {
+        secrets::report(check, |table| self.unaccepted(table));
         let key = check.table.column(&self.key()).filter(|_| self.exported)?;
         let (table, title) = (
             check.table,
@@ -104,7 +107,26 @@ impl Kind for Entry {
     }
 }
 
+impl Entry {
+    fn unaccepted(&self, table: &Table) -> Vec<String> {
+        secrets::unaccepted(
+            table,
+            self.suspects(table.oid),
+            &self.accepted,
+            "the export",
+        )
+    }
+}
+
 impl Hooks for Entry {
+    fn after_ddl(&self, table: &Table) {
+        secrets::warn(self.unaccepted(table));
+    }
+
+    fn accept_secrets(&mut self, table: &Table) {
+        self.accepted = secrets::to_accept(table, self.suspects(table.oid));
+    }
+
     fn read_name(&mut self, trigger: &str) {
         trigger.clone_into(&mut self.trigger);
     }

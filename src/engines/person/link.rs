@@ -2,17 +2,11 @@
 
 use super::foreign_keys::{Action, ForeignKeys, Parent, Place};
 use super::spec::{Entry, Holds, Role};
+use crate::attachment::secrets;
 use crate::attachment::table::Table;
-use crate::pg::catalog::{latest, quote_literal};
-use crate::text::secret::looks_secret;
+use crate::pg::catalog::quote_literal;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
-
-/// A flag or a time is no secret, whatever its name.
-const MAY_BE_SECRET: &str = "
-SELECT attname::text FROM pg_attribute
-WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped
-  AND (SELECT typcategory FROM pg_type WHERE oid = atttypid) NOT IN ('B', 'D')";
 
 /// The rows of a link whose entries an erasure takes.
 #[derive(Clone, Copy, PartialEq)]
@@ -23,13 +17,6 @@ pub enum Takes {
     Named,
     /// Also live rows that named the person last.
     All,
-}
-
-/// Returns the columns of a table that look like secrets.
-pub fn secrets_of(table: Oid) -> Vec<String> {
-    let mut names = latest::<String>(MAY_BE_SECRET, &[table.into()]);
-    names.retain(|name| looks_secret(name));
-    names
 }
 
 #[derive(Clone)]
@@ -55,6 +42,8 @@ pub struct Link {
     /// The key column's name says that the person only acted on the row. Only a default has this.
     pub only_acts: bool,
     pub is_nullable: bool,
+    /// The default is withheld for another reason than the name, too.
+    pub has_company: bool,
 }
 
 impl Link {
@@ -84,12 +73,13 @@ impl Link {
             doubt: None,
             only_acts: false,
             is_nullable: false,
+            has_company: false,
         }
     }
 
     /// Returns a default that exports the rows without their secrets, and has no people yet.
     pub fn of_default(table: Table, key: &str, holds: Holds, keys: &ForeignKeys) -> Link {
-        let secrets = secrets_of(table.oid).into_iter();
+        let secrets = secrets::suspects(table.oid, &[]).into_iter();
         let mut columns = BTreeMap::from_iter(secrets.map(|name| (name, vec![Role::Excluded])));
         columns.insert(key.to_owned(), vec![Role::Key]);
         let entry = Entry {
@@ -100,6 +90,7 @@ impl Link {
             condition: None,
             erasure: None,
             stays: false,
+            accepted: Vec::new(),
             parent: None,
         };
         Link {

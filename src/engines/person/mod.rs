@@ -21,6 +21,7 @@ mod people;
 mod request;
 mod search;
 pub mod spec;
+pub mod upgrade;
 mod verify;
 
 use self::link::Link;
@@ -77,6 +78,7 @@ fn declare_personal_data(
         condition: condition.map(|text| Expression::resolve(text, &table).sql),
         erasure,
         stays: required(stays, "stays"),
+        accepted: Vec::new(),
         parent: None,
     };
     if entry.stays && entry.erasure.is_none() {

@@ -1,6 +1,6 @@
 //! The arguments of the triggers that store an entry of the map, and a table of people.
 
-use crate::attachment::argument;
+use crate::attachment::{argument, secrets};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::type_name;
 use pgrx::pg_sys::{self, Oid};
@@ -46,6 +46,9 @@ pub struct Entry {
     pub condition: Option<String>,
     pub erasure: Option<String>,
     pub stays: bool,
+    /// The exported columns that looked like secrets at the last create call.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub accepted: Vec<String>,
     /// The table of `declare_parent`, as SQL writes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
@@ -96,6 +99,16 @@ impl Entry {
             .iter()
             .filter(|(_, roles)| roles.contains(&role));
         columns.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Returns the exported columns that may be secrets.
+    pub fn suspects(&self, table: Oid) -> Vec<String> {
+        if !self.exported {
+            return Vec::new();
+        }
+        let mut names = secrets::suspects(table, &self.columns_with(Role::Excluded));
+        names.retain(|name| *name != self.key());
+        names
     }
 
     pub fn key(&self) -> String {

@@ -40,6 +40,9 @@ pub fn create(
     };
     replaced.retain(|old| old.spec.name == spec.name || is_same(&old.spec));
     warn(&spec, &replaced);
+    if spec.columns.is_empty() || spec.summary.is_some() {
+        warn_of_cascades(table, &table_name);
+    }
     spec.log_schema = log_schema(&Table::existing(table), &spec.log);
     let policy = Policy {
         table,
@@ -112,6 +115,20 @@ fn warn(new: &Retention, replaced: &[Policy]) {
                 "this replaces retention policy \"{name}\" of {table_name}, which had another condition or other columns: give each policy its own name to keep both"
             );
         }
+    }
+}
+
+const CASCADES: &str = "
+WITH RECURSIVE reached (relation) AS (
+    SELECT conrelid FROM pg_constraint WHERE confrelid = $1 AND confdeltype = 'c' AND conparentid = 0
+    UNION
+    SELECT conrelid FROM reached JOIN pg_constraint ON confrelid = relation AND confdeltype = 'c' AND conparentid = 0)
+SELECT relation::regclass::text FROM reached ORDER BY 1";
+
+fn warn_of_cascades(table: pg_sys::Oid, name: &str) {
+    let reached = catalog::latest::<String>(CASCADES, &[table.into()]);
+    if !reached.is_empty() {
+        errors::cascades(name, &reached.join(", ")).report(PgLogLevel::WARNING);
     }
 }
 

@@ -7,6 +7,7 @@ mod batch;
 mod copies;
 mod create;
 pub mod due;
+pub mod expired;
 mod idle;
 mod kind;
 mod policy;

@@ -2,9 +2,9 @@
 
 use super::reader::{self, Reader};
 use super::record::Record;
-use super::spelling;
+use super::{former_logs, spelling};
 use crate::engines::audit::log::erase::{erase_sealed, erase_unsealed};
-use crate::engines::audit::log::{Log, find, personal, seal};
+use crate::engines::audit::log::{Log, personal, seal};
 use crate::engines::audit::{access, recording};
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -52,7 +52,7 @@ fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
         })
         .unwrap_or(false)
     };
-    let former = find::all()
+    let former = former_logs::all()
         .into_iter()
         .filter(|log| Some(*log) != present)
         .filter(has_left);

@@ -1,6 +1,7 @@
 //! Reads the past of a recorded table from its entries. This file has the SQL functions.
 
 mod erase;
+mod former_logs;
 pub(super) mod image;
 mod key;
 pub(super) mod reader;

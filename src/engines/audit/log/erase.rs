@@ -7,16 +7,18 @@ use super::personal::{Secret, Values, erase};
 use super::unsealed;
 use super::{Log, Row, table_name};
 use super::{seal, statements};
-use crate::attachment::argument;
+use crate::attachment::{argument, options};
 use crate::error;
 use crate::pg::catalog::{Required, quote_ident, quote_literal};
+use crate::pg::context::message_start;
 use crate::pg::rows::record::Record;
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::datum::DatumWithOid;
-use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::{Oid, TimestampTz};
 use pgrx::prelude::*;
 use pgrx::spi::{self, SpiHeapTupleData};
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -88,6 +90,9 @@ pub fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
         .partition(|(_, _, entry, _)| is_among(entry, only));
     let mut orders: BTreeMap<String, Order> = BTreeMap::new();
     let count = found.len() as i64;
+    if count > 0 {
+        warn_of_hold(log);
+    }
     for (chain, sequence, entry, secrets) in found {
         let mut secrets = Secret::list(secrets);
         let before = secrets.clone();
@@ -125,6 +130,20 @@ pub fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
             .map(|(chain, order)| seal::text_item(log, &chain, argument::write(&order))),
     );
     count
+}
+
+/// Warns that a log on hold loses values, once for each message of the client.
+fn warn_of_hold(log: &Log) {
+    thread_local! {
+        static CHECKED: Cell<Option<(TimestampTz, Oid)>> = const { Cell::new(None) };
+    }
+    let now = Some((message_start(), log.table));
+    if CHECKED.replace(now) != now && options::stored(log.table, "hold").is_some() {
+        warning!(
+            "audit log {} is on hold, and this erasure removes values from it",
+            log.name()
+        );
+    }
 }
 
 /// Erases the person from the entries that this transaction wrote. Nothing of the person was sealed, so they need no

@@ -4,6 +4,7 @@ use super::{follow, gap, mapping};
 use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, are_comparable};
+use crate::attachment::secrets;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::engines::audit::log::note::Cause;
@@ -41,6 +42,7 @@ impl Kind for Recording {
                 names.own_column(column);
             }
         }
+        secrets::follow(names, &mut self.accepted);
         // An excluded name waits in `absent` while no column has it.
         let all = [&self.exclude[..], &self.absent].concat();
         let returned = self.absent.iter().filter(|name| names.has_known(name));
@@ -88,6 +90,7 @@ impl Kind for Recording {
             }
         }
         check.writes(&log, Write::Insert);
+        secrets::report(check, |table| super::secrets::unaccepted(table, self));
         Some(())
     }
 
@@ -112,6 +115,11 @@ impl Hooks for Recording {
 
     fn after_ddl(&self, table: &Table) {
         follow::after(table.oid);
+        secrets::warn(super::secrets::unaccepted(table, self));
+    }
+
+    fn accept_secrets(&mut self, table: &Table) {
+        self.accepted = secrets::to_accept(table, super::secrets::suspects(table.oid, self));
     }
 
     fn before_switch(&self, table: &Table, triggers: &[&str], is_on: bool) {

@@ -10,6 +10,7 @@ pub mod images;
 mod kind;
 pub mod mapping;
 pub mod operation;
+mod secrets;
 pub mod setup;
 pub mod unfit_json;
 

@@ -76,6 +76,7 @@ pub fn attach(
         mapping: mapping.unwrap_or_else(|| mapping::usual(&relation, &log, &exclude)),
         exclude,
         absent: Vec::new(),
+        accepted: Vec::new(),
         erasable: erasable.unwrap_or(before.as_ref().is_some_and(|before| before.erasable)),
         changes_only: before.as_ref().is_some_and(|before| before.changes_only),
     };
@@ -101,7 +102,9 @@ pub fn attach(
     mapping::check_lengths(&relation, &log, &recording, &kept.unwrap_or_default());
     plan_inserts(&relation, &log, &recording).unwrap_or_else(|reason| mapping::invalid(&reason));
     unpinned::warn(log.table, Write::Insert);
-    warn_of_secrets(&relation, &recording);
+    let suspects = super::secrets::suspects(table, &recording);
+    warn_of_secrets(&relation, &recording, &suspects);
+    recording.accepted = crate::attachment::secrets::to_accept(&Table::existing(table), suspects);
     match before {
         Some(before) if log_before == Some(log.table) => {
             note_changes(&relation, &before, &recording)
@@ -119,14 +122,14 @@ pub fn attach(
     gap::quietly(|| store::write(table, &recording));
 }
 
-fn warn_of_secrets(table: &PgRelation, recording: &Recording) {
+fn warn_of_secrets(table: &PgRelation, recording: &Recording, suspects: &[String]) {
     let descriptor = table.tuple_desc();
     for name in descriptor
         .iter()
         .filter(|column| !column.is_dropped())
         .map(|column| column.name())
     {
-        if looks_secret(name) && recording.records(name) {
+        if looks_secret(name) && recording.records(name) || suspects.iter().any(|one| one == name) {
             error::audit::recorded_secret(&qualified_name(table), name).report(PgLogLevel::WARNING);
         }
     }

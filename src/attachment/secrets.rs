@@ -1,0 +1,112 @@
+//! Looks for columns that may be secrets, for the engines that copy whole rows. A create call accepts those that exist,
+//! and a later one is a reported problem until the call is repeated.
+
+use super::kind::Engine;
+use super::names::Names;
+use super::problem::{Check, Level};
+use super::table::Table;
+use super::{partitions, store, trigger};
+use crate::pg::catalog::{self, Required, latest, lookup};
+use crate::pg::keeper::as_owner;
+use crate::pg::transaction::latest_snapshot;
+use crate::text::secret::{looks_like_copy, looks_secret};
+use pgrx::pg_sys::Oid;
+
+/// Lists each column with those from which it is generated. A flag or a time is no secret, whatever its name.
+const COLUMNS: &str = "
+SELECT a.attname::text, ARRAY(
+    SELECT s.attname::text FROM pg_attrdef f
+    JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.refobjid) = ('pg_attrdef'::regclass, f.oid, 'pg_class'::regclass, $1)
+    JOIN pg_attribute s ON (s.attrelid, s.attnum) = ($1, d.refobjsubid)
+    WHERE a.attgenerated <> '' AND (f.adrelid, f.adnum) = ($1, a.attnum))
+FROM pg_attribute a WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped
+  AND (SELECT typcategory FROM pg_type WHERE oid = a.atttypid) NOT IN ('B', 'D') ORDER BY a.attnum";
+
+const IS_OF_MODULE: &str = "
+SELECT true FROM community_state.module_object WHERE origin = 'module' AND kind = 'table' AND relation = $2
+  AND $1 = schema || CASE WHEN is_private THEN '_private' ELSE '' END";
+
+/// Returns the columns outside `excluded` that are named like secrets, or that copy a secret or an excluded column.
+pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
+    let columns: Vec<(String, Vec<String>)> = latest_snapshot::reading(|| {
+        catalog::rows(COLUMNS, &[table.into()], |row| {
+            Ok((row.required(1)?, row.required(2)?))
+        })
+    });
+    let is_suspect = |(name, sources): &(String, Vec<String>)| {
+        looks_secret(name)
+            || sources
+                .iter()
+                .any(|source| excluded.contains(source) || looks_secret(source))
+            || excluded.iter().any(|source| looks_like_copy(name, source))
+    };
+    let names = columns.into_iter().filter(is_suspect).map(|(name, _)| name);
+    names.filter(|name| !excluded.contains(name)).collect()
+}
+
+/// Returns those of the suspects that an argument has to accept. The arguments on a module's table are the module's.
+pub fn to_accept(table: &Table, mut suspects: Vec<String>) -> Vec<String> {
+    let registry = catalog::find("community_state", "module_object").and_then(lookup::owner);
+    let name = [
+        table.name.schema.as_str().into(),
+        table.name.relation.as_str().into(),
+    ];
+    let is_of_module = |owner| !as_owner(owner, || latest::<bool>(IS_OF_MODULE, &name)).is_empty();
+    if !suspects.is_empty() && registry.is_some_and(is_of_module) {
+        suspects.clear();
+    }
+    suspects
+}
+
+/// Has the caller's attachments accept the columns that exist. It is for the upgrade from a release that stored none.
+pub fn accept_existing(engines: &[&'static Engine]) {
+    for mut one in store::on(engines, &trigger::tables()) {
+        let before = one.spec.text();
+        one.spec.accept_secrets(&one.table);
+        if one.spec.text() != before
+            && catalog::has_privileges_of(catalog::current_user(), one.table.owner)
+        {
+            partitions::write(&one);
+        }
+    }
+}
+
+/// Follows the accepted columns through a migration. A dropped one leaves the list.
+pub fn follow(names: &mut Names, accepted: &mut Vec<String>) {
+    let dropped = names.uses.dropped.clone();
+    accepted.retain(|name| names.has_known(name));
+    names.marked(accepted);
+    names.uses.dropped = dropped;
+}
+
+/// Describes each suspect that is not accepted. Before the upgrade has accepted the existing ones, none counts.
+pub fn unaccepted(
+    table: &Table,
+    mut suspects: Vec<String>,
+    accepted: &[String],
+    target: &str,
+) -> Vec<String> {
+    suspects.retain(|name| !accepted.contains(name) && crate::state::has("erasure"));
+    let text = |name| {
+        format!(
+            "column \"{name}\" of {} looks like a secret, and reaches {target}: repeat the create call to exclude or accept it",
+            table.name
+        )
+    };
+    to_accept(table, suspects).into_iter().map(text).collect()
+}
+
+/// Notes the texts of [`unaccepted`] as problems that refuse nothing.
+pub fn report(check: &mut Check, texts: impl FnOnce(&Table) -> Vec<String>) {
+    if check.wants_warnings {
+        for text in texts(check.table) {
+            check.note(text, Level::Warns);
+        }
+    }
+}
+
+pub fn warn(texts: Vec<String>) {
+    for text in texts {
+        pgrx::warning!("{text}");
+    }
+}

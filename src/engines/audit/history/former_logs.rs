@@ -1,0 +1,48 @@
+//! Per-backend cache of the logs that a recorded table has left. Without it, the erasure of each row would read the notes
+//! of every log.
+
+use crate::attachment::argument;
+use crate::engines::audit::log::find;
+use crate::engines::audit::log::note::{self, Event};
+use crate::engines::audit::spec::AuditLog;
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::{lookup, side_table};
+use crate::pg::keeper::as_owner;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::pg_sys::Oid;
+
+struct FormerLogs {
+    left: Vec<Oid>,
+}
+
+impl Remembered for FormerLogs {
+    /// Sealing a note announces a change of its log, and any table can have become a log.
+    fn depends_on(&self, _table: Oid) -> bool {
+        true
+    }
+}
+
+thread_local! {
+    static KNOWN: &'static Registry<FormerLogs> = Registry::leak();
+}
+
+/// Returns the logs with a note that a recording has stopped.
+pub fn all() -> Vec<Oid> {
+    let read = || FormerLogs {
+        left: find::all().into_iter().filter(was_left).collect(),
+    };
+    KNOWN.with(|known| known.get(Oid::INVALID, read).left.clone())
+}
+
+/// A log that cannot be read stops no erasure from the others. A locked one does, since it may hold the values.
+fn was_left(log: &Oid) -> bool {
+    let read = || {
+        let spec: AuditLog = argument::read("audit_append", "a log", &[find::argument_of(*log)?]);
+        let seals = side_table::find(*log, &spec.side_tables[0])?;
+        let notes = as_owner(lookup::owner(*log)?, || note::in_table(&seals.name));
+        notes
+            .into_iter()
+            .find(|note| matches!(note.event, Event::RecordingStopped { .. }))
+    };
+    attempt_unless_locked(read).is_ok_and(|note| note.is_some())
+}
