@@ -9,6 +9,7 @@ pub mod argument;
 pub mod check;
 pub mod kind;
 pub mod later_triggers;
+pub mod module_script;
 pub mod names;
 pub mod options;
 pub mod partitions;

@@ -46,6 +46,7 @@ impl Run<'_> {
         let topics = module.topics(parts);
         let (mut tables, mut private_tables) = (Vec::new(), Vec::new());
         let mut routines = self.routine_names();
+        let _running = crate::attachment::module_script::RunningScript::start();
         with_settings(&settings, || {
             if topics.iter().any(|text| text.contains("@private@")) {
                 run(

@@ -5,7 +5,7 @@ use super::batch::Batch;
 use super::policy::{Policy, all, open, safely};
 use super::spec::{LOGGED, Retention, TRIGGER};
 use crate::attachment::table::Table;
-use crate::attachment::{check, side_tables, store};
+use crate::attachment::{check, module_script, side_tables, store};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
@@ -127,7 +127,7 @@ SELECT relation::regclass::text FROM reached ORDER BY 1";
 
 fn warn_of_cascades(table: pg_sys::Oid, name: &str) {
     let reached = catalog::latest::<String>(CASCADES, &[table.into()]);
-    if !reached.is_empty() {
+    if !reached.is_empty() && !module_script::is_running() {
         errors::cascades(name, &reached.join(", ")).report(PgLogLevel::WARNING);
     }
 }
