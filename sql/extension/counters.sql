@@ -32,7 +32,7 @@ $$;
 COMMENT ON FUNCTION create_counter(regclass, text, regclass, text, text, text) IS
 $$Keeps a column of a parent table equal to the number of its child rows.
 
-Existing rows are counted too. Calling it again repairs the counter.
+Existing rows are counted too. Calling it again repairs the counter. Unlike `create_rollup`, it does not protect the column.
 
 Arguments:
 - child: The table whose rows are counted.
@@ -222,6 +222,8 @@ $$;
 
 COMMENT ON FUNCTION recount_counters(regclass, bigint) IS
 $$Corrects the figures that `verify_counters` returns, while other sessions go on writing.
+
+It locks only the wrong parents, until its transaction ends. With very many, repeat it with `at_most` until it returns 0.
 
 Arguments:
 - parent: The table that stores the figures. NULL means each table that the caller owns.

@@ -37,7 +37,8 @@ $$;
 COMMENT ON FUNCTION create_rollup(regclass, text, text, regclass, text[], text[], text, boolean, boolean, boolean) IS
 $$Keeps a column of a parent table equal to an aggregate over its child rows.
 
-A NOTICE says how many stored figures it replaced. Calling it again repairs or changes the rollup.
+A NOTICE says how many stored figures it replaced. Calling it again repairs or changes the rollup. Child and parent have
+one owner, who makes the call. Clients need no right to the parent.
 
 A WARNING names a missing index, a trigger that writes the column too, and a trigger of the parent without a search path.
 It also names a unique index on the column, a foreign key on it without ON DELETE SET NULL or SET DEFAULT, a circle of
@@ -48,14 +49,17 @@ Arguments:
 - column: The parent's column for the figure. Without children, a count or a sum is 0. Any other figure is then the
   column's default if that is a constant, or else NULL.
 - aggregate: `count(*)`, `count(x)`, `count(DISTINCT x)`, `sum(x)`, `avg(x)`, `min(x)`, `max(x)`, `first(x ORDER BY y)` or
-  `last(x ORDER BY y)`. `x` and `y` are immutable expressions over the child's columns.
+  `last(x ORDER BY y)`. `x` and `y` are immutable expressions over the child's columns. `first` and `last` give the value
+  of that row, even if it is NULL, and the child's primary key breaks ties.
 - child: The table whose rows are aggregated.
 - child_key, parent_key: The columns by which a child refers to its parent. NULL means those of the one foreign key
   between the tables. Without a foreign key, `parent_key` defaults to the primary key.
 - filter: A condition on the child's columns. Only rows for which it is true count. NULL counts all rows.
 - protect: Ignore the values that an INSERT or UPDATE gives the column, the owner's too. The actions of foreign keys pass.
 - at_commit: Apply a transaction's changes right before it commits. Until then the transaction reads the old figure.
-- validate: Count the existing rows now, while writers wait. With false, `validate_rollups` counts them later.
+  It gains nothing where each statement is its own transaction.
+- validate: Count the existing rows now, while writers wait. With false, `validate_rollups` counts them later. Until
+  then each write recounts its own parents, `status()` names the rollup, and `verify_counters` skips it.
 
 Errors:
 - 0A000: The aggregate is not in the list, the child is a partition, or a table takes part in inheritance or has ON COMMIT
