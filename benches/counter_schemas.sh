@@ -1,0 +1,124 @@
+#!/usr/bin/env bash
+# Measures rollups as applications have them: over three levels, under max and last, and beside edits that change no figure.
+# The rival is a PL/pgSQL row trigger. Autovacuum is on, and no commit waits for the disk.
+# usage: benches/counter_schemas.sh        PG_CONFIG says which PostgreSQL; ROUNDS, WRITES and SIBLINGS scale it
+set -euo pipefail
+cd "$(dirname "$0")/.."
+. scripts/cluster.sh
+. scripts/report.sh
+rounds=${ROUNDS:-5} writes=${WRITES:-5000} siblings=${SIBLINGS:-100000}
+bin=$("${PG_CONFIG:-pg_config}" --bindir)
+trap stop_cluster EXIT
+start_cluster "$bin" fsync=off shared_buffers=256MB
+export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=warning'
+psql() { "$bin/psql" -qXAt -v ON_ERROR_STOP=1 "$@"; }
+
+psql -c "SET community_core.modules = 'none'; CREATE EXTENSION community_core"
+for variant in engine per_row; do
+    psql -c "CREATE SCHEMA $variant" -c "SET search_path = $variant" -f - <<'SQL'
+CREATE TABLE posts (id int PRIMARY KEY, body text, comments int NOT NULL DEFAULT 0);
+CREATE TABLE comments (id serial PRIMARY KEY, post_id int NOT NULL REFERENCES posts, body text);
+CREATE INDEX ON comments (post_id);
+CREATE TABLE topics (id int PRIMARY KEY, title text, last_at timestamptz, last_author int);
+CREATE TABLE replies (id serial PRIMARY KEY, topic_id int NOT NULL REFERENCES topics, author int, at timestamptz NOT NULL DEFAULT now());
+CREATE INDEX ON replies (topic_id, at);
+INSERT INTO posts SELECT n, repeat('x', 100), 10 FROM generate_series(1, 1000) AS n;
+INSERT INTO comments (post_id, body) SELECT 1 + n % 1000, repeat('x', 100) FROM generate_series(1, 10000) AS n;
+INSERT INTO topics SELECT n, repeat('x', 100) FROM generate_series(1, 1000) AS n;
+INSERT INTO replies (topic_id, author, at) SELECT 1 + n % 1000, n, now() - n * interval '1 minute' FROM generate_series(1, 10000) AS n;
+SQL
+done
+psql -o /dev/null -v siblings="$siblings" <<'SQL'
+SELECT community_core.create_rollup('engine.posts', 'comments', 'count(*)', 'engine.comments');
+SELECT community_core.create_rollup('engine.topics', 'last_at', 'max(at)', 'engine.replies');
+SELECT community_core.create_rollup('engine.topics', 'last_author', 'last(author ORDER BY at)', 'engine.replies');
+CREATE FUNCTION per_row.count() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+    IF TG_OP <> 'INSERT' THEN UPDATE per_row.posts SET comments = comments - 1 WHERE id = OLD.post_id; END IF;
+    IF TG_OP <> 'DELETE' THEN UPDATE per_row.posts SET comments = comments + 1 WHERE id = NEW.post_id; END IF;
+    RETURN NULL;
+END $$;
+CREATE TRIGGER count AFTER INSERT OR DELETE OR UPDATE OF post_id ON per_row.comments FOR EACH ROW EXECUTE FUNCTION per_row.count();
+CREATE FUNCTION per_row.last() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+    UPDATE per_row.topics SET last_at = NEW.at, last_author = NEW.author WHERE id = NEW.topic_id AND (last_at <= NEW.at) IS NOT FALSE;
+    RETURN NULL;
+END $$;
+CREATE TRIGGER last AFTER INSERT ON per_row.replies FOR EACH ROW EXECUTE FUNCTION per_row.last();
+
+CREATE SCHEMA levels;
+SET search_path = levels;
+CREATE TABLE people (id int PRIMARY KEY, given int NOT NULL DEFAULT 0, received bigint NOT NULL DEFAULT 0);
+CREATE TABLE posts (id int PRIMARY KEY, author_id int NOT NULL REFERENCES people, likes bigint NOT NULL DEFAULT 0);
+CREATE TABLE comments (id int PRIMARY KEY, post_id int NOT NULL REFERENCES posts, likes int NOT NULL DEFAULT 0);
+CREATE TABLE likes (person_id int NOT NULL REFERENCES people, comment_id int NOT NULL REFERENCES comments);
+CREATE INDEX ON posts (author_id);
+CREATE INDEX ON comments (post_id);
+CREATE INDEX ON likes (person_id);
+CREATE INDEX ON likes (comment_id);
+INSERT INTO people SELECT generate_series(1, 10);
+INSERT INTO posts SELECT n, 1 + n % 10 FROM generate_series(1, 20) AS n;
+INSERT INTO comments SELECT n, 1 + n % 20 FROM generate_series(1, 100) AS n;
+SELECT community_core.create_rollup('people', 'given', 'count(*)', 'likes');
+SELECT community_core.create_rollup('comments', 'likes', 'count(*)', 'likes');
+SELECT community_core.create_rollup('posts', 'likes', 'sum(likes)', 'comments');
+SELECT community_core.create_rollup('people', 'received', 'sum(likes)', 'posts');
+
+-- Board 1 has the many topics, and those with the lowest scores. Each of the other four has 100.
+CREATE SCHEMA few;
+SET search_path = few;
+CREATE TABLE boards (id int PRIMARY KEY, best int);
+CREATE TABLE topics (id serial PRIMARY KEY, board_id int NOT NULL REFERENCES boards, score int);
+INSERT INTO boards SELECT generate_series(1, 5);
+INSERT INTO topics (board_id, score) SELECT CASE WHEN n > :siblings THEN 2 + n % 4 ELSE 1 END, n FROM generate_series(1, :siblings + 400) AS n;
+CREATE INDEX ON topics (board_id);
+CREATE INDEX ON topics (score);
+CREATE INDEX ON topics (board_id, score);
+SELECT community_core.create_rollup('boards', 'best', 'max(score)', 'topics');
+VACUUM ANALYZE;
+SQL
+
+# Prints the server's processor time, in microseconds, for each of `$2` runs of statement `$3` in a new session, after `$1` runs
+# that do not count. The backend reads its own time from the kernel, because PostgreSQL has no function for it.
+processor_time() {
+    local clock="SELECT split_part(pg_read_file('/proc/self/schedstat'), ' ', 1);"
+    awk -v warm="$1" -v runs="$2" -v statement="$3" -v clock="$clock" 'BEGIN {
+        print "PREPARE one AS " statement ";"
+        for (i = 0; i < warm; i++) print "EXECUTE one;"
+        # A sleep makes the kernel bring the time up to date.
+        print "DO $$ BEGIN PERFORM pg_sleep(0.001); END $$;" clock
+        for (i = 0; i < runs; i++) print "EXECUTE one;"
+        print "DO $$ BEGIN PERFORM pg_sleep(0.001); END $$;" clock }' | psql |
+        awk -v runs="$2" 'NR == 1 { start = $1 } END { print ($1 - start) / 1000 / runs }'
+}
+
+any() { echo "(SELECT 1 + floor(random() * $1)::int)"; }
+
+for _ in $(seq "$rounds"); do
+    for variant in engine per_row; do
+        processor_time 100 "$writes" "UPDATE $variant.comments SET body = random() WHERE id = $(any 10000)" >>"$cluster/edit.$variant"
+        processor_time 100 "$writes" "INSERT INTO $variant.replies (topic_id, author) VALUES ($(any 1000), $(any 1000))" >>"$cluster/last.$variant"
+        for _ in 1 2 3 4 5; do
+            processor_time 0 1 "INSERT INTO $variant.comments (post_id) VALUES ($(any 1000))"
+        done | median >>"$cluster/first.$variant"
+    done
+    # Few writes, which are deleted again, so that the small board stays small.
+    for board in 1 2; do
+        processor_time 10 50 "INSERT INTO few.topics (board_id, score) VALUES ($board, -1)" >>"$cluster/siblings.$board"
+        psql -c "DELETE FROM few.topics WHERE score = -1" -c "VACUUM few.topics"
+    done
+done
+
+each=$(((writes + 5) / 6))
+printf '%s\n' '\set person random(1, 10)' '\set comment random(1, 100)' 'INSERT INTO levels.likes VALUES (:person, :comment)' >"$cluster/like.sql"
+deadlocked=$("$bin/pgbench" -n -c 6 -t "$each" -f "$cluster/like.sql" | sed -n 's/^number of failed transactions: \([0-9]*\).*/\1/p')
+
+failed=0
+compare() { report_rounds counter_schemas "$1" "$2" us "$cluster/$3" "$cluster/$4" "$5" "$6" || failed=1; }
+report_heading
+report_row counter_schemas 'single inserts over three levels, 6 clients: deadlocked' 'all of the load' transactions "$deadlocked" $((6 * each)) '' '<= 0' || failed=1
+compare "an edit of a child's unrelated column, CPU" 'row trigger, UPDATE OF' edit.engine edit.per_row '<= 1.4' '<= 1.2'
+compare 'one insert under max and last, CPU' 'PL/pgSQL row trigger' last.engine last.per_row '<= 1.5' '<= 1.2'
+compare "one insert under max, 5 parents, $siblings siblings" '100 siblings' siblings.1 siblings.2 '<= 1.5' '<= 1'
+compare "a connection's first write, CPU" 'PL/pgSQL row trigger' first.engine first.per_row '' '<= 2'
+differences=$(psql -c "SELECT count(*) FROM community_core.verify_counters()")
+echo "differences between the rollups and a recount: $differences"
+[ "$differences" = 0 ] && [ "$failed" = 0 ]
