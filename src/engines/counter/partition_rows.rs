@@ -5,8 +5,8 @@ use super::group::{Group, each};
 use super::resolve::groups;
 use super::spec::Counters;
 use super::{inspect, maintain, recount};
-use crate::attachment::check;
 use crate::attachment::table::Table;
+use crate::attachment::{check, store};
 use crate::pg::catalog::{self, lookup, open};
 use crate::pg::context::with_settings;
 use crate::pg::keeper::as_owner;
@@ -34,9 +34,9 @@ fn rows(table: &Table, moved: &[Oid]) -> Option<String> {
 
 /// Applies the rows of a child's partition as inserted or deleted ones. Returns false if all parents need a recount.
 pub fn of_child(child: &Table, spec: &Counters, moved: &[Oid], is_added: bool) -> bool {
-    // In a tree, the same rows are parents too.
+    // In a tree, the same rows are parents too. An earlier statement of the migration may have left a name vacant.
     let name = child.name.to_string();
-    if spec.counters.iter().any(|one| one.parent == name) || !is_sound(child, spec) {
+    if spec.counters.iter().any(|one| one.parent == name) || !check::is_resolved(child.oid, spec) {
         return false;
     }
     let Some(rows) = rows(child, moved) else {
@@ -72,10 +72,15 @@ pub fn of_child(child: &Table, spec: &Counters, moved: &[Oid], is_added: bool) -
 
 /// Recounts the parents in an attached partition. Returns false if all parents need a recount.
 pub fn of_parent(parent: &Table, added: &[Oid]) -> bool {
+    // If the rows are children too, they must be added to their own parents before a recount changes them.
+    if store::has::<Counters>(parent.oid) {
+        return false;
+    }
     let all = as_owner(parent.owner, || inspect::of_caller(Some(parent.oid)));
-    let is_simple =
-        |(child, spec): &(Table, Counters)| child.oid != parent.oid && is_sound(child, spec);
-    if !all.iter().all(is_simple) {
+    if !all
+        .iter()
+        .all(|(child, spec)| check::is_resolved(child.oid, spec))
+    {
         return false;
     }
     let Some(rows) = rows(parent, added) else {
@@ -102,9 +107,4 @@ fn recount_parents(group: &Group, rows: &str) {
     for condition in [is_new].into_iter().chain(without_key) {
         Spi::connect_mut(|client| upkeep(|| recount::correct(client, group, &condition, None)));
     }
-}
-
-/// Checks that no earlier statement of the migration has left a rollup broken for the moment.
-fn is_sound(child: &Table, spec: &Counters) -> bool {
-    check::is_resolved(child.oid, spec)
 }

@@ -35,3 +35,11 @@ SELECT test.equal((replies, people, high), (3, 3, 6)) FROM topic WHERE id = 1;
 CALL test.reads_few('ALTER TABLE topic ATTACH PARTITION topic_new FOR VALUES FROM (5000) TO (6000)');
 SELECT test.equal(string_agg(topic::text, ' ' ORDER BY id), '(5001,1,1,1) (5002,0,0,)') FROM topic WHERE id > 5000;
 CALL test.reads_few('ALTER TABLE topic DETACH PARTITION topic_new');
+
+-- The rows of a middle level arrive with wrong figures.
+CREATE TABLE board (id int PRIMARY KEY, replies bigint DEFAULT 0);
+INSERT INTO board VALUES (5001);
+SELECT community_core.create_rollup('board', 'replies', 'sum(replies)', 'topic', '{id}');
+UPDATE topic_new SET replies = 7;
+ALTER TABLE topic ATTACH PARTITION topic_new FOR VALUES FROM (5000) TO (6000);
+SELECT test.equal(replies, 1) FROM board;
