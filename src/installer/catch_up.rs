@@ -9,10 +9,15 @@
 
 use super::placeholders::in_schema;
 use super::registry::run;
+use crate::engines::counter::spec::recount_step;
+use crate::engines::counter::validate::recount_batch;
 use crate::error;
 use crate::pg::catalog::{self, Required};
 use crate::pg::transaction::batch::giving_way;
 use pgrx::prelude::*;
+
+/// Begins the statement of a step that recounts a table. That statement is not SQL.
+const RECOUNT: &str = "RECOUNT ";
 
 /// Locks the step, so that two sessions take turns.
 const NEXT: &str = "
@@ -27,6 +32,11 @@ pub fn queue(schema: &str, step: &str, statement: &str) {
          SELECT $1, coalesce(max(ordinal), 0) + 1, $2, $3 FROM community_state.catch_up WHERE schema = $1",
         &[schema.into(), step.into(), statement.into()],
     );
+}
+
+/// Adds a step that corrects the rollups of `parent`, in the batches of a validation.
+pub fn queue_recount(schema: &str, parent: &str) {
+    queue(schema, &recount_step(parent), &format!("{RECOUNT}{parent}"));
 }
 
 /// Returns the names of the steps that `schema` waits for.
@@ -81,6 +91,9 @@ fn next() -> Option<(String, i32, String, Option<String>)> {
 
 /// Runs a step's statement, and returns the next position.
 fn batch(statement: &str, position: Option<String>) -> Option<String> {
+    if let Some(parent) = statement.strip_prefix(RECOUNT) {
+        return recount_batch(parent, position.as_deref());
+    }
     if !statement.contains("$1") {
         run(statement, &[]);
         return None;

@@ -8,8 +8,7 @@ use super::registry::{Origin, objects, run};
 use super::scope::Scope;
 use super::wording::engine_call;
 use super::{catch_up, counter_list};
-use crate::engines::counter::spec::recount_step;
-use crate::pg::catalog::{quote_ident, quote_literal};
+use crate::pg::catalog::quote_ident;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -43,12 +42,7 @@ pub fn replace_triggers(schema: &str, expected: &Description, scope: &Scope) {
         });
     }
     for parent in parents {
-        let recount = format!(
-            "community_core.recount_counters({}, 1000)",
-            quote_literal(&parent)
-        );
-        let batch = format!("SELECT coalesce($1, '') WHERE {recount} > 0");
-        catch_up::queue(schema, &recount_step(&parent), &batch);
+        catch_up::queue_recount(schema, &parent);
     }
 }
 

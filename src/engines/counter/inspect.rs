@@ -69,7 +69,7 @@ pub fn lock(child: &Table, spec: &Counters) -> bool {
 }
 
 /// Calls `work` as their owner for the counters of [`of_caller`] that `is_wanted` accepts. Both run under the locks.
-fn each(
+pub fn each(
     parent: Option<pg_sys::Oid>,
     mut is_wanted: impl FnMut(&Table, &Counter) -> bool,
     mut work: impl FnMut(&Group),

@@ -1,6 +1,7 @@
 //! Counts the existing rows of rollups that were created with `validate => false`, one range of parents at a time.
 //!
-//! Until then each write recounts its parents, so a parent that is right stays right.
+//! Until then each write recounts its parents, so a parent that is right stays right. The same batches recount
+//! the rollups that an upgrade has changed.
 
 use super::group::{Group, each};
 use super::registry::counters_of;
@@ -17,10 +18,12 @@ use crate::pg::transaction::batch::keep_writers_out;
 use crate::pg::upkeep::upkeep;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
+use serde_json::json;
 
 /// The number of parents in a batch. Their writers wait while it is corrected.
 const BATCH: i64 = 1000;
 
+#[derive(Default)]
 pub struct Step {
     /// The rollups that the step worked on.
     pub title: String,
@@ -62,9 +65,7 @@ impl Pending {
         let Pending { child, spec } = self;
         let mut step = Step {
             title: Vec::from_iter(spec.counters.iter().map(Counter::title)).join(" and "),
-            checked: 0,
-            corrected: 0,
-            next: None,
+            ..Step::default()
         };
         let description = describe(child, spec);
         let last = after
@@ -85,6 +86,27 @@ impl Pending {
         flush_above(self.parent(), &mut Vec::new());
         step
     }
+}
+
+/// Corrects one batch of a parent whose rollups an upgrade has changed. Returns the position to go on from, or `None` at
+/// the end. A position is JSON: the number of a group of rollups, and the last key.
+pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
+    let position = position.and_then(|text| serde_json::from_str(text).ok());
+    let (wanted, after): (usize, Vec<String>) = position.unwrap_or_default();
+    let (mut number, mut end) = (0, None);
+    inspect::each(
+        Some(find_table(parent)?),
+        |_, _| true,
+        |group| {
+            if number == wanted {
+                maintain::before_recount(group.child_oid);
+                end = Some(batch(group, Some(&after), &mut Step::default()));
+            }
+            number += 1;
+        },
+    );
+    flush_above(parent, &mut Vec::new());
+    end.map(|key| json!((wanted + usize::from(key.is_empty()), key)).to_string())
 }
 
 /// Applies the changes that `at_commit` holds back for the levels above a table.

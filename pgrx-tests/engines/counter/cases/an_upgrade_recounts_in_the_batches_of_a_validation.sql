@@ -1,0 +1,19 @@
+-- modules: forum
+CREATE TABLE post (id int PRIMARY KEY, likes int NOT NULL DEFAULT 0, replies int NOT NULL DEFAULT 0);
+CREATE TABLE "like" (post_id int PRIMARY KEY REFERENCES post);
+CREATE TABLE reply (post_id int PRIMARY KEY REFERENCES post);
+ALTER TABLE post OWNER TO pg_database_owner;
+ALTER TABLE "like" OWNER TO pg_database_owner;
+ALTER TABLE reply OWNER TO pg_database_owner;
+INSERT INTO post SELECT generate_series(1, 1500);
+INSERT INTO "like" SELECT id FROM post;
+SELECT community_core.create_counter(child::regclass, 'post_id', 'post', counter)
+FROM (VALUES ('"like"', 'likes'), ('reply', 'replies')) AS counters (child, counter);
+UPDATE post SET likes = 5, replies = 5;
+
+INSERT INTO community_state.catch_up (schema, ordinal, step, statement) VALUES ('forum', 1, 'Recounts public.post.', 'RECOUNT public.post');
+SELECT community_core.catch_up_batch();
+SELECT test.equal(count(*), 1000) FROM post WHERE likes = 1;
+CALL community_core.catch_up();
+SELECT test.equal(count(*), 1500) FROM post WHERE (likes, replies) = (1, 0);
+SELECT test.equal(count(*), 0) FROM community_state.catch_up;
