@@ -2,13 +2,19 @@
 # and nowhere else, and is stopped by the pid that was started.
 #   start_cluster BIN_DIRECTORY [SETTING ...]     sets $cluster, the directory; connect with PGHOST
 #   private_postgres PG_MAJOR [--debug]           copies PostgreSQL, builds the extension into the copy, and sets $config
-#                                                 and $bin; so the server of this machine never gets a test's library
+#                                                 and $bin; so the server of this machine never gets a test's library.
+#                                                 COMMUNITY_CORE_INSTALLED names the pg_config of such a copy to use instead
 #   stop_cluster                                  stops the server and removes the cluster and the copies
 # As root the server runs as user postgres, as Postgres demands.
 
 copies=()
 
 private_postgres() {
+    if [ -n "${COMMUNITY_CORE_INSTALLED:-}" ]; then
+        config=$COMMUNITY_CORE_INSTALLED
+        bin=$(dirname "$config")
+        return
+    fi
     local copy
     copy=$(mktemp -d "${TMPDIR:-/tmp}/community_core.XXXXXX")
     copies+=("$copy")

@@ -1,7 +1,7 @@
 //! Programs keep working: the SQL blocks of each stored release's manual run, and print what they printed.
 //! `manual/<version>.md` is frozen. `manual/corrected/<version>.md` lists the outputs that have changed, with reasons.
 
-use crate::claims::support::pages::{Block, blocks, run_blocks};
+use crate::claims::support::pages::{self, Block, blocks, run_blocks};
 use crate::claims::support::stored::FOLDER;
 
 include!(concat!(env!("OUT_DIR"), "/stored_pages.rs"));
@@ -46,11 +46,30 @@ fn run(version: &str, page: &str) {
     let mut blocks = corrected_blocks(&manual, &list.unwrap_or_default());
     blocks.retain(|block| (start..end).contains(&block.line));
     assert!(!blocks.is_empty(), "{page} has no block");
+    // The test of today's page runs the same statements, and expects the same outputs.
+    let today = std::fs::read_to_string(format!("{}/{page}", env!("CHECKOUT")));
+    if today.is_ok_and(|today| have_same_text(&blocks, &pages::blocks(&today))) {
+        return;
+    }
     let wrong = run_blocks(&file, &blocks);
     assert!(wrong.is_empty(), "\n{wrong}");
 }
 
+fn have_same_text(one: &[Block], other: &[Block]) -> bool {
+    let text = |block: &Block| (block.sql.clone(), block.output.clone());
+    one.iter().map(text).eq(other.iter().map(text))
+}
+
 const MANUAL: &str = "```sql\nSELECT 1;\n```\n```text\n1\n```\n";
+
+#[test]
+fn a_stored_page_runs_unless_its_statements_and_outputs_are_those_of_today() {
+    let is_same = |today: &str| have_same_text(&blocks(MANUAL), &blocks(today));
+    assert!(is_same(&format!("Other words.\n\n{MANUAL}")));
+    assert!(!is_same(&MANUAL.replace("SELECT 1", "SELECT 1.0")));
+    assert!(!is_same(&MANUAL.replace("\n1\n", "\n2\n")));
+    assert!(!is_same(""));
+}
 
 #[test]
 fn a_correction_replaces_the_output_of_its_block() {
