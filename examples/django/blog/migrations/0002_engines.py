@@ -9,8 +9,8 @@ class Migration(migrations.Migration):
 
     operations = [
         migrations.RunSQL(
-            "SELECT community_core.create_counter('blog_comment', 'post_id', 'blog_post', 'comment_count', 'NOT hidden')",
-            "SELECT community_core.drop_counter('blog_comment', 'post_id', 'blog_post', 'comment_count')",
+            "SELECT community_core.create_rollup('blog_post', 'comment_count', 'count(*)', 'blog_comment', filter => 'NOT hidden')",
+            "SELECT community_core.drop_rollup('blog_post', 'comment_count')",
         ),
         migrations.RunSQL(
             "SELECT community_core.audit_changes('blog_user', exclude => '{password}')",

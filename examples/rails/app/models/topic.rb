@@ -1,0 +1,3 @@
+class Topic < ActiveRecord::Base
+  has_many :replies, dependent: :destroy
+end

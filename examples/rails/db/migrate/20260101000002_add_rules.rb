@@ -1,0 +1,23 @@
+class AddRules < ActiveRecord::Migration[6.1]
+  def up
+    execute <<~SQL
+      SELECT community_core.create_rollup(
+        'topics', 'reply_count', 'count(*)', 'replies');
+      SELECT community_core.create_rollup(
+        'topics', 'last_reply_at', 'max(created_at)', 'replies');
+      SELECT community_core.audit_changes('topics', erasable => true);
+      SELECT community_core.audit_changes('replies', erasable => true);
+      SELECT community_core.declare_people('users');
+    SQL
+  end
+
+  def down
+    execute <<~SQL
+      SELECT community_core.undeclare_people('users');
+      SELECT community_core.stop_audit_changes('replies');
+      SELECT community_core.stop_audit_changes('topics');
+      SELECT community_core.drop_rollup('topics', 'last_reply_at');
+      SELECT community_core.drop_rollup('topics', 'reply_count');
+    SQL
+  end
+end

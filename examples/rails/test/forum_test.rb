@@ -1,0 +1,54 @@
+require "test_helper"
+
+class RolledBackTest < ActiveSupport::TestCase
+  test "fixtures get the true figures" do
+    assert_equal [2, 2], [topics(:hello).reply_count, topics(:hello).last_reply_at.day]
+  end
+
+  test "a write to a rollup has no effect" do
+    stale = topics(:hello)
+    stale.replies.create!(user: users(:bob), body: "One more")
+    stale.update!(title: "Hi", reply_count: 0)
+    assert_equal 3, stale.reload.reply_count
+  end
+
+  test "an erasure waits for a commit" do
+    id = users(:ada).destroy!.id.to_s
+    found = sql("SELECT found_in FROM community_core.verify_erasure('users', ?, ARRAY[?])", id, "ada@example.org")
+    assert_includes found, ["log"]
+  end
+end
+
+class CommittedTest < ActionDispatch::IntegrationTest
+  self.use_transactional_tests = false
+
+  def edit_as_ada
+    patch reply_path(replies(:first)), params: { body: "Edited" }, env: { "forum.user_id" => users(:ada).id }
+    assert_response :no_content
+  end
+
+  test "the actor is the user of the request and ends with it" do
+    edit_as_ada
+    replies(:first).update!(body: "Edited again")
+    actors = sql("SELECT actor FROM community_core.audit_history('replies', ?)", replies(:first).id.to_s)
+    assert_equal [[users(:ada).id.to_s], [nil]], actors.last(2)
+  end
+
+  test "a deleted topic returns with its replies" do
+    id = topics(:hello).destroy!.id
+    entry = sql("SELECT entry FROM community_core.audit_history('topics', ?)", id.to_s).last.first
+    sql("SELECT * FROM community_core.undo_transaction('topics', ?)", entry)
+    assert_equal [2, 2], [Topic.find(id).reply_count, Reply.count]
+  end
+
+  test "a deleted user leaves nothing" do
+    edit_as_ada
+    id = users(:ada).destroy!.id.to_s
+    sql("SELECT * FROM community_core.erase_audit_actor(?)", id)
+    assert_empty sql(<<~SQL, id, "ada@example.org")
+      SELECT * FROM community_core.verify_erasure('users', ?, ARRAY[?])
+    SQL
+    assert_equal 1, topics(:hello).reload.reply_count
+    assert_empty sql("SELECT * FROM community_core.verify_audit()")
+  end
+end
