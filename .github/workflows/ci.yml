@@ -30,4 +30,12 @@ jobs:
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           rustup component add clippy rustfmt
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /usr/local/cargo/registry
+            /usr/local/lib/postgresql-18
+            ~/.cache/community_core
+            target
+          key: ci-${{ hashFiles('**/Cargo.lock', 'scripts/setup*') }}
       - run: .ci/run

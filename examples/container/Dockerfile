@@ -1,5 +1,9 @@
-# PostgreSQL with community_core, and the example application.
-# Build from the top of the repository:  docker build -f examples/container/Dockerfile --target database .
+# Build from the top of the repository:  docker build -f examples/container/Dockerfile --target server .
+#   server       the official image with the extension's files, and no data
+#   extension    the extension's files alone, as CloudNativePG mounts them; needs PG_MAJOR=18
+#   package      the Debian package alone, for --output
+#   database     the demo: all modules and sample people
+#   app          the example application
 #
 # Tested by scripts/test-container: the RUN steps and create.sh, in a fresh Debian 12 with PostgreSQL 15.
 # Not tested: the base images, compose.yaml, and PostgREST and nginx in front of it.
@@ -16,16 +20,27 @@ COPY . /community_core
 WORKDIR /community_core
 RUN PG_CONFIG=/usr/lib/postgresql/${PG_MAJOR}/bin/pg_config scripts/setup ${PG_MAJOR}
 RUN SOURCE_DATE_EPOCH=0 scripts/package ${PG_MAJOR} /package
+RUN dpkg-deb -x /package/*.deb /unpacked && scripts/image-files /unpacked /image
+
+FROM build AS build-app
 RUN cargo build --release --locked --manifest-path examples/app/Cargo.toml --target-dir /application
 
-FROM postgres:${PG_MAJOR}-bookworm AS database
+FROM scratch AS package
+COPY --from=build /package/ /
+
+FROM scratch AS extension
+COPY --from=build /image/ /
+
+FROM postgres:${PG_MAJOR}-bookworm AS server
 COPY --from=build /package/ /package/
 RUN dpkg -i /package/*.deb && rm -r /package
+
+FROM server AS database
 # The official image runs these files once, when it creates the database.
 COPY examples/container/create.sh examples/seed.sql /docker-entrypoint-initdb.d/
 RUN mv /docker-entrypoint-initdb.d/seed.sql /usr/share/postgresql/community_seed.sql
 
 FROM debian:bookworm-slim AS app
-COPY --from=build /application/release/community-app /usr/local/bin/
+COPY --from=build-app /application/release/community-app /usr/local/bin/
 USER nobody
 ENTRYPOINT ["community-app"]
