@@ -4,8 +4,8 @@ use crate::claims::support::cluster::{Cluster, Database};
 use crate::claims::support::pages::{CREATE_EXTENSION, blocks, run_blocks};
 use std::path::{Path, PathBuf};
 
-/// Blocks of these languages are quoted from a file in examples/clients, which `make clients` runs.
-const QUOTED: [&str; 3] = ["python", "rust", "ts"];
+/// Blocks of these languages are quoted from a file in examples/.
+const QUOTED: [&str; 5] = ["python", "rust", "ts", "ruby", "yaml"];
 
 fn pages() -> Vec<PathBuf> {
     let root = Path::new(env!("CHECKOUT"));
@@ -162,7 +162,7 @@ fn programs(folder: &Path, found: &mut Vec<String>) {
 #[test]
 fn programs_on_a_page_are_quoted_from_the_examples() {
     let mut examples = Vec::new();
-    let folder = Path::new(env!("CHECKOUT")).join("examples/clients");
+    let folder = Path::new(env!("CHECKOUT")).join("examples");
     programs(&folder, &mut examples);
     let mut quotes = 0;
     for page in pages() {

@@ -9,8 +9,8 @@ use std::process::Command;
 pub const CREATE_EXTENSION: &str = "CREATE EXTENSION community_core;";
 
 /// The allowed languages of code blocks. Without this list, the test would silently skip a misspelled one.
-const FENCES: [&str; 9] = [
-    "sql", "text", "sh", "json", "mermaid", "ini", "python", "rust", "ts",
+const FENCES: [&str; 11] = [
+    "sql", "text", "sh", "json", "mermaid", "ini", "python", "rust", "ts", "ruby", "yaml",
 ];
 
 pub struct Block {
