@@ -11,7 +11,6 @@ mod blocks;
 mod coverage;
 mod publication;
 mod recount;
-mod years;
 
 /// A community with a consent table, profiles and scores, and a benchmark by stage.
 pub const COMMUNITY: &str = include_str!("by_stage.sql");
