@@ -1,7 +1,8 @@
 -- The constraint trigger from which engines work at the commit. An event on a table of the application would forbid
 -- ALTER TABLE and TRUNCATE for the rest of the transaction, so the trigger has a table of its own.
+-- The table's index locks the keys of missing parents: a transaction inserts a key and deletes it at once.
 
-CREATE UNLOGGED TABLE IF NOT EXISTS @extschema@.deferred_work ();
+CREATE UNLOGGED TABLE IF NOT EXISTS @extschema@.deferred_work (relation oid, key bigint, PRIMARY KEY (relation, key));
 DO $$
 BEGIN
     -- An update runs this file again.
@@ -22,7 +23,7 @@ ALTER EVENT TRIGGER community_core_before_drop_extension ENABLE ALWAYS;
 ALTER EVENT TRIGGER community_core_after_drop_extension ENABLE ALWAYS;
 
 COMMENT ON TABLE @extschema@.deferred_work IS
-'Always empty. Its deferred trigger applies rollups, recounts after a migration and erases people at the commit.';
+'Always empty. Its deferred trigger applies rollups, recounts after a migration and erases people at the commit. Its index locks the keys of missing parents.';
 COMMENT ON FUNCTION run_deferred_work() IS
 'Trigger function. Runs the work that waits for the commit, after all other deferred triggers.';
 COMMENT ON FUNCTION suspend_deferred_work() IS

@@ -3,6 +3,7 @@
 
 use super::figure::{Figure, Method};
 use super::group::{Group, each};
+use crate::pg::catalog::type_name;
 use pgrx::pg_sys::Oid;
 
 /// Returns the names under which SQL reads the old and the new rows of a child.
@@ -116,6 +117,43 @@ impl Delta<'_> {
             self.changes(),
             self.refers_to("d")
         )
+    }
+
+    /// Returns a row if a sum gains or loses NaN or an infinity. Its children are then read, because nothing can be subtracted.
+    pub fn any_not_finite(self) -> Option<String> {
+        let figures = self.0.figures.iter().enumerate();
+        let sums = figures.filter(|(_, figure)| figure.method == Method::Add { is_numeric: true });
+        let any = sums.map(|(i, _)| format!("d.d{i}_0 - d.d{i}_0 <> 0"));
+        let any = any.reduce(|all, one| format!("{all} OR {one}"))?;
+        Some(format!(
+            "SELECT 1 FROM {} WHERE {any} LIMIT 1",
+            self.changes()
+        ))
+    }
+
+    /// Locks the parent whose key is `$1`, …, if one inserted or deleted child can change which child a figure picks.
+    pub fn lock_one(self) -> Option<String> {
+        let (group, sides) = (self.0, self.sides());
+        let [(rows, _)] = &sides[..] else {
+            return None;
+        };
+        let picking = group.figures.iter().filter(|figure| figure.kind.picks());
+        let conditions = picking.map(|figure| figure.condition.as_deref());
+        let counts = match Option::<Vec<_>>::from_iter(conditions) {
+            None => String::new(),
+            Some(none) if none.is_empty() => return None,
+            Some(all) => format!(
+                " AND EXISTS (SELECT FROM {rows} AS t WHERE ({}))",
+                all.join(") OR (")
+            ),
+        };
+        let (all, is_it) = (
+            group.all_parents(),
+            group.refers(|i, _| format!("${}", i + 1)),
+        );
+        Some(format!(
+            "SELECT 1 {all} WHERE {is_it}{counts} FOR NO KEY UPDATE OF p"
+        ))
     }
 
     /// Returns the hash of each changed key that no parent has.
@@ -276,30 +314,36 @@ impl Delta<'_> {
 
 /// Returns a number that equal keys of parents and children share.
 pub fn hash(group: &Group, column: impl Fn(usize) -> String) -> String {
-    each(&group.keys, " # ", |i, key| match key.hash {
-        Some((function, type_name)) => format!("{function}({}::{type_name})", column(i)),
+    let columns = group.keys(|i, key| match key.hash {
+        Some(common) => format!("{}::{}", column(i), type_name(common, -1)),
         None => "0".to_owned(),
-    })
+    });
+    format!("hash_record_extended(ROW({columns}), 0)")
 }
 
-/// Locks the changed parents, all of one table, in the order of their keys. Returns their number.
+/// Locks the changed parents, all of one table, in the order of their keys. Returns the number of those that it locked, and
+/// of those that it found. The first is less if another session has deleted one meanwhile, or changed its key.
 pub fn lock(deltas: &[Delta]) -> String {
     let first = deltas[0].0;
-    let parents = match deltas {
-        [only] => only.parents(),
+    let (changed, is_it) = match deltas {
+        [only] => (
+            format!("SELECT * FROM {}", only.changes()),
+            only.refers_to("d"),
+        ),
         _ => {
             let changed = each(deltas, " UNION ", |_, delta| {
                 format!("SELECT {} {}", first.identity(), delta.parents())
             });
-            format!(
-                "{}, ({changed}) AS d WHERE {}",
-                first.all_parents(),
-                first.is_same("d")
-            )
+            (changed, first.is_same("d"))
         }
     };
-    let order = first.in_order();
+    let (parents, order) = (
+        format!("{}, d WHERE {is_it}", first.all_parents()),
+        first.in_order(),
+    );
     format!(
-        "SELECT count(*) FROM (SELECT 1 {parents} ORDER BY {order} FOR NO KEY UPDATE OF p) AS p"
+        "SELECT * FROM (WITH d AS MATERIALIZED ({changed}) \
+         SELECT count(*), CASE WHEN count(*) = (SELECT count(*) FROM d) THEN count(*) ELSE (SELECT count(*) {parents}) END \
+         FROM (SELECT 1 {parents} ORDER BY {order} FOR NO KEY UPDATE OF p) AS p) AS counts"
     )
 }

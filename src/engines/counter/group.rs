@@ -18,8 +18,8 @@ pub struct Key {
     pub equals: String,
     pub parents_equal: String,
     pub children_equal: String,
-    /// A function and a type that give equal keys of parent and child the same hash.
-    pub hash: Option<(&'static str, &'static str)>,
+    /// A type in which equal keys of parent and child have the same hash.
+    pub hash: Option<pg_sys::Oid>,
     pub parent_column: Column,
     pub child_column: Column,
 }

@@ -116,11 +116,9 @@ fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> K
         format!(" COLLATE {}", names.concat())
     };
     let hash = |column: &Column| match catalog::base_type(column.type_oid) {
-        base if INTEGERS.contains(&base) => Some(("hashint8", "bigint")),
-        pg_sys::TEXTOID | pg_sys::VARCHAROID => Some(("hashtext", "text")),
-        pg_sys::UUIDOID => Some(("uuid_hash", "uuid")),
-        pg_sys::NUMERICOID => Some(("hash_numeric", "numeric")),
-        _ => None,
+        base if INTEGERS.contains(&base) => pg_sys::INT8OID,
+        pg_sys::VARCHAROID => pg_sys::TEXTOID,
+        base => base,
     };
     Key {
         parent: quote_ident(&key.name),
@@ -128,7 +126,8 @@ fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> K
         equals: equal(&key, &reference),
         parents_equal: equal(&key, &key),
         children_equal: equal(&reference, &reference),
-        hash: hash(&key).filter(|own| Some(*own) == hash(&reference)),
+        hash: Some(hash(&key))
+            .filter(|own| *own == hash(&reference) && operators::is_hashable(*own)),
         parent_column: key,
         child_column: reference,
     }

@@ -2,13 +2,14 @@
 
 use super::changes::{self, Delta, Sets, new_parents_name};
 use super::figure::Method;
-use super::group::{Group, each};
-use super::orphans::{self, Writer};
+use super::group::{Group, Key, each};
+use super::orphans;
 use super::recount::require_latest;
 use crate::error::{self, counter as errors};
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column};
 use crate::pg::context::with_settings;
+use crate::pg::rows::row::Stored;
 use crate::pg::rows::row_set::{Changes, RowSet};
 use crate::pg::statement::Statement;
 use crate::pg::transaction::advisory_lock::{self, Of};
@@ -17,19 +18,40 @@ use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::spi::SpiClient;
 use rustc_hash::FxHashMap;
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
 /// The groups of one child that have the same parent and timing.
 pub struct Target {
     pub groups: Vec<Group>,
+    /// The columns of the child that the groups read.
+    pub reads: Vec<String>,
+    /// The same columns in the table of the plan's trigger, which may be a partition.
+    stored: OnceCell<Vec<Stored>>,
+    /// No other target of this backend has this number.
+    id: u64,
     work: RefCell<FxHashMap<Sets, Rc<Work>>>,
+    /// The statements that lock the parents of this target and of others.
+    joint_locks: RefCell<FxHashMap<Combination, Rc<Statement>>>,
     renewals: OnceCell<Vec<Renewal>>,
+}
+
+/// The numbers of some targets, each with the sets that it has.
+type Combination = Vec<(u64, Sets)>;
+
+const MOST_JOINT_LOCKS: usize = 32;
+/// Locking parents fails after other sessions have replaced one so many times in a row.
+const MOST_LOCK_ATTEMPTS: usize = 100;
+
+thread_local! {
+    static LAST_ID: Cell<u64> = const { Cell::new(0) };
 }
 
 /// The statements for one combination of sets.
 struct Work {
     single: Option<Single>,
+    /// Locks the parent of one inserted or deleted child by these columns, which costs less than `lock`.
+    lock_one: Option<(Vec<Column>, Statement)>,
     lock: Statement,
     /// One for each group.
     updates: Vec<Update>,
@@ -39,6 +61,7 @@ struct Update {
     apply: Statement,
     correct: Statement,
     orphans: Statement,
+    any_not_finite: Option<Statement>,
 }
 
 /// The statements for one inserted or deleted child, whose parent needs no lock in advance.
@@ -62,13 +85,91 @@ fn statement(sql: String) -> Statement {
     Statement::new(sql, &[])
 }
 
-impl Target {
-    pub fn new(groups: Vec<Group>) -> Target {
-        Target {
-            groups,
-            work: RefCell::default(),
-            renewals: OnceCell::new(),
+/// Returns the child's key among the columns of the rows, and its types. A partition may have its columns in another order
+/// than the partitioned table.
+fn child_key(group: &Group, rows: &RowSet) -> (Vec<Column>, Vec<Oid>) {
+    let column = |key: &Key| catalog::column(&rows.table, &key.child_column.name);
+    let key = Vec::from_iter(group.keys.iter().map(column));
+    let types = key.iter().map(|column| column.type_oid).collect();
+    (key, types)
+}
+
+/// Runs a statement of [`changes::lock`] until it has locked each parent that it found. Returns their number.
+fn lock_all(client: &mut SpiClient, lock: &Statement, rows: i64, parent: &str) -> i64 {
+    for _ in 0..MOST_LOCK_ATTEMPTS {
+        let (mut locked, mut found) = (0_i64, 0_i64);
+        lock.each_sized(client, rows, &[], |row| {
+            (locked, found) = (row.value(1), row.value(2))
+        });
+        if locked >= found {
+            return locked;
         }
+    }
+    error::raise(errors::parent_is_newer(parent))
+}
+
+impl Target {
+    pub fn new(group: Group) -> Target {
+        LAST_ID.set(LAST_ID.get() + 1);
+        let mut target = Target {
+            groups: Vec::new(),
+            reads: Vec::new(),
+            stored: OnceCell::new(),
+            id: LAST_ID.get(),
+            work: RefCell::default(),
+            joint_locks: RefCell::default(),
+            renewals: OnceCell::new(),
+        };
+        target.add(group);
+        target
+    }
+
+    pub fn add(&mut self, group: Group) {
+        self.reads.extend(group.reads.iter().cloned());
+        self.reads.sort_unstable();
+        self.reads.dedup();
+        self.groups.push(group);
+    }
+
+    /// Returns the parent, and whether the changes wait for the commit.
+    pub fn place(&self) -> (Oid, bool) {
+        (self.first().parent_oid, self.first().at_commit)
+    }
+
+    /// Checks whether the rows of a trigger can change a figure. Most edits of a child change no column that a rollup reads.
+    pub fn is_affected(&self, changes: &Changes) -> bool {
+        let (Some(rows), Some(_)) = (&changes.old, &changes.new) else {
+            return changes.count() > 0;
+        };
+        let column = |name: &String| catalog::stored(&catalog::column(&rows.table, name));
+        !changes.keeps(
+            self.stored
+                .get_or_init(|| self.reads.iter().map(column).collect()),
+        )
+    }
+
+    /// Locks the parents of several children, all of one table, in one order.
+    pub fn lock_together<'a>(
+        client: &mut SpiClient,
+        all: impl Iterator<Item = (&'a Target, &'a Changes)>,
+    ) {
+        let all = Vec::from_iter(all.filter(|(_, changes)| changes.count() > 0));
+        let [(first, _), _, ..] = all[..] else {
+            return;
+        };
+        let combination = all.iter().map(|(one, changes)| (one.id, one.sets(changes)));
+        let new = || {
+            let deltas = all.iter().flat_map(|(one, changes)| one.deltas(changes));
+            Rc::new(statement(changes::lock(&Vec::from_iter(deltas))))
+        };
+        let mut locks = first.joint_locks.take();
+        if locks.len() > MOST_JOINT_LOCKS {
+            locks.clear();
+        }
+        let lock = Rc::clone(locks.entry(combination.collect()).or_insert_with(new));
+        first.joint_locks.replace(locks);
+        let rows = all.iter().map(|(_, changes)| changes.count()).sum();
+        lock_all(client, &lock, rows, &first.first().parent);
     }
 
     /// Returns a group, for the names and the timing that all of them have.
@@ -89,7 +190,7 @@ impl Target {
         }
     }
 
-    pub fn deltas(&self, changes: &Changes) -> Vec<Delta<'_>> {
+    fn deltas(&self, changes: &Changes) -> Vec<Delta<'_>> {
         let groups = self.groups.iter().filter(|_| changes.count() > 0);
         groups
             .map(|group| Delta(group, self.sets(changes)))
@@ -143,7 +244,13 @@ impl Target {
         {
             return;
         }
-        if self.lock(client, &work, rows) == 0 {
+        let lock_one = work.lock_one.as_ref().filter(|_| rows == 1);
+        let is_locked = lock_one.is_some_and(|(key, lock)| {
+            some.with_first_row(key, |key| {
+                key.is_some_and(|key| lock.execute(client, &key) > 0)
+            })
+        });
+        if !is_locked && self.lock(client, &work, rows) == 0 {
             return;
         }
         for (update, group) in work.updates.iter().zip(&self.groups) {
@@ -158,17 +265,20 @@ impl Target {
                 // Another session may have written a child that left the parent as it was.
                 require_latest(client, group, || delta.wrong());
             }
+            let not_finite = update
+                .any_not_finite
+                .as_ref()
+                .filter(|_| latest_snapshot::is_needed());
+            if not_finite.is_some_and(|any| any.execute_sized(client, rows) > 0) {
+                require_latest(client, group, || group.wrong(&delta.parents()));
+            }
         }
     }
 
     /// Locks the changed parents, and returns their number. It waits for transactions that insert missing ones.
     fn lock(&self, client: &mut SpiClient, work: &Work, rows: i64) -> i64 {
-        let lock = |client: &mut SpiClient| {
-            let mut locked = 0;
-            work.lock
-                .each_sized(client, rows, &[], |row| locked = row.value(1));
-            locked
-        };
+        let lock =
+            |client: &mut SpiClient| lock_all(client, &work.lock, rows, &self.first().parent);
         let locked = lock(client);
         let is_complete = locked == rows * self.groups.len() as i64;
         if is_complete || !self.groups.iter().any(|group| group.child_first) {
@@ -178,7 +288,7 @@ impl Target {
             if !group.child_first {
                 continue;
             }
-            let missing = orphans::lock(client, Writer::Children, group.parent_oid, orphans, rows);
+            let missing = orphans::lock(client, group.parent_oid, orphans, rows);
             if missing > 0
                 && latest_snapshot::is_needed()
                 && latest_snapshot::execute(orphans.sql(), &[]) < missing
@@ -196,12 +306,20 @@ impl Work {
             apply: statement(delta.apply()),
             correct: statement(delta.0.correct(&delta.parents())),
             orphans: statement(delta.orphans()),
+            any_not_finite: delta.any_not_finite().map(statement),
         };
         Work {
             single: match deltas {
                 [delta] if delta.0.only_adds() && !delta.1.has_new_parents => {
                     Single::of(*delta, rows)
                 }
+                _ => None,
+            },
+            lock_one: match deltas {
+                [delta] if !delta.1.has_new_parents => delta.lock_one().map(|sql| {
+                    let (key, types) = child_key(delta.0, rows);
+                    (key, Statement::new(sql, &types))
+                }),
                 _ => None,
             },
             lock: statement(changes::lock(deltas)),
@@ -239,13 +357,7 @@ impl Renewal {
     /// The transaction has written the parents, so they are locked.
     fn run(&self, client: &mut SpiClient, group: &Group, rows: i64) {
         if group.child_first {
-            orphans::lock(
-                client,
-                Writer::Parents,
-                group.parent_oid,
-                &self.hashes,
-                rows,
-            );
+            orphans::lock(client, group.parent_oid, &self.hashes, rows);
         }
         for correct in [&self.correct].into_iter().chain(&self.correct_without_key) {
             correct.execute_sized(client, rows);
@@ -257,13 +369,7 @@ impl Renewal {
 impl Single {
     fn of(delta: Delta, rows: &RowSet) -> Option<Single> {
         let (group, add) = (delta.0, delta.add_one()?);
-        // A partition may have its columns in another order than the partitioned table.
-        let key = group
-            .keys
-            .iter()
-            .map(|key| catalog::column(&rows.table, &key.child_column.name));
-        let key = Vec::from_iter(key);
-        let types = Vec::from_iter(key.iter().map(|column| column.type_oid));
+        let (key, types) = child_key(group, rows);
         let (all, is_it) = (
             group.all_parents(),
             group.refers(|i, _| format!("${}", i + 1)),

@@ -13,7 +13,7 @@ use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_safely, with_settings};
 use crate::pg::rows::row_set::Changes;
 use crate::pg::statement::Statement;
-use crate::pg::transaction::held_rows::Purpose;
+use crate::pg::transaction::held_rows::{self, Key, Purpose};
 use crate::pg::transaction::{latest_snapshot, open_statements};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -172,7 +172,7 @@ thread_local! {
 /// A yes that a trigger withdraws at once must make no match, so nested statements are applied together.
 static WHOLE_STATEMENTS: Purpose = Purpose {
     engine: "mutual choice",
-    apply: apply_held,
+    drain: || WHOLE_STATEMENTS.waiting().into_iter().for_each(apply_held),
 };
 
 impl Maintenance {
@@ -259,13 +259,20 @@ impl Maintenance {
     }
 }
 
-fn apply_held(tables: &[(pg_sys::Oid, Changes)]) {
-    for (table, changes) in tables {
+/// Applies the held rows of a table of choices, and those that this writes.
+fn apply_held(key: Key) {
+    let table = key.table;
+    for round in (0..).take_while(|_| WHOLE_STATEMENTS.holds(table)) {
+        held_rows::require_progress(round, table);
+        let changes = WHOLE_STATEMENTS.take(key);
         let new = || {
-            let choice = store::read(*table).unwrap_or_default();
-            Maintenance::of(&choice, &catalog::open(*table))
+            let choice = store::read(table).unwrap_or_default();
+            Maintenance::of(&choice, &catalog::open(table))
         };
-        BY_TABLE.with(|cache| cache.get(*table, new)).apply(changes);
+        let apply = || BY_TABLE.with(|cache| cache.get(table, new)).apply(&changes);
+        if lookup::is_table(table) {
+            open_statements::during(WHOLE_STATEMENTS.engine, &[table], apply);
+        }
     }
 }
 
@@ -294,7 +301,21 @@ pub fn maintain(trigger: &PgTrigger) {
             latest_snapshot::run(&maintenance.truncate)
         });
     }
-    WHOLE_STATEMENTS.after_statement(choices.oid(), &changes, &maintenance.reads, || {
-        maintenance.apply(&changes);
-    });
+    let table = choices.oid();
+    let (key, is_last) = (
+        Key {
+            table,
+            target: table,
+        },
+        !open_statements::is_open(engine, table),
+    );
+    if !is_last || WHOLE_STATEMENTS.holds(table) {
+        WHOLE_STATEMENTS.hold(key, &changes, &maintenance.reads);
+    } else {
+        open_statements::during(engine, &[table], || maintenance.apply(&changes));
+    }
+    if is_last {
+        apply_held(key);
+    }
+    WHOLE_STATEMENTS.wait_for_commit();
 }

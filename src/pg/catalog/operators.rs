@@ -77,3 +77,12 @@ pub fn hash(value: &DatumWithOid, collation: pg_sys::Oid) -> u32 {
         pg_sys::FunctionCall1Coll(function, collation, datum.sans_lifetime()).value() as u32
     }
 }
+
+/// Checks whether a type has a 64-bit hash function.
+pub fn is_hashable(type_oid: pg_sys::Oid) -> bool {
+    let flags = pg_sys::TYPECACHE_HASH_EXTENDED_PROC as i32;
+    // SAFETY: the type cache's entries live as long as the backend.
+    unsafe {
+        (*pg_sys::lookup_type_cache(type_oid, flags)).hash_extended_proc != pg_sys::InvalidOid
+    }
+}

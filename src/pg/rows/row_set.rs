@@ -1,7 +1,7 @@
 //! Sets of rows that SQL reads by a name: transition tables, and rows that were copied out of them as bytes.
 
 use crate::pg::catalog::{self, Column};
-use crate::pg::rows::row::Stored;
+use crate::pg::rows::row::{Stored, is_same};
 use pgrx::datum::DatumWithOid;
 use pgrx::spi::SpiClient;
 use pgrx::{PgRelation, PgTrigger, pg_sys};
@@ -45,6 +45,38 @@ impl Changes {
     /// Returns the number of old and new rows.
     pub fn count(&self) -> i64 {
         self.old.iter().chain(&self.new).map(RowSet::count).sum()
+    }
+
+    /// Checks whether these are the rows of an UPDATE that left some columns as they were.
+    pub fn keeps(&self, columns: &[Stored]) -> bool {
+        let (Some(old), Some(new)) = (&self.old, &self.new) else {
+            return false;
+        };
+        // SAFETY: both stores hold equally many rows of the table with these columns, and each row stays in its slot until
+        // the next is read.
+        let compare = |before, after| unsafe {
+            let next =
+                |set: &RowSet, slot| pg_sys::tuplestore_gettupleslot(set.store, true, false, slot);
+            let is_kept = |column: &Stored| {
+                let [a, b] = [before, after].map(|slot| attribute(slot, column.number));
+                // Fetching values from a TOAST table for each row would use up memory.
+                let is_packed = |value: pg_sys::Datum| {
+                    let value = value.cast_mut_ptr();
+                    pgrx::varatt_is_1b_e(value) || pgrx::varatt_is_4b_c(value)
+                };
+                !(column.length == -1 && a.into_iter().chain(b).any(is_packed))
+                    && is_same(*column, a, b)
+            };
+            while next(old, before) && next(new, after) {
+                pgrx::check_for_interrupts!();
+                if !columns.iter().all(is_kept) {
+                    return false;
+                }
+            }
+            true
+        };
+        old.count() == new.count()
+            && old.with_slot(|before| new.with_slot(|after| compare(before, after)))
     }
 }
 

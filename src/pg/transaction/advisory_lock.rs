@@ -5,8 +5,7 @@ use pgrx::pg_sys;
 
 #[derive(Clone, Copy)]
 pub enum Of {
-    /// Children without a parent in this table: RowExclusive for sessions that write such children, Share for sessions
-    /// that insert parents. Each mode excludes the other and not itself. The number stands for some of the keys.
+    /// Some keys of this table that have no row, until the extension has the table for [`super::key_lock`].
     Orphans(pg_sys::Oid, u32),
     /// The queue of the sessions that wait for one row of this table.
     Row(pg_sys::Oid, u32),

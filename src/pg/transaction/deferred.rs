@@ -134,7 +134,7 @@ fn is_requested() -> bool {
     has_request(|_| true)
 }
 
-fn table() -> Option<Oid> {
+pub(super) fn table() -> Option<Oid> {
     catalog::find_named(SCHEMA, NAME)
 }
 

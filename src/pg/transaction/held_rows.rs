@@ -8,32 +8,39 @@ use crate::error;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::rows::row_set::{Changes, Copier, RowSet};
 use crate::pg::rows::spool::{self, Extent, Spool};
+use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::rollback::{self, Forget};
-use crate::pg::transaction::{self, open_statements};
 use pgrx::PgTrigger;
 use pgrx::pg_sys::{Oid, SubTransactionId};
 use std::cell::RefCell;
 
 /// One use that an engine has for held rows.
 pub struct Purpose {
-    /// The engine's name in [`open_statements`].
+    /// The engine's name in [`super::open_statements`].
     pub engine: &'static str,
-    /// Applies the rows of some tables.
-    pub apply: fn(&[(Oid, Changes)]),
+    /// Applies all held rows, at the commit.
+    pub drain: fn(),
+}
+
+/// The table whose rows are held, and the table to which they will be applied.
+#[derive(Clone, Copy, PartialEq)]
+pub struct Key {
+    pub table: Oid,
+    pub target: Oid,
 }
 
 #[derive(Clone, Copy, PartialEq)]
 enum Part {
     Old,
     New,
-    /// Rows of another table.
-    Other(Oid),
+    /// Rows of the target.
+    Target,
 }
 
 struct Queue {
     purpose: &'static Purpose,
-    table: Oid,
+    key: Key,
     part: Part,
     chunks: Vec<Chunk>,
     /// The number of applied chunks after each subtransaction that applied chunks of an outer one.
@@ -85,107 +92,84 @@ fn forget(first: SubTransactionId) {
     });
 }
 
-impl Purpose {
-    /// Runs `apply` for the rows of a statement that has ended, or holds them if others are open or held. After the last
-    /// statement, it applies all held rows. `columns` are those that the engine reads.
-    pub fn after_statement(
-        &'static self,
-        table: Oid,
-        changes: &Changes,
-        columns: &[String],
-        apply: impl FnOnce(),
-    ) {
-        let is_last = !open_statements::is_open(self.engine, table);
-        if !is_last || self.holds(table) {
-            self.hold(table, changes, columns);
-        } else if changes.count() > 0 {
-            open_statements::during(self.engine, &[table], apply);
-        }
-        if is_last {
-            self.drain(&[table]);
-        } else if !open_statements::is_only_applying(self.engine, table) {
-            // A statement stays open if its AFTER trigger is dropped or disabled meanwhile.
-            self.wait_for_commit(table);
-        }
+/// Raises 54001 if applying rows has caused further rows too often.
+pub fn require_progress(round: usize, table: Oid) {
+    pgrx::check_for_interrupts!();
+    if round == MOST_ROUNDS {
+        let name = lookup::Name::of(table).unwrap_or_default();
+        error::raise(error::endless_changes(&name.to_string()));
     }
+}
 
-    /// Holds some columns of the rows that a statement wrote to `table` or to one of its partitions.
-    pub fn hold(&'static self, table: Oid, changes: &Changes, columns: &[String]) {
+impl Purpose {
+    /// Holds some columns of the rows that a statement wrote to the table or to one of its partitions.
+    pub fn hold(&'static self, key: Key, changes: &Changes, columns: &[String]) {
         for (part, rows) in [(Part::Old, &changes.old), (Part::New, &changes.new)] {
             let Some(rows) = rows else { continue };
-            let copier = Copier::new(&rows.table, table, columns);
-            self.with_queue(table, part, |queue, spool| {
+            let copier = Copier::new(&rows.table, key.table, columns);
+            self.with_queue(key, part, |queue, spool| {
                 rows.copy(&copier, |row| queue.push(row, &copier, spool));
             });
         }
     }
 
-    /// Holds the new row of an AFTER ROW trigger on `other`, or on one of its partitions, with the rows of `table`.
-    pub fn hold_other(
-        &'static self,
-        table: Oid,
-        other: Oid,
-        trigger: &PgTrigger,
-        columns: &[String],
-    ) {
-        let copier = Copier::new(&catalog::trigger_identity(trigger).relation, other, columns);
+    /// Holds the new row of an AFTER ROW trigger on the target, or on one of its partitions.
+    pub fn hold_target(&'static self, key: Key, trigger: &PgTrigger, columns: &[String]) {
+        let copier = Copier::new(
+            &catalog::trigger_identity(trigger).relation,
+            key.target,
+            columns,
+        );
         let row = copier.copy_new_row(trigger);
-        self.with_queue(table, Part::Other(other), |queue, spool| {
-            queue.push(&row, &copier, spool);
+        self.with_queue(key, Part::Target, |queue, spool| {
+            queue.push(&row, &copier, spool)
         });
     }
 
-    /// Has the held rows applied at the commit. Where nothing can wait for the commit, it applies them as soon as no statement
-    /// on the table is open.
-    pub fn wait_for_commit(&self, table: Oid) {
-        if !self.holds(table) {
-            return;
-        }
-        if deferred::is_possible() {
+    /// Has the held rows applied at the commit, unless the engine applies them before. Where [`deferred::is_possible`] is
+    /// false, the engine must apply them itself.
+    pub fn wait_for_commit(&self) {
+        if self.has(|_| true) && deferred::is_possible() {
             deferred::at_commit(Stage::HeldRows, drain_all);
-        } else if !open_statements::is_open(self.engine, table) {
-            self.drain(&[table]);
         }
     }
 
     pub fn holds(&self, table: Oid) -> bool {
-        HELD.with_borrow(|held| held.queues.iter().any(|queue| queue.waits_for(self, table)))
+        self.has(|queue| queue.key.table == table)
     }
 
     /// Checks whether held statements have deleted or updated rows.
     pub fn holds_old_rows(&self, table: Oid) -> bool {
-        let is_old = |queue: &Queue| queue.part == Part::Old && queue.waits_for(self, table);
-        HELD.with_borrow(|held| held.queues.iter().any(is_old))
+        self.has(|queue| queue.key.table == table && queue.part == Part::Old)
     }
 
-    /// Applies the held rows of these tables, and those that this writes.
-    pub fn drain(&self, tables: &[Oid]) {
-        for round in 0.. {
-            let mut tables = Vec::from_iter(tables.iter().copied().filter(|one| self.holds(*one)));
-            let Some(first) = tables.first() else { return };
-            if round == MOST_ROUNDS {
-                let name = lookup::Name::of(*first).unwrap_or_default();
-                error::raise(error::endless_changes(&name.to_string()));
-            }
-            let mut taken = Vec::from_iter(tables.iter().map(|table| (*table, self.take(*table))));
-            taken.retain(|(table, _)| lookup::is_table(*table));
-            tables.retain(|table| lookup::is_table(*table));
-            open_statements::during(self.engine, &tables, || (self.apply)(&taken));
-        }
+    fn has(&self, is_it: impl Fn(&Queue) -> bool) -> bool {
+        HELD.with_borrow(|held| {
+            held.queues
+                .iter()
+                .any(|queue| queue.waits_for(self) && is_it(queue))
+        })
     }
 
-    fn take(&self, table: Oid) -> Changes {
+    /// Returns the keys that have rows, possibly more than once.
+    pub fn waiting(&self) -> Vec<Key> {
+        HELD.with_borrow(|held| {
+            let own = held.queues.iter().filter(|queue| queue.waits_for(self));
+            own.map(|queue| queue.key).collect()
+        })
+    }
+
+    /// Returns the held rows, and counts them as applied.
+    pub fn take(&self, key: Key) -> Changes {
         let mut changes = Changes::default();
         HELD.with_borrow_mut(|Held { queues, spool }| {
-            for queue in queues
-                .iter_mut()
-                .filter(|queue| queue.waits_for(self, table))
-            {
+            let is_own = |queue: &&mut Queue| queue.key == key && queue.waits_for(self);
+            for queue in queues.iter_mut().filter(is_own) {
                 let rows = queue.take(spool.as_ref());
                 match queue.part {
                     Part::Old => changes.old = rows,
                     Part::New => changes.new = rows,
-                    Part::Other(_) => changes.others.extend(rows),
+                    Part::Target => changes.others.extend(rows),
                 }
             }
         });
@@ -194,7 +178,7 @@ impl Purpose {
 
     fn with_queue(
         &'static self,
-        table: Oid,
+        key: Key,
         part: Part,
         work: impl FnOnce(&mut Queue, &mut Option<Spool>),
     ) {
@@ -202,9 +186,10 @@ impl Purpose {
             if queues.is_empty() {
                 transaction::before_commit(close);
             }
-            let is_it = |one: &Queue| one.is_for(self, table) && one.part == part;
+            let is_it =
+                |one: &Queue| one.key == key && one.part == part && std::ptr::eq(one.purpose, self);
             let place = queues.iter().position(is_it).unwrap_or_else(|| {
-                queues.push(Queue::new(self, table, part));
+                queues.push(Queue::new(self, key, part));
                 queues.len() - 1
             });
             work(&mut queues[place], spool);
@@ -215,20 +200,13 @@ impl Purpose {
 /// Applies all rows at the commit.
 fn drain_all() {
     let next = |held: &Held| {
-        let waiting = || held.queues.iter().filter(|queue| queue.is_waiting());
-        let purpose = waiting()
+        let waiting = held.queues.iter().filter(|queue| queue.is_waiting());
+        waiting
             .map(|queue| queue.purpose)
-            .min_by_key(|one| one.engine)?;
-        let own = waiting().filter(|queue| std::ptr::eq(queue.purpose, purpose));
-        let mut tables = Vec::from_iter(own.map(|queue| queue.table));
-        tables.sort_unstable_by_key(|table| table.to_u32());
-        tables.dedup();
-        Some((purpose, tables))
+            .min_by_key(|one| one.engine)
     };
-    while let Some((purpose, tables)) = HELD.with_borrow(next).filter(|_| !transaction::is_ending())
-    {
-        pgrx::check_for_interrupts!();
-        purpose.drain(&tables);
+    while let Some(purpose) = HELD.with_borrow(next).filter(|_| !transaction::is_ending()) {
+        (purpose.drain)();
     }
 }
 
@@ -236,7 +214,7 @@ fn drain_all() {
 fn close() {
     let held = HELD.take();
     if let Some(queue) = held.queues.iter().find(|queue| queue.is_waiting()) {
-        let name = lookup::Name::of(queue.table).unwrap_or_default();
+        let name = lookup::Name::of(queue.key.table).unwrap_or_default();
         error::raise(error::written_too_late(&name.to_string()));
     }
     if let Some(spool) = held.spool {
@@ -245,19 +223,15 @@ fn close() {
 }
 
 impl Queue {
-    fn new(purpose: &'static Purpose, table: Oid, part: Part) -> Queue {
+    fn new(purpose: &'static Purpose, key: Key, part: Part) -> Queue {
         Queue {
             purpose,
-            table,
+            key,
             part,
             chunks: Vec::new(),
             applied: Vec::new(),
             bytes_in_memory: 0,
         }
-    }
-
-    fn is_for(&self, purpose: &Purpose, table: Oid) -> bool {
-        self.table == table && std::ptr::eq(self.purpose, purpose)
     }
 
     fn applied(&self) -> usize {
@@ -268,8 +242,8 @@ impl Queue {
         self.chunks.len() > self.applied()
     }
 
-    fn waits_for(&self, purpose: &Purpose, table: Oid) -> bool {
-        self.is_for(purpose, table) && self.is_waiting()
+    fn waits_for(&self, purpose: &Purpose) -> bool {
+        std::ptr::eq(self.purpose, purpose) && self.is_waiting()
     }
 
     fn push(&mut self, row: &[u8], copier: &Copier, spool: &mut Option<Spool>) {
@@ -310,8 +284,8 @@ impl Queue {
     /// Returns the waiting rows, unless their table was dropped, and counts them as applied.
     fn take(&mut self, spool: Option<&Spool>) -> Option<RowSet> {
         let table = match self.part {
-            Part::Other(other) => other,
-            _ => self.table,
+            Part::Target => self.key.target,
+            _ => self.key.table,
         };
         let (current, applied) = (rollback::subtransaction(), self.applied());
         let rows = lookup::is_table(table).then(|| {

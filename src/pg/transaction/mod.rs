@@ -8,6 +8,7 @@ pub mod batch;
 pub mod deadline;
 pub mod deferred;
 pub mod held_rows;
+pub mod key_lock;
 pub mod latest_snapshot;
 pub mod maintenance_lock;
 pub mod open_statements;

@@ -5,7 +5,7 @@
 
 use crate::pg::transaction::rollback::{self, Forget};
 use pgrx::PgTrigger;
-use pgrx::pg_sys::{self, Oid, SubTransactionId};
+use pgrx::pg_sys::{self, CommandId, Oid, SubTransactionId};
 use std::cell::RefCell;
 
 struct Open {
@@ -15,6 +15,8 @@ struct Open {
     /// The trigger's own table and operation. It is `None` while the engine itself is at work.
     statement: Option<(Oid, u32)>,
     by: SubTransactionId,
+    /// The command of its query.
+    command: CommandId,
 }
 
 thread_local! {
@@ -35,8 +37,20 @@ fn push(engine: &'static str, table: Oid, statement: Option<(Oid, u32)>) {
         table,
         statement,
         by: rollback::subtransaction(),
+        command: statement.map_or(0, |_| command()),
     };
     OPEN.with_borrow_mut(|all| all.push(open));
+}
+
+/// Returns the command of the query whose trigger is running. The queries that it starts have later ones.
+fn command() -> CommandId {
+    // SAFETY: the active snapshot is read only if there is one.
+    unsafe {
+        match pg_sys::ActiveSnapshotSet() {
+            true => (*pg_sys::GetActiveSnapshot()).curcid,
+            false => pg_sys::GetCurrentCommandId(false),
+        }
+    }
 }
 
 fn remove(engine: &str, table: Oid, statement: Option<(Oid, u32)>) {
@@ -103,6 +117,13 @@ pub fn during(engine: &'static str, tables: &[Oid], work: impl FnOnce()) {
 
 pub fn is_open(engine: &str, table: Oid) -> bool {
     any(engine, table, |_| true)
+}
+
+/// Checks whether the query of the running trigger has another open statement on any table, as in a cascade or a WITH.
+pub fn query_goes_on(engine: &str) -> bool {
+    let is_own =
+        |one: &Open| one.statement.is_some() && one.engine == engine && one.command >= command();
+    OPEN.with_borrow(|all| all.iter().any(is_own))
 }
 
 /// Checks whether only the engine's own work is open, as while a parent's trigger runs.

@@ -1,6 +1,7 @@
 //! Claims about the counter that one connection cannot show.
 
 mod life;
+mod lock_order;
 mod races;
 
 use crate::claims::support::client::number;

@@ -1,0 +1,104 @@
+//! Locks keys that have no row, until the transaction ends. Any number of keys can be locked, because they take no room in
+//! PostgreSQL's lock table.
+//!
+//! A transaction inserts the key into `community_core.deferred_work` and deletes it at once. The table's unique index makes
+//! the next inserter of that key wait until the first has ended.
+
+use crate::pg::catalog;
+use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::transaction::deferred;
+use crate::pg::transaction::rollback::{self, Forget};
+use pgrx::pg_sys::{self, Datum, Oid, SubTransactionId};
+use rustc_hash::FxHashMap;
+use std::cell::RefCell;
+
+/// The number of remembered keys, and of the advisory locks that stand for a table's keys before ALTER EXTENSION … UPDATE.
+const MOST_KEYS: usize = 1024;
+
+thread_local! {
+    /// Some keys that the transaction has locked. Each further insertion of a key would visit all earlier ones.
+    static LOCKED: RefCell<FxHashMap<(Oid, i64), SubTransactionId>> = {
+        rollback::tell(&Forget(forget));
+        RefCell::default()
+    };
+}
+
+fn forget(first: SubTransactionId) {
+    // At the process's exit, thread-local values may be gone.
+    let _ = LOCKED.try_with(|all| all.borrow_mut().retain(|_, by| *by < first));
+}
+
+/// Locks keys of a table exclusively, in ascending order.
+pub fn take(table: Oid, mut keys: Vec<i64>) {
+    LOCKED.with_borrow(|locked| keys.retain(|key| !locked.contains_key(&(table, *key))));
+    if keys.is_empty() {
+        return;
+    }
+    let store = deferred::table().zip(catalog::find_named(
+        c"community_core",
+        c"deferred_work_pkey",
+    ));
+    if store.is_none() {
+        keys.iter_mut()
+            .for_each(|key| *key = key.rem_euclid(MOST_KEYS as i64));
+    }
+    keys.sort_unstable();
+    keys.dedup();
+    let Some((store, index)) = store else {
+        let lock = |key| advisory_lock::take(Of::Orphans(table, key as u32), pg_sys::ExclusiveLock);
+        return keys.into_iter().for_each(lock);
+    };
+    insert_and_delete(store, index, table, &keys);
+    let by = rollback::subtransaction();
+    LOCKED.with_borrow_mut(|locked| {
+        if locked.len() >= MOST_KEYS {
+            locked.clear();
+        }
+        locked.extend(keys.iter().take(MOST_KEYS).map(|key| ((table, *key), by)));
+    });
+}
+
+fn insert_and_delete(store: Oid, index: Oid, table: Oid, keys: &[i64]) {
+    let mode = pg_sys::RowExclusiveLock as pg_sys::LOCKMODE;
+    // SAFETY: both relations are open and locked. The index has the table's first two columns, an oid and a bigint, and the
+    // arrays have an entry for each column of the table. _bt_doinsert waits for the transaction that has inserted an equal
+    // key, and then finds that row dead. The new command makes the rows visible to heap_delete. After an ERROR the abort
+    // closes the relations.
+    unsafe {
+        let (store, index) = (
+            pg_sys::table_open(store, mode),
+            pg_sys::index_open(index, mode),
+        );
+        let description = pg_sys::BuildIndexInfo(index);
+        let count = ((*(*store).rd_att).natts as usize).max(2);
+        let (mut values, mut nulls) = (vec![Datum::null(); count], vec![true; count]);
+        (values[0], nulls[0], nulls[1]) = (table.into(), false, false);
+        let mut places = Vec::with_capacity(keys.len());
+        for key in keys {
+            pgrx::check_for_interrupts!();
+            values[1] = (*key).into();
+            let (values, nulls) = (values.as_mut_ptr(), nulls.as_mut_ptr());
+            let row = pg_sys::heap_form_tuple((*store).rd_att, values, nulls);
+            pg_sys::simple_heap_insert(store, row);
+            let (mut place, check) = ((*row).t_self, pg_sys::IndexUniqueCheck::UNIQUE_CHECK_YES);
+            pg_sys::heap_freetuple(row);
+            pg_sys::index_insert(
+                index,
+                values,
+                nulls,
+                &mut place,
+                store,
+                check,
+                false,
+                description,
+            );
+            places.push(place);
+        }
+        pg_sys::CommandCounterIncrement();
+        for place in &mut places {
+            pg_sys::simple_heap_delete(store, place);
+        }
+        pg_sys::index_close(index, pg_sys::NoLock as pg_sys::LOCKMODE);
+        pg_sys::table_close(store, pg_sys::NoLock as pg_sys::LOCKMODE);
+    }
+}
