@@ -4,9 +4,9 @@ COMMENT ON FUNCTION declare_people(regclass) IS
 $$Makes a table a table of people, so that its foreign keys supply the map of personal data.
 
 Each column that refers to the table is on the map, also one that a later migration adds. The export leaves out columns
-that look like secrets, and rows in which the person is one of several parties. A notice names each of them, and
+that look like secrets, and rows in which the person only acted or is one of several parties. A notice names each, and
 `declare_personal_data` decides otherwise. Deleting a person erases their rows' values in erasable recordings, when the
-transaction commits.
+transaction commits. `status()` names the columns and tables about which the map is unsure.
 
 Arguments:
 - table: A table of the caller, with a primary key of one column of type uuid, integer or text.

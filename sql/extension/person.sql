@@ -98,18 +98,22 @@ $$;
 COMMENT ON FUNCTION declare_personal_data(regclass, text, text, text, boolean, text[], text, text[], boolean, text) IS
 $$Puts a column on the map of personal data, or changes its entry.
 
+An entry replaces the column's whole default. The call warns of exported columns that look like secrets, and accepts them.
+
 Arguments:
 - target: A table of the caller.
 - column_name: The column that refers to a person.
 - erasure: A sentence on what an erasure does. The default follows from the column's foreign key.
-- holds: `person` (an id), `address` (an e-mail address), `parent` (a foreign key to a person's row) or `copy` (a text
-  or document that may name people, and is never exported).
+- holds: `person` (an id), `address` (an e-mail address), `parent` (a foreign key to a person's row), `copy` (a text
+  or document that may name people, and is never exported) or `nobody`. `nobody` exports and erases nothing, and on the
+  primary key it says so of the whole table. Index `lower(column)` for an address.
 - exported: Includes the rows in the export.
 - exclude: Columns that the export leaves out.
 - condition: An SQL condition that exported rows must meet.
 - covers: Further columns that `erasure` describes.
-- stays: Marks columns that can still name the person after the erasure.
+- stays: Marks columns that can still name the person after the erasure. `erasure` then gives the reason.
 - dated_by: For an address, the column with the time of the row. With it, former addresses find the rows of their time.
+  Without it, or where it is NULL, only the present address counts.
 
 Errors:
 - 22004: A required argument is NULL.

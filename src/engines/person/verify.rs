@@ -8,6 +8,7 @@ use crate::attachment::recorded::Recorded;
 use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
+use crate::pg::keeper::as_owner;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::HashMap;
@@ -73,12 +74,18 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
             errors::not_verified(&table.name.to_string()).report(PgLogLevel::WARNING);
             continue;
         }
-        if is_filtered {
+        // The owner's code must not run with the rights of a superuser, and forced row security then hides no row.
+        let is_own = catalog::has_privileges_of(catalog::current_user(), table.owner);
+        if is_filtered && !is_own {
             errors::partly_verified(&table.name.to_string()).report(PgLogLevel::WARNING);
         }
-        findings.extend(match is_log {
+        let mut read = || match is_log {
             true => search.in_log(&table),
             false => search.in_table(&table),
+        };
+        findings.extend(match is_own {
+            true => as_owner(table.owner, read),
+            false => read(),
         });
     }
     findings.sort();

@@ -2,7 +2,8 @@
 
 use super::policy::{self, Policy, safely};
 use crate::attachment::recorded::Recorded;
-use crate::pg::catalog::{self, operators, quote_ident, quote_literal};
+use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
+use crate::pg::keeper::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::datum::datetime_support::now;
 
@@ -26,9 +27,10 @@ pub fn all() -> Vec<Expired> {
         .filter(|policy| erasable.contains(&policy.table));
     // An old entry can have a value that the column's present type refuses.
     safely(|| {
-        Vec::from_iter(
-            policies.filter_map(|policy| attempt_unless_locked(|| search(&policy)).ok()?),
-        )
+        Vec::from_iter(policies.filter_map(|policy| {
+            attempt_unless_locked(|| as_owner(lookup::owner(policy.table)?, || search(&policy)))
+                .ok()?
+        }))
     })
 }
 
