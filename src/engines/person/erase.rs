@@ -131,12 +131,11 @@ fn erase(source: &Source, mut deleted: Vec<Deleted>) {
     deleted.retain(|one| !present.contains(&one.id));
     let mut job = Job::new(source.1, Reason::Deletion);
     let mut persons = Vec::from_iter(deleted.into_iter().map(|one| (one.id, one.values)));
-    let found = job.run(persons.iter().flat_map(|(_, values)| values.clone()));
+    let known = Found::from_iter(persons.iter().flat_map(|(_, values)| values.clone()));
+    let mut added = job::added(job.run(known.clone()), &known);
     // People who share a search cannot be told apart in what it adds.
-    match &mut persons[..] {
-        [(_, values)] => *values = found,
-        [(_, values), ..] => values.extend(job::outliving(found)),
-        [] => (),
+    if let [(_, values)] = &mut persons[..] {
+        values.append(&mut added);
     }
-    notes::write(source.0.0, persons, false);
+    notes::write(source.0.0, persons, added, false);
 }

@@ -77,9 +77,15 @@ pub fn links(people: Option<Oid>, recorded: &[Oid]) -> Vec<Link> {
     links
 }
 
-/// Returns the part of a search's result that names rows by their own keys.
-pub fn outliving(mut found: Found) -> Found {
-    found.retain(|(place, _)| place.1 == OUTLIVING);
+/// Returns the values that a search has added to the known ones.
+pub fn added(mut found: Found, known: &Found) -> Found {
+    let known = known
+        .iter()
+        .flat_map(|(place, values)| values.iter().map(move |value| (place, value)));
+    let known = HashSet::<_>::from_iter(known);
+    for (place, values) in &mut found {
+        values.retain(|value| !known.contains(&(&*place, value)));
+    }
     found
 }
 

@@ -14,6 +14,8 @@ pub struct Note {
     pub id: String,
     pub row_stays: bool,
     pub parents: Found,
+    /// Keys that belong to one of several people who were deleted together.
+    pub shared: Found,
     /// The time from which the next search reads entries.
     pub since: TimestampWithTimeZone,
 }
@@ -22,12 +24,12 @@ pub struct Note {
 type Stored = Vec<(String, String, Vec<Value>)>;
 
 const READ: &str = "
-SELECT people::oid, id, row_stays, parents::text, coalesce(searched_at, erased_at) - interval '1 day'
+SELECT people::oid, id, row_stays, parents::text, coalesce(searched_at, erased_at) - interval '1 day', shared::text
 FROM community_state.erasure WHERE $1::oid IS NULL OR (people::oid, id) = ($1, $2) ORDER BY 1, 5";
 
 const WRITE: &str = "
-INSERT INTO community_state.erasure AS e (people, id, row_stays, parents) VALUES ($1::regclass, $2, $3, $4::jsonb)
-ON CONFLICT (people, id) DO UPDATE SET row_stays = $3, erased_at = now(), searched_at = NULL,
+INSERT INTO community_state.erasure AS e (people, id, row_stays, parents, shared) VALUES ($1::regclass, $2, $3, $4::jsonb, $5::jsonb)
+ON CONFLICT (people, id) DO UPDATE SET row_stays = $3, erased_at = now(), searched_at = NULL, shared = e.shared || $5::jsonb,
     parents = (SELECT coalesce(jsonb_agg(DISTINCT part), '[]') FROM jsonb_array_elements(e.parents || $4::jsonb) part)";
 
 const IS_DUE: &str = "
@@ -47,24 +49,41 @@ pub fn is_due() -> bool {
     exists() && !as_modules_owner(|| catalog::values::<bool>(IS_DUE, &[])).is_empty()
 }
 
-/// Notes people of one table, each with the keys of their parent rows.
-pub fn write(people: Oid, persons: Vec<(String, Found)>, row_stays: bool) {
+/// Notes people of one table, each with the keys of their parent rows. The first note also gets the `shared` keys.
+pub fn write(people: Oid, persons: Vec<(String, Found)>, mut shared: Found, row_stays: bool) {
     if !exists() {
         return;
     }
     as_modules_owner(|| {
-        for (id, mut parents) in persons {
-            parents.retain(|(_, values)| !values.is_empty());
-            let named = |((table, column), values)| {
-                Some((Table::of(table)?.name.to_string(), column, values))
-            };
-            let stored = argument::write(&Stored::from_iter(parents.into_iter().filter_map(named)));
+        for (id, parents) in persons {
+            let [parents, shared] = [parents, std::mem::take(&mut shared)].map(to_text);
             written::<bool>(
                 WRITE,
-                &[people.into(), id.into(), row_stays.into(), stored.into()],
+                &[
+                    people.into(),
+                    id.into(),
+                    row_stays.into(),
+                    parents.into(),
+                    shared.into(),
+                ],
             );
         }
     });
+}
+
+fn to_text(mut found: Found) -> String {
+    found.retain(|(_, values)| !values.is_empty());
+    let named =
+        |((table, column), values)| Some((Table::of(table)?.name.to_string(), column, values));
+    argument::write(&Stored::from_iter(found.into_iter().filter_map(named)))
+}
+
+fn from_text(text: &str) -> Found {
+    let stored: Stored = serde_json::from_str(text).unwrap_or_default();
+    let found = |(table, column, values): (String, _, _)| {
+        Some(((Table::parse(&table)?.oid, column), values))
+    };
+    stored.into_iter().filter_map(found).collect()
 }
 
 /// Returns the note of one person, or all notes by table, the earliest first.
@@ -75,16 +94,12 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<Note> {
     let (people, id) = person.unzip();
     as_modules_owner(|| {
         catalog::rows(READ, &[people.into(), id.into()], |row| {
-            let stored: Stored =
-                serde_json::from_str(&row.required::<String>(4)?).unwrap_or_default();
-            let parents = stored.into_iter().filter_map(|(table, column, values)| {
-                Some(((Table::parse(&table)?.oid, column), values))
-            });
             Ok(Note {
                 people: row.required(1)?,
                 id: row.required(2)?,
                 row_stays: row.required(3)?,
-                parents: parents.collect(),
+                parents: from_text(&row.required::<String>(4)?),
+                shared: from_text(&row.required::<String>(6)?),
                 since: row.required(5)?,
             })
         })

@@ -25,7 +25,7 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
             .flat_map(|note| note.parents),
     );
     let found = job.run(known);
-    notes::write(people, vec![(id, found)], true);
+    notes::write(people, vec![(id, found)], Vec::new(), true);
     let counts = job.counts.into_iter();
     Vec::from_iter(counts.map(|(table, (erased, kept))| (table, erased, kept)))
 }
@@ -66,9 +66,11 @@ fn search_table(noted: &[Note]) {
     };
     let known = job.in_tables(&person);
     job.run(
-        known
-            .into_iter()
-            .chain(noted.iter().flat_map(|note| note.parents.clone())),
+        known.into_iter().chain(
+            noted
+                .iter()
+                .flat_map(|note| [&note.parents[..], &note.shared].concat()),
+        ),
     );
     notes::finish(people, person.ids);
 }

@@ -30,3 +30,12 @@ CALL maintain();
 SELECT test.equal(count(*), 0) FROM audit_log WHERE record_id = '4' AND old_data IS NOT NULL;
 SELECT test.equal(count(*), 0) FROM community_state.erasure;
 SELECT test.equal(count(*), 0) FROM verify_audit();
+
+-- Two people leave together, and their reviews stay without them for a while.
+CREATE TABLE reviews (id int PRIMARY KEY, author_id bigint REFERENCES users ON DELETE SET NULL, body text);
+INSERT INTO reviews VALUES (1, 2, 'bob'), (2, 3, 'cy'), (3, NULL, 'guest');
+SELECT audit_changes('reviews', erasable => true);
+DELETE FROM users;
+DELETE FROM reviews;
+CALL maintain();
+SELECT test.equal(string_agg(old_data ->> 'body', ' '), 'guest') FROM audit_log WHERE table_name = 'reviews';
