@@ -11,6 +11,8 @@ BEGIN
         CREATE CONSTRAINT TRIGGER deferred_work AFTER INSERT ON @extschema@.deferred_work
             DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION @extschema@.run_deferred_work();
         ALTER TABLE @extschema@.deferred_work ENABLE ALWAYS TRIGGER deferred_work;
+        -- Default privileges must not open the table: a stored row would block its key.
+        REVOKE ALL ON @extschema@.deferred_work FROM PUBLIC, anon, authenticated, service_role;
     END IF;
 END
 $$;

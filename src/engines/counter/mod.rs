@@ -1,9 +1,13 @@
 //! The counter engine: a rollup, such as a count, sum or maximum stored in a parent, equals what a recount of its children
 //! would give, after every commit.
 //!
-//! Statement triggers on the child see the rows that statements write. When the last open statement ends, or right before
-//! the commit, they lock the parents in the order of their keys and bring the figures up to date. The triggers' argument
-//! lists the rollups; nothing else records them. [`rollups`] has the functions for all aggregates.
+//! The argument of the child's statement triggers lists the rollups; nothing else records them. [`rollups`] has the
+//! functions for all aggregates. A write has three phases:
+//!
+//! 1. [`maintain`] gets the rows of a statement. It holds them until the query's last statement ends, or until the commit.
+//! 2. [`levels`] visits each table of parents once, lower levels first. The rows that a visit changes are held in turn.
+//! 3. [`target`] locks the parents in the order of their keys, and then updates the figures. Without a foreign key,
+//!    [`orphans`] also locks the keys of missing and of new parents.
 
 mod advice;
 mod attach;

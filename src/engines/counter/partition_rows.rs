@@ -4,7 +4,7 @@ use super::changes::{self, Delta, Sets, row_names};
 use super::group::{Group, each};
 use super::resolve::groups;
 use super::spec::Counters;
-use super::{inspect, maintain, recount};
+use super::{inspect, maintain, recount, target};
 use crate::attachment::table::Table;
 use crate::attachment::{check, store};
 use crate::pg::catalog::{self, lookup, open};
@@ -48,16 +48,20 @@ pub fn of_child(child: &Table, spec: &Counters, moved: &[Oid], is_added: bool) -
         has_new: is_added,
         has_new_parents: false,
     };
-    let run = |sql: String| {
+    let statement = |sql: String| {
         let sql = format!("WITH {name} AS NOT MATERIALIZED ({rows}) {sql}");
-        Spi::connect_mut(|client| upkeep(|| Statement::new(sql, &[]).execute(client, &[])));
+        Statement::new(sql, &[])
+    };
+    let run = |sql: String| {
+        Spi::connect_mut(|client| upkeep(|| statement(sql).execute(client, &[])));
     };
     maintain::flush(child.oid);
     as_owner(child.owner, || {
         let all = groups(spec, &open(child.oid));
         for same in all.chunk_by(|a, b| a.parent_oid == b.parent_oid) {
             let deltas = Vec::from_iter(same.iter().map(|group| Delta(group, sets)));
-            run(changes::lock(&deltas));
+            let lock = statement(changes::lock(&deltas));
+            Spi::connect_mut(|client| target::lock_all(client, &lock, 0, &same[0].parent));
             for delta in deltas {
                 let sql = match delta.0.is_indexed {
                     true => delta.apply(),

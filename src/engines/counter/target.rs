@@ -95,7 +95,7 @@ fn child_key(group: &Group, rows: &RowSet) -> (Vec<Column>, Vec<Oid>) {
 }
 
 /// Runs a statement of [`changes::lock`] until it has locked each parent that it found. Returns their number.
-fn lock_all(client: &mut SpiClient, lock: &Statement, rows: i64, parent: &str) -> i64 {
+pub fn lock_all(client: &mut SpiClient, lock: &Statement, rows: i64, parent: &str) -> i64 {
     for _ in 0..MOST_LOCK_ATTEMPTS {
         let (mut locked, mut found) = (0_i64, 0_i64);
         lock.each_sized(client, rows, &[], |row| {
