@@ -1,13 +1,43 @@
 //! The counter engine: a rollup, such as a count, sum or maximum stored in a parent, equals what a recount of its children
 //! would give, after every commit.
 //!
-//! The argument of the child's statement triggers lists the rollups; nothing else records them. [`rollups`] has the
-//! functions for all aggregates. A write has three phases:
+//! The argument of the child's triggers lists its rollups ([`spec`]); nothing else records them. [`rollups`] has the SQL
+//! functions for all aggregates, and this file those for counts, sums and averages.
 //!
-//! 1. [`maintain`] gets the rows of a statement. It holds them until the query's last statement ends, or until the commit.
-//! 2. [`levels`] visits each table of parents once, lower levels first. The rows that a visit changes are held in turn.
-//! 3. [`target`] locks the parents in the order of their keys, and then updates the figures. Without a foreign key,
-//!    [`orphans`] also locks the keys of missing and of new parents.
+//! # The phases of one write
+//!
+//! Take `INSERT INTO likes`, where posts count their likes and people sum the likes of their posts.
+//!
+//! 1. **Start.** A BEFORE STATEMENT trigger notes that a statement on the child is open. An upsert, a cascade and a
+//!    trigger can open several.
+//! 2. **Plan.** [`plan`] caches the child's rollups in each backend. [`resolve`] sorts them into groups with the same
+//!    parent, key and timing, and chooses each figure's method: add, divide, count distinct values, or look.
+//! 3. **Collect.** The AFTER STATEMENT trigger passes the transition tables to [`maintain`]. It drops an UPDATE that
+//!    changes no column of a rollup. It holds the other rows until the query's last statement ends, or for `at_commit`.
+//! 4. **Order.** [`levels`] visits the tables of parents, lower levels first: posts, then people.
+//! 5. **Apply.** [`target`] locks the changed parents, then runs one UPDATE for each group, as the tables' owner.
+//!    [`changes`] and [`figure`] write that SQL, and [`child_query`] the part that looks at the children.
+//! 6. **Climb.** That UPDATE is a write to posts, which are children too. Its rows are held until the visit to people.
+//!
+//! The parent's row triggers are in [`new_parent`]. One protects the figures from all writes but those of phase 5 and of
+//! foreign keys. The other has a parent recounted that is new or has a new key.
+//!
+//! # States
+//!
+//! - Written rows are **held** until they are applied. A rollback to a savepoint takes back its own. A deferred trigger
+//!   applies the rest at the commit. DDL, TRUNCATE, a verification and a recount apply them early.
+//! - A child is **counted** once a recount has seen rows that are not applied yet. Adding those would count them twice,
+//!   so its writes recount their parents for a while ([`recount`]).
+//! - A rollup is **pending** until [`validate`] has counted its existing rows. Each write recounts its parents meanwhile.
+//!
+//! # Locks
+//!
+//! - A visit locks its parents `FOR NO KEY UPDATE`, in the order of their keys. `FOR UPDATE` would deadlock with the
+//!   child's foreign key. A figure is read from the children only after that lock.
+//! - A single added child first queues on an advisory lock, so that each commit wakes one writer of a busy parent.
+//! - Without a foreign key, a child can come before its parent. So [`orphans`] locks the keys of missing and new parents.
+//! - Under REPEATABLE READ, a look is repeated with the latest snapshot, and a difference raises 40001.
+//! - Creating or dropping a rollup locks both tables against writers ([`attach`]).
 
 mod advice;
 mod attach;
