@@ -235,9 +235,10 @@ NOTES_BY_KIND = {
     "terms": TERMS,
     "cut": {"before": NUMBER, "entries": NUMBER, "chains": object_of(NUMBER), "fills": object_of(object_of(or_null(HEX)))},
     "remark": {"text": TEXT},
+    "entries_sealed": {"entries": NUMBER},
     "gap": {"table": OBJECT, "detail": TEXT},
     "partition_left": {"table": OBJECT, "partition": OBJECT},
-    **dict.fromkeys(["recording_started", "recording_stopped", "table_truncated"], {"table": OBJECT}),
+    **dict.fromkeys(["recording_started", "recording_stopped", "record_switched", "table_truncated"], {"table": OBJECT}),
 }
 
 
@@ -469,8 +470,7 @@ class Verifier:
             if not marks or name not in self.log["reused_names"]:
                 marks += self.checkpoint.marks.get(name, [])
         if self.is_partial:
-            marks = [mark for mark in marks if mark["chain"] == NOTES
-                     or mark["chain"] in self.chains and mark["size"] >= self.chains[mark["chain"]].after]
+            marks = self.about_part(marks)
         if not marks or self.is_partial and all(mark["chain"] == NOTES for mark in marks):
             self.fault(None, None, None, "checkpoint",
                        "the checkpoint has no line about this " + ("part of the log" if self.is_partial else "log"))
@@ -481,7 +481,8 @@ class Verifier:
             self.covered[name] = max(size, self.covered.get(name, 0))
             if self.is_left_out(name, size):
                 self.fault(name, size, None, "checkpoint",
-                           "the export leaves out the checkpoint's %d entries; pass --partial to check only the rest" % size)
+                           "the export leaves out the checkpoint's %d entries; pass --partial to check only the rest"
+                           % (min(size, self.chains[name].after) if name in self.chains else size))
             elif self.checkpoint.found[name, size] != mark["hash"].lower():
                 self.fault(name, size, None, "checkpoint",
                            "the chain does not continue the checkpoint of %d entries%s" % (size, self.quote(mark)))
@@ -492,11 +493,25 @@ class Verifier:
                 if cut["chain"] == name and cut["after"] < size and cut["note"] > known:
                     self.check_cut(cut, min(cut["until"], size), mark, "the checkpoint")
 
+    def about_part(self, marks: list) -> list:
+        """Returns the lines that a part must continue, and reports the chains that it takes up later than they say."""
+        marks = [mark for mark in marks
+                 if mark["chain"] == NOTES or self.log.get("only") in (None, mark["chain"], chain_of(mark["chain"]))]
+        sizes = {}
+        for mark in marks:
+            sizes[mark["chain"]] = max(mark["size"], sizes.get(mark["chain"], 0))
+        for name, chain in self.chains.items():
+            if chain.after > sizes.get(name, chain.after):
+                self.fault(name, sizes[name] + 1, None, "checkpoint",
+                           "the export leaves out the entries from %d to %d, which follow the checkpoint"
+                           % (sizes[name] + 1, chain.after))
+        return [mark for mark in marks if mark["chain"] not in self.chains or mark["size"] >= self.chains[mark["chain"]].after]
+
     def is_left_out(self, name, size):
         """Checks whether a part of a log, checked as a whole, lacks the first entries of a chain on purpose."""
         if self.is_partial or not size:
             return False
-        return size <= self.chains[name].after if name in self.chains else self.log.get("only") not in (None, chain_of(name))
+        return self.chains[name].after > 0 if name in self.chains else self.log.get("only") not in (None, chain_of(name))
 
     def quote(self, mark):
         """Quotes the latest note of seal_audit_note, unless it is older than the line."""
@@ -557,6 +572,12 @@ class Verifier:
             said = "note: %s wrote: %s" % (by, note["text"])
         elif kind == "recording_started":
             said = "start: %s started the recording of %s" % (by, table)
+        elif kind == "entries_sealed":
+            said = "late seals: %s sealed %d entries that were written without seals" % (by, note["entries"])
+        elif kind == "record_switched":
+            said = "record: %s set %s to record %s" % (by, table, "changes" if note.get("changes_only") else "rows")
+        elif kind == "gap" and note.get("cause") == "columns_changed" and "columns" in note:
+            said = "columns: in table %s, %s (by %s)" % (table, note["detail"], by)
         elif kind == "gap":
             said = "gap: in table %s, %s (by %s)" % (table, note["detail"], by)
         elif kind == "partition_left":
@@ -648,9 +669,10 @@ class Verifier:
     def show(self, chain, seal, values):
         erased = {secret["column"] for secret in seal["personal"] or [] if "commitment" in secret}
         print(printable("entry %d of chain %r, written at %s" % (seal["sequence"], chain, moment(seal["written_at"]))))
-        for name in reversed(self.shape.fills):
+        # No seal covers the list of fills, so it decides only the order.
+        for name in dict.fromkeys([*reversed(self.shape.fills), *self.shape.types, *values]):
             if name in values or name in erased:
-                text = plain_text(self.shape.types[name], values[name]) if name in values else "(erased)"
+                text = plain_text(self.shape.types.get(name, ""), values[name]) if name in values else "(erased)"
                 print(printable("    %s: %s" % (name, text)))
 
     def finish(self, chain):

@@ -92,7 +92,7 @@ $$;
 COMMENT ON FUNCTION seal_audit(regclass) IS
 $$Seals the entries that `verify_audit` reports as unsealed, as the latest of their chains.
 
-Check the entries first, because the seal vouches for them.
+Check the entries first, because the seal vouches for them. A note in the log says who sealed how many.
 
 Arguments:
 - log: A log of the caller.

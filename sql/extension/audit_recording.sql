@@ -80,6 +80,9 @@ $$Returns the recorded columns of a row as they were at a given time.
 It warns if a gap in the recording lies between that time and the entry that answers, or if a cut may have removed
 entries that it needs.
 
+The row has the columns of that time. A column that no entry holds comes from the live row, if the caller may read all
+rows of the table and the log. Otherwise a column that was added with a volatile default can be missing.
+
 Arguments:
 - target: A recorded table with a primary key.
 - key: The row's primary key as text, or a JSON array for a key of several columns.
@@ -92,6 +95,7 @@ Errors:
 - 22004: A required argument is NULL.
 - 22023: The table is not recorded, or the key is invalid.
 - 42501: The caller lacks SELECT on the log.
+- 55000: The entries hold only changed columns, and neither a whole entry nor the live row supplies the others.
 
 Example:
 SELECT community_core.audit_row_at('customers', '42', now());
@@ -100,8 +104,8 @@ $$;
 COMMENT ON FUNCTION audit_table_at(regclass, timestamptz) IS
 $$Returns the rows that a recorded table had at a given time, also those that are older than the recording.
 
-It undoes the later entries on the live rows. Excluded columns are left out. So are rows whose past was erased, with a
-warning that counts them.
+It undoes the later entries on the live rows. Each row has the columns of that time. Excluded columns are left out. So
+are columns that were dropped since and rows whose past was erased, with a warning.
 
 Arguments:
 - target: A recorded table with a primary key.
@@ -112,23 +116,25 @@ Returns: One object for each row, in no particular order.
 Errors:
 - 22004: A required argument is NULL.
 - 22023: The table is not recorded or has no key, or its log lacks the times or the old rows.
+- 40001: Another transaction rewrote the table or the log after this one took its snapshot.
 - 42501: The caller lacks SELECT on the table or the log, or row security filters one of them.
-- 55000: The recording started later, or a gap, TRUNCATE, cut or change of columns came later.
+- 55000: The recording started later, or a gap, TRUNCATE or cut came later.
 
 Example:
 SELECT * FROM community_core.audit_table_at('customers', now());
 $$;
 
 COMMENT ON FUNCTION verify_recording(regclass) IS
-$$Lists the live rows of a recorded table that differ from their latest entry.
+$$Lists the rows of a recorded table that differ from their latest entry, or are gone without one.
 
-It compares the columns that both have, and skips rows without entries.
+It compares the columns that both have, and skips rows without entries. A TRUNCATE, a partition that left the table,
+a cut or an erasure explains a missing row.
 
 Arguments:
 - target: A recorded table with a primary key.
 
-Returns: The row's `key`, the key of its latest `entry`, and the `columns` that differ. If that entry removed the row,
-these are all columns.
+Returns: The row's `key`, the key of its latest `entry`, and the `columns` that differ. If the row is gone, or that
+entry removed it, these are all columns.
 
 Errors:
 - 22004: `target` is NULL.

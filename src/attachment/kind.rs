@@ -46,6 +46,8 @@ pub struct Engine {
     /// The harm of the undo call, if it has any.
     pub cost_of_undo: Option<&'static str>,
     pub options: &'static [Known],
+    /// Returns the options of a relation whose values lie in the engine's own rows. These override the stored ones.
+    pub options_in_data: fn(Oid) -> Vec<(&'static str, Option<String>)>,
     /// The tables and views that the create call makes.
     pub creates: &'static [Shape],
     pub read: fn(&str) -> serde_json::Result<Box<dyn Kind>>,
@@ -66,6 +68,7 @@ impl Engine {
             writes_at_attach: false,
             cost_of_undo: None,
             options: &[],
+            options_in_data: |_| Vec::new(),
             creates: &[],
             read: |text| Ok(Box::new(serde_json::from_str::<K>(text)?)),
         }

@@ -57,6 +57,15 @@ pub fn stored(relation: Oid, name: &str) -> Option<String> {
     read(relation).remove(name)
 }
 
+/// Stores the value that an option has already, without telling its engine.
+pub fn adopt(relation: Oid, name: &str, value: Option<String>) {
+    let mut all = read(relation);
+    if all.remove(name) != value {
+        all.extend(value.map(|value| (name.to_owned(), value)));
+        write(relation, &all);
+    }
+}
+
 /// Resets options without telling their engine, which has left the relation.
 pub fn forget(relation: Oid, options: &[Known]) {
     let mut all = read(relation);

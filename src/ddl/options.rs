@@ -1,6 +1,6 @@
 //! The SQL functions that set and list options.
 
-use crate::attachment::options::{Known, stored};
+use crate::attachment::options::{Known, adopt, stored};
 use crate::engines;
 use crate::error::{self, attachment as errors, required};
 use crate::pg::arguments::Regclass;
@@ -12,6 +12,13 @@ use pgrx::prelude::*;
 fn options_of(relation: Oid) -> Vec<&'static Known> {
     let all = engines::all().into_iter().flat_map(|engine| engine.options);
     all.filter(|option| (option.applies)(relation)).collect()
+}
+
+fn options_in_data(relation: Oid) -> Vec<(&'static str, Option<String>)> {
+    let engines = engines::all().into_iter();
+    engines
+        .flat_map(|engine| (engine.options_in_data)(relation))
+        .collect()
 }
 
 #[pg_extern]
@@ -28,6 +35,9 @@ fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str
             false => errors::unknown_option(name, &relation, &known.join(", ")),
         })
     };
+    for (name, value) in options_in_data(relation.oid()) {
+        adopt(relation.oid(), name, value);
+    }
     option.set(relation.oid(), value);
 }
 
@@ -44,7 +54,11 @@ fn options(
     ),
 > {
     let relation = relation.oid();
+    let in_data = options_in_data(relation);
     TableIterator::new(Vec::from_iter(options_of(relation).iter().map(|option| {
+        if let Some((_, value)) = in_data.iter().find(|(name, _)| *name == option.name) {
+            return (option.name, value.clone(), value.is_some(), option.accepts);
+        }
         let is_set = stored(relation, option.name).is_some();
         (option.name, option.value(relation), is_set, option.accepts)
     })))

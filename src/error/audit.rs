@@ -79,6 +79,12 @@ errors! {
     cut_past(table: &str, reason: &str) ERRCODE_WARNING,
         "entries about this row of {table} may be gone: {reason}",
         "Read a later time with community_core.audit_table_at, and an earlier one in an export from before the cut.";
+    partial_past(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "the log has only some columns of this row of {table}, and the live row cannot supply the others",
+        "Ask for a time after the last gap or cut, as a role that may read all rows of {table} and of its log.";
+    dropped_past(table: &str, column: &str) ERRCODE_WARNING,
+        "column \"{column}\" of {table} is left out, because it was dropped or excluded later",
+        "community_core.audit_row_at returns the values that entries hold.";
     erased_past(table: &str, rows: i64) ERRCODE_WARNING,
         "{rows} rows of {table} are left out, because their past values were erased",
         "community_core.audit_history still lists when they were changed.";

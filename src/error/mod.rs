@@ -61,6 +61,9 @@ errors! {
     unknown_consent_gate(name: &str, known: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "community_core.consent_gates names \"{name}\", which is not a consent category",
         "The categories are {known}.";
+    rewritten_table(table: &str) ERRCODE_T_R_SERIALIZATION_FAILURE,
+        "could not read table {table} because another transaction has rewritten it",
+        "Run the transaction again.";
     undefined_relation(oid: u32) ERRCODE_UNDEFINED_TABLE,
         "there is no relation with OID {oid}",
         "Name the table, for example 'public.posts'.";

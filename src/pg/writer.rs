@@ -16,3 +16,13 @@ pub fn is_owners_trigger(owner: pg_sys::Oid) -> bool {
     let depth = unsafe { pgrx::direct_function_call::<i32>(pg_sys::pg_trigger_depth, &[]) };
     depth > Some(1) && catalog::has_privileges_of(catalog::current_user(), owner)
 }
+
+/// Returns `session_user`, the role that opened the connection.
+pub fn login() -> String {
+    // SAFETY: with `noerr`, the look-up returns a palloc'ed NUL-terminated name, or NULL for a role that was dropped.
+    let name = unsafe {
+        let name = pgrx::pg_sys::GetUserNameFromId(pgrx::pg_sys::GetSessionUserId(), true);
+        super::catalog::lookup::text(name)
+    };
+    name.unwrap_or_default()
+}

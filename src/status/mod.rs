@@ -86,6 +86,7 @@ fn status() -> TableIterator<
                 ),
                 ("community_core.rollups", include_str!("rollups.sql")),
                 ("community_core.options", include_str!("audit_waits.sql")),
+                ("community_core.options", include_str!("audit_index.sql")),
                 (
                     "community_core.benchmark_accuracy",
                     include_str!("benchmarks.sql"),

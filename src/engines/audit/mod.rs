@@ -17,6 +17,23 @@
 //!
 //! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
 //! reads the past of a row from them, and `revert` undoes a transaction.
+//!
+//! # How one write goes through
+//!
+//! 1. **Capture.** At the end of a statement, the trigger `audit_record` inserts an entry for each changed row, as the table's
+//!    owner (`recording/capture.rs`). The writer still locks the rows, and that orders the entries of one row.
+//! 2. **Append.** The log sets the entry's times (`log/stamps.rs`), salts its secrets and computes its digest (`log/append.rs`).
+//!    The log's triggers do this for an INSERT by SQL. A single entry of a plain log is written without them.
+//! 3. **Wait.** The digest waits in the backend, or in a temporary file, with the id of its subtransaction (`log/unsealed.rs`).
+//!    A rollback to a savepoint drops it. An erasure in the same transaction replaces it, and needs no order.
+//! 4. **Seal.** After all deferred triggers, a pre-commit callback locks one lane of each chain, inserts the seals and updates
+//!    the heads (`log/seal.rs`, `log/heads.rs`). It takes logs by OID and chains by name, and reads heads without a snapshot.
+//!
+//! So an entry is waiting, then sealed. Later it can lose its secrets to an erasure, or leave in a cut. Its seal stays.
+//!
+//! A writer holds RowExclusiveLock on the log from step 1, and the row locks of its heads from step 4, until it ends. A note
+//! is sealed at once, so a migration holds the head of `~notes` from its statement on, and other migrations wait for it. Readers
+//! take AccessShareLock only, and check that their snapshot is younger than any rewrite (`pg/transaction/rewrite.rs`).
 
 mod access;
 mod history;
@@ -200,7 +217,12 @@ fn erase_audit_actor(
 #[pg_extern]
 fn seal_audit(log: Option<Regclass>) -> i64 {
     let log = required(log, "log");
-    create::seal_all(&Log::open(owned(Some(log))[0]))
+    let log = Log::open(owned(Some(log))[0]);
+    let entries = create::seal_all(&log);
+    if entries > 0 {
+        seal::note(&log, Event::EntriesSealed { entries });
+    }
+    entries
 }
 
 #[pg_extern(stable)]

@@ -3,7 +3,7 @@
 use super::log::append;
 use super::log::erase;
 use super::log::seal;
-use super::log::{Log, Row, UTF8_CLIENT, find};
+use super::log::{Log, Row, UTF8_CLIENT, find, stamps};
 use super::recording::capture;
 use super::recording::operation::Operation;
 use crate::error;
@@ -14,7 +14,7 @@ use crate::pg::rows::record::Record;
 use crate::pg::rows::row;
 use crate::pg::rows::sent_rows::each_new_row;
 use crate::pg::rows::transition_tables::{count_rows, with_transition_tables};
-use crate::pg::transaction::{self, latest_snapshot};
+use crate::pg::transaction::latest_snapshot;
 use pgrx::Uuid;
 use pgrx::prelude::*;
 
@@ -41,17 +41,17 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     Ok(None)
 }
 
-/// BEFORE INSERT on a log: puts the time of the transaction in the place of an invented one.
+/// BEFORE INSERT on a log: puts the true times and login in the place of invented ones.
 #[pg_trigger]
 fn audit_time<'a>(
     trigger: &'a PgTrigger<'a>,
 ) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgHeapTupleError> {
     let log = Log::open(relation(trigger).oid());
-    let times = append::times(&log);
     Ok(row::Row::old_and_new(trigger).1.map(|mut entry| {
-        let now = Some(transaction::start().into());
-        let invented = times.iter().filter(|time| entry.value(**time) != now);
-        entry.replace(&Vec::from_iter(invented.map(|time| (*time, now))));
+        let stamps = stamps::values(&log).map(|(column, value)| (column, Some(value)));
+        let invented =
+            Vec::from_iter(stamps.filter(|(column, value)| entry.value(*column) != *value));
+        entry.replace(&invented);
         entry.into_result()
     }))
 }

@@ -13,6 +13,7 @@ use crate::attachment::table::Table;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, open};
 use crate::pg::keeper::as_owner;
+use crate::pg::transaction::rewrite;
 use crate::pg::transaction::table_lock::lock_all;
 use crate::pg::upkeep::upkeep;
 use pgrx::prelude::*;
@@ -104,7 +105,10 @@ pub fn each_counted_if(
         |child, counter| is_wanted(child, counter) && !counter.pending,
         |group| {
             if !awaits_recount(&group.parent) {
-                work(group);
+                let tables = [Some(group.child_oid), find_table(&group.parent)];
+                rewrite::reading(&Vec::from_iter(tables.into_iter().flatten()), || {
+                    work(group)
+                });
             }
         },
     );

@@ -9,6 +9,7 @@ use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::keeper::as_owner;
+use crate::pg::transaction::rewrite;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::HashMap;
@@ -83,10 +84,10 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
             true => search.in_log(&table),
             false => search.in_table(&table),
         };
-        findings.extend(match is_own {
+        findings.extend(rewrite::reading(&[table.oid], || match is_own {
             true => as_owner(table.owner, read),
             false => read(),
-        });
+        }));
     }
     findings.sort();
     findings

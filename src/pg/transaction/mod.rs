@@ -12,6 +12,7 @@ pub mod key_lock;
 pub mod latest_snapshot;
 pub mod maintenance_lock;
 pub mod open_statements;
+pub mod rewrite;
 pub(super) mod rollback;
 pub mod subtransaction;
 pub mod table_lock;

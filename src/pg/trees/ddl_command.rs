@@ -219,7 +219,7 @@ unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<Command> {
                     command.rewritten.extend(text(part.name));
                     command.action = Action::Alter;
                 }
-                Alter::AT_AddInherit => {
+                Alter::AT_AddInherit | Alter::AT_DropInherit => {
                     command.targets.extend(relation(part.def.cast()));
                     command.action = Action::Alter;
                 }

@@ -41,6 +41,6 @@ TRUNCATE stock;
 SELECT test.fails('TABLE wrong', '55000', 'truncated');
 SELECT clock_timestamp() AS moment \gset
 ALTER TABLE stock ADD price int;
-SELECT test.fails(format($$SELECT audit_table_at('stock', %L)$$, :'moment'), '55000', 'column price was added');
+SELECT test.equal(count(*), 0, 'an added column does not end the past') FROM audit_table_at('stock', :'moment');
 ALTER TABLE stock DISABLE TRIGGER audit_record_insert;
 SELECT test.fails($$SELECT audit_table_at('stock', now())$$, '55000', 'disabled');

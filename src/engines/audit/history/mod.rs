@@ -1,12 +1,16 @@
 //! Reads the past of a recorded table from its entries. This file has the SQL functions.
 
+pub(super) mod columns;
 mod erase;
 mod former_logs;
 pub(super) mod image;
+mod instant;
 mod key;
+pub(super) mod order;
 pub(super) mod reader;
 mod record;
-pub(super) mod replay;
+mod replay;
+mod row;
 mod spelling;
 mod statements;
 mod table;
@@ -42,9 +46,9 @@ fn audit_history(
         name!(context, Option<String>),
     ),
 > {
-    let changes = replay::changes(&find(target, key, log));
+    let changes = order::changes(&find(target, key, log));
     TableIterator::new(changes.into_iter().map(|change| {
-        let columns = replay::changed_columns(&change);
+        let columns = order::changed_columns(&change);
         let [old, new] = change.stored;
         (
             change.entry,
@@ -67,7 +71,7 @@ fn audit_row_at(
     at: Option<TimestampWithTimeZone>,
     log: default!(Option<Regclass>, "NULL"),
 ) -> Option<JsonbText> {
-    replay::row_at(&find(target, key, log), required(at, "at")).map(jsonb)
+    row::row_at(&find(target, key, log), required(at, "at")).map(jsonb)
 }
 
 #[pg_extern]

@@ -7,7 +7,7 @@ use super::timeline::{Alias, Timeline};
 use crate::attachment::store;
 use crate::engines::audit::log::note::{self, Identity};
 use crate::engines::audit::log::personal::ValueFormat;
-use crate::engines::audit::log::{HAPPENED_AT, Log, OpenLog, table_name};
+use crate::engines::audit::log::{HAPPENED_AT, Log, OpenLog, seal, table_name};
 use crate::engines::audit::recording::entry_sql::BULK_IDS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::recording::{self, mapping};
@@ -19,10 +19,11 @@ use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::rows::record::Record;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::statement::Statement;
-use crate::pg::transaction;
+use crate::pg::transaction::latest_snapshot;
 use crate::text::holes;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
+use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -32,7 +33,7 @@ pub struct Change {
     pub entry: String,
     /// The start of its transaction.
     pub time: Option<TimestampWithTimeZone>,
-    /// The time from which it counts when the past is read, in microseconds.
+    /// The time at which it was written, in microseconds. It is never before `time`.
     pub moment: Option<i64>,
     pub actor: Option<String>,
     pub operation: Operation,
@@ -60,22 +61,30 @@ pub struct Reader {
     /// The table is recorded in this log now.
     pub is_present: bool,
     pub timeline: Timeline,
+    /// The number of the last note that the timeline has.
+    last_note: i64,
+    /// Logical replication may bring notes, which invalidates no cache.
+    may_be_copy: bool,
+    /// The present names of the recorded columns.
+    columns: Vec<String>,
     pub key: KeyReader,
     /// The present and former names of the key's columns.
     pub key_names: Vec<Vec<String>>,
     pub keyed: Statement,
     pub has_unkeyed: Statement,
     pub unkeyed: Statement,
+    pub is_open: Statement,
 }
 
-impl Remembered for Rc<Reader> {
+impl Remembered for RefCell<Rc<Reader>> {
     fn depends_on(&self, table: Oid) -> bool {
-        table == self.log.table || self.tables.contains(&table)
+        let reader = self.borrow();
+        table == reader.log.table || reader.tables.contains(&table)
     }
 }
 
 thread_local! {
-    static READERS: &'static Registry<Rc<Reader>> = Registry::leak();
+    static READERS: &'static Registry<RefCell<Rc<Reader>>> = Registry::leak();
 }
 
 const IS: &str = "OPERATOR(pg_catalog.=)";
@@ -89,7 +98,14 @@ impl Reader {
             return Reader::new(table, log, &[]).into();
         }
         let new = || Rc::new(Reader::new(table, None, &[]));
-        READERS.with(|readers| Rc::clone(&**readers.get(table, new)))
+        let cached = READERS.with(|readers| readers.get(table, || RefCell::new(new())));
+        let known = cached.borrow().clone();
+        if known.may_be_copy
+            && latest_snapshot::reading(|| note::last(&known.log)) != known.last_note
+        {
+            cached.replace(latest_snapshot::reading(new));
+        }
+        cached.borrow().clone()
     }
 
     /// `former` are names that the table is known to have had.
@@ -100,6 +116,7 @@ impl Reader {
             error::raise(error::audit::not_recorded(&table_name(table)))
         };
         let tables = recording::with_partitions(table);
+        let last_note = note::last(&log);
         let timeline = timeline(&log, &tables, former);
         let is_present = present == Some(log.table);
         let recording = store::read::<Recording>(table)
@@ -136,7 +153,14 @@ impl Reader {
             .map(|alias| alias.identity.key.clone());
         let key_names = BTreeSet::from_iter(names.filter(|names| names.len() == key.columns.len()));
         let unprepared = || Statement::new(String::new(), &[]);
+        let descriptor = relation.tuple_desc();
+        let recorded = descriptor.iter();
+        let recorded = recorded.filter(|one| !one.is_dropped() && !recording.excludes(one.name()));
         let mut reader = Reader {
+            columns: recorded.map(|column| column.name().to_owned()).collect(),
+            last_note,
+            may_be_copy: seal::is_replica(&log) || !seal::is_in_use(&log),
+            is_open: unprepared(),
             table,
             owner: catalog::owner(&relation),
             tables,
@@ -161,7 +185,56 @@ impl Reader {
             statements::UNKEYED,
         ]
         .map(|statement| Statement::new(reader.sql(statement, None), &types));
+        let types = [
+            pg_sys::TIMESTAMPTZOID,
+            pg_sys::TIMESTAMPTZOID,
+            pg_sys::TEXTOID,
+        ];
+        reader.is_open = Statement::new(reader.sql(statements::IS_OPEN, None), &types);
         reader
+    }
+
+    /// Returns the names of the recorded columns in one of their versions.
+    pub fn names(&self, version: usize) -> Vec<String> {
+        self.timeline.columns.names(version, &self.columns)
+    }
+
+    pub fn version_of(&self, change: &Change) -> usize {
+        self.timeline
+            .columns
+            .version(change.moment.unwrap_or(i64::MAX))
+    }
+
+    /// Returns the time until which the entry of an UPDATE may hold only the changed columns.
+    pub fn partial_until(&self) -> Option<i64> {
+        let is_partial = self.recording.changes_only || !self.has(Source::New);
+        is_partial
+            .then_some(i64::MAX)
+            .or(self.timeline.partial_until)
+    }
+
+    /// Checks whether entries have the time at which they were written, beside the start of their transaction.
+    pub fn has_exact_times(&self) -> bool {
+        self.log.has_exact_times() && self.is_clock(HAPPENED_AT)
+    }
+
+    pub fn require_time(&self) {
+        if self.time_column().is_none() {
+            self.lacks(
+                "when an entry was written",
+                "created_at timestamptz DEFAULT now()",
+            );
+        }
+    }
+
+    pub fn require_new_values(&self) {
+        if !self.has(Source::New) && !self.has(Source::NewChanged) {
+            self.lacks("the new values of a row", "new_data jsonb");
+        }
+    }
+
+    pub fn lacks(&self, what: &str, columns: &str) -> ! {
+        error::raise(error::audit::no_history(&self.log.name(), what, columns))
     }
 
     pub fn has(&self, source: Source) -> bool {
@@ -203,7 +276,8 @@ impl Reader {
                 "log" => self.log.name(),
                 "facts" => self.facts(),
                 "time" => self.time(),
-                "moment" => self.moment(),
+                "happened_at" => self.happened_at(),
+                "transaction" => self.column(&[Source::Transaction]),
                 "operation" => self.column(&[Source::Operation]),
                 "id" => id(Source::Key),
                 "old_id" => id(Source::OldKey),
@@ -248,9 +322,9 @@ impl Reader {
         )
     }
 
-    fn moment(&self) -> String {
-        match self.log.has_exact_times() && self.is_clock(HAPPENED_AT) {
-            true => format!("coalesce(l.{HAPPENED_AT}, {})", self.time()),
+    fn happened_at(&self) -> String {
+        match self.has_exact_times() {
+            true => of_log(HAPPENED_AT),
             false => self.time(),
         }
     }
@@ -270,7 +344,7 @@ impl Reader {
             "{}, {}, {}, {others}",
             self.log.key(),
             self.time(),
-            self.moment()
+            self.happened_at()
         )
     }
 
@@ -368,10 +442,7 @@ impl Reader {
             || Change {
                 entry: row.text(1).unwrap_or_default(),
                 time,
-                // The caller's own transaction counts from its start, so that `now()` includes its writes.
-                moment: start
-                    .filter(|start| *start == transaction::start())
-                    .or(row.get(3).map(TimestampWithTimeZone::into_inner)),
+                moment: start.max(row.get(3).map(TimestampWithTimeZone::into_inner)),
                 actor: row.text(4),
                 transaction: row.text(6),
                 context: row.text(7),

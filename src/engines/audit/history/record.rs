@@ -5,6 +5,7 @@ use super::reader::{Change, Reader};
 use crate::pg::context::with_settings;
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::record::Record as Row;
+use crate::pg::transaction::rewrite;
 use pgrx::datum::DatumWithOid;
 use serde_json::{Map, Value};
 use std::rc::Rc;
@@ -24,6 +25,15 @@ impl Record {
 
     /// Returns the changes that the current user may read, and each TRUNCATE of the table, in no order.
     pub fn changes(&self) -> Vec<Change> {
+        let changes = self.read();
+        // A log that was rewritten after the snapshot looks empty, so only an empty result is in doubt.
+        match changes.is_empty() {
+            true => rewrite::reading(&[self.reader.log.table], || self.read()),
+            false => changes,
+        }
+    }
+
+    fn read(&self) -> Vec<Change> {
         let reader = &self.reader;
         let part = |names: &Vec<String>| {
             let key = Map::from_iter(names.iter().cloned().zip(self.key.values.clone()));

@@ -1,202 +1,171 @@
-//! Puts the changes of a row in order, and replays them.
+//! Rebuilds a row from its changes. Every reader of the past uses this one replay.
+//!
+//! An image is whole, or has only the columns that an UPDATE changed. The earlier changes are applied in their order. A
+//! column that they leave unknown has the old value of the first later change that holds it, or else that of the live row.
 
-use super::image::{self, Image};
+use super::image::Image;
 use super::reader::{Change, Reader};
-use super::record::Record;
 use super::timeline::ChangeKind;
-use super::trail::trail;
-use crate::engines::audit::log::{KeyType, table_name};
 use crate::engines::audit::recording::operation::Operation;
-use crate::engines::audit::source::Source;
-use crate::error;
-use crate::pg::{catalog, keeper};
-use pgrx::prelude::*;
 use std::collections::BTreeSet;
 
-/// Returns the changes of the row, the oldest first.
-pub fn changes(record: &Record) -> Vec<Change> {
-    let mut changes = record.changes();
-    order(&record.reader, &mut changes);
-    let mut listed: Vec<Change> = Vec::new();
-    for change in changes {
-        let removes =
-            |last: &Change| last.exists && is_in(&record.reader, change.table, last.new.as_ref());
-        if change.operation != Operation::Truncate || listed.last().is_some_and(removes) {
-            listed.push(change);
+/// The known values of a row, under the names of one version of the columns.
+pub struct Replay<'a> {
+    reader: &'a Reader,
+    version: usize,
+    pub values: Image,
+    /// A whole image is among the sources.
+    pub is_whole: bool,
+    /// The columns whose value was erased or removed by retention.
+    lost: BTreeSet<String>,
+    /// A later change was erased, so any unknown column may be lost.
+    is_erased: bool,
+}
+
+impl<'a> Replay<'a> {
+    pub fn new(reader: &'a Reader, version: usize) -> Replay<'a> {
+        Replay {
+            reader,
+            version,
+            values: Image::new(),
+            is_whole: false,
+            lost: BTreeSet::new(),
+            is_erased: false,
         }
     }
-    listed
-}
 
-/// Sorts the changes of one row, the oldest first.
-pub fn order(reader: &Reader, changes: &mut [Change]) {
-    // A sequence numbers an entry while the row is locked. A time can be only the start of a transaction.
-    let is_numbered = reader.log.key_type() == KeyType::Integer;
-    match is_numbered {
-        true => changes.sort_by_cached_key(|change| change.entry.parse::<i64>().ok()),
-        false => changes.sort_by_key(microseconds),
-    }
-    let mut state = None;
-    for transaction in changes.chunk_by_mut(|a, b| microseconds(a) == microseconds(b)) {
-        link(transaction, state);
-        state = transaction
-            .last()
-            .map(|last| last.new.as_ref().filter(|_| last.exists));
-    }
-    if !is_numbered {
-        link(changes, None);
-    }
-}
-
-fn microseconds(change: &Change) -> Option<i64> {
-    change.time.map(TimestampWithTimeZone::into_inner)
-}
-
-/// Orders the changes so that each starts with the row that the one before has left, if their images allow it.
-fn link(changes: &mut [Change], start: Option<Option<&Image>>) {
-    if changes.len() < 2 {
-        return;
-    }
-    fn step(change: &Change) -> Option<[Option<&Image>; 2]> {
-        let old = if change.existed {
-            Some(change.old.as_ref()?)
-        } else {
-            None
+    /// Applies changes, the oldest first. Returns false if the last one removed the row, or was erased. With
+    /// `forgets_at_gaps`, a partial image does not build on what lies before a gap.
+    pub fn apply(&mut self, changes: &[Change], forgets_at_gaps: bool) -> bool {
+        let cut = self.reader.timeline.last_cut().map(|cut| cut.at);
+        let is_start = |place: &usize| {
+            let change = &changes[*place];
+            let Some(before) = place.checked_sub(1).map(|place| &changes[place]) else {
+                return true;
+            };
+            // A cut can leave an entry in one lane, and remove the row's next one from another.
+            self.holds_whole(change, &change.new)
+                || left_by(before).is_none()
+                || before.moment.is_some() && before.moment < cut
+                || forgets_at_gaps && self.has_gap(before.moment, change.moment)
         };
-        let new = if change.exists {
-            Some(change.new.as_ref()?)
-        } else {
-            None
-        };
-        Some([old, new])
+        let start = (0..changes.len()).rev().find(is_start).unwrap_or(0);
+        for change in &changes[start..] {
+            let Some(new) = left_by(change) else {
+                return false;
+            };
+            self.is_whole |= self.holds_whole(change, &change.new);
+            let new = self.convert(new.clone(), change);
+            self.values.extend(new);
+        }
+        true
     }
-    let steps: Option<Vec<_>> = changes.iter().map(step).collect();
-    let order = steps.and_then(|steps| trail(&steps, start));
-    if let Some(order) = order.filter(|order| !order.is_sorted()) {
-        let ordered = Vec::from_iter(order.into_iter().map(|place| changes[place].clone()));
-        changes.clone_from_slice(&ordered);
+
+    /// Takes unknown columns from the changes after `since`, and then from the live row. Stops at a gap.
+    pub fn undo(
+        &mut self,
+        later: &[Change],
+        mut since: Option<i64>,
+        live: impl FnOnce() -> Option<Image>,
+    ) {
+        for change in later {
+            if self.has_gap(since, change.moment) || change.operation == Operation::Truncate {
+                return;
+            }
+            let Some(old) = change.old.clone().filter(|_| change.existed) else {
+                self.is_erased = change.existed;
+                return;
+            };
+            let old = self.convert(old, change);
+            let is_whole = self.holds_whole(change, &change.old);
+            // Retention leaves the old values out of an UPDATE, and all but the key out of a DELETE.
+            let expected = match change.new.clone() {
+                Some(new) => Vec::from_iter(self.convert(new, change).into_keys()),
+                None if old.len() <= self.reader.key.columns.len() => self.lasting(change),
+                None => Vec::new(),
+            };
+            self.fill(old);
+            let lost = expected.into_iter();
+            self.lost
+                .extend(lost.filter(|name| !self.values.contains_key(name)));
+            self.is_whole |= is_whole;
+            if is_whole || !change.exists {
+                return;
+            }
+            since = change.moment;
+        }
+        if !self.has_gap(since, Some(i64::MAX))
+            && let Some(live) = live()
+        {
+            let columns = &self.reader.timeline.columns;
+            self.fill(columns.convert(live, columns.present(), self.version));
+            self.is_whole = true;
+        }
     }
-}
 
-/// Lists the columns by which the tables above partition $1 are partitioned.
-const PARTITION_KEYS: &str = "
-SELECT a.attname::text FROM pg_partition_ancestors($1) AS above (relid)
-JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.refobjid, d.deptype)
-                  = ('pg_class'::regclass, above.relid, 'pg_class'::regclass, above.relid, 'i')
-JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.objid, d.objsubid)";
+    /// Takes the unknown columns that were added after a change from the notes of their migrations.
+    pub fn add_columns_since(&mut self, change: &Change) {
+        let from = self.reader.version_of(change);
+        self.fill(self.reader.timeline.columns.fills(from, self.version));
+    }
 
-/// Checks whether the row lies in `table`, which is the record's table or one of its partitions.
-fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
-    let bounds =
-        catalog::values::<String>("SELECT pg_get_partition_constraintdef($1)", &[table.into()])
-            .pop();
-    let (Some(bounds), Some(row), false) = (bounds, row, table == reader.table) else {
-        return true;
-    };
-    // Other columns may have changed their types since.
-    let mut row = row.clone();
-    let keys = catalog::values::<String>(PARTITION_KEYS, &[table.into()]);
-    row.retain(|name, _| keys.contains(name));
-    let sql = format!(
-        "SELECT {bounds} FROM jsonb_populate_record(NULL::{}, $1::jsonb)",
-        table_name(table)
-    );
-    keeper::as_owner(reader.owner, || {
-        catalog::values::<bool>(&sql, &[image::json(&row).into()])
-    }) == [true]
-}
+    pub fn has(&self, names: &[String]) -> bool {
+        names.iter().all(|name| self.values.contains_key(name))
+    }
 
-pub fn require_time(reader: &Reader) {
-    if reader.time_column().is_none() {
-        let (what, column) = (
-            "when an entry was written",
-            "created_at timestamptz DEFAULT now()",
+    /// Checks whether an erasure or retention has removed values that the row had.
+    pub fn has_lost_values(&self) -> bool {
+        self.is_erased || !self.lost.is_empty()
+    }
+
+    fn fill(&mut self, image: Image) {
+        for (name, value) in image {
+            if !self.lost.contains(&name) {
+                self.values.entry(name).or_insert(value);
+            }
+        }
+    }
+
+    fn convert(&self, image: Image, change: &Change) -> Image {
+        let columns = &self.reader.timeline.columns;
+        columns.convert(image, self.reader.version_of(change), self.version)
+    }
+
+    /// Returns the columns of the replay's version that still existed at a change.
+    fn lasting(&self, change: &Change) -> Vec<String> {
+        let (columns, to) = (
+            &self.reader.timeline.columns,
+            self.reader.version_of(change),
         );
-        error::raise(error::audit::no_history(&reader.log.name(), what, column));
+        let mut names = self.reader.names(self.version);
+        names.retain(|name| columns.name(name.clone(), self.version, to).is_some());
+        names
+    }
+
+    fn holds_whole(&self, change: &Change, image: &Option<Image>) -> bool {
+        let has_all = |image: &Image| {
+            let names = self.reader.names(self.reader.version_of(change));
+            names.iter().all(|name| image.contains_key(name))
+        };
+        change.operation != Operation::Update
+            || change.moment > self.reader.partial_until()
+            || self.reader.partial_until().is_none()
+            || image.as_ref().is_some_and(has_all)
+    }
+
+    fn has_gap(&self, from: Option<i64>, to: Option<i64>) -> bool {
+        let mut breaks = self.reader.timeline.breaks.iter();
+        from.zip(to).is_some_and(|(from, to)| {
+            breaks.any(|one| {
+                matches!(one.kind, ChangeKind::Gap | ChangeKind::Cut)
+                    && from < one.at
+                    && one.at < to
+            })
+        })
     }
 }
 
-pub fn require_new_values(reader: &Reader) {
-    if !reader.has(Source::New) && !reader.has(Source::NewChanged) {
-        error::raise(error::audit::no_history(
-            &reader.log.name(),
-            "the new values of a row",
-            "new_data jsonb",
-        ));
-    }
-}
-
-/// Returns the row as it was at `time`, or None if the log knows none.
-pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
-    let (reader, time) = (&record.reader, time.into_inner());
-    require_time(reader);
-    require_new_values(reader);
-    let changes = changes(record);
-    // A row that is older than the recording starts as its first change found it.
-    let first = changes
-        .first()
-        .filter(|first| first.existed)
-        .and_then(|first| first.old.clone());
-    let earlier = changes
-        .iter()
-        .take_while(|change| change.moment <= Some(time))
-        .count();
-    let (is_whole, table) = (reader.has(Source::New), || table_name(reader.table));
-    let known = changes
-        .get(earlier.saturating_sub(1))
-        .and_then(|change| change.moment);
-    let gap = known.and_then(|known| {
-        let between = known.min(time)..=known.max(time);
-        let mut breaks = reader.timeline.breaks.iter();
-        breaks.find(|one| one.kind == ChangeKind::Gap && between.contains(&one.at))
-    });
-    if let Some(gap) = gap {
-        error::audit::doubtful_past(&table(), &gap.reason()).report(PgLogLevel::WARNING);
-    }
-    // Entries with only the changed columns need all those before them.
-    let lacks_start = !is_whole && changes.first().is_some_and(|first| first.existed);
-    if let Some(cut) = reader.timeline.last_cut()
-        && (lacks_start || known.is_none_or(|known| cut.at > known.min(time)))
-    {
-        error::audit::cut_past(&table(), &cut.reason()).report(PgLogLevel::WARNING);
-    }
-    replay(first, &changes[..earlier], is_whole)
-}
-
-/// Applies changes to a row. `is_whole`: the new images have all columns, and not only the changed ones.
-pub fn replay(row: Option<Image>, changes: &[Change], is_whole: bool) -> Option<Image> {
-    let start = if is_whole {
-        changes.len().saturating_sub(1)
-    } else {
-        0
-    };
-    changes[start..].iter().fold(row, |row, change| {
-        let mut row = row
-            .filter(|_| change.existed && !is_whole)
-            .unwrap_or_default();
-        row.extend(change.new.clone().filter(|_| change.exists)?);
-        Some(row)
-    })
-}
-
-/// Checks whether a JSON text has a string that an erasure has put in the place of an id.
-pub fn has_pseudonym(value: &str) -> bool {
-    let is_hash = |rest: &str| {
-        rest.split('"')
-            .next()
-            .is_some_and(|hash| hex::decode_to_slice(hash, &mut [0; 16]).is_ok())
-    };
-    value.split("\"erased ").skip(1).any(is_hash)
-}
-
-/// Returns the names of the columns in which the two images differ.
-pub fn changed_columns(change: &Change) -> Vec<String> {
-    let none = Image::new();
-    let [old, new] = [&change.old, &change.new].map(|image| image.as_ref().unwrap_or(&none));
-    let names = BTreeSet::from_iter(old.keys().chain(new.keys()));
-    names
-        .into_iter()
-        .filter(|name| old.get(*name) != new.get(*name))
-        .cloned()
-        .collect()
+/// Returns the image with which a change left the row under its key.
+fn left_by(change: &Change) -> Option<&Image> {
+    change.new.as_ref().filter(|_| change.exists)
 }

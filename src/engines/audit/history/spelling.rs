@@ -60,10 +60,6 @@ fn key_in_table(record: &Record) -> Option<String> {
     record.reader.key.loose.iter().flatten().next()?;
     let of_row = |column: &Column| format!("r.{}", quote_ident(&column.name));
     let texts = Vec::from_iter(key.iter().map(|column| of_row(column) + "::text"));
-    let tests = key.iter().zip(&record.key.texts).map(|(column, text)| {
-        let base = catalog::base_type(column.type_oid);
-        is_equal(&of_row(column), base, text)
-    });
     let sql = format!(
         "SELECT {} FROM {} r WHERE {} LIMIT 1",
         match &texts[..] {
@@ -71,7 +67,7 @@ fn key_in_table(record: &Record) -> Option<String> {
             _ => format!("jsonb_build_array({})::text", texts.join(", ")),
         },
         table_name(record.reader.table),
-        Vec::from_iter(tests).join(" AND ")
+        has_key(record)
     );
     let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
     let read = || with_settings(&settings, || catalog::values::<String>(&sql, &[]).pop());
@@ -85,6 +81,16 @@ fn key_in_table(record: &Record) -> Option<String> {
         }
         Err(failure) => failure.rethrow(),
     }
+}
+
+/// Returns SQL that checks whether row `r` of the table has the record's key.
+pub fn has_key(record: &Record) -> String {
+    let parts = record.reader.key.columns.iter().zip(&record.key.texts);
+    let tests = parts.map(|(column, text)| {
+        let value = format!("r.{}", quote_ident(&column.name));
+        is_equal(&value, catalog::base_type(column.type_oid), text)
+    });
+    Vec::from_iter(tests).join(" AND ")
 }
 
 fn is_equal(value: &str, base_type: Oid, text: &str) -> String {

@@ -26,7 +26,8 @@ LEFT JOIN LATERAL ROWS FROM (
 LATERAL (SELECT coalesce(bulk.before, <old>), coalesce(bulk.after, <new>)) r (before, after)
 WHERE <is_of_table> AND (<had_key> OR <has_key> OR <old> IS NULL AND <new> IS NULL)";
 
-/// Reads the changes of all rows after the time $1, ordered by their keys. A change of the key appears under both.
+/// Reads the changes of all rows after the time $1, and those of transactions that began at the times $2, ordered by their
+/// keys. A change of the key appears under both.
 pub const BY_KEY: &str = "
 SELECT <facts>, r.before, r.after, k.key IS NOT NULL OR <operation>::text <> 'TRUNCATE',
        keys.old = k.key, keys.new = k.key, convert_to(k.key, 'UTF8') AS sorted
@@ -38,7 +39,7 @@ LATERAL (SELECT coalesce(bulk.before, <old>), coalesce(bulk.after, <new>)) r (be
 LATERAL (SELECT coalesce(<key_before>, <old_id>::text, <id>::text) COLLATE \"C\",
                 coalesce(<key_after>, <id>::text) COLLATE \"C\" OFFSET 0) keys (old, new),
 LATERAL (SELECT coalesce(keys.old, keys.new) UNION ALL SELECT keys.new WHERE keys.new <> keys.old) k (key)
-WHERE <is_of_table> AND ($1::timestamptz IS NULL OR <moment> > $1)
+WHERE <is_of_table> AND ($1::timestamptz IS NULL OR <happened_at> > $1 OR <time> > $1 OR <time> = ANY ($2::timestamptz[]))
 ORDER BY sorted NULLS FIRST";
 
 /// Reads the images of the live rows, in the order of [`BY_KEY`].
@@ -49,3 +50,10 @@ FROM (SELECT \"audit image\" FROM <images> i) r (after) ORDER BY sorted";
 /// Checks whether the table has an entry of a transaction that had begun at the time $1.
 pub const HAS_EARLIER: &str =
     "SELECT true FROM ONLY <log> l WHERE <is_of_table> AND <time> <= $1 LIMIT 1";
+
+/// Lists the transactions that had begun at the time $1, and wrote an entry later.
+pub const OPEN: &str = "SELECT DISTINCT <time>, <transaction>::text FROM ONLY <log> l WHERE <happened_at> > $1 AND <time> <= $1";
+
+/// Checks whether the transaction with the start $2 and the id $3 wrote an entry after the time $1.
+pub const IS_OPEN: &str = "
+SELECT true FROM ONLY <log> l WHERE <time> = $2 AND <happened_at> > $1 AND <transaction>::text IS NOT DISTINCT FROM $3 LIMIT 1";

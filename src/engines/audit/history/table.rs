@@ -4,10 +4,12 @@
 //! the changes of one key at a time.
 
 use super::image::{self, Image};
+use super::instant::Instant;
 use super::reader::{Change, Reader};
+use super::replay::Replay;
 use super::timeline::ChangeKind;
-use super::{replay, statements};
-use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS, table_name};
+use super::{order, statements};
+use crate::engines::audit::log::{self, DATE_SETTINGS, TEXT_SETTINGS, lane, table_name};
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
@@ -16,9 +18,11 @@ use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::cursor::Cursor;
 use crate::pg::keeper;
+use crate::pg::transaction::{self, latest_snapshot, rewrite};
 use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 const PORTION: u32 = 200;
@@ -35,8 +39,6 @@ struct Keyed {
 
 struct Merge {
     reader: Rc<Reader>,
-    /// The names of the recorded columns.
-    columns: Vec<String>,
     live_cursor: Cursor,
     live: VecDeque<(SortKey, Option<Image>)>,
     changes_cursor: Cursor,
@@ -44,9 +46,14 @@ struct Merge {
 }
 
 impl Merge {
-    fn open(reader: Rc<Reader>, after: Option<TimestampWithTimeZone>) -> Merge {
+    /// Reads the changes after a time, and those of the transactions that began at `starts`.
+    fn open(
+        reader: Rc<Reader>,
+        after: Option<TimestampWithTimeZone>,
+        starts: Vec<TimestampWithTimeZone>,
+    ) -> Merge {
         let name = table_name(reader.table);
-        let columns = images::columns(reader.table, &reader.recording);
+        let columns = latest_snapshot::reading(|| images::columns(reader.table, &reader.recording));
         if reader
             .key
             .columns
@@ -58,9 +65,10 @@ impl Merge {
         let live = reader.sql(statements::LIVE, Some(&images::of_table(&name, &columns)));
         let changes = reader.sql(statements::BY_KEY, None);
         Merge {
-            columns: columns.into_iter().map(|column| column.name).collect(),
             live_cursor: as_owner(reader.owner, || Cursor::open(&live, &[])),
-            changes_cursor: as_owner(reader.log.owner, || Cursor::open(&changes, &[after.into()])),
+            changes_cursor: as_owner(reader.log.owner, || {
+                Cursor::open(&changes, &[after.into(), starts.into()])
+            }),
             live: VecDeque::new(),
             changes: VecDeque::new(),
             reader,
@@ -110,13 +118,13 @@ impl Iterator for Merge {
             changes.push(change);
             self.fetch();
         }
-        replay::order(&self.reader, &mut changes);
+        order::order(&self.reader, &mut changes);
         Some(Keyed { key, live, changes })
     }
 }
 
 /// Runs `work` as an owner, with the settings under which entries are written.
-fn as_owner<T>(owner: Oid, work: impl FnOnce() -> T) -> T {
+pub fn as_owner<T>(owner: Oid, work: impl FnOnce() -> T) -> T {
     let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[(c"jit", "off")]].concat();
     keeper::as_owner(owner, || with_settings(&settings, work))
 }
@@ -125,73 +133,67 @@ const ACCESS: &str = "
 SELECT has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'), row_security_active(oid)
 FROM pg_class WHERE oid = $1";
 
-/// Returns the reader of a table if the caller may see all of its rows and entries.
-fn reader_of(table: Oid) -> Rc<Reader> {
-    let require = |table: Oid| match catalog::rows(ACCESS, &[table.into()], |row| {
+/// Returns the error for a caller who may not see all rows of a table.
+pub fn refusal(table: Oid) -> Option<ErrorReport> {
+    let access = catalog::rows(ACCESS, &[table.into()], |row| {
         Ok((row.get(1)?, row.get(2)?))
-    })
-    .pop()
-    {
-        Some((Some(true), Some(false))) => (),
-        Some((Some(true), _)) => error::raise(error::audit::filtered_rows(&table_name(table))),
-        _ => error::raise(error::audit::unreadable_table(&table_name(table))),
-    };
+    });
+    match access.first() {
+        Some((Some(true), Some(false))) => None,
+        Some((Some(true), _)) => Some(error::audit::filtered_rows(&table_name(table))),
+        _ => Some(error::audit::unreadable_table(&table_name(table))),
+    }
+}
+
+/// Locks a table and its log, whose rows the caller must see, and runs `work` under one snapshot that shows both.
+fn open<T>(table: Oid, work: impl FnOnce(Rc<Reader>) -> T) -> T {
+    let require = |table| refusal(table).map(|refusal| error::raise(refusal));
     require(table);
-    let reader = Reader::of(table, None);
-    require(reader.log.table);
-    reader
+    let log = Reader::of(table, None).log.table;
+    require(log);
+    rewrite::reading(&[table, log], || {
+        // The locks may have brought the news of a migration.
+        latest_snapshot::keeping_active(|| work(Reader::of(table, None)))
+    })
 }
 
 /// Returns the live rows with the later changes undone.
 pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Image> {
-    let (reader, name) = (reader_of(table), table_name(table));
-    replay::require_time(&reader);
-    if !reader.has(Source::Old) || !reader.has(Source::New) && !reader.has(Source::Key) {
-        let (what, columns) = (
-            "the whole old and new rows",
-            "old_data jsonb and new_data jsonb",
-        );
-        error::raise(error::audit::no_history(&reader.log.name(), what, columns));
-    }
-    if let Some(reason) = obstacle(&reader, at) {
-        error::raise(error::audit::unknown_past(&name, &reason));
-    }
-    let (mut merge, mut erased) = (Merge::open(reader, Some(at)), 0);
+    let (instant, mut merge) = open(table, |reader| {
+        reader.require_time();
+        if !reader.has(Source::Old) || !reader.has(Source::New) && !reader.has(Source::Key) {
+            reader.lacks(
+                "the whole old and new rows",
+                "old_data jsonb and new_data jsonb",
+            );
+        }
+        if let Some(reason) = obstacle(&reader, at) {
+            error::raise(error::audit::unknown_past(&table_name(table), &reason));
+        }
+        let instant = Instant::of_log(&reader, at);
+        let merge = Merge::open(reader, Some(at), instant.starts());
+        (instant, merge)
+    });
+    let (reader, name, mut erased) = (merge.reader.clone(), table_name(table), 0);
+    let version = instant.version(&reader);
+    let names = lasting_columns(&reader, version);
     std::iter::from_fn(move || {
-        while let Some(Keyed {
-            key,
-            live,
-            mut changes,
-        }) = merge.next()
-        {
-            changes.retain(|change| change.moment > Some(at.into_inner()));
-            if changes
-                .iter()
-                .any(|change| change.operation == Operation::Truncate)
-            {
-                error::raise(error::audit::unknown_past(
-                    &name,
-                    "the table was truncated later",
-                ));
+        for Keyed { key, live, changes } in merge.by_ref() {
+            let later = &changes[instant.count(&changes)..];
+            if later.iter().any(|one| one.operation == Operation::Truncate) {
+                let reason = "the table was truncated later";
+                error::raise(error::audit::unknown_past(&name, reason));
             }
-            let whole = |old: &Image| {
-                Option::<Image>::from_iter(
-                    merge
-                        .columns
-                        .iter()
-                        .map(|name| Some((name.clone(), old.get(name)?.clone()))),
-                )
-            };
-            match changes.first() {
-                None if live.is_some() => return live,
-                _ if key.is_none() => {
-                    erased += changes.iter().filter(|change| change.existed).count() as i64
+            if key.is_none() {
+                erased += later.iter().filter(|change| change.existed).count() as i64;
+            } else if later.first().map_or(live.is_some(), |first| first.existed) {
+                let mut replay = Replay::new(&reader, version);
+                replay.undo(later, None, || live);
+                if replay.has(&names) {
+                    replay.values.retain(|name, _| names.contains(name));
+                    return Some(replay.values);
                 }
-                Some(first) if first.existed => match first.old.as_ref().and_then(whole) {
-                    Some(row) => return Some(row),
-                    None => erased += 1,
-                },
-                _ => (),
+                erased += 1;
             }
         }
         if erased > 0 {
@@ -200,6 +202,21 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
         }
         None
     })
+}
+
+/// Returns the columns of a version that the table still records, and warns of the others.
+fn lasting_columns(reader: &Reader, version: usize) -> Vec<String> {
+    let columns = &reader.timeline.columns;
+    let lasts = |name: &String| {
+        columns
+            .name(name.clone(), version, columns.present())
+            .is_some()
+    };
+    let (lasting, dropped): (Vec<_>, Vec<_>) = reader.names(version).into_iter().partition(lasts);
+    for column in dropped {
+        error::audit::dropped_past(&table_name(reader.table), &column).report(PgLogLevel::WARNING);
+    }
+    lasting
 }
 
 /// Returns the reason why the entries do not lead back to a time.
@@ -222,47 +239,83 @@ fn obstacle(reader: &Reader, at: TimestampWithTimeZone) -> Option<String> {
             .with_text_settings(|| catalog::values::<bool>(&sql, &[at.into()]))
             .is_empty()
     };
-    let has_started = at.into_inner() >= crate::pg::transaction::start()
+    let has_started = at.into_inner() >= transaction::start()
         || breaks
             .iter()
             .any(|one| matches!(one.kind, ChangeKind::Start | ChangeKind::Cut))
+        || has_earlier_chain(reader, at)
         || has_earlier();
     (!has_started).then(|| "the first entry of its recording is later".to_owned())
 }
 
-/// Returns key, latest entry and differing columns of each live row that is not as this entry left it.
+/// Checks by an index whether the table had an entry at a time, if the log has a chain for each table.
+fn has_earlier_chain(reader: &Reader, at: TimestampWithTimeZone) -> bool {
+    let column = reader.recording.column_of(&[Source::Table]);
+    let aliases = reader.timeline.aliases.iter();
+    let chains = Vec::from_iter(aliases.flat_map(|alias| lane::with_lanes(&alias.identity.name)));
+    let sql = reader.log.sql(log::statements::HAS_BEGUN);
+    let found = || catalog::values::<bool>(&sql, &[chains.into(), at.into()]);
+    column.is_some_and(|column| reader.log.spec.chain_by == [column.as_str()])
+        && !reader.log.as_owner(found).is_empty()
+}
+
+/// Returns key, latest entry and differing columns of each row that is not as this entry left it.
 pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<String>)> {
-    let reader = reader_of(table);
-    replay::require_new_values(&reader);
-    let is_whole = reader.has(Source::New);
+    let merge = open(table, |reader| {
+        reader.require_new_values();
+        Merge::open(reader, None, Vec::new())
+    });
+    let (reader, mut truncations) = (merge.reader.clone(), Vec::new());
     let cut = reader.timeline.last_cut().map(|cut| cut.at);
-    Merge::open(reader, None).filter_map(move |Keyed { key, live, changes }| {
-        // A cut can leave an entry in one lane, and remove the row's next one from another.
-        let latest = changes
-            .last()
-            .filter(|last| last.moment.is_none() || last.moment >= cut);
-        let (live, latest) = (live?, latest?);
-        let differs = |logged: &Image, name: &String| {
-            // An erasure puts pseudonyms in the place of people's ids.
-            logged
-                .get(name)
-                .is_some_and(|value| *value != live[name] && !replay::has_pseudonym(value))
-        };
-        let columns: BTreeSet<&String> =
-            match (latest.exists, replay::replay(None, &changes, is_whole)) {
-                (false, _) => live.keys().collect(),
-                (true, logged) => {
-                    let logged = logged?;
-                    live.keys().filter(|name| differs(&logged, name)).collect()
-                }
+    merge.filter_map(
+        move |Keyed {
+                  key,
+                  live,
+                  mut changes,
+              }| {
+            let Some(key) = key else {
+                changes.retain(|change| change.operation == Operation::Truncate);
+                truncations = changes;
+                return None;
             };
-        let key = String::from_utf8_lossy(&key?).into_owned();
-        (!columns.is_empty()).then(|| {
-            (
-                key,
-                latest.entry.clone(),
-                columns.into_iter().cloned().collect(),
-            )
-        })
-    })
+            // A cut can leave an entry in one lane, and remove the row's next one from another.
+            let latest = changes
+                .last()
+                .filter(|last| last.moment.is_none() || last.moment >= cut)?;
+            let mut replay = Replay::new(&reader, reader.timeline.columns.present());
+            let logged = replay.apply(&changes, false).then_some(replay.values);
+            let columns = match (live, logged) {
+                (Some(live), _) if !latest.exists => Vec::from_iter(live.into_keys()),
+                (Some(mut live), Some(logged)) => {
+                    // An erasure puts pseudonyms in the place of people's ids.
+                    live.retain(|name, now| {
+                        let value = logged.get(name);
+                        value.is_some_and(|value| value != now && !order::has_pseudonym(value))
+                    });
+                    Vec::from_iter(live.into_keys())
+                }
+                (None, Some(logged)) if is_missing(&reader, latest, &logged, &truncations) => {
+                    Vec::from_iter(logged.into_keys())
+                }
+                _ => return None,
+            };
+            let key = String::from_utf8_lossy(&key).into_owned();
+            (!columns.is_empty()).then(|| (key, latest.entry.clone(), columns))
+        },
+    )
+}
+
+/// Checks whether nothing in the log explains that a row is gone, whose latest entry left it as `logged`.
+fn is_missing(reader: &Reader, latest: &Change, logged: &Image, truncations: &[Change]) -> bool {
+    // Entries from before another primary key, or with an erased one, cannot be paired with the row's later ones.
+    let has_key = reader.key.columns.iter().all(|column| {
+        let value = logged.get(&column.name);
+        value.is_some_and(|value| value != "null" && !order::has_pseudonym(value))
+    });
+    let removes = |truncation: &Change| {
+        order::may_follow(reader, truncation, latest)
+            && order::is_in(reader, truncation.table, Some(logged))
+    };
+    let emptied = reader.timeline.emptied_at;
+    has_key && emptied.is_none_or(|at| latest.moment > Some(at)) && !truncations.iter().any(removes)
 }

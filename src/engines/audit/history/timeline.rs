@@ -1,6 +1,8 @@
 //! Reads from a log's notes which names a table had, and when its entries stopped showing all that happened to it.
 
+use super::columns::{Columns, Migration};
 use crate::engines::audit::log::note::{self, Cause, Event, Identity, Note};
+use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Mapping;
 use pgrx::pg_sys::Oid;
 
@@ -42,6 +44,11 @@ pub struct Timeline {
     /// An entry belongs to the first alias that has its name, and that ended after it.
     pub aliases: Vec<Alias>,
     pub breaks: Vec<Break>,
+    pub columns: Columns,
+    /// Entries of UPDATEs from before this time may hold only the changed columns.
+    pub partial_until: Option<i64>,
+    /// The last time at which rows left the table without entries: with a partition, a table of this name, or a TRUNCATE.
+    pub emptied_at: Option<i64>,
     /// The table left this log. It has the mapping of that time, if the note has it.
     pub left: Option<Option<Mapping>>,
 }
@@ -78,6 +85,7 @@ impl Timeline {
                     continue;
                 }
                 Event::PartitionLeft { partition, table } if is_own(&table) => {
+                    timeline.emptied_at.get_or_insert(note.at);
                     let what = format!("partition {} left the table", partition.name);
                     earliest.push(Alias {
                         table: Oid::INVALID,
@@ -91,7 +99,22 @@ impl Timeline {
                     ChangeKind::Start,
                     "the recording started".to_owned(),
                 ),
-                Event::RecordingStopped { table, mapping } if is_own(&table) => {
+                Event::RecordSwitched {
+                    table,
+                    changes_only: false,
+                } if is_own(&table) => {
+                    timeline.partial_until.get_or_insert(note.at);
+                    continue;
+                }
+                Event::RecordingStopped {
+                    table,
+                    mapping,
+                    changes_only,
+                } if is_own(&table) => {
+                    let mut sources = mapping.iter().flat_map(Mapping::values);
+                    if changes_only || sources.any(|source| *source == Source::NewChanged) {
+                        timeline.partial_until.get_or_insert(note.at);
+                    }
                     timeline.left.get_or_insert(mapping);
                     (
                         note.at,
@@ -99,21 +122,39 @@ impl Timeline {
                         "the recording was stopped".to_owned(),
                     )
                 }
-                Event::TableTruncated { table } if is_own(&table) => (
-                    note.at,
-                    ChangeKind::Gap,
-                    "the table was truncated".to_owned(),
-                ),
+                Event::TableTruncated { table } if is_own(&table) => {
+                    timeline.emptied_at.get_or_insert(note.at);
+                    (
+                        note.at,
+                        ChangeKind::Gap,
+                        "the table was truncated".to_owned(),
+                    )
+                }
                 Event::Gap {
                     table,
                     cause,
                     detail,
-                } if is_own(&table) => match cause {
-                    Cause::ColumnsChanged | Cause::PartitionAttached => {
-                        (note.at, ChangeKind::Border, detail)
+                    columns,
+                } if is_own(&table) => {
+                    let (at, began, is_followed) = (note.at, note.began, columns.is_some());
+                    let migration = columns.map(|change| Migration { at, began, change });
+                    timeline.columns.0.extend(migration);
+                    match cause {
+                        Cause::ColumnsChanged if is_followed => continue,
+                        Cause::ColumnsChanged | Cause::PartitionAttached => {
+                            (at, ChangeKind::Border, detail)
+                        }
+                        Cause::MappingChanged => {
+                            timeline.partial_until.get_or_insert(at);
+                            (at, ChangeKind::Gap, detail)
+                        }
+                        Cause::TableDropped => {
+                            timeline.emptied_at.get_or_insert(at);
+                            (at, ChangeKind::Gap, detail)
+                        }
+                        _ => (at, ChangeKind::Gap, detail),
                     }
-                    _ => (note.at, ChangeKind::Gap, detail),
-                },
+                }
                 Event::Cut { before, .. } => (
                     before,
                     ChangeKind::Cut,
@@ -123,6 +164,7 @@ impl Timeline {
             };
             timeline.breaks.push(Break { at, kind, what });
         }
+        timeline.columns.0.reverse();
         timeline.aliases.extend(earliest);
         timeline.aliases.sort_by_key(|alias| alias.until);
         timeline

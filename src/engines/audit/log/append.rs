@@ -1,16 +1,12 @@
 //! Does what a log's triggers do for new entries: gives them the time of their transaction, and has them sealed.
 
 use super::personal::Erasable;
-use super::{Log, Row, UTF8_CLIENT, erase, seal, unsealed};
+use super::{Log, Row, UTF8_CLIENT, erase, seal, stamps, unsealed};
 use crate::attachment::trigger;
-use crate::error;
-use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::direct::direct_insert::DirectInsert;
-use crate::pg::rows::row::Stored;
-use crate::pg::transaction;
 use pgrx::datum::DatumWithOid;
-use pgrx::pg_sys::{self, Oid};
+use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
 /// Has the rows sealed before the transaction commits. `each_row` passes them on, and leaves them visible to later commands.
@@ -34,16 +30,6 @@ pub fn seal_rows(log: &Log, erasable: &Erasable, each_row: impl FnOnce(&mut dyn 
     for person in named {
         seal::changing(log, || erase::erase_unsealed(log, person, None));
     }
-}
-
-/// Returns the columns that hold the time of an entry's transaction.
-pub fn times(log: &Log) -> &[Stored] {
-    let stored = |name: &String| match catalog::column(&catalog::open(log.table), name) {
-        column if column.type_oid == pg_sys::TIMESTAMPTZOID => catalog::stored(&column),
-        _ => error::raise(error::undefined_column(&log.name(), name)),
-    };
-    log.times
-        .get_or_init(|| log.spec.times.iter().map(stored).collect())
 }
 
 /// An INSERT of one entry, which needs neither SPI nor the log's triggers.
@@ -73,11 +59,11 @@ impl DirectEntry {
         let Some(columns) = &log.direct else {
             return false;
         };
-        let now = transaction::start().into();
-        let times = times(&log).iter().map(|time| (*time, now));
         seal_rows(&log, erasable, |add| {
             with_settings(&[UTF8_CLIENT], || {
-                insert.run(arguments, times, columns, |row| add(Row::of(&log, row)))
+                insert.run(arguments, stamps::values(&log), columns, |row| {
+                    add(Row::of(&log, row))
+                })
             })
         });
         true

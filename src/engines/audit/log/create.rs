@@ -97,7 +97,10 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
         seal::note(&log, Event::LogContinued);
     }
     seal_shape::seal(&log, BTreeMap::new());
-    options::seal_terms(&log);
+    // `drop_audit_log` has reset the options. Otherwise the notes are the authority on them.
+    if dropped.is_some() || options::sealed(table).is_empty() {
+        options::seal_terms(&log);
+    }
     let unsealed = count_unsealed(&log) - unsealed::entries(table).len() as i64;
     if unsealed > 0 {
         warning!(

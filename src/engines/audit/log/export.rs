@@ -9,6 +9,7 @@ use crate::error;
 use crate::pg::catalog;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
+use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, VecDeque};
@@ -33,6 +34,8 @@ pub struct Export {
 
 impl Export {
     pub fn new(table: Oid, only: Option<&str>, since: Since) -> Export {
+        // All portions are read under the snapshot of the calling statement.
+        rewrite::refuse(&Log::open(table).tables());
         let (log, scope) = (Log::open(table), Scope::of_chain(only));
         let ends = scope.ends(&log);
         if matches!(since, Since::Number(1..))

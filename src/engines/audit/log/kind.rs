@@ -16,6 +16,7 @@ impl Kind for AuditLog {
     fn engine() -> &'static Engine {
         static ENGINE: Engine = Engine {
             options: &OPTIONS,
+            options_in_data: super::options::sealed,
             creates: &[
                 Shape("", &["table_schema", "old_record_id", "old_data"]),
                 Shape("", &["chain", "sequence", "entry", "digest", "hash"]),

@@ -30,6 +30,7 @@ pub mod scope;
 pub mod seal;
 pub mod seal_shape;
 pub mod shape;
+pub mod stamps;
 pub mod statements;
 pub mod unsealed;
 pub mod verify;
@@ -85,14 +86,15 @@ pub struct Log {
     /// The number of each column and the way to get its bytes without SQL, if all have one.
     pub direct: Option<Vec<(i16, Sending)>>,
     settings: Vec<(&'static CStr, &'static str)>,
-    /// The columns of `spec.times`, once an entry was written.
-    pub times: OnceCell<Vec<Stored>>,
+    /// The columns that the engine fills, once an entry was written.
+    stamps: OnceCell<Vec<(Stored, stamps::Stamp)>>,
     /// `attach_side_tables` ran in this session.
     pub is_attached: Cell<bool>,
     /// Reads the rows that a statement inserted.
     pub inserted: Statement,
     /// Reads the row with a key.
     pub by_key: Statement,
+    pub last_note: Statement,
 }
 
 /// The catalog's description of a table that may be a log.
@@ -275,11 +277,13 @@ impl Log {
             sides,
             lanes: lanes.unwrap_or(1).clamp(1, lane::MOST),
             settings,
-            times: OnceCell::new(),
+            stamps: OnceCell::new(),
             is_attached: Cell::new(false),
             inserted: Statement::new(String::new(), &[]),
             by_key: Statement::new(String::new(), &[]),
+            last_note: Statement::new(String::new(), &[]),
         };
+        log.last_note = Statement::new(log.sql(statements::LAST_NOTE), &[]);
         log.inserted = Statement::new(log.sql(statements::INSERTED), &[]);
         log.by_key = Statement::new(log.sql(statements::ENTRY), &[TEXTOID]);
         log
@@ -310,6 +314,12 @@ impl Log {
         let missing = |name| error::raise(error::audit::missing_side_table(name, &self.name()));
         [(self.sides[0], &self.seal), (self.sides[1], &self.head)]
             .map(|(oid, name)| oid.unwrap_or_else(|| missing(name)))
+    }
+
+    /// Returns the log's table and the side tables that exist.
+    pub fn tables(&self) -> Vec<Oid> {
+        let sides = self.sides.into_iter().flatten();
+        [self.table].into_iter().chain(sides).collect()
     }
 
     pub fn has_exact_times(&self) -> bool {

@@ -5,6 +5,7 @@ use crate::engines::audit::spec::{AuditLog, Mapping};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
 use pgrx::PgRelation;
+use pgrx::datum::TimestampWithTimeZone;
 use pgrx::datum::datetime_support::clock_timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -23,6 +24,9 @@ pub struct Note {
     /// Its number in the chain of notes.
     #[serde(skip)]
     pub sequence: i64,
+    /// The start of its transaction.
+    #[serde(skip)]
+    pub began: Option<i64>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -61,12 +65,26 @@ pub enum Event {
         /// Lets a later erasure find the entries. Release 0.3.0 sealed none.
         #[serde(default)]
         mapping: Option<Mapping>,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        changes_only: bool,
+    },
+    /// The option `record` was changed.
+    RecordSwitched {
+        table: Identity,
+        changes_only: bool,
     },
     /// The entries do not show all that happened to the table.
     Gap {
         table: Identity,
         cause: Cause,
         detail: String,
+        /// With these, a change of the columns alone does not end the past. Release 0.4.0 sealed none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        columns: Option<ColumnChange>,
+    },
+    /// `seal_audit` sealed entries that were written without seals.
+    EntriesSealed {
+        entries: i64,
     },
     /// The option `keep` or `hold` was changed.
     Terms(Terms),
@@ -94,6 +112,20 @@ pub enum Cause {
     ColumnsChanged,
     PartitionAttached,
     TableDropped,
+    MappingChanged,
+    InheritanceChanged,
+    KeyChanged,
+}
+
+/// The recorded columns of a table before and after a migration. A number pairs a column's two names within this note only,
+/// because a restore renumbers columns.
+#[derive(Serialize, Deserialize)]
+pub struct ColumnChange {
+    pub before: Vec<(i16, String)>,
+    pub after: Vec<(i16, String)>,
+    /// The JSON text of the value that all rows got in an added column.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub fills: BTreeMap<String, String>,
 }
 
 /// The options that allow or forbid a cut.
@@ -153,6 +185,7 @@ impl Note {
             by: role(),
             at: clock_timestamp().into_inner(),
             sequence: 0,
+            began: None,
         }
     }
 }
@@ -168,10 +201,17 @@ pub fn all(log: &Log) -> Vec<Note> {
     log.as_owner(|| in_table(&log.seal))
 }
 
+/// Returns the number of the log's last note, or 0.
+pub fn last(log: &Log) -> i64 {
+    let mut last = 0;
+    log.as_owner(|| log.last_note.read(&[], |row| last = row.value(1)));
+    last
+}
+
 /// Returns the notes in a table of seals. Call this as its owner.
 pub fn in_table(seal: &str) -> Vec<Note> {
     let sql = format!(
-        "SELECT erasure::text, sequence FROM {seal} WHERE chain = $1 AND erasure IS NOT NULL ORDER BY sequence"
+        "SELECT erasure::text, sequence, written_at FROM {seal} WHERE chain = $1 AND erasure IS NOT NULL ORDER BY sequence"
     );
     let mut notes = Vec::new();
     each_row(&sql, &[CHAIN.into()], |row| {
@@ -179,6 +219,7 @@ pub fn in_table(seal: &str) -> Vec<Note> {
         if let Some(Ok(note)) = row.text(1).as_deref().map(serde_json::from_str) {
             notes.push(Note {
                 sequence: row.required(2),
+                began: row.get(3).map(TimestampWithTimeZone::into_inner),
                 ..note
             });
         }

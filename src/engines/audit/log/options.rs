@@ -4,10 +4,11 @@ use super::cuts::Cuts;
 use super::note::{self, Event, Terms};
 use super::{LANES, Log, auditor, lane, seal};
 use crate::attachment::options::{self, Known};
+use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::transaction::latest_snapshot;
-use crate::pg::transaction::subtransaction::attempt;
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked};
 use pgrx::pg_sys::Oid;
 
 const KEEP: &str = "keep";
@@ -38,7 +39,7 @@ pub const OPTIONS: [Known; 4] = [
         description: "The time for which the entries of an audit log stay. maintain() cuts older ones.",
         applies: is_log,
         parse: parse_keep,
-        changed: |table, _| seal_terms(&Log::open(table)),
+        changed: change_terms,
     },
     Known {
         name: HOLD,
@@ -47,7 +48,7 @@ pub const OPTIONS: [Known; 4] = [
         description: "The reason for which an audit log must not be cut until this option is reset.",
         applies: is_log,
         parse: |text| (!text.trim().is_empty() && text.len() <= 1000).then(|| text.to_owned()),
-        changed: |table, _| seal_terms(&Log::open(table)),
+        changed: change_terms,
     },
     Known {
         name: auditor::OPTION,
@@ -74,6 +75,29 @@ fn parse_keep(text: &str) -> Option<String> {
     attempt(|| with_settings(&[(c"IntervalStyle", "postgres")], read)).ok()?
 }
 
+fn change_terms(table: Oid, _former: Option<&str>) {
+    let log = Log::open(table);
+    if seal::is_replica(&log) {
+        error::raise(error::audit::note_on_replica(&log.name()));
+    }
+    seal_terms(&log);
+}
+
+/// Returns `keep` and `hold` as the last note on them has them, if there is one. A logical copy of a log gets its notes, but
+/// not the trigger that stores its options.
+pub fn sealed(table: Oid) -> Vec<(&'static str, Option<String>)> {
+    let Ok(log) = Log::look_up(table) else {
+        return Vec::new();
+    };
+    let notes = attempt_unless_locked(|| latest_snapshot::reading(|| note::all(&log)));
+    let mut notes = notes.unwrap_or_default().into_iter().rev();
+    let terms = notes.find_map(|note| match note.event {
+        Event::Terms(terms) => Some(vec![(KEEP, terms.keep), (HOLD, terms.hold)]),
+        _ => None,
+    });
+    terms.unwrap_or_default()
+}
+
 /// Seals `keep` and `hold`, unless the latest note on them has the same values.
 pub fn seal_terms(log: &Log) {
     let keep = options::stored(log.table, KEEP);
@@ -90,7 +114,11 @@ pub fn seal_terms(log: &Log) {
 
 /// Checks whether `maintain()` is to cut the log.
 pub fn is_due_for_cuts(table: Oid) -> bool {
-    options::stored(table, KEEP).is_some()
-        && options::stored(table, HOLD).is_none()
-        && Log::look_up(table).is_ok_and(|log| !seal::is_replica(&log))
+    // A locked log is left to the stored options, and the cut itself goes by the notes.
+    let sealed = attempt(|| sealed(table)).unwrap_or_default();
+    let has = |option| match sealed.iter().find(|(name, _)| *name == option) {
+        Some((_, value)) => value.is_some(),
+        None => options::stored(table, option).is_some(),
+    };
+    has(KEEP) && !has(HOLD) && Log::look_up(table).is_ok_and(|log| !seal::is_replica(&log))
 }

@@ -12,7 +12,7 @@ use crate::attachment::argument;
 use crate::pg::catalog::{self, invalidation};
 use crate::pg::context::as_role;
 use crate::pg::keeper::as_owner;
-use crate::pg::transaction::{self, latest_snapshot};
+use crate::pg::transaction::{self, latest_snapshot, rewrite};
 use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::RefCell;
 
@@ -33,6 +33,10 @@ pub fn changing<T>(log: &Log, work: impl FnOnce() -> T) -> T {
         fn drop(&mut self) {
             CHANGING.set(std::mem::take(&mut self.0));
         }
+    }
+    // Under READ COMMITTED, each statement that writes takes its snapshot after its locks.
+    if latest_snapshot::is_needed() {
+        rewrite::refuse(&log.tables());
     }
     attach(log);
     let tables = vec![log.name(), log.seal.clone(), log.head.clone()];

@@ -8,6 +8,12 @@ pub const INSERTED: &str = "SELECT <key>::text, <chain>, <values> FROM entries l
 pub const ENTRY: &str =
     "SELECT <key>::text, <chain>, <values> FROM ONLY <log> l WHERE <key> = $1::<key_type>";
 
+pub const LAST_NOTE: &str = "SELECT max(sequence) FROM <seal> WHERE chain = '~notes'";
+
+/// Checks whether one of the chains $1 had its first seal at the time $2.
+pub const HAS_BEGUN: &str =
+    "SELECT true FROM <seal> WHERE chain = ANY ($1) AND sequence = 1 AND written_at <= $2";
+
 pub const ANY_ENTRY: &str = "SELECT true FROM ONLY <log> LIMIT 1";
 
 pub const ANY_SEAL: &str = "SELECT true FROM <seal> UNION ALL SELECT true FROM <head> LIMIT 1";

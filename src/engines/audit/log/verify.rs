@@ -14,6 +14,7 @@ use super::shape::Shape;
 use super::{Log, lane, pack, protection, statements, table_name, unsealed};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
+use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -90,7 +91,11 @@ pub fn verify_ranges(
             .ends(log)
             .into_iter()
             .map(|(chain, (size, _))| (chain, size));
-        Scope::Ranges(choose(sizes.collect()))
+        // A chain whose head is gone still has its seals.
+        let sealed = log.sql(statements::SEALED_CHAINS);
+        let sealed = log.as_owner(|| catalog::values::<String>(&sealed, &[]));
+        let sealed = sealed.into_iter().map(|chain| (chain, 0));
+        Scope::Ranges(choose(sealed.chain(sizes).collect()))
     })
 }
 
@@ -106,18 +111,25 @@ fn has_chain(log: &Log, chain: &str) -> bool {
 /// Returns the faults of a log. One that cannot be read has a single fault that says why.
 fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> Scope) -> Vec<Fault> {
     let faults = attempt(|| {
+        // The lock takes in the news of a migration that the verifier has waited for.
+        let _locked = catalog::open(table);
         let log = Log::open(table);
-        let (shape, scope) = (Shape::of(&log), scope(&log));
-        if !shape.cuts.all.is_empty() && !matches!(scope, Scope::Ranges(_)) {
-            let seals: i64 = shape.cuts.ends.values().sum();
-            notice!(
-                "audit log {} was cut: its {seals} oldest seals have no entries",
-                log.name()
-            );
-        }
-        faults(&log, &shape, &scope)
+        rewrite::reading(&log.tables(), || {
+            let (shape, scope) = (Shape::of(&log), scope(&log));
+            if !shape.cuts.all.is_empty() && !matches!(scope, Scope::Ranges(_)) {
+                let seals: i64 = shape.cuts.ends.values().sum();
+                notice!(
+                    "audit log {} was cut: its {seals} oldest seals have no entries",
+                    log.name()
+                );
+            }
+            faults(&log, &shape, &scope)
+        })
     });
     faults.unwrap_or_else(|failure| {
+        if sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE {
+            failure.rethrow();
+        }
         vec![Fault::of_log(
             table_name(table),
             FaultKind::Unreadable,

@@ -1,6 +1,7 @@
 //! Follows DDL on a recorded table: seals its former names and the gaps in its entries, or refuses a change after which it
 //! could not be recorded.
 
+use super::description::Description;
 use super::{gap, mapping, setup};
 use crate::attachment::kind::Step;
 use crate::attachment::store;
@@ -9,8 +10,8 @@ use crate::engines::audit::log::note::{Cause, Event, Identity};
 use crate::engines::audit::log::{Log, OpenLog, seal};
 use crate::engines::audit::spec::Recording;
 use crate::error;
+use crate::pg::catalog;
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, Column};
 use crate::pg::context::message_start;
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::trees::ddl_command::Action;
@@ -21,12 +22,10 @@ use std::collections::HashMap;
 
 struct Before {
     message: pg_sys::TimestampTz,
-    /// The recorded columns.
-    columns: Vec<Column>,
+    description: Description,
     /// The columns whose values the statement computes anew.
     rewritten: Vec<String>,
     identity: Identity,
-    key: Vec<i16>,
     partitions: Vec<(Oid, Name)>,
     types: Vec<Oid>,
 }
@@ -43,10 +42,9 @@ pub fn before(table: Oid) {
     let relation = catalog::open(table);
     let before = latest_snapshot::reading(|| Before {
         message: message_start(),
-        columns: recorded_columns(&relation, &found),
+        description: Description::of(table, &found),
         rewritten: Vec::new(),
         identity: Identity::of(&relation),
-        key: key_numbers(table),
         partitions: partitions(table),
         types: types(&relation),
     });
@@ -68,12 +66,6 @@ pub fn step(recording: &Recording, step: &Step) {
             Cause::PartitionAttached,
             "a partition was attached",
         ),
-        Action::RenameLabel(label) => gap::seal(
-            step.table,
-            recording,
-            Cause::ValuesRewritten,
-            &format!("the label {label} of an enum was renamed"),
-        ),
         _ => BEFORE.with_borrow_mut(|all| {
             if let Some(before) = all.get_mut(&step.table.oid) {
                 before.rewritten = step.command.rewritten.clone();
@@ -94,11 +86,9 @@ pub fn after(table: Oid) {
         require_casts(&relation);
         require_room_for_strings(&relation, &before.types);
     }
-    let change = change_of_columns(&before, &recorded_columns(&relation, &found));
-    follow_recording(&relation, &found, before);
-    if let Some((cause, detail)) = change {
-        gap::seal(&Table::existing(table), &found, cause, &detail);
-    }
+    let now = Description::of(table, &found);
+    follow_recording(&relation, &found, &before, &now.key);
+    now.note(table, &found, &before.description, &before.rewritten);
 }
 
 pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {
@@ -108,61 +98,14 @@ pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {
         .any(|(before, now)| now != before && *now != Oid::INVALID)
 }
 
-fn recorded_columns(table: &PgRelation, recording: &Recording) -> Vec<Column> {
-    let descriptor = table.tuple_desc();
-    let recorded = descriptor
-        .iter()
-        .filter(|column| !column.is_dropped() && !recording.excludes(column.name()));
-    recorded
-        .map(|column| catalog::column(table, column.name()))
-        .collect()
-}
-
-/// Describes how the recorded columns differ from those before the statement.
-fn change_of_columns(before: &Before, now: &[Column]) -> Option<(Cause, String)> {
-    let (mut cause, mut details) = (Cause::ColumnsChanged, Vec::new());
-    for former in &before.columns {
-        let name = &former.name;
-        match now.iter().find(|column| column.number == former.number) {
-            None => details.push(format!("column {name} was dropped")),
-            Some(column) if column.name != *name => {
-                details.push(format!("column {name} was renamed to {}", column.name))
-            }
-            Some(column) if before.rewritten.contains(name) || !keeps_values(former, column) => {
-                cause = Cause::ValuesRewritten;
-                details.push(format!("the values of column {name} were converted"));
-            }
-            Some(_) => (),
-        }
-    }
-    let added = now.iter().filter(|column| {
-        !before
-            .columns
-            .iter()
-            .any(|former| former.number == column.number)
-    });
-    details.extend(added.map(|column| format!("column {} was added", column.name)));
-    (!details.is_empty()).then(|| (cause, details.join(", ")))
-}
-
-/// Checks whether each value has the same image in its new type, as in another integer type or a longer string.
-fn keeps_values(former: &Column, now: &Column) -> bool {
-    let are_among =
-        |types: &[Oid]| types.contains(&former.type_oid) && types.contains(&now.type_oid);
-    let is_longer = now.type_mod < 0 || (0..=now.type_mod).contains(&former.type_mod);
-    (former.type_oid, former.type_mod) == (now.type_oid, now.type_mod)
-        || are_among(&[pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID])
-        || are_among(&[pg_sys::TEXTOID, pg_sys::VARCHAROID]) && is_longer
-}
-
 /// Seals the former names of a recorded table and its partitions. Refuses another key for erasable entries.
-fn follow_recording(relation: &PgRelation, found: &Recording, before: Before) {
+fn follow_recording(relation: &PgRelation, found: &Recording, before: &Before, key: &[i16]) {
     let used_log = || {
         let log = Log::look_up(super::log_of(relation, found)?).ok()?;
         log.has_entries().then_some(log)
     };
-    let (table, key) =
-        latest_snapshot::reading(|| (Identity::of(relation), key_numbers(relation.oid())));
+    let table = latest_snapshot::reading(|| Identity::of(relation));
+    let former_key = &before.description.key;
     let types = types(relation);
     let is_converted = |number: &i16| {
         let place = usize::from(number.unsigned_abs()) - 1;
@@ -172,13 +115,13 @@ fn follow_recording(relation: &PgRelation, found: &Recording, before: Before) {
             .zip(types.get(place))
             .is_some_and(|(former, now)| former != now && !keeps_text(*former, *now))
     };
-    let is_key_lost = !before.key.is_empty() && (key != before.key || key.iter().any(is_converted));
+    let is_key_lost = !former_key.is_empty() && (key != former_key || key.iter().any(is_converted));
     if found.erasable && is_key_lost && (key.is_empty() || used_log().is_some()) {
         error::raise(error::audit::erasable_key(&catalog::qualified_name(
             relation,
         )));
     }
-    let former = before.identity;
+    let former = before.identity.clone();
     let identity = |name: &Name| Identity {
         schema: name.schema.clone(),
         name: name.relation.clone(),
@@ -199,7 +142,7 @@ fn follow_recording(relation: &PgRelation, found: &Recording, before: Before) {
             }),
         }
     }
-    let is_renamed = key == before.key && former.key != table.key || !former.has_name_of(&table);
+    let is_renamed = key == former_key && former.key != table.key || !former.has_name_of(&table);
     events.extend(is_renamed.then_some(Event::TableRenamed { former, table }));
     for event in events {
         match event {
@@ -216,7 +159,7 @@ fn follow_recording(relation: &PgRelation, found: &Recording, before: Before) {
                     .and_then(|log| Log::look_up(log).ok())
                     .filter(has_past)
                 {
-                    seal::note_of(catalog::owner(relation), &log, event);
+                    seal::note(&log, event);
                 }
             }
         }
@@ -227,11 +170,6 @@ fn follow_recording(relation: &PgRelation, found: &Recording, before: Before) {
 fn keeps_text(former: Oid, now: Oid) -> bool {
     let sql = "SELECT true FROM pg_type f, pg_type n WHERE (f.oid, n.oid) = ($1, $2) AND n.typcategory IN (f.typcategory, 'S')";
     !catalog::values::<bool>(sql, &[former.into(), now.into()]).is_empty()
-}
-
-fn key_numbers(table: Oid) -> Vec<i16> {
-    let key = "SELECT unnest(conkey) FROM pg_constraint WHERE conrelid = $1 AND contype = 'p'";
-    catalog::values(key, &[table.into()])
 }
 
 fn partitions(table: Oid) -> Vec<(Oid, Name)> {

@@ -5,7 +5,7 @@ use crate::engines::audit::log::note::{Cause, Event, Identity};
 use crate::engines::audit::log::{Log, seal, unsealed};
 use crate::engines::audit::spec::Recording;
 use crate::error;
-use crate::pg::transaction::subtransaction::{attempt, message};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
 use std::cell::Cell;
 
@@ -26,36 +26,55 @@ pub fn quietly(work: impl FnOnce()) {
     work()
 }
 
-pub fn seal(table: &Table, recording: &Recording, cause: Cause, detail: &str) {
-    let identity = Identity {
+/// Returns the name under which a note is about the table, which may be dropped already.
+pub fn identity(table: &Table) -> Identity {
+    Identity {
         schema: table.name.schema.clone(),
         name: table.name.relation.clone(),
         key: Vec::new(),
-    };
+    }
+}
+
+pub fn seal(table: &Table, recording: &Recording, cause: Cause, detail: &str) {
     let event = Event::Gap {
-        table: identity,
+        table: identity(table),
         cause,
         detail: detail.to_owned(),
+        columns: None,
     };
     try_to_seal(table, recording, event, detail);
 }
 
-/// Seals the note if the log has seals, or entries that wait for theirs. A failure stops no command, so that a restore
-/// goes on.
+/// Seals the note if the log has seals, or entries that wait for theirs.
+///
+/// A lock error fails the command. So does any other failure to seal a note without which the past would be read wrongly.
+/// A log that cannot even be read, as in the middle of a restore, only causes a warning.
 pub fn try_to_seal(table: &Table, recording: &Recording, event: Event, detail: &str) {
     if IS_QUIET.get() {
         return;
     }
-    let sealed = attempt(|| {
-        let log = table.beside(&recording.schema, &recording.log).find();
-        if let Some(Ok(log)) = log.map(Log::look_up)
-            && (seal::is_in_use(&log) || !unsealed::wanted(log.table).is_empty())
-        {
-            seal::note_of(table.owner, &log, event);
-        }
+    let used_log = attempt_unless_locked(|| {
+        let log = table.beside(&recording.schema, &recording.log).find()?;
+        let log = Log::look_up(log).ok()?;
+        (seal::is_in_use(&log) || !unsealed::wanted(log.table).is_empty()).then_some(log)
     });
-    if let Err(failure) = sealed {
-        error::audit::unsealed_gap(&table.name.to_string(), detail, &message(&failure))
+    let is_optional = matches!(
+        event,
+        Event::Gap {
+            cause: Cause::ColumnsChanged | Cause::TableDropped,
+            ..
+        }
+    );
+    let sealed = used_log.and_then(|log| match log {
+        Some(log) if is_optional => attempt_unless_locked(|| seal::note(&log, event)),
+        Some(log) => {
+            seal::note(&log, event);
+            Ok(())
+        }
+        None => Ok(()),
+    });
+    if let Err(reason) = sealed {
+        error::audit::unsealed_gap(&table.name.to_string(), detail, &reason)
             .report(PgLogLevel::WARNING);
     }
 }

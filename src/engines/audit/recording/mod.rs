@@ -3,6 +3,7 @@
 //! This file finds the log of a table, and the tables that a log records.
 
 pub mod capture;
+pub mod description;
 pub mod entry_sql;
 pub mod follow;
 pub mod gap;

@@ -28,4 +28,4 @@ COMMENT ON COLUMN @log@.bulk_record_ids IS 'The present and former keys of the r
 CREATE INDEX ON @log@ USING gin (bulk_record_ids) WITH (fastupdate = off) WHERE bulk_record_ids IS NOT NULL;
 CREATE INDEX ON @log@ (record_id, table_name);
 CREATE INDEX ON @log@ (old_record_id) WHERE old_record_id IS NOT NULL;
-CREATE INDEX ON @log@ (created_at);
+CREATE INDEX ON @log@ (created_at, happened_at);

@@ -3,7 +3,7 @@
 use super::entry_sql::{Entries, arguments};
 use super::images::Variant;
 use super::operation::Operation;
-use super::{gap, mapping};
+use super::{description, gap, mapping};
 use crate::attachment::table::Table;
 use crate::attachment::{side_tables, store};
 use crate::engines::audit::log::note::{Cause, Event, Identity};
@@ -105,21 +105,29 @@ pub fn attach(
     let suspects = super::secrets::suspects(table, &recording);
     warn_of_secrets(&relation, &recording, &suspects);
     recording.accepted = crate::attachment::secrets::to_accept(&Table::existing(table), suspects);
-    match before {
-        Some(before) if log_before == Some(log.table) => {
-            note_changes(&relation, &before, &recording)
-        }
-        _ => {
-            before.inspect(|before| note_stop(&relation, before));
-            note_start(&relation, &log);
-        }
+    let is_continued = log_before == Some(log.table);
+    if !is_continued {
+        before.inspect(|before| note_stop(&relation, before));
+        note_start(&relation, &log);
+    } else if !super::is_on(table) {
+        let detail = "the triggers of the recording were restored";
+        gap::seal(
+            &Table::existing(table),
+            &recording,
+            Cause::TriggersOn,
+            detail,
+        );
     }
     drop(relation);
     // A partition is recorded for the statements that name it; the triggers of the table see the others.
     for table in super::with_partitions(table) {
         catalog::require_owner(&catalog::open(table));
     }
-    gap::quietly(|| store::write(table, &recording));
+    let write = || store::write(table, &recording);
+    match is_continued {
+        true => description::noting(table, write),
+        false => gap::quietly(write),
+    }
 }
 
 fn warn_of_secrets(table: &PgRelation, recording: &Recording, suspects: &[String]) {
@@ -145,8 +153,7 @@ fn note_start(table: &PgRelation, log: &Log) {
         })
     };
     if seal::is_in_use(log) || attempt_unless_locked(read).is_ok_and(|rows| !rows.is_empty()) {
-        seal::note_of(
-            owner,
+        seal::note(
             log,
             Event::RecordingStarted {
                 table: Identity::of(table),
@@ -163,33 +170,9 @@ pub fn note_stop(table: &PgRelation, recording: &Recording) {
         let event = Event::RecordingStopped {
             table: Identity::of(table),
             mapping: Some(recording.mapping.clone()),
+            changes_only: recording.changes_only,
         };
-        seal::note_of(catalog::owner(table), &log, event);
-    }
-}
-
-/// Seals that a repeated call ends a gap, or changes which columns are recorded.
-fn note_changes(relation: &PgRelation, before: &Recording, now: &Recording) {
-    let table = Table::existing(relation.oid());
-    if !super::is_on(table.oid) {
-        gap::seal(
-            &table,
-            now,
-            Cause::TriggersOn,
-            "the triggers of the recording were restored",
-        );
-    }
-    let descriptor = relation.tuple_desc();
-    if descriptor
-        .iter()
-        .any(|column| before.excludes(column.name()) != now.excludes(column.name()))
-    {
-        gap::seal(
-            &table,
-            now,
-            Cause::ColumnsChanged,
-            "other columns were excluded",
-        );
+        seal::note(&log, event);
     }
 }
 

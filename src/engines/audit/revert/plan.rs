@@ -5,7 +5,7 @@ use super::net::{NetChange, Tallies};
 use super::recorded::RecordedTable;
 use super::target::{Target, TargetColumn};
 use crate::engines::audit::history::image::{self, Image};
-use crate::engines::audit::history::replay::has_pseudonym;
+use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::error::{self, undo as errors};

@@ -78,12 +78,18 @@ impl RecordedTable {
     }
 
     /// Gives an entry's image the present names of the columns.
-    pub fn as_of_today(&self, image: Image, _moment: i64) -> Image {
-        image
+    pub fn as_of_today(&self, image: Image, moment: i64) -> Image {
+        let columns = &self.timeline.columns;
+        columns.convert(image, columns.version(moment), columns.present())
     }
 
     /// Returns those of the recorded columns that an entry of this time has.
-    pub fn known_at(&self, columns: &[String], _moment: i64) -> Vec<String> {
-        columns.to_vec()
+    pub fn known_at(&self, columns: &[String], moment: i64) -> Vec<String> {
+        let all = &self.timeline.columns;
+        let existed = |name: &&String| {
+            all.name((*name).clone(), all.present(), all.version(moment))
+                .is_some()
+        };
+        columns.iter().filter(existed).cloned().collect()
     }
 }

@@ -1,0 +1,21 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE busy (id int PRIMARY KEY);
+CREATE TABLE quiet (id int PRIMARY KEY, n int);
+SELECT audit_changes('busy'), audit_changes('quiet');
+INSERT INTO busy SELECT generate_series(1, 3000);
+INSERT INTO quiet VALUES (1, 1);
+SELECT clock_timestamp() AS moment \gset
+UPDATE quiet SET n = 2;
+UPDATE pg_class SET reltuples = 200000 WHERE oid = 'audit_log'::regclass;
+SELECT replace(hint, 'CONCURRENTLY', '') AS hint FROM status() WHERE (check_name, object) = ('index', 'public.audit_log') \gset
+:hint;
+UPDATE pg_class SET reltuples = 200000 WHERE oid = 'audit_log'::regclass;
+SELECT test.equal(count(*), 0, 'the hint ends the warning') FROM status() WHERE check_name = 'index';
+ANALYZE audit_log;
+CREATE VIEW rows_read AS SELECT seq_tup_read + idx_tup_fetch AS n FROM pg_stat_xact_user_tables WHERE relname = 'audit_log';
+BEGIN;
+SELECT n AS before FROM rows_read \gset
+SELECT test.equal(array_agg(r ->> 'n'), '{1}') FROM audit_table_at('quiet', :'moment') r;
+SELECT test.holds(n - :before < 30, (n - :before)::text) FROM rows_read;
+COMMIT;

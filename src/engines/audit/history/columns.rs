@@ -1,0 +1,79 @@
+//! Follows the recorded columns of a table through its migrations. Contains no calls to PostgreSQL.
+//!
+//! Each note with a [`ColumnChange`] begins a version of the columns. Version 0 precedes the first note.
+
+use super::image::Image;
+use crate::engines::audit::log::note::ColumnChange;
+
+pub struct Migration {
+    pub at: i64,
+    /// The start of its transaction.
+    pub began: Option<i64>,
+    pub change: ColumnChange,
+}
+
+/// The migrations of a table, the oldest first.
+#[derive(Default)]
+pub struct Columns(pub Vec<Migration>);
+
+impl Columns {
+    /// Returns the version that an entry of this time has.
+    pub fn version(&self, moment: i64) -> usize {
+        self.0.iter().take_while(|one| one.at <= moment).count()
+    }
+
+    pub fn present(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Gives the image of one time the columns of another. `i64::MAX` stands for the present.
+    pub fn translate(&self, image: &Image, from: i64, to: i64) -> Image {
+        self.convert(image.clone(), self.version(from), self.version(to))
+    }
+
+    /// Renames the columns of an image from one version to another, and removes those that the other lacks.
+    pub fn convert(&self, image: Image, from: usize, to: usize) -> Image {
+        if from == to {
+            return image;
+        }
+        let renamed = |(name, value)| Some((self.name(name, from, to)?, value));
+        image.into_iter().filter_map(renamed).collect()
+    }
+
+    /// Returns the name that a column of one version has in another.
+    pub fn name(&self, name: String, from: usize, to: usize) -> Option<String> {
+        let mut changes = self.0[from.min(to)..from.max(to)].iter();
+        match from < to {
+            true => changes.try_fold(name, |name, Migration { change, .. }| {
+                follow(name, &change.before, &change.after)
+            }),
+            false => changes.try_rfold(name, |name, Migration { change, .. }| {
+                follow(name, &change.after, &change.before)
+            }),
+        }
+    }
+
+    /// Returns the names of a version, given the present ones.
+    pub fn names(&self, version: usize, present: &[String]) -> Vec<String> {
+        match self.0.get(version) {
+            Some(next) => Vec::from_iter(next.change.before.iter().map(|(_, name)| name.clone())),
+            None => present.to_vec(),
+        }
+    }
+
+    /// Returns the values that a row got in the columns that were added between two versions, as far as the notes have them.
+    pub fn fills(&self, from: usize, to: usize) -> Image {
+        let of_version =
+            |version: usize| self.convert(self.0[version].change.fills.clone(), version + 1, to);
+        (from..to).flat_map(of_version).collect()
+    }
+}
+
+/// A name that the note does not list stays: a log without exact times can misjudge the version of an entry.
+fn follow(name: String, from: &[(i16, String)], to: &[(i16, String)]) -> Option<String> {
+    let Some((number, _)) = from.iter().find(|(_, known)| *known == name) else {
+        return Some(name);
+    };
+    let found = to.iter().find(|(other, _)| other == number);
+    found.map(|(_, name)| name.clone())
+}

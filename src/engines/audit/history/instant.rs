@@ -1,0 +1,86 @@
+//! Decides which entries count at a time. Those of one transaction count together, from the last of them.
+
+use super::reader::{Change, Reader};
+use super::statements;
+use crate::pg::statement::each_row;
+use crate::pg::transaction;
+use pgrx::prelude::*;
+use std::collections::BTreeSet;
+
+/// A time for which the past is read.
+pub struct Instant {
+    time: TimestampWithTimeZone,
+    /// The start and id of transactions that had begun then, and wrote an entry later.
+    open: BTreeSet<(i64, Option<String>)>,
+}
+
+impl Instant {
+    /// Finds all transactions that were open.
+    pub fn of_log(reader: &Reader, time: TimestampWithTimeZone) -> Instant {
+        let mut open = BTreeSet::new();
+        if reader.has_exact_times() {
+            let sql = reader.sql(statements::OPEN, None);
+            reader.log.as_owner(|| {
+                each_row(&sql, &[time.into()], |row| {
+                    let start = row.required::<TimestampWithTimeZone>(1);
+                    open.insert((start.into_inner(), row.text(2)));
+                })
+            });
+        }
+        Instant { time, open }
+    }
+
+    /// Finds the transaction that was open among those of one row. The row's lock leaves only the last one in doubt.
+    pub fn of_row(reader: &Reader, time: TimestampWithTimeZone, changes: &[Change]) -> Instant {
+        let open = BTreeSet::new();
+        let mut instant = Instant { time, open };
+        if let Some(last) = changes[..instant.count(changes)].last()
+            && let Some(start) = last.time.filter(|_| reader.has_exact_times())
+        {
+            let arguments = [time.into(), start.into(), last.transaction.clone().into()];
+            reader.log.as_owner(|| {
+                reader.is_open.read(&arguments, |_| {
+                    let open = &mut instant.open;
+                    open.insert((start.into_inner(), last.transaction.clone()));
+                })
+            });
+        }
+        instant
+    }
+
+    pub fn microseconds(&self) -> i64 {
+        self.time.into_inner()
+    }
+
+    /// Returns the starts of the open transactions.
+    pub fn starts(&self) -> Vec<TimestampWithTimeZone> {
+        let starts = self.open.iter();
+        starts
+            .filter_map(|(start, _)| TimestampWithTimeZone::try_from(*start).ok())
+            .collect()
+    }
+
+    /// Returns how many of a row's changes had happened.
+    pub fn count(&self, changes: &[Change]) -> usize {
+        let counts = |change: &&Change| {
+            let start = change.time.map(TimestampWithTimeZone::into_inner);
+            let is_open = |start| self.open.contains(&(start, change.transaction.clone()));
+            self.has_own(start)
+                || change.moment <= Some(self.microseconds()) && !start.is_some_and(is_open)
+        };
+        changes.iter().take_while(counts).count()
+    }
+
+    /// Returns the version that the table's columns had.
+    pub fn version(&self, reader: &Reader) -> usize {
+        let migrations = reader.timeline.columns.0.iter();
+        migrations
+            .take_while(|one| one.at <= self.microseconds() || self.has_own(one.began))
+            .count()
+    }
+
+    /// The caller's own transaction counts from its start, so that `now()` includes its writes.
+    fn has_own(&self, start: Option<i64>) -> bool {
+        start.is_some_and(|start| start == transaction::start() && start <= self.microseconds())
+    }
+}

@@ -1,0 +1,149 @@
+//! Puts the changes of a row in order.
+
+use super::image::{self, Image};
+use super::reader::{Change, Reader};
+use super::record::Record;
+use super::trail::trail;
+use crate::engines::audit::log::{KeyType, table_name};
+use crate::engines::audit::recording::operation::Operation;
+use crate::pg::{catalog, keeper};
+use pgrx::prelude::*;
+use std::collections::BTreeSet;
+
+/// Returns the changes of the row, the oldest first.
+pub fn changes(record: &Record) -> Vec<Change> {
+    let mut changes = record.changes();
+    order(&record.reader, &mut changes);
+    let (reader, mut listed) = (&record.reader, Vec::<Change>::new());
+    for change in changes {
+        let removes = |last: &Change| {
+            let row = last.new.as_ref().map(|new| {
+                let moment = last.moment.unwrap_or(i64::MAX);
+                reader.timeline.columns.translate(new, moment, i64::MAX)
+            });
+            last.exists && is_in(reader, change.table, row.as_ref())
+        };
+        if change.operation != Operation::Truncate || listed.last().is_some_and(removes) {
+            listed.push(change);
+        }
+    }
+    listed
+}
+
+/// Sorts the changes of one row, the oldest first.
+pub fn order(reader: &Reader, changes: &mut [Change]) {
+    // A sequence numbers an entry while the row is locked. A time can be only the start of a transaction.
+    let is_numbered = reader.log.key_type() == KeyType::Integer;
+    match is_numbered {
+        true => changes.sort_by_cached_key(|change| change.entry.parse::<i64>().ok()),
+        false => changes.sort_by_key(microseconds),
+    }
+    // Partial images cannot be linked, and the numbers or exact times of their entries order them.
+    if reader.partial_until().is_some() && (is_numbered || reader.has_exact_times()) {
+        if !is_numbered {
+            changes.sort_by_key(|change| change.moment);
+        }
+        return;
+    }
+    let mut state = None;
+    for transaction in changes.chunk_by_mut(|a, b| microseconds(a) == microseconds(b)) {
+        link(transaction, state);
+        state = transaction
+            .last()
+            .map(|last| last.new.as_ref().filter(|_| last.exists));
+    }
+    if !is_numbered {
+        link(changes, None);
+    }
+}
+
+/// Checks whether a change can have followed one of another row or of the whole table.
+pub fn may_follow(reader: &Reader, change: &Change, other: &Change) -> bool {
+    match reader.log.key_type() {
+        KeyType::Integer => change.entry.parse::<i64>().ok() > other.entry.parse().ok(),
+        _ => change.moment >= other.moment,
+    }
+}
+
+fn microseconds(change: &Change) -> Option<i64> {
+    change.time.map(TimestampWithTimeZone::into_inner)
+}
+
+/// Orders the changes so that each starts with the row that the one before has left, if their images allow it.
+fn link(changes: &mut [Change], start: Option<Option<&Image>>) {
+    if changes.len() < 2 {
+        return;
+    }
+    fn step(change: &Change) -> Option<[Option<&Image>; 2]> {
+        let old = if change.existed {
+            Some(change.old.as_ref()?)
+        } else {
+            None
+        };
+        let new = if change.exists {
+            Some(change.new.as_ref()?)
+        } else {
+            None
+        };
+        Some([old, new])
+    }
+    let steps: Option<Vec<_>> = changes.iter().map(step).collect();
+    let order = steps.and_then(|steps| trail(&steps, start));
+    if let Some(order) = order.filter(|order| !order.is_sorted()) {
+        let ordered = Vec::from_iter(order.into_iter().map(|place| changes[place].clone()));
+        changes.clone_from_slice(&ordered);
+    }
+}
+
+/// Lists the columns by which the tables above partition $1 are partitioned.
+const PARTITION_KEYS: &str = "
+SELECT a.attname::text FROM pg_partition_ancestors($1) AS above (relid)
+JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.refobjid, d.deptype)
+                  = ('pg_class'::regclass, above.relid, 'pg_class'::regclass, above.relid, 'i')
+JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.objid, d.objsubid)";
+
+/// Checks whether the row lies in `table`, which is the record's table or one of its partitions.
+pub fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
+    if table == reader.table {
+        return true;
+    }
+    let bounds =
+        catalog::values::<String>("SELECT pg_get_partition_constraintdef($1)", &[table.into()])
+            .pop();
+    let (Some(bounds), Some(row)) = (bounds, row) else {
+        return true;
+    };
+    // Other columns may have changed their types since.
+    let mut row = row.clone();
+    let keys = catalog::values::<String>(PARTITION_KEYS, &[table.into()]);
+    row.retain(|name, _| keys.contains(name));
+    let sql = format!(
+        "SELECT {bounds} FROM jsonb_populate_record(NULL::{}, $1::jsonb)",
+        table_name(table)
+    );
+    keeper::as_owner(reader.owner, || {
+        catalog::values::<bool>(&sql, &[image::json(&row).into()])
+    }) == [true]
+}
+
+/// Checks whether a JSON text has a string that an erasure has put in the place of an id.
+pub fn has_pseudonym(value: &str) -> bool {
+    let is_hash = |rest: &str| {
+        rest.split('"')
+            .next()
+            .is_some_and(|hash| hex::decode_to_slice(hash, &mut [0; 16]).is_ok())
+    };
+    value.split("\"erased ").skip(1).any(is_hash)
+}
+
+/// Returns the names of the columns in which the two images differ.
+pub fn changed_columns(change: &Change) -> Vec<String> {
+    let none = Image::new();
+    let [old, new] = [&change.old, &change.new].map(|image| image.as_ref().unwrap_or(&none));
+    let names = BTreeSet::from_iter(old.keys().chain(new.keys()));
+    names
+        .into_iter()
+        .filter(|name| old.get(*name) != new.get(*name))
+        .cloned()
+        .collect()
+}

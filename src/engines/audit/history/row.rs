@@ -1,0 +1,115 @@
+//! Reads one row as it was at a time.
+
+use super::image::{self, Image};
+use super::instant::Instant;
+use super::reader::Change;
+use super::record::Record;
+use super::replay::Replay;
+use super::timeline::ChangeKind;
+use super::{order, spelling, table};
+use crate::engines::audit::log::table_name;
+use crate::engines::audit::recording::{self, images};
+use crate::engines::audit::source::Source;
+use crate::error;
+use crate::pg::catalog;
+use crate::pg::transaction::{latest_snapshot, rewrite};
+use pgrx::prelude::*;
+
+/// Returns the row as it was at `time`, or None if the log knows none.
+pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
+    let reader = &record.reader;
+    reader.require_time();
+    reader.require_new_values();
+    // The entries and the live row must stem from one snapshot.
+    latest_snapshot::keeping_active(|| {
+        let changes = order::changes(record);
+        let instant = Instant::of_row(reader, time, &changes);
+        let (earlier, later) = changes.split_at(instant.count(&changes));
+        warn_of_breaks(record, &changes, earlier.len(), instant.microseconds());
+        rebuild(record, &instant, earlier, later)
+    })
+}
+
+fn rebuild(
+    record: &Record,
+    instant: &Instant,
+    earlier: &[Change],
+    later: &[Change],
+) -> Option<Image> {
+    let reader = &record.reader;
+    let version = instant.version(reader);
+    let (mut replay, names) = (Replay::new(reader, version), reader.names(version));
+    // A mapping to `new.changed` promises only the columns that entries hold.
+    let promises_whole = reader.has(Source::New);
+    let since = match earlier.last() {
+        Some(_) if !replay.apply(earlier, promises_whole) => return None,
+        Some(last) => last.moment,
+        // A row that is older than the recording starts as its first change found it.
+        None => later.first().filter(|first| first.existed).map(|_| None)?,
+    };
+    let was_whole = replay.is_whole;
+    if let Some(first) = earlier
+        .iter()
+        .rfind(|change| !change.existed)
+        .or(earlier.first())
+        && was_whole
+    {
+        replay.add_columns_since(first);
+    }
+    if !replay.has(&names) {
+        replay.undo(later, since, || live_row(record));
+    }
+    if !was_whole && replay.has_lost_values() && !replay.has(&names) {
+        return None;
+    }
+    if !replay.is_whole && !replay.has(&names) && promises_whole {
+        error::raise(error::audit::partial_past(&table_name(reader.table)));
+    }
+    Some(replay.values)
+}
+
+fn warn_of_breaks(record: &Record, changes: &[Change], earlier: usize, time: i64) {
+    let reader = &record.reader;
+    let table = || table_name(reader.table);
+    let known = changes
+        .get(earlier.saturating_sub(1))
+        .and_then(|change| change.moment);
+    let gap = known.and_then(|known| {
+        let between = known.min(time)..=known.max(time);
+        let mut breaks = reader.timeline.breaks.iter();
+        breaks.find(|one| one.kind == ChangeKind::Gap && between.contains(&one.at))
+    });
+    if let Some(gap) = gap {
+        error::audit::doubtful_past(&table(), &gap.reason()).report(PgLogLevel::WARNING);
+    }
+    // A mapping to the changed columns needs all entries before them.
+    let lacks_start =
+        !reader.has(Source::New) && changes.first().is_some_and(|first| first.existed);
+    if let Some(cut) = reader.timeline.last_cut()
+        && (lacks_start || known.is_none_or(|known| cut.at > known.min(time)))
+    {
+        error::audit::cut_past(&table(), &cut.reason()).report(PgLogLevel::WARNING);
+    }
+}
+
+/// Returns the live row if the caller may see all rows and entries, and each change of it has an entry.
+fn live_row(record: &Record) -> Option<Image> {
+    let reader = &record.reader;
+    let may_see = |table| table::refusal(table).is_none();
+    let is_usable = reader.is_present
+        && may_see(reader.table)
+        && may_see(reader.log.table)
+        && recording::is_on(reader.table);
+    if !is_usable {
+        return None;
+    }
+    rewrite::refuse(&[reader.table]);
+    let columns = latest_snapshot::reading(|| images::columns(reader.table, &reader.recording));
+    let sql = format!(
+        "SELECT r.\"audit image\"::text FROM {} r WHERE {}",
+        images::of_table(&table_name(reader.table), &columns),
+        spelling::has_key(record)
+    );
+    let found = table::as_owner(reader.owner, || catalog::values::<String>(&sql, &[])).pop();
+    image::parse(&found?)
+}

@@ -1,0 +1,206 @@
+//! Describes what the entries of a recorded table hold, and seals a note when two descriptions differ.
+
+use super::gap;
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::audit::log::note::{Cause, ColumnChange, Event};
+use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS};
+use crate::engines::audit::source::Source;
+use crate::engines::audit::spec::{Mapping, Recording};
+use crate::pg::catalog::{self, Column, Required, lookup};
+use crate::pg::context::with_settings;
+use crate::pg::transaction::latest_snapshot;
+use pgrx::pg_sys::{self, Oid};
+use std::collections::{BTreeMap, BTreeSet};
+
+pub struct Description {
+    /// The recorded columns.
+    columns: Vec<Column>,
+    /// The labels and fields of the types within each column, by its number.
+    nested: BTreeSet<(i16, String)>,
+    /// The numbers of all columns, the excluded ones too.
+    numbers: Vec<i16>,
+    pub key: Vec<i16>,
+    /// It names a copied column by its number, and lacks the defaults that the recording has taken over.
+    mapping: Mapping,
+    changes_only: bool,
+    /// The parents and children by INHERITS. A statement that names one of them passes the table's triggers by.
+    relatives: Vec<Oid>,
+}
+
+const NESTED: &str = "
+WITH RECURSIVE used (number, type) AS (
+    SELECT attnum, atttypid FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND atttypid >= 16384
+    UNION
+    SELECT number, part FROM used, unnest((
+        SELECT ARRAY[t.typelem, t.typbasetype]
+               || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0)
+               || ARRAY(SELECT rngsubtype FROM pg_range WHERE t.oid IN (rngtypid, rngmultitypid))
+        FROM pg_type t WHERE t.oid = used.type)) part
+    WHERE part >= 16384)
+SELECT number, fact FROM used, unnest(
+    ARRAY(SELECT format('label %s %s', oid, enumlabel) FROM pg_enum WHERE enumtypid = type)
+    || ARRAY(SELECT format('fields %s %s', t.oid, ARRAY(
+                 SELECT (attnum, attname) FROM pg_attribute
+                 WHERE attrelid = t.typrelid AND attnum > 0 AND NOT attisdropped ORDER BY attnum))
+             FROM pg_type t WHERE t.oid = type AND t.typrelid <> 0)) fact";
+
+const KEY: &str = "SELECT unnest(conkey) FROM pg_constraint WHERE conrelid = $1 AND contype = 'p'";
+
+const RELATIVES: &str = "
+SELECT CASE inhrelid WHEN $1 THEN inhparent ELSE inhrelid END FROM pg_inherits
+WHERE (inhrelid = $1 OR inhparent = $1) AND NOT (SELECT relispartition FROM pg_class WHERE oid = inhrelid) ORDER BY 1";
+
+/// Reads the JSON value that the existing rows got in the new column $2 of table $1, if the catalog knows that all got the same.
+const FILL: &str = "
+SELECT CASE WHEN atthasmissing THEN (array_to_json(attmissingval) -> 0)::jsonb::text
+            WHEN NOT atthasdef AND attidentity = '' AND t.typdefault IS NULL THEN 'null' END
+FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+WHERE attrelid = $1 AND attnum = $2 AND (NOT atthasmissing OR t.oid < 16384 AND t.oid <> 'json'::regtype OR t.typtype = 'e')";
+
+/// Runs `work`, which changes the argument of a table's recording, and seals a note of what that changes in its entries.
+pub fn noting(table: Oid, work: impl FnOnce()) {
+    let read = || store::read::<Recording>(table);
+    let before = read().map(|recording| Description::of(table, &recording));
+    gap::quietly(work);
+    if let (Some(before), Some(recording)) = (before, read()) {
+        Description::of(table, &recording).note(table, &recording, &before, &[]);
+    }
+}
+
+impl Description {
+    pub fn of(table: Oid, recording: &Recording) -> Description {
+        let relation = catalog::open(table);
+        let descriptor = relation.tuple_desc();
+        let all = || descriptor.iter().filter(|column| !column.is_dropped());
+        let numbered = |(field, source): (&String, &Source)| match source {
+            Source::Default(_) => None,
+            Source::Row(name) => {
+                let number = lookup::column_number(table, name).unwrap_or_default();
+                Some((field.clone(), Source::Row(number.to_string())))
+            }
+            _ => Some((field.clone(), source.clone())),
+        };
+        let arguments = [table.into()];
+        let fact = |row: pgrx::spi::SpiHeapTupleData| Ok((row.required(1)?, row.required(2)?));
+        latest_snapshot::reading(|| Description {
+            columns: all()
+                .filter(|column| !recording.excludes(column.name()))
+                .map(|column| catalog::column(&relation, column.name()))
+                .collect(),
+            nested: BTreeSet::from_iter(catalog::rows(NESTED, &arguments, fact)),
+            numbers: all().map(|column| column.attnum).collect(),
+            key: catalog::values(KEY, &arguments),
+            mapping: recording.mapping.iter().filter_map(numbered).collect(),
+            changes_only: recording.changes_only,
+            relatives: catalog::values(RELATIVES, &arguments),
+        })
+    }
+
+    /// Seals how this description differs from an earlier one. A statement has computed the columns `rewritten` anew.
+    pub fn note(&self, table: Oid, recording: &Recording, before: &Self, rewritten: &[String]) {
+        let target = Table::existing(table);
+        if self.changes_only != before.changes_only {
+            let event = Event::RecordSwitched {
+                table: gap::identity(&target),
+                changes_only: self.changes_only,
+            };
+            gap::try_to_seal(&target, recording, event, "the option record was set");
+        }
+        let (gaps, renames) = (self.gaps(before, rewritten), self.renames(before));
+        let cause = gaps.first().map(|(cause, _)| *cause);
+        let columns = (!renames.is_empty()).then(|| ColumnChange {
+            before: before.names(),
+            after: self.names(),
+            fills: self.fills(table, before),
+        });
+        let details = gaps.into_iter().map(|(_, detail)| detail).chain(renames);
+        let detail = Vec::from_iter(details).join(", ");
+        if !detail.is_empty() {
+            let event = Event::Gap {
+                table: gap::identity(&target),
+                cause: cause.unwrap_or(Cause::ColumnsChanged),
+                detail: detail.clone(),
+                columns,
+            };
+            gap::try_to_seal(&target, recording, event, &detail);
+        }
+    }
+
+    fn column(&self, number: i16) -> Option<&Column> {
+        self.columns.iter().find(|column| column.number == number)
+    }
+
+    fn names(&self) -> Vec<(i16, String)> {
+        let named = |column: &Column| (column.number, column.name.clone());
+        self.columns.iter().map(named).collect()
+    }
+
+    /// Returns the changes after which earlier entries no longer lead to the rows.
+    fn gaps(&self, before: &Self, rewritten: &[String]) -> Vec<(Cause, String)> {
+        let mut gaps = Vec::new();
+        if self.mapping != before.mapping {
+            gaps.push((Cause::MappingChanged, "the mapping was changed".to_owned()));
+        }
+        for former in &before.columns {
+            let (Some(now), name) = (self.column(former.number), &former.name) else {
+                continue;
+            };
+            let mut lost = before.nested.difference(&self.nested);
+            let detail = if rewritten.contains(name) || !keeps_values(former, now) {
+                format!("the values of column {name} were converted")
+            } else if lost.any(|(number, _)| *number == former.number) {
+                format!("a label or field within column {name} was changed")
+            } else {
+                continue;
+            };
+            gaps.push((Cause::ValuesRewritten, detail));
+        }
+        if self.relatives != before.relatives {
+            let detail = "the table's inheritance was changed";
+            gaps.push((Cause::InheritanceChanged, detail.to_owned()));
+        }
+        // Entries with only the changed columns lack the columns of a later key.
+        if self.changes_only && self.key != before.key {
+            gaps.push((Cause::KeyChanged, "the primary key was changed".to_owned()));
+        }
+        gaps
+    }
+
+    /// Says which columns have another name, have left the entries, or have joined them.
+    fn renames(&self, before: &Self) -> Vec<String> {
+        let of_former = |Column { name, number, .. }: &Column| match self.column(*number) {
+            None if self.numbers.contains(number) => Some(format!("column {name} was excluded")),
+            None => Some(format!("column {name} was dropped")),
+            Some(now) if now.name == *name => None,
+            Some(now) => Some(format!("column {name} was renamed to {}", now.name)),
+        };
+        let added = self.columns.iter();
+        let added = added.filter(|column| before.column(column.number).is_none());
+        let former = before.columns.iter().filter_map(of_former);
+        former
+            .chain(added.map(|column| format!("column {} was added", column.name)))
+            .collect()
+    }
+
+    fn fills(&self, table: Oid, before: &Self) -> BTreeMap<String, String> {
+        let fill = |column: &Column| {
+            let value = catalog::latest(FILL, &[table.into(), column.number.into()]).pop()?;
+            Some((column.name.clone(), value))
+        };
+        let added = self.columns.iter();
+        let added = added.filter(|column| !before.numbers.contains(&column.number));
+        let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
+        with_settings(&settings, || added.filter_map(fill).collect())
+    }
+}
+
+/// Checks whether each value has the same image in its new type, as in another integer type or a longer string.
+fn keeps_values(former: &Column, now: &Column) -> bool {
+    let are_among =
+        |types: &[Oid]| types.contains(&former.type_oid) && types.contains(&now.type_oid);
+    let is_longer = now.type_mod < 0 || (0..=now.type_mod).contains(&former.type_mod);
+    (former.type_oid, former.type_mod) == (now.type_oid, now.type_mod)
+        || are_among(&[pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID])
+        || are_among(&[pg_sys::TEXTOID, pg_sys::VARCHAROID]) && is_longer
+}

@@ -1,0 +1,55 @@
+//! Locks tables before a reader relies on its snapshot. A rewrite, such as that of `ALTER … TYPE`, stores every row anew,
+//! so an older snapshot sees an empty table.
+
+use super::{latest_snapshot, table_lock};
+use crate::error;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{self, Required};
+use pgrx::pg_sys::{self, Oid};
+
+const FILES: &str = "SELECT oid, relfilenode FROM pg_class WHERE oid = ANY ($1)";
+
+/// Locks the tables and their partitions for reading. Returns one that was rewritten after the active snapshot.
+fn lock(tables: &[Oid]) -> Option<Oid> {
+    let share = |tables: &[Oid]| {
+        let mode = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
+        table_lock::lock_all(&Vec::from_iter(tables.iter().map(|table| (*table, mode))));
+    };
+    share(tables);
+    let partitions = Vec::from_iter(tables.iter().flat_map(|table| lookup::partitions(*table)));
+    share(&partitions);
+    let all = [[tables, &partitions].concat().into()];
+    let files = || {
+        catalog::rows(FILES, &all, |row| {
+            Ok((row.required::<Oid>(1)?, row.required::<Oid>(2)?))
+        })
+    };
+    let now = latest_snapshot::reading(files);
+    let mut seen = latest_snapshot::keeping_active(files).into_iter();
+    seen.find(|file| !now.contains(file))
+        .map(|(table, _)| table)
+}
+
+fn raise(table: Oid) -> ! {
+    error::raise(error::rewritten_table(
+        &Name::of(table).unwrap_or_default().to_string(),
+    ))
+}
+
+/// Locks the tables, then runs `work`, which only reads, under a snapshot that shows their rows. Raises 40001 if that takes
+/// a later snapshot than the isolation level allows.
+pub fn reading<T>(tables: &[Oid], work: impl FnOnce() -> T) -> T {
+    match lock(tables) {
+        None => work(),
+        Some(table) if latest_snapshot::is_needed() => raise(table),
+        Some(_) => latest_snapshot::reading(work),
+    }
+}
+
+/// Locks the tables, and raises 40001 unless the active snapshot shows their rows. It is for a caller that cannot change
+/// its snapshot.
+pub fn refuse(tables: &[Oid]) {
+    if let Some(table) = lock(tables) {
+        raise(table);
+    }
+}
