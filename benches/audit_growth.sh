@@ -58,6 +58,19 @@ for _ in $(seq "$rounds"); do
     done
 done
 
+# The table is small, and a tenth of it changes after the time that is asked for.
+for size in $((rows / 10)) "$rows"; do
+    make_table "past$size" 10000 true
+    for _ in $(seq "$(((size + 9999) / 10000))"); do
+        sql -c "UPDATE past$size.customers SET visits = visits + 1"
+    done
+    moment=$(sql -c 'SELECT now()')
+    sql -c "UPDATE past$size.customers SET visits = 0 WHERE id % 10 = 0" \
+        -c "CREATE INDEX ON past$size.audit_log (happened_at)" -c "ANALYZE past$size.audit_log"
+    past="SELECT count(*) FROM community_core.audit_table_at('past$size.customers', '$moment')"
+    for _ in $(seq "$((rounds * 3))"); do milliseconds "$past" "$past"; done >"$cluster/past$size"
+done
+
 failed=0
 # report_growth WORK UNIT FILE TARGET
 report_growth() { report_rounds audit_growth "$1" "$((rows / 10))" "$2" "$cluster/$3$rows" "$cluster/$3$((rows / 10))" "$4" || failed=1; }
@@ -68,4 +81,5 @@ report_growth "memory of an UPDATE of $rows rows, bulk entries" MB bulk '<= 2.0'
 report_growth "memory of an UPDATE of $rows rows, an erasable entry each" MB single '<= 2.0'
 report_growth "100 histories in a log of $rows entries" ms history '<= 1.5'
 report_growth "100 rows at a time in a log of $rows entries" ms row '<= 1.5'
+report_growth "a table at a time behind $rows older entries" ms past '<= 1.5'
 exit "$failed"
