@@ -87,7 +87,7 @@ pub struct Log {
     pub direct: Option<Vec<(i16, Sending)>>,
     settings: Vec<(&'static CStr, &'static str)>,
     /// The columns that the engine fills, once an entry was written.
-    stamps: OnceCell<Vec<(Stored, stamps::Stamp)>>,
+    stamps: OnceCell<Vec<(Stored, Stamp)>>,
     /// `attach_side_tables` ran in this session.
     pub is_attached: Cell<bool>,
     /// Reads the rows that a statement inserted.
@@ -120,6 +120,15 @@ impl KeyType {
             KeyType::Integer => "bigint",
         }
     }
+}
+
+/// A value that the engine puts into each new entry.
+#[derive(Clone, Copy)]
+enum Stamp {
+    /// The start of the entry's transaction.
+    Start,
+    Clock,
+    Login,
 }
 
 /// A log as it is remembered.

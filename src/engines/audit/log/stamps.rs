@@ -1,6 +1,6 @@
 //! The columns of an entry that the engine fills itself, whatever the INSERT says.
 
-use super::{HAPPENED_AT, Log};
+use super::{HAPPENED_AT, Log, Stamp};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::rows::row::Stored;
@@ -9,14 +9,6 @@ use crate::pg::writer;
 use pgrx::IntoDatum;
 use pgrx::datum::datetime_support::clock_timestamp;
 use pgrx::pg_sys::{self, Datum};
-
-#[derive(Clone, Copy)]
-pub enum Stamp {
-    /// The start of the entry's transaction.
-    Start,
-    Clock,
-    Login,
-}
 
 /// The first columns of a ready-made log, in every release.
 const READY_MADE: [&str; 8] = [
