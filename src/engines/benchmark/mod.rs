@@ -99,7 +99,7 @@ fn rest_benchmarks() -> i64 {
     rest::rest_benchmarks()
 }
 
-#[pg_extern(stable, parallel_restricted)]
+#[pg_extern(stable, parallel_unsafe)]
 fn benchmark(
     name: Short,
 ) -> TableIterator<
@@ -138,7 +138,7 @@ fn benchmark(
     }))
 }
 
-#[pg_extern(stable, parallel_restricted)]
+#[pg_extern(stable, parallel_unsafe)]
 fn benchmarks() -> TableIterator<
     'static,
     (
@@ -152,7 +152,7 @@ fn benchmarks() -> TableIterator<
     TableIterator::new(read::benchmarks())
 }
 
-#[pg_extern(stable, parallel_restricted)]
+#[pg_extern(stable, parallel_unsafe)]
 fn benchmark_coverage(
     name: Short,
 ) -> TableIterator<
@@ -168,21 +168,21 @@ fn benchmark_coverage(
     TableIterator::new(coverage::coverage(&name))
 }
 
-#[pg_extern(stable, parallel_restricted)]
+#[pg_extern(stable, parallel_unsafe)]
 fn benchmark_shares(
     name: Short,
 ) -> TableIterator<'static, (name!(dimensions, JsonB), name!(share, AnyNumeric))> {
     TableIterator::new(coverage::shares(&name))
 }
 
-#[pg_extern(stable, parallel_restricted)]
+#[pg_extern(stable, parallel_unsafe)]
 fn benchmark_position(
     name: Short,
 ) -> TableIterator<'static, (name!(dimensions, JsonB), name!(position, &'static str))> {
     TableIterator::new(position::position(&name))
 }
 
-#[pg_extern(stable, parallel_restricted)]
+#[pg_extern(stable, parallel_unsafe)]
 fn benchmark_accuracy(
     name: &str,
     full: default!(bool, true),
