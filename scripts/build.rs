@@ -1,5 +1,10 @@
 //! Builds the crate again when a file is added to `sql/`, which `include_dir!` does not notice by itself.
 
+/// The functions of PostgreSQL that `src/pg/unwinding/` and `src/pg/standby.rs` wrap.
+const WRAPPED: &str = "
+    CopyErrorData DecrTupleDescRefCount errfinish FreeExecutorState GetCurrentTransactionId MemoryContextDelete pfree
+    RelationClose relation_close SPI_cursor_close SPI_finish";
+
 fn main() {
     println!("cargo::rerun-if-changed=scripts/build.rs");
     if std::env::var_os("CARGO_FEATURE_EXTERNAL_SQL").is_none() {
@@ -8,6 +13,9 @@ fn main() {
     if std::env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system != "macos") {
         // The linker would drop the section in which pgrx describes the functions.
         println!("cargo::rustc-link-arg-cdylib=-Wl,--no-gc-sections");
+        for function in WRAPPED.split_whitespace() {
+            println!("cargo::rustc-link-arg-cdylib=-Wl,--wrap={function}");
+        }
     }
     if std::env::var_os("CARGO_FEATURE_PG_TEST").is_some() {
         declare_optional_things();

@@ -86,6 +86,10 @@ fn a_standby_answers_every_reading_function_and_a_promoted_one_continues_the_cha
     }
     let write = "INSERT INTO shop.likes VALUES (1, 1)";
     assert_eq!(sqlstate(reader.batch_execute(write)), "25006");
+    for call in ["migrate_modules()", "install_module('forum', 'another')"] {
+        let result = reader.batch_execute(&format!("SELECT community_core.{call}"));
+        assert_eq!((call, &*sqlstate(result)), (call, "25006"));
+    }
 
     drop(client);
     primary.down("KILL");

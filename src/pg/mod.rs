@@ -2,7 +2,7 @@
 //!
 //! Read [`catalog`], [`context`] and [`statement`] first: most engines use them. The folders hold the rest by subject:
 //! [`catalog`] reads the catalog and caches it, [`trees`] reads parse trees, [`rows`] reads rows, [`transaction`] has locks,
-//! snapshots and the work before a commit, and [`direct`] writes without an executor.
+//! snapshots and the work before a commit, [`direct`] writes without an executor, and [`unwinding`] carries errors through Rust.
 
 pub mod aggregate;
 pub mod arguments;
@@ -22,10 +22,13 @@ pub mod random;
 pub mod refusal;
 pub mod removal;
 pub mod rows;
+#[cfg(not(target_os = "macos"))]
+mod standby;
 pub mod statement;
 pub mod text_search;
 pub mod transaction;
 pub mod trees;
+mod unwinding;
 pub mod upkeep;
 pub mod utf8;
 pub mod writer;

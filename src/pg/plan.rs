@@ -2,6 +2,7 @@
 //!
 //! PostgreSQL keeps a generic plan until the next ANALYZE. A plan for a small table reads all of it, also after a load.
 
+use crate::pg::unwinding::garbage::{self, Garbage};
 use pgrx::{PgList, pg_sys};
 use std::cell::Cell;
 use std::ffi::CString;
@@ -21,6 +22,7 @@ const SMALL: u32 = 4096;
 impl Plan {
     /// Parses a statement. SPI must be connected.
     pub fn prepare(sql: &str, types: &[pg_sys::Oid], options: u32) -> Plan {
+        garbage::collect();
         let sql = CString::new(sql).unwrap_or_default();
         // SAFETY: SPI copies the text and the types. `drop` frees the kept plan.
         let prepared = unsafe {
@@ -87,7 +89,7 @@ impl Plan {
 impl Drop for Plan {
     fn drop(&mut self) {
         // SAFETY: the plan is this value's alone, and no longer runs.
-        unsafe { pg_sys::SPI_freeplan(self.prepared) };
+        unsafe { garbage::free(Garbage::Plan(self.prepared)) };
     }
 }
 

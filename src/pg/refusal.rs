@@ -1,4 +1,4 @@
-//! Raises check violations with their table, column and constraint. An error that passes through pgrx loses these
+//! Raises check violations with their table, column and constraint. pgrx's own reports lack these
 //! fields, so the trigger returns its refusal, and the error is raised outside pgrx's guard.
 
 use crate::pg::rows::row::Row;

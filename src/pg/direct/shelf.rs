@@ -1,5 +1,6 @@
 //! Keeps something that lies in a memory context of its own from one transaction to the next.
 
+use crate::pg::unwinding::garbage::{self, Garbage};
 use pgrx::pg_sys::{self, MemoryContext};
 use std::cell::Cell;
 
@@ -34,7 +35,7 @@ impl<T> Shelf<T> {
     fn clear(&self) {
         if let Some((memory, _)) = self.0.take() {
             // SAFETY: the shelf owns the memory.
-            unsafe { pg_sys::MemoryContextDelete(memory) };
+            unsafe { garbage::free(Garbage::Memory(memory)) };
         }
     }
 }

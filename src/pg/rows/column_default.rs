@@ -1,5 +1,6 @@
 //! Evaluates the default of a column for each row, with a plan that is made once.
 
+use crate::pg::unwinding::garbage::{self, Garbage};
 use pgrx::{PgRelation, pg_sys};
 
 pub enum ColumnDefault {
@@ -84,6 +85,7 @@ pub struct OwnMemory(pg_sys::MemoryContext);
 
 impl OwnMemory {
     pub fn new() -> OwnMemory {
+        garbage::collect();
         // SAFETY: TopMemoryContext lives as long as the process; the name is a constant.
         OwnMemory(unsafe {
             pg_sys::AllocSetContextCreateInternal(
@@ -110,6 +112,6 @@ impl OwnMemory {
 impl Drop for OwnMemory {
     fn drop(&mut self) {
         // SAFETY: made by `new`, deleted once.
-        unsafe { pg_sys::MemoryContextDelete(self.0) }
+        unsafe { garbage::free(Garbage::Memory(self.0)) }
     }
 }

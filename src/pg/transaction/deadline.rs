@@ -4,6 +4,7 @@ use crate::pg::transaction::subtransaction;
 use pgrx::pg_sys::ffi::pg_guard_ffi_boundary;
 use pgrx::pg_sys::panic::CaughtError;
 use pgrx::prelude::*;
+use std::cell::Cell;
 use std::ffi::c_int;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -30,7 +31,6 @@ extern "C" fn cancel() {
     }
 }
 
-/// A timer that runs until it is dropped.
 struct Timer(c_int);
 
 impl Timer {
@@ -44,10 +44,8 @@ impl Timer {
             Timer(id)
         }
     }
-}
 
-impl Drop for Timer {
-    fn drop(&mut self) {
+    fn stop(self) {
         // SAFETY: the timer is registered. If it fired after the work's last check, its request is withdrawn.
         unsafe {
             disable_timeout(self.0, false);
@@ -77,10 +75,16 @@ impl Deadline {
     pub fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, CaughtError> {
         const YEAR: Duration = Duration::from_secs(365 * 86_400);
         HAS_FIRED.store(false, Ordering::SeqCst);
+        let timer = Cell::new(None);
+        let stop = || timer.take().map(Timer::stop);
         let result = subtransaction::run(true, || {
-            let _timer = (self.time_left() < YEAR).then(|| Timer::start(self.0));
-            work()
+            timer.set((self.time_left() < YEAR).then(|| Timer::start(self.0)));
+            let result = work();
+            stop();
+            result
         });
+        // After an ERROR the timer has outlasted the rollback, which accepts no cancel request.
+        stop();
         result.map_err(|error| match subtransaction::sql_error_code(&error) {
             PgSqlErrorCode::ERRCODE_QUERY_CANCELED if !HAS_FIRED.load(Ordering::SeqCst) => {
                 error.rethrow()

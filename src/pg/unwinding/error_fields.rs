@@ -1,0 +1,111 @@
+//! Keeps all fields of an ERROR that passes through pgrx: a SQLSTATE of the application's own, the names of constraint,
+//! table and column, and the context.
+//!
+//! pgrx keeps the name of the C function that raised the error. So the fields travel packed into that name, and stay with
+//! their error when a subtransaction catches it and raises it later.
+
+use percent_encoding::{AsciiSet, CONTROLS, percent_decode, percent_encode};
+use pgrx::pg_sys::{self, ErrorData};
+use std::ffi::{CStr, CString, c_char, c_int};
+use std::fmt::Write;
+use std::ptr::null_mut;
+
+unsafe extern "C-unwind" {
+    fn __real_CopyErrorData() -> *mut ErrorData;
+    fn __real_errfinish(file: *const c_char, line: c_int, function: *const c_char);
+    fn MemoryContextStrdup(memory: pg_sys::MemoryContext, text: *const c_char) -> *mut c_char;
+    fn errcode(code: c_int) -> c_int;
+    fn errmsg_internal(format: *const c_char, ...) -> c_int;
+    fn errdetail_internal(format: *const c_char, ...) -> c_int;
+    fn errdetail_log(format: *const c_char, ...) -> c_int;
+    fn errhint(format: *const c_char, ...) -> c_int;
+    fn errcontext_msg(format: *const c_char, ...) -> c_int;
+    fn err_generic_string(field: c_int, text: *const c_char) -> c_int;
+}
+
+/// Begins a packed name, and each field in it. A field is the letter that it has in PostgreSQL's protocol, and its text.
+const SEPARATOR: u8 = b'|';
+/// pgrx would replace bytes that are not UTF-8. Percent-encoding leaves none.
+const ESCAPED: &AsciiSet = &CONTROLS.add(b'%').add(SEPARATOR);
+
+fn pack(error: &ErrorData) -> CString {
+    let fields = [
+        ('R', error.funcname),
+        ('M', error.message),
+        ('D', error.detail),
+        // The detail for the server's log has no letter in the protocol.
+        ('l', error.detail_log),
+        ('H', error.hint),
+        ('W', error.context),
+        ('s', error.schema_name),
+        ('t', error.table_name),
+        ('c', error.column_name),
+        ('d', error.datatype_name),
+        ('n', error.constraint_name),
+    ];
+    let separator = char::from(SEPARATOR);
+    let mut packed = format!("{separator}C{}", error.sqlerrcode);
+    for (letter, text) in fields.into_iter().filter(|(_, text)| !text.is_null()) {
+        // SAFETY: each text of an error is NULL or NUL-terminated.
+        let text = percent_encode(unsafe { CStr::from_ptr(text) }.to_bytes(), ESCAPED);
+        let _ = write!(packed, "{separator}{letter}{text}");
+    }
+    CString::new(packed).unwrap_or_default()
+}
+
+/// Sets the fields of the error that is being raised, and returns the name of its function.
+///
+/// # Safety
+/// `errstart` has begun an error.
+unsafe fn unpack(packed: &[u8]) -> *const c_char {
+    let (format, mut function) = (c"%s".as_ptr(), null_mut());
+    let fields = packed.split(|byte| *byte == SEPARATOR);
+    for (letter, text) in fields.filter_map(<[u8]>::split_first) {
+        let value = CString::new(Vec::from_iter(percent_decode(text))).unwrap_or_default();
+        let text = value.as_ptr();
+        // SAFETY: each function copies the text. `err_generic_string` knows the five letters that are left.
+        unsafe {
+            match letter {
+                b'C' => errcode(value.to_string_lossy().parse().unwrap_or_default()),
+                b'M' => errmsg_internal(format, text),
+                b'D' => errdetail_internal(format, text),
+                b'l' => errdetail_log(format, text),
+                b'H' => errhint(format, text),
+                b'W' => errcontext_msg(format, text),
+                b'R' => {
+                    function = MemoryContextStrdup(pg_sys::ErrorContext, text);
+                    continue;
+                }
+                name => err_generic_string(c_int::from(*name), text),
+            };
+        }
+    }
+    function
+}
+
+/// pgrx calls this when it has caught an ERROR.
+#[unsafe(export_name = "__wrap_CopyErrorData")]
+unsafe extern "C-unwind" fn copy_error_data() -> *mut ErrorData {
+    // SAFETY: the copy is the caller's own. `FreeErrorData` leaves the name to its memory context.
+    unsafe {
+        let error = __real_CopyErrorData();
+        let packed = pack(&*error);
+        (*error).funcname = MemoryContextStrdup(pg_sys::CurrentMemoryContext, packed.as_ptr());
+        error
+    }
+}
+
+/// pgrx calls this to raise an error or to send a message.
+#[unsafe(export_name = "__wrap_errfinish")]
+unsafe extern "C-unwind" fn finish(file: *const c_char, line: c_int, mut function: *const c_char) {
+    // SAFETY: the name is NULL or NUL-terminated. Only an ERROR has a packed one, and each handler of an ERROR restores
+    // `error_context_stack`. The ERROR jumps over this frame, which owns nothing.
+    unsafe {
+        if !function.is_null() && *function.cast::<u8>() == SEPARATOR {
+            function = unpack(CStr::from_ptr(function).to_bytes());
+            // The context has the lines of all callers already.
+            pg_sys::error_context_stack = null_mut();
+        }
+        __real_errfinish(file, line, function);
+    }
+}

@@ -1,0 +1,37 @@
+//! Frees memory that outlives transactions, and that no abort would free. While the thread unwinds, the memory waits for the
+//! next call.
+
+use pgrx::pg_sys;
+use std::cell::RefCell;
+
+pub enum Garbage {
+    Plan(pg_sys::SPIPlanPtr),
+    Memory(pg_sys::MemoryContext),
+}
+
+thread_local! {
+    static WAITING: RefCell<Vec<Garbage>> = const { RefCell::new(Vec::new()) };
+}
+
+/// # Safety
+/// The plan is kept, or the memory is a child of `TopMemoryContext`. Nothing uses or frees it from now on.
+pub unsafe fn free(garbage: Garbage) {
+    WAITING.with_borrow_mut(|waiting| waiting.push(garbage));
+    collect();
+}
+
+/// Frees what is waiting. Code that allocates such memory calls this first, so that a series of errors piles nothing up.
+pub fn collect() {
+    if std::thread::panicking() {
+        return;
+    }
+    while let Some(garbage) = WAITING.with_borrow_mut(Vec::pop) {
+        // SAFETY: as the caller of `free` has promised.
+        unsafe {
+            match garbage {
+                Garbage::Plan(plan) => _ = pg_sys::SPI_freeplan(plan),
+                Garbage::Memory(memory) => pg_sys::MemoryContextDelete(memory),
+            }
+        }
+    }
+}
