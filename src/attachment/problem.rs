@@ -122,6 +122,12 @@ impl Check<'_> {
                 None => self.refuse(error::undefined_column(&name, column)),
             }
         }
+        self.requires_only(table, columns);
+    }
+
+    /// Checks that an INSERT needs a value for no other column than these.
+    pub fn requires_only(&mut self, table: &Table, columns: &[&str]) {
+        let name = &table.name;
         for column in table.required_columns() {
             if !columns.contains(&column.as_str()) {
                 let text = format!("column \"{column}\" of {name} is NOT NULL and has no default");

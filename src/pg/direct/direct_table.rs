@@ -1,10 +1,13 @@
 //! Writes an engine's own side table without SPI. Indexes, constraints, row triggers and logical replication work as for
-//! SQL. Statement triggers, defaults and privileges do not apply.
+//! SQL. Statement triggers and privileges do not apply. A column that the application has added gets its default, and keeps
+//! its value in an update.
 
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::direct::open_table::{self, Executor, OpenTable};
+use crate::pg::rows::column_default::{ColumnDefault, Evaluator};
 use crate::pg::rows::jsonb_value::{self, Object};
+use crate::pg::rows::transition_tables::read_values;
 use crate::pg::transaction::advisory_lock::{self, Of};
 use pgrx::pg_sys::{self, Datum, Oid};
 use pgrx::{FromDatum, IntoDatum, PgRelation};
@@ -49,6 +52,8 @@ pub struct DirectTable<const COLUMNS: usize> {
     table: OpenTable,
     /// The place and type of each column that the caller writes.
     columns: [(usize, Oid); COLUMNS],
+    /// The place and name of each other column.
+    added: Vec<(usize, String)>,
 }
 
 impl<const COLUMNS: usize> DirectTable<COLUMNS> {
@@ -56,7 +61,14 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     pub fn open(table: Oid, names: [&str; COLUMNS]) -> Self {
         let table = OpenTable::open(open_table::lock(table, &[]));
         let columns = names.map(|name| table.column(name));
-        DirectTable { table, columns }
+        let is_added = |(place, _): &(usize, &str)| columns.iter().all(|own| own.0 != *place);
+        let added = table.columns().filter(is_added);
+        let added = Vec::from_iter(added.map(|(place, name)| (place, name.to_owned())));
+        DirectTable {
+            table,
+            columns,
+            added,
+        }
     }
 
     /// Checks whether writing runs PostgreSQL's own code only, and none of the table's owner.
@@ -73,8 +85,17 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let Executor {
             target, state, new, ..
         } = self.table.executor;
+        // Made here, since `write` resets the memory of the row.
+        let evaluator = (!self.added.is_empty()).then(Evaluator::new);
+        let default = |_, name: &str| {
+            // SAFETY: the relation is open.
+            let table = unsafe { PgRelation::from_pg(self.table.relation) };
+            evaluator
+                .as_ref()?
+                .value(&ColumnDefault::of(&[table], name))
+        };
         // SAFETY: `write` has filled the slot with a row of the table.
-        self.write(row, || unsafe {
+        self.write(row, default, || unsafe {
             pg_sys::ExecSimpleRelationInsert(target, state, new)
         });
     }
@@ -89,9 +110,21 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             ref updated,
             ..
         } = self.table.executor;
-        // SAFETY: only the place of the old row is read. The row is locked, so no recheck needs the empty `EPQState`.
-        self.write(row, || unsafe {
+        // SAFETY: the row is locked, so it is there. The slot keeps its values until it is cleared or filled again.
+        unsafe {
             pg_sys::ExecClearTuple(found);
+            if !self.added.is_empty() {
+                let (any, mut place) = (&raw mut pg_sys::SnapshotAnyData, place.0);
+                pg_sys::table_tuple_fetch_row_version(self.table.relation, &mut place, any, found);
+                read_values(found);
+            }
+        }
+        // SAFETY: as above.
+        let kept = |column: usize, _: &str| unsafe {
+            (!*(*found).tts_isnull.add(column)).then(|| *(*found).tts_values.add(column))
+        };
+        // SAFETY: only the place of the old row is read. The row is locked, so no recheck needs the empty `EPQState`.
+        self.write(row, kept, || unsafe {
             (*found).tts_tid = place.0;
             let mut recheck = pg_sys::EPQState::default();
             pg_sys::ExecSimpleRelationUpdate(target, state, &mut recheck, found, new);
@@ -99,17 +132,29 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         });
     }
 
-    fn write(&self, row: [Field; COLUMNS], store: impl FnOnce()) {
+    /// `added` returns the value of an added column, given its place and name.
+    fn write(
+        &self,
+        row: [Field; COLUMNS],
+        added: impl Fn(usize, &str) -> Option<Datum>,
+        store: impl FnOnce(),
+    ) {
         let new = self.table.executor.new;
         // SAFETY: the slot has a value and a flag for each column, and each value has its column's type.
         self.table.write_row(|| unsafe {
             let width = (*(*new).tts_tupleDescriptor).natts as usize;
             std::slice::from_raw_parts_mut((*new).tts_isnull, width).fill(true);
-            for (field, (place, type_oid)) in row.into_iter().zip(self.columns) {
-                if let Some(value) = self.datum(field, type_oid) {
+            let set = |place: usize, value: Option<Datum>| {
+                if let Some(value) = value {
                     *(*new).tts_values.add(place) = value;
                     *(*new).tts_isnull.add(place) = false;
                 }
+            };
+            for (field, (place, type_oid)) in row.into_iter().zip(self.columns) {
+                set(place, self.datum(field, type_oid));
+            }
+            for (place, name) in &self.added {
+                set(*place, added(*place, name));
             }
             pg_sys::ExecStoreVirtualTuple(new);
             store();

@@ -123,6 +123,13 @@ impl OpenTable {
         }
     }
 
+    /// Returns the place and the name of each column.
+    pub fn columns(&self) -> impl Iterator<Item = (usize, &str)> {
+        let all = self.described.columns.iter().enumerate();
+        let kept = all.filter(|(_, (_, type_oid))| *type_oid != Oid::INVALID);
+        kept.map(|(place, (name, _))| (place, name.as_str()))
+    }
+
     /// Runs `write` in the memory of one row, and then the row's AFTER triggers.
     pub fn write_row(&self, write: impl FnOnce()) {
         pgrx::check_for_interrupts!();

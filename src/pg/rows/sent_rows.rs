@@ -1,6 +1,6 @@
 //! Reads the rows that a statement inserted as the bytes of their send functions, without SPI.
 
-use crate::pg::rows::transition_tables::start_reading;
+use crate::pg::rows::transition_tables::{read_values, start_reading};
 use pgrx::prelude::*;
 use pgrx::{PgMemoryContexts, varlena};
 use std::borrow::Cow;
@@ -48,11 +48,10 @@ pub fn each_new_row(
     // SAFETY: the transition table holds rows of the trigger's relation, and other readers have pointers of their own. The
     // bytes live in the slot or in `of_row`, which is reset after `read` has dropped them.
     unsafe {
-        let descriptor = (*data.tg_relation).rd_att;
         let slot = start_reading(trigger, rows);
         while pg_sys::tuplestore_gettupleslot(rows, true, false, slot) {
             pgrx::check_for_interrupts!();
-            pg_sys::slot_getsomeattrs_int(slot, (*descriptor).natts);
+            read_values(slot);
             let caller = pg_sys::MemoryContextSwitchTo(of_row.value());
             let values = send(slot, columns);
             pg_sys::MemoryContextSwitchTo(caller);

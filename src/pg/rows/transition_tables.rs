@@ -53,7 +53,7 @@ pub fn with_one_row<T>(
         let slots = Vec::from_iter(tables.filter(|table| !table.is_null()).map(|rows| {
             let slot = start_reading(trigger, rows);
             pg_sys::tuplestore_gettupleslot(rows, true, false, slot);
-            pg_sys::slot_getsomeattrs_int(slot, (*(*slot).tts_tupleDescriptor).natts);
+            read_values(slot);
             slot
         }));
         let value = |slot: *mut pg_sys::TupleTableSlot, column: &Stored| {
@@ -81,6 +81,20 @@ pub fn with_one_row<T>(
             pg_sys::ExecDropSingleTupleTableSlot(slot);
         }
         result
+    }
+}
+
+/// Fills the slot's arrays of values and NULL flags. A table may have no columns.
+///
+/// # Safety
+/// The slot holds a row.
+pub(in crate::pg) unsafe fn read_values(slot: *mut pg_sys::TupleTableSlot) {
+    // SAFETY: as the caller says.
+    unsafe {
+        let count = (*(*slot).tts_tupleDescriptor).natts;
+        if i32::from((*slot).tts_nvalid) < count {
+            pg_sys::slot_getsomeattrs_int(slot, count);
+        }
     }
 }
 

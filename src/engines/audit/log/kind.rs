@@ -65,6 +65,9 @@ impl Kind for AuditLog {
                 ));
             }
         }
+        for side in &sides {
+            check.requires_only(side, &["chain", "sequence", "digest", "hash", "size"]);
+        }
         // Verification finds a side table that was replaced, so only a report needs this.
         if check.wants_warnings {
             sides
