@@ -6,10 +6,19 @@
 
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, alter};
+use crate::pg::transaction::advisory_lock::{self, Of};
 use pgrx::pg_sys;
 
 /// Makes the side table part of the table. Both must have one owner.
+///
+/// Leaves that to another transaction that is binding it, as the first writers after a restore all do. The catalog has no row
+/// locks: the second of two transactions that delete one dependency fails.
 pub fn bind(side: pg_sys::Oid, table: pg_sys::Oid) {
+    if !advisory_lock::try_take(Of::Binding(side), pg_sys::ExclusiveLock) {
+        return;
+    }
+    // SAFETY: makes the next read of the catalog take a snapshot that shows the work of the lock's last holder.
+    unsafe { pg_sys::InvalidateCatalogSnapshot() };
     release(side);
     let lock = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
     // SAFETY: relation_open raises an ERROR for a table that was dropped meanwhile. The lock that it takes

@@ -9,12 +9,15 @@ pub enum Of {
     Orphans(pg_sys::Oid, u32),
     /// The queue of the sessions that wait for one row of this table.
     Row(pg_sys::Oid, u32),
+    /// The right to write the dependency of this side table.
+    Binding(pg_sys::Oid),
 }
 
 fn tag(of: Of) -> pg_sys::LOCKTAG {
     let (kind, table, row) = match of {
         Of::Orphans(table, keys) => (3, table, keys),
         Of::Row(table, row) => (4, table, row),
+        Of::Binding(table) => (9, table, 0),
     };
     pg_sys::LOCKTAG {
         // SAFETY: reads a global of this backend.
