@@ -5,6 +5,7 @@ use crate::pg::rows::record::output;
 use crate::pg::utf8;
 use pgrx::pg_sys::{self, Node, NodeTag, Oid};
 use pgrx::{FromDatum, PgList, is_a, pg_guard};
+use std::collections::BTreeSet;
 use std::ffi::c_void;
 
 /// An expression without its casts. Functions and operators are PostgreSQL's own.
@@ -117,15 +118,13 @@ fn constant(constant: &pg_sys::Const) -> Term {
 /// # Safety
 /// `node` is an analyzed expression over one relation, whose number is 1.
 pub(in crate::pg) unsafe fn columns(node: *mut Node) -> Vec<i16> {
-    let (mut used, mut member) = (std::ptr::null_mut(), -1);
-    // SAFETY: as the caller says. The null pointer is the empty set.
-    unsafe { pg_sys::pull_varattnos(node, 1, &mut used) };
-    let next = || {
-        // SAFETY: the set that pull_varattnos made.
-        member = unsafe { pg_sys::bms_next_member(used, member) };
-        (member >= 0).then_some((member + pg_sys::FirstLowInvalidHeapAttributeNumber) as i16)
+    // SAFETY: as the caller says. Before planning, the list holds Var nodes only. Unlike `pull_varattnos`, this function
+    // accepts a subquery.
+    let numbers = unsafe {
+        let found = PgList::<pg_sys::Var>::from_pg(pg_sys::pull_vars_of_level(node, 0));
+        BTreeSet::from_iter(found.iter_ptr().map(|column| (*column).varattno))
     };
-    std::iter::from_fn(next).collect()
+    Vec::from_iter(numbers)
 }
 
 /// The parts of an expression that can compare the label of an enum as text.
