@@ -101,7 +101,21 @@ fn run(check: &mut Check, engine: &Engine, spec: &dyn Kind, is_creating: bool) {
 
 /// Finds missing and disabled triggers, on the table and on its partitions.
 fn triggers(check: &mut Check, part: &Attachment) {
+    let partitions = lookup::partitions(part.table.oid);
+    let triggers = match partitions.is_empty() {
+        true => Vec::new(),
+        false => trigger::on(&partitions),
+    };
     let mut wanted = part.spec.triggers();
+    // An old dump has the trigger for moved rows nowhere, and that is no problem.
+    wanted.retain(|one| {
+        !one.is_for_moves
+            || part
+                .triggers
+                .iter()
+                .chain(&triggers)
+                .any(|own| own.name == one.name)
+    });
     if !later_triggers::are_expected() {
         wanted
             .retain(|one| !one.is_optional || part.triggers.iter().any(|own| own.name == one.name));
@@ -111,11 +125,6 @@ fn triggers(check: &mut Check, part: &Attachment) {
         let is_enabled = found.map(|trigger| trigger.is_enabled);
         check.is_on(&part.table, &definition.name, is_enabled);
     }
-    let partitions = lookup::partitions(part.table.oid);
-    if partitions.is_empty() {
-        return;
-    }
-    let triggers = trigger::on(&partitions);
     for partition in partitions.into_iter().filter_map(Table::of) {
         let first = triggers.partition_point(|one| one.table.to_u32() < partition.oid.to_u32());
         let own = triggers[first..].iter();

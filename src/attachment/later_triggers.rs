@@ -3,7 +3,7 @@
 use super::kind::Engine;
 use super::store::{self, Attachment};
 use super::trigger::{self, Definition};
-use crate::pg::catalog;
+use crate::pg::catalog::{self, lookup};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 
 /// Returns the statement that makes trigger $2 fire in the same sessions as trigger $1, unless those are the usual ones.
@@ -41,8 +41,10 @@ fn missing(engines: &[&'static Engine]) -> Vec<(Attachment, Definition)> {
     let triggers = trigger::on(&trigger::tables_calling(&functions));
     let mut all = Vec::new();
     for attachment in store::group(engines, triggers).0 {
+        let can_move_rows = attachment.is_copy() || lookup::is_partitioned(attachment.table.oid);
         let is_missing = |wanted: &Definition| {
             wanted.is_optional
+                && (can_move_rows || !wanted.is_for_moves)
                 && attachment
                     .triggers
                     .iter()

@@ -3,7 +3,7 @@
 
 use super::store::Attachment;
 use super::table::Table;
-use super::trigger::{self, Trigger};
+use super::trigger::{self, Definition, Trigger};
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, alter};
 use crate::pg::keeper::as_owner;
@@ -43,10 +43,13 @@ pub fn write_on(attachment: &Attachment, partition: Oid) {
 pub fn equip(attachment: &Attachment, partition: Oid) {
     adopt(attachment, partition);
     if attachment.engine.is_copied {
-        let present = trigger::on(&[partition]);
+        let (present, definitions) = (trigger::on(&[partition]), attachment.spec.triggers());
         for trigger in &attachment.triggers {
             if !present.iter().any(|one| one.name == trigger.name) {
-                alter::copy_trigger(trigger.oid, partition);
+                let is_for_moves = |one: &Definition| one.is_for_moves && one.name == trigger.name;
+                let after_each_delete =
+                    !lookup::is_partitioned(partition) && definitions.iter().any(is_for_moves);
+                alter::copy_trigger(trigger.oid, partition, after_each_delete);
             }
         }
         write_on(attachment, partition);

@@ -1,6 +1,6 @@
 //! Reads the extension's triggers from the latest catalog, and defines new ones. Reading takes no lock.
 
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::transaction::latest_snapshot;
 use pgrx::datum::DatumWithOid;
@@ -106,6 +106,10 @@ pub struct Definition {
     pub is_per_row: bool,
     /// Attachments of earlier releases lack the trigger until the upgrade, and work without it.
     pub is_optional: bool,
+    /// The trigger serves [`crate::pg::rows::moved_rows`], and only partitioned tables and partitions get it. On a partition
+    /// that holds rows, it fires after each deleted row instead. An inherited row trigger would not do: to create a partition,
+    /// the owner would need the right to call its function.
+    pub is_for_moves: bool,
 }
 
 impl Definition {
@@ -124,6 +128,7 @@ impl Definition {
             transitions: None,
             is_per_row: false,
             is_optional: false,
+            is_for_moves: false,
         }
     }
 
@@ -135,7 +140,7 @@ impl Definition {
     }
 
     /// Returns the triggers by which an engine sees all rows that a statement writes, as `old_rows` and `new_rows`. Their
-    /// names are that of the function and the event.
+    /// names are that of the function and the event. The function must begin with [`crate::pg::rows::moved_rows::watch`].
     pub fn for_all_writes(function: &'static str) -> Vec<Definition> {
         let after = |event: &str, events| {
             Definition::per_statement(&format!("{function}_{event}"), events, function)
@@ -146,6 +151,11 @@ impl Definition {
                 .referencing("OLD TABLE AS old_rows NEW TABLE AS new_rows"),
             after("delete", "AFTER DELETE").referencing("OLD TABLE AS old_rows"),
             after("truncate", "AFTER TRUNCATE"),
+            Definition {
+                is_optional: true,
+                is_for_moves: true,
+                ..Definition::per_statement(&format!("{function}_move"), "BEFORE INSERT", function)
+            },
         ]
     }
 
@@ -162,6 +172,11 @@ impl Definition {
 
     /// Creates or replaces the trigger, which also enables it.
     pub fn create(&self, table: &Name, argument: &str) {
+        let (events, is_per_row) =
+            match self.is_for_moves && !table.find().is_some_and(lookup::is_partitioned) {
+                true => ("AFTER DELETE", true),
+                false => (self.events, self.is_per_row),
+            };
         let transitions = self
             .transitions
             .map(|tables| format!("REFERENCING {tables}"));
@@ -169,9 +184,8 @@ impl Definition {
             "CREATE OR REPLACE TRIGGER {name} {events} ON {table} {transitions} FOR EACH {level}
              EXECUTE FUNCTION community_core.{function}({argument})",
             name = quote_ident(&self.name),
-            events = self.events,
             transitions = transitions.unwrap_or_default(),
-            level = if self.is_per_row { "ROW" } else { "STATEMENT" },
+            level = if is_per_row { "ROW" } else { "STATEMENT" },
             function = self.function,
             argument = quote_literal(argument),
         ));

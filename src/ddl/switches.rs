@@ -24,10 +24,15 @@ pub fn start(event: &Event) {
             one.is_enabled != *is_on && trigger.as_ref().is_none_or(|name| *name == one.name)
         });
         for attachment in store::group(&engines::all(), switched).0 {
-            let names = Vec::from_iter(attachment.triggers.iter().map(|one| one.name.as_str()));
-            attachment
-                .spec
-                .before_switch(&attachment.table, &names, *is_on);
+            let mut names = Vec::from_iter(attachment.triggers.iter().map(|one| one.name.as_str()));
+            for definition in attachment.spec.triggers() {
+                names.retain(|name| !definition.is_for_moves || *name != definition.name);
+            }
+            if !names.is_empty() {
+                attachment
+                    .spec
+                    .before_switch(&attachment.table, &names, *is_on);
+            }
         }
     }
 }

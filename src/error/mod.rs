@@ -91,6 +91,9 @@ errors! {
     misplaced_trigger(table: &str) ERRCODE_E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
         "table {table} has a community_core trigger without its transition table",
         "Drop the trigger and call the function that creates it.";
+    merge_moves_row(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "this MERGE moves a row to another partition of {table}, which rollups and recordings cannot follow",
+        "Move the row with UPDATE.";
     endless_changes(table: &str) ERRCODE_STATEMENT_TOO_COMPLEX,
         "the changes to {table} keep causing further changes to it",
         "Remove the cycle from its rows or from its triggers.";

@@ -10,6 +10,7 @@ use crate::error;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::context::as_role;
 use crate::pg::context::with_settings;
+use crate::pg::rows::moved_rows;
 use crate::pg::rows::record::Record;
 use crate::pg::rows::row;
 use crate::pg::rows::sent_rows::each_new_row;
@@ -103,7 +104,9 @@ fn erase_rows_of(account: Uuid) {
 /// AFTER a change of a recorded table: writes its entries into the log.
 #[pg_trigger]
 fn audit_record<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
-    capture::record(trigger, &relation(trigger), operation(trigger));
+    if !moved_rows::watch(trigger) {
+        capture::record(trigger, &relation(trigger), operation(trigger));
+    }
     Ok(None)
 }
 

@@ -70,6 +70,7 @@ use self::spec::{Counter, CounterKind};
 use crate::error::{self, counter as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog;
+use crate::pg::rows::moved_rows;
 use crate::pg::trees::expression::Expression;
 use pgrx::prelude::*;
 
@@ -77,7 +78,9 @@ type TriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, Pg
 
 #[pg_trigger]
 fn maintain_counter<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
-    maintain::child_changed(trigger);
+    if !moved_rows::watch(trigger) {
+        maintain::child_changed(trigger);
+    }
     Ok(None)
 }
 

@@ -39,8 +39,9 @@ fn update_trigger(table: Oid, update: &str, arguments: &[DatumWithOid]) {
     }
 }
 
-/// Creates a copy of a trigger on another table. Skips a trigger with a WHEN clause, which is a user's code.
-pub fn copy_trigger(trigger: Oid, table: Oid) {
+/// Creates a copy of a trigger on another table. Skips a trigger with a WHEN clause, which is a user's code. With
+/// `after_each_delete`, the copy is an AFTER DELETE row trigger.
+pub fn copy_trigger(trigger: Oid, table: Oid, after_each_delete: bool) {
     let definition =
         "SELECT pg_get_triggerdef(oid) FROM pg_trigger WHERE oid = $1 AND tgqual IS NULL";
     for definition in
@@ -54,6 +55,12 @@ pub fn copy_trigger(trigger: Oid, table: Oid) {
             let raw = (*(*statements).elements)
                 .ptr_value
                 .cast::<pg_sys::RawStmt>();
+            if after_each_delete {
+                let statement = &mut *(*raw).stmt.cast::<pg_sys::CreateTrigStmt>();
+                statement.row = true;
+                statement.timing = pg_sys::TRIGGER_TYPE_AFTER as i16;
+                statement.events = pg_sys::TRIGGER_TYPE_DELETE as i16;
+            }
             pg_sys::CreateTrigger(
                 (*raw).stmt.cast(),
                 sql.as_ptr(),

@@ -5,6 +5,7 @@ pub mod column_default;
 pub mod column_order;
 pub mod jsonb_text;
 pub mod jsonb_value;
+pub mod moved_rows;
 pub mod record;
 pub mod referential_action;
 pub mod row;
