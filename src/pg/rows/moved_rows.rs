@@ -40,10 +40,11 @@ thread_local! {
 
 /// Takes the step of this trigger. Returns true if the trigger exists for that step alone.
 pub fn watch(trigger: &PgTrigger) -> bool {
-    use pg_sys::{TRIGGER_EVENT_BEFORE, TRIGGER_EVENT_OPMASK, TRIGGER_EVENT_ROW};
+    use pg_sys::{TRIGGER_EVENT_BEFORE, TRIGGER_EVENT_OPMASK};
     let data = trigger.trigger_data();
     let table = catalog::trigger_identity(trigger).relation;
-    if data.tg_event & TRIGGER_EVENT_ROW != 0 {
+    let is = |kind: u32| trigger.trigger().tgtype as u32 == kind;
+    if is(pg_sys::TRIGGER_TYPE_ROW | pg_sys::TRIGGER_TYPE_DELETE) {
         note_if_moved(trigger, &table);
         return true;
     }
@@ -63,7 +64,7 @@ pub fn watch(trigger: &PgTrigger) -> bool {
             _ => (),
         }
     }
-    trigger.trigger().tgtype as u32 == pg_sys::TRIGGER_TYPE_BEFORE | pg_sys::TRIGGER_TYPE_INSERT
+    is(pg_sys::TRIGGER_TYPE_BEFORE | pg_sys::TRIGGER_TYPE_INSERT)
 }
 
 fn with_notes<T>(table: &PgRelation, work: impl FnOnce(&mut Notes, Write) -> T) -> T {
