@@ -100,6 +100,12 @@ errors! {
     wrong_mapping(reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the mapping is invalid: {reason}",
         "Map columns of the log to operation, table, schema, old, new, old.changed, new.changed, user, role, key, old.key, transaction, context or row.<column>.";
+    switch_while_off(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot change the option record of {table} while a trigger of its recording is missing or disabled",
+        "Call community_core.audit_changes('{table}') first.";
+    malformed_claims(table: &str) ERRCODE_WARNING,
+        "the entries about {table} have no actor, because request.jwt.claims is not a JSON object",
+        "Set it to an object such as {{\"sub\": \"7\"}}. This session gets no further warning.";
     log_of_itself(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {table} cannot record its own changes",
         "Pass the table to record first and the log second.";

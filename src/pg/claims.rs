@@ -34,6 +34,11 @@ pub fn subject() -> Option<String> {
     }
 }
 
+/// Checks whether the setting has a text that is no JSON object.
+pub fn are_malformed() -> bool {
+    claims_text().is_some_and(|text| !text.trim().is_empty() && parse(text).is_none())
+}
+
 /// Returns the claims as an object, if they are one that jsonb can hold.
 pub fn claims() -> Option<Map<String, Value>> {
     parse(claims_text()?)

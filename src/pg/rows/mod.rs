@@ -1,5 +1,7 @@
 //! Reads and changes rows and their values: those of row triggers, of transition tables and of query results.
 
+pub mod argument_rows;
+pub mod changed_rows;
 pub mod check;
 pub mod column_default;
 pub mod column_order;

@@ -108,14 +108,6 @@ pub fn lock_notes(log: &Log) {
     }
 }
 
-/// Seals a note about a recorded table, if the table's owner may write to the log.
-pub fn note_of(owner: Oid, log: &Log, event: Event) {
-    let may_insert = "SELECT has_any_column_privilege($1, $2, 'INSERT')";
-    if catalog::values::<bool>(may_insert, &[owner.into(), log.table.into()]) == [true] {
-        note(log, event);
-    }
-}
-
 /// Has the items sealed right before the transaction commits.
 pub fn later(items: impl IntoIterator<Item = Item>) {
     begin();

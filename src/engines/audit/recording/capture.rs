@@ -1,11 +1,10 @@
 //! Records a statement's changes to a table in an audit log. One INSERT, run as the table's owner, writes an entry
 //! for each changed row.
 
-use super::entry_sql::{Entries, arguments};
-use super::images::{ImageColumn, LARGE, Variant};
+use super::entry_sql::{Entries, ROWS, Variant, arguments};
 use super::mapping;
 use super::operation::Operation;
-use super::unfit_json::{self, Probe};
+use super::row_inputs::RowInputs;
 use crate::attachment::argument;
 use crate::engines::audit::log::append::DirectEntry;
 use crate::engines::audit::log::note::{Event, Identity};
@@ -17,22 +16,22 @@ use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, Required};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role, with_settings};
-use crate::pg::removal;
-use crate::pg::rows::row::Stored;
-use crate::pg::rows::transition_tables::{count_rows, with_one_row, with_transition_tables};
+use crate::pg::rows::argument_rows::with_argument_rows;
+use crate::pg::rows::transition_tables::count_rows;
 use crate::pg::statement::Statement;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
+use crate::pg::{claims, removal};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::ffi::CStr;
 use std::rc::Rc;
 
 /// Above this number of transition rows (old plus new), one entry covers up to 10,000 rows if the log allows it.
 const MANY: i64 = 100_000;
 /// The bytes of images from which such an entry covers fewer rows.
-const BULK_BYTES: i64 = 16_000_000;
+const BULK_BYTES: usize = 16_000_000;
 
 struct Recorder {
     table: Oid,
@@ -42,10 +41,7 @@ struct Recorder {
     insert: Statement,
     insert_one: Statement,
     direct: Option<DirectEntry>,
-    /// The recorded columns.
-    columns: Vec<Stored>,
-    entries: Entries,
-    probes: Vec<Probe>,
+    inputs: RowInputs,
     /// The erasable parts of this table's entries. Overrides the log's own list.
     erasable: Rc<Erasable>,
 }
@@ -58,6 +54,8 @@ impl Remembered for Recorder {
 
 thread_local! {
     static RECORDERS: &'static Registry<Recorder> = Registry::leak();
+    /// The session has had its warning about malformed claims.
+    static IS_WARNED: Cell<bool> = const { Cell::new(false) };
     /// The log that a recorder is currently writing to, and that recorder's `erasable` list.
     static WRITING: RefCell<Option<(Oid, Rc<Erasable>)>> = const { RefCell::new(None) };
 }
@@ -81,6 +79,14 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
             Recorder::new(trigger, table, operation)
         })
     });
+    if !IS_WARNED.get()
+        && recorder.inputs.entries.has_actors()
+        && claims::user().is_none()
+        && claims::are_malformed()
+    {
+        IS_WARNED.set(true);
+        error::audit::malformed_claims(&catalog::qualified_name(table)).report(PgLogLevel::WARNING);
+    }
     let before = WRITING.replace(Some((recorder.log, recorder.erasable.clone())));
     struct Restore(Option<(Oid, Rc<Erasable>)>);
     impl Drop for Restore {
@@ -103,8 +109,7 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     match attempt(write) {
         Ok(()) => (),
         Err(failure) if is_about_values(&failure) => {
-            seal::note_of(
-                recorder.owner,
+            seal::note(
                 &Log::open(recorder.log),
                 Event::TableTruncated {
                     table: Identity::of(table),
@@ -117,60 +122,57 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
 
 impl Recorder {
     fn write(&self, trigger: &PgTrigger, operation: Operation, rows: i64) {
-        let probes = self.probes.iter().filter(|_| rows > 0);
-        let unfit = Vec::from_iter(probes.flat_map(|probe| probe.unfit(trigger, rows)));
-        let variant = Variant {
-            is_one_small: false,
-            // Rows that a policy deletes by a cascade are removed, too.
-            is_removal: removal::table().is_some_and(|table| {
-                operation == Operation::Delete
-                    || operation == Operation::Update && table == self.table
-            }),
-            has_unfit_json: !unfit.is_empty(),
-        };
-        let is_usual = variant == Variant::default();
-        if is_usual && rows == images_of_row(operation) && self.write_one(trigger) {
-            return;
+        let entries = &self.inputs.entries;
+        // Rows that a policy deletes by a cascade are removed, too.
+        let is_removal = removal::table().is_some_and(|table| {
+            operation == Operation::Delete || operation == Operation::Update && table == self.table
+        });
+        if !is_removal && rows == images_of_row(operation) {
+            return self.write_one(trigger);
         }
-        with_transition_tables(trigger, |client| {
-            let arguments = arguments(
-                self.entries.has_other_actors(),
-                variant.has_unfit_json.then_some(unfit),
-            );
-            // The planner expects far too many rows from the join of both transition tables, and would compile it.
+        let variant = Variant {
+            is_one: operation == Operation::Truncate,
+            is_removal,
+        };
+        with_argument_rows(&self.inputs.types, |changed| {
+            let mut largest = 1;
+            self.inputs.each(trigger, is_removal, |inputs, size| {
+                changed.add(&inputs);
+                largest = size.max(largest);
+            });
+            if changed.count() == 0 && !variant.is_one {
+                return;
+            }
             with_settings(&[(c"jit", "off"), SAFE_SEARCH_PATH], || {
-                if rows > MANY && self.entries.can_combine() {
-                    let mut largest: i64 = 0;
-                    Statement::new(self.entries.largest_image(), &[])
-                        .each(client, &[], |row| largest = row.value(1));
-                    let portion = (BULK_BYTES / largest.max(1)).clamp(1, 10_000);
-                    Statement::like(&self.entries.insert_combined(variant, portion), &arguments)
-                        .execute(client, &arguments);
-                } else if is_usual && rows > 0 {
-                    self.insert.each_sized(client, rows, &arguments, |_| ());
-                } else {
-                    Statement::like(&self.entries.insert(variant), &arguments)
-                        .execute(client, &arguments);
-                }
+                Spi::connect_mut(|client| {
+                    changed.register(client, ROWS);
+                    let arguments = arguments(entries.has_other_actors());
+                    let sql = if rows > MANY && entries.can_combine() {
+                        entries.insert_combined(
+                            variant,
+                            (BULK_BYTES / largest).clamp(1, 10_000) as i64,
+                        )
+                    } else if is_removal || variant.is_one {
+                        entries.insert(variant)
+                    } else {
+                        return self.insert.each_sized(client, rows, &arguments, |_| ());
+                    };
+                    Statement::like(&sql, &arguments).execute(client, &arguments)
+                })
             });
         });
     }
 
-    /// Records a single row, with an INSERT that starts faster. Returns false if the row has a large value.
-    fn write_one(&self, trigger: &PgTrigger) -> bool {
-        with_one_row(trigger, &self.columns, |mut row| {
-            let is_small = row.largest <= LARGE;
-            if is_small && !(row.is_unchanged)() {
-                let shared = arguments(self.entries.has_other_actors(), None);
-                row.values.splice(..0, shared);
-                let direct = self.direct.as_ref();
-                if !direct.is_some_and(|entry| entry.write(&self.erasable, &row.values)) {
-                    with_settings(&[SAFE_SEARCH_PATH], || {
-                        Spi::connect_mut(|client| self.insert_one.execute(client, &row.values))
-                    });
-                }
+    /// Records a single row, with an INSERT that starts faster.
+    fn write_one(&self, trigger: &PgTrigger) {
+        self.inputs.each(trigger, false, |mut inputs, _| {
+            inputs.splice(..0, arguments(self.inputs.entries.has_other_actors()));
+            let direct = self.direct.as_ref();
+            if !direct.is_some_and(|entry| entry.write(&self.erasable, &inputs)) {
+                with_settings(&[SAFE_SEARCH_PATH], || {
+                    Spi::connect_mut(|client| self.insert_one.execute(client, &inputs))
+                });
             }
-            is_small
         })
     }
 
@@ -192,27 +194,22 @@ impl Recorder {
         key_sequence::advance_unused(&log);
         let people = People::of(table, &recording, &log);
         let entries = Entries::new(table, &recording, &people.owners, &log, operation);
-        let stored = |column: &ImageColumn| catalog::stored(&catalog::column(table, &column.name));
-        let columns = Vec::from_iter(entries.columns.iter().map(stored));
-        let shared = arguments(false, None).map(|argument| argument.oid());
-        let of_row = (0..images_of_row(operation))
-            .flat_map(|_| columns.iter().map(|column| column.type_oid));
-        let with_row = Vec::from_iter(shared.into_iter().chain(of_row));
-        let insert_one = entries.insert(Variant {
-            is_one_small: true,
-            ..Variant::default()
+        let inputs = RowInputs::new(table, entries, recording.changes_only);
+        let shared = arguments(false).map(|argument| argument.oid());
+        let with_row = [&shared[..], &inputs.types].concat();
+        let insert_one = inputs.entries.insert(Variant {
+            is_one: true,
+            is_removal: false,
         });
         Recorder {
             table: table.oid(),
             owner: catalog::owner(table),
             log: log.table,
             settings: settings(table),
-            insert: Statement::new(entries.insert(Variant::default()), &shared),
+            insert: Statement::new(inputs.entries.insert(Variant::default()), &shared),
             insert_one: Statement::new(insert_one.clone(), &with_row),
             direct: DirectEntry::new(&log, insert_one, &with_row),
-            columns,
-            probes: unfit_json::probes(&entries),
-            entries,
+            inputs,
             erasable: erasable(&recording, &people, &log).into(),
         }
     }

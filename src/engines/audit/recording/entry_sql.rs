@@ -1,6 +1,6 @@
-//! Builds the INSERT that writes audit entries from a statement's transition tables, `old_rows` and `new_rows`.
+//! Builds the INSERT that writes audit entries from the inputs of each changed row.
 
-use super::images::{self, ImageColumn, Variant, images, row_of_arguments};
+use super::images::{self, ImageColumn};
 use super::mapping::{self, Field};
 use super::operation::Operation;
 use crate::engines::audit::log::Log;
@@ -9,8 +9,10 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::claims;
+use crate::pg::rows::changed_rows::Side;
 use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, pg_sys};
+use std::ffi::CStr;
 
 /// The bytes of a key that fit into a B-tree entry beside a table's name. An indexed column gets the hash of a longer one.
 const LONG_KEY: usize = 2_500;
@@ -19,7 +21,26 @@ pub const HASH_LENGTH: i32 = 71;
 /// The column of a log that lists the keys in a bulk entry, so that an index finds the entry.
 pub const BULK_IDS: &str = "bulk_record_ids";
 const NULL: &str = "NULL";
-const ARGUMENTS: usize = 4;
+const ARGUMENTS: usize = 3;
+/// The name under which an INSERT reads the inputs of several rows.
+pub const ROWS: &CStr = c"changed_rows";
+
+/// The special cases that a generated INSERT handles.
+#[derive(Clone, Copy, Default)]
+pub struct Variant {
+    /// A single changed row, whose inputs are further arguments.
+    pub is_one: bool,
+    /// Retention removes values, which the entries must not copy.
+    pub is_removal: bool,
+}
+
+/// A value that the INSERT gets for each changed row.
+#[derive(PartialEq)]
+pub enum Input {
+    /// A column, by its place among the recorded ones.
+    Value(Side, usize),
+    Image(Side, Source),
+}
 
 pub struct Entries {
     /// The log's quoted name.
@@ -29,20 +50,18 @@ pub struct Entries {
     fields: Vec<(Field, Source)>,
     /// [`BULK_IDS`] as the type of its elements, if the log has it.
     bulk_ids: Option<Field>,
-    operation: Operation,
-    table: Identity,
+    pub operation: Operation,
+    pub table: Identity,
+    pub inputs: Vec<Input>,
     /// The recorded columns of the table.
     pub columns: Vec<ImageColumn>,
     /// The columns that identify the people to whom the row belongs.
-    owners: Vec<String>,
+    pub owners: Vec<String>,
     is_erasable: bool,
 }
 
-/// Returns the arguments of each INSERT: the actor as uuid, text and number, and the texts that jsonb cannot hold.
-pub fn arguments(
-    has_other_actors: bool,
-    unfit: Option<Vec<String>>,
-) -> [DatumWithOid<'static>; ARGUMENTS] {
+/// Returns the arguments of each INSERT: the actor as uuid, text and number.
+pub fn arguments(has_other_actors: bool) -> [DatumWithOid<'static>; ARGUMENTS] {
     let user = claims::user();
     let text = has_other_actors
         .then(|| {
@@ -51,7 +70,7 @@ pub fn arguments(
         })
         .flatten();
     let number = text.as_ref().and_then(|text| text.parse::<i64>().ok());
-    [user.into(), text.into(), number.into(), unfit.into()]
+    [user.into(), text.into(), number.into()]
 }
 
 impl Entries {
@@ -73,17 +92,25 @@ impl Entries {
                 && field.base_type == pg_sys::TEXTARRAYOID
                 && !recording.mapping.contains_key(BULK_IDS)
         };
+        let (identity, columns) = (Identity::of(table), images::columns(table.oid(), recording));
         Entries {
+            inputs: inputs(recording, &identity.key, &columns, operation),
             bulk_ids: fields.iter().find(is_bulk_ids).map(Field::of_elements),
             log: log.name(),
             chain_by: log.spec.chain_by.clone(),
             fields: fields.into_iter().filter_map(mapped).collect(),
             operation,
-            table: Identity::of(table),
-            columns: images::columns(table.oid(), recording),
+            table: identity,
+            columns,
             owners: owners.to_vec(),
             is_erasable: recording.erasable,
         }
+    }
+
+    pub fn has_actors(&self) -> bool {
+        self.fields
+            .iter()
+            .any(|(_, source)| *source == Source::User)
     }
 
     /// Checks whether the log names actors by something else than uuids.
@@ -131,21 +158,14 @@ impl Entries {
             && !self.fields.iter().any(tells_apart)
     }
 
-    /// Returns the query for the size of the largest image, roughly.
-    pub fn largest_image(&self) -> String {
-        let variable = self.columns.iter().filter(|column| column.is_variable);
-        let sizes = variable.map(|ImageColumn { quoted, .. }| {
-            format!(
-                " + coalesce(CASE WHEN pg_column_compression(r.{quoted}) IS NULL THEN pg_column_size(r.{quoted})
-                                  ELSE octet_length(r.{quoted}::text) END, 0)"
-            )
+    /// Returns a WITH clause that gives [`ROWS`] the types of the inputs, so that the INSERT can be planned.
+    pub fn sample(&self, table: &str) -> String {
+        let inputs = (1..).zip(&self.inputs).map(|(number, input)| match input {
+            Input::Value(_, place) => format!("r.{} AS p{number}", self.columns[*place].quoted),
+            Input::Image(..) => format!("NULL::jsonb AS p{number}"),
         });
-        format!(
-            "SELECT max({}::int8{}) FROM {}",
-            50 * self.columns.len(),
-            sizes.collect::<String>(),
-            self.all_rows()
-        )
+        let (name, inputs) = (ROWS.to_string_lossy(), Vec::from_iter(inputs).join(", "));
+        format!("WITH {name} AS MATERIALIZED (SELECT {inputs} FROM ONLY {table} r)")
     }
 
     /// Returns the INSERT that combines up to `portion` rows into one entry, with arrays of images.
@@ -214,9 +234,10 @@ impl Entries {
             Source::Default(call) if field.evaluates(call) => call.clone(),
             Source::Default(text) => quote_literal(text),
             _ if self.operation == Operation::Truncate => NULL.to_owned(),
-            Source::Old | Source::OldChanged => self.old_image(*source == Source::Old, variant),
-            Source::NewChanged if is_update => image_part("n", &self.is_changed("o")),
-            Source::New | Source::NewChanged if row == "n" => "n.\"audit image\"".to_owned(),
+            _ if source.is_image() => match side_of(source, self.operation) {
+                Some(side) => format!("{}.\"audit {source}\"", alias(side)),
+                None => NULL.to_owned(),
+            },
             Source::Key => self.key(field, row),
             Source::OldKey if is_update && !variant.is_removal => {
                 format!(
@@ -284,52 +305,32 @@ impl Entries {
         }
     }
 
-    fn old_image(&self, is_whole: bool, variant: Variant) -> String {
-        let is_kept = "e.value = n.\"audit image\" -> e.key";
-        match (self.operation, variant.is_removal, is_whole) {
-            (Operation::Insert, ..) => NULL.to_owned(),
-            (Operation::Delete, true, _) => image_part("o", &is_among(&self.table.key)),
-            (Operation::Update, true, true) => image_part("o", is_kept),
-            (Operation::Update, true, false) => {
-                image_part("o", &format!("{is_kept} AND {}", is_among(&self.owners)))
-            }
-            (Operation::Update, false, false) => image_part("o", &self.is_changed("n")),
-            _ => "o.\"audit image\"".to_owned(),
-        }
-    }
-
-    /// Counts the owner columns as changed, so that erasure finds the person's entries.
-    fn is_changed(&self, other: &str) -> String {
-        format!(
-            "e.value IS DISTINCT FROM {other}.\"audit image\" -> e.key OR {}",
-            is_among(&self.owners)
-        )
-    }
-
     /// Returns the FROM clause for the changed rows, with the aliases `o` (old) and `n` (new).
     fn from(&self, variant: Variant) -> String {
-        let is_update = self.operation == Operation::Update;
-        // Both transition tables of an UPDATE have the rows in the same order.
-        let place = if is_update {
-            "row_number() OVER ()"
-        } else {
-            "1"
-        };
-        let [old, new] = match variant.is_one_small {
-            true => [0, self.columns.len() * usize::from(is_update)]
-                .map(|of_old| row_of_arguments(&self.columns, ARGUMENTS + of_old + 1)),
-            false => {
-                ["old_rows", "new_rows"].map(|table| images(table, &self.columns, place, variant))
-            }
-        };
-        match self.operation {
-            Operation::Insert => format!("FROM {new} n"),
-            Operation::Delete => format!("FROM {old} o"),
-            Operation::Update if variant.is_one_small => format!("FROM {old} o, {new} n"),
-            Operation::Update => format!(
-                "FROM {old} o JOIN {new} n USING (\"audit place\") WHERE o.\"audit row\" *<> n.\"audit row\" ORDER BY \"audit place\""
+        let [old, new] = [Side::Old, Side::New].map(|side| {
+            let inputs = (1..).zip(&self.inputs).filter_map(|(number, input)| {
+                let name = match input {
+                    Input::Value(own, place) if *own == side => self.columns[*place].quoted.clone(),
+                    Input::Image(own, source) if *own == side => format!("\"audit {source}\""),
+                    _ => return None,
+                };
+                Some(match variant.is_one {
+                    true => format!("${} AS {name}", ARGUMENTS + number),
+                    false => format!("c.p{number} AS {name}"),
+                })
+            });
+            format!(
+                "(SELECT {}) {}",
+                Vec::from_iter(inputs).join(", "),
+                alias(side)
+            )
+        });
+        match variant.is_one {
+            true => format!("FROM {old}, {new}"),
+            false => format!(
+                "FROM {} c, LATERAL {old}, LATERAL {new}",
+                ROWS.to_string_lossy()
             ),
-            _ => String::new(),
         }
     }
 
@@ -365,14 +366,52 @@ pub fn hashed_if(is_long: &str, key: &str) -> String {
     )
 }
 
-/// Returns SQL for the pairs `e` of a row's image that meet the condition.
-fn image_part(row: &str, condition: &str) -> String {
-    format!(
-        "(SELECT jsonb_object_agg(e.key, e.value) FROM jsonb_each({row}.\"audit image\") e WHERE {condition})"
-    )
+fn alias(side: Side) -> &'static str {
+    match side {
+        Side::Old => "o",
+        Side::New => "n",
+    }
 }
 
-fn is_among(names: &[String]) -> String {
-    let names = Vec::from_iter(names.iter().map(|name| quote_literal(name)));
-    format!("e.key = ANY (ARRAY[{}]::text[])", names.join(", "))
+fn sides(operation: Operation) -> &'static [Side] {
+    match operation {
+        Operation::Insert => &[Side::New],
+        Operation::Update => &[Side::Old, Side::New],
+        Operation::Delete => &[Side::Old],
+        Operation::Truncate => &[],
+    }
+}
+
+/// Returns the side whose image a source is, if the operation has that side.
+fn side_of(source: &Source, operation: Operation) -> Option<Side> {
+    let side = match source {
+        Source::Old | Source::OldChanged => Side::Old,
+        Source::New | Source::NewChanged => Side::New,
+        _ => return None,
+    };
+    sides(operation).contains(&side).then_some(side)
+}
+
+fn inputs(
+    recording: &Recording,
+    key: &[String],
+    columns: &[ImageColumn],
+    operation: Operation,
+) -> Vec<Input> {
+    let mut inputs = Vec::new();
+    for (place, column) in columns.iter().enumerate() {
+        let is_copied = |source: &Source| source.column() == Some(&column.name);
+        if key.contains(&column.name) || recording.mapping.values().any(is_copied) {
+            inputs.extend(
+                sides(operation)
+                    .iter()
+                    .map(|side| Input::Value(*side, place)),
+            );
+        }
+    }
+    for source in recording.mapping.values() {
+        let image = side_of(source, operation).map(|side| Input::Image(side, source.clone()));
+        inputs.extend(image.filter(|image| !inputs.contains(image)));
+    }
+    inputs
 }

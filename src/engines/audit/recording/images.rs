@@ -8,17 +8,6 @@ use pgrx::pg_sys::Oid;
 /// Size limit in bytes. An entry stores only the hash and length of a larger value.
 pub const LARGE: usize = 1_000_000;
 
-/// The special cases that a generated INSERT handles.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub struct Variant {
-    /// A single changed row, whose values are arguments. None of them is above [`LARGE`].
-    pub is_one_small: bool,
-    /// Retention removes values, which the entries must not copy.
-    pub is_removal: bool,
-    /// Some values are recorded as text, because jsonb cannot hold them.
-    pub has_unfit_json: bool,
-}
-
 /// Lists the columns of table $1 in jsonb key order, which saves `to_jsonb` a sort.
 const COLUMNS: &str = "
 SELECT a.attname::text, CASE
@@ -55,6 +44,25 @@ impl ImageColumn {
     pub fn is_large(&self) -> String {
         format!("{} > {LARGE}", self.size.as_deref().unwrap_or("0"))
     }
+
+    /// Returns SQL for the value of row `r` as jsonb. `more` are further WHEN clauses.
+    fn short(&self, more: &str) -> String {
+        let ImageColumn { quoted, bytes, .. } = self;
+        format!(
+            "CASE WHEN {} THEN jsonb_build_object('sha256', encode(sha256({bytes}), 'hex'), 'length', octet_length({bytes}))
+                  {more} ELSE to_jsonb(r.{quoted}) END",
+            self.is_large(),
+        )
+    }
+
+    /// Returns the query for the value $1 as an image has it, unless the type limits its size. $2 lists the texts that
+    /// jsonb cannot hold.
+    pub fn shortening(&self) -> Option<String> {
+        let quoted = self.size.as_ref().map(|_| &self.quoted)?;
+        let as_text = format!("WHEN r.{quoted}::text = ANY ($2) THEN to_jsonb(r.{quoted}::text)");
+        let short = self.short(self.json_type.as_ref().map_or("", |_| &as_text));
+        Some(format!("SELECT {short} FROM (SELECT $1 AS {quoted}) r"))
+    }
 }
 
 /// Returns the recorded columns of the table.
@@ -75,58 +83,18 @@ pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
     columns
 }
 
-/// Returns a subquery that adds an image to each row of a transition table.
-pub fn images(
-    transition_table: &str,
-    columns: &[ImageColumn],
-    place: &str,
-    variant: Variant,
-) -> String {
-    let whole = Vec::from_iter(columns.iter().map(|column| format!("r.{}", column.quoted)));
-    let short = columns.iter().map(|column| {
-        let ImageColumn { quoted, bytes, .. } = column;
-        if column.size.is_none() {
-            return format!("r.{quoted}");
-        }
-        let as_text = match variant.has_unfit_json && column.json_type.is_some() {
-            true => format!("WHEN r.{quoted}::text IN (SELECT unnest($4)) THEN to_jsonb(r.{quoted}::text)"),
-            false => String::new(),
-        };
-        format!(
-            "CASE WHEN {} THEN jsonb_build_object('sha256', encode(sha256({bytes}), 'hex'), 'length', octet_length({bytes}))
-                  {as_text} ELSE to_jsonb(r.{quoted}) END AS {quoted}",
-            column.is_large(),
-        )
-    });
-    let (whole, short) = (whole.join(", "), Vec::from_iter(short).join(", "));
-    let sizes = Vec::from_iter(
-        columns
-            .iter()
-            .filter_map(|column| column.size.as_deref())
-            .chain(["0"]),
-    );
-    let is_large = format!("greatest({}) > {LARGE}", sizes.join(", "));
-    let is_shortened = if variant.has_unfit_json {
-        "true"
-    } else {
-        &is_large
-    };
-    format!(
-        r#"(SELECT r.*, CASE WHEN {is_shortened} THEN to_jsonb("audit short") ELSE to_jsonb("audit whole") END AS "audit image",
-                   "audit whole" AS "audit row", {place} AS "audit place"
-            FROM {transition_table} r, LATERAL (SELECT {whole}) "audit whole", LATERAL (SELECT {short}) "audit short")"#
-    )
-}
-
-/// Returns a subquery for one row and its image. The row's values are the arguments from number `first` on.
-pub fn row_of_arguments(columns: &[ImageColumn], first: usize) -> String {
-    let values = (first..).zip(columns);
-    let values = values.map(|(number, column)| format!("${number} AS {}", column.quoted));
-    let row = Vec::from_iter(values).join(", ");
-    format!(r#"(SELECT r.*, to_jsonb(r.*) AS "audit image" FROM (SELECT {row}) r)"#)
-}
-
 /// Returns a subquery with the image of each row of a table, as an entry would have it.
 pub fn of_table(table: &str, columns: &[ImageColumn]) -> String {
-    images(table, columns, "1", Variant::default())
+    let whole = Vec::from_iter(columns.iter().map(|column| format!("r.{}", column.quoted)));
+    let short = columns.iter().map(|column| match column.size {
+        Some(_) => format!("{} AS {}", column.short(""), column.quoted),
+        None => format!("r.{}", column.quoted),
+    });
+    let (whole, short) = (whole.join(", "), Vec::from_iter(short).join(", "));
+    let sizes = columns.iter().filter_map(|column| column.size.as_deref());
+    let sizes = Vec::from_iter(sizes.chain(["0"])).join(", ");
+    format!(
+        r#"(SELECT r.*, CASE WHEN greatest({sizes}) > {LARGE} THEN to_jsonb("audit short") ELSE to_jsonb("audit whole") END AS "audit image"
+            FROM {table} r, LATERAL (SELECT {whole}) "audit whole", LATERAL (SELECT {short}) "audit short")"#
+    )
 }

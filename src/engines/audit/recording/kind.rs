@@ -25,6 +25,7 @@ impl Kind for Recording {
         static ENGINE: Engine = Engine {
             is_copied: true,
             acts_as_owner: true,
+            options: &super::options::OPTIONS,
             ..Engine::of::<Recording>("recording", &["audit_record"])
         };
         &ENGINE

@@ -11,6 +11,8 @@ pub mod images;
 mod kind;
 pub mod mapping;
 pub mod operation;
+mod options;
+mod row_inputs;
 mod secrets;
 pub mod setup;
 pub mod unfit_json;

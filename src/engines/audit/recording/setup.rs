@@ -1,7 +1,6 @@
 //! Attaches the triggers that record the changes of a table, and creates the ready-made log.
 
-use super::entry_sql::{Entries, arguments};
-use super::images::Variant;
+use super::entry_sql::{Entries, Variant, arguments};
 use super::operation::Operation;
 use super::{description, gap, mapping};
 use crate::attachment::table::Table;
@@ -78,7 +77,7 @@ pub fn attach(
         absent: Vec::new(),
         accepted: Vec::new(),
         erasable: erasable.unwrap_or(before.as_ref().is_some_and(|before| before.erasable)),
-        changes_only: before.as_ref().is_some_and(|before| before.changes_only),
+        changes_only: super::options::changes_only(table),
     };
     let kept = before
         .as_ref()
@@ -178,12 +177,15 @@ pub fn note_stop(table: &PgRelation, recording: &Recording) {
 
 /// Plans the INSERTs as the table's owner, so that PostgreSQL reports missing casts and privileges now.
 pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Result<(), String> {
-    let rows = format!("(SELECT * FROM ONLY {})", qualified_name(table));
     for operation in Operation::ON_ROWS {
-        let insert = Entries::new(table, recording, &[], log, operation).insert(Variant::default());
-        let sql = format!("EXPLAIN WITH old_rows AS {rows}, new_rows AS {rows} {insert}");
+        let entries = Entries::new(table, recording, &[], log, operation);
+        let sql = format!(
+            "EXPLAIN {} {}",
+            entries.sample(&qualified_name(table)),
+            entries.insert(Variant::default())
+        );
         let plan = || {
-            Spi::run_with_args(&sql, &arguments(false, None))
+            Spi::run_with_args(&sql, &arguments(false))
                 .unwrap_or_else(|failure| error::spi(failure))
         };
         match attempt(|| keeper::as_owner(catalog::owner(table), plan)) {

@@ -1,0 +1,50 @@
+//! The option of a recording. The arguments of its triggers repeat the value, so that partitions and readers have it.
+
+use super::gap;
+use crate::attachment::kind::Kind;
+use crate::attachment::options::{self, Known};
+use crate::attachment::store;
+use crate::engines::audit::log::table_name;
+use crate::engines::audit::spec::Recording;
+use crate::error;
+use pgrx::pg_sys::Oid;
+
+const RECORD: &str = "record";
+
+pub const OPTIONS: [Known; 1] = [Known {
+    name: RECORD,
+    accepts: "rows or changes",
+    default: Some("rows"),
+    description: "The content of a recorded table's UPDATE entries: both whole rows, or the key and the columns that changed.",
+    applies: |table| !store::on(&[Recording::engine()], &[table]).is_empty(),
+    parse: |text| {
+        Some(text.trim().to_ascii_lowercase()).filter(|text| text == "rows" || text == "changes")
+    },
+    changed: |table, _| switch(table),
+}];
+
+pub fn changes_only(table: Oid) -> bool {
+    options::stored(table, RECORD).as_deref() == Some("changes")
+}
+
+fn switch(table: Oid) {
+    let changes_only = changes_only(table);
+    let Some(before) =
+        store::read::<Recording>(table).filter(|before| before.changes_only != changes_only)
+    else {
+        return;
+    };
+    // Writing the triggers would enable them.
+    if !super::is_on(table) {
+        error::raise(error::audit::switch_while_off(&table_name(table)));
+    }
+    gap::quietly(|| {
+        store::write(
+            table,
+            &Recording {
+                changes_only,
+                ..before
+            },
+        )
+    });
+}

@@ -1,0 +1,152 @@
+//! Computes the inputs of a changed row's entry: the columns that the log copies, and the images.
+
+use super::entry_sql::{Entries, Input};
+use super::images::LARGE;
+use super::operation::Operation;
+use super::unfit_json::{self, Probe};
+use crate::engines::audit::source::Source;
+use crate::pg::catalog;
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::rows::changed_rows::{ChangedRow, Side, each_changed_row};
+use crate::pg::rows::row::Stored;
+use crate::pg::rows::stored_jsonb::StoredJsonb;
+use crate::pg::rows::transition_tables::count_rows;
+use crate::pg::statement::Statement;
+use pgrx::datum::DatumWithOid;
+use pgrx::prelude::*;
+use std::cell::LazyCell;
+
+pub struct RowInputs {
+    pub entries: Entries,
+    /// The type of each input.
+    pub types: Vec<pg_sys::Oid>,
+    /// For each recorded column: its storage, whether it is in the key, and whether it names the row's person.
+    stored: Vec<Stored>,
+    is_key: Vec<bool>,
+    is_owner: Vec<bool>,
+    /// Converts a value that is large, or that jsonb cannot hold.
+    shorten: Vec<Option<Statement>>,
+    probes: Vec<Probe>,
+    changes_only: bool,
+}
+
+impl RowInputs {
+    pub fn new(table: &pgrx::PgRelation, entries: Entries, changes_only: bool) -> RowInputs {
+        let columns = &entries.columns;
+        let stored = Vec::from_iter(
+            columns
+                .iter()
+                .map(|column| catalog::stored(&catalog::column(table, &column.name))),
+        );
+        let are_among = |names: &[String]| {
+            Vec::from_iter(columns.iter().map(|column| names.contains(&column.name)))
+        };
+        let is_key = are_among(&entries.table.key);
+        let recorded_keys = is_key.iter().filter(|is_key| **is_key).count();
+        let types = entries.inputs.iter().map(|input| match input {
+            Input::Value(_, place) => stored[*place].type_oid,
+            Input::Image(..) => pg_sys::JSONBOID,
+        });
+        let shorten = columns.iter().zip(&stored).map(|(column, stored)| {
+            Some(Statement::new(
+                column.shortening()?,
+                &[stored.type_oid, pg_sys::TEXTARRAYOID],
+            ))
+        });
+        RowInputs {
+            types: types.collect(),
+            shorten: shorten.collect(),
+            // Without the key, changed columns would belong to no row.
+            changes_only: changes_only && recorded_keys == entries.table.key.len().max(1),
+            is_owner: are_among(&entries.owners),
+            probes: unfit_json::probes(&entries),
+            is_key,
+            stored,
+            entries,
+        }
+    }
+
+    /// Passes the inputs of each row that needs an entry to `take`, with the size of its largest image.
+    /// `is_removal`: retention removes values, which the entries must not copy.
+    pub fn each(
+        &self,
+        trigger: &PgTrigger,
+        is_removal: bool,
+        mut take: impl FnMut(Vec<DatumWithOid>, usize),
+    ) {
+        let unfit = LazyCell::new(|| {
+            Vec::from_iter(
+                self.probes
+                    .iter()
+                    .flat_map(|probe| probe.unfit(trigger, count_rows(trigger))),
+            )
+        });
+        let is_update = self.entries.operation == Operation::Update;
+        each_changed_row(trigger, &self.stored, |row| {
+            let changed = Vec::from_iter(
+                (0..self.stored.len()).map(|place| !is_update || row.is_changed(place)),
+            );
+            if is_update && !changed.contains(&true) {
+                return;
+            }
+            let mut largest = 0;
+            let inputs = self.entries.inputs.iter().map(|input| match input {
+                Input::Value(side, place) => row.argument(*side, *place),
+                Input::Image(side, source) => {
+                    let places = self.held(source, &changed, is_removal);
+                    if places.is_empty() && (is_update || is_removal) {
+                        return None::<StoredJsonb>.into();
+                    }
+                    let (image, size) = row.image(*side, &places, |place| {
+                        self.shortened(row, *side, place, || &unfit)
+                    });
+                    largest = size.max(largest);
+                    image
+                }
+            });
+            let inputs = inputs.collect();
+            take(inputs, largest);
+        });
+    }
+
+    /// Returns the columns that the image of a source holds. Owner columns stay, so that erasure finds the person's entries.
+    fn held(&self, source: &Source, changed: &[bool], is_removal: bool) -> Vec<usize> {
+        let operation = self.entries.operation;
+        // The history of a new key begins with a whole row.
+        let is_partial = self.changes_only
+            && !changed
+                .iter()
+                .zip(&self.is_key)
+                .any(|(changed, is_key)| *changed && *is_key);
+        let is_hidden = is_removal && matches!(source, Source::Old | Source::OldChanged);
+        let holds = |&place: &usize| match source {
+            _ if operation != Operation::Update => !is_hidden || self.is_key[place],
+            _ if changed[place] => !is_hidden,
+            Source::OldChanged | Source::NewChanged => self.is_owner[place],
+            _ => !is_partial || self.is_key[place] || self.is_owner[place],
+        };
+        (0..changed.len()).filter(holds).collect()
+    }
+
+    fn shortened<'a>(
+        &self,
+        row: &ChangedRow,
+        side: Side,
+        place: usize,
+        unfit: impl Fn() -> &'a Vec<String>,
+    ) -> Option<StoredJsonb> {
+        let (statement, size) = (self.shorten[place].as_ref()?, row.size(side, place)?);
+        let texts = self.entries.columns[place]
+            .json_type
+            .as_ref()
+            .map(|_| unfit());
+        let mut short = None;
+        if size > LARGE || texts.is_some_and(|texts| !texts.is_empty()) {
+            let arguments = [row.argument(side, place), texts.cloned().into()];
+            with_settings(&[SAFE_SEARCH_PATH], || {
+                statement.read(&arguments, |row| short = row.jsonb(1))
+            });
+        }
+        short
+    }
+}

@@ -1,0 +1,232 @@
+//! Reads the rows that a statement changed from its transition tables, compares their values and converts them to `jsonb`.
+
+use crate::pg::rows::row::{Stored, is_same};
+use crate::pg::rows::stored_jsonb::StoredJsonb;
+use crate::pg::rows::transition_tables::read_values;
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::JsonbIteratorToken::{WJB_BEGIN_OBJECT, WJB_END_OBJECT, WJB_KEY, WJB_VALUE};
+use pgrx::pg_sys::{Datum, JsonbValue, jbvType};
+use pgrx::prelude::*;
+use pgrx::{PgMemoryContexts, PgTupleDesc, varlena};
+use std::mem::ManuallyDrop;
+use std::ptr::null_mut;
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Side {
+    Old,
+    New,
+}
+
+/// One row, before and after its change. Methods name a column by its place in `columns`.
+pub struct ChangedRow<'a> {
+    columns: &'a [Stored],
+    /// A slot for each side. That of a missing side is NULL.
+    slots: [*mut pg_sys::TupleTableSlot; 2],
+}
+
+/// Passes each row to `work`. `columns` are those of the trigger's table as it is now. What `work` gets from a row lives
+/// until it returns. Both transition tables of an UPDATE have the rows in the same order.
+pub fn each_changed_row(
+    trigger: &PgTrigger,
+    columns: &[Stored],
+    mut work: impl FnMut(&ChangedRow),
+) {
+    let data = trigger.trigger_data();
+    // After an ERROR, this memory goes with its parent.
+    let mut of_row = ManuallyDrop::new(PgMemoryContexts::new("community_core changed row"));
+    // SAFETY: a transition table holds rows of the trigger's relation, which is open. Other readers have pointers of their
+    // own, and may select them in `work`. After an ERROR, the abort releases the slots and restores the memory context.
+    unsafe {
+        let descriptor = (*data.tg_relation).rd_att;
+        let readers = [data.tg_oldtable, data.tg_newtable].map(|rows| {
+            rows.as_ref()?;
+            let pointer =
+                pg_sys::tuplestore_alloc_read_pointer(rows, pg_sys::EXEC_FLAG_REWIND as i32);
+            pg_sys::tuplestore_select_read_pointer(rows, pointer);
+            pg_sys::tuplestore_rescan(rows);
+            let slot =
+                pg_sys::MakeSingleTupleTableSlot(descriptor, &raw const pg_sys::TTSOpsMinimalTuple);
+            Some((rows, pointer, slot))
+        });
+        let slots = readers.map(|reader| reader.map_or(null_mut(), |(_, _, slot)| slot));
+        let counts = readers
+            .iter()
+            .flatten()
+            .map(|(rows, ..)| pg_sys::tuplestore_tuple_count(*rows));
+        for _ in 0..counts.min().unwrap_or(0) {
+            pgrx::check_for_interrupts!();
+            for &(rows, pointer, slot) in readers.iter().flatten() {
+                pg_sys::tuplestore_select_read_pointer(rows, pointer);
+                pg_sys::tuplestore_gettupleslot(rows, true, false, slot);
+                read_values(slot);
+            }
+            let caller = pg_sys::MemoryContextSwitchTo(of_row.value());
+            work(&ChangedRow { columns, slots });
+            pg_sys::MemoryContextSwitchTo(caller);
+            of_row.reset();
+        }
+        for &(_, _, slot) in readers.iter().flatten() {
+            pg_sys::ExecDropSingleTupleTableSlot(slot);
+        }
+    }
+    drop(ManuallyDrop::into_inner(of_row));
+}
+
+impl ChangedRow<'_> {
+    fn value(&self, side: Side, place: usize) -> Option<Datum> {
+        let index = self.columns[place].number as usize - 1;
+        // SAFETY: all values of the slot are read, and the column is one of its table's.
+        unsafe {
+            let slot = self.slots[side as usize].as_ref()?;
+            (!*slot.tts_isnull.add(index)).then(|| *slot.tts_values.add(index))
+        }
+    }
+
+    pub fn argument(&self, side: Side, place: usize) -> DatumWithOid<'_> {
+        // SAFETY: the value has its column's type, and lives as long as the row.
+        unsafe { DatumWithOid::new(self.value(side, place), self.columns[place].type_oid) }
+    }
+
+    /// Returns the uncompressed bytes of a value of variable length, without reading it. Other values and NULL have none.
+    pub fn size(&self, side: Side, place: usize) -> Option<usize> {
+        let value = self
+            .value(side, place)
+            .filter(|_| self.columns[place].length == -1)?;
+        // SAFETY: the value has a variable length.
+        Some(unsafe { pg_sys::toast_raw_datum_size(value) })
+    }
+
+    /// Checks whether an UPDATE changed the bytes of a value. Reads no value that is stored as it was.
+    pub fn is_changed(&self, place: usize) -> bool {
+        let (column, old, new) = (
+            self.columns[place],
+            self.value(Side::Old, place),
+            self.value(Side::New, place),
+        );
+        if let (Some(old), Some(new), -1) = (old, new, column.length) {
+            // SAFETY: the header of a value of variable length has the size in which it is stored, also of a TOAST pointer.
+            let [old, new] = [old, new].map(|value| unsafe {
+                let start = value.cast_mut_ptr::<pg_sys::varlena>();
+                std::slice::from_raw_parts(start.cast::<u8>(), varlena::varsize_any(start))
+            });
+            if old == new || self.size(Side::Old, place) != self.size(Side::New, place) {
+                return old != new;
+            }
+        }
+        !is_same(column, old, new)
+    }
+
+    /// Returns the columns as `to_jsonb` would, with its size. `replace` can give a column another value.
+    pub fn image(
+        &self,
+        side: Side,
+        places: &[usize],
+        replace: impl Fn(usize) -> Option<StoredJsonb>,
+    ) -> (DatumWithOid<'_>, usize) {
+        let mut state = null_mut();
+        // SAFETY: the tokens are those of one object. Its texts lie in the table's description, the row or the current
+        // memory context, and so outlive the call that copies them into the result.
+        unsafe {
+            let slot = self.slots[side as usize];
+            let descriptor = PgTupleDesc::from_pg_unchecked((*slot).tts_tupleDescriptor);
+            pg_sys::pushJsonbValue(&mut state, WJB_BEGIN_OBJECT, null_mut());
+            for &place in places {
+                let column = self.columns[place];
+                let Some(attribute) = descriptor.get(column.number as usize - 1) else {
+                    continue;
+                };
+                let name = std::ffi::CStr::from_ptr(attribute.attname.data.as_ptr());
+                let mut value = match replace(place).and_then(IntoDatum::into_datum) {
+                    Some(other) => json_value(Some(other), pg_sys::JSONBOID),
+                    None => json_value(self.value(side, place), column.type_oid),
+                };
+                pg_sys::pushJsonbValue(&mut state, WJB_KEY, &mut string(name.to_bytes()));
+                pg_sys::pushJsonbValue(&mut state, WJB_VALUE, &mut value);
+            }
+            let image = pg_sys::JsonbValueToJsonb(pg_sys::pushJsonbValue(
+                &mut state,
+                WJB_END_OBJECT,
+                null_mut(),
+            ));
+            (
+                DatumWithOid::new(Datum::from(image), pg_sys::JSONBOID),
+                varlena::varsize_any(image.cast()),
+            )
+        }
+    }
+}
+
+fn string(bytes: &[u8]) -> JsonbValue {
+    let mut value = JsonbValue {
+        type_: jbvType::jbvString,
+        ..Default::default()
+    };
+    value.val.string.len = bytes.len() as i32;
+    value.val.string.val = bytes.as_ptr().cast_mut().cast();
+    value
+}
+
+/// Converts a value as `to_jsonb` does. That function prints and parses each value, which the usual types can skip.
+///
+/// # Safety
+/// The value has this type. The result points into it, or into the current memory context.
+unsafe fn json_value(value: Option<Datum>, type_oid: pg_sys::Oid) -> JsonbValue {
+    let mut json = JsonbValue {
+        type_: jbvType::jbvNull,
+        ..Default::default()
+    };
+    let Some(value) = value else {
+        return json;
+    };
+    // SAFETY: each arm reads the value as its type stores it. `to_jsonb` takes that type from the call's expression.
+    unsafe {
+        match type_oid {
+            pg_sys::BOOLOID => {
+                (json.type_, json.val.boolean) = (jbvType::jbvBool, value.value() != 0)
+            }
+            pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => {
+                let number = match type_oid {
+                    pg_sys::INT2OID => (value.value() as i16).into(),
+                    pg_sys::INT4OID => (value.value() as i32).into(),
+                    _ => value.value() as i64,
+                };
+                (json.type_, json.val.numeric) =
+                    (jbvType::jbvNumeric, pg_sys::int64_to_numeric(number));
+            }
+            pg_sys::TEXTOID | pg_sys::VARCHAROID => {
+                json = string(varlena::varlena_to_byte_slice(
+                    pg_sys::pg_detoast_datum_packed(value.cast_mut_ptr()),
+                ));
+            }
+            pg_sys::UUIDOID => {
+                let text = pg_sys::palloc0(36).cast::<[u8; 36]>();
+                uuid::Uuid::from_bytes(*value.cast_mut_ptr())
+                    .hyphenated()
+                    .encode_lower(&mut *text);
+                json = string(&*text);
+            }
+            pg_sys::JSONBOID => pg_sys::JsonbToJsonbValue(
+                pg_sys::pg_detoast_datum(value.cast_mut_ptr()).cast(),
+                &mut json,
+            ),
+            _ => {
+                let mut argument = pg_sys::Param {
+                    paramtype: type_oid,
+                    ..Default::default()
+                };
+                argument.xpr.type_ = pg_sys::NodeTag::T_Param;
+                let mut call = pg_sys::FuncExpr {
+                    args: pg_sys::lappend(null_mut(), (&raw mut argument).cast()),
+                    ..Default::default()
+                };
+                call.xpr.type_ = pg_sys::NodeTag::T_FuncExpr;
+                let mut function = pg_sys::FmgrInfo::default();
+                pg_sys::fmgr_info(pg_sys::F_TO_JSONB.into(), &mut function);
+                function.fn_expr = (&raw mut call).cast();
+                let converted = pg_sys::FunctionCall1Coll(&mut function, pg_sys::InvalidOid, value);
+                pg_sys::JsonbToJsonbValue(converted.cast_mut_ptr(), &mut json);
+            }
+        }
+    }
+    json
+}
