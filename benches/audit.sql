@@ -33,6 +33,25 @@ BEGIN
     CREATE TRIGGER note AFTER INSERT OR UPDATE OR DELETE ON plain.accounts FOR EACH ROW EXECUTE FUNCTION note();
 END $$;
 
+CREATE FUNCTION random_text(bytes integer) RETURNS text LANGUAGE sql VOLATILE RETURN (
+    SELECT string_agg(md5(random()::text), '') FROM generate_series(1, bytes / 32));
+
+-- The laned table records changes only. A wide table has 40 columns, and that of the shape text has a text of 50 KB.
+CREATE PROCEDURE make_shaped_rivals(rows bigint, shape text) LANGUAGE plpgsql AS $$
+DECLARE
+    kinds CONSTANT text[] := ARRAY['integer DEFAULT random() * 1e6', 'text DEFAULT left(md5(random()::text), 16)',
+                                   'timestamptz DEFAULT clock_timestamp()', 'boolean DEFAULT random() < 0.5'];
+    more CONSTANT text := CASE shape
+        WHEN 'wide' THEN (SELECT string_agg(format('ADD column_%s %s', i, kinds[1 + i % 4]), ', ') FROM generate_series(4, 40) AS i)
+        WHEN 'text' THEN 'ADD body text DEFAULT random_text(50000)' END;
+BEGIN
+    CALL make_rivals(rows);
+    IF more IS NOT NULL THEN
+        EXECUTE format('ALTER TABLE plain.accounts %1$s; ALTER TABLE laned.accounts %1$s', more);
+    END IF;
+    PERFORM community_core.set_option('laned.accounts', 'record', 'changes');
+END $$;
+
 CREATE FUNCTION bytes_of_log(schema regnamespace) RETURNS numeric LANGUAGE sql RETURN (
     SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = schema AND relkind = 'r' AND relname LIKE 'audit_log%');
 

@@ -1,0 +1,47 @@
+#!/usr/bin/env bash
+# Measures UPDATEs of one column under the option record = changes, with 16 lanes, an actor and autovacuum, beside the plain
+# trigger of benches/audit.sql. It needs a release build.
+# usage: benches/audit_changes.sh        PG_CONFIG says which PostgreSQL; ROWS, ROUNDS and SECONDS_EACH scale it
+set -euo pipefail
+cd "$(dirname "$0")/.."
+# shellcheck source=scripts/report.sh
+. scripts/report.sh
+# shellcheck source=scripts/cluster.sh
+. scripts/cluster.sh
+bin=$("${PG_CONFIG:-pg_config}" --bindir)
+rows=${ROWS:-20000} rounds=${ROUNDS:-3}
+trap stop_cluster EXIT
+start_cluster "$bin" shared_buffers=512MB max_wal_size=8GB checkpoint_timeout=1h
+export PGDATABASE=bench PGOPTIONS='-c client_min_messages=warning'
+PGOPTIONS+=' -c request.jwt.claims={"sub":"00000000-0000-4000-8000-000000000001"}'
+"$bin/createdb" bench
+sql() { "$bin/psql" -XAtq -v ON_ERROR_STOP=1 "$@"; }
+sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' -f benches/audit.sql
+
+for _ in $(seq "$rounds"); do
+    for shape in narrow wide text; do
+        size=$([ $shape = text ] && echo $((rows / 25)) || echo "$rows")
+        sql -c "CALL make_shaped_rivals($size, '$shape')"
+        for rival in plain laned; do
+            # Each client updates rows of its own.
+            printf '%s\n' "\\set id 1 + :client_id + 8 * random(0, $((size / 8 - 1)))" \
+                "UPDATE $rival.accounts SET cents = cents + 1 WHERE id = :id" >"$cluster/write.sql"
+            sql -c CHECKPOINT
+            SECONDS_EACH=${SECONDS_EACH:-2} steady_throughput 8 "$cluster/write.sql" >>"$cluster/$shape.$rival"
+        done
+        sql -c "SELECT bytes_of_log('laned') / count(*) FROM laned.audit_log" >>"$cluster/bytes.$shape"
+        [ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ]
+    done
+done
+
+failed=0
+# row WORK SHAPE MUST AIM
+row() {
+    report_rounds audit_changes "8 clients, $1" 'row trigger, no seals' tps "$cluster/$2.laned" "$cluster/$2.plain" "$3" "$4" || failed=1
+}
+report_heading
+row '3 columns' narrow '>= 0.8' '>= 1.1'
+row '40 columns' wide '>= 1.05' '>= 1.4'
+row 'an unchanged text of 50 KB' text '>= 10' '>= 20'
+report_limit audit_changes 'entry of 40 columns on disk' bytes "$(median <"$cluster/bytes.wide")" 750 '<= 0.87' || failed=1
+exit "$failed"
