@@ -37,6 +37,16 @@ SELECT audit_changes('keyless'), set_option('keyless', 'record', 'changes');
 UPDATE keyless SET a = 2;
 SELECT test.equal(latest(), '{"a": 1, "b": 1}{"a": 2, "b": 1}', 'a table without a key keeps whole rows');
 
+CREATE TABLE mapped (id int PRIMARY KEY, a int, b int);
+CREATE TABLE diffs (id serial PRIMARY KEY, what text, record_id int, tx xid8, old jsonb, new jsonb);
+SELECT create_audit_log('diffs'), audit_changes('mapped', 'diffs',
+    '{"what": "operation", "record_id": "key", "tx": "transaction", "old": "old.changed", "new": "new.changed"}');
+INSERT INTO mapped VALUES (7, 1, 1);
+UPDATE mapped SET a = 2;
+SELECT test.equal(concat(old, new), '{"a": 1}{"a": 2}', 'the mappings of changed columns have no key') FROM diffs WHERE id = 2;
+SELECT undo_transaction('mapped', '2');
+SELECT test.equal(a, 1, 'and an undo reads them') FROM mapped;
+
 CREATE TYPE mood AS ENUM ('calm');
 CREATE TABLE kinds AS SELECT -5::int2 AS small, -9000000000 AS big, true AS yes, test.id(10) AS id, 'é"'::varchar(5) AS word,
     '"a"'::jsonb AS scalar, '{"a": [1.50]}'::jsonb AS nested, '[{}]'::json AS raw, 'NaN'::numeric AS nan, 0.1::float8 AS part,

@@ -130,7 +130,9 @@ fn images(
             .flatten()
             .any(|(name, _)| !old.contains_key(name))
     };
-    let is_removal = old.as_ref().is_some_and(has_lost_value);
+    let is_uneven = table.recording.column_of(&[Source::Old]).is_none()
+        && table.recording.column_of(&[Source::New]).is_some();
+    let is_removal = !is_uneven && old.as_ref().is_some_and(has_lost_value);
     let [old, new] = [old, new].map(|image| {
         let mut image = table.as_of_today(image?, moment);
         image.retain(|name, _| recorded.contains(name));
@@ -163,10 +165,16 @@ fn images(
             }
         });
     }
-    [
-        old.filter(|_| operation != Operation::Insert),
-        new.filter(|_| operation != Operation::Delete),
-    ]
+    match (operation, old, new) {
+        (Operation::Insert, _, new) => [None, new],
+        // A mapping can have one image whole, and only the changed columns of the other.
+        (Operation::Update, Some(mut old), Some(mut new)) => {
+            old.retain(|name, _| new.contains_key(name));
+            new.retain(|name, _| old.contains_key(name));
+            [Some(old), Some(new)]
+        }
+        (_, old, _) => [old, None],
+    }
 }
 
 /// Reads the source `key` as an image.
