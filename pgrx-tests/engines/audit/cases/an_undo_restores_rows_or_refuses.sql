@@ -57,6 +57,12 @@ UPDATE topics SET due = '2030-01-01' WHERE id = 2;
 SELECT test.equal(concat, :'start', 'the time that a trigger sets refuses nothing') FROM state;
 
 DELETE FROM pins;
+ALTER TABLE pins RENAME topic TO pinned;
+ALTER TABLE pins ADD since int NOT NULL DEFAULT 7;
+SELECT latest() \gexec
+SELECT test.equal(pins::text, '(1,1,7)', 'a restored row follows a rename, and takes the default of a new column') FROM pins;
+
+DELETE FROM pins;
 SELECT latest() AS unpin \gset
 INSERT INTO pins VALUES (1, 2);
 SELECT test.fails(:'unpin', '55000', 'row 1 of public.pins: its key is taken');

@@ -64,3 +64,5 @@ BEGIN
     DROP TABLE audit_log;
 END $$;
 CALL play(0.1, NULL);
+CALL play(0.2, '{changes,changes,changes,changes}');
+CALL play(0.3, '{changes,rows,changes,rows}');

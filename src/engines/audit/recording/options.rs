@@ -1,6 +1,6 @@
 //! The option of a recording. The arguments of its triggers repeat the value, so that partitions and readers have it.
 
-use super::gap;
+use super::description;
 use crate::attachment::kind::Kind;
 use crate::attachment::options::{self, Known};
 use crate::attachment::store;
@@ -38,7 +38,7 @@ fn switch(table: Oid) {
     if !super::is_on(table) {
         error::raise(error::audit::switch_while_off(&table_name(table)));
     }
-    gap::quietly(|| {
+    description::noting(table, || {
         store::write(
             table,
             &Recording {
