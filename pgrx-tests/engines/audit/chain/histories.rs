@@ -82,9 +82,22 @@ pub fn transaction(dice: &mut Dice) -> Vec<String> {
 
 #[test]
 fn random_transactions_leave_every_entry_sealed_and_none_reported() {
+    play_beside_cuts("rows");
+}
+
+#[test]
+fn random_transactions_that_record_changes_only_leave_every_entry_sealed() {
+    play_beside_cuts("changes");
+}
+
+fn play_beside_cuts(record: &str) {
     let database = Database::engines();
     let mut client = database.connect();
     run(&mut client, TABLES);
+    run(
+        &mut client,
+        &format!("SELECT community_core.set_option('goods', 'record', '{record}')"),
+    );
     run(&mut client, SHORT_DEADLOCKS);
     let set = |name: &str, value: &str| {
         format!(
