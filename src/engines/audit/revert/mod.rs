@@ -29,6 +29,7 @@ use crate::pg::context::with_settings;
 use crate::pg::keeper;
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::{self, latest_snapshot, table_lock};
+use constraints::Action;
 use entries::{Entry, Layout, Named};
 use pgrx::pg_sys::{self, Oid};
 use plan::Write;
@@ -159,6 +160,8 @@ struct Undo {
     /// The tables whose rows an engine derives from the targets, and the targets from which it does.
     derived_tables: Vec<Oid>,
     sources: Vec<usize>,
+    /// All that the engines of the database derive.
+    derived: Vec<Derived>,
 }
 
 impl Undo {
@@ -183,6 +186,7 @@ impl Undo {
             writes: Vec::new(),
             derived_tables: Vec::new(),
             sources: Vec::new(),
+            derived: Vec::new(),
         };
         for one in &derived {
             if let Derived::Rows { table, source } = *one
@@ -236,7 +240,7 @@ impl Undo {
             undo.targets.push(target);
             undo.places.push(place);
         }
-        undo
+        Undo { derived, ..undo }
     }
 
     fn run(self, tables: &[RecordedTable], start: i64) -> Vec<(String, String, &'static str)> {
@@ -246,6 +250,7 @@ impl Undo {
             mut writes,
             derived_tables,
             sources,
+            derived,
         } = self;
         let (keys, indexes) = latest_snapshot::reading(|| {
             let indexes = targets
@@ -274,7 +279,12 @@ impl Undo {
         }
         let mut edges = Vec::new();
         for key in keys.iter().filter(|key| key.parent_target.is_some()) {
-            if !derived_tables.contains(&key.child) {
+            // A rollup such as `max(id)` finds another row by itself.
+            let is_derived =
+                |name: &String| derived.contains(&Derived::Column(key.child, name.clone()));
+            let is_rollup =
+                key.on_delete != Action::Cascade && key.child_columns.iter().all(is_derived);
+            if !is_rollup && !derived_tables.contains(&key.child) {
                 checks::require_no_new_children(key, &targets, &writes);
             }
             key.order(&mut writes, &mut edges);
