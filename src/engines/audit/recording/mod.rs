@@ -65,14 +65,12 @@ pub fn rewrite(table: Oid, recording: &Recording) {
 /// Checks whether the table and its partitions have all triggers of a recording, and these fire.
 pub fn is_on(table: Oid) -> bool {
     let tables = with_partitions(table);
+    let mut needed = Recording::default().triggers();
+    // That trigger writes no entry, and only partitioned tables have it.
+    needed.retain(|one| !one.is_for_moves);
     let mut triggers = trigger::on(&tables);
-    triggers.retain(|one| {
-        one.is_enabled
-            && Recording::engine()
-                .functions
-                .contains(&one.function.as_str())
-    });
-    triggers.len() >= tables.len() * Recording::default().triggers().len()
+    triggers.retain(|one| one.is_enabled && needed.iter().any(|wanted| wanted.name == one.name));
+    triggers.len() >= tables.len() * needed.len()
 }
 
 /// Returns the table and its partitions. Foreign tables are left out: their triggers get no transition tables.
