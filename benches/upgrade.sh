@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Measures the longest wait of a request during the update from 0.3.0, with 100,000 rows in each table and with 10,000.
+# Measures the longest wait of a request during the updates from 0.3.0 and 0.4.0, with 100,000 rows in each table and with
+# 10,000. Then counts the deadlocks of an update under the load of benches/deadlocks.sh.
 # usage: benches/upgrade.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -11,18 +12,23 @@ trap stop_cluster EXIT
 start_cluster "$bin" fsync=off full_page_writes=off max_wal_size=8GB shared_buffers=512MB autovacuum=off
 export PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -qX -o /dev/null -v ON_ERROR_STOP=1 "$@"; }
-stored() { tar -xzOf pgrx-tests/releases/0.3.0.tar.gz "./$1"; }
+stored() { tar -xzOf "pgrx-tests/releases/$1.tar.gz" "./$2"; }
+# The longest wait in the update from 0.3.0 to 0.4.0, in milliseconds, as this bench measured it at commit 21ad8f9.
+former_wait=${FORMER_WAIT:-2629}
 
-stored install.sql >"$("$PG_CONFIG" --sharedir)/extension/community_core--0.3.0.sql"
-psql -d postgres -c 'CREATE DATABASE site'
-stored database.sql | psql -d site
-# The site's rows take the place of the stored ones. The engines' own tables and the logs stay.
-psql -d site -f pgrx-tests/support/assertions.sql -f - <<'SQL'
+# Loads the database of release $1 as `site`.
+load_site() {
+    stored "$1" install.sql >"$("$PG_CONFIG" --sharedir)/extension/community_core--$1.sql"
+    psql -d postgres -c 'DROP DATABASE IF EXISTS site' -c 'DROP DATABASE IF EXISTS tenth' -c 'CREATE DATABASE site'
+    stored "$1" database.sql | psql -d site
+    # The site's rows take the place of the stored ones. The engines' own tables and the logs stay.
+    psql -d site -f pgrx-tests/support/assertions.sql -f - <<'SQL'
 SET session_replication_role = replica;
 SELECT format('DELETE FROM %I.%I', schemaname, tablename) FROM pg_tables
 WHERE replace(schemaname, '_private', '') IN (SELECT schema FROM community_core.modules())
   AND tablename !~ '^irs_by_group|_(head|seal|mutual)$' AND to_regclass(format('%I.%I', schemaname, tablename || '_seal')) IS NULL \gexec
 SQL
+}
 
 cat >"$cluster/requests.sql" <<'SQL'
 \set person random(1, 20)
@@ -47,12 +53,38 @@ longest_wait() {
     awk '$3 > longest { longest = $3 } END { print longest / 1000 }' "$cluster"/waits.*
 }
 
-psql -d site -v size=$((rows / 10)) -f pgrx-tests/requests/site/all.sql
-psql -d postgres -c 'CREATE DATABASE tenth TEMPLATE site STRATEGY FILE_COPY'
-psql -d site -v size="$rows" -f pgrx-tests/requests/site/all.sql
-for _ in $(seq "$rounds"); do
-    for database in tenth site; do longest_wait "$database" >>"$cluster/$database"; done
-done
+# Prints the deadlocks of the update of a copy of `site`, and of the requests beside it.
+deadlocks() {
+    psql -d postgres -c 'DROP DATABASE IF EXISTS bench WITH (FORCE)' -c 'CREATE DATABASE bench TEMPLATE site'
+    psql -d bench -f pgrx-tests/requests/mixed_load.sql
+    local module scripts=()
+    for module in founders forum linkup spaces tenancy; do
+        echo "CALL test.act('$module')" >"$cluster/$module.sql"
+        scripts+=(-f "$cluster/$module.sql")
+    done
+    "$bin/pgbench" -n -c 8 -T 3600 "${scripts[@]}" bench >"$cluster/pgbench" 2>&1 &
+    local requests=$!
+    psql -d bench -c 'SELECT pg_sleep(1)' -c 'ALTER EXTENSION community_core UPDATE' -c 'SELECT pg_sleep(1)'
+    kill -ALRM "$requests"
+    wait "$requests" || { cat "$cluster/pgbench" >&2; return 1; }
+    "$bin/psql" -XAt -d bench -c 'SELECT deadlocks FROM pg_stat_database WHERE datname = current_database()'
+}
 
-report_heading
-report_rounds upgrade 'longest wait of a request, update from 0.3.0' 'a tenth of the rows' ms "$cluster/site" "$cluster/tenth" '<= 1.5'
+PGDATABASE=postgres report_heading
+failed=0
+for release in ${RELEASES:-0.3.0 0.4.0}; do
+    load_site "$release"
+    count=$(deadlocks)
+    report_row upgrade "update from $release under the mixed load" 'one update' deadlocks "$count" 1 '' '<= 0' || failed=1
+    psql -d site -v size=$((rows / 10)) -f pgrx-tests/requests/site/all.sql
+    psql -d postgres -c 'CREATE DATABASE tenth TEMPLATE site STRATEGY FILE_COPY'
+    psql -d site -v size="$rows" -f pgrx-tests/requests/site/all.sql
+    for _ in $(seq "$rounds"); do
+        for database in tenth site; do longest_wait "$database" >>"$cluster/$database-$release"; done
+    done
+    work="longest wait of a request, update from $release"
+    report_rounds upgrade "$work" 'a tenth of the rows' ms "$cluster/site-$release" "$cluster/tenth-$release" '<= 1.5' || failed=1
+done
+report_row upgrade "$work" 'the update to 0.4.0, as recorded' ms "$(median <"$cluster/site-$release")" "$former_wait" '' \
+    '<= 0.5' '<= 0.1' || failed=1
+exit "$failed"

@@ -30,7 +30,7 @@ COMMENT ON FUNCTION plan_module(text, text, text) IS
 $$Lists what `install_module` would add, replace, overwrite or be stopped by, and changes nothing.
 
 It reads the tables that would be adopted. It installs the module in a scratch schema and rolls that back, so it needs the
-primary, and writes to `auth.users` wait for that moment.
+primary.
 
 Arguments:
 - module, schema, part: As for `install_module`.

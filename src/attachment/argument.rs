@@ -1,7 +1,7 @@
 //! Reads and writes a trigger's one argument, a JSON text. With it a trigger describes itself, also in a dump.
 
 use crate::error;
-use crate::pg::catalog;
+use crate::pg::{catalog, library};
 use pgrx::PgTrigger;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -15,7 +15,11 @@ pub fn write(spec: &impl Serialize) -> String {
 pub fn read<T: DeserializeOwned>(trigger: &str, table: &str, arguments: &[String]) -> T {
     let text = arguments.first().map_or("", String::as_str);
     serde_json::from_str(text).unwrap_or_else(|failure| {
-        error::raise(error::invalid_trigger(trigger, table, &failure.to_string()))
+        error::raise(library::explain(error::invalid_trigger(
+            trigger,
+            table,
+            &failure.to_string(),
+        )))
     })
 }
 

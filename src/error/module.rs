@@ -65,6 +65,9 @@ errors! {
     own_change_replaced(object: &str, schema: &str) ERRCODE_WARNING,
         "your change of {object} in schema \"{schema}\" is undone, because this release needs its own definition",
         "Make the change again if you still need it.";
+    old_sessions(count: i64) ERRCODE_WARNING,
+        "{count} other sessions are older than the library's file, and their writes may fail after this update",
+        "Reconnect them, those of a pooler included.";
     lock_timeout() ERRCODE_LOCK_NOT_AVAILABLE,
         "canceling statement due to lock timeout",
         "The tables were not all free within lock_timeout. Try again, or raise it.";

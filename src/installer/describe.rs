@@ -82,7 +82,32 @@ pub struct Description {
     pub facts: Vec<(Key, String)>,
 }
 
+/// The relations and functions that a change can reach.
+pub enum Touched {
+    All,
+    Named(Vec<String>),
+}
+
 impl Description {
+    /// Describes the touched objects again, and keeps the other facts. That is faster than to describe the whole schema.
+    pub fn refreshed(&self, schema: &str, touched: &Touched) -> Description {
+        let names = match touched {
+            Touched::All => return describe(schema),
+            Touched::Named(names) if names.is_empty() => return self.clone(),
+            Touched::Named(names) => names,
+        };
+        let is_touched = |key: &Key| names.iter().any(|name| name == key.bare_name());
+        let kept = self
+            .facts
+            .iter()
+            .filter(|(key, _)| !is_touched(key))
+            .cloned();
+        let new = facts(schema, Some(names.clone())).facts.into_iter();
+        Description {
+            facts: kept.chain(new.filter(|(key, _)| is_touched(key))).collect(),
+        }
+    }
+
     pub fn index(&self) -> HashMap<&Key, &str> {
         self.facts
             .iter()
@@ -143,6 +168,11 @@ impl Description {
 /// PostgreSQL leaves a name's schema out where search_path finds it. The query is planned before search_path
 /// names the schema, so that no operator in the schema can take the place of PostgreSQL's own.
 pub fn describe(schema: &str) -> Description {
+    facts(schema, None)
+}
+
+/// With `names`, it may leave out other relations and functions.
+fn facts(schema: &str, names: Option<Vec<String>>) -> Description {
     let namespaces = catalog::values::<pg_sys::Oid>(
         "SELECT oid FROM pg_namespace WHERE nspname IN ($1, $1 || '_private') ORDER BY nspname <> $1",
         &[schema.into()],
@@ -154,7 +184,10 @@ pub fn describe(schema: &str) -> Description {
     ];
     let facts = Spi::connect(|client| -> spi::Result<Vec<(Key, String)>> {
         let mut cursor = with_settings(&[SAFE_SEARCH_PATH], || {
-            client.open_cursor(include_str!("describe.sql"), &[namespaces.into()])
+            client.open_cursor(
+                include_str!("describe.sql"),
+                &[namespaces.into(), names.into()],
+            )
         });
         with_settings(&by_name, || {
             cursor

@@ -1,6 +1,6 @@
 -- Describes a schema as text, one row per fact, so that two schemas can be compared.
 -- $1: the oids of the schema and, if there is one, of its private schema. search_path must be these alone, so that
--- names in them come out bare.
+-- names in them come out bare. $2: the names of the wanted relations and functions, or NULL for all.
 WITH app_role AS (
     SELECT oid, rolname FROM pg_roles WHERE rolname IN ('anon', 'authenticated', 'service_role')
     UNION ALL SELECT 0::oid, 'PUBLIC'
@@ -13,6 +13,7 @@ WITH app_role AS (
            c.relnamespace, c.relpersistence, c.relforcerowsecurity
     FROM member m JOIN pg_class c ON c.oid = m.objid
     WHERE m.classid = 'pg_class'::regclass AND c.relnamespace = ANY ($1) AND c.relkind IN ('r', 'p', 'v', 'm')
+      AND ($2 IS NULL OR c.relname = ANY ($2::name[]))
       AND NOT EXISTS (SELECT FROM pg_depend d WHERE d.classid = 'pg_class'::regclass
                       AND d.objid = c.oid AND d.deptype = 'e')
 ), registrar AS (
@@ -29,6 +30,7 @@ WITH app_role AS (
     SELECT p.*, p.proname || '(' || pg_get_function_identity_arguments(p.oid) || ')' AS signature
     FROM member m JOIN pg_proc p ON p.oid = m.objid
     WHERE m.classid = 'pg_proc'::regclass AND p.pronamespace = ANY ($1) AND p.prokind <> 'a'
+      AND ($2 IS NULL OR p.proname = ANY ($2::name[]) OR p.prorettype = 'trigger'::regtype)
       AND NOT EXISTS (SELECT FROM pg_depend d WHERE d.classid = 'pg_proc'::regclass
                       AND d.objid = p.oid AND d.deptype = 'e')
 ), hung AS (
@@ -39,6 +41,7 @@ WITH app_role AS (
     SELECT d.objid FROM routine p,
          LATERAL (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid = p.oid OFFSET 0) AS d
     WHERE d.classid = 'pg_trigger'::regclass
+      AND ($2 IS NULL OR (SELECT tgrelid::regclass::text FROM pg_trigger WHERE oid = d.objid) = ANY ($2))
 ), fact (rank, namespace, kind, relation, name, definition) AS (
     SELECT 1, t.typnamespace, 'enum type', '', t.typname::text,
            (SELECT string_agg(quote_literal(e.enumlabel), ', ' ORDER BY e.enumsortorder)

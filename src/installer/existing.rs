@@ -4,7 +4,7 @@ use super::describe::{Description, Key};
 use super::kind::ObjectKind;
 use super::scope::Scope;
 use super::statements::qualified;
-use super::wording::{engine_call, mentions};
+use super::wording::{engine_call, is_or_serves, mentions, names_in};
 use crate::engines;
 use crate::pg::catalog::quote_ident;
 use crate::pg::trees::parser::{Statement, StatementKind};
@@ -41,10 +41,8 @@ pub const RULES: &[ObjectKind] = &[
 pub struct Existing<'a> {
     pub expected: &'a Description,
     /// Facts of `expected` that are missing or changed, and within the scope.
-    pub repairs: Vec<Key>,
+    pub repairs: &'a [Key],
     pub scope: &'a Scope,
-    /// The objects whose comments need no change, as COMMENT ON names them, each with the end of that statement.
-    pub commented: Vec<(String, String)>,
 }
 
 impl Existing<'_> {
@@ -100,11 +98,17 @@ impl Existing<'_> {
                 !self.repairs.iter().any(|key| self.may_repair(code, key))
             }
             StatementKind::Call if calls(code, "") && !calls(code, "publish_realtime(") => false,
-            StatementKind::Other if code.starts_with("GRANT ") => self.keeps(|key| {
-                matches!(key.kind, ObjectKind::Grant | ObjectKind::FunctionGrant)
-                    && mentions(code, key.bare_name())
-            }),
-            StatementKind::Other if code.starts_with("COMMENT ON ") => self.has_comment(code),
+            StatementKind::Other if code.starts_with("GRANT ") => {
+                let is_named = |key: &Key| mentions(code, key.bare_name());
+                self.keeps(|key| {
+                    matches!(key.kind, ObjectKind::Grant | ObjectKind::FunctionGrant)
+                        && is_named(key)
+                }) || self.scope.is_upgrade && !self.repairs.iter().any(is_named)
+            }
+            StatementKind::Other if code.starts_with("CREATE TYPE ") => !self
+                .repairs
+                .iter()
+                .any(|key| key.kind == ObjectKind::EnumType),
             StatementKind::Other if !code.starts_with("UPDATE ") => false,
             // These fill and publish tables that the module adopts or creates.
             StatementKind::Call | StatementKind::Other => {
@@ -118,29 +122,11 @@ impl Existing<'_> {
         repairs.any(|key| key.kind == ObjectKind::Table && mentions(code, &key.relation))
     }
 
-    /// COMMENT would wait for VACUUM and ANALYZE, even to write the same text.
-    fn has_comment(&self, code: &str) -> bool {
-        let object = code
-            .split_whitespace()
-            .nth(3)
-            .unwrap_or_default()
-            .replace('"', "");
-        let object = object
-            .rsplit_once("_private.")
-            .map_or(object.as_str(), |(_, name)| name);
-        self.commented.iter().any(|(name, text)| {
-            code.ends_with(text)
-                && name
-                    .strip_suffix(object)
-                    .is_some_and(|schema| schema.ends_with('.'))
-        })
-    }
-
     /// Checks whether attaching an engine again may repair the object. An engine makes triggers, views and side tables, and
     /// fills columns that the call names. A description does not contain `k` and `band` of a benchmark: if they alone change,
     /// the benchmark needs another name.
     fn may_repair(&self, call: &str, key: &Key) -> bool {
-        let mut names = call.split(|letter: char| letter != '_' && !letter.is_alphanumeric());
+        let mut names = names_in(call);
         match key.kind {
             ObjectKind::Trigger | ObjectKind::TriggerState
                 if self.is_of_other_engine(call, key) =>
@@ -151,15 +137,7 @@ impl Existing<'_> {
             | ObjectKind::View
             | ObjectKind::RowSecurity
             | ObjectKind::Trigger
-            | ObjectKind::TriggerState => {
-                // No call names a table outside the schema.
-                key.relation.contains('.')
-                    || names.any(|name| {
-                        let rest = key.relation.strip_prefix(name);
-                        !name.is_empty()
-                            && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
-                    })
-            }
+            | ObjectKind::TriggerState => names.any(|name| is_or_serves(&key.relation, name)),
             ObjectKind::Column => {
                 names.any(|name| name == key.name) && call.contains(&key.relation)
             }
@@ -185,7 +163,7 @@ impl Existing<'_> {
     }
 }
 
-fn engine_read_by(call: &str) -> Option<&'static str> {
+pub fn engine_read_by(call: &str) -> Option<&'static str> {
     READING
         .iter()
         .find(|(function, _)| calls(call, function))

@@ -2,24 +2,23 @@
 //! learn what the module defines. Then it creates missing objects, changes different ones, and leaves the others
 //! alone.
 
-use super::adopt::{self, Former};
+use super::change::{Change, Goal, grant_usage};
+use super::comments::Comments;
 use super::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
-use super::describe::{Description, Key, describe};
-use super::difference::{Difference, compare};
-use super::existing::Existing;
-use super::finding::{self, refuse_obstacles};
+use super::describe::{Description, Key, Touched, describe};
+use super::difference::compare;
+use super::finding::refuse_obstacles;
 use super::kind::ObjectKind;
-use super::placeholders::{Names, in_schema};
+use super::placeholders::Names;
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::run_scripts::Run;
 use super::scope::Scope;
-use super::{clashes, comments, defaults, migration, obstacles, recount, statements};
-use crate::error;
+use super::script::Script;
+use super::{adopt, clashes, defaults, migration, obstacles, stand_in};
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::keeper::as_keeper;
-use crate::pg::transaction::subtransaction::{attempt, message, rehearse, sql_error_code};
-use crate::state;
-use pgrx::prelude::*;
+use crate::pg::transaction::subtransaction::rehearse;
+use crate::{error, state};
 
 /// A trigger outside the schema bears the schema's name and its task, in 63 bytes.
 const LONGEST_SCHEMA: usize = 40;
@@ -32,7 +31,7 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
     as_keeper(|| {
         check_schema_name(module, schema);
         let parts = wanted_parts(module, prepare(module, schema), wanted);
-        bring_about(module, schema, parts, None, &Scope::default());
+        bring_about(module, schema, parts);
     });
 }
 
@@ -81,14 +80,8 @@ fn require_usable_auth() {
     }
 }
 
-/// Makes `schema` hold the first `parts` parts of the module, as far as `scope` allows.
-pub fn bring_about(
-    module: &'static Module,
-    schema: &str,
-    parts: usize,
-    expected: Option<Description>,
-    scope: &Scope,
-) {
+/// Makes `schema` hold the first `parts` parts of the module.
+pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
     let mut was_there = Description::default();
     if schema_exists(schema) && registry::installed(schema).is_none_or(|found| found.is_removed) {
         was_there = adopt::supersede(module.name, schema);
@@ -111,14 +104,14 @@ pub fn bring_about(
             refuse_obstacles(schema, &obstacles::in_auth(module, parts));
         }
         registry::record(module, schema, parts, &[]);
-        comments::keep(schema, |_| {
-            Run {
-                schema,
-                existing: None,
-                is_rehearsal: false,
-            }
-            .run(module, parts, schema)
-        });
+        let (existing, is_rehearsal) = (None, false);
+        Run {
+            schema,
+            existing,
+            is_rehearsal,
+        }
+        .run(&Script::of(module, parts, schema));
+        Comments::default().keep(schema);
         grant_usage(schema);
         record_objects(schema, Origin::Module, &describe(schema));
         record_objects(schema, Origin::Before, &was_there);
@@ -126,67 +119,17 @@ pub fn bring_about(
         return;
     }
 
-    let expected = expected.unwrap_or_else(|| defined(module, schema, parts));
-    let found = migration::migrate(schema, &expected, found);
-    let mut former = Former::of(schema, &expected, &found);
-    let mut findings = former.survey(module, schema, parts, &expected, &found);
-    findings.retain(|finding| scope.is_concerned_by(&finding.key));
-    refuse_obstacles(schema, &findings);
-    finding::warn(&findings);
-    former.facts.facts.extend(was_there.facts);
-    let expected = former.without_theirs(expected);
-    let is_new = registry::installed(schema).is_none();
-    let is_same_release = registry::is_of_this_release(module, schema, parts);
-    migration::queue_catch_up(schema);
-    registry::record(module, schema, parts, &former.adopted);
-    record_objects(schema, Origin::Before, &former.facts);
-    adopt::keep_access(schema, &former.adopted);
-    let rules = [
-        ObjectKind::Trigger,
-        ObjectKind::Policy,
-        ObjectKind::Constraint,
-        ObjectKind::Index,
-        ObjectKind::Grant,
-    ];
-    drop_obsolete(schema, &expected, scope, &rules);
-    let repairs = scope.differences(&expected, &describe(schema));
-    let is_idle = scope.is_upgrade && is_same_release && repairs.is_empty();
-    comments::keep(schema, |commented| {
-        let existing = Some(Existing {
-            expected: &expected,
-            repairs: Vec::from_iter(repairs.into_iter().map(|difference| difference.key)),
-            scope,
-            commented,
-        });
-        if !is_idle {
-            Run {
-                schema,
-                existing,
-                is_rehearsal: false,
-            }
-            .run(module, parts, schema);
-            if scope.is_brief {
-                recount::replace_triggers(schema, &expected, scope);
-            }
-            scope.own.put_back(schema, &expected);
-        }
-        let kinds = [
-            ObjectKind::Default,
-            ObjectKind::NotNull,
-            ObjectKind::View,
-            ObjectKind::Function,
-        ];
-        drop_obsolete(schema, &expected, scope, &kinds);
-    });
-    if is_new {
-        grant_usage(schema);
-    }
-    repair(schema, &expected, scope);
-    scope.queue_validations(schema);
-    scope.own.warn(module.name, schema);
-    record_objects(schema, Origin::Module, &scope.recorded(expected));
-    defaults::apply(module, schema, &found);
-    record_objects(schema, Origin::Kept, &Description::default());
+    let goal = Goal {
+        module,
+        schema,
+        parts,
+        expected: &defined(module, schema, parts),
+        scope: &Scope::default(),
+    };
+    let found = migration::migrate(schema, goal.expected, found);
+    let mut change = Change::plan(goal, found);
+    change.former.facts.facts.extend(was_there.facts);
+    change.apply(goal, &Touched::All);
 }
 
 /// Returns what the first `parts` parts define.
@@ -194,7 +137,7 @@ pub fn defined(module: &'static Module, schema: &str, parts: usize) -> Descripti
     intact(module, schema, parts).unwrap_or_else(|| rehearsed(module, schema, parts))
 }
 
-/// Returns the recorded definition of an intact schema. It needs no rehearsal, which would lock `auth.users`.
+/// Returns the recorded definition of an intact schema. It needs no rehearsal.
 pub fn intact(module: &'static Module, schema: &str, parts: usize) -> Option<Description> {
     if registry::is_of_this_release(module, schema, parts) && registry::is_of_this_server(schema) {
         let recorded = objects(schema, Origin::Module);
@@ -211,16 +154,18 @@ pub fn rehearsed(module: &'static Module, schema: &str, parts: usize) -> Descrip
     let scratch = Names::of(SCRATCH);
     let description = rehearse(|| {
         run(&format!("CREATE SCHEMA {}", scratch.identifier), &[]);
+        stand_in::create();
         Run {
             schema: SCRATCH,
             existing: None,
             is_rehearsal: true,
         }
-        .run(module, parts, schema);
+        .run(&Script::for_rehearsal(module, parts, SCRATCH, schema));
         grant_usage(SCRATCH);
         describe(SCRATCH)
     });
     let mut description = description.renamed(&scratch, &Names::of(schema));
+    stand_in::take_out_of(&mut description);
     // The type of an adopted column may lie in the schema itself, whose name `describe` leaves out.
     let own = format!("{}.", quote_ident(schema));
     for (key, definition) in &mut description.facts {
@@ -229,92 +174,6 @@ pub fn rehearsed(module: &'static Module, schema: &str, parts: usize) -> Descrip
         }
     }
     description
-}
-
-fn grant_usage(schema: &str) {
-    run(
-        &format!(
-            "GRANT USAGE ON SCHEMA {} TO anon, authenticated, service_role",
-            quote_ident(schema)
-        ),
-        &[],
-    );
-}
-
-/// Drops objects of `kinds` that the version before defined and this one does not. Tables and columns hold data and
-/// stay, except generated columns. The application's objects on adopted tables stay, too.
-fn drop_obsolete(schema: &str, expected: &Description, scope: &Scope, kinds: &[ObjectKind]) {
-    let former = objects(schema, Origin::Before);
-    let (wanted, former) = (expected.index(), former.index());
-    let has_column = |key: &Key| wanted.contains_key(&key.as_kind(ObjectKind::Column));
-    let mut obsolete = scope.obsolete(schema, expected);
-    obsolete.retain(|(key, definition)| {
-        kinds.contains(&key.kind)
-            && !former.contains_key(key)
-            && match key.kind {
-                ObjectKind::Default => definition.starts_with("stored ") && !has_column(key),
-                ObjectKind::NotNull => has_column(key),
-                _ => true,
-            }
-    });
-    if obsolete.is_empty() {
-        return;
-    }
-    let found = describe(schema);
-    let found = found.index();
-    in_schema(schema, || {
-        let there = obsolete.iter().filter(|(key, _)| found.contains_key(key));
-        for (key, definition) in there {
-            if key.kind == ObjectKind::Function {
-                migration::pass_on_grants(schema, key, expected);
-            }
-            if let Some(statement) = statements::undo(key, definition) {
-                run(&statement, &[]);
-            }
-        }
-    });
-}
-
-/// Ends the differences that running the files leaves: on tables that were there, disabled triggers, lost grants.
-/// Raises an error that names every rule that existing rows break.
-fn repair(schema: &str, expected: &Description, scope: &Scope) {
-    let differences = scope.differences(expected, &describe(schema));
-    let failures = Vec::from_iter(
-        differences
-            .iter()
-            .filter_map(|one| mend(schema, one, scope)),
-    );
-    if let Some((code, _)) = failures.first() {
-        let all: Vec<_> = failures.iter().map(|(_, text)| text.as_str()).collect();
-        error::raise(error::module::obstacles(*code, schema, &all));
-    }
-    if !differences.is_empty() {
-        let left = scope.differences(expected, &describe(schema)).into_iter();
-        let left = left.filter(|difference| !scope.is_unvalidated(&difference.key));
-        let names: Vec<_> = left.map(|difference| difference.key.to_string()).collect();
-        if !names.is_empty() {
-            warning!(
-                "schema {} still differs from its module: {}",
-                quote_ident(schema),
-                names.join(", ")
-            );
-        }
-    }
-}
-
-/// Runs the statement that ends a difference. Returns the error if PostgreSQL refuses it.
-fn mend(schema: &str, difference: &Difference, scope: &Scope) -> Option<(PgSqlErrorCode, String)> {
-    let mut statement = statements::mend(difference)?;
-    if scope.is_unvalidated(&difference.key) {
-        statement += " NOT VALID";
-    }
-    let failure = in_schema(schema, || attempt(|| run(&statement, &[]))).err()?;
-    let code = sql_error_code(&failure);
-    // The caller's lock_timeout is about the whole call.
-    if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
-        failure.rethrow();
-    }
-    Some((code, message(&failure)))
 }
 
 pub fn check_schema_name(module: &Module, schema: &str) {

@@ -17,10 +17,13 @@ use super::kind::ObjectKind;
 use super::placeholders::{Names, in_schema};
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::statements::callable;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::{self, Required, lookup, quote_ident};
+use crate::pg::context::with_settings;
 use crate::pg::keeper::{as_owner, engine_owners};
+use crate::pg::transaction::subtransaction::{attempt, rehearse};
 use crate::pg::trees::parser::split;
 use crate::{error, sql_files};
+use pgrx::pg_sys::{LOCKMODE, Oid};
 
 /// Runs the engines' steps on all tables whose owner's privileges the caller has.
 pub fn migrate_engines() {
@@ -29,6 +32,32 @@ pub fn migrate_engines() {
     if catalog::values::<bool>(may_seal, &[]) == [true] {
         catalog::run("SELECT community_core.seal_audit_shape()");
     }
+    run_steps_of_engines();
+}
+
+/// Returns the strong locks of this session on relations that other sessions can see.
+const HELD_LOCKS: &str = "
+SELECT l.relation, array_position('{ShareUpdateExclusiveLock, ShareLock, ShareRowExclusiveLock, ExclusiveLock, AccessExclusiveLock}', l.mode) + 3
+FROM pg_locks l WHERE l.pid = pg_backend_pid() AND l.locktype = 'relation' AND l.mode !~ '^(AccessShare|Row)'";
+
+/// Finds the locks of the engines' steps by rehearsing them, because each step selects its own tables. The rehearsal gives
+/// way long before a deadlock is detected. If a table stays busy, the steps will wait for it themselves.
+pub fn locks_of_engines() -> Vec<(Oid, LOCKMODE)> {
+    let briefly = [(c"lock_timeout", "50ms"), (c"client_min_messages", "error")];
+    let find = || {
+        run("SELECT", &[]);
+        with_settings(&briefly, run_steps_of_engines);
+        catalog::rows(HELD_LOCKS, &[], |row| {
+            Ok((row.required(1)?, row.required(2)?))
+        })
+    };
+    let found = (0..10).find_map(|_| attempt(|| rehearse(find)).ok());
+    let mut locks: Vec<(Oid, LOCKMODE)> = found.unwrap_or_default();
+    locks.retain(|(relation, _)| lookup::owner(*relation).is_some());
+    locks
+}
+
+fn run_steps_of_engines() {
     for step in steps("extension/migrations", "0") {
         for owner in engine_owners() {
             as_owner(owner, || run_step(&step));
@@ -84,6 +113,13 @@ pub fn tables(schema: &str) -> Vec<String> {
         .flat_map(|step| named_tables(step))
         .map(str::to_owned)
         .collect()
+}
+
+/// Checks whether [`migrate`] will change the schema.
+pub fn has_work(schema: &str, expected: &Description, found: &Description) -> bool {
+    let recorded = objects(schema, Origin::Module);
+    !due_steps(schema).is_empty()
+        || !moves(&Names::of(schema), expected, &recorded, found).is_empty()
 }
 
 /// Runs the due steps, and moves objects that lie in the wrong one of the module's two schemas. `found` describes the

@@ -4,6 +4,7 @@
 
 mod adopt;
 mod catch_up;
+mod change;
 mod clashes;
 mod comments;
 mod counter_list;
@@ -19,8 +20,10 @@ mod install;
 mod kind;
 mod leave;
 mod lock_budget;
+mod locks;
 mod migration;
 mod obstacles;
+mod old_sessions;
 mod own_changes;
 mod personal_data;
 mod placeholders;
@@ -32,7 +35,9 @@ mod remove;
 mod restore;
 mod run_scripts;
 mod scope;
+mod script;
 mod shapes;
+mod stand_in;
 mod statements;
 mod upgrade;
 mod value_list;
@@ -213,27 +218,22 @@ fn migrate_modules() -> TableIterator<
         name!(error, Option<String>),
     ),
 > {
-    let own_tables = later_triggers::locks(&engines::all());
     let mut budget = lock_budget::LockBudget::of_caller();
     let is_earlier = personal_data::are_due();
     let upgrades = as_keeper(|| {
         state::create();
         state::follow_modules();
         migration::require_updated_extension();
-        let rehearse = |schema: String| {
-            let upgrade = attempt(|| Upgrade::rehearse(&schema, &mut budget));
+        let plan = |schema: String| {
+            let upgrade = attempt(|| Upgrade::plan(&schema));
             (schema, upgrade)
         };
-        let upgrades: Vec<_> = registry::schemas().into_iter().map(rehearse).collect();
-        upgrade::lock(
-            upgrades
-                .iter()
-                .filter_map(|(_, upgrade)| upgrade.as_ref().ok()),
-            &own_tables,
-            &mut budget,
-        );
-        upgrades
+        Vec::from_iter(registry::schemas().into_iter().map(plan))
     });
+    let planned = upgrades
+        .iter()
+        .filter_map(|(_, upgrade)| upgrade.as_ref().ok());
+    upgrade::lock(planned, &mut budget);
     budget.within(|| {
         migration::migrate_engines();
         let rows = as_keeper(|| Vec::from_iter(upgrades.into_iter().map(migrate)));

@@ -4,7 +4,7 @@
 //! owner, and stays. If the release changes the same object, a warning names it. The release then replaces only code and
 //! structure, which its other code needs. Rights, policies, defaults and engine calls are always the owner's choice.
 
-use super::describe::{Description, Key, describe};
+use super::describe::{Description, Key};
 use super::difference::{Difference, holds};
 use super::kind::ObjectKind;
 use super::placeholders::{in_schema, without_directive};
@@ -35,8 +35,8 @@ pub struct OwnChanges {
 }
 
 impl OwnChanges {
-    pub fn find(schema: &str, expected: &Description, gap: Gap) -> OwnChanges {
-        let (recorded, found) = (objects(schema, Origin::Module), describe(schema));
+    pub fn find(schema: &str, expected: &Description, found: Description, gap: Gap) -> OwnChanges {
+        let recorded = objects(schema, Origin::Module);
         let (before, there) = (recorded.index(), found.index());
         let is_changed = |key: &Key, wanted: &str| {
             let is_same = |old: &&str| without_directive(old) == without_directive(wanted);
@@ -114,7 +114,7 @@ impl OwnChanges {
     }
 
     /// Undoes what engine calls and replaced triggers have done to the kept objects.
-    pub fn put_back(&self, schema: &str, expected: &Description) {
+    pub fn put_back(&self, schema: &str, expected: &Description, look: impl Fn() -> Description) {
         let is_at_risk = |key: &&Key| {
             matches!(
                 key.kind,
@@ -142,7 +142,7 @@ impl OwnChanges {
         let before = self.found.index();
         // Replacing a trigger enables it, so the states come last.
         for is_state in [false, true] {
-            let now = describe(schema);
+            let now = look();
             let now = now.index();
             for key in keys
                 .iter()

@@ -1,7 +1,7 @@
 //! Changes counters in an upgrade. Their create calls would recount under the upgrade's locks, so this writes the triggers
 //! itself, and leaves the recount to `catch_up`.
 
-use super::describe::{Description, describe};
+use super::describe::Description;
 use super::kind::ObjectKind;
 use super::placeholders::in_schema;
 use super::registry::{Origin, objects, run};
@@ -13,10 +13,10 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// Gives the counters' triggers their present definition. The application's own counters stay in their lists.
-pub fn replace_triggers(schema: &str, expected: &Description, scope: &Scope) {
-    let (found, recorded) = (describe(schema), objects(schema, Origin::Module));
+pub fn replace_triggers(schema: &str, expected: &Description, found: &Description, scope: &Scope) {
+    let recorded = std::cell::LazyCell::new(|| objects(schema, Origin::Module));
     let mut parents = BTreeSet::new();
-    for difference in scope.differences(expected, &found) {
+    for difference in scope.differences(expected, found) {
         let (key, wanted) = (&difference.key, difference.expected.unwrap_or_default());
         if key.kind != ObjectKind::Trigger || !counter_list::is_counter(&wanted) {
             continue;
@@ -25,7 +25,7 @@ pub fn replace_triggers(schema: &str, expected: &Description, scope: &Scope) {
         let (former, ours, mut theirs) = (
             list_in(&recorded),
             counter_list::listed(&wanted),
-            list_in(&found),
+            list_in(found),
         );
         theirs.retain(|one| !former.contains(one) && !ours.contains(one));
         let new = ours.iter().filter(|one| !former.contains(one));

@@ -7,7 +7,6 @@ use super::install::{bring_about, rehearsed, schema_exists};
 use super::kind::ObjectKind;
 use super::placeholders::in_schema;
 use super::registry::{self, Origin, objects, record_objects, run};
-use super::scope::Scope;
 use super::{adopt, dangers, defaults, leave, migration, statements};
 use crate::error;
 use crate::pg::catalog::side_table;
@@ -91,7 +90,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
             record_objects(schema, Origin::Before, &Description::default());
         } else if !installed.is_removed {
             // Functions get the definition again that they had without the part.
-            bring_about(module, schema, staying, None, &Scope::default());
+            bring_about(module, schema, staying);
         }
         record_objects(schema, Origin::Kept, &kept);
     });

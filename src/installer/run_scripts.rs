@@ -2,17 +2,17 @@
 //! triggers that all tables of modules have. Existing objects stay, unless they differ from the definition.
 
 use super::adopt;
-use super::definition::Module;
 use super::describe::Key;
 use super::existing::{Existing, RULES, code};
 use super::kind::ObjectKind;
 use super::placeholders::{self, Names, search_path};
 use super::registry::run;
+use super::script::Script;
 use crate::engines::counter::exact::ExactCalls;
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
-use crate::pg::trees::parser::{Statement, StatementKind, split};
+use crate::pg::trees::parser::{Statement, StatementKind};
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
@@ -27,9 +27,8 @@ pub struct Run<'a> {
 }
 
 impl Run<'_> {
-    /// Runs the files of the first `parts` parts. `home` is the schema whose tables decide about types that
-    /// depend on the application's tables.
-    pub fn run(&self, module: &Module, parts: usize, home: &str) {
+    /// Runs the statements, and then adds the rules of the tables.
+    pub fn run(&self, script: &Script) {
         let names = Names::of(self.schema);
         let path = search_path(self.schema);
         let settings = [
@@ -43,34 +42,18 @@ impl Run<'_> {
             (c"row_security", "on"),
         ];
         let _exact = ExactCalls::begin();
-        let topics = module.topics(parts);
-        let (mut tables, mut private_tables) = (Vec::new(), Vec::new());
         let mut routines = self.routine_names();
         let _running = crate::attachment::module_script::RunningScript::start();
         with_settings(&settings, || {
-            if topics.iter().any(|text| text.contains("@private@")) {
+            if script.has_private_schema {
                 run(
                     &format!("CREATE SCHEMA IF NOT EXISTS {}", names.private),
                     &[],
                 );
                 close("SCHEMA", &names.private);
             }
-            for text in &topics {
-                let text = placeholders::fill_types(text, |table, column| {
-                    column_type(home, table, column)
-                });
-                for statement in split(&names.fill(&text)) {
-                    if let StatementKind::CreateTable { table, schema } = &statement.kind {
-                        let is_private = quote_ident(schema) == names.private;
-                        if is_private {
-                            &mut private_tables
-                        } else {
-                            &mut tables
-                        }
-                        .push(table.clone());
-                    }
-                    self.run_statement(&statement, &mut routines);
-                }
+            for statement in &script.statements {
+                self.run_statement(statement, &mut routines);
             }
             let is_open = |table: &&String| {
                 let existing = self.existing.as_ref();
@@ -80,7 +63,7 @@ impl Run<'_> {
                     })
                 })
             };
-            for table in private_tables.iter().filter(is_open) {
+            for table in script.private_tables.iter().filter(is_open) {
                 run(
                     &format!(
                         "ALTER TABLE {} ENABLE ROW LEVEL SECURITY",
@@ -89,7 +72,7 @@ impl Run<'_> {
                     &[],
                 );
             }
-            for table in &tables {
+            for table in &script.tables {
                 self.add_table_rules(table);
             }
         });
@@ -126,17 +109,10 @@ impl Run<'_> {
     }
 
     fn run_statement(&self, statement: &Statement, routines: &mut HashSet<String>) {
-        if self
-            .existing
-            .as_ref()
-            .is_some_and(|existing| existing.has(statement))
-        {
-            return;
-        }
         match &statement.kind {
             StatementKind::CreateTable { table, .. } => match &self.existing {
                 Some(existing) if is_there(self.schema, table) => {
-                    adopt::complete(table, existing.expected, &existing.repairs)
+                    adopt::complete(table, existing.expected, existing.repairs)
                 }
                 _ => {
                     run(&statement.text, &[]);
@@ -233,14 +209,6 @@ fn is_there(schema: &str, relation: &str) -> bool {
     let query = "SELECT true FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
                  WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = $2";
     !catalog::values::<bool>(query, &[schema.into(), relation.into()]).is_empty()
-}
-
-fn column_type(schema: &str, table: &str, column: &str) -> Option<String> {
-    let query = "SELECT format_type(a.atttypid, a.atttypmod)
-                 FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace
-                 WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = $2 AND a.attname = $3
-                   AND a.attnum > 0 AND NOT a.attisdropped";
-    catalog::values(query, &[schema.into(), table.into(), column.into()]).pop()
 }
 
 /// Runs a statement, unless its object exists already. An upgrade does not create every object, so it `may_miss` one.

@@ -76,13 +76,8 @@ pub fn undo(key: &Key, definition: &str) -> Option<String> {
     let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
     let change = |change: &str| format!("ALTER TABLE {relation} {change}");
     Some(match key.kind {
-        // A trigger on a table of another owner goes with its function.
         ObjectKind::Trigger if key.relation.contains('.') => {
-            let function = definition
-                .rsplit_once("EXECUTE FUNCTION ")?
-                .1
-                .split('(')
-                .next()?;
+            let function = function_of_outer_trigger(key, definition)?;
             format!("DROP FUNCTION IF EXISTS {function}() CASCADE")
         }
         ObjectKind::Trigger => format!("DROP TRIGGER {name} ON {relation}"),
@@ -108,6 +103,15 @@ pub fn undo(key: &Key, definition: &str) -> Option<String> {
         ),
         _ => return None,
     })
+}
+
+/// Returns the function of a trigger on a table outside the schema. Only with that function can the module's owner drop it.
+pub fn function_of_outer_trigger<'a>(key: &Key, definition: &'a str) -> Option<&'a str> {
+    let is_outer = key.kind == ObjectKind::Trigger && key.relation.contains('.');
+    let (_, call) = definition
+        .rsplit_once("EXECUTE FUNCTION ")
+        .filter(|_| is_outer)?;
+    call.split('(').next()
 }
 
 /// A table outside the schema is named as PostgreSQL wrote it, `auth.users`, quoted already.

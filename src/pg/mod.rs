@@ -15,6 +15,7 @@ pub mod direct;
 #[cfg(any(test, feature = "pg_test"))]
 pub mod heap;
 pub mod keeper;
+pub mod library;
 pub mod limited;
 pub mod memoized;
 mod plan;

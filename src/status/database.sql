@@ -2,7 +2,11 @@
 
 SELECT 'extension', 'community_core', CASE WHEN e.extversion = l.version THEN 'ok' ELSE 'error' END, 1::numeric, 'version',
        format('extension %s, library %s', e.extversion, l.version),
-       CASE WHEN e.extversion <> l.version THEN 'ALTER EXTENSION community_core UPDATE, then reconnect all sessions.' END
+       CASE WHEN e.extversion = l.version THEN NULL
+            WHEN EXISTS (SELECT FROM pg_extension_update_paths('community_core') p WHERE (p.source, p.target) = (l.version, e.extversion)
+                         AND p.path IS NOT NULL)
+                THEN 'Reconnect: this session has the library from before ALTER EXTENSION UPDATE.'
+            ELSE 'ALTER EXTENSION community_core UPDATE, then reconnect all sessions.' END
 FROM pg_extension e, community_core.library_version() AS l (version) WHERE e.extname = 'community_core';
 
 -- An owner who is no superuser inherits a registry without modules, which is open to pg_database_owner.

@@ -3,6 +3,10 @@ CREATE EXTENSION dblink;
 SELECT dblink_connect('upgrade', format('host=%s port=%s dbname=%s user=%s', :'HOST', :'PORT', :'DBNAME', :'USER'));
 SET statement_timeout = '60s';
 UPDATE community_state.module SET fingerprint = NULL WHERE schema = 'tenancy';
+-- The release adds a trigger on auth.users.
+DELETE FROM community_state.module_object WHERE (schema, relation) = ('tenancy', 'auth.users')
+   AND name = (SELECT tgname FROM pg_trigger WHERE tgfoid = 'tenancy.follow_email'::regproc);
+SELECT format('DROP TRIGGER %I ON auth.users', tgname) FROM pg_trigger WHERE tgfoid = 'tenancy.follow_email'::regproc \gexec
 
 -- The rehearsal is rolled back, so only the statements of the upgrade itself leave a row.
 CREATE TABLE timeouts (timeout interval);
@@ -23,4 +27,4 @@ BEGIN
 END $$;
 COMMIT;
 SELECT test.equal(errors, 0) FROM dblink_get_result('upgrade') AS result (errors int);
-SELECT test.holds(max(timeout) <= interval '1 hour -100 ms', 'the wait of the rehearsal is spent') FROM timeouts;
+SELECT test.holds(max(timeout) <= interval '1 hour -100 ms', 'the wait for the locks is spent') FROM timeouts;

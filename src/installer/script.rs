@@ -1,0 +1,61 @@
+//! Reads the topic files of a module as a list of statements for one schema.
+
+use super::definition::Module;
+use super::placeholders::{self, Names};
+use super::stand_in;
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::context::with_settings;
+use crate::pg::trees::parser::{Statement, StatementKind, split};
+
+pub struct Script {
+    pub statements: Vec<Statement>,
+    pub tables: Vec<String>,
+    pub private_tables: Vec<String>,
+    pub has_private_schema: bool,
+}
+
+impl Script {
+    /// Reads the files of the first `parts` parts.
+    pub fn of(module: &Module, parts: usize, schema: &str) -> Script {
+        Script::read(module.topics(parts), schema, schema)
+    }
+
+    /// As [`Script::of`], for a rehearsal in `scratch`. The tables of `home` decide the types that depend on the application.
+    pub fn for_rehearsal(module: &Module, parts: usize, scratch: &str, home: &str) -> Script {
+        let topics = module.topics(parts);
+        let topics = topics.iter().map(|text| stand_in::put_into(text));
+        Script::read(topics.collect(), scratch, home)
+    }
+
+    fn read(topics: Vec<String>, schema: &str, home: &str) -> Script {
+        let names = Names::of(schema);
+        let statements = |text: &String| {
+            let text = placeholders::fill_types(text, |table, name| column_type(home, table, name));
+            with_settings(&[], || split(&names.fill(&text)))
+        };
+        let statements = Vec::from_iter(topics.iter().flat_map(statements));
+        let (mut tables, mut private_tables) = (Vec::new(), Vec::new());
+        for statement in &statements {
+            if let StatementKind::CreateTable { table, schema } = &statement.kind {
+                match quote_ident(schema) == names.private {
+                    true => private_tables.push(table.clone()),
+                    false => tables.push(table.clone()),
+                }
+            }
+        }
+        Script {
+            statements,
+            tables,
+            private_tables,
+            has_private_schema: topics.iter().any(|text| text.contains("@private@")),
+        }
+    }
+}
+
+fn column_type(schema: &str, table: &str, column: &str) -> Option<String> {
+    let query = "SELECT format_type(a.atttypid, a.atttypmod)
+                 FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace
+                 WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = $2 AND a.attname = $3
+                   AND a.attnum > 0 AND NOT a.attisdropped";
+    catalog::values(query, &[schema.into(), table.into(), column.into()]).pop()
+}
