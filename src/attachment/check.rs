@@ -88,8 +88,10 @@ fn run(check: &mut Check, engine: &Engine, spec: &dyn Kind, is_creating: bool) {
     }
     if engine.acts_as_owner {
         let partitions = lookup::partitions(check.table.oid).into_iter();
-        for partition in partitions.filter_map(Table::of) {
-            if partition.owner != check.table.owner {
+        for partition in partitions {
+            if lookup::owner(partition) != Some(check.table.owner)
+                && let Some(partition) = Table::of(partition)
+            {
                 let names = [&check.table.name, &partition.name];
                 let text = format!("{} and {} have different owners", names[0], names[1]);
                 check.note(text, Level::Tolerated);

@@ -8,6 +8,7 @@
 pub mod argument;
 pub mod check;
 pub mod kind;
+pub mod lapse;
 pub mod later_triggers;
 pub mod module_script;
 pub mod names;

@@ -1,11 +1,15 @@
 //! Lists the side tables that triggers name: `{"side_tables": ["choices_mutual"], …}`. A dump carries the trigger but
 //! not the dependency that [`side_table::bind`] makes, so this list finds the side tables that have to be bound again.
 
+use super::kind::Kind;
 use super::table::Table;
-use super::trigger;
+use super::{store, trigger};
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self};
 use crate::{error, settings};
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
 use serde::Deserialize;
 
 /// A side table as a trigger of its table names it.
@@ -86,6 +90,35 @@ pub fn schema_for(table: &Table) -> String {
         catalog::latest::<String>(create, &[schema.as_str().into(), table.owner.into()])
     {
         catalog::run(&statement);
+    }
+    schema
+}
+
+/// As [`schema_for`], for the default log of an engine. Warns if the other tables of the schema have theirs elsewhere.
+pub fn schema_for_log<K: Kind>(table: &Table, log: &str) -> String {
+    let schema = schema_for(table);
+    let is_neighbour = |other: &Oid| {
+        *other != table.oid && Name::of(*other).is_some_and(|name| name.schema == table.name.schema)
+    };
+    let mut neighbours = trigger::tables_calling(K::engine().functions);
+    neighbours.retain(is_neighbour);
+    let used = store::on(&[K::engine()], &neighbours)
+        .into_iter()
+        .flat_map(|one| one.uses().relations);
+    let logs = Vec::from_iter(
+        used.filter_map(Name::of)
+            .filter(|name| name.relation == log),
+    );
+    if let Some(other) = logs
+        .iter()
+        .find(|name| ![&schema, &table.name.schema].contains(&&name.schema))
+    {
+        let (own, setting) = (
+            Name::new(&schema, log).to_string(),
+            catalog::quote_literal(&other.schema),
+        );
+        error::attachment::second_log(&table.name.to_string(), &own, &other.to_string(), &setting)
+            .report(PgLogLevel::WARNING);
     }
     schema
 }

@@ -45,6 +45,24 @@ WHERE f.proname = ANY ($1::name[]) AND f.pronamespace = (SELECT to_regnamespace(
   AND EXISTS (SELECT FROM unnest($2) word WHERE position(word IN t.tgargs) > 0)
   AND NOT (SELECT pg_is_other_temp_schema(relnamespace) FROM pg_class WHERE oid = t.tgrelid)";
 
+/// Lists the distinct arguments of the triggers of the functions $1, each with its tables.
+const ARGUMENTS: &str = "
+SELECT t.tgargs, array_agg(DISTINCT t.tgrelid) FROM pg_proc f,
+     LATERAL (SELECT objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid = f.oid
+              AND classid = 'pg_trigger'::regclass OFFSET 0) d,
+     LATERAL (SELECT tgrelid, tgargs FROM pg_trigger WHERE oid = d.objid AND tgparentid = 0 OFFSET 0) t
+WHERE f.proname = ANY ($1::name[]) AND f.pronamespace = (SELECT to_regnamespace('community_core')) GROUP BY t.tgargs";
+
+/// Finds those of the tables $1 that have a trigger of their own. Partitions get copies of the triggers of the functions $2.
+const WITH_OWN: &str = "
+SELECT r.oid FROM unnest($1) AS r (oid),
+     LATERAL (SELECT ARRAY(SELECT p.tgname FROM pg_inherits i, LATERAL (SELECT tgname FROM pg_trigger WHERE tgrelid = i.inhparent OFFSET 0) p
+                           WHERE i.inhrelid = r.oid AND (SELECT relkind FROM pg_class WHERE oid = i.inhparent) = 'p') OFFSET 0) AS above (names),
+     LATERAL (SELECT FROM pg_trigger t WHERE t.tgrelid = r.oid AND t.tgnargs = 1 AND t.tgparentid = 0
+              AND NOT (t.tgname = ANY (above.names) AND t.tgfoid = ANY (ARRAY(SELECT oid FROM pg_proc WHERE proname = ANY ($2::name[]))))
+              LIMIT 1) t
+WHERE NOT (SELECT pg_is_other_temp_schema(relnamespace) FROM pg_class WHERE oid = r.oid)";
+
 const ANY_ON_TABLES: &str = "
 SELECT true FROM unnest($1) AS r (oid), LATERAL (SELECT FROM pg_trigger WHERE tgrelid = r.oid AND tgnargs = 1 LIMIT 1) t LIMIT 1";
 
@@ -93,6 +111,25 @@ pub fn tables_calling(functions: &[&str]) -> Vec<Oid> {
 pub fn tables_mentioning(functions: &[&str], words: Vec<String>) -> Vec<Oid> {
     let words = Vec::from_iter(words.into_iter().map(String::into_bytes));
     catalog::latest(MENTIONING, &[functions.to_vec().into(), words.into()])
+}
+
+/// Returns the tables with a trigger of one of the functions whose argument `is_wanted` accepts. It sees each text once.
+pub fn tables_whose(functions: &[&str], is_wanted: impl Fn(&str) -> bool) -> Vec<Oid> {
+    let read = |row: pgrx::spi::SpiHeapTupleData| {
+        let mut argument: Vec<u8> = row.required(1)?;
+        argument.pop();
+        match is_wanted(&String::from_utf8_lossy(&argument)) {
+            true => row.required::<Vec<Oid>>(2),
+            false => Ok(Vec::new()),
+        }
+    };
+    latest_snapshot::reading(|| catalog::rows(ARGUMENTS, &[functions.to_vec().into()], read))
+        .concat()
+}
+
+/// Leaves out the tables whose triggers all stem from a partitioned table above. `copied` are the functions of such triggers.
+pub fn tables_with_own(tables: Vec<Oid>, copied: Vec<&str>) -> Vec<Oid> {
+    catalog::latest(WITH_OWN, &[tables.into(), copied.into()])
 }
 
 /// A trigger that an attachment needs.

@@ -6,6 +6,7 @@
 //! files know of an engine comes from its [`crate::attachment::kind::Kind`].
 
 mod detach;
+mod mentions;
 mod migration;
 mod options;
 mod scope;
@@ -65,7 +66,7 @@ fn attachments(
     found.retain(|one| !one.is_copy());
     let parts = match table {
         None => found.iter().flat_map(Attachment::parts).collect(),
-        Some(_) => Scope::around(tables, Vec::new()).parts(),
+        Some(_) => Scope::around(tables).parts(),
     };
     let is_callers =
         |table: &Table| catalog::has_privileges_of(catalog::current_user(), table.owner);

@@ -1,13 +1,14 @@
 //! Finds the attachments that a statement can affect. It reads the catalog through indexes, and locks nothing.
 
+use super::mentions::Mentions;
+use crate::attachment::kind::Engine;
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{latest, quote_ident, type_name};
-use crate::pg::trees::ddl_command::{Command, Target};
+use crate::pg::trees::ddl_command::{Action, Command, Target};
 use pgrx::pg_sys::Oid;
-use serde_json::json;
 use std::collections::HashSet;
 
 const OF_SCHEMA: &str = "
@@ -22,28 +23,30 @@ WHERE c.oid = $1 AND (c.relkind = 'c' OR EXISTS (
 
 const OF_ROLE: &str = "SELECT oid FROM pg_class WHERE relowner = $1 AND relkind IN ('r', 'p', 'v')";
 
-/// Finds the arrays, domains and row types that contain type $1.
+/// Finds the arrays, domains and row types that contain one of the types $1. Here and below, OFFSET keeps the index scans.
 const CONTAINING: &str = "
 SELECT CASE objsubid WHEN 0 THEN objid ELSE (SELECT nullif(reltype, 0) FROM pg_class WHERE oid = objid) END
-FROM pg_depend WHERE refclassid = 'pg_type'::regclass AND refobjid = $1 AND (classid = 'pg_type'::regclass OR objsubid > 0)";
+FROM unnest($1) AS t (oid), LATERAL (SELECT * FROM pg_depend WHERE refclassid = 'pg_type'::regclass AND refobjid = t.oid OFFSET 0) d
+WHERE classid = 'pg_type'::regclass OR objsubid > 0";
 
 const OF_TYPES: &str = "SELECT typrelid FROM pg_type WHERE oid = ANY ($1) AND typrelid <> 0";
 
-const BELOW: &str = "SELECT inhrelid FROM pg_inherits WHERE inhparent = $1";
+const BELOW: &str = "
+SELECT inhrelid FROM unnest($1) AS r (oid), LATERAL (SELECT inhrelid FROM pg_inherits WHERE inhparent = r.oid OFFSET 0) i";
 
-/// Finds the table of which $1 is a part, and the views that read it.
+/// Finds the tables of which the relations $1 are parts, and the views that read them.
 const ABOVE: &str = "
-SELECT inhparent FROM pg_inherits WHERE inhrelid = $1
-UNION ALL
-SELECT (SELECT ev_class FROM pg_rewrite r WHERE r.oid = objid) FROM pg_depend
-WHERE refclassid = 'pg_class'::regclass AND refobjid = $1 AND classid = 'pg_rewrite'::regclass";
+SELECT above FROM unnest($1) AS r (oid), LATERAL (
+    SELECT inhparent FROM pg_inherits WHERE inhrelid = r.oid
+    UNION ALL
+    SELECT (SELECT ev_class FROM pg_rewrite w WHERE w.oid = objid) FROM pg_depend
+    WHERE refclassid = 'pg_class'::regclass AND refobjid = r.oid AND classid = 'pg_rewrite'::regclass OFFSET 0) AS a (above)";
 
 #[derive(Default)]
 pub struct Scope {
     pub relations: Vec<Oid>,
     pub attachments: Vec<Attachment>,
-    /// Texts by which an expression names a changed object.
-    in_expressions: Vec<String>,
+    mentions: Mentions,
 }
 
 impl Scope {
@@ -77,41 +80,59 @@ impl Scope {
                 &[reachable(types, CONTAINING).into()],
             ));
         }
-        Scope::around(relations, in_expressions)
+        // A new partition leaves the other partitions of its table as they are.
+        let siblings_stay = match command.action {
+            Action::CreateTable => relations.len(),
+            Action::Attach => relations.len().min(1),
+            _ => 0,
+        };
+        let below = reachable(relations.split_off(siblings_stay), BELOW);
+        Scope::above([relations, below].concat(), in_expressions)
     }
 
-    /// Finds the attachments that use these relations, or have one of these texts in an expression.
-    pub fn around(relations: Vec<Oid>, mut in_expressions: Vec<String>) -> Scope {
+    /// Finds the attachments that use these relations or their parts.
+    pub fn around(relations: Vec<Oid>) -> Scope {
+        Scope::above(reachable(relations, BELOW), Vec::new())
+    }
+
+    /// Finds the attachments that use these relations or those above them, or have one of these texts in an expression.
+    fn above(relations: Vec<Oid>, in_expressions: Vec<String>) -> Scope {
         if relations.is_empty() && in_expressions.is_empty() {
             return Scope::default();
         }
-        let relations = reachable(reachable(relations, BELOW), ABOVE);
+        let relations = reachable(relations, ABOVE);
         // Most engines have triggers on all tables that they name, so they cannot name a table without any.
         let is_bare = in_expressions.is_empty() && !trigger::may_be_on(&relations);
         let engines = engines::all();
-        let naming = engines
-            .iter()
-            .filter(|engine| engine.names_bare_tables || !is_bare);
-        let functions = Vec::from_iter(naming.flat_map(|engine| engine.functions).copied());
-        let mut words = Vec::new();
-        for name in relations.iter().copied().filter_map(Name::of) {
-            let bare = json!(name.relation);
-            words.extend([format!(":{bare}"), format!("[{bare}"), format!("{bare}]")]);
-            // An engine may name several relations by their stem: `<stem>_<part>`.
-            words.extend(
-                name.relation
-                    .rsplit_once('_')
-                    .map(|(stem, _)| format!(":{}", json!(stem))),
-            );
-            in_expressions.push(name.to_string());
+        let functions = |is_meant: &dyn Fn(&Engine) -> bool| {
+            let meant = engines.iter().filter(|engine| is_meant(engine));
+            Vec::from_iter(meant.flat_map(|engine| engine.functions).copied())
+        };
+        let mentions = Mentions::of(
+            relations.iter().copied().filter_map(Name::of),
+            in_expressions,
+        );
+        let is_of_partition = |argument: &str| {
+            let mut copied = engines.iter().filter(|engine| engine.is_copied);
+            copied.any(|engine| (engine.read)(argument).is_ok_and(|spec| spec.is_of_partition()))
+        };
+        let mut tables = trigger::tables_whose(
+            &functions(&|engine| engine.names_bare_tables || !is_bare),
+            |argument| mentions.are_in_argument(argument) && !is_of_partition(argument),
+        );
+        if !is_bare {
+            tables.extend(&relations);
         }
-        words.extend(in_expressions.iter().map(|text| escaped(text)));
-        let mut tables = trigger::tables_mentioning(&functions, words);
-        tables.retain(|table| !relations.contains(table));
-        let mut attachments = store::on(&engines, &[&tables[..], &relations].concat());
+        tables.sort_unstable_by_key(|table| table.to_u32());
+        tables.dedup();
+        let mut attachments = Vec::new();
+        if !tables.is_empty() {
+            let own = trigger::tables_with_own(tables, functions(&|engine| engine.is_copied));
+            attachments = store::on(&engines, &own);
+        }
         let scope = Scope {
             relations,
-            in_expressions,
+            mentions,
             attachments: Vec::new(),
         };
         attachments.retain(|attachment| scope.concerns(attachment));
@@ -131,7 +152,7 @@ impl Scope {
 
     fn concerns(&self, attachment: &Attachment) -> bool {
         let uses = attachment.uses();
-        let is_named = |sql: &String| self.in_expressions.iter().any(|text| sql.contains(text));
+        let is_named = |sql: &String| self.mentions.are_in_sql(sql);
         uses.relations
             .iter()
             .chain([&attachment.table.oid])
@@ -143,16 +164,11 @@ impl Scope {
 /// Returns the objects and all that repeating `step` finds. The planner would size a recursive query for 200,000 rows.
 fn reachable(mut open: Vec<Oid>, step: &'static str) -> Vec<Oid> {
     let mut found = HashSet::new();
-    while let Some(next) = open.pop() {
-        if found.insert(next) {
-            open.extend(latest::<Oid>(step, &[next.into()]));
+    loop {
+        open.retain(|next| found.insert(*next));
+        if open.is_empty() {
+            return Vec::from_iter(found);
         }
+        open = latest(step, &[open.into()]);
     }
-    Vec::from_iter(found)
-}
-
-/// Returns a text as it stands inside a JSON string.
-fn escaped(text: &str) -> String {
-    let quoted = json!(text).to_string();
-    quoted[1..quoted.len() - 1].to_owned()
 }

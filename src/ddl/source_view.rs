@@ -10,7 +10,7 @@ use std::collections::HashSet;
 pub struct SourceView {
     columns: Vec<ViewColumn>,
     /// The partitions of the view's tables.
-    partitions: Vec<Oid>,
+    partitions: HashSet<Oid>,
 }
 
 #[derive(Clone)]
@@ -40,7 +40,7 @@ impl SourceView {
         let columns = latest(COLUMNS, &[view.into()]).into_iter();
         let mut source = SourceView {
             columns: columns.filter_map(column).collect(),
-            partitions: Vec::new(),
+            partitions: HashSet::new(),
         };
         source.follow_partitions();
         source
@@ -51,7 +51,7 @@ impl SourceView {
         let tables: HashSet<_> = self.columns.iter().map(|column| column.object.0).collect();
         let present = tables.into_iter().flat_map(lookup::partitions).collect();
         let former = std::mem::replace(&mut self.partitions, present);
-        former.iter().any(|one| !self.partitions.contains(one))
+        !former.is_subset(&self.partitions)
     }
 
     /// Names a column of the view whose name now belongs to another one.

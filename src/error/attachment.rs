@@ -22,6 +22,9 @@ errors! {
     virtual_column(column: &str, table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "column \"{column}\" of {table} is virtual, and triggers do not see its value",
         "Use a stored column.";
+    second_log(table: &str, log: &str, other: &str, schema: &str) ERRCODE_WARNING,
+        "{table} gets the log {log}, while other tables of its schema use {other}",
+        "To share that log, roll back and SET community_core.side_schema = {schema} before the call.";
     reserved_side_schema(schema: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "community_core.side_schema cannot be \"{schema}\", which belongs to PostgreSQL or to the extension",
         "Set it to a schema of your own, such as side.";

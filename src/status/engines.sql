@@ -16,12 +16,27 @@ LEFT JOIN pg_class c ON c.oid = p.relid AND c.relkind <> 'f'
 WHERE t.tgfoid = (SELECT to_regprocedure('community_core.audit_record()')) AND t.tgname = 'audit_record_insert' AND pg_has_role(r.relowner, 'USAGE')
 GROUP BY t.tgrelid;
 
+-- remedy.rs gives this hint to the other checks that name the same triggers.
 SELECT 'trigger_off', t.tgrelid::regclass::text, 'error', count(*)::numeric, 'triggers',
        'off: ' || string_agg(t.tgname, ', ' ORDER BY t.tgname),
-       format('ALTER TABLE %s ENABLE TRIGGER %I, then verify_counters and verify_audit.', t.tgrelid::regclass, min(t.tgname))
+       concat('ALTER TABLE ', t.tgrelid::regclass,
+              string_agg(format(' ENABLE%s TRIGGER %I', CASE WHEN f.proname IN ('audit_append_only', 'audit_protect') THEN ' ALWAYS' END, t.tgname),
+                         ',' ORDER BY t.tgname),
+              CASE WHEN bool_or(f.proname IN ('maintain_counter', 'maintain_new_parent')) THEN (
+                  SELECT string_agg(DISTINCT format('; SELECT community_core.recount_counters(%L)', k.parent), '') FROM community_core.counters() k
+                  WHERE coalesce(pg_partition_root(t.tgrelid), t.tgrelid::regclass)::text IN (k.parent, k.child)) END)
 FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_proc f ON f.oid = t.tgfoid
 WHERE f.pronamespace = 'community_core'::regnamespace AND t.tgenabled IN ('D', 'R') AND pg_has_role(c.relowner, 'USAGE')
 GROUP BY t.tgrelid;
+
+-- ENABLE TRIGGER, as after a bulk load, does not bring ALWAYS back.
+SELECT 'audit_guard', t.tgrelid::regclass::text, 'warn', 1::numeric, 'triggers',
+       format('trigger %s lets a session with session_replication_role = replica change entries', t.tgname),
+       format('ALTER TABLE %s ENABLE ALWAYS TRIGGER %I', t.tgrelid::regclass, t.tgname)
+FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_proc f ON f.oid = t.tgfoid
+WHERE f.pronamespace = 'community_core'::regnamespace AND f.proname IN ('audit_append_only', 'audit_protect') AND t.tgenabled = 'O'
+  AND pg_has_role(c.relowner, 'USAGE')
+ORDER BY 2;
 
 SELECT 'benchmark_age', b.name, CASE WHEN b.refreshed_at > now() - interval '7 days' THEN 'ok' ELSE 'warn' END,
        round(extract(epoch FROM now() - b.refreshed_at), 1), 'seconds', coalesce('refreshed at ' || b.refreshed_at, 'never refreshed'),

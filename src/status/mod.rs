@@ -1,11 +1,13 @@
 //! Checks for administrators, as rows (`status`) and as Prometheus text (`metrics`), and the recurring work
 //! (`maintain`). Each check is a query. It runs as the owner of the objects that it reads, and never waits for a lock.
 
+mod lapses;
 mod maintenance;
 mod outcome;
 mod personal_data;
 pub mod progress;
 mod recurring;
+mod remedy;
 mod row;
 mod run;
 mod samples;
@@ -79,6 +81,11 @@ fn status() -> TableIterator<
             rows.extend(as_owner(owner, || {
                 guarded("retention_copies", personal_data::expired_copies)
             }));
+            for (name, check) in lapses::CHECKS {
+                rows.extend(as_owner(owner, || {
+                    guarded(name, || lapses::rows(name, check()))
+                }));
+            }
             for (function, checks) in [
                 (
                     "community_core.retention_policies",
@@ -101,6 +108,7 @@ fn status() -> TableIterator<
     // Members of an owner's role see its objects, too.
     let mut seen = HashSet::new();
     rows.retain(|row| seen.insert((row.0.clone(), row.1.clone())));
+    remedy::unify(&mut rows);
     TableIterator::new(rows)
 }
 
@@ -151,9 +159,11 @@ fn run(check: &String) -> Vec<Row> {
     guarded(name, || row::query(check, &[]))
 }
 
-/// Returns the rows of a check, or one row with the error that it ended with.
+/// Returns the rows of a check, or one row with the error that it ended with. The rollback gives its locks back.
 fn guarded(name: &str, check: impl FnOnce() -> Vec<Row>) -> Vec<Row> {
-    let rows = subtransaction::attempt(|| with_settings(&[(c"lock_timeout", LOCK_TIMEOUT)], check));
+    let rows = subtransaction::attempt(|| {
+        subtransaction::rehearse(|| with_settings(&[(c"lock_timeout", LOCK_TIMEOUT)], check))
+    });
     rows.unwrap_or_else(|failure| {
         let code = subtransaction::sql_error_code(&failure);
         let (level, detail, hint) = if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {

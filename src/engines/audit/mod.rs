@@ -37,6 +37,7 @@
 
 mod access;
 mod history;
+pub mod lapses;
 pub mod log;
 mod recording;
 pub mod revert;
@@ -235,7 +236,9 @@ fn audit_logs() -> TableIterator<
         name!(problem, Option<String>),
     ),
 > {
-    TableIterator::new(owned(None).into_iter().map(verify::summary))
+    // The rollback gives the locks back, so many logs need no more of them than one.
+    let summary = |log| crate::pg::transaction::subtransaction::rehearse(|| verify::summary(log));
+    TableIterator::new(owned(None).into_iter().map(summary))
 }
 
 #[pg_extern(stable)]

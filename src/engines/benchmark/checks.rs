@@ -2,7 +2,9 @@
 
 use super::name::{Name, SOURCE};
 use super::triggers;
+use crate::attachment::lapse::Lapse;
 use crate::pg::catalog;
+use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::column_origin::{self, Origin};
 use crate::{error, pg::catalog::lookup};
 use pgrx::prelude::*;
@@ -22,7 +24,7 @@ pub fn warnings() -> Vec<Warning> {
     let origins = own_origins(triggers::benchmarks());
     let mut warnings = Vec::new();
     for name in origins.keys() {
-        let people = ambiguous_people(name);
+        let people = rehearse(|| ambiguous_people(name));
         warnings.extend((people > 0).then(|| Warning {
             check: "benchmark_groups",
             benchmark: name.view(),
@@ -33,6 +35,28 @@ pub fn warnings() -> Vec<Warning> {
         warnings.extend(overlap(name, &origins));
     }
     warnings
+}
+
+/// Returns the current user's benchmarks in which all people rest, as after `note_lost_commits`.
+pub fn resting() -> Vec<Lapse> {
+    let end = "SELECT to_char(rests_until AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI \"UTC\"') FROM <memory> WHERE person = <everybody>";
+    let lapse = |name: Name| {
+        name.oid("memory")
+            .filter(|table| lookup::owner(*table) == Some(catalog::current_user()))?;
+        let end: String = rehearse(|| name.rows(end, &[], |row| row.value(1))).pop()?;
+        let view = catalog::quote_literal(&name.view());
+        Some(Lapse {
+            object: name.view(),
+            detail: format!(
+                "publishes nothing until the first refresh after {end}, because it cannot tell whom it has published"
+            ),
+            hint: format!("SELECT community_core.refresh_benchmark({view}) -- after {end}"),
+        })
+    };
+    BTreeSet::from_iter(triggers::benchmarks())
+        .into_iter()
+        .filter_map(lapse)
+        .collect()
 }
 
 /// Returns the number of people who were in several groups, or had several latest rows, at the last refresh.

@@ -51,6 +51,17 @@ pub fn of_caller(parent: Option<pg_sys::Oid>) -> Vec<(Table, Counters)> {
     all
 }
 
+/// Returns the caller's tables that have counters. Takes no lock.
+pub fn parents_of_caller() -> Vec<pg_sys::Oid> {
+    let counters = of_caller(None)
+        .into_iter()
+        .flat_map(|(_, spec)| spec.counters);
+    let mut parents = Vec::from_iter(counters.filter_map(|counter| find_table(&counter.parent)));
+    parents.sort_unstable_by_key(|parent| parent.to_u32());
+    parents.dedup();
+    parents
+}
+
 /// Locks the tables of some counters for reading. Returns false if another session has dropped one of them.
 pub fn lock(child: &Table, spec: &Counters) -> bool {
     let parents = spec

@@ -58,7 +58,7 @@ fn require_own(trigger: &PgTrigger, table: &str) {
         | (Ok(PgTriggerOperation::Update), true, true)
         | (Ok(PgTriggerOperation::Delete), true, false)
         | (Ok(PgTriggerOperation::Truncate), false, false) => (),
-        _ => error::raise(error::misplaced_trigger(table)),
+        _ => error::raise(crate::pg::library::explain(error::misplaced_trigger(table))),
     }
 }
 

@@ -7,8 +7,9 @@ use super::spec::{Counter, Counters};
 use crate::attachment::check;
 use crate::attachment::table::Table;
 use crate::pg::catalog::{self, open};
+use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::unindexed::affordable_percent;
-use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::{AccessShareLock, LOCKMODE, Oid};
 
 /// The parent, the column, the number of sampled parents, and the number of wrong ones.
 pub type Drift = (String, String, i64, i64);
@@ -34,16 +35,23 @@ pub fn all(parents: i32) -> Vec<Drift> {
 /// are too large for a sample, which only `maintain` verifies.
 pub fn indexed(parents: i32) -> (Vec<Drift>, Vec<Unindexed>) {
     let (mut drifts, mut skipped) = (Vec::new(), Vec::new());
-    let has_index = |child: &Table, counter: &Counter| {
+    let mut has_index = |child: &Table, counter: &Counter| {
         let found = unindexed(child, counter);
         found.map(|one| skipped.push(one)).is_none()
     };
-    inspect::each_counted_if(None, has_index, |group| {
-        let sample = Sample::of(group, parents);
-        if sample.most != Some(0) {
-            drifts.extend(sample.drift(group));
-        }
-    });
+    // The rollback gives the locks back, so many parents need no more of them than one.
+    for parent in inspect::parents_of_caller() {
+        rehearse(|| {
+            if let Some(_kept) = catalog::try_open(parent, AccessShareLock as LOCKMODE) {
+                inspect::each_counted_if(Some(parent), &mut has_index, |group| {
+                    let sample = Sample::of(group, parents);
+                    if sample.most != Some(0) {
+                        drifts.extend(sample.drift(group));
+                    }
+                });
+            }
+        });
+    }
     (drifts, skipped)
 }
 

@@ -23,7 +23,10 @@ pub fn attach(table: Oid, columns: Texts, sentences: Texts, quota: Option<String
     for rule in columns.values() {
         Rule::parse(rule);
     }
-    let rules = ValueRules { columns };
+    let rules = ValueRules {
+        columns,
+        dropped: Vec::new(),
+    };
     check::require(table, &rules);
     let sentences = by_column(&catalog::open(table), sentences);
     store::write(table, &rules);

@@ -37,6 +37,7 @@ impl Kind for ValueRules {
 
     fn names(&mut self, names: &mut Names) {
         names.marked_keys(&mut self.columns);
+        self.dropped.extend(names.uses.dropped.iter().cloned());
     }
 
     fn problems(&self, check: &mut Check) -> Option<()> {

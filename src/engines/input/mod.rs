@@ -7,6 +7,7 @@ mod attach;
 mod checks;
 mod clause;
 mod kind;
+pub mod lapses;
 mod quota;
 pub mod quota_settings;
 mod rule;

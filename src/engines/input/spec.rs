@@ -8,6 +8,9 @@ use std::collections::BTreeMap;
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct ValueRules {
     pub columns: BTreeMap<String, String>,
+    /// The columns that were dropped since the create call. A new column of such a name has no rule.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub dropped: Vec<String>,
 }
 
 /// For each column, its CHECK constraints and the ends of their sentences.

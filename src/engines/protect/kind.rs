@@ -39,11 +39,16 @@ impl Kind for Protection {
     }
 
     fn names(&mut self, names: &mut Names) {
+        let before = self.clone();
         names.marked(&mut self.maintained);
         names.marked(&mut self.immutable);
         names.marked(&mut self.server);
         names.marked(&mut self.initial);
         names.marked_keys(&mut self.functions);
+        if !names.uses.dropped.is_empty() {
+            let dropped = self.dropped.get_or_insert_default();
+            dropped.copy_from(&before, |name| names.uses.dropped.contains(name));
+        }
     }
 
     /// A column of any type can be protected. PostgreSQL itself protects a generated one.

@@ -6,6 +6,7 @@
 mod attach;
 mod columns;
 mod kind;
+pub mod lapses;
 pub mod spec;
 
 use crate::attachment::store;
@@ -31,6 +32,7 @@ fn protect_columns(
             server: required(server, "server").0,
             initial: required(initial, "initial").0,
             functions: attach::functions(required(functions, "functions").0),
+            dropped: None,
         },
     );
 }

@@ -13,9 +13,27 @@ pub struct Protection {
     pub initial: Vec<String>,
     /// Columns that only functions change, with the call that a hint names.
     pub functions: BTreeMap<String, String>,
+    /// The columns that were dropped since the create call. A new column of such a name is not protected.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dropped: Option<Box<Protection>>,
 }
 
 impl Protection {
+    /// Gives the columns that `is_meant` accepts the protection that they have in `other`.
+    pub fn copy_from(&mut self, other: &Protection, is_meant: impl Fn(&String) -> bool) {
+        for (own, others) in [
+            (&mut self.maintained, &other.maintained),
+            (&mut self.immutable, &other.immutable),
+            (&mut self.server, &other.server),
+            (&mut self.initial, &other.initial),
+        ] {
+            own.extend(others.iter().filter(|name| is_meant(name)).cloned());
+        }
+        let functions = other.functions.clone().into_iter();
+        self.functions
+            .extend(functions.filter(|(name, _)| is_meant(name)));
+    }
+
     pub fn columns(&self) -> impl Iterator<Item = &String> {
         let lists = [
             &self.maintained,

@@ -80,7 +80,8 @@ fn log_schema(table: &Table, log: &str) -> Option<String> {
         .chain([None])
         .filter(|schema| table.beside(schema, log).find().is_some());
     existing.next().unwrap_or_else(|| {
-        let schema = (log == DEFAULT_LOG).then(|| side_tables::schema_for(table));
+        let schema =
+            (log == DEFAULT_LOG).then(|| side_tables::schema_for_log::<Retention>(table, log));
         schema.filter(|schema| *schema != table.name.schema)
     })
 }

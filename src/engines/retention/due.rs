@@ -4,6 +4,7 @@ use super::batch::Batch;
 use super::policy::{self, Policy, safely};
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::as_role_restricted;
+use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::unindexed::affordable_percent;
 use pgrx::prelude::*;
 
@@ -53,6 +54,8 @@ pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, reading: Reading) -
             oldest,
         }
     };
+    // The rollback gives the locks back, so many policies need no more of them than one.
+    let briefly = |policy| rehearse(|| due(policy));
     let policies = policy::all(None).into_iter();
-    safely(|| policies.map(due).collect())
+    safely(|| policies.map(briefly).collect())
 }

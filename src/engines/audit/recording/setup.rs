@@ -205,7 +205,7 @@ fn ready_made_log(table: &PgRelation) -> Oid {
     if let Some(log) = catalog::find(table.namespace(), NAME).filter(is_wanted) {
         return log;
     }
-    let schema = side_tables::schema_for(&Table::existing(table.oid()));
+    let schema = side_tables::schema_for_log::<Recording>(&Table::existing(table.oid()), NAME);
     if let Some(log) = catalog::find(&schema, NAME) {
         return log;
     }

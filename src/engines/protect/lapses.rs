@@ -1,0 +1,50 @@
+//! Finds protected columns that were dropped and added again.
+
+use super::spec::Protection;
+use crate::attachment::lapse::Lapse;
+use crate::attachment::store::{self, Attachment};
+use crate::pg::catalog::{self, lookup, quote_literal};
+use serde_json::json;
+
+pub fn columns() -> Vec<Lapse> {
+    store::all::<Protection>()
+        .iter()
+        .filter_map(lapse)
+        .collect()
+}
+
+fn lapse(attachment: &Attachment) -> Option<Lapse> {
+    let (table, spec) = (&attachment.table, attachment.typed::<Protection>()?);
+    let is_back = |name: &String| {
+        lookup::column_number(table.oid, name).is_some() && !spec.columns().any(|own| own == name)
+    };
+    let dropped = spec.dropped.as_ref()?;
+    let back = Vec::from_iter(dropped.columns().filter(|name| is_back(name)).cloned());
+    if back.is_empty() || !catalog::has_privileges_of(catalog::current_user(), table.owner) {
+        return None;
+    }
+    let mut whole = spec.clone();
+    whole.copy_from(dropped, is_back);
+    let lists = [
+        whole.maintained,
+        whole.immutable,
+        whole.server,
+        whole.initial,
+    ]
+    .map(|list| {
+        catalog::values::<String>("SELECT quote_literal($1::text)", &[list.into()]).concat()
+    });
+    let functions = quote_literal(&json!(whole.functions).to_string());
+    Some(Lapse {
+        object: table.name.to_string(),
+        detail: format!(
+            "dropped and added again, so clients can write them: {}",
+            back.join(", ")
+        ),
+        hint: format!(
+            "SELECT community_core.protect_columns({}, {}, {functions})",
+            table.literal(),
+            lists.join(", ")
+        ),
+    })
+}
