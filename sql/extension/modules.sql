@@ -108,6 +108,10 @@ $$Brings every installed module to this version of the extension, and records it
 It changes only what the release changed. Rights, policies, defaults and engine calls that you changed stay as they are.
 A warning names each object that both you and the release have changed. `catch_up()` does the work that grows with the data.
 
+If the modules belong to another role than the database, as in a copy of a template, a superuser's call first gives them to
+the owner of the database. Your own objects in their schemas go along, and none of their code runs as a superuser. An owner
+who is a superuser gets nothing.
+
 Returns: One row for each module. A module that fails stays as it was, and its row has the error.
 
 Errors:
@@ -115,24 +119,6 @@ Errors:
 
 Example:
 SELECT module, schema, error FROM community_core.migrate_modules();
-$$;
-
-COMMENT ON FUNCTION hand_over_modules() IS
-$$Gives the modules to the owner of the database.
-
-Call it as a superuser after a database with modules was copied for another role, or given to one. All that the former owner
-has in the modules' schemas changes hands, your own objects included. None of their code runs. A database without modules
-needs no call.
-
-Returns: The number of schemas with a module. It is 0 if the owner of the database has them already.
-
-Errors:
-- 2BP01: At the commit, an engine joins a table of a module with one of the former owner. Change its owner in the same transaction.
-- 42501: The caller is no superuser, or the new owner cannot read the application's `auth.users`.
-- 55000: The owner of the database is a superuser.
-
-Example:
-SELECT community_core.hand_over_modules();
 $$;
 
 -- A procedure, because only a procedure can commit between batches.

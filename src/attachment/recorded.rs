@@ -19,6 +19,8 @@ struct Spec {
     schema: Option<String>,
     log: String,
     mapping: BTreeMap<String, String>,
+    #[serde(default)]
+    erasable: bool,
 }
 
 /// The part of a log's argument that this file reads.
@@ -76,7 +78,9 @@ FROM unnest($2) key, community_core.erase_audit_record($1::regclass, key) e";
 impl Recorded {
     /// Returns the tables with an erasable recording, and their partitions.
     pub fn tables() -> Vec<Oid> {
-        trigger::tables_mentioning(&[FUNCTION], vec![r#""erasable":true"#.to_owned()])
+        trigger::tables_whose(&[FUNCTION], |argument| {
+            serde_json::from_str::<Spec>(argument).is_ok_and(|spec| spec.erasable)
+        })
     }
 
     /// Returns all recorded tables, erasable or not, without their partitions.

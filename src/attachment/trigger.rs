@@ -35,14 +35,13 @@ FROM unnest($1) AS r (oid),
               AND pronamespace = (SELECT to_regnamespace('community_core')) OFFSET 0) AS f (name)
 ORDER BY t.tgrelid, t.tgname";
 
-/// Finds tables with a trigger of the functions $1 whose argument contains one of the words $2.
-const MENTIONING: &str = "
+/// Finds the tables with a trigger of the functions $1.
+const CALLING: &str = "
 SELECT DISTINCT t.tgrelid FROM pg_proc f,
      LATERAL (SELECT objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid = f.oid
               AND classid = 'pg_trigger'::regclass OFFSET 0) d,
-     LATERAL (SELECT tgrelid, tgargs FROM pg_trigger WHERE oid = d.objid OFFSET 0) t
+     LATERAL (SELECT tgrelid FROM pg_trigger WHERE oid = d.objid OFFSET 0) t
 WHERE f.proname = ANY ($1::name[]) AND f.pronamespace = (SELECT to_regnamespace('community_core'))
-  AND EXISTS (SELECT FROM unnest($2) word WHERE position(word IN t.tgargs) > 0)
   AND NOT (SELECT pg_is_other_temp_schema(relnamespace) FROM pg_class WHERE oid = t.tgrelid)";
 
 /// Lists the distinct arguments of the triggers of the functions $1, each with its tables.
@@ -60,8 +59,10 @@ SELECT r.oid FROM unnest($1) AS r (oid),
                            WHERE i.inhrelid = r.oid AND (SELECT relkind FROM pg_class WHERE oid = i.inhparent) = 'p') OFFSET 0) AS above (names),
      LATERAL (SELECT FROM pg_trigger t WHERE t.tgrelid = r.oid AND t.tgnargs = 1 AND t.tgparentid = 0
               AND NOT (t.tgname = ANY (above.names) AND t.tgfoid = ANY (ARRAY(SELECT oid FROM pg_proc WHERE proname = ANY ($2::name[]))))
-              LIMIT 1) t
-WHERE NOT (SELECT pg_is_other_temp_schema(relnamespace) FROM pg_class WHERE oid = r.oid)";
+              LIMIT 1) t";
+
+const REACHABLE: &str = "
+SELECT DISTINCT r.oid FROM unnest($1) AS r (oid) WHERE NOT (SELECT pg_is_other_temp_schema(relnamespace) FROM pg_class WHERE oid = r.oid)";
 
 const ANY_ON_TABLES: &str = "
 SELECT true FROM unnest($1) AS r (oid), LATERAL (SELECT FROM pg_trigger WHERE tgrelid = r.oid AND tgnargs = 1 LIMIT 1) t LIMIT 1";
@@ -104,13 +105,7 @@ pub fn tables() -> Vec<Oid> {
 
 /// Returns the tables with a trigger of one of the functions.
 pub fn tables_calling(functions: &[&str]) -> Vec<Oid> {
-    tables_mentioning(functions, vec![String::new()])
-}
-
-/// Returns the tables with a trigger of one of the functions whose argument contains one of the words.
-pub fn tables_mentioning(functions: &[&str], words: Vec<String>) -> Vec<Oid> {
-    let words = Vec::from_iter(words.into_iter().map(String::into_bytes));
-    catalog::latest(MENTIONING, &[functions.to_vec().into(), words.into()])
+    catalog::latest(CALLING, &[functions.to_vec().into()])
 }
 
 /// Returns the tables with a trigger of one of the functions whose argument `is_wanted` accepts. It sees each text once.
@@ -123,8 +118,13 @@ pub fn tables_whose(functions: &[&str], is_wanted: impl Fn(&str) -> bool) -> Vec
             false => Ok(Vec::new()),
         }
     };
-    latest_snapshot::reading(|| catalog::rows(ARGUMENTS, &[functions.to_vec().into()], read))
-        .concat()
+    let found =
+        latest_snapshot::reading(|| catalog::rows(ARGUMENTS, &[functions.to_vec().into()], read))
+            .concat();
+    match found.is_empty() {
+        true => found,
+        false => catalog::latest(REACHABLE, &[found.into()]),
+    }
 }
 
 /// Leaves out the tables whose triggers all stem from a partitioned table above. `copied` are the functions of such triggers.

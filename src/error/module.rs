@@ -111,14 +111,11 @@ errors! {
     not_keeper(owner: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "the modules of this database belong to role {owner}",
         "Call this as {owner} or as a superuser.";
-    hand_over_denied() ERRCODE_INSUFFICIENT_PRIVILEGE,
-        "must be superuser to hand the modules over",
-        "Call this as a superuser.";
-    hand_over_to_superuser(owner: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "the database belongs to the superuser {owner}, whose rights the code of the modules' owner would get",
-        "Give the database to a role that is no superuser.";
-    unreadable_accounts(owner: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
-        "role {owner} cannot read auth.users, which the modules need",
+    joined_to_modules(table: &str, owner: &str) ERRCODE_WARNING,
+        "the modules keep their owner, because an engine joins them with {table}",
+        "Run ALTER TABLE {table} OWNER TO {owner} before this call, in the same transaction.";
+    unreadable_accounts(owner: &str) ERRCODE_WARNING,
+        "the modules keep their owner, because role {owner} cannot read auth.users",
         "GRANT USAGE ON SCHEMA auth TO {owner}; GRANT SELECT, REFERENCES, TRIGGER ON auth.users TO {owner}";
     needs_rehearsal(schema: &str) ERRCODE_READ_ONLY_SQL_TRANSACTION,
         "the definition of the module in schema \"{schema}\" is recorded for another version of PostgreSQL or of the extension",

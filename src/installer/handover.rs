@@ -1,15 +1,21 @@
 //! Gives the modules to the owner of the database, as a copy of a template needs it.
 
-use crate::error::{self, module as errors};
-use crate::pg::catalog::{self, Required};
+use super::registry;
+use crate::attachment::table::Table;
+use crate::attachment::{store, trigger};
+use crate::error::module as errors;
+use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::keeper::as_keeper;
-use crate::state;
+use crate::{engines, state};
 use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
 
-/// Returns the owner of the modules, and the owner of the database with its name and whether it is a superuser.
+/// Returns the owners of the modules and of the database, if they differ and the caller is a superuser. A superuser gets no
+/// modules, because their owner's code would then run with a superuser's rights.
 const OWNERS: &str = "
-SELECT n.nspowner, r.rolname::text, r.rolsuper FROM pg_namespace n, pg_database d JOIN pg_roles r ON r.oid = d.datdba
-WHERE n.nspname = 'community_state' AND d.datname = current_database() AND n.nspowner <> d.datdba";
+SELECT n.nspowner, r.rolname::text FROM pg_namespace n, pg_database d JOIN pg_roles r ON r.oid = d.datdba
+WHERE n.nspname = 'community_state' AND d.datname = current_database() AND n.nspowner <> d.datdba AND NOT r.rolsuper
+  AND (SELECT rolsuper FROM pg_roles WHERE rolname = current_user)";
 
 /// Finds the application's own `auth.users` if role $1 cannot read it.
 const UNREADABLE_ACCOUNTS: &str = "
@@ -17,32 +23,54 @@ SELECT true FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE (n.nspname, c.relname) = ('auth', 'users')
   AND NOT (has_schema_privilege($1::name, n.oid, 'USAGE') AND has_table_privilege($1::name, c.oid, 'SELECT'))";
 
-/// Returns the number of schemas with modules. Changing an owner runs no code, and only the keeper reads the registry.
-pub fn hand_over() -> i32 {
-    let owners = catalog::rows(OWNERS, &[], |row| {
-        let (former, name): (Oid, String) = (row.required(1)?, row.required(2)?);
-        Ok((former, name, row.required::<bool>(3)?))
-    });
-    let Some((former, heir, is_superuser)) = owners.first().filter(|_| state::has("module")) else {
-        return 0;
+/// Changing an owner runs no code, and only the keeper reads the registry. An obstacle is a warning, and nothing changes.
+pub fn hand_over() {
+    let read = |row: spi::SpiHeapTupleData| Ok((row.required(1)?, row.required(2)?));
+    let owners: Option<(Oid, String)> = catalog::rows(OWNERS, &[], read).pop();
+    let Some((former, heir)) = owners.filter(|_| state::has("module")) else {
+        return;
     };
-    let is_allowed = "SELECT rolsuper FROM pg_roles WHERE rolname = current_user";
-    if catalog::values::<bool>(is_allowed, &[]) != [true] {
-        error::raise(errors::hand_over_denied());
-    }
-    if *is_superuser {
-        error::raise(errors::hand_over_to_superuser(heir));
-    }
     let all = "SELECT schema FROM community_state.module";
     let schemas = as_keeper(|| catalog::values::<String>(all, &[]));
-    let count = schemas.len() as i32;
-    let arguments = [schemas.into(), (*former).into(), heir.as_str().into()];
+    if schemas.is_empty() {
+        return;
+    }
+    let role = quote_ident(&heir);
+    if as_keeper(|| registry::installed("auth")).is_none()
+        && !catalog::values::<bool>(UNREADABLE_ACCOUNTS, &[heir.as_str().into()]).is_empty()
+    {
+        return errors::unreadable_accounts(&role).report(PgLogLevel::WARNING);
+    }
+    if let Some(table) = joined_outsider(&schemas, former) {
+        return errors::joined_to_modules(&table.name.to_string(), &role)
+            .report(PgLogLevel::WARNING);
+    }
+    let arguments = [schemas.into(), former.into(), heir.as_str().into()];
     for statement in catalog::values::<String>(include_str!("handover.sql"), &arguments) {
         catalog::run(&statement);
     }
-    let name = [heir.as_str().into()];
-    if count > 0 && !catalog::values::<bool>(UNREADABLE_ACCOUNTS, &name).is_empty() {
-        error::raise(errors::unreadable_accounts(&catalog::quote_ident(heir)));
-    }
-    count
+    notice!("the modules now belong to {role}, the owner of the database");
+}
+
+/// Finds a table of the former owner outside the modules' schemas that an engine joins with one inside.
+fn joined_outsider(schemas: &[String], former: Oid) -> Option<Table> {
+    let is_inside = |table: &Table| {
+        let schema = &table.name.schema;
+        schemas
+            .iter()
+            .any(|one| schema == one || *schema == format!("{one}_private"))
+    };
+    store::on(&engines::all(), &trigger::tables())
+        .iter()
+        .find_map(|attachment| {
+            let used = attachment
+                .uses()
+                .relations
+                .into_iter()
+                .filter_map(Table::of);
+            let (inside, outside): (Vec<_>, Vec<_>) =
+                used.chain([attachment.table.clone()]).partition(is_inside);
+            let mut outside = outside.into_iter();
+            outside.find(|table| table.owner == former && !inside.is_empty())
+        })
 }

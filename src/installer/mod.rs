@@ -218,6 +218,7 @@ fn migrate_modules() -> TableIterator<
         name!(error, Option<String>),
     ),
 > {
+    handover::hand_over();
     let mut budget = lock_budget::LockBudget::of_caller();
     let is_earlier = personal_data::are_due();
     let upgrades = as_keeper(|| {
@@ -270,11 +271,6 @@ fn migrate(
         VERSION.to_owned()
     };
     (module.name.to_owned(), schema, version, now, failure)
-}
-
-#[pg_extern]
-fn hand_over_modules() -> i32 {
-    handover::hand_over()
 }
 
 #[pg_extern]
@@ -343,7 +339,6 @@ extension_sql_file!(
         modules,
         verify_module,
         migrate_modules,
-        hand_over_modules,
         catch_up_batch,
         install_chosen_modules,
         upgrade_modules,

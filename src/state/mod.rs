@@ -2,7 +2,7 @@
 //!
 //! The schema belongs to the role that owned the database when it was created. A copy of a template can have another owner.
 //! While no module is installed, the schema is *open*: any owner of the database may read it, as `pg_dump` must, and the
-//! first call that writes takes it over. The first module closes it. Modules change hands through `hand_over_modules`.
+//! first call that writes takes it over. The first module closes it. Modules change hands in a superuser's `migrate_modules`.
 //! A superuser never takes anything over, because the former owner's triggers would then run with a superuser's rights.
 
 use crate::pg::catalog::{self, alter};

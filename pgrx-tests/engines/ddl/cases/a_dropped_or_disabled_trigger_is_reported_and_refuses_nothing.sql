@@ -11,7 +11,7 @@ BEGIN
     FOREACH statement IN ARRAY ARRAY(
         SELECT format(form, tgname, tgrelid::regclass)
         FROM pg_trigger JOIN pg_proc f ON f.oid = tgfoid, unnest(ARRAY['DROP TRIGGER %I ON %s', 'ALTER TABLE ONLY %2$s DISABLE TRIGGER %1$I']) form
-        WHERE f.pronamespace = 'community_core'::regnamespace AND tgrelid::regclass::text !~ 'retention_log'
+        WHERE f.pronamespace = 'community_core'::regnamespace AND tgrelid::regclass::text !~ 'retention_log|deferred_work'
           AND (form LIKE 'ALTER%' OR engine.name NOT IN ('pair', 'protection', 'rules', 'map', 'people', 'retention')))
     LOOP
         PERFORM test.commits('ALTER TABLE app.item ALTER spare DROP DEFAULT; ' || statement || '; ALTER TABLE app.item ALTER spare SET DEFAULT 1');

@@ -22,7 +22,6 @@ RESET ROLE;
 ALTER DATABASE :"DBNAME" OWNER TO CURRENT_USER;
 SELECT community_core.run_maintenance_task('SELECT');
 SELECT test.equal(string_agg(DISTINCT name, ', '), :'app') FROM callers;
-SELECT test.fails('SELECT community_core.hand_over_modules()', '55000');
 SELECT hint FROM community_core.status() WHERE check_name = 'owner' \gexec
 
 SET ROLE :"app";

@@ -4,11 +4,17 @@ BEGIN;
 CREATE ROLE case_heir;
 ALTER DATABASE :"DBNAME" OWNER TO case_heir;
 SET ROLE case_heir;
-SELECT test.fails('SELECT community_core.hand_over_modules()', '42501', 'superuser');
+SELECT test.fails('SELECT community_core.migrate_modules()', '42501', 'superuser');
 SELECT hint FROM community_core.status() WHERE check_name = 'owner' AND level = 'error' \gset
 RESET ROLE;
+-- A table outside the modules is joined with them, and must change hands too.
+CREATE TABLE badges (cohort_id uuid);
+ALTER TABLE founders.cohorts ADD badges int NOT NULL DEFAULT 0;
+SELECT community_core.create_rollup('founders.cohorts', 'badges', 'count(*)', 'badges', '{cohort_id}');
 SELECT :'hint' \gexec
-SELECT test.equal(community_core.hand_over_modules(), 0);
+SELECT test.equal(level, 'error') FROM community_core.status() WHERE check_name = 'owner';
+ALTER TABLE badges OWNER TO case_heir;
+SELECT :'hint' \gexec
 SELECT test.equal(string_agg(relname, ', '), NULL) FROM pg_class
 WHERE relnamespace::regnamespace::text ~ '^(auth|founders|tenancy|community_state)' AND relowner <> 'case_heir'::regrole;
 SET ROLE case_heir;
