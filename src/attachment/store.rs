@@ -103,8 +103,7 @@ pub fn all<K: Kind>() -> Vec<Attachment> {
 /// Gives a table and its partitions the triggers of `spec`, in place of those that it had for the same purpose. Runs
 /// with the current user's rights.
 pub fn write<K: Kind>(table: Oid, spec: &K) {
-    let (table, mut definitions) = (Table::existing(table), spec.triggers());
-    definitions.retain(|one| !one.is_for_moves || lookup::is_partitioned(table.oid));
+    let (table, definitions) = (Table::existing(table), spec.triggers());
     drop_triggers(&table, spec, |trigger| {
         !definitions.iter().any(|wanted| wanted.name == trigger.name)
     });

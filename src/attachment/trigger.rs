@@ -209,11 +209,15 @@ impl Definition {
 
     /// Creates or replaces the trigger, which also enables it.
     pub fn create(&self, table: &Name, argument: &str) {
-        let (events, is_per_row) =
-            match self.is_for_moves && !table.find().is_some_and(lookup::is_partitioned) {
-                true => ("AFTER DELETE", true),
-                false => (self.events, self.is_per_row),
-            };
+        let (events, is_per_row) = match table.find().filter(|_| self.is_for_moves) {
+            Some(table) if !lookup::is_partitioned(table) => {
+                if lookup::ancestors(table).is_empty() {
+                    return;
+                }
+                ("AFTER DELETE", true)
+            }
+            _ => (self.events, self.is_per_row),
+        };
         let transitions = self
             .transitions
             .map(|tables| format!("REFERENCING {tables}"));

@@ -8,7 +8,7 @@ ALTER TABLE orders ATTACH PARTITION unpaid FOR VALUES IN ('unpaid');
 CREATE INDEX ON orders (shop_id);
 SELECT community_core.create_rollup('shops', 'orders', 'count(*)', 'orders');
 SELECT community_core.create_rollup('shops', 'unpaid', 'count(*)', 'orders', filter => $$state = 'unpaid'$$);
-SELECT community_core.audit_changes('orders');
+SELECT community_core.audit_changes('orders'), community_core.audit_changes('shops');
 CREATE TABLE closed PARTITION OF orders FOR VALUES IN ('paid', 'lost') PARTITION BY LIST (state);
 CREATE TABLE paid PARTITION OF closed FOR VALUES IN ('paid');
 CREATE TABLE lost PARTITION OF closed FOR VALUES IN ('lost');
