@@ -127,8 +127,8 @@ $$;
 COMMENT ON FUNCTION verify_recording(regclass) IS
 $$Lists the rows of a recorded table that differ from their latest entry, or are gone without one.
 
-It compares the columns that both have, and skips rows without entries. A TRUNCATE, a partition that left the table,
-a cut or an erasure explains a missing row.
+It compares the columns that both have, and skips rows without entries. A TRUNCATE, a cut or an erasure explains a missing
+row. A partition that left the table explains every missing row whose latest entry is older.
 
 Arguments:
 - target: A recorded table with a primary key.

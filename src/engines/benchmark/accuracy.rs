@@ -1,10 +1,11 @@
 //! Compares the published figures with the true ones, for the benchmark's owner.
 
 use super::figures::{Histogram, Rules};
-use super::name::Name;
+use super::name::{Name, SOURCE};
 use super::read::{Benchmark, Label};
 use super::{anonymous, deal};
 use crate::pg::rows::record::Record;
+use crate::pg::transaction::rewrite;
 use pgrx::{AnyNumeric, JsonB};
 use std::collections::BTreeMap;
 
@@ -103,7 +104,15 @@ fn true_values(benchmark: &Benchmark, full: bool) -> BTreeMap<Label, Vec<(f64, i
         )
     };
     let combinations = match full {
-        true => name.rows(&anonymous::leave_out(name, NOW), &[], read),
+        true => {
+            let tables = name
+                .oid(SOURCE)
+                .map(rewrite::under_view)
+                .unwrap_or_default();
+            rewrite::reading(&tables, || {
+                name.rows(&anonymous::leave_out(name, NOW), &[], read)
+            })
+        }
         false => name.indexed_rows(AT_LAST_REFRESH, &[], read),
     };
     let mut groups: BTreeMap<Label, Vec<_>> = BTreeMap::new();

@@ -9,6 +9,19 @@ use pgrx::pg_sys::{self, Oid};
 
 const FILES: &str = "SELECT oid, relfilenode FROM pg_class WHERE oid = ANY ($1)";
 
+const UNDER_VIEW: &str = "
+WITH RECURSIVE used (relation) AS (
+    SELECT $1
+    UNION
+    SELECT d.refobjid FROM used JOIN pg_rewrite r ON r.ev_class = relation AND r.ev_type = '1'
+    JOIN pg_depend d ON (d.classid, d.objid, d.refclassid) = ('pg_rewrite'::regclass, r.oid, 'pg_class'::regclass))
+SELECT relation FROM used";
+
+/// Returns a view and the relations that it reads, directly or through other views.
+pub fn under_view(view: Oid) -> Vec<Oid> {
+    catalog::latest(UNDER_VIEW, &[view.into()])
+}
+
 /// Locks the tables and their partitions for reading. Returns one that was rewritten after the active snapshot.
 fn lock(tables: &[Oid]) -> Option<Oid> {
     let share = |tables: &[Oid]| {

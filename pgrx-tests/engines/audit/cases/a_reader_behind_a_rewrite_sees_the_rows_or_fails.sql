@@ -19,6 +19,13 @@ SELECT test.equal(count(*), 0) FROM verify_audit(rewritten('audit_log'));
 SELECT test.equal(count(*), 1) FROM audit_history('players', '1', rewritten('audit_log'));
 SELECT test.equal(erased, 1) FROM erase_audit_record('players', '1', rewritten('audit_log'));
 
+CREATE TABLE consents (user_id int, category text, enabled boolean);
+CREATE TABLE pay (subject int, value int, observed_at date, city text);
+SELECT create_benchmark('figures', 'TABLE pay', '{city}', consent => 'consents', watch => '{"pay": "subject"}', minimum => 0, maximum => 100);
+INSERT INTO consents SELECT n, 'benchmarks', true FROM generate_series(1, 5) n;
+INSERT INTO pay SELECT n, n, now(), 'Oslo' FROM generate_series(1, 5) n;
+SELECT test.equal(max(people), 5) FROM benchmark_accuracy(CASE WHEN rewritten('consents') IS NOT NULL THEN 'figures' END);
+
 BEGIN ISOLATION LEVEL REPEATABLE READ;
 SELECT rewritten('players'), rewritten('audit_log');
 SELECT test.fails('SELECT ' || call, '40001', 'rewritten') FROM unnest(ARRAY[
