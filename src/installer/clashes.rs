@@ -59,10 +59,10 @@ impl Named {
         if (name, key.is_private) != (&self.name, self.is_private) {
             return false;
         }
-        // An index cannot become the constraint of its name. Nor can a constraint's index be replaced alone.
+        // An index cannot become the constraint of its name.
         let is_of_other_kind = || {
             let there = found.index();
-            let is_index = what == "index" && key.kind != ObjectKind::EnumType;
+            let is_index = what == "index" && key.kind == ObjectKind::Constraint;
             is_index && !there.contains_key(key) && !holds(key, definition, &there, found)
         };
         !may_stay || is_of_other_kind()
