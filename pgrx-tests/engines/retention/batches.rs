@@ -116,7 +116,7 @@ fn rows_that_a_trigger_keeps_are_told_of_and_stop_nothing() {
     client.batch_execute(NOTES).expect("notes");
     client
         .batch_execute(
-            "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NULL; END $$;
+            "CREATE FUNCTION keep() RETURNS trigger LANGUAGE plpgsql SET search_path = public AS $$ BEGIN RETURN NULL; END $$;
              CREATE TRIGGER keep BEFORE DELETE ON notes FOR EACH ROW WHEN (OLD.id > 900) EXECUTE FUNCTION keep();
              CREATE TABLE others (id int, made_at date, body text);
              INSERT INTO others SELECT n, current_date - 10, 'x' FROM generate_series(1, 120) n;
