@@ -272,10 +272,14 @@ fn every_statement_of_the_counters_page_runs_and_gives_what_it_shows() {
     let mut shown = String::new();
     for block in page.split("```sql\n").skip(1) {
         let block = block.split("```").next().expect("an end of the block");
-        for statement in block
-            .split_inclusive(";\n")
-            .flat_map(|part| part.split(';'))
-        {
+        // A semicolon between dollar quotes ends no statement.
+        let (mut previous, mut is_quoted) = (' ', false);
+        let ends_statement = |next: char| {
+            is_quoted ^= (previous, next) == ('$', '$');
+            previous = next;
+            next == ';' && !is_quoted
+        };
+        for statement in block.split(ends_statement) {
             let (comments, sql): (Vec<_>, Vec<_>) = statement
                 .lines()
                 .partition(|line| line.trim_start().starts_with("--"));
