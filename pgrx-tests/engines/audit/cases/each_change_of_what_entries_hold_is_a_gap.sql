@@ -42,3 +42,7 @@ RESET lock_timeout;
 SELECT test.dblink_exec('COMMIT');
 ALTER TABLE audit_log_seal ADD CONSTRAINT is_full CHECK (false) NOT VALID;
 SELECT test.fails('ALTER TABLE shops ALTER cents TYPE numeric USING cents / 100', '23514');
+ALTER TABLE audit_log_seal DROP CONSTRAINT is_full;
+ALTER TABLE audit_log OWNER TO authenticated;
+REVOKE SELECT ON audit_log_seal FROM authenticated;
+SELECT test.fails('ALTER TABLE shops DISABLE TRIGGER USER', '42501', 'audit_log_seal');

@@ -48,15 +48,14 @@ pub fn seal(table: &Table, recording: &Recording, cause: Cause, detail: &str) {
 /// Seals the note if the log has seals, or entries that wait for theirs.
 ///
 /// A lock error fails the command. So does any other failure to seal a note without which the past would be read wrongly.
-/// A log that cannot even be read, as in the middle of a restore, only causes a warning.
+/// A log that lacks a side table, as in the middle of a restore, only causes a warning.
 pub fn try_to_seal(table: &Table, recording: &Recording, event: Event, detail: &str) {
     if IS_QUIET.get() {
         return;
     }
-    let used_log = attempt_unless_locked(|| {
+    let log = attempt_unless_locked(|| {
         let log = table.beside(&recording.schema, &recording.log).find()?;
-        let log = Log::look_up(log).ok()?;
-        (seal::is_in_use(&log) || !unsealed::wanted(log.table).is_empty()).then_some(log)
+        Log::look_up(log).ok()
     });
     let is_optional = matches!(
         event,
@@ -65,10 +64,15 @@ pub fn try_to_seal(table: &Table, recording: &Recording, event: Event, detail: &
             ..
         }
     );
-    let sealed = used_log.and_then(|log| match log {
-        Some(log) if is_optional => attempt_unless_locked(|| seal::note(&log, event)),
+    let note = |log: &Log| {
+        if seal::is_in_use(log) || !unsealed::wanted(log.table).is_empty() {
+            seal::note(log, event);
+        }
+    };
+    let sealed = log.and_then(|log| match log {
+        Some(log) if is_optional || log.tables().len() < 3 => attempt_unless_locked(|| note(&log)),
         Some(log) => {
-            seal::note(&log, event);
+            note(&log);
             Ok(())
         }
         None => Ok(()),
