@@ -51,6 +51,9 @@ fn read(folder: &str) -> Files {
             std::env::current_exe().map(|server| server.with_file_name("community_core_sql")),
         );
     }
+    // A unit test runs without a server.
+    #[cfg(all(test, feature = "external_sql"))]
+    roots.push(Path::new(env!("CARGO_MANIFEST_DIR")).join("sql"));
     // A checkout replaces the built files, so that a file can be deleted.
     let has_checkout = roots.iter().any(|root| root.join("extension").is_dir());
     let built = if folder.is_empty() {
