@@ -180,6 +180,7 @@ set one. To preview an undo, roll it back.
 The database computes rollups and generated columns again, and identity keys return as they were. A match of a mutual
 choice that the transaction made stays. A time column that a trigger sets to the present keeps that time, and its later
 changes refuse nothing. Entries hold `json` as `jsonb` and do not tell JSON's null from NULL, so a nullable column gets NULL.
+An array returns with subscripts from 1, and a floating-point -0 returns as 0.
 
 A restored row has the default in each column that is excluded or was added since, with a warning. Another warning names
 each table that a cascade may have reached and that the log did not record.
@@ -197,7 +198,8 @@ Errors:
 - 55000: A column that it would write has changed since, a primary key is taken, a row that it would delete has gained
   rows that refer to it, or a trigger changed what it wrote. A value was erased, cut or stored as a hash. A gap or a
   TRUNCATE lies in between. The transaction changed a GENERATED ALWAYS key, inserted into a table of people, or wrote a
-  table of a module or one without a primary key. The log lacks `transaction_id`. The error of any other constraint
+  table of a module or one without a primary key. The log lacks `transaction_id`. A `json[]` or `jsonb[]` that it
+  would write has an array as an element. The error of any other constraint
   passes unchanged.
 
 Example:

@@ -128,6 +128,16 @@ SELECT test.fails(format('SELECT undo_transaction(%L, %L)', 'replies', :counted)
 RESET ROLE;
 SELECT test.equal(body, 'one', 'an app role undoes its edit') FROM replies WHERE id = 1;
 
+CREATE TABLE lists (id int PRIMARY KEY, items jsonb[]);
+SELECT audit_changes('lists');
+INSERT INTO lists VALUES (1, ARRAY['[1, 2]', '[3, 4]']::jsonb[]), (2, ARRAY['{"a": [1]}', '"b"']::jsonb[]), (3, NULL);
+DELETE FROM lists WHERE id = 1;
+SELECT test.fails(latest(), '55000', 'row 1 of public.lists: .*"items" from further dimensions');
+DELETE FROM lists;
+SELECT latest() \gexec
+SELECT test.equal(items, ARRAY['{"a": [1]}', '"b"']::jsonb[], 'other arrays of documents return') FROM lists WHERE id = 2;
+SELECT test.equal(count(*), 2, 'and so does NULL') FROM lists;
+
 CREATE TABLE own_log (id serial PRIMARY KEY, operation text, old_data jsonb, new_data jsonb);
 SELECT create_audit_log('own_log'), audit_changes('pins', 'own_log');
 INSERT INTO pins VALUES (5);

@@ -254,6 +254,14 @@ fn write(table: usize, target: &Target, change: NetChange) -> Option<Write> {
             );
         }
     }
+    let is_unclear =
+        |name: &&String| has_unclear_dimensions(&target.columns[*name], &write.wanted[*name]);
+    if let Some(name) = write.columns.iter().find(is_unclear) {
+        let reason = format!(
+            "the log does not tell the JSON arrays in column \"{name}\" from further dimensions"
+        );
+        target.refuse(write.row(), &reason);
+    }
     let is_fixed =
         |name: &&String| operation == Operation::Update && target.columns[*name].is_fixed;
     if let Some(name) = write.columns.iter().find(is_fixed) {
@@ -263,6 +271,14 @@ fn write(table: usize, target: &Target, change: NetChange) -> Option<Write> {
         );
     }
     Some(write)
+}
+
+/// Checks whether a `json[]` or `jsonb[]` has an array as an element. Its image is then that of an array with more dimensions.
+fn has_unclear_dimensions(column: &TargetColumn, value: &str) -> bool {
+    let is_flat = |elements: Vec<Value>| !elements.iter().any(Value::is_array);
+    [pg_sys::JSONARRAYOID, pg_sys::JSONBARRAYOID].contains(&column.base_type)
+        && value != "null"
+        && !serde_json::from_str(value).is_ok_and(is_flat)
 }
 
 /// Says what happened to a value that the log does not hold as it was.
