@@ -55,8 +55,9 @@ COMMENT ON FUNCTION verify_erasure(regclass, text, text[]) IS
 $$Searches all tables and audit logs for what is left of a person.
 
 It looks for the id in the columns of the map and in those that look like them. It counts with the caller's rights, and
-warns of each table that the caller may not read or that row security filters. Rows behind deleted parents are found only
-in the 30 days after the erasure; without that note it warns.
+warns of each table that the caller may not read or that row security filters. A table's owner sees all its rows,
+even under FORCE ROW LEVEL SECURITY. Rows behind deleted parents are found only in the
+30 days after the erasure; without that note it warns.
 
 Arguments:
 - people: A table of `declare_people`.

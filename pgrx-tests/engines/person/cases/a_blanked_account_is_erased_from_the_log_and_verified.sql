@@ -43,3 +43,16 @@ DELETE FROM posts WHERE id = 1;
 CALL maintain();
 SELECT test.equal(count(*), 0) FROM audit_log l WHERE l::text ~ 'Hello';
 SELECT test.equal(count(*), 0) FROM verify_audit();
+
+BEGIN READ ONLY;
+\set ON_ERROR_STOP off
+\set ON_ERROR_ROLLBACK on
+SELECT erase_audit_actor('1');
+\set states :SQLSTATE
+SELECT erase_audit_subject(test.id(1));
+\set states :states :SQLSTATE
+SELECT erase_audit_record('posts', '2');
+\set states :states :SQLSTATE
+\set ON_ERROR_STOP on
+ROLLBACK;
+SELECT test.equal(:'states', repeat('25006', 3), 'no erasure passes in a read-only transaction');

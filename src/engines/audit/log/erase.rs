@@ -55,7 +55,8 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
 }
 
 /// Errors that the next attempt may not meet. The deletion fails with them, or the person would stay in a sound log.
-const PASSING: [PgSqlErrorCode; 5] = [
+const PASSING: [PgSqlErrorCode; 6] = [
+    PgSqlErrorCode::ERRCODE_READ_ONLY_SQL_TRANSACTION,
     PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE,
     PgSqlErrorCode::ERRCODE_T_R_DEADLOCK_DETECTED,
     PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE,
