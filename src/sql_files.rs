@@ -51,9 +51,6 @@ fn read(folder: &str) -> Files {
             std::env::current_exe().map(|server| server.with_file_name("community_core_sql")),
         );
     }
-    // Unit tests run outside a server.
-    #[cfg(all(test, feature = "external_sql"))]
-    roots.push(concat!(env!("CARGO_MANIFEST_DIR"), "/sql").into());
     // A unit test runs without a server.
     #[cfg(all(test, feature = "external_sql"))]
     roots.push(Path::new(env!("CARGO_MANIFEST_DIR")).join("sql"));
