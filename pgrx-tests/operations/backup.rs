@@ -265,9 +265,10 @@ fn every_row_is_restored_without_the_extension() {
         "mkdir {name}; cd {name}; pg_dump -Fc -f community.dump {}; export PGUSER={name}; set +e\n{commands}true",
         original.name
     ));
+    // The extension's own table is always empty, and goes with the extension.
     let rows = |client: &mut Client| -> Vec<String> {
         let tables = "SELECT format('SELECT concat_ws('' '', %L, count(*), md5(string_agg(t::text, '','' ORDER BY t::text))) FROM %1$s t', relid::regclass)
-                      FROM pg_stat_user_tables";
+                      FROM pg_stat_user_tables WHERE (schemaname, relname) <> ('community_core', 'deferred_work')";
         texts(client, tables)
             .iter()
             .flat_map(|query| texts(client, query))
