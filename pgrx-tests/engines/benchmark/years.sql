@@ -20,7 +20,7 @@ CREATE TABLE seen (stages int, industries int, of_stages int, of_industries int)
 
 CREATE PROCEDURE three_years(size integer) LANGUAGE plpgsql AS $$
 DECLARE
-    step CONSTANT interval := '3 days';
+    round_length CONSTANT interval := '3 days';
     leavers integer;
 BEGIN
     PERFORM setseed(0.2);
@@ -35,11 +35,11 @@ BEGIN
         INSERT INTO seen SELECT count(stage), count(industry), sum(contributors) FILTER (WHERE stage <> ''),
                                 sum(contributors) FILTER (WHERE industry <> '')
         FROM irs WHERE num_nonnulls(stage, industry) = 1;
-        UPDATE irs_people SET rests_until = rests_until - step;
-        UPDATE irs_memory SET rests_until = rests_until - step;
-        UPDATE irs_blocks SET released_at = released_at - step;
-        UPDATE irs_groups SET renewed_at = renewed_at - step, reviewed_at = reviewed_at - step;
-        UPDATE irs_benchmark SET refreshed_at = refreshed_at - step;
+        UPDATE irs_people SET rests_until = rests_until - round_length;
+        UPDATE irs_memory SET rests_until = rests_until - round_length;
+        UPDATE irs_blocks SET released_at = released_at - round_length;
+        UPDATE irs_groups SET renewed_at = renewed_at - round_length, reviewed_at = reviewed_at - round_length;
+        UPDATE irs_benchmark SET refreshed_at = refreshed_at - round_length;
         COMMIT;
     END LOOP;
 END $$;
