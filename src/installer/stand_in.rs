@@ -1,6 +1,7 @@
 //! A copy of `auth.users` without rows, for rehearsals. Foreign keys and triggers on the real table would block sign-ins.
 
 use super::describe::Description;
+use super::kind::ObjectKind;
 use super::registry::run;
 use crate::pg::catalog;
 
@@ -32,5 +33,17 @@ pub fn take_out_of(description: &mut Description) {
     for (key, definition) in &mut description.facts {
         key.relation = key.relation.replace(&copy, REAL);
         *definition = definition.replace(&copy, REAL);
+    }
+    // Triggers are ordered by the name of their table.
+    for facts in description
+        .facts
+        .chunk_by_mut(|(one, _), (next, _)| one.kind == next.kind)
+    {
+        if matches!(
+            facts[0].0.kind,
+            ObjectKind::Trigger | ObjectKind::TriggerState
+        ) {
+            facts.sort_by(|(one, _), (other, _)| one.relation.cmp(&other.relation));
+        }
     }
 }
