@@ -8,7 +8,10 @@ SELECT test.equal(is_set, false) FROM public.lanes;
 
 SELECT test.fails($$SELECT set_option('audit_log', 'lane', '4')$$, '22023', 'its options are .*lanes');
 SELECT test.fails($$SELECT set_option('audit_log', 'lanes', 'many')$$, '22023', 'it accepts');
-SELECT test.fails($$SELECT set_option('visit', 'lanes', '4')$$, '22023', 'has no options');
+SELECT test.fails($$SELECT set_option('visit', 'lanes', '4')$$, '22023', 'its options are record');
+CREATE TABLE public.without_engine (id int);
+SELECT test.fails($$SELECT set_option('public.without_engine', 'lanes', '4')$$, '22023', 'has no options');
+DROP TABLE public.without_engine;
 SELECT set_option('audit_log', 'lanes', '4');
 SELECT create_audit_log('audit_log');
 \set restored `f=$(mktemp); pg_dump -Fc -n app -f "$f" && pg_restore --clean -e -d "$PGDATABASE" "$f"; echo $?; rm "$f"`
