@@ -2135,7 +2135,7 @@ export namespace spaces {
   export interface EventTable {
     accessibility_notes: string | null;
     /**
-     * The number of places; NULL: no limit. It cannot fall below the number of places taken.
+     * The number of places; NULL: no limit. A lower one takes back the newest offers of the waitlist. It cannot fall below the other places taken.
      */
     capacity: number | null;
     created_at: Generated<Timestamp>;
@@ -2149,7 +2149,7 @@ export namespace spaces {
      */
     meeting_link: string | null;
     /**
-     * The number of tickets that are booked or reserved, maintained by the counter engine. Its CHECK prevents overbooking.
+     * The number of tickets that are booked or reserved, maintained by the counter engine. The trigger events_keep_capacity prevents overbooking.
      */
     places_taken: ColumnType<number, never, never>;
     price: Generated<Numeric>;
@@ -2820,7 +2820,7 @@ export namespace spaces {
      */
     payment_id: string;
     /**
-     * The reason for which the payment must go back, in words.
+     * The reason for which the payment must go back or went back, in words. Setting it ends the warning payment_gone.
      */
     reason: string | null;
     /**
