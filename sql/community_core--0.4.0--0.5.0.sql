@@ -190,7 +190,7 @@ COMMENT ON FUNCTION resume_deferred_work() IS
 'Event trigger function. Has the remaining work run at the commit, after another extension was dropped.';
 CREATE OR REPLACE FUNCTION "undo_transaction"(
 	"target" regclass,
-	"entry" TEXT
+	"entry" text
 ) RETURNS TABLE (
 	"table_name" TEXT,
 	"key" TEXT,

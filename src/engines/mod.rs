@@ -12,6 +12,7 @@ pub mod retention;
 use crate::attachment::kind::{Engine, Kind};
 use crate::error::required;
 use crate::pg::arguments::Regclass;
+use crate::pg::limited::Short;
 use pgrx::prelude::*;
 
 /// Returns every kind of attachment.
@@ -44,7 +45,7 @@ pub fn create(name: &str, columns: &[String]) -> bool {
 #[pg_extern]
 fn undo_transaction(
     target: Option<Regclass>,
-    entry: Option<&str>,
+    entry: Option<Short>,
 ) -> TableIterator<
     'static,
     (
@@ -54,5 +55,5 @@ fn undo_transaction(
     ),
 > {
     let (target, entry) = (required(target, "target"), required(entry, "entry"));
-    TableIterator::new(audit::revert::undo(target.oid(), entry, &all()))
+    TableIterator::new(audit::revert::undo(target.oid(), &entry, &all()))
 }
