@@ -18,7 +18,7 @@ INSERT INTO replanning VALUES
     ('they handle one row or an import', '{keep_last_purchase_date}'),
     ('they run a few times in the life of a row',
      '{keep_bounty, complete_donation, move_event_links, close_linkup, rank_goal,
-       remember_identifier, known_contacts, known_names, without_identity}');
+       remember_identifier, known_addresses, known_contacts, known_names, without_identity}');
 
 \set size 300
 \ir ../site/all.sql
