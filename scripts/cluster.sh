@@ -1,6 +1,7 @@
 # Sourced by scripts that need a throwaway cluster: it listens on a Unix socket in its own directory
 # and nowhere else, and is stopped by the pid that was started.
 #   start_cluster BIN_DIRECTORY [SETTING ...]     sets $cluster, the directory; connect with PGHOST
+#   restart_cluster [PROGRAM ...]                 starts the server again, under a program such as valgrind
 #   private_postgres PG_MAJOR [--debug]           copies PostgreSQL, builds the extension into the copy, and sets $config
 #                                                 and $bin; so the server of this machine never gets a test's library.
 #                                                 COMMUNITY_CORE_INSTALLED names the pg_config of such a copy to use instead
@@ -38,17 +39,26 @@ start_cluster() {
     "${server_user[@]}" "$bin/initdb" -D "$cluster/data" -U postgres --auth trust \
         --encoding UTF8 --locale C --no-sync >"$cluster/log" 2>&1 ||
         { cat "$cluster/log" >&2; return 1; }
-    local settings=(-c "unix_socket_directories=$cluster" -c listen_addresses=) setting
-    for setting in "$@"; do settings+=(-c "$setting"); done
-    # Started from its own directory: the user may not be able to read the one we are in.
-    (cd "$cluster" && exec "${server_user[@]}" "$bin/postgres" -D "$cluster/data" "${settings[@]}") \
-        >>"$cluster/log" 2>&1 &
-    server_pid=$!
+    server_command=("$bin/postgres" -D "$cluster/data" -c "unix_socket_directories=$cluster" -c listen_addresses=)
+    local setting
+    for setting in "$@"; do server_command+=(-c "$setting"); done
     export PGHOST=$cluster PGUSER=postgres
     unset PGPORT PGDATABASE PGSERVICE
+    start_server
+}
+
+restart_cluster() {
+    stop_server
+    start_server "$@"
+}
+
+start_server() {
+    # Started from its own directory: the user may not be able to read the one we are in.
+    (cd "$cluster" && exec "${server_user[@]}" "$@" "${server_command[@]}") >>"$cluster/log" 2>&1 &
+    server_pid=$!
     local try
     for try in $(seq 600); do
-        "$bin/pg_isready" -q && return 0
+        "$(dirname "${server_command[0]}")/pg_isready" -q && return 0
         kill -0 "$server_pid" 2>/dev/null || break
         sleep 0.1
     done
@@ -56,9 +66,13 @@ start_cluster() {
     return 1
 }
 
-stop_cluster() {
+stop_server() {
     if [ -n "${server_pid:-}" ] && kill -INT "$server_pid" 2>/dev/null; then
         wait "$server_pid" 2>/dev/null || true
     fi
+}
+
+stop_cluster() {
+    stop_server
     rm -rf ${cluster:+"$cluster"} "${copies[@]}"
 }

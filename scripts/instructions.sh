@@ -1,0 +1,24 @@
+# shellcheck shell=bash disable=SC2154
+# Sourced by the benches after cluster.sh: counts a backend's instructions with callgrind, where the clock is too noisy.
+# valgrind hides the processor's SHA instructions, so a count overstates hashing. It leaves out the kernel's work.
+
+# Restarts the cluster under callgrind. `restart_cluster` ends the counting.
+start_counting() {
+    scripts/setup-packages "counting instructions" valgrind >&2
+    # Each call of pg_conf_load_time() writes the backend's count since the last call to a file.
+    restart_cluster valgrind --quiet --tool=callgrind --dump-before=pg_conf_load_time --callgrind-out-file="$cluster/callgrind.%p"
+}
+
+# instructions_each FILE RUNS [PROTOCOL [UNCOUNTED]]
+# Prints the instructions of one run of a script for pgbench, in thousands. The first runs (10) fill the caches and do not count.
+# The script's last statement needs its semicolon. The profile stays in $cluster/profile, for callgrind_annotate.
+instructions_each() {
+    local runs=$2 uncounted=${4:-10} mark='SELECT pg_catalog.pg_conf_load_time();'
+    printf '%s\n' "\\if :counted_runs = 0" "$mark" '\endif' "$(cat "$1")" '\set counted_runs :counted_runs + 1' \
+        "\\if :counted_runs = $runs" "$mark" '\endif' >"$cluster/counted.sql"
+    rm -f "$cluster"/callgrind.*
+    "$bin/pgbench" -n -M "${3:-prepared}" -D "counted_runs=$((-uncounted))" -t $((uncounted + runs)) --random-seed=1 \
+        -f "$cluster/counted.sql" >"$cluster/counted.log" 2>&1 || { cat "$cluster/counted.log" >&2; return 1; }
+    mv "$cluster"/callgrind.*.2 "$cluster/profile"
+    awk -v runs="$runs" '$1 == "totals:" { print $2 / runs / 1000 }' "$cluster/profile"
+}
