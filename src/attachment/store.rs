@@ -33,9 +33,20 @@ pub fn group(
 ) -> (Vec<Attachment>, Vec<Unreadable>) {
     let (mut all, mut unreadable) = (Vec::<Attachment>::new(), Vec::new());
     for trigger in triggers {
+        // Most attachments have several triggers in a row, so their argument is parsed once.
+        if let Some(last) = all.last_mut().filter(|last| !last.engine.is_labelled)
+            && let first = &last.triggers[0]
+            && (first.table, &first.function, &first.argument)
+                == (trigger.table, &trigger.function, &trigger.argument)
+        {
+            last.triggers.push(trigger);
+            continue;
+        }
         let calls = |engine: &&&Engine| engine.functions.contains(&trigger.function.as_str());
-        let (Some(&engine), Some(table)) = (engines.iter().find(calls), Table::of(trigger.table))
-        else {
+        let Some(&engine) = engines.iter().find(calls) else {
+            continue;
+        };
+        let Some(table) = Table::of(trigger.table) else {
             continue;
         };
         let mut spec = match (engine.read)(&trigger.argument) {

@@ -1,58 +1,151 @@
-//! Decides whether an argument or an expression names one of many objects. The cost does not grow with their number.
+//! Finds the arguments and expressions that name one of many objects. Both sides are split into terms, which meet in a set.
+//!
+//! A backend reads the triggers' arguments at its first DDL. After that it reads only those of tables that have changed.
 
-use crate::pg::catalog::lookup::Name;
+use crate::attachment::kind::Engine;
+use crate::attachment::trigger::{self, Trigger};
+use crate::engines;
+use crate::pg::catalog::invalidation;
+use crate::pg::catalog::lookup::{self, Name};
+use pgrx::pg_sys::Oid;
+use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::Value;
-use std::collections::HashSet;
+use std::cell::Cell;
 
+/// The terms by which an argument can name the objects.
 #[derive(Default)]
-pub struct Mentions {
-    /// The names of relations, and their stems: an engine may name several relations by the stem of `<stem>_<part>`.
-    bare: HashSet<String>,
-    qualified: HashSet<String>,
-    /// The few texts by which an expression names a changed type, function or schema.
-    texts: Vec<String>,
-}
+pub struct Mentions(FxHashSet<String>);
 
 impl Mentions {
-    pub fn of(relations: impl Iterator<Item = Name>, texts: Vec<String>) -> Mentions {
-        let mut all = Mentions {
-            texts,
-            ..Mentions::default()
-        };
+    /// Each of `others` is a type as `schema.type`, a schema as `schema.`, or a function as `.function(`.
+    pub fn of(relations: impl Iterator<Item = Name>, others: Vec<String>) -> Mentions {
+        let mut terms = FxHashSet::from_iter(others);
         for name in relations {
-            all.qualified.insert(name.to_string());
-            all.bare.extend(
+            terms.insert(name.to_string());
+            // An engine may name several relations by the stem of `<stem>_<part>`.
+            terms.extend(
                 name.relation
                     .rsplit_once('_')
                     .map(|(stem, _)| stem.to_owned()),
             );
-            all.bare.insert(name.relation);
+            terms.insert(name.relation);
         }
-        all
-    }
-
-    pub fn are_in_argument(&self, argument: &str) -> bool {
-        serde_json::from_str(argument).is_ok_and(|value| self.are_in_value(&value))
-    }
-
-    fn are_in_value(&self, value: &Value) -> bool {
-        match value {
-            Value::String(text) => self.bare.contains(text) || self.are_in_sql(text),
-            Value::Array(all) => all.iter().any(|one| self.are_in_value(one)),
-            Value::Object(all) => all.values().any(|one| self.are_in_value(one)),
-            _ => false,
-        }
+        Mentions(terms)
     }
 
     pub fn are_in_sql(&self, sql: &str) -> bool {
-        let around = |(dot, _)| {
-            let (before, after) = (&sql[..dot], &sql[dot + 1..]);
-            &sql[dot - name_length(before.bytes().rev())..dot + 1 + name_length(after.bytes())]
-        };
-        let mut names = sql.match_indices('.').map(around);
-        names.any(|name| self.qualified.contains(name))
-            || self.texts.iter().any(|text| sql.contains(text))
+        terms_of(sql).any(|term| self.0.contains(term))
     }
+
+    /// Returns the tables whose triggers may name one of the objects, some of them more than once. With `are_bare`, it asks
+    /// only the engines that can name a table without triggers.
+    pub fn tables(&self, are_bare: bool) -> Vec<Oid> {
+        // An ERROR leaves the cell empty, so the next call reads all arguments again.
+        let index = TermIndex::updated(INDEX.take(), are_bare);
+        let found = self
+            .0
+            .iter()
+            .filter_map(|term| index.tables.get(term))
+            .flatten();
+        let found = found.filter(|(table, names_bare)| {
+            (*names_bare || !are_bare) && !lookup::is_of_other_session(*table)
+        });
+        let tables = found.map(|(table, _)| *table).collect();
+        INDEX.set(Some(index));
+        tables
+    }
+}
+
+thread_local! {
+    static INDEX: Cell<Option<TermIndex>> = const { Cell::new(None) };
+}
+
+/// The index keeps the terms of dropped triggers, so it is built anew after this many changes of tables.
+const MOST_UPDATES: usize = 20_000;
+
+#[derive(Default)]
+struct TermIndex {
+    /// The tables whose arguments have had a term, each with `names_bare_tables` of the engine.
+    tables: FxHashMap<String, FxHashSet<(Oid, bool)>>,
+    /// It covers only the engines that can name a table without triggers.
+    is_for_bare: bool,
+    updates: usize,
+}
+
+impl TermIndex {
+    fn updated(known: Option<TermIndex>, is_for_bare: bool) -> TermIndex {
+        let known = known
+            .filter(|known| known.updates < MOST_UPDATES && (is_for_bare || !known.is_for_bare));
+        if let Some((mut index, changed)) = known.zip(invalidation::take_changed_tables()) {
+            index.updates += changed.len();
+            index.add(&changed);
+            return index;
+        }
+        let mut index = TermIndex {
+            is_for_bare,
+            ..TermIndex::default()
+        };
+        index.add(&match is_for_bare {
+            true => trigger::tables_calling(&functions(|engine| engine.names_bare_tables)),
+            false => trigger::tables(),
+        });
+        index
+    }
+
+    fn add(&mut self, tables: &[Oid]) {
+        let naming_bare = functions(|engine| engine.names_bare_tables);
+        let mut triggers = originals_on(tables);
+        triggers.dedup_by(|one, other| {
+            (one.table, &one.function, &one.argument)
+                == (other.table, &other.function, &other.argument)
+        });
+        for trigger in triggers {
+            let names_bare = naming_bare.contains(&trigger.function.as_str());
+            if (names_bare || !self.is_for_bare)
+                && let Ok(argument) = serde_json::from_str(&trigger.argument)
+            {
+                self.add_value(&argument, (trigger.table, names_bare));
+            }
+        }
+    }
+
+    fn add_value(&mut self, value: &Value, place: (Oid, bool)) {
+        match value {
+            Value::String(text) => {
+                for term in terms_of(text).chain([text.as_str()]) {
+                    self.tables
+                        .entry(term.to_owned())
+                        .or_default()
+                        .insert(place);
+                }
+            }
+            Value::Array(all) => all.iter().for_each(|one| self.add_value(one, place)),
+            Value::Object(all) => all.values().for_each(|one| self.add_value(one, place)),
+            _ => (),
+        }
+    }
+}
+
+/// Returns the triggers of distinct tables, without those that stem from a partitioned table above.
+pub fn originals_on(tables: &[Oid]) -> Vec<Trigger> {
+    trigger::originals_on(tables, &functions(|engine| engine.is_copied))
+}
+
+fn functions(is_meant: fn(&Engine) -> bool) -> Vec<&'static str> {
+    let meant = engines::all().into_iter().filter(|engine| is_meant(engine));
+    meant.flat_map(|engine| engine.functions).copied().collect()
+}
+
+/// Returns `schema.name` and `schema.` for each qualified name, and also `.name(` for a function.
+fn terms_of(sql: &str) -> impl Iterator<Item = &str> {
+    sql.match_indices('.').flat_map(|(dot, _)| {
+        let start = dot - name_length(sql[..dot].bytes().rev());
+        let end = dot + 1 + name_length(sql[dot + 1..].bytes());
+        let call = sql.get(dot..=end).filter(|call| call.ends_with('('));
+        [&sql[start..end], &sql[start..=dot]]
+            .into_iter()
+            .chain(call)
+    })
 }
 
 /// Returns the length of the name with which the bytes begin, as `quote_ident` writes it. They may come in reverse.

@@ -1,7 +1,6 @@
 //! Finds the attachments that a statement can affect. It reads the catalog through indexes, and locks nothing.
 
-use super::mentions::Mentions;
-use crate::attachment::kind::Engine;
+use super::mentions::{self, Mentions};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines;
@@ -103,33 +102,19 @@ impl Scope {
         let relations = reachable(relations, ABOVE);
         // Most engines have triggers on all tables that they name, so they cannot name a table without any.
         let is_bare = in_expressions.is_empty() && !trigger::may_be_on(&relations);
-        let engines = engines::all();
-        let functions = |is_meant: &dyn Fn(&Engine) -> bool| {
-            let meant = engines.iter().filter(|engine| is_meant(engine));
-            Vec::from_iter(meant.flat_map(|engine| engine.functions).copied())
-        };
         let mentions = Mentions::of(
             relations.iter().copied().filter_map(Name::of),
             in_expressions,
         );
-        let is_of_partition = |argument: &str| {
-            let mut copied = engines.iter().filter(|engine| engine.is_copied);
-            copied.any(|engine| (engine.read)(argument).is_ok_and(|spec| spec.is_of_partition()))
-        };
-        let mut tables = trigger::tables_whose(
-            &functions(&|engine| engine.names_bare_tables || !is_bare),
-            |argument| mentions.are_in_argument(argument) && !is_of_partition(argument),
-        );
+        let mut tables = mentions.tables(is_bare);
         if !is_bare {
             tables.extend(&relations);
         }
         tables.sort_unstable_by_key(|table| table.to_u32());
         tables.dedup();
-        let mut attachments = Vec::new();
-        if !tables.is_empty() {
-            let own = trigger::tables_with_own(tables, functions(&|engine| engine.is_copied));
-            attachments = store::on(&engines, &own);
-        }
+        let mut own = Vec::from_iter(mentions::originals_on(&tables).iter().map(|one| one.table));
+        own.dedup();
+        let mut attachments = store::on(&engines::all(), &own);
         let scope = Scope {
             relations,
             mentions,

@@ -13,6 +13,7 @@ use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{quote_ident, run};
 use crate::pg::trees::ddl_command::{Action, Command, Target};
 use pgrx::pg_sys::Oid;
+use rustc_hash::FxHashSet;
 
 #[derive(Clone)]
 pub struct Watch {
@@ -54,6 +55,15 @@ fn problems(
         false => attachment.missing(),
     };
     ((missing, all.len()), all)
+}
+
+fn without(tables: &[Oid], others: &[Oid]) -> Vec<Oid> {
+    let others = FxHashSet::from_iter(others);
+    tables
+        .iter()
+        .filter(|one| !others.contains(one))
+        .copied()
+        .collect()
 }
 
 pub fn refuse(part: &Attachment, problem: &str) -> ! {
@@ -191,11 +201,15 @@ impl Watch {
 
     fn follow_partitions(&mut self, now: &Attachment, command: &Command, relations: &[Oid]) {
         let (former, present) = (&self.last.table, lookup::partitions(now.table.oid));
-        for partition in self.partitions.iter().filter(|one| !present.contains(one)) {
+        let (added, removed) = (
+            without(&present, &self.partitions),
+            without(&self.partitions, &present),
+        );
+        for partition in &removed {
             partitions::release(now, *partition);
         }
         for partition in &present {
-            if !self.partitions.contains(partition) {
+            if added.contains(partition) {
                 partitions::equip(now, *partition);
             } else if now.table.owner != former.owner {
                 partitions::adopt(now, *partition);
@@ -206,12 +220,6 @@ impl Watch {
                 partitions::write_on(now, *partition);
             }
         }
-        let added = present.iter().filter(|one| !self.partitions.contains(one));
-        let removed = self.partitions.iter().filter(|one| !present.contains(one));
-        let (added, removed) = (
-            Vec::from_iter(added.copied()),
-            Vec::from_iter(removed.copied()),
-        );
         let has_other_rows = command.action != Action::CreateTable
             && !added
                 .iter()

@@ -136,17 +136,13 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         leave::drop_options(schema, own);
         leave::drop_calls(own, &ours);
         // A function may return rows of a view or a table, and be called by a view or a default.
-        let functions = of_kinds(&[ObjectKind::Function]);
-        functions
-            .iter()
-            .for_each(|statement| drop_unless_needed(statement));
+        let mut functions = of_kinds(&[ObjectKind::Function]);
+        functions.retain(|statement| !drop_unless_needed(statement));
         drop_together(
             "VIEW",
             ours.iter().filter(|(key, _)| key.kind == ObjectKind::View),
         );
-        functions
-            .iter()
-            .for_each(|statement| drop_unless_needed(statement));
+        functions.retain(|statement| !drop_unless_needed(statement));
         if drop_data {
             // An adopted table may refer to one that goes.
             give_back(
@@ -162,13 +158,11 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
             drop_together("TABLE", tables.iter());
         }
         give_back(&ours, &|key| is_adopted(key), drop_data);
-        functions
-            .iter()
-            .for_each(|statement| drop_unless_needed(statement));
+        functions.retain(|statement| !drop_unless_needed(statement));
         if drop_data {
-            of_kinds(&[ObjectKind::EnumType])
-                .iter()
-                .for_each(|statement| drop_unless_needed(statement));
+            for statement in of_kinds(&[ObjectKind::EnumType]) {
+                drop_unless_needed(&statement);
+            }
         }
         for statement in catalog::values::<String>(UNUSED_TRIGGER, &[]) {
             drop_unless_needed(&statement);
@@ -225,17 +219,18 @@ fn give_back(ours: &[&(Key, String)], is_adopted: &dyn Fn(&Key) -> bool, drop_da
     }
 }
 
-/// An object that a table or another object needs stays with it.
-fn drop_unless_needed(statement: &str) {
-    if let Err(failure) = attempt(|| run(statement, &[])) {
-        match sql_error_code(&failure) {
-            PgSqlErrorCode::ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST
-            // a trigger on a table of another role's
-            | PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE
-            // NOT NULL of a primary key
-            | PgSqlErrorCode::ERRCODE_INVALID_TABLE_DEFINITION => {}
-            _ => failure.rethrow(),
-        }
+/// Returns whether the object is gone. One that a table or another object needs stays with it.
+fn drop_unless_needed(statement: &str) -> bool {
+    let Err(failure) = attempt(|| run(statement, &[])) else {
+        return true;
+    };
+    match sql_error_code(&failure) {
+        PgSqlErrorCode::ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST
+        // a trigger on a table of another role's
+        | PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE
+        // NOT NULL of a primary key
+        | PgSqlErrorCode::ERRCODE_INVALID_TABLE_DEFINITION => false,
+        _ => failure.rethrow(),
     }
 }
 

@@ -2,6 +2,7 @@
 //! lock on a changed table, so a cache is current while its table is locked.
 
 use pgrx::{pg_guard, pg_sys};
+use rustc_hash::FxHashSet;
 use std::cell::RefCell;
 
 #[derive(Clone, Copy)]
@@ -22,6 +23,23 @@ thread_local! {
         listen();
         RefCell::default()
     };
+    /// The relations that have changed since [`take_changed_tables`]. `None` stands for all.
+    static CHANGED: RefCell<Option<FxHashSet<pg_sys::Oid>>> = const { RefCell::new(None) };
+}
+
+/// A backend notes at most this many changed relations.
+const MOST_CHANGED: usize = 10_000;
+
+/// Returns the relations that have changed since the last call, by a rollback too, or `None` if any may have. It can serve
+/// only one cache.
+pub fn take_changed_tables() -> Option<Vec<pg_sys::Oid>> {
+    // The first use of the watchers registers the callbacks.
+    WATCHERS.with(|_| ());
+    // SAFETY: PostgreSQL does the same whenever it locks a relation.
+    unsafe { pg_sys::AcceptInvalidationMessages() };
+    CHANGED
+        .replace(Some(FxHashSet::default()))
+        .map(Vec::from_iter)
 }
 
 /// Forwards every change from now on.
@@ -66,6 +84,12 @@ fn listen() {
 
 #[pg_guard]
 unsafe extern "C-unwind" fn table_changed(_argument: pg_sys::Datum, table: pg_sys::Oid) {
+    CHANGED.with_borrow_mut(|changed| match changed {
+        Some(tables) if table != pg_sys::InvalidOid && tables.len() < MOST_CHANGED => {
+            tables.insert(table);
+        }
+        _ => *changed = None,
+    });
     tell_all(if table == pg_sys::InvalidOid || table == TYPES_CHANGED {
         Change::Other
     } else {

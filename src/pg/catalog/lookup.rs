@@ -87,6 +87,17 @@ pub fn is_partitioned(relation: Oid) -> bool {
     kind(relation) == b'p'
 }
 
+pub fn is_partition(relation: Oid) -> bool {
+    // SAFETY: any OID is acceptable; an unknown one gives false.
+    unsafe { pg_sys::get_rel_relispartition(relation) }
+}
+
+/// Checks whether the relation is a temporary one of another session.
+pub fn is_of_other_session(relation: Oid) -> bool {
+    // SAFETY: any OID is acceptable; an unknown one has no schema, which gives false.
+    unsafe { pg_sys::isOtherTempNamespace(pg_sys::get_rel_namespace(relation)) }
+}
+
 pub fn owner(relation: Oid) -> Option<Oid> {
     // SAFETY: the cache returns a row of pg_class or NULL. The row is read before it is released.
     unsafe {
@@ -124,25 +135,23 @@ pub(in crate::pg) unsafe fn text(text: *const c_char) -> Option<String> {
     })
 }
 
-/// `pg_partition_tree` would lock each partition. Foreign tables cannot have the engines' triggers.
-const PARTITIONS: &str = "
-WITH RECURSIVE tree (oid) AS (SELECT $1 UNION ALL SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = oid)
-SELECT oid FROM tree WHERE oid <> $1 ORDER BY oid";
-
 /// Returns the tables of which a table is a partition, the nearest first.
 pub fn ancestors(table: Oid) -> Vec<Oid> {
     let above = "SELECT relid::oid FROM pg_partition_ancestors($1) WHERE relid <> $1";
     crate::pg::catalog::values(above, &[table.into()])
 }
 
-/// Returns the partitions of all levels.
+/// Returns the partitions of all levels, ordered by OID. `pg_partition_tree` would lock each of them. Foreign tables are
+/// left out, because they cannot have the engines' triggers.
 pub fn partitions(table: Oid) -> Vec<Oid> {
-    if !is_partitioned(table) {
-        return Vec::new();
+    let (mut all, mut level) = (Vec::new(), vec![table]);
+    loop {
+        level.retain(|one| is_partitioned(*one));
+        if level.is_empty() {
+            all.sort_unstable_by_key(|one: &Oid| one.to_u32());
+            return all;
+        }
+        level = super::scan::children(&level);
+        all.extend(level.iter().copied().filter(|one| is_table(*one)));
     }
-    let mut partitions = crate::pg::transaction::latest_snapshot::reading(|| {
-        crate::pg::catalog::values(PARTITIONS, &[table.into()])
-    });
-    partitions.retain(|partition| is_table(*partition));
-    partitions
 }

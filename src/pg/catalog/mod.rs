@@ -6,8 +6,10 @@ pub mod emptied_tables;
 pub mod invalidation;
 pub mod lookup;
 pub mod operators;
+pub mod scan;
 pub mod side_table;
 pub mod trigger_cache;
+pub mod triggers;
 pub mod unpinned;
 
 use crate::error;

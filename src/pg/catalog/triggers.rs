@@ -1,0 +1,209 @@
+//! Reads `pg_trigger`. [`super::alter`] writes it.
+
+use super::lookup::{self, text};
+use super::scan::{self, CatalogIndex};
+use pgrx::FromDatum;
+use pgrx::pg_sys::{self, FormData_pg_trigger, Oid};
+use rustc_hash::FxHashMap;
+use std::num::NonZeroUsize;
+
+/// A trigger that calls a function of the extension with one argument.
+#[derive(Clone, PartialEq)]
+pub struct Trigger {
+    pub oid: Oid,
+    pub table: Oid,
+    pub name: String,
+    pub function: String,
+    pub argument: String,
+    /// It fires in ordinary sessions.
+    pub is_enabled: bool,
+    /// PostgreSQL cloned it from a row trigger of the partitioned table.
+    pub is_inherited: bool,
+    /// The table is a partition of a table with a trigger of the same name.
+    pub has_twin_above: bool,
+    /// Identifies its row in `pg_trigger`. It changes when the trigger is replaced, disabled or enabled.
+    pub version: String,
+}
+
+const BY_TABLE: CatalogIndex = CatalogIndex {
+    catalog: pg_sys::TriggerRelationId.to_u32(),
+    index: pg_sys::TriggerRelidNameIndexId,
+    column: pg_sys::Anum_pg_trigger_tgrelid as i16,
+};
+
+/// A row of `pg_trigger` during a scan.
+struct TriggerRow<'scan> {
+    fixed: &'scan FormData_pg_trigger,
+    tuple: pg_sys::HeapTuple,
+    columns: pg_sys::TupleDesc,
+}
+
+/// Returns what `read` makes of the tables' triggers, those of each table in the order of their names.
+fn collect<T>(tables: &[Oid], mut read: impl FnMut(TriggerRow) -> Option<T>) -> Vec<T> {
+    let mut all = Vec::new();
+    BY_TABLE.scan(tables, |tuple, columns| {
+        // SAFETY: the row is one of pg_trigger, and `read` cannot keep the reference.
+        let fixed = unsafe { &*pg_sys::heap_tuple_get_struct(tuple) };
+        all.extend(read(TriggerRow {
+            fixed,
+            tuple,
+            columns,
+        }));
+    });
+    all
+}
+
+impl TriggerRow<'_> {
+    fn name(&self) -> Option<String> {
+        let (name, utf8) = (
+            self.fixed.tgname.data.as_ptr(),
+            pg_sys::pg_enc::PG_UTF8 as i32,
+        );
+        // SAFETY: a name is NUL-terminated. The conversion returns the name itself or a NUL-terminated copy.
+        unsafe {
+            let length = std::ffi::CStr::from_ptr(name).count_bytes() as i32;
+            text(pg_sys::pg_server_to_any(name, length, utf8))
+        }
+    }
+
+    fn argument(&self) -> Option<String> {
+        let column = NonZeroUsize::new(pg_sys::Anum_pg_trigger_tgargs as usize)?;
+        // SAFETY: tgargs is a bytea, which `from_datum` detoasts. The bytes are copied while the row is valid.
+        let bytes = unsafe {
+            <&[u8]>::from_datum(
+                pgrx::heap_getattr_raw(self.tuple, column, self.columns)?,
+                false,
+            )?
+        };
+        Some(String::from_utf8_lossy(bytes.strip_suffix(&[0])?).into_owned())
+    }
+
+    fn version(&self) -> String {
+        // SAFETY: the tuple lies in a page, so its header has the fields of a stored row.
+        let (xmin, place) = unsafe {
+            (
+                (*(*self.tuple).t_data).t_choice.t_heap.t_xmin,
+                (*self.tuple).t_self,
+            )
+        };
+        let (block, item) = pgrx::itemptr::item_pointer_get_both(place);
+        format!("{xmin}({block},{item})")
+    }
+}
+
+/// Returns the name of a function, if it is one of the extension.
+fn own_function(function: Oid) -> Option<String> {
+    // SAFETY: the look-ups answer InvalidOid or NULL for an object that does not exist.
+    unsafe {
+        let schema = pg_sys::get_namespace_oid(c"community_core".as_ptr(), true);
+        (pg_sys::get_func_namespace(function) == schema)
+            .then(|| text(pg_sys::get_func_name(function)))?
+    }
+}
+
+/// Returns the triggers of distinct tables, ordered by table and name.
+pub fn on(tables: &[Oid]) -> Vec<Trigger> {
+    on_except(tables, |_, _| false)
+}
+
+/// As [`on`], without the triggers that stem from a partitioned table above. Partitions get copies of the statement triggers
+/// of the functions `copied`.
+pub fn originals_on(tables: &[Oid], copied: &[&str]) -> Vec<Trigger> {
+    on_except(tables, |function, is_inherited| {
+        is_inherited || copied.contains(&function)
+    })
+}
+
+/// `is_skipped` decides about each trigger with a twin above, by its function and by whether PostgreSQL cloned it.
+fn on_except(tables: &[Oid], is_skipped: impl Fn(&str, bool) -> bool) -> Vec<Trigger> {
+    let mut tables = tables.to_vec();
+    tables.sort_unstable_by_key(|table| table.to_u32());
+    let (mut functions, mut parents, mut names_above) = (
+        FxHashMap::default(),
+        FxHashMap::default(),
+        FxHashMap::default(),
+    );
+    collect(&tables, |row| {
+        let fixed = Some(row.fixed).filter(|fixed| fixed.tgnargs == 1)?;
+        let function = functions
+            .entry(fixed.tgfoid)
+            .or_insert_with(|| own_function(fixed.tgfoid))
+            .as_ref()?;
+        let (table, name) = (fixed.tgrelid, row.name()?);
+        let parent = parents
+            .entry(table)
+            .or_insert_with(|| partitioned_parent(table));
+        let has_twin_above = parent.is_some_and(|parent| {
+            names_above
+                .entry(parent)
+                .or_insert_with(|| names_on(parent))
+                .contains(&name)
+        });
+        let is_inherited = fixed.tgparentid != Oid::INVALID;
+        if has_twin_above && is_skipped(function, is_inherited) {
+            return None;
+        }
+        Some(Trigger {
+            oid: fixed.oid,
+            table,
+            name,
+            function: function.clone(),
+            argument: row.argument()?,
+            is_enabled: matches!(fixed.tgenabled as u8, b'O' | b'A'),
+            is_inherited,
+            has_twin_above,
+            version: row.version(),
+        })
+    })
+}
+
+fn partitioned_parent(table: Oid) -> Option<Oid> {
+    lookup::is_partition(table).then(|| scan::parents(table).pop())?
+}
+
+/// Returns the names of all triggers of a table.
+pub fn names_on(table: Oid) -> Vec<String> {
+    collect(&[table], |row| row.name())
+}
+
+/// Checks cheaply whether one of the tables can have a trigger of the extension.
+pub fn may_be_on(tables: &[Oid]) -> bool {
+    let has_one = |table: &Oid| collect(&[*table], |row| Some(row.fixed.tgnargs)).contains(&1);
+    tables.iter().any(has_one)
+}
+
+/// Finds the tables with a trigger of the functions $1.
+const CALLING: &str = "
+SELECT DISTINCT t.tgrelid FROM pg_proc f,
+     LATERAL (SELECT objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid = f.oid
+              AND classid = 'pg_trigger'::regclass OFFSET 0) d,
+     LATERAL (SELECT tgrelid FROM pg_trigger WHERE oid = d.objid OFFSET 0) t
+WHERE f.proname = ANY ($1::name[]) AND f.pronamespace = (SELECT to_regnamespace('community_core'))";
+
+/// Returns all tables that can have a trigger of the extension.
+pub fn tables() -> Vec<Oid> {
+    reachable(super::latest(
+        "SELECT DISTINCT tgrelid FROM pg_trigger WHERE tgnargs = 1",
+        &[],
+    ))
+}
+
+/// Returns the tables with a trigger of one of the functions.
+pub fn tables_calling(functions: &[&str]) -> Vec<Oid> {
+    reachable(super::latest(CALLING, &[functions.to_vec().into()]))
+}
+
+/// Returns the tables with a trigger of one of the functions whose argument `is_wanted` accepts.
+pub fn tables_whose(functions: &[&str], is_wanted: impl Fn(&str) -> bool) -> Vec<Oid> {
+    let mut triggers = originals_on(&tables_calling(functions), &[]);
+    triggers.retain(|one| functions.contains(&one.function.as_str()));
+    triggers.dedup_by(|one, other| (one.table, &one.argument) == (other.table, &other.argument));
+    triggers.retain(|one| is_wanted(&one.argument));
+    triggers.dedup_by_key(|one| one.table);
+    triggers.iter().map(|one| one.table).collect()
+}
+
+fn reachable(mut tables: Vec<Oid>) -> Vec<Oid> {
+    tables.retain(|table| !lookup::is_of_other_session(*table));
+    tables
+}
