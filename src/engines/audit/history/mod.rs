@@ -1,5 +1,6 @@
 //! Reads the past of a recorded table from its entries. This file has the SQL functions.
 
+mod column_trail;
 pub(super) mod columns;
 mod erase;
 mod former_logs;

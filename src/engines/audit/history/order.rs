@@ -1,5 +1,6 @@
 //! Puts the changes of a row in order.
 
+use super::column_trail::{ImagePair, column_trail, state_before};
 use super::image::{self, Image};
 use super::reader::{Change, Reader};
 use super::record::Record;
@@ -13,7 +14,7 @@ use std::collections::BTreeSet;
 /// Returns the changes of the row, the oldest first.
 pub fn changes(record: &Record) -> Vec<Change> {
     let mut changes = record.changes();
-    order(&record.reader, &mut changes);
+    order(&record.reader, &mut changes, None);
     let (reader, mut listed) = (&record.reader, Vec::<Change>::new());
     for change in changes {
         let removes = |last: &Change| {
@@ -30,22 +31,27 @@ pub fn changes(record: &Record) -> Vec<Change> {
     listed
 }
 
-/// Sorts the changes of one row, the oldest first.
-pub fn order(reader: &Reader, changes: &mut [Change]) {
+/// Sorts the changes of one row, the oldest first. A transaction that ends with the values that it found has several
+/// possible orders. Earlier changes decide, or else `end`, the row after the last change.
+pub fn order(reader: &Reader, changes: &mut [Change], end: Option<Option<&Image>>) {
     // A sequence numbers an entry while the row is locked. A time can be only the start of a transaction.
     let is_numbered = reader.log.key_type() == KeyType::Integer;
     match is_numbered {
         true => changes.sort_by_cached_key(|change| change.entry.parse::<i64>().ok()),
         false => changes.sort_by_key(microseconds),
     }
-    // Partial images cannot be linked, and the numbers or exact times of their entries order them.
+    // Partial images cannot link transactions. The numbers or exact times of their entries order those.
     if reader.partial_until().is_some() && (is_numbered || reader.has_exact_times()) {
         if !is_numbered {
             changes.sort_by_key(|change| change.moment);
         }
-        return;
+        return link_columns(changes, end);
     }
-    let mut state = None;
+    let start = end.filter(|_| changes.len() > 1).and_then(|end| {
+        let steps = all_images(changes)?;
+        Some(steps[trail(&steps, Some(end))?[0]][0].cloned())
+    });
+    let mut state = start.as_ref().map(Option::as_ref);
     for transaction in changes.chunk_by_mut(|a, b| microseconds(a) == microseconds(b)) {
         link(transaction, state);
         state = transaction
@@ -74,22 +80,60 @@ fn link(changes: &mut [Change], start: Option<Option<&Image>>) {
     if changes.len() < 2 {
         return;
     }
-    fn step(change: &Change) -> Option<[Option<&Image>; 2]> {
-        let old = if change.existed {
-            Some(change.old.as_ref()?)
-        } else {
-            None
-        };
-        let new = if change.exists {
-            Some(change.new.as_ref()?)
-        } else {
-            None
-        };
-        Some([old, new])
+    if let Some(order) = all_images(changes).and_then(|steps| trail(&steps, start)) {
+        rearrange(changes, order);
     }
-    let steps: Option<Vec<_>> = changes.iter().map(step).collect();
-    let order = steps.and_then(|steps| trail(&steps, start));
-    if let Some(order) = order.filter(|order| !order.is_sorted()) {
+}
+
+/// Orders the changes of each transaction so that each replaces the values that the ones before have left.
+fn link_columns(changes: &mut [Change], end: Option<Option<&Image>>) {
+    let transactions = changes.chunk_by(|a, b| microseconds(a) == microseconds(b));
+    if transactions
+        .clone()
+        .all(|transaction| transaction.len() < 2)
+    {
+        return;
+    }
+    let start = end.and_then(|end| Some(state_before(&all_images(changes)?, end)));
+    let (mut state, mut order) = (start.unwrap_or_default(), Vec::new());
+    for transaction in transactions {
+        let first = order.len();
+        match all_images(transaction) {
+            Some(pairs) => order.extend(
+                column_trail(&pairs, &mut state)
+                    .iter()
+                    .map(|place| first + place),
+            ),
+            None => {
+                state.clear();
+                order.extend(first..first + transaction.len());
+            }
+        }
+    }
+    rearrange(changes, order);
+}
+
+fn all_images(changes: &[Change]) -> Option<Vec<ImagePair<'_>>> {
+    changes.iter().map(images).collect()
+}
+
+/// Returns the row before and after a change, unless the entry lacks one of them.
+fn images(change: &Change) -> Option<ImagePair<'_>> {
+    let old = if change.existed {
+        Some(change.old.as_ref()?)
+    } else {
+        None
+    };
+    let new = if change.exists {
+        Some(change.new.as_ref()?)
+    } else {
+        None
+    };
+    Some([old, new])
+}
+
+fn rearrange(changes: &mut [Change], order: Vec<usize>) {
+    if !order.is_sorted() {
         let ordered = Vec::from_iter(order.into_iter().map(|place| changes[place].clone()));
         changes.clone_from_slice(&ordered);
     }

@@ -43,6 +43,8 @@ struct Merge {
     live: VecDeque<(SortKey, Option<Image>)>,
     changes_cursor: Cursor,
     changes: VecDeque<(SortKey, Change)>,
+    /// The earlier changes are not read, so the live row helps to order the later ones.
+    lacks_start: bool,
 }
 
 impl Merge {
@@ -71,6 +73,7 @@ impl Merge {
             }),
             live: VecDeque::new(),
             changes: VecDeque::new(),
+            lacks_start: after.is_some(),
             reader,
         }
     }
@@ -118,7 +121,8 @@ impl Iterator for Merge {
             changes.push(change);
             self.fetch();
         }
-        order::order(&self.reader, &mut changes);
+        let end = self.lacks_start.then_some(live.as_ref());
+        order::order(&self.reader, &mut changes, end);
         Some(Keyed { key, live, changes })
     }
 }

@@ -1,0 +1,3 @@
+-- modules: none
+\set record changes
+\ir ../nested_writes.sql

@@ -1,0 +1,3 @@
+-- modules: none
+\set record rows
+\ir ../nested_writes.sql
