@@ -143,6 +143,9 @@ pub trait Hooks: Argument {
     /// Runs before a statement changes the table.
     fn before_ddl(&self, _table: &Table) {}
 
+    /// Runs right after [`Hooks::before_ddl`], for an engine that needs the statement's targets.
+    fn before_command(&self, _table: &Table, _command: &Command) {}
+
     /// Runs after a statement changed the table, when all attachments have their present names.
     fn after_ddl(&self, _table: &Table) {}
 

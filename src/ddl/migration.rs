@@ -104,7 +104,10 @@ pub fn start(event: &Event) {
             watch.resume(attachment.clone());
             if scope.relations.contains(&attachment.table.oid) {
                 let table = &attachment.table;
-                as_owner(table.owner, || attachment.spec.before_ddl(table));
+                as_owner(table.owner, || {
+                    attachment.spec.before_ddl(table);
+                    attachment.spec.before_command(table, &command);
+                });
             }
             migration.keep(watch);
         }

@@ -4,6 +4,7 @@
 
 use super::image::Image;
 use crate::engines::audit::log::note::ColumnChange;
+use std::collections::BTreeSet;
 
 pub struct Migration {
     pub at: i64,
@@ -51,6 +52,12 @@ impl Columns {
                 follow(name, &change.after, &change.before)
             }),
         }
+    }
+
+    /// Returns the present name of a column and each former one.
+    pub fn all_names(&self, present: &str) -> BTreeSet<String> {
+        let name = |version| self.name(present.to_owned(), self.present(), version);
+        (0..=self.present()).filter_map(name).collect()
     }
 
     /// Returns the names of a version, given the present ones.

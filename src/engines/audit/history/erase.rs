@@ -18,15 +18,27 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
         Some(_) => vec![Reader::of(table, log)],
         None => all_readers(table),
     };
+    if let Some(log) = log {
+        catalog::require_owner(&catalog::open(log));
+    }
+    erase_records(&readers, &[key.to_owned()])
+}
+
+/// As [`erase_record`], for several rows in the logs of the readers.
+pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
     let mut sum = (0, 0);
     for reader in readers {
-        if reader.is_present || log.is_some() {
+        if reader.is_present {
             catalog::require_owner(&catalog::open(reader.log.table));
         } else if !access::owns(reader.log.table) {
             access::warn_of_erasure(reader.log.table);
             continue;
         }
-        for record in spelling::as_in_log(spelling::as_in_table(Record::new(reader, key))) {
+        let records = keys.iter().map(|key| Record::new(reader.clone(), key));
+        for record in records
+            .map(spelling::as_in_table)
+            .flat_map(spelling::as_in_log)
+        {
             let (erased, kept) = erase(&record);
             sum = (sum.0 + erased, sum.1 + kept);
         }
@@ -35,7 +47,7 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
 }
 
 /// Returns readers for the present log, and for each whose notes say that the table has left it.
-fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
+pub fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
     let present = recording::present_log(table);
     let mut readers = Vec::from_iter(present.map(|_| Reader::of(table, None)));
     let names = readers

@@ -5,6 +5,7 @@ use super::statements;
 use crate::pg::statement::each_row;
 use crate::pg::transaction;
 use pgrx::prelude::*;
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 /// A time for which the past is read.
@@ -74,8 +75,9 @@ impl Instant {
     /// Returns the version that the table's columns had.
     pub fn version(&self, reader: &Reader) -> usize {
         let migrations = reader.timeline.columns.0.iter();
+        let settled = LazyCell::new(|| settled_notes(reader, self.time));
         migrations
-            .take_while(|one| one.at <= self.microseconds() || self.has_own(one.began))
+            .take_while(|one| one.at <= *settled || self.has_own(one.began))
             .count()
     }
 
@@ -83,4 +85,35 @@ impl Instant {
     fn has_own(&self, start: Option<i64>) -> bool {
         start.is_some_and(|start| start == transaction::start() && start <= self.microseconds())
     }
+}
+
+/// Returns the time up to which notes count. Like entries, those of a transaction that was still at work do not.
+pub fn settled_notes(reader: &Reader, time: TimestampWithTimeZone) -> i64 {
+    let (notes, moment) = (&reader.timeline.notes, time.into_inner());
+    // A note locks its chain until the commit, which leaves only the transaction of the last one in doubt.
+    let last = notes.iter().find(|(at, _)| *at <= moment);
+    let Some(start) = last
+        .and_then(|(_, start)| *start)
+        .filter(|start| *start != transaction::start())
+    else {
+        return moment;
+    };
+    let own = || {
+        notes
+            .iter()
+            .filter(|(_, began)| *began == Some(start))
+            .map(|(at, _)| *at)
+    };
+    let mut is_open = own().any(|at| at > moment);
+    if !is_open && reader.has_exact_times() {
+        let start = TimestampWithTimeZone::try_from(start).ok();
+        let arguments = [time.into(), start.into(), None::<&str>.into()];
+        reader
+            .log
+            .as_owner(|| reader.is_open.read(&arguments, |_| is_open = true));
+    }
+    own()
+        .min()
+        .filter(|_| is_open)
+        .map_or(moment, |first| first - 1)
 }

@@ -2,14 +2,15 @@
 
 mod column_trail;
 pub(super) mod columns;
-mod erase;
+pub(super) mod erase;
 mod former_logs;
 pub(super) mod image;
 mod instant;
 mod key;
 pub(super) mod order;
 pub(super) mod reader;
-mod record;
+pub(super) mod record;
+mod removals;
 mod replay;
 mod row;
 mod spelling;

@@ -147,7 +147,7 @@ JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.refobjid, d.deptype)
 JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.objid, d.objsubid)";
 
 /// Checks whether the row lies in `table`, which is the record's table or one of its partitions.
-pub fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
+fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
     if table == reader.table {
         return true;
     }

@@ -370,7 +370,7 @@ impl Reader {
         [Source::Key, Source::OldKey].map(test).join(" OR ")
     }
 
-    fn is_of_table(&self) -> String {
+    pub fn is_of_table(&self) -> String {
         let column = self.recording.column_of(&[Source::Table]);
         let Some(column) = column.filter(|name| self.log.kind(name) == Some(ValueFormat::Text))
         else {

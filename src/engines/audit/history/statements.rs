@@ -54,6 +54,6 @@ pub const HAS_EARLIER: &str =
 /// Lists the transactions that had begun at the time $1, and wrote an entry later.
 pub const OPEN: &str = "SELECT DISTINCT <time>, <transaction>::text FROM ONLY <log> l WHERE <happened_at> > $1 AND <time> <= $1";
 
-/// Checks whether the transaction with the start $2 and the id $3 wrote an entry after the time $1.
+/// Checks whether the transaction with the start $2 and the id $3, if it is known, wrote an entry after the time $1.
 pub const IS_OPEN: &str = "
-SELECT true FROM ONLY <log> l WHERE <time> = $2 AND <happened_at> > $1 AND <transaction>::text IS NOT DISTINCT FROM $3 LIMIT 1";
+SELECT true FROM ONLY <log> l WHERE <time> = $2 AND <happened_at> > $1 AND ($3 IS NULL OR <transaction>::text = $3) LIMIT 1";

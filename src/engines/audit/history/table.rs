@@ -4,8 +4,9 @@
 //! the changes of one key at a time.
 
 use super::image::{self, Image};
-use super::instant::Instant;
+use super::instant::{self, Instant};
 use super::reader::{Change, Reader};
+use super::removals::Removals;
 use super::replay::Replay;
 use super::timeline::ChangeKind;
 use super::{order, statements};
@@ -225,10 +226,13 @@ fn lasting_columns(reader: &Reader, version: usize) -> Vec<String> {
 
 /// Returns the reason why the entries do not lead back to a time.
 fn obstacle(reader: &Reader, at: TimestampWithTimeZone) -> Option<String> {
-    let breaks = &reader.timeline.breaks;
+    let (breaks, settled) = (&reader.timeline.breaks, instant::settled_notes(reader, at));
     if let Some(later) = breaks
         .iter()
-        .filter(|one| one.at > at.into_inner())
+        .filter(|one| match one.kind {
+            ChangeKind::Start | ChangeKind::Cut => one.at > at.into_inner(),
+            ChangeKind::Gap | ChangeKind::Border => one.at > settled,
+        })
         .max_by_key(|one| one.at)
     {
         return Some(format!("{}, which is later", later.reason()));
@@ -269,7 +273,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
         reader.require_new_values();
         Merge::open(reader, None, Vec::new())
     });
-    let (reader, mut truncations) = (merge.reader.clone(), Vec::new());
+    let (reader, mut removals) = (merge.reader.clone(), Removals::new(merge.reader.clone()));
     let cut = reader.timeline.last_cut().map(|cut| cut.at);
     merge.filter_map(
         move |Keyed {
@@ -279,7 +283,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
               }| {
             let Some(key) = key else {
                 changes.retain(|change| change.operation == Operation::Truncate);
-                truncations = changes;
+                removals.truncations = changes;
                 return None;
             };
             // A cut can leave an entry in one lane, and remove the row's next one from another.
@@ -298,7 +302,9 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                     });
                     Vec::from_iter(live.into_keys())
                 }
-                (None, Some(logged)) if is_missing(&reader, latest, &logged, &truncations) => {
+                (None, Some(logged))
+                    if has_key(&reader, &logged) && !removals.explain(latest, &logged) =>
+                {
                     Vec::from_iter(logged.into_keys())
                 }
                 _ => return None,
@@ -309,17 +315,10 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
     )
 }
 
-/// Checks whether nothing in the log explains that a row is gone, whose latest entry left it as `logged`.
-fn is_missing(reader: &Reader, latest: &Change, logged: &Image, truncations: &[Change]) -> bool {
-    // Entries from before another primary key, or with an erased one, cannot be paired with the row's later ones.
-    let has_key = reader.key.columns.iter().all(|column| {
+/// Entries from before another primary key, or with an erased one, cannot be paired with the row's later ones.
+fn has_key(reader: &Reader, logged: &Image) -> bool {
+    reader.key.columns.iter().all(|column| {
         let value = logged.get(&column.name);
         value.is_some_and(|value| value != "null" && !order::has_pseudonym(value))
-    });
-    let removes = |truncation: &Change| {
-        order::may_follow(reader, truncation, latest)
-            && order::is_in(reader, truncation.table, Some(logged))
-    };
-    let emptied = reader.timeline.emptied_at;
-    has_key && emptied.is_none_or(|at| latest.moment > Some(at)) && !truncations.iter().any(removes)
+    })
 }

@@ -39,6 +39,21 @@ impl Break {
     }
 }
 
+/// The rows that left a table together.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub enum Extent {
+    /// All rows of the table, or of one of its present partitions.
+    Table(Oid),
+    /// The rows that meet the bounds in a note.
+    Bounds(String),
+}
+
+/// Rows left the table without entries: with a partition, a table of this name, or a TRUNCATE.
+pub struct Removal {
+    pub at: i64,
+    pub extent: Extent,
+}
+
 #[derive(Default)]
 pub struct Timeline {
     /// An entry belongs to the first alias that has its name, and that ended after it.
@@ -47,8 +62,9 @@ pub struct Timeline {
     pub columns: Columns,
     /// Entries of UPDATEs from before this time may hold only the changed columns.
     pub partial_until: Option<i64>,
-    /// The last time at which rows left the table without entries: with a partition, a table of this name, or a TRUNCATE.
-    pub emptied_at: Option<i64>,
+    pub removals: Vec<Removal>,
+    /// The time of each note and the start of its transaction, the latest first.
+    pub notes: Vec<(i64, Option<i64>)>,
     /// The table left this log. It has the mapping of that time, if the note has it.
     pub left: Option<Option<Mapping>>,
 }
@@ -69,6 +85,28 @@ impl Timeline {
                     .iter()
                     .any(|alias| alias.identity.has_name_of(table))
             };
+            timeline.notes.push((note.at, note.began));
+            let mut remove = |table: &Identity, bounds: Option<String>| {
+                let place = earliest
+                    .iter()
+                    .rposition(|alias| alias.identity.has_name_of(table));
+                // Bounds run as SQL, so they count only if this very recording has sealed them.
+                let is_trusted = place == Some(0)
+                    && timeline
+                        .breaks
+                        .iter()
+                        .all(|one| one.kind != ChangeKind::Start);
+                let extent = match (bounds, place.map(|place| earliest[place].table)) {
+                    (Some(bounds), _) if is_trusted => Extent::Bounds(bounds),
+                    // The rows of a former partition have a later note.
+                    (_, None | Some(Oid::INVALID)) => return,
+                    (_, Some(table)) => Extent::Table(table),
+                };
+                timeline.removals.push(Removal {
+                    at: note.at,
+                    extent,
+                });
+            };
             let (at, kind, what) = match note.event {
                 Event::TableRenamed { former, table } => {
                     for alias in earliest
@@ -84,8 +122,16 @@ impl Timeline {
                     }
                     continue;
                 }
-                Event::PartitionLeft { partition, table } if is_own(&table) => {
-                    timeline.emptied_at.get_or_insert(note.at);
+                Event::DefaultTruncated { table, bounds } => {
+                    remove(&table, Some(bounds));
+                    continue;
+                }
+                Event::PartitionLeft {
+                    partition,
+                    table,
+                    bounds,
+                } if is_own(&table) => {
+                    remove(&table, bounds);
                     let what = format!("partition {} left the table", partition.name);
                     earliest.push(Alias {
                         table: Oid::INVALID,
@@ -123,7 +169,7 @@ impl Timeline {
                     )
                 }
                 Event::TableTruncated { table } if is_own(&table) => {
-                    timeline.emptied_at.get_or_insert(note.at);
+                    remove(&table, None);
                     (
                         note.at,
                         ChangeKind::Gap,
@@ -149,7 +195,7 @@ impl Timeline {
                             (at, ChangeKind::Gap, detail)
                         }
                         Cause::TableDropped => {
-                            timeline.emptied_at.get_or_insert(at);
+                            remove(&table, None);
                             (at, ChangeKind::Gap, detail)
                         }
                         _ => (at, ChangeKind::Gap, detail),

@@ -7,7 +7,7 @@ use super::personal::{Secret, Values, erase};
 use super::unsealed;
 use super::{Log, Row, table_name};
 use super::{seal, statements};
-use crate::attachment::{argument, options};
+use crate::attachment::argument;
 use crate::error;
 use crate::pg::catalog::{Required, quote_ident, quote_literal};
 use crate::pg::context::message_start;
@@ -139,7 +139,7 @@ fn warn_of_hold(log: &Log) {
         static CHECKED: Cell<Option<(TimestampTz, Oid)>> = const { Cell::new(None) };
     }
     let now = Some((message_start(), log.table));
-    if CHECKED.replace(now) != now && options::stored(log.table, "hold").is_some() {
+    if CHECKED.replace(now) != now && note::is_held(log) {
         warning!(
             "audit log {} is on hold, and this erasure removes values from it",
             log.name()

@@ -1,9 +1,11 @@
 //! Notes: sealed facts about a log itself, such as its shape or a former name. They form a chain of their own.
 
 use super::Log;
+use crate::attachment::options;
 use crate::engines::audit::spec::{AuditLog, Mapping};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
+use crate::pg::transaction::latest_snapshot;
 use pgrx::PgRelation;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::datum::datetime_support::clock_timestamp;
@@ -52,6 +54,14 @@ pub enum Event {
     PartitionLeft {
         partition: Identity,
         table: Identity,
+        /// The condition that its rows met, as SQL. Release 0.4.0 sealed none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        bounds: Option<String>,
+    },
+    /// A default partition of the table was truncated. Each new partition narrows its bounds, so the entry is not enough.
+    DefaultTruncated {
+        table: Identity,
+        bounds: String,
     },
     /// Stands for an entry that the log's constraints refuse.
     TableTruncated {
@@ -199,6 +209,21 @@ pub fn role() -> String {
 /// Returns the notes of a log, the oldest first.
 pub fn all(log: &Log) -> Vec<Note> {
     log.as_owner(|| in_table(&log.seal))
+}
+
+/// Returns the terms of the last note on them. Reads the latest notes, whatever the transaction's snapshot shows.
+pub fn terms(log: &Log) -> Option<Terms> {
+    let mut notes = latest_snapshot::reading(|| all(log)).into_iter().rev();
+    notes.find_map(|note| match note.event {
+        Event::Terms(terms) => Some(terms),
+        _ => None,
+    })
+}
+
+/// Checks whether the log is on hold. The stored option counts only without a note, because a logical copy lacks it.
+pub fn is_held(log: &Log) -> bool {
+    let stored = || options::stored(log.table, "hold");
+    terms(log).map_or_else(stored, |terms| terms.hold).is_some()
 }
 
 /// Returns the number of the log's last note, or 0.

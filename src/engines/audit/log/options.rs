@@ -89,12 +89,8 @@ pub fn sealed(table: Oid) -> Vec<(&'static str, Option<String>)> {
     let Ok(log) = Log::look_up(table) else {
         return Vec::new();
     };
-    let notes = attempt_unless_locked(|| latest_snapshot::reading(|| note::all(&log)));
-    let mut notes = notes.unwrap_or_default().into_iter().rev();
-    let terms = notes.find_map(|note| match note.event {
-        Event::Terms(terms) => Some(vec![(KEEP, terms.keep), (HOLD, terms.hold)]),
-        _ => None,
-    });
+    let terms = attempt_unless_locked(|| note::terms(&log)).unwrap_or_default();
+    let terms = terms.map(|terms| vec![(KEEP, terms.keep), (HOLD, terms.hold)]);
     terms.unwrap_or_default()
 }
 

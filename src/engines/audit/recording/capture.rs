@@ -105,6 +105,7 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     if operation != Operation::Truncate {
         return write();
     }
+    super::bounds::note_truncation(table.oid());
     // The entry of a TRUNCATE names no row, which the log's constraints may refuse.
     match attempt(write) {
         Ok(()) => (),

@@ -2,7 +2,7 @@
 //! could not be recorded.
 
 use super::description::Description;
-use super::{gap, mapping, setup};
+use super::{bounds, gap, mapping, setup};
 use crate::attachment::kind::Step;
 use crate::attachment::store;
 use crate::attachment::table::Table;
@@ -14,7 +14,7 @@ use crate::pg::catalog;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::context::message_start;
 use crate::pg::transaction::latest_snapshot;
-use crate::pg::trees::ddl_command::Action;
+use crate::pg::trees::ddl_command::{Action, Command, Target};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
@@ -27,6 +27,8 @@ struct Before {
     rewritten: Vec<String>,
     identity: Identity,
     partitions: Vec<(Oid, Name)>,
+    /// The bounds of the partitions that the statement may remove.
+    bounds: HashMap<Oid, String>,
     types: Vec<Oid>,
 }
 
@@ -46,11 +48,48 @@ pub fn before(table: Oid) {
         rewritten: Vec::new(),
         identity: Identity::of(&relation),
         partitions: partitions(table),
+        bounds: HashMap::new(),
         types: types(&relation),
     });
     BEFORE.with_borrow_mut(|all| {
         all.retain(|_, earlier| earlier.message == before.message);
         all.insert(table, before);
+    });
+}
+
+/// Remembers the bounds of the partitions that a statement names. Those below one leave with it, and get its bounds.
+pub fn remember_bounds(table: Oid, command: &Command) {
+    if !matches!(
+        command.action,
+        Action::Alter | Action::Drop | Action::DropTable | Action::Cascade
+    ) {
+        return;
+    }
+    // ALTER TABLE names the table that stays first.
+    let stays = usize::from(command.action == Action::Alter);
+    let is_named = |(partition, name): &(Oid, Name)| {
+        command
+            .targets
+            .iter()
+            .skip(stays)
+            .any(|target| match target {
+                Target::Relation(relation) => relation == partition,
+                Target::Schema(schema) => *schema == name.schema,
+                _ => false,
+            })
+    };
+    let mut found = HashMap::new();
+    for (partition, _) in partitions(table).into_iter().filter(is_named) {
+        let own = bounds::of(partition, table);
+        for below in lookup::partitions(partition) {
+            found.entry(below).or_insert_with(|| own.clone());
+        }
+        found.insert(partition, own);
+    }
+    BEFORE.with_borrow_mut(|all| {
+        if let Some(before) = all.get_mut(&table) {
+            before.bounds = found;
+        }
     });
 }
 
@@ -139,6 +178,7 @@ fn follow_recording(relation: &PgRelation, found: &Recording, before: &Before, k
             None => events.push(Event::PartitionLeft {
                 partition: identity(name),
                 table: former.clone(),
+                bounds: before.bounds.get(partition).cloned(),
             }),
         }
     }
@@ -158,6 +198,9 @@ fn follow_recording(relation: &PgRelation, found: &Recording, before: &Before, k
                 if let Some(log) = super::log_of(relation, found)
                     .and_then(|log| Log::look_up(log).ok())
                     .filter(has_past)
+                    .filter(|log| {
+                        gap::may_note(log, catalog::owner(relation), &before.identity, found)
+                    })
                 {
                     seal::note(&log, event);
                 }

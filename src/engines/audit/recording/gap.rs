@@ -1,13 +1,18 @@
 //! Seals notes where a table changes in a way that its entries do not show.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::log::note::{Cause, Event, Identity};
+use crate::engines::audit::log::note::{self, Cause, Event, Identity};
 use crate::engines::audit::log::{Log, seal, unsealed};
+use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
+use crate::pg::catalog::{self, lookup, quote_ident};
+use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
 use std::cell::Cell;
+use std::collections::BTreeSet;
 
 thread_local! {
     /// The engine itself is replacing triggers, and seals notes of its own.
@@ -62,10 +67,16 @@ pub fn try_to_seal(table: &Table, recording: &Recording, event: Event, detail: &
         Event::Gap {
             cause: Cause::ColumnsChanged | Cause::TableDropped,
             ..
-        }
+        } | Event::DefaultTruncated { .. }
     );
     let note = |log: &Log| {
         if seal::is_in_use(log) || !unsealed::wanted(log.table).is_empty() {
+            if !may_note(log, table.owner, &identity(table), recording) {
+                error::raise(error::attachment::may_not_write(
+                    &table.name.to_string(),
+                    &log.name(),
+                ));
+            }
             seal::note(log, event);
         }
     };
@@ -81,4 +92,57 @@ pub fn try_to_seal(table: &Table, recording: &Recording, event: Event, detail: &
         error::audit::unsealed_gap(&table.name.to_string(), detail, &reason)
             .report(PgLogLevel::WARNING);
     }
+}
+
+/// Checks whether role $2 or the role named $3 owns log $1, or may insert into it.
+const MAY_WRITE: &str = "
+SELECT true FROM pg_class c, pg_roles r WHERE c.oid = $1 AND (r.oid = $2 OR r.rolname = $3::name)
+   AND (pg_has_role(r.oid, c.relowner, 'USAGE') OR has_any_column_privilege(r.oid, c.oid, 'INSERT'))";
+
+/// Checks whether a log takes notes about a table. A trigger that was written by hand can name any log, so a table that the
+/// log has never recorded needs a role that may write it. A table that it knows needs no privilege.
+pub fn may_note(log: &Log, owner: Oid, table: &Identity, recording: &Recording) -> bool {
+    let roles = [log.table.into(), owner.into(), note::role().into()];
+    if !catalog::latest::<bool>(MAY_WRITE, &roles).is_empty() {
+        return true;
+    }
+    // The notes and most entries of a partition have the name of a table above it.
+    let above = catalog::find(&table.schema, &table.name).map(lookup::ancestors);
+    let above = above.into_iter().flatten().filter_map(Table::of);
+    let mut names = [table.clone()]
+        .into_iter()
+        .chain(above.map(|table| identity(&table)));
+    latest_snapshot::reading(|| {
+        names.any(|name| has_note(log, &name) || has_entry(log, &name, recording))
+    })
+}
+
+fn has_note(log: &Log, name: &Identity) -> bool {
+    note::all(log).iter().any(|note| match &note.event {
+        Event::RecordingStarted { table }
+        | Event::TableRenamed { table, .. }
+        | Event::Gap { table, .. } => table.has_name_of(name),
+        _ => false,
+    })
+}
+
+/// The mappings of all recordings say where entries have the name, so one trigger cannot leave a column out.
+fn has_entry(log: &Log, name: &Identity, recording: &Recording) -> bool {
+    let others = super::tables_of(log.table);
+    let recordings = others.iter().map(|(_, other)| other).chain([recording]);
+    let fields = recordings
+        .flat_map(|one| &one.mapping)
+        .filter(|(column, _)| log.place(column).is_some());
+    let tests = BTreeSet::from_iter(fields.filter_map(|(column, source)| match source {
+        Source::Table => Some(format!("concat({}) = $1", quote_ident(column))),
+        Source::Schema => Some(format!("concat({}) = $2", quote_ident(column))),
+        _ => None,
+    }));
+    let tests = Vec::from_iter(tests).join(" AND ");
+    let sql = format!("SELECT true FROM ONLY {} WHERE {tests} LIMIT 1", log.name());
+    let arguments = [name.name.as_str().into(), name.schema.as_str().into()];
+    !tests.is_empty()
+        && !log
+            .as_owner(|| catalog::values::<bool>(&sql, &arguments))
+            .is_empty()
 }

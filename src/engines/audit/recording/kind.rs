@@ -15,6 +15,7 @@ use crate::pg::catalog::latest;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::transaction::latest_snapshot;
+use crate::pg::trees::ddl_command::Command;
 
 const HAS_CAST: &str = "
 SELECT true FROM pg_cast WHERE (castsource, casttarget) = ($1, $2)
@@ -112,6 +113,10 @@ impl Hooks for Recording {
 
     fn before_ddl(&self, table: &Table) {
         follow::before(table.oid);
+    }
+
+    fn before_command(&self, table: &Table, command: &Command) {
+        follow::remember_bounds(table.oid, command);
     }
 
     fn after_ddl(&self, table: &Table) {

@@ -2,6 +2,7 @@
 //!
 //! This file finds the log of a table, and the tables that a log records.
 
+pub mod bounds;
 pub mod capture;
 pub mod description;
 pub mod entry_sql;

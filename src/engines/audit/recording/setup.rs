@@ -165,7 +165,9 @@ fn note_start(table: &PgRelation, log: &Log) {
 
 /// Seals into its log that a recording ends.
 pub fn note_stop(table: &PgRelation, recording: &Recording) {
-    if let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up) {
+    if let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up)
+        && gap::may_note(&log, catalog::owner(table), &Identity::of(table), recording)
+    {
         let event = Event::RecordingStopped {
             table: Identity::of(table),
             mapping: Some(recording.mapping.clone()),

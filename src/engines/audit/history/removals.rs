@@ -1,0 +1,102 @@
+//! Checks whether a TRUNCATE, or a partition that left the table, explains that a row is gone.
+
+use super::image::{self, Image};
+use super::order;
+use super::reader::{Change, Reader};
+use super::timeline::Extent;
+use crate::engines::audit::recording::bounds;
+use crate::pg::catalog::{self, Column, quote_ident};
+use crate::pg::keeper::as_owner;
+use crate::pg::statement::Statement;
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::pg_sys;
+use std::collections::HashMap;
+use std::rc::Rc;
+
+/// An extent, and the version of the columns that its bounds name.
+type Area = (Extent, usize);
+
+pub struct Removals {
+    reader: Rc<Reader>,
+    /// The entries of the TRUNCATEs.
+    pub truncations: Vec<Change>,
+    tests: HashMap<Area, Statement>,
+}
+
+impl Removals {
+    pub fn new(reader: Rc<Reader>) -> Removals {
+        Removals {
+            reader,
+            truncations: Vec::new(),
+            tests: HashMap::new(),
+        }
+    }
+
+    /// Checks whether the row was removed after the change that left it as `row`.
+    pub fn explain(&mut self, latest: &Change, row: &Image) -> bool {
+        let (reader, columns) = (&self.reader, &self.reader.timeline.columns);
+        let truncated = self
+            .truncations
+            .iter()
+            .filter(|one| order::may_follow(reader, one, latest));
+        let truncated = truncated.map(|one| (Extent::Table(one.table), columns.present()));
+        let noted = reader
+            .timeline
+            .removals
+            .iter()
+            .rev()
+            .filter(|one| latest.moment <= Some(one.at));
+        let noted = noted.map(|one| match one.extent {
+            Extent::Table(_) => (one.extent.clone(), columns.present()),
+            Extent::Bounds(_) => (one.extent.clone(), columns.version(one.at)),
+        });
+        // A primary key has all columns by which its table is partitioned.
+        let mut key = row.clone();
+        key.retain(|name, _| reader.key.columns.iter().any(|column| column.name == *name));
+        let key = image::json(&key);
+        truncated.chain(noted).any(|area| {
+            area.0 == Extent::Table(reader.table)
+                || passes(
+                    reader,
+                    self.tests
+                        .entry(area)
+                        .or_insert_with_key(|area| test(reader, area)),
+                    &key,
+                )
+        })
+    }
+}
+
+/// Returns the query that checks whether the key $1 lies in an area.
+fn test(reader: &Reader, (extent, version): &Area) -> Statement {
+    let bounds = match extent {
+        Extent::Table(partition) => bounds::of(*partition, reader.table),
+        Extent::Bounds(bounds) => bounds.clone(),
+    };
+    let columns = &reader.timeline.columns;
+    let describe = |column: &Column| {
+        let collate = "SELECT 'COLLATE ' || nullif($1, 0)::regcollation";
+        let collate = catalog::values::<String>(collate, &[column.collation.into()]).concat();
+        let type_name = catalog::type_name(column.type_oid, column.type_mod);
+        let former = columns.name(column.name.clone(), columns.present(), *version);
+        let [name, former] =
+            [&column.name, former.as_ref().unwrap_or(&column.name)].map(|name| quote_ident(name));
+        (format!("{name} {type_name} {collate}"), former)
+    };
+    let (definitions, names): (Vec<_>, Vec<_>) = reader.key.columns.iter().map(describe).unzip();
+    let sql = format!(
+        "SELECT ({bounds}) IS TRUE FROM (SELECT * FROM jsonb_to_record($1::jsonb) r ({})) t ({})",
+        definitions.join(", "),
+        names.join(", ")
+    );
+    Statement::new(sql, &[pg_sys::TEXTOID, pg_sys::OIDOID])
+}
+
+/// Bounds that can no longer be evaluated, as after the rename of their type, may have held any row.
+fn passes(reader: &Reader, test: &Statement, key: &str) -> bool {
+    let read = || test.select(&[key.into(), reader.table.into()], |row| row.get::<bool>(1));
+    let result =
+        attempt_unless_locked(|| as_owner(reader.owner, || latest_snapshot::keeping_active(read)));
+    result != Ok(vec![Some(false)])
+}
