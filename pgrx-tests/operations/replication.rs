@@ -174,3 +174,70 @@ fn a_logical_subscriber_gets_counters_and_chains_as_they_are() {
     copy.batch_execute("DROP SUBSCRIPTION everything")
         .expect("unsubscribe");
 }
+
+#[test]
+fn a_logical_copy_of_a_log_goes_by_the_notes_that_arrive() {
+    let cluster = Cluster::private(&[
+        "fsync = off",
+        "wal_level = logical",
+        "wal_retrieve_retry_interval = 50ms",
+    ]);
+    let [here, there] = [(); 2].map(|()| Database::with_modules(&cluster, "none"));
+    let (mut client, mut copy) = (here.connect(), there.connect());
+    let run = |client: &mut Client, sql: &str| client.batch_execute(sql).expect(sql);
+    let schema = "SET search_path = public, community_core;
+        CREATE TABLE users (id int PRIMARY KEY, credit int);
+        SELECT audit_changes('users', erasable => true), count(*) FROM declare_people('users')";
+    run(&mut client, schema);
+    run(&mut copy, schema);
+    run(
+        &mut client,
+        "INSERT INTO users VALUES (1, 25); CREATE PUBLICATION everything FOR TABLES IN SCHEMA public",
+    );
+    // A subscription within one cluster would wait for itself while it creates its slot.
+    run(
+        &mut client,
+        "SELECT pg_create_logical_replication_slot('everything', 'pgoutput')",
+    );
+    let source = format!(
+        "host={} user=postgres dbname={}",
+        cluster.directory.display(),
+        here.name
+    );
+    run(
+        &mut copy,
+        &format!(
+            "CREATE SUBSCRIPTION everything CONNECTION '{source}' PUBLICATION everything WITH (create_slot = false)"
+        ),
+    );
+    wait_until(
+        &mut copy,
+        "SELECT bool_and(srsubstate IN ('s', 'r')) FROM pg_subscription_rel",
+    );
+    let before = texts(&mut client, "SELECT now()::text").concat();
+    let past = format!("SELECT audit_table_at('users', '{before}')::text");
+    assert_eq!(texts(&mut copy, &past), [r#"{"id": 1, "credit": 25}"#]);
+
+    run(&mut client, "ALTER TABLE users ALTER credit TYPE int USING credit * 100;
+        SELECT set_option('audit_log', 'keep', '5 years'), set_option('audit_log', 'hold', 'an inquiry');
+        INSERT INTO users VALUES (2, 0)");
+    wait_until(&mut copy, "SELECT count(*) = 2 FROM users");
+    let terms =
+        "SELECT value FROM options('audit_log') WHERE name IN ('keep', 'hold') ORDER BY name";
+    let keep = "SELECT set_option('audit_log', 'keep', '6 years')";
+    assert_eq!(sqlstate(copy.batch_execute(&past)), "55000");
+    assert_eq!(texts(&mut copy, terms), ["an inquiry", "5 years"]);
+    assert_eq!(sqlstate(copy.batch_execute(keep)), "55000");
+
+    run(&mut copy, "DROP SUBSCRIPTION everything");
+    assert_eq!(
+        sqlstate(copy.batch_execute("SELECT erase_person('users', '1')")),
+        "55000"
+    );
+    run(&mut copy, keep);
+    assert_eq!(texts(&mut copy, terms), ["an inquiry", "6 years"]);
+    assert_eq!(
+        texts(&mut copy, "SELECT count(*)::text FROM verify_audit()"),
+        ["0"]
+    );
+}

@@ -15,7 +15,6 @@ pub mod names;
 pub mod options;
 pub mod partitions;
 pub mod problem;
-pub mod recorded;
 pub mod secrets;
 pub mod side_tables;
 pub mod store;

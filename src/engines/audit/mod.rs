@@ -16,7 +16,7 @@
 //! - **cut**: the removal of a log's oldest entries. Their seals stay, packed into fewer rows.
 //!
 //! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
-//! reads the past of a row from them, and `revert` undoes a transaction.
+//! reads the past of a row from them, and `revert` undoes a transaction. `recorded` serves the engines that remove data.
 //!
 //! # How one write goes through
 //!
@@ -39,6 +39,7 @@ mod access;
 mod history;
 pub mod lapses;
 pub mod log;
+pub mod recorded;
 mod recording;
 pub mod revert;
 pub mod slices;

@@ -31,3 +31,20 @@ pub fn refers_to(column: &str, table: &str) -> bool {
     ["id", "uuid"].contains(&last.as_str())
         && (plurals.contains(&noun) || (stem.as_str(), noun.as_str()) == ("person", "people"))
 }
+
+/// As [`refers_to`], if the name has no role in it: `user_id` and `blog_post_id` pass, and `reply_to_user_id` does not.
+pub fn refers_plainly_to(column: &str, table: &str) -> bool {
+    match (&words(column)[..], &words(table)[..]) {
+        ([role @ .., _, _], [start @ .., _]) => start.ends_with(role) && refers_to(column, table),
+        _ => false,
+    }
+}
+
+/// Checks whether a column of `table` has the whole name of `parent`, but for a prefix that both tables share. So `tag_id`
+/// does not lead to `featured_tags`.
+pub fn is_named_after(column: &str, table: &str, parent: &str) -> bool {
+    let name = words(parent);
+    let prefix = name.get(..(name.len() + 1).saturating_sub(words(column).len()));
+    refers_plainly_to(column, parent)
+        && prefix.is_some_and(|prefix| words(table).starts_with(prefix))
+}

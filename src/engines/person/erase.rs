@@ -5,16 +5,18 @@
 //! that were deleted earlier, as by an ORM that deletes the children first.
 
 use super::foreign_keys::Place;
-use super::job::{self, Found, Job, Reason};
+use super::found::Found;
+use super::job::{self, Job, Reason};
 use super::link::Link;
 use super::notes;
-use super::search::{self, Person};
-use crate::attachment::recorded::Recorded;
+use super::search::{self, Person, Visit};
+use crate::engines::audit::recorded::Recorded;
 use crate::pg::context::{SAFE_SEARCH_PATH, message_start, with_settings};
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::pg_sys::{Oid, TimestampTz, TransactionId};
 use std::cell::RefCell;
+use std::collections::HashSet;
 use std::rc::Rc;
 
 /// The key of a table of people, and the table's OID unless it is that of the accounts.
@@ -26,7 +28,7 @@ struct Deleted {
     is_early: bool,
     source: Source,
     id: String,
-    /// The values of each link, as far as the tables showed them.
+    /// The keys of the parent rows, as far as the tables showed them.
     values: Found,
 }
 
@@ -60,18 +62,31 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
         ..Person::default()
     };
     let mut values = search::start(&links, &person);
-    search::descend(&links, &mut values, |link, values, keys| {
-        if link.place == source.0 {
-            let value = |key: &[String]| key.iter().map(|column| old(column)).collect();
-            return Vec::from_iter(
-                keys.iter()
-                    .map(|key| Vec::from_iter::<Option<_>>(value(key))),
-            );
+    let read = |visit: &Visit| {
+        if visit.link.place != source.0 {
+            return search::read_table(visit, &person);
         }
-        let mut found = search::read_table(link, values, keys, &person);
-        // The audit engine is about to erase the entries that name the account, and they lead to the rows behind them.
-        if source.1.is_none() && !keys.is_empty() {
-            let logged = Job::reading().read_log(link, values, keys, |_, _| ());
+        let value = |key: &[String]| key.iter().map(|column| old(column)).collect();
+        Vec::from_iter(
+            visit
+                .keys
+                .iter()
+                .map(|key| Vec::from_iter::<Option<_>>(value(key))),
+        )
+    };
+    // The audit engine is about to erase the entries that name an account, and they lead to the rows behind them.
+    let parents = HashSet::from_iter(
+        links
+            .iter()
+            .filter_map(|link| Some(link.parent.as_ref()?.table)),
+    );
+    let job = (source.1.is_none() && !parents.is_empty()).then(|| Job::reading(&parents));
+    search::descend_by_level(&links, &mut values, |visits| {
+        let mut found = Vec::from_iter(visits.iter().map(read));
+        let logged = job
+            .iter()
+            .flat_map(|job| job.read_logs(visits, |_, _, _| ()));
+        for (found, logged) in found.iter_mut().zip(logged) {
             found
                 .iter_mut()
                 .zip(logged)
@@ -79,7 +94,7 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
         }
         found
     });
-    let values = job::found(&links, values);
+    let values = Found::of(&links, values);
     let deleted = Deleted {
         by,
         is_early: deferred::is_finishing(Stage::Erasure),
@@ -130,12 +145,17 @@ fn erase(source: &Source, mut deleted: Vec<Deleted>) {
     );
     deleted.retain(|one| !present.contains(&one.id));
     let mut job = Job::new(source.1, Reason::Deletion);
-    let mut persons = Vec::from_iter(deleted.into_iter().map(|one| (one.id, one.values)));
-    let known = Found::from_iter(persons.iter().flat_map(|(_, values)| values.clone()));
-    let mut added = job::added(job.run(known.clone()), &known);
-    // People who share a search cannot be told apart in what it adds.
-    if let [(_, values)] = &mut persons[..] {
-        values.append(&mut added);
+    let person = Person {
+        ids: deleted.iter().map(|one| one.id.clone()).collect(),
+        ..Person::default()
+    };
+    let known = deleted
+        .iter()
+        .map(|one| &one.values)
+        .fold(Found::default(), Found::with);
+    let added = job.run(&person, known.clone()).without(&known);
+    for one in deleted {
+        notes::write(source.0.0, &one.id, one.values, false);
     }
-    notes::write(source.0.0, persons, added, false);
+    notes::add(source.0.0, person.ids, added);
 }

@@ -1,14 +1,14 @@
 //! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
 
-use super::column_names::refers_to;
+use super::column_names::{is_named_after, only_acts, refers_plainly_to, refers_to};
 use super::defaults::{self, Declared};
 use super::foreign_keys::Place;
 use super::job;
 use super::link::{Link, Takes};
 use super::map::{self, as_modules_owner};
 use super::spec::{Holds, Id};
-use crate::attachment::recorded::Recorded;
 use crate::attachment::table::Table;
+use crate::engines::audit::recorded::Recorded;
 use crate::pg::catalog::{self, Required, quote_literal};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -85,20 +85,36 @@ pub fn all() -> Vec<Gaps> {
 fn items(people: &Declared, links: &[Link]) -> Vec<(String, String)> {
     let (mut items, mut named) = (Vec::new(), HashSet::new());
     let own = |table: Oid| Table::of(table).filter(|table| table.owner == people.table.owner);
-    for (table, column) in look_alikes(people, links) {
+    let alike = look_alikes(people, links);
+    let mapped = links
+        .iter()
+        .filter(|link| link.serves(Some(people.table.oid)));
+    let parties = mapped
+        .clone()
+        .filter(|link| link.entry.holds == Holds::Person);
+    let parties = Vec::from_iter(
+        parties
+            .map(|link| link.place.0)
+            .chain(alike.iter().map(|place| place.0)),
+    );
+    let exported = mapped.clone().filter(|link| link.entry.exported);
+    let mut parents = Vec::from_iter(exported.filter_map(|link| own(link.table.oid)));
+    for (table, column) in alike {
         if let Some(table) = own(table) {
+            // The suggested call must not give the person the rows of others, such as the replies to their posts.
+            let is_alone = parties.iter().filter(|other| **other == table.oid).count() == 1;
+            let is_own = is_alone && !only_acts(&column)
+                || refers_plainly_to(&column, &people.table.name.relation);
+            parents.extend(is_own.then(|| table.clone()));
             named.insert(table.oid);
             let link = Link::of_default(table, &column, Holds::Person, &Default::default());
             items.push((
                 format!("{}.{column} looks like a person's id", link.table.name),
-                link.call(true),
+                link.call(is_own),
             ));
         }
     }
-    let served = links
-        .iter()
-        .filter(|link| link.serves(Some(people.table.oid)));
-    for link in served.filter(|link| own(link.table.oid).is_some()) {
+    for link in mapped.filter(|link| own(link.table.oid).is_some()) {
         if let Some(doubt) = link.doubt {
             named.insert(link.table.oid);
             let text = format!("{}.{} {doubt}", link.table.name, link.place.1);
@@ -112,12 +128,7 @@ fn items(people: &Declared, links: &[Link]) -> Vec<(String, String)> {
         .into_iter()
         .filter(|table| recorded.contains(table) && !named.contains(table));
     for table in unreached.filter_map(own) {
-        let key = table.primary_key().into_iter().next().unwrap_or_default();
-        let call = format!(
-            "declare_personal_data({}, {}, holds => 'nobody')",
-            table.literal(),
-            quote_literal(&key)
-        );
+        let call = call_for_unreached(&table, &parents);
         items.push((
             format!("no erasure reaches the recording of {}", table.name),
             call,
@@ -126,14 +137,52 @@ fn items(people: &Declared, links: &[Link]) -> Vec<(String, String)> {
     items
 }
 
+const COLUMNS: &str = "SELECT attname::text FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
+
+/// Suggests the parent after which a column is named, or else that the table has nobody's rows.
+fn call_for_unreached(table: &Table, parents: &[Table]) -> String {
+    let id = |table: &Table, column: &str| Id::of(table.column(column)?.base_type);
+    for column in catalog::values::<String>(COLUMNS, &[table.oid.into()]) {
+        let fits = |parent: &&Table| {
+            parent.name.schema == table.name.schema
+                && is_named_after(&column, &table.name.relation, &parent.name.relation)
+                && matches!(&parent.primary_key()[..], [key] if id(parent, key).is_some() && id(parent, key) == id(table, &column))
+        };
+        if let Some(parent) = parents.iter().find(fits) {
+            return format!(
+                "declare_parent({}, {}, {})",
+                table.literal(),
+                quote_literal(&column),
+                parent.literal()
+            );
+        }
+    }
+    let key = table.primary_key().into_iter().next().unwrap_or_default();
+    format!(
+        "declare_personal_data({}, {}, holds => 'nobody')",
+        table.literal(),
+        quote_literal(&key)
+    )
+}
+
+const HAS_LARGE: &str = "
+SELECT true FROM pg_class c JOIN pg_trigger ON tgrelid = c.oid AND tgname = 'audit_append' WHERE reltuples >= 100000 LIMIT 1";
+
 const IS_LARGE: &str = "SELECT true FROM pg_class WHERE oid = $1 AND pg_has_role(relowner, 'USAGE') AND reltuples >= 100000";
 
 /// Returns the large logs of the caller, each with the statements that create the indexes which an erasure lacks.
 pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
     let mut missing = BTreeMap::<_, BTreeSet<_>>::new();
-    for people in defaults::declared() {
-        let erasable = Recorded::tables();
-        for link in job::links(Some(people.table.oid), &erasable) {
+    if catalog::values::<bool>(HAS_LARGE, &[]).is_empty() {
+        return missing;
+    }
+    let declared = defaults::declared()
+        .into_iter()
+        .map(|people| Some(people.table.oid));
+    let accounts = catalog::find("auth", "users").map(|_| None);
+    let erasable = Recorded::tables();
+    for people in declared.chain(accounts) {
+        for link in job::links(people, &erasable) {
             let recorded = erasable
                 .contains(&link.table.oid)
                 .then(|| Recorded::of(link.table.oid))
@@ -141,7 +190,11 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
             let is_large = |one: &Recorded| {
                 !catalog::values::<bool>(IS_LARGE, &[one.log().find().into()]).is_empty()
             };
-            if let Some(recorded) = recorded.filter(is_large) {
+            for recorded in recorded
+                .iter()
+                .flat_map(Recorded::in_each_log)
+                .filter(is_large)
+            {
                 let statements = recorded.missing_indexes(&link.place.1);
                 missing
                     .entry(recorded.log().to_string())

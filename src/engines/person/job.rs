@@ -1,27 +1,22 @@
 //! One search of the erasable recordings for people's rows. The commit of a deletion, `erase_person` and `maintain()`
 //! all run it.
 
-use super::foreign_keys::{Action, Place};
+use super::foreign_keys::Place;
+use super::found::{Found, Origin};
 use super::link::{Link, Takes};
 use super::map;
-use super::search::{self, Person, Value, Values};
+use super::search::{self, Person, Referenced, Value, Visit};
 use super::spec::Holds;
-use crate::attachment::recorded::{Past, Recorded};
 use crate::attachment::table::Table;
+use crate::engines::audit::recorded::Recorded;
+use crate::engines::audit::recorded::search::{self as log_search, Past, Wanted};
 use crate::pg::catalog::{self, operators, quote_ident, written};
 use crate::pg::keeper::as_owner;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, HashMap, HashSet};
-
-/// The values of each link in a person's rows.
-pub type Found = Vec<(Place, Vec<Value>)>;
-
-/// Stands in [`Found`] in place of a column, beside the keys of rows that were erased and stayed in their table. After
-/// SET NULL, nothing else leads from their DELETE entry to the person.
-const OUTLIVING: &str = "";
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 /// The reason for a search.
 #[derive(Clone, Copy)]
@@ -34,9 +29,17 @@ pub enum Reason {
     Repetition(TimestampWithTimeZone),
 }
 
+/// The rows of one link that an erasure takes.
+pub struct Taken {
+    keys: Vec<String>,
+    /// The keys of those that stay in their table and no longer name the person.
+    outliving: Vec<String>,
+}
+
 pub struct Job {
     pub links: Vec<Link>,
-    recorded: Vec<Oid>,
+    /// The erasable recordings among the tables of the links.
+    recorded: HashMap<Oid, Recorded>,
     reason: Reason,
     /// For each table, the numbers of entries that lost their values and that keep them.
     pub counts: BTreeMap<String, (i64, i64)>,
@@ -77,168 +80,162 @@ pub fn links(people: Option<Oid>, recorded: &[Oid]) -> Vec<Link> {
     links
 }
 
-/// Returns the values that a search has added to the known ones.
-pub fn added(mut found: Found, known: &Found) -> Found {
-    let known = known
-        .iter()
-        .flat_map(|(place, values)| values.iter().map(move |value| (place, value)));
-    let known = HashSet::<_>::from_iter(known);
-    for (place, values) in &mut found {
-        values.retain(|value| !known.contains(&(&*place, value)));
-    }
-    found
-}
-
-/// Pairs the values with the columns of their links.
-pub fn found(links: &[Link], values: Values) -> Found {
-    let pairs = links.iter().zip(values);
-    Vec::from_iter(pairs.map(|(link, values)| (link.place.clone(), Vec::from_iter(values))))
-}
-
-/// Adds found values to those of the links.
-pub fn add(
-    links: &[Link],
-    values: &mut Values,
-    found: impl IntoIterator<Item = (Place, Vec<Value>)>,
-) {
-    for (place, found) in found {
-        if let Some(number) = links.iter().position(|link| link.place == place) {
-            values[number].extend(found);
-        }
-    }
-}
-
 impl Job {
     pub fn new(people: Option<Oid>, reason: Reason) -> Job {
-        let recorded = Recorded::tables();
+        let links = links(people, &Recorded::tables());
+        let reading = Job::reading(&links.iter().map(|link| link.table.oid).collect());
         Job {
-            links: links(people, &recorded),
-            recorded,
+            links,
             reason,
-            counts: BTreeMap::new(),
+            ..reading
         }
     }
 
-    /// Returns a job without links, for [`Job::read_log`] alone.
-    pub fn reading() -> Job {
+    /// Returns a job without links, for [`Job::read_logs`] on these tables.
+    pub fn reading(tables: &HashSet<Oid>) -> Job {
+        let erasable = Recorded::tables()
+            .into_iter()
+            .filter(|table| tables.contains(table));
         Job {
+            recorded: erasable
+                .filter_map(|table| Some((table, Recorded::of(table)?)))
+                .collect(),
             links: Vec::new(),
-            recorded: Recorded::tables(),
             reason: Reason::Deletion,
             counts: BTreeMap::new(),
         }
     }
 
-    /// Returns the values that the person's present rows have. A live row that is not the person's own leads nowhere.
+    /// Returns the keys of the person's present rows. A live row that is not the person's own leads nowhere.
     pub fn in_tables(&self, person: &Person) -> Found {
         let mut values = search::start(&self.links, person);
-        search::descend(&self.links, &mut values, |link, values, keys| {
+        search::descend(&self.links, &mut values, |visit| {
+            let link = visit.link;
             match link.is_default && link.parent.is_none() && link.takes() == Takes::Deleted {
                 true => Vec::new(),
-                false => search::read_table(link, values, keys, person),
+                false => search::read_table(visit, person),
             }
         });
-        found(&self.links, values)
+        Found::of(&self.links, values)
     }
 
     /// Returns a log of the job that is on hold.
     pub fn held_log(&self) -> Option<String> {
-        let mut recorded = self.links.iter().filter_map(|link| self.recording(link));
-        recorded
-            .find(Recorded::is_held)
-            .map(|one| one.log().to_string())
+        let recorded = self.recorded.values().flat_map(Recorded::in_each_log);
+        let logs = BTreeMap::from_iter(recorded.map(|one| (one.log().to_string(), one)));
+        logs.into_iter()
+            .find_map(|(log, one)| one.is_held().then_some(log))
     }
 
-    /// Erases the rows that the values lead to. Returns the values, with those that the logs added.
-    pub fn run(&mut self, known: impl IntoIterator<Item = (Place, Vec<Value>)>) -> Found {
-        let mut values: Values = vec![Default::default(); self.links.len()];
-        let (mut outliving, known): (Found, Found) = known
-            .into_iter()
-            .partition(|(place, _)| place.1 == OUTLIVING);
-        add(&self.links, &mut values, known);
-        self.erase_deleted(&outliving);
+    /// Erases the rows that the ids and the known keys lead to. Returns these keys, with those that the logs added.
+    pub fn run(&mut self, person: &Person, mut known: Found) -> Found {
+        let mut values = search::start(&self.links, person);
+        known.pass_to(&self.links, &mut values);
+        self.erase_deleted(&known);
         let mut counts = BTreeMap::<String, (i64, i64)>::new();
-        search::descend(&self.links, &mut values, |link, values, keys| {
-            self.read_log(link, values, keys, |recorded, rows| {
-                if link.action == Some(Action::Clears) {
-                    let keys = Vec::from_iter(rows.iter().map(|key| vec![key.clone()]));
-                    outliving.push(((link.table.oid, OUTLIVING.to_owned()), keys));
-                }
-                let (erased, kept) = recorded.erase(rows);
+        search::descend_by_level(&self.links, &mut values, |visits| {
+            self.read_logs(visits, |link, recorded, rows| {
+                let keys = rows.outliving.into_iter().map(|key| vec![key]);
+                known.add((link.table.oid, Origin::Outliving), keys);
+                let (erased, kept) = recorded.erase(rows.keys);
                 let sum = counts.entry(link.table.name.to_string()).or_default();
                 *sum = (sum.0 + erased, sum.1.max(kept));
             })
         });
         self.counts = counts;
-        [found(&self.links, values), outliving].concat()
+        known.with(&Found::of(&self.links, values))
     }
 
-    /// Erases those of the rows that were deleted since the last search.
-    fn erase_deleted(&self, rows: &Found) {
-        let Reason::Repetition(since) = self.reason else {
-            return;
-        };
-        for link in self
-            .links
-            .iter()
-            .filter(|link| link.action == Some(Action::Clears))
-        {
-            let own = rows.iter().filter(|(place, _)| place.0 == link.table.oid);
-            let keys = Vec::from_iter(own.flat_map(|(_, keys)| search::texts(keys, 0)));
-            if let Some(recorded) = self.recording(link).filter(|_| !keys.is_empty()) {
-                as_owner(link.table.owner, || {
-                    recorded.erase(recorded.deleted_among(&keys, since))
-                });
-            }
+    fn since(&self) -> Option<TimestampWithTimeZone> {
+        match self.reason {
+            Reason::Repetition(since) => Some(since),
+            _ => None,
         }
     }
 
-    fn recording(&self, link: &Link) -> Option<Recorded> {
-        self.recorded
-            .contains(&link.table.oid)
-            .then(|| Recorded::of(link.table.oid))?
+    /// Erases the rows that outlived the person, and were deleted since the last search.
+    fn erase_deleted(&self, known: &Found) {
+        let outliving = self.recorded.iter().filter(|_| self.since().is_some());
+        let wanted = Vec::from_iter(outliving.filter_map(|(table, recorded)| {
+            let keys = known.0.get(&(*table, Origin::Outliving))?;
+            let values = keys.iter().flatten().cloned().collect();
+            Some(Wanted {
+                recorded,
+                column: None,
+                values,
+            })
+        }));
+        for (Wanted { recorded, .. }, keys) in wanted.iter().zip(self.search(&wanted)) {
+            let is_deleted =
+                |key: &String| Past::of(recorded, key).is_some_and(|past| past.is_deleted);
+            as_owner(recorded.table.owner, || {
+                recorded.erase(keys.into_iter().filter(is_deleted).collect())
+            });
+        }
     }
 
-    /// Passes the keys of the rows that the link takes to `treat`, and returns their values of each `referenced` key.
-    pub fn read_log(
+    /// Returns the candidates for each of `wanted`. Neighbours with one owner share the queries.
+    fn search(&self, wanted: &[Wanted]) -> Vec<BTreeSet<String>> {
+        let owner = |one: &Wanted| one.recorded.table.owner;
+        let search = |own: &[Wanted]| {
+            match self.attempt_as(owner(&own[0]), || log_search::keys(own, self.since())) {
+                Ok(keys) => keys,
+                // One broken recording must not hide the rows of the others.
+                Err(_) if own.len() > 1 => own.chunks(1).flat_map(|one| self.search(one)).collect(),
+                Err(reason) => vec![warn(&own[0].recorded.table, &reason)],
+            }
+        };
+        wanted
+            .chunk_by(|one, other| owner(one) == owner(other))
+            .flat_map(search)
+            .collect()
+    }
+
+    /// Passes the keys of the rows that each link takes to `treat`, and returns the values to which its children refer.
+    pub fn read_logs(
         &self,
-        link: &Link,
-        values: &[Value],
-        referenced: &[&[String]],
-        mut treat: impl FnMut(&Recorded, Vec<String>),
-    ) -> Vec<Vec<Value>> {
-        let Some(recorded) = self.recording(link) else {
-            return Vec::new();
-        };
-        let work = || {
-            let (keys, rows) = self.taken_rows(&recorded, link, values);
-            if !keys.is_empty() {
-                treat(&recorded, keys);
-            }
-            let of_key = |key: &&[String]| {
-                let value = |row: &Past| {
-                    key.iter()
-                        .map(|name| row.texts.get(name).cloned())
-                        .collect()
-                };
-                rows.iter().filter_map(value).collect()
+        visits: &[Visit],
+        mut treat: impl FnMut(&Link, &Recorded, Taken),
+    ) -> Vec<Referenced> {
+        let wanted = visits.iter().enumerate().filter_map(|(number, visit)| {
+            let wanted = Wanted {
+                recorded: self.recorded.get(&visit.link.table.oid)?,
+                column: Some(&visit.link.place.1),
+                values: search::texts(&visit.values, 0),
             };
-            referenced.iter().map(of_key).collect()
-        };
-        let is_deletion = matches!(self.reason, Reason::Deletion);
-        match attempt(|| as_owner(link.table.owner, work)) {
-            Ok(rows) => rows,
-            Err(failure) if !is_deletion || is_passing(sql_error_code(&failure)) => {
-                failure.rethrow()
-            }
-            Err(failure) => {
-                let (table, reason) = (&link.table.name, message(&failure));
-                pgrx::warning!(
-                    "the log of {table} keeps the values of a person who was deleted: {reason}"
-                );
-                Vec::new()
-            }
+            Some((number, wanted))
+        });
+        let (numbers, wanted): (Vec<_>, Vec<_>) = wanted.unzip();
+        let mut referenced = vec![Vec::new(); visits.len()];
+        for ((number, one), candidates) in
+            numbers.into_iter().zip(&wanted).zip(self.search(&wanted))
+        {
+            let Visit {
+                link, values, keys, ..
+            } = &visits[number];
+            let work = || {
+                let (taken, rows) = self.taken_rows(one.recorded, link, values, candidates);
+                if !taken.keys.is_empty() {
+                    treat(link, one.recorded, taken);
+                }
+                let of_key = |key: &&[String]| {
+                    let value = |row: &Past| key.iter().map(|name| row.text(name)).collect();
+                    rows.iter().filter_map(value).collect()
+                };
+                keys.iter().map(of_key).collect()
+            };
+            let result = self.attempt_as(link.table.owner, work);
+            referenced[number] = result.unwrap_or_else(|reason| warn(&link.table, &reason));
         }
+        referenced
+    }
+
+    /// Runs `work` as a table's owner. Returns the message of an error that must not stop a deletion, and raises any other.
+    fn attempt_as<T>(&self, owner: Oid, work: impl FnOnce() -> T) -> Result<T, String> {
+        attempt(|| as_owner(owner, work)).map_err(|failure| match self.reason {
+            Reason::Deletion if !is_passing(sql_error_code(&failure)) => message(&failure),
+            _ => failure.rethrow(),
+        })
     }
 
     /// Returns the keys of the rows to erase, and the past of those that the log has.
@@ -247,17 +244,15 @@ impl Job {
         recorded: &Recorded,
         link: &Link,
         values: &[Value],
-    ) -> (Vec<String>, Vec<Past>) {
-        let (takes, since) = match self.reason {
-            Reason::Repetition(since) => (Takes::Deleted, Some(since)),
-            _ => (link.takes(), None),
-        };
+        candidates: BTreeSet<String>,
+    ) -> (Taken, Vec<Past>) {
+        let takes = self.since().map_or(link.takes(), |_| Takes::Deleted);
         let meets = |past: &Past, condition: &String| {
             let sql = format!(
                 "SELECT true FROM jsonb_populate_record(NULL::{}, $1::jsonb) t WHERE {condition}",
                 link.table.name
             );
-            !catalog::values::<bool>(&sql, &[past.image.as_str().into()]).is_empty()
+            !catalog::values::<bool>(&sql, &[past.json().into()]).is_empty()
         };
         // The entry of an UPDATE may lack the column, so the table says which live rows name the person.
         let mut live = HashSet::new();
@@ -272,24 +267,40 @@ impl Job {
         let mut by_first = HashMap::<_, Vec<Value>>::new();
         for value in values {
             by_first
-                .entry(value.first())
+                .entry(value.first().cloned())
                 .or_default()
                 .push(value.clone());
         }
-        let mut rows = recorded.rows_with(&link.place.1, &search::texts(values, 0), since);
+        let with_past = |key: String| Past::of(recorded, &key).map(|past| (key, past));
+        let mut rows = Vec::from_iter(candidates.into_iter().filter_map(with_past));
         rows.retain(|(key, past)| {
-            let values = by_first.get(&past.texts.get(&link.place.1));
-            let whole_key = search::has_whole_key(link, values.map_or(&[], Vec::as_slice));
+            let Some(values) = by_first.get(&past.text(&link.place.1)) else {
+                return false;
+            };
+            let whole_key = search::has_whole_key(link, values);
             let mut conditions = whole_key.iter().chain(&link.entry.condition);
             (takes == Takes::All || past.is_deleted || live.contains(key))
                 && conditions.all(|one| meets(past, one))
         });
+        let outliving = rows
+            .iter()
+            .filter(|(key, past)| !past.is_deleted && !live.contains(key));
+        let outliving = outliving.map(|(key, _)| key.clone()).collect();
         let (mut keys, rows): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
         keys.extend(live);
         keys.sort();
         keys.dedup();
-        (keys, rows)
+        (Taken { keys, outliving }, rows)
     }
+}
+
+/// Warns that a table's entries could not be erased, and returns an empty result.
+fn warn<T: Default>(table: &Table, reason: &str) -> T {
+    pgrx::warning!(
+        "the log of {} keeps the values of a person who was deleted: {reason}",
+        table.name
+    );
+    T::default()
 }
 
 /// Returns the ids that have a row again, as after an UPDATE that moved it to another partition.

@@ -11,6 +11,7 @@ mod due;
 mod erase;
 mod export;
 mod foreign_keys;
+mod found;
 pub mod gaps;
 mod job;
 mod kind;

@@ -1,36 +1,46 @@
 //! Remembers erased people in `community_state.erasure`, because applications delete the rest of their rows later.
 
-use super::job::Found;
+use super::found::{Found, Origin};
 use super::map::as_modules_owner;
 use super::search::Value;
 use crate::attachment::argument;
-use crate::attachment::table::Table;
 use crate::pg::catalog::{self, Required, written};
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 pub struct Note {
     pub people: Oid,
     pub id: String,
     pub row_stays: bool,
     pub parents: Found,
-    /// Keys that belong to one of several people who were deleted together.
+    /// Keys that belong to one of several people who shared a search.
     pub shared: Found,
     /// The time from which the next search reads entries.
     pub since: TimestampWithTimeZone,
 }
 
-/// A table is stored by its name, which survives a dump.
-type Stored = Vec<(String, String, Vec<Value>)>;
+/// An element of column `keys`. Its table lies in `tables` as a `regclass`, which survives both a rename and a dump.
+#[derive(Serialize, Deserialize)]
+struct StoredKeys {
+    origin: Origin,
+    values: BTreeSet<Value>,
+    is_shared: bool,
+}
 
 const READ: &str = "
-SELECT people::oid, id, row_stays, parents::text, coalesce(searched_at, erased_at) - interval '1 day', shared::text
-FROM community_state.erasure WHERE $1::oid IS NULL OR (people::oid, id) = ($1, $2) ORDER BY 1, 5";
+SELECT people::oid, id, row_stays, coalesce(searched_at, erased_at) - interval '1 day', tables::oid[], keys::text
+FROM community_state.erasure WHERE $1::oid IS NULL OR (people::oid, id) = ($1, $2) ORDER BY 1, 4";
 
 const WRITE: &str = "
-INSERT INTO community_state.erasure AS e (people, id, row_stays, parents, shared) VALUES ($1::regclass, $2, $3, $4::jsonb, $5::jsonb)
-ON CONFLICT (people, id) DO UPDATE SET row_stays = $3, erased_at = now(), searched_at = NULL, shared = e.shared || $5::jsonb,
-    parents = (SELECT coalesce(jsonb_agg(DISTINCT part), '[]') FROM jsonb_array_elements(e.parents || $4::jsonb) part)";
+INSERT INTO community_state.erasure AS e (people, id, tables, keys, row_stays) VALUES ($1::regclass, $2, $3::regclass[], $4::jsonb, $5)
+ON CONFLICT (people, id) DO UPDATE
+SET row_stays = $5, erased_at = now(), searched_at = NULL, tables = e.tables || excluded.tables, keys = e.keys || excluded.keys";
+
+const ADD: &str = "
+UPDATE community_state.erasure SET tables = tables || $3::regclass[], keys = keys || $4::jsonb WHERE people::oid = $1 AND id = (
+    SELECT id FROM community_state.erasure WHERE people::oid = $1 AND id = ANY ($2) ORDER BY erased_at DESC, id LIMIT 1)";
 
 const IS_DUE: &str = "
 SELECT true FROM community_state.erasure WHERE searched_at IS NULL OR searched_at < now() - interval '1 day' LIMIT 1";
@@ -49,41 +59,43 @@ pub fn is_due() -> bool {
     exists() && !as_modules_owner(|| catalog::values::<bool>(IS_DUE, &[])).is_empty()
 }
 
-/// Notes people of one table, each with the keys of their parent rows. The first note also gets the `shared` keys.
-pub fn write(people: Oid, persons: Vec<(String, Found)>, mut shared: Found, row_stays: bool) {
-    if !exists() {
-        return;
+/// Notes a person with the keys of their parent rows. An earlier note keeps its keys, and its 30 days begin anew.
+pub fn write(people: Oid, id: &str, parents: Found, row_stays: bool) {
+    if exists() {
+        let (tables, keys) = stored(parents, false);
+        let arguments = [
+            people.into(),
+            id.into(),
+            tables.into(),
+            keys.into(),
+            row_stays.into(),
+        ];
+        as_modules_owner(|| written::<bool>(WRITE, &arguments));
     }
-    as_modules_owner(|| {
-        for (id, parents) in persons {
-            let [parents, shared] = [parents, std::mem::take(&mut shared)].map(to_text);
-            written::<bool>(
-                WRITE,
-                &[
-                    people.into(),
-                    id.into(),
-                    row_stays.into(),
-                    parents.into(),
-                    shared.into(),
-                ],
-            );
-        }
-    });
 }
 
-fn to_text(mut found: Found) -> String {
-    found.retain(|(_, values)| !values.is_empty());
-    let named =
-        |((table, column), values)| Some((Table::of(table)?.name.to_string(), column, values));
-    argument::write(&Stored::from_iter(found.into_iter().filter_map(named)))
+/// Adds the keys that a search for these people has found. It cannot tell them apart, so the youngest note gets all.
+pub fn add(people: Oid, ids: Vec<String>, found: Found) {
+    if exists() && !found.0.is_empty() {
+        let (tables, keys) = stored(found, ids.len() > 1);
+        let arguments = [people.into(), ids.into(), tables.into(), keys.into()];
+        as_modules_owner(|| written::<bool>(ADD, &arguments));
+    }
 }
 
-fn from_text(text: &str) -> Found {
-    let stored: Stored = serde_json::from_str(text).unwrap_or_default();
-    let found = |(table, column, values): (String, _, _)| {
-        Some(((Table::parse(&table)?.oid, column), values))
+fn stored(found: Found, is_shared: bool) -> (Vec<Oid>, String) {
+    let split = |((table, origin), values)| {
+        (
+            table,
+            StoredKeys {
+                origin,
+                values,
+                is_shared,
+            },
+        )
     };
-    stored.into_iter().filter_map(found).collect()
+    let (tables, keys): (Vec<Oid>, Vec<_>) = found.0.into_iter().map(split).unzip();
+    (tables, argument::write(&keys))
 }
 
 /// Returns the note of one person, or all notes by table, the earliest first.
@@ -94,13 +106,24 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<Note> {
     let (people, id) = person.unzip();
     as_modules_owner(|| {
         catalog::rows(READ, &[people.into(), id.into()], |row| {
+            let (mut parents, mut shared) = (Found::default(), Found::default());
+            let keys: Vec<StoredKeys> =
+                serde_json::from_str(&row.required::<String>(6)?).unwrap_or_default();
+            for (table, keys) in row.required::<Vec<Oid>>(5)?.into_iter().zip(keys) {
+                let found = if keys.is_shared {
+                    &mut shared
+                } else {
+                    &mut parents
+                };
+                found.add((table, keys.origin), keys.values);
+            }
             Ok(Note {
                 people: row.required(1)?,
                 id: row.required(2)?,
                 row_stays: row.required(3)?,
-                parents: from_text(&row.required::<String>(4)?),
-                shared: from_text(&row.required::<String>(6)?),
-                since: row.required(5)?,
+                since: row.required(4)?,
+                parents,
+                shared,
             })
         })
     })

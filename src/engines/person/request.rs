@@ -1,6 +1,7 @@
 //! The searches that no deletion starts: that of `erase_person`, and the later ones of `maintain()`.
 
 use super::export;
+use super::found::Found;
 use super::job::{self, Job, Reason};
 use super::notes::{self, Note};
 use super::search::Person;
@@ -18,14 +19,13 @@ pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
         error::raise(errors::held(&log));
     }
     let id = person.ids.concat();
-    let mut known = job.in_tables(&person);
-    known.extend(
-        notes::read(Some((people, &id)))
-            .into_iter()
-            .flat_map(|note| note.parents),
-    );
-    let found = job.run(known);
-    notes::write(people, vec![(id, found)], Vec::new(), true);
+    let noted = notes::read(Some((people, &id))).pop();
+    // The note of a deleted person still ends when the id returns.
+    let is_present = |People { key }| !job::present(&(people, key), person.ids.clone()).is_empty();
+    let row_stays = store::read(people).is_none_or(is_present);
+    let noted = noted.map(|note| note.parents).unwrap_or_default();
+    let found = job.run(&person, job.in_tables(&person).with(&noted));
+    notes::write(people, &id, found.without(&noted), row_stays);
     let counts = job.counts.into_iter();
     Vec::from_iter(counts.map(|(table, (erased, kept))| (table, erased, kept)))
 }
@@ -64,13 +64,10 @@ fn search_table(noted: &[Note]) {
         ids: ids(&noted),
         ..Person::default()
     };
-    let known = job.in_tables(&person);
-    job.run(
-        known.into_iter().chain(
-            noted
-                .iter()
-                .flat_map(|note| [&note.parents[..], &note.shared].concat()),
-        ),
-    );
+    let keys = noted.iter().flat_map(|note| [&note.parents, &note.shared]);
+    let known = keys.fold(Found::default(), Found::with);
+    let found = job.run(&person, job.in_tables(&person).with(&known));
+    // This search may have erased the only entries that lead to rows which are deleted later.
+    notes::add(people, person.ids.clone(), found.without(&known));
     notes::finish(people, person.ids);
 }

@@ -7,7 +7,7 @@ use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::keeper::as_owner;
 use pgrx::pg_sys;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The values by which rows refer to one person.
 #[derive(Default)]
@@ -32,31 +32,54 @@ pub fn start(links: &[Link], person: &Person) -> Values {
     links.iter().map(ids).collect()
 }
 
-/// Completes the values of the `parent` links. `read` gets a link, new values of it, and the keys to which its children
-/// refer. It returns the values of each such key in the link's rows.
-pub fn descend(
+/// A link with values that it has newly got.
+pub struct Visit<'a> {
+    pub link: &'a Link,
+    pub values: Vec<Value>,
+    /// The key to which each of its children refers.
+    pub keys: Vec<&'a [String]>,
+    children: Vec<usize>,
+}
+
+/// For each key of a [`Visit`], its values in the link's rows.
+pub type Referenced = Vec<Vec<Value>>;
+
+/// Completes the values of the `parent` links, one link at a time.
+pub fn descend(links: &[Link], values: &mut Values, mut read: impl FnMut(&Visit) -> Referenced) {
+    descend_by_level(links, values, |visits| {
+        visits.iter().map(&mut read).collect()
+    });
+}
+
+/// As [`descend`], but `read` gets all links with new values together.
+pub fn descend_by_level(
     links: &[Link],
     values: &mut Values,
-    mut read: impl FnMut(&Link, &[Value], &[&[String]]) -> Vec<Vec<Value>>,
+    mut read: impl FnMut(&[Visit]) -> Vec<Referenced>,
 ) {
-    let mut open = Vec::from_iter(
-        values
-            .iter()
-            .map(|own| Vec::from_iter(own.clone()))
-            .enumerate(),
-    );
-    open.retain(|(number, own)| !own.is_empty() || links[*number].entry.holds == Holds::Address);
-    while let Some((number, new)) = open.pop() {
-        let link = &links[number];
-        let children = links.iter().enumerate();
-        let children = children.filter(|(_, child)| child.is_child_of(link.table.oid));
-        let (children, keys): (Vec<_>, Vec<_>) = children
+    let mut open = BTreeMap::from_iter(values.iter().cloned().map(Vec::from_iter).enumerate());
+    open.retain(|number, own| !own.is_empty() || links[*number].entry.holds == Holds::Address);
+    let visit = |(number, values): (usize, _)| {
+        let (link, children) = (&links[number], links.iter().enumerate());
+        let (children, keys) = children
+            .filter(|(_, child)| child.is_child_of(link.table.oid))
             .filter_map(|(number, child)| Some((number, &child.parent.as_ref()?.referenced[..])))
             .unzip();
-        for (child, mut found) in children.into_iter().zip(read(link, &new, &keys)) {
-            found.retain(|value| values[child].insert(value.clone()));
-            if !found.is_empty() {
-                open.push((child, found));
+        Visit {
+            link,
+            values,
+            keys,
+            children,
+        }
+    };
+    while !open.is_empty() {
+        let visits = Vec::from_iter(std::mem::take(&mut open).into_iter().map(visit));
+        for (visit, referenced) in visits.iter().zip(read(&visits)) {
+            for (child, mut found) in visit.children.iter().zip(referenced) {
+                found.retain(|value| values[*child].insert(value.clone()));
+                if !found.is_empty() {
+                    open.entry(*child).or_default().extend(found);
+                }
             }
         }
     }
@@ -65,19 +88,15 @@ pub fn descend(
 /// Returns the values of all links that the person's present rows have.
 pub fn in_tables(links: &[Link], person: &Person) -> Values {
     let mut values = start(links, person);
-    descend(links, &mut values, |link, values, columns| {
-        read_table(link, values, columns, person)
-    });
+    descend(links, &mut values, |visit| read_table(visit, person));
     values
 }
 
 /// Reads keys of a link's present rows, as the table's owner.
-pub fn read_table(
-    link: &Link,
-    values: &[Value],
-    keys: &[&[String]],
-    person: &Person,
-) -> Vec<Vec<Value>> {
+pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
+    let Visit {
+        link, values, keys, ..
+    } = visit;
     let read = |key: &&[String]| {
         let texts = key
             .iter()

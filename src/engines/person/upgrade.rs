@@ -5,7 +5,7 @@ use super::foreign_keys::Action;
 use super::link::{Link, Takes};
 use super::map;
 use super::spec::Holds;
-use crate::attachment::recorded::Recorded;
+use crate::engines::audit::recorded::Recorded;
 use crate::error::person as errors;
 use crate::pg::catalog::quote_literal;
 use pgrx::PgLogLevel;

@@ -3,9 +3,9 @@
 use super::link::Link;
 use super::search::{self, Person, Value};
 use super::spec::{Holds, Id};
-use super::{defaults, export, gaps, job, map, notes};
-use crate::attachment::recorded::Recorded;
+use super::{defaults, export, gaps, map, notes};
 use crate::attachment::table::Table;
+use crate::engines::audit::recorded::Recorded;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::keeper::as_owner;
@@ -55,7 +55,10 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
         pattern: pattern(texts),
         columns: columns(people, &person),
         person,
-        recorded: Recorded::all(),
+        recorded: Recorded::all()
+            .iter()
+            .flat_map(Recorded::in_each_log)
+            .collect(),
         live: HashMap::new(),
     };
     let tables = catalog::rows(TABLES, &[], |row| {
@@ -110,7 +113,7 @@ fn columns(people: Oid, person: &Person) -> Vec<(Link, Vec<Value>)> {
     let mut values = search::in_tables(&links, person);
     let id = person.ids.concat();
     match notes::read(Some((people, &id))).pop() {
-        Some(note) => job::add(&links, &mut values, note.parents),
+        Some(note) => note.parents.pass_to(&links, &mut values),
         None if links.iter().any(|link| link.parent.is_some()) => {
             errors::no_note(&id).report(PgLogLevel::WARNING)
         }
@@ -255,9 +258,11 @@ impl Search {
                 .enumerate()
                 .filter(|(_, (link, _))| link.table.oid == one.table.oid);
             for (number, (link, values)) in own {
-                let mut test = one.has_value(
-                    &link.place.1,
-                    &format!("{}::text[]", search::array(&search::texts(values, 0))),
+                let values = format!("{}::text[]", search::array(&search::texts(values, 0)));
+                let mut test = format!(
+                    "{} OR {}",
+                    one.has_value(&link.place.1, &values),
+                    one.has_value_in_bulk(&link.place.1, &values)
                 );
                 if let Some(own_key) = one.logged_key() {
                     let live = search::array(self.live.get(&number).map_or(&[], Vec::as_slice));
@@ -267,7 +272,7 @@ impl Search {
                 named.push(label(
                     &link.place.1,
                     "log",
-                    &format!("({test}) AND ({})", one.may_be_own()),
+                    &format!("({}) AND ({test})", one.may_be_own()),
                 ));
                 has_values = one.has_values();
             }

@@ -3,9 +3,9 @@
 use super::policy::Policy;
 use super::spec::Retention;
 use crate::attachment::options::Known;
-use crate::attachment::recorded::Recorded;
 use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::engines::audit::recorded::Recorded;
 use crate::pg::catalog::{self, Required, written};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;

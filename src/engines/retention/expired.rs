@@ -1,11 +1,14 @@
 //! Searches a sample of the log for values that a policy has removed from its table, and that an erasure can still take.
 
 use super::policy::{self, Policy, safely};
-use crate::attachment::recorded::Recorded;
+use crate::attachment::table::Table;
+use crate::engines::audit::recorded::Recorded;
 use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
 use crate::pg::keeper::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::datum::datetime_support::now;
+use pgrx::pg_sys::Oid;
+use std::collections::HashSet;
 
 /// Returns the share of a log that makes up 200 pages.
 const PERCENT: &str = "
@@ -19,44 +22,108 @@ pub struct Expired {
     pub remedy: String,
 }
 
-/// Checks the policies of the current user's tables.
+/// Lists table $1 and those to which its deletions cascade.
+const REACHED: &str = "
+WITH RECURSIVE reached (relation) AS (
+    SELECT $1 UNION SELECT conrelid FROM pg_constraint JOIN reached ON confrelid = relation WHERE confdeltype = 'c' AND conparentid = 0)
+SELECT relation FROM reached ORDER BY 1";
+
+/// Checks the current user's tables that a policy treats, by itself or by cascade.
 pub fn all() -> Vec<Expired> {
-    let erasable = Recorded::tables();
-    let policies = policy::all(None)
-        .into_iter()
-        .filter(|policy| erasable.contains(&policy.table));
-    // An old entry can have a value that the column's present type refuses.
-    safely(|| {
-        Vec::from_iter(policies.filter_map(|policy| {
-            attempt_unless_locked(|| as_owner(lookup::owner(policy.table)?, || search(&policy)))
-                .ok()?
-        }))
-    })
+    let (erasable, policies) = (Recorded::tables(), policy::all(None));
+    if erasable.is_empty() {
+        return Vec::new();
+    }
+    let reached = |policy: &Policy| match deletes(policy) {
+        true => catalog::values::<Oid>(REACHED, &[policy.table.into()]),
+        false => vec![policy.table],
+    };
+    let (mut tables, mut seen) = (
+        Vec::from_iter(policies.iter().flat_map(reached)),
+        HashSet::new(),
+    );
+    tables.retain(|table| erasable.contains(table) && seen.insert(*table));
+    let check = |table: Oid| {
+        let owner = lookup::owner(table)
+            .filter(|owner| catalog::has_privileges_of(catalog::current_user(), *owner))?;
+        let own = Vec::from_iter(policies.iter().filter(|policy| policy.table == table));
+        let try_with =
+            |policies| attempt_unless_locked(|| as_owner(owner, || search(table, policies)));
+        // An old entry can have a value that the column's present type refuses.
+        try_with(&own).or_else(|_| try_with(&[])).ok()?
+    };
+    safely(|| tables.into_iter().filter_map(check).collect())
 }
 
-fn search(policy: &Policy) -> Option<Expired> {
-    let recorded = Recorded::of(policy.table)?;
-    let percent = catalog::values::<f64>(PERCENT, &[recorded.log().find()?.into()]).pop()?;
-    let sample = keys(
-        policy,
-        &recorded,
-        &format!(" TABLESAMPLE SYSTEM ({percent}) REPEATABLE (0)"),
-    )?;
-    let rows = catalog::values::<i64>(&format!("SELECT count(*) FROM ({sample}) k"), &[]).pop()?;
-    let (table, all) = (recorded.table.literal(), keys(policy, &recorded, "")?);
-    (rows > 0).then(|| Expired {
-        table: policy.table_name.clone(),
-        rows,
-        remedy: format!("SELECT sum(e.erased) FROM ({all}) k (key), community_core.erase_audit_record({table}, k.key) e"),
+fn deletes(policy: &Policy) -> bool {
+    policy.spec.columns.is_empty() || policy.spec.summary.is_some()
+}
+
+fn search(table: Oid, policies: &[&Policy]) -> Option<Expired> {
+    Recorded::of(table)?.in_each_log().iter().find_map(|recorded| {
+        let percent = catalog::values::<f64>(PERCENT, &[recorded.log().find()?.into()]).pop()?;
+        let sample = keys(policies, recorded, &format!(" TABLESAMPLE SYSTEM ({percent}) REPEATABLE (0)"))?;
+        let rows = catalog::values::<i64>(&format!("SELECT count(*) FROM ({sample}) k"), &[]).pop()?;
+        let (table, all) = (recorded.table.literal(), keys(policies, recorded, "")?);
+        (rows > 0).then(|| Expired {
+            table: recorded.table.name.to_string(),
+            rows,
+            remedy: format!("SELECT sum(e.erased) FROM ({all}) k (key), community_core.erase_audit_record({table}, k.key) e"),
+        })
     })
 }
 
 /// Returns the query for the keys of the treated rows whose entries still have the removed values.
-fn keys(policy: &Policy, recorded: &Recorded, sample: &str) -> Option<String> {
-    let (spec, table, log) = (&policy.spec, &recorded.table, recorded.log());
-    let cutoff =
-        catalog::values::<String>("SELECT $1::text", &[policy.cutoff(now()).into()]).pop()?;
-    let cutoff = format!("{}::timestamptz", quote_literal(&cutoff));
+fn keys(policies: &[&Policy], recorded: &Recorded, sample: &str) -> Option<String> {
+    let live = live_row(&recorded.table)?;
+    let tests = policies
+        .iter()
+        .filter_map(|policy| is_due(policy, recorded, &live));
+    let tests = Vec::from_iter(tests.chain(was_removed(recorded, &live)));
+    Some(format!(
+        "SELECT DISTINCT {} FROM {} l{sample}, {} WHERE CASE WHEN {} AND jsonb_typeof(image) = 'object' \
+         THEN CASE WHEN {} THEN {} END END",
+        recorded.logged_key()?,
+        recorded.log(),
+        recorded.images(),
+        recorded.is_named(),
+        tests
+            .into_iter()
+            .reduce(|all, one| format!("{all} OR {one}"))?,
+        recorded.is_erasable()?
+    ))
+}
+
+/// Returns SQL that is true if the row of `image` is gone, and a policy has removed one of these values from it.
+///
+/// The entries of a policy's statement lack the old values that it removed. That shows a cascade without its parent's
+/// entries, and does not depend on today's settings.
+fn was_removed(recorded: &Recorded, live: &str) -> Option<String> {
+    let image = |sources| Some(recorded.of_entry(sources).pop()? + "::jsonb");
+    let (old, new) = (
+        image(&["old", "old.changed"])?,
+        image(&["new", "new.changed"])?,
+    );
+    let key = Vec::from_iter(
+        recorded
+            .table
+            .primary_key()
+            .iter()
+            .map(|name| quote_literal(name)),
+    )
+    .join(", ");
+    Some(format!(
+        "NOT EXISTS ({live}) AND EXISTS (SELECT FROM (SELECT {id}, image) own (id, image), {log} l, jsonb_each(own.image) v \
+         WHERE {id} = own.id AND {is_named} AND v.value <> 'null' AND NOT {old} ? v.key \
+         AND CASE WHEN {new} IS NULL THEN {old} - ARRAY[{key}] = '{{}}' ELSE {new} -> v.key <> v.value END)",
+        id = recorded.of_entry(&["key"]).pop()?,
+        log = recorded.log(),
+        is_named = recorded.is_named()
+    ))
+}
+
+/// Returns the query for the row `t` that has the key of `image`.
+fn live_row(table: &Table) -> Option<String> {
     let is_row = table.primary_key().into_iter().map(|name| {
         let base = table.column(&name)?.base_type;
         let (equal, type_name) = (operators::equal(base, base)?, catalog::type_name(base, -1));
@@ -67,14 +134,18 @@ fn keys(policy: &Policy, recorded: &Recorded, sample: &str) -> Option<String> {
         ))
     });
     let is_row = Option::<Vec<_>>::from_iter(is_row)?.join(" AND ");
-    let live = format!("SELECT FROM {} t WHERE {is_row}", table.name);
+    Some(format!("SELECT FROM {} t WHERE {is_row}", table.name))
+}
+
+/// Returns SQL that is true if `image` has values that are due by the policy, and that the table no longer has.
+fn is_due(policy: &Policy, recorded: &Recorded, live: &str) -> Option<String> {
+    let (spec, table, log) = (&policy.spec, &recorded.table, recorded.log());
+    let cutoff =
+        catalog::values::<String>("SELECT $1::text", &[policy.cutoff(now()).into()]).pop()?;
+    let cutoff = format!("{}::timestamptz", quote_literal(&cutoff));
     let condition = spec.condition.as_deref().unwrap_or("true");
-    let (key, id, images) = (
-        recorded.logged_key()?,
-        recorded.of_entry(&["key"]).pop()?,
-        recorded.images(),
-    );
-    let is_expired = if spec.columns.is_empty() || spec.summary.is_some() {
+    let (id, images) = (recorded.of_entry(&["key"]).pop()?, recorded.images());
+    Some(if deletes(policy) {
         let age = format!(
             "(image ->> {})::timestamptz",
             quote_literal(&spec.age_column)
@@ -102,11 +173,5 @@ fn keys(policy: &Policy, recorded: &Recorded, sample: &str) -> Option<String> {
             Vec::from_iter(differs).join(" OR "),
         );
         format!("EXISTS ({live} AND t.{age} < {cutoff} AND ({condition}) AND ({differs}))")
-    };
-    Some(format!(
-        "SELECT DISTINCT {key} FROM {log} l{sample}, {images} WHERE CASE WHEN {} AND image IS NOT NULL \
-         THEN CASE WHEN {is_expired} THEN {} END END",
-        recorded.is_named(),
-        recorded.is_erasable()?
-    ))
+    })
 }

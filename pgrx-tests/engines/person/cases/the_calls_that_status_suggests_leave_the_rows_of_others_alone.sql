@@ -1,0 +1,20 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE users (id int PRIMARY KEY);
+CREATE TABLE letters (id int PRIMARY KEY, user_id int, quoted_user_id int, body text);
+CREATE TABLE excerpts (letter_id int PRIMARY KEY, body text);
+CREATE TABLE saved_stamps (id int PRIMARY KEY, user_id int);
+CREATE TABLE prices (stamp_id int PRIMARY KEY, body text);
+SELECT audit_changes(name, erasable => true) FROM unnest('{letters,excerpts,prices}'::regclass[]) name;
+SELECT count(*) FROM declare_people('users');
+INSERT INTO users VALUES (1), (2);
+INSERT INTO letters VALUES (1, 1, NULL, 'ada'), (2, 2, 1, 'bob');
+INSERT INTO excerpts VALUES (1, 'ada');
+INSERT INTO saved_stamps VALUES (1, 1);
+INSERT INTO prices VALUES (1, 'price');
+
+SELECT hint FROM status() WHERE check_name = 'personal_data' \gexec
+SELECT test.equal(count(*), 0) FROM status() WHERE check_name = 'personal_data';
+SELECT test.equal(count(*), 0) FROM export_person_of('users', '1') WHERE data::text ~ 'bob|price';
+DELETE FROM users WHERE id = 1;
+SELECT test.equal(string_agg(new_data ->> 'body', ' ' ORDER BY id), 'bob price') FROM audit_log;

@@ -1,0 +1,78 @@
+//! The values that lead to a person's rows. They are kept by their origin and not by their link, so they outlast a rename
+//! and a change of the map.
+
+use super::link::Link;
+use super::search::{Value, Values};
+use crate::attachment::table::Table;
+use pgrx::pg_sys::Oid;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeSet, HashMap};
+
+#[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Origin {
+    /// The columns at these places of the table's primary key.
+    PrimaryKey(Vec<usize>),
+    UniqueKey(Vec<String>),
+    /// The keys of rows that were erased and stayed. Their column is NULL, so nothing else leads from their DELETE entry to the person.
+    Outliving,
+}
+
+/// The keys of a person's rows, by table.
+#[derive(Clone, Default)]
+pub struct Found(pub HashMap<(Oid, Origin), BTreeSet<Value>>);
+
+impl Found {
+    /// Takes the values of the `parent` links.
+    pub fn of(links: &[Link], values: Values) -> Found {
+        let mut found = Found::default();
+        for (link, values) in links.iter().zip(values) {
+            if !values.is_empty()
+                && let Some(origin) = origin(link)
+            {
+                found.add(origin, values);
+            }
+        }
+        found
+    }
+
+    pub fn add(&mut self, origin: (Oid, Origin), values: impl IntoIterator<Item = Value>) {
+        self.0.entry(origin).or_default().extend(values);
+    }
+
+    pub fn with(mut self, other: &Found) -> Found {
+        for (origin, values) in &other.0 {
+            self.add(origin.clone(), values.iter().cloned());
+        }
+        self
+    }
+
+    pub fn without(mut self, known: &Found) -> Found {
+        self.0.retain(|origin, values| {
+            if let Some(known) = known.0.get(origin) {
+                values.retain(|value| !known.contains(value));
+            }
+            !values.is_empty()
+        });
+        self
+    }
+
+    /// Adds the keys to the values of the links that refer to them.
+    pub fn pass_to(&self, links: &[Link], values: &mut Values) {
+        for (link, values) in links.iter().zip(values) {
+            let found = origin(link).and_then(|origin| self.0.get(&origin));
+            values.extend(found.into_iter().flatten().cloned());
+        }
+    }
+}
+
+fn origin(link: &Link) -> Option<(Oid, Origin)> {
+    let parent = link.parent.as_ref()?;
+    let key = Table::of(parent.table)?.primary_key();
+    let place = |column| key.iter().position(|name| name == column);
+    let origin = match parent.referenced.iter().map(place).collect() {
+        Some(places) => Origin::PrimaryKey(places),
+        None => Origin::UniqueKey(parent.referenced.clone()),
+    };
+    Some((parent.table, origin))
+}
