@@ -20,3 +20,4 @@ pub mod side_tables;
 pub mod store;
 pub mod table;
 pub mod trigger;
+pub mod trigger_text;

@@ -1,102 +1,77 @@
-//! Reads and compares the triggers of counters. All counters of a table share them, so they also list those of the application.
+//! Compares and merges the triggers of counters. All counters of a table share them, so they also list those of the application.
 
 use super::describe::{Description, Key};
 use super::kind::ObjectKind;
-use super::wording::engine_call;
-use crate::engines::counter::spec::{CHILD, Children, Counters, PARENT};
-use serde::de::DeserializeOwned;
-use serde_json::Value;
+use crate::attachment::trigger_text::TriggerText;
+use crate::engines::counter::spec::{Children, Counter, Counters};
 
 /// Checks whether the trigger `found` is `wanted` with more counters or more children.
 pub fn extends(found: &str, wanted: &str) -> bool {
-    if let Some((found, wanted)) = arguments::<Counters>("maintain_counter", found, wanted) {
+    let both = TriggerText::parse(found).zip(TriggerText::parse(wanted));
+    let Some((found, wanted)) = both.filter(|(found, wanted)| found.head == wanted.head) else {
+        return false;
+    };
+    if let Some((found, wanted)) = found.spec::<Counters>().zip(wanted.spec::<Counters>()) {
         return found.partition_of == wanted.partition_of
             && contains_all(&found.counters, &wanted.counters);
     }
-    arguments::<Children>("maintain_new_parent", found, wanted)
-        .is_some_and(|(found, wanted)| contains_all(&found.children, &wanted.children))
+    let both = found.spec::<Children>().zip(wanted.spec::<Children>());
+    both.is_some_and(|(found, wanted)| contains_all(&found.children, &wanted.children))
 }
 
 fn contains_all<T: PartialEq>(found: &[T], wanted: &[T]) -> bool {
     wanted.iter().all(|one| found.contains(one))
 }
 
-/// Returns the arguments of two triggers that call `function` and differ in nothing else.
-fn arguments<T: DeserializeOwned>(function: &str, found: &str, wanted: &str) -> Option<(T, T)> {
-    let call = format!(" EXECUTE FUNCTION community_core.{function}('");
-    let (found, wanted) = (found.split_once(&call)?, wanted.split_once(&call)?);
-    if found.0 != wanted.0 {
-        return None;
-    }
-    let read = |rest: &str| serde_json::from_str(&rest.strip_suffix("')")?.replace("''", "'")).ok();
-    Some((read(found.1)?, read(wanted.1)?))
-}
-
 /// Returns the columns that the counters of a description maintain.
 pub fn columns(description: &Description) -> Vec<Key> {
-    let lists = description
-        .of_kind(ObjectKind::Trigger)
-        .map(|(_, trigger)| listed(trigger));
+    let triggers = description.of_kind(ObjectKind::Trigger);
     let mut columns = Vec::new();
-    for counter in lists.flatten() {
-        if let (Some(parent), Some(column)) =
-            (counter["parent"].as_str(), counter["column"].as_str())
-        {
-            let key = Key::of(
-                ObjectKind::Column,
-                parent.rsplit('.').next().unwrap_or(parent),
-                column,
-            );
-            if !columns.contains(&key) {
-                columns.push(key);
-            }
+    for Counter { parent, column, .. } in
+        triggers.flat_map(|(_, text)| counters(TriggerText::parse(text)))
+    {
+        let key = Key::of(
+            ObjectKind::Column,
+            parent.rsplit('.').next().unwrap_or(&parent),
+            &column,
+        );
+        if !columns.contains(&key) {
+            columns.push(key);
         }
     }
     columns
 }
 
-/// Checks whether the trigger is one of the counter engine.
-pub fn is_counter(trigger: &str) -> bool {
-    argument(trigger).is_some()
+/// Returns the counters that a trigger lists, if it is that of a child.
+pub fn counters(trigger: Option<TriggerText>) -> Vec<Counter> {
+    trigger
+        .and_then(TriggerText::spec::<Counters>)
+        .unwrap_or_default()
+        .counters
 }
 
-/// Returns the counters or children that a trigger lists.
-pub fn listed(trigger: &str) -> Vec<Value> {
-    let list =
-        argument(trigger).and_then(|(_, mut argument)| Some(std::mem::take(list(&mut argument)?)));
-    list.unwrap_or_default()
-}
-
-/// Returns the trigger with further counters or children.
-pub fn extended(trigger: &str, more: Vec<Value>) -> String {
-    let Some((head, mut argument)) = argument(trigger).filter(|_| !more.is_empty()) else {
-        return trigger.to_owned();
-    };
-    if let Some(list) = list(&mut argument) {
-        list.extend(more);
+/// Returns `wanted` with the application's counters or children: those that `found` has beyond the `former` definition.
+/// Returns `None` for a trigger of another engine.
+pub fn merged(
+    wanted: TriggerText,
+    former: Option<TriggerText>,
+    found: Option<TriggerText>,
+) -> Option<String> {
+    if let Some(mut spec) = wanted.spec::<Counters>() {
+        add_theirs(&mut spec.counters, &counters(former), counters(found));
+        return Some(wanted.with(&spec));
     }
-    format!("{head}('{}')", argument.to_string().replace('\'', "''"))
+    let mut spec = wanted.spec::<Children>()?;
+    let [former, found] = [former, found].map(|one| {
+        one.and_then(TriggerText::spec::<Children>)
+            .unwrap_or_default()
+    });
+    spec.protect |= found.protect && !former.protect;
+    add_theirs(&mut spec.children, &former.children, found.children);
+    Some(wanted.with(&spec))
 }
 
-/// Splits a trigger of the counter engine into its text up to the argument, and the argument.
-fn argument(trigger: &str) -> Option<(&str, Value)> {
-    let (_, rest) =
-        engine_call(trigger).filter(|(function, _)| [CHILD, PARENT].contains(function))?;
-    let text = rest
-        .strip_prefix('\'')?
-        .strip_suffix("')")?
-        .replace("''", "'");
-    Some((
-        trigger.strip_suffix(rest)?.strip_suffix('(')?,
-        serde_json::from_str(&text).ok()?,
-    ))
-}
-
-fn list(argument: &mut Value) -> Option<&mut Vec<Value>> {
-    let name = if argument["counters"].is_array() {
-        "counters"
-    } else {
-        "children"
-    };
-    argument.get_mut(name)?.as_array_mut()
+fn add_theirs<T: PartialEq>(ours: &mut Vec<T>, former: &[T], mut found: Vec<T>) {
+    found.retain(|one| !former.contains(one) && !ours.contains(one));
+    ours.extend(found);
 }

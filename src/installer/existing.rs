@@ -4,7 +4,8 @@ use super::describe::{Description, Key};
 use super::kind::ObjectKind;
 use super::scope::Scope;
 use super::statements::qualified;
-use super::wording::{engine_call, is_or_serves, mentions, names_in};
+use super::wording::{is_or_serves, mentions, names_in};
+use crate::attachment::trigger_text::TriggerText;
 use crate::engines;
 use crate::pg::catalog::quote_ident;
 use crate::pg::trees::parser::{Statement, StatementKind};
@@ -151,9 +152,12 @@ impl Existing<'_> {
             return false;
         };
         let definition = self.expected.get(&trigger.as_kind(ObjectKind::Trigger));
-        match definition.and_then(engine_call) {
-            None | Some(("update_updated_at_column", _)) => true,
-            Some((function, _)) => {
+        match definition
+            .and_then(TriggerText::parse)
+            .map(|call| call.function)
+        {
+            None | Some("update_updated_at_column") => true,
+            Some(function) => {
                 let mut others = engines::all()
                     .into_iter()
                     .filter(|other| other.name != engine);

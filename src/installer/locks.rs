@@ -8,7 +8,9 @@ use super::kind::ObjectKind;
 use super::migration;
 use super::placeholders::in_schema;
 use super::statements::qualified;
-use super::wording::{engine_call, is_or_serves, mentions, names_in};
+use super::wording::{is_or_serves, mentions, names_in};
+use crate::attachment::trigger_text::TriggerText;
+use crate::engines::retention::spec::Retention;
 use crate::error;
 use crate::pg::trees::parser::{Statement, StatementKind};
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
@@ -153,10 +155,12 @@ impl Locks {
         if code.contains("community_core.create_retention_policy(") {
             let triggers = change.ours.of_kind(ObjectKind::Trigger);
             let own = triggers.filter(|(key, _)| named.contains(key.relation.as_str()));
-            let logs = own
-                .filter_map(|(_, trigger)| trigger.split_once(r#""log":""#)?.1.split('"').next());
-            for log in logs {
-                let beside = relations.iter().filter(|one| is_or_serves(one, log));
+            let policies =
+                own.filter_map(|(_, text)| TriggerText::parse(text)?.spec::<Retention>());
+            for policy in policies {
+                let beside = relations
+                    .iter()
+                    .filter(|one| is_or_serves(one, &policy.log));
                 beside.for_each(|one| self.add(one, ALTER));
             }
         }
@@ -167,7 +171,7 @@ impl Locks {
             let beside = relations.iter().filter(|one| is_or_serves(one, name));
             beside.for_each(|one| self.add(one, ALTER));
             for (key, trigger) in change.ours.of_kind(ObjectKind::Trigger) {
-                if engine_call(trigger).is_some_and(|(_, argument)| mentions(argument, name)) {
+                if TriggerText::parse(trigger).is_some_and(|call| mentions(call.literal, name)) {
                     self.add(&key.relation, ALTER);
                 }
             }

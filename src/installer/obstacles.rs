@@ -7,7 +7,8 @@ use super::difference::Difference;
 use super::finding::{Effect, Finding};
 use super::kind::ObjectKind;
 use super::placeholders::in_schema;
-use super::wording::{engine_call, mentions};
+use super::wording::mentions;
+use crate::attachment::trigger_text::TriggerText;
 use crate::error;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -160,8 +161,8 @@ fn orders_pairs(expected: &Description, table: &str) -> bool {
         .of_kind(ObjectKind::Trigger)
         .any(|(key, definition)| {
             key.relation == table
-                && engine_call(definition)
-                    .is_some_and(|(function, _)| function == "canonicalize_pair")
+                && TriggerText::parse(definition)
+                    .is_some_and(|call| call.function == "canonicalize_pair")
         })
 }
 

@@ -10,7 +10,8 @@ use super::kind::ObjectKind;
 use super::placeholders::{in_schema, without_directive};
 use super::registry::{Origin, objects, run};
 use super::statements;
-use super::wording::{engine_call, mentions};
+use super::wording::mentions;
+use crate::attachment::trigger_text::TriggerText;
 use crate::error;
 use crate::pg::catalog::quote_ident;
 use pgrx::prelude::*;
@@ -63,7 +64,9 @@ impl OwnChanges {
             }
             let is_own = match before.get(key) {
                 Some(old) => !holds(key, old, &there, &found),
-                None => there.get(key).is_some_and(|own| engine_call(own).is_some()),
+                None => there
+                    .get(key)
+                    .is_some_and(|own| TriggerText::parse(own).is_some()),
             };
             if !is_own || key.kind == ObjectKind::SchemaGrant {
                 continue;
@@ -100,13 +103,17 @@ impl OwnChanges {
     fn keep_whole_attachments(&mut self, expected: &Description) {
         let calls = expected
             .of_kind(ObjectKind::Trigger)
-            .filter_map(|(key, definition)| Some((key, (&key.relation, engine_call(definition)?))));
-        let calls = Vec::from_iter(calls.filter(|(_, (_, (_, argument)))| argument.contains('{')));
+            .filter_map(|(key, definition)| {
+                Some((
+                    key,
+                    (&key.relation, TriggerText::parse(definition)?.literal),
+                ))
+            });
+        let calls = Vec::from_iter(calls.filter(|(_, (_, argument))| argument.contains('{')));
         let changed = calls.iter().filter(|(key, _)| self.kept.contains(key));
-        let changed =
-            Vec::from_iter(changed.map(|(_, (table, (_, argument)))| (*table, *argument)));
-        for (key, (table, (_, argument))) in calls {
-            if changed.contains(&(table, argument)) {
+        let changed = Vec::from_iter(changed.map(|(_, attachment)| *attachment));
+        for (key, attachment) in calls {
+            if changed.contains(&attachment) {
                 self.kept
                     .extend([key.clone(), key.as_kind(ObjectKind::TriggerState)]);
             }

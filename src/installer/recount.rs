@@ -6,10 +6,10 @@ use super::kind::ObjectKind;
 use super::placeholders::in_schema;
 use super::registry::{Origin, objects, run};
 use super::scope::Scope;
-use super::wording::engine_call;
 use super::{catch_up, counter_list};
+use crate::attachment::trigger_text::TriggerText;
+use crate::engines::counter::spec::{CHILD, PARENT};
 use crate::pg::catalog::quote_ident;
-use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// Gives the counters' triggers their present definition. The application's own counters stay in their lists.
@@ -18,22 +18,26 @@ pub fn replace_triggers(schema: &str, expected: &Description, found: &Descriptio
     let mut parents = BTreeSet::new();
     for difference in scope.differences(expected, found) {
         let (key, wanted) = (&difference.key, difference.expected.unwrap_or_default());
-        if key.kind != ObjectKind::Trigger || !counter_list::is_counter(&wanted) {
+        let Some(wanted) = TriggerText::parse(&wanted).filter(|call| {
+            key.kind == ObjectKind::Trigger && [CHILD, PARENT].contains(&call.function)
+        }) else {
             continue;
-        }
-        let list_in = |description: &Description| list(description, &key.relation, &wanted);
-        let (former, ours, mut theirs) = (
-            list_in(&recorded),
-            counter_list::listed(&wanted),
-            list_in(found),
+        };
+        let [former, present] =
+            [&*recorded, found].map(|all| twin(all, &key.relation, wanted.function));
+        let Some(definition) = counter_list::merged(wanted, former, present) else {
+            continue;
+        };
+        let (known, ours) = (
+            counter_list::counters(former),
+            counter_list::counters(Some(wanted)),
         );
-        theirs.retain(|one| !former.contains(one) && !ours.contains(one));
-        let new = ours.iter().filter(|one| !former.contains(one));
-        parents.extend(new.filter_map(|counter| Some(counter["parent"].as_str()?.to_owned())));
-        let (name, definition) = (
-            quote_ident(&key.name),
-            counter_list::extended(&wanted, theirs),
+        parents.extend(
+            ours.into_iter()
+                .filter(|one| !known.contains(one))
+                .map(|new| new.parent),
         );
+        let name = quote_ident(&key.name);
         in_schema(schema, || {
             run(
                 &format!("CREATE OR REPLACE TRIGGER {name}{definition}"),
@@ -46,12 +50,11 @@ pub fn replace_triggers(schema: &str, expected: &Description, found: &Descriptio
     }
 }
 
-/// Returns the list of the table's triggers that call the same function as `wanted`. They all have the same.
-fn list(description: &Description, table: &str, wanted: &str) -> Vec<Value> {
-    let function = |trigger| engine_call(trigger).map(|(function, _)| function);
-    let mut triggers = description.of_kind(ObjectKind::Trigger);
-    let twin = triggers
-        .find(|(key, trigger)| key.relation == table && function(trigger) == function(wanted));
-    twin.map(|(_, trigger)| counter_list::listed(trigger))
-        .unwrap_or_default()
+/// Returns one of the table's triggers that call the function. They all have the same argument.
+fn twin<'a>(description: &'a Description, table: &str, function: &str) -> Option<TriggerText<'a>> {
+    let own = description
+        .of_kind(ObjectKind::Trigger)
+        .filter(|(key, _)| key.relation == table);
+    own.filter_map(|(_, text)| TriggerText::parse(text))
+        .find(|call| call.function == function)
 }

@@ -6,8 +6,9 @@ use super::describe::Key;
 use super::difference::Difference;
 use super::finding::{Effect, Finding};
 use super::kind::ObjectKind;
-use super::wording::{engine_call, mentions};
+use super::wording::mentions;
 use crate::attachment::table::Table;
+use crate::attachment::trigger_text::TriggerText;
 use crate::engines::counter::spec::{CHILD, PARENT};
 use crate::pg::catalog::{self, lookup};
 use pgrx::PgSqlErrorCode::*;
@@ -52,7 +53,7 @@ impl Adoption<'_> {
                 .of_kind(ObjectKind::Trigger)
                 .any(|(key, text)| {
                     key.relation == *table
-                        && engine_call(text).is_some_and(|(function, _)| function == LOG)
+                        && TriggerText::parse(text).is_some_and(|call| call.function == LOG)
                 })
         };
         let writes = |(key, text): &&(Key, String)| {
@@ -79,8 +80,10 @@ impl Adoption<'_> {
         let triggers = self.expected.of_kind(ObjectKind::Trigger);
         let triggers = Vec::from_iter(triggers.filter(|(key, _)| key.relation == name));
         let calls = |function| {
-            let mut calls = triggers.iter().filter_map(|(_, text)| engine_call(text));
-            calls.any(|(other, _)| other == function)
+            let mut calls = triggers
+                .iter()
+                .filter_map(|(_, text)| TriggerText::parse(text));
+            calls.any(|call| call.function == function)
         };
         let is_counted = calls(CHILD) || calls(PARENT);
         let must_be_one = calls(LOG) || calls(CHOICES);
