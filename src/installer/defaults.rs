@@ -5,7 +5,7 @@
 //! no repair or upgrade brings it back. It leaves with `remove_module`, and returns as it was with `install_module`.
 
 use super::definition::Module;
-use super::describe::{Description, Key, describe};
+use super::describe::{Description, Key, Touched};
 use super::kind::ObjectKind;
 use super::placeholders::in_schema;
 use super::registry::{Origin, objects, run};
@@ -36,7 +36,10 @@ pub fn apply(module: &Module, schema: &str, before: &Description) {
 /// Returns the triggers of the defaults that are in force on the tables of `own`. Adopted tables have none.
 pub fn in_force(module: &Module, schema: &str, own: &Description) -> Vec<(Key, String)> {
     let (defaults, adopted) = (defaults(module), objects(schema, Origin::Before));
-    let mut facts = describe(schema).facts;
+    let tables = defaults.iter().map(|(trigger, _)| trigger.relation.clone());
+    let mut facts = Description::default()
+        .refreshed(schema, &Touched::Named(tables.collect()))
+        .facts;
     facts.retain(|(key, _)| {
         defaults.iter().any(|(trigger, _)| trigger == key)
             && has_table(own, key)

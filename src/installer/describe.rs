@@ -6,6 +6,7 @@ use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use pgrx::prelude::*;
+use rustc_hash::FxHashSet;
 use std::collections::HashMap;
 
 /// `relation` is empty for what belongs to no relation; `name` for what a relation has but once.
@@ -96,7 +97,8 @@ impl Description {
             Touched::Named(names) if names.is_empty() => return self.clone(),
             Touched::Named(names) => names,
         };
-        let is_touched = |key: &Key| names.iter().any(|name| name == key.bare_name());
+        let wanted = FxHashSet::from_iter(names.iter().map(String::as_str));
+        let is_touched = |key: &Key| wanted.contains(key.bare_name());
         let kept = self
             .facts
             .iter()
@@ -143,9 +145,13 @@ impl Description {
                 .replace(&in_json(&from.private), &in_json(&to.private))
                 .replace(&in_json(&from.identifier), &in_json(&to.identifier))
         };
-        let bare = |text: String| identifiers(text).replace(&from.raw, &to.raw);
+        let replace = |text: String, name: &str| match text.contains(&from.raw) {
+            true => identifiers(text).replace(&from.raw, name),
+            false => text,
+        };
+        let bare = |text| replace(text, &to.raw);
         let literal = to.raw.replace('\'', "''");
-        let definition = |text: String| identifiers(text).replace(&from.raw, &literal);
+        let definition = |text| replace(text, &literal);
         let facts = self
             .facts
             .into_iter()

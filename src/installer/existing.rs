@@ -4,11 +4,12 @@ use super::describe::{Description, Key};
 use super::kind::ObjectKind;
 use super::scope::Scope;
 use super::statements::qualified;
-use super::wording::{is_or_serves, mentions, names_in};
+use super::wording::{mentions, names_in, stems};
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines;
 use crate::pg::catalog::quote_ident;
 use crate::pg::trees::parser::{Statement, StatementKind};
+use rustc_hash::FxHashSet;
 
 /// Starts of the names of the functions that attach an engine. They lock the tables that they name.
 const ATTACHING: &[&str] = &[
@@ -51,7 +52,7 @@ impl Existing<'_> {
     pub fn concerns(&self, table: &str, part: impl Fn(&Key) -> bool) -> bool {
         let mut repairs = self.repairs.iter();
         repairs.any(|key| {
-            qualified(&key.relation) == table && (key.kind == ObjectKind::Table || part(key))
+            (key.kind == ObjectKind::Table || part(key)) && qualified(&key.relation) == table
         })
     }
 
@@ -96,7 +97,11 @@ impl Existing<'_> {
                 !self.creates_table_of(code)
             }
             StatementKind::Call if ATTACHING.iter().any(|function| calls(code, function)) => {
-                !self.repairs.iter().any(|key| self.may_repair(code, key))
+                let names = FxHashSet::from_iter(names_in(code));
+                !self
+                    .repairs
+                    .iter()
+                    .any(|key| self.may_repair(code, &names, key))
             }
             StatementKind::Call if calls(code, "") && !calls(code, "publish_realtime(") => false,
             StatementKind::Other if code.starts_with("GRANT ") => {
@@ -126,22 +131,14 @@ impl Existing<'_> {
     /// Checks whether attaching an engine again may repair the object. An engine makes triggers, views and side tables, and
     /// fills columns that the call names. A description does not contain `k` and `band` of a benchmark: if they alone change,
     /// the benchmark needs another name.
-    fn may_repair(&self, call: &str, key: &Key) -> bool {
-        let mut names = names_in(call);
+    fn may_repair(&self, call: &str, names: &FxHashSet<&str>, key: &Key) -> bool {
+        let is_named = || stems(&key.relation).any(|stem| names.contains(stem));
         match key.kind {
-            ObjectKind::Trigger | ObjectKind::TriggerState
-                if self.is_of_other_engine(call, key) =>
-            {
-                false
+            ObjectKind::Trigger | ObjectKind::TriggerState => {
+                is_named() && !self.is_of_other_engine(call, key)
             }
-            ObjectKind::Table
-            | ObjectKind::View
-            | ObjectKind::RowSecurity
-            | ObjectKind::Trigger
-            | ObjectKind::TriggerState => names.any(|name| is_or_serves(&key.relation, name)),
-            ObjectKind::Column => {
-                names.any(|name| name == key.name) && call.contains(&key.relation)
-            }
+            ObjectKind::Table | ObjectKind::View | ObjectKind::RowSecurity => is_named(),
+            ObjectKind::Column => names.contains(key.name.as_str()) && call.contains(&key.relation),
             _ => false,
         }
     }

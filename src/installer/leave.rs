@@ -5,25 +5,24 @@ use super::describe::{Description, Key};
 use super::kind::ObjectKind;
 use super::registry::{self, run};
 use super::statements;
-use super::wording::mentions;
+use super::wording::called_in;
 use crate::attachment::table::Table;
 use crate::attachment::trigger;
 use crate::pg::catalog::{self, quote_ident};
+use rustc_hash::FxHashSet;
 
 /// Drops the defaults, CHECKs and indexes of `ours` that call such a function. Ids get PostgreSQL's own default.
 /// An installation brings everything back.
 pub fn drop_calls(own: &Description, ours: &[&(Key, String)]) {
-    let functions = Vec::from_iter(
+    let functions = FxHashSet::from_iter(
         own.of_kind(ObjectKind::Function)
             .map(|(key, _)| key.bare_name()),
     );
     let is_our_auth = registry::installed(IDENTITY_SCHEMA).is_some();
     let calls = |definition: &str| {
-        let has =
-            |name: &&str| mentions(definition, name) && definition.contains(&format!("{name}("));
         definition.contains("community_core.")
             || is_our_auth && definition.contains("auth.uid()")
-            || functions.iter().any(has)
+            || called_in(definition).any(|name| functions.contains(name))
     };
     for (key, definition) in ours {
         let is_expression = match key.kind {

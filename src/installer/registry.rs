@@ -97,13 +97,9 @@ pub fn record(module: &Module, schema: &str, parts: usize, adopted: &[String]) {
 
 /// Checks whether this release recorded the schema's objects from the same topic files.
 pub fn is_of_this_release(module: &Module, schema: &str, parts: usize) -> bool {
-    let query = "SELECT removed_at IS NULL AND (version, fingerprint) = ($2, $3) FROM community_state.module WHERE schema = $1";
-    let arguments = [
-        schema.into(),
-        VERSION.into(),
-        module.fingerprint(parts).into(),
-    ];
-    catalog::values::<bool>(query, &arguments) == [true]
+    let query = "SELECT fingerprint FROM community_state.module WHERE (schema, version) = ($1, $2) AND removed_at IS NULL";
+    let recorded = catalog::values::<String>(query, &[schema.into(), VERSION.into()]).pop();
+    recorded.is_some_and(|recorded| recorded == module.fingerprint(parts))
 }
 
 /// Checks whether this major version of PostgreSQL wrote the recorded definitions.

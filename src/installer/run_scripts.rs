@@ -191,7 +191,7 @@ impl Run<'_> {
         catalog::values(
             "SELECT format('%I.%I(%s)', n.nspname, p.proname, pg_get_function_identity_arguments(p.oid))
              FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace
-             WHERE n.nspname IN ($1, $1 || '_private') AND p.proname = $2",
+             WHERE n.nspname IN ($1, $1 || '_private') AND p.proname = $2::name",
             &[self.schema.into(), name.into()],
         )
     }
@@ -206,9 +206,8 @@ fn close(kind: &str, object: &str) {
 }
 
 fn is_there(schema: &str, relation: &str) -> bool {
-    let query = "SELECT true FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-                 WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = $2";
-    !catalog::values::<bool>(query, &[schema.into(), relation.into()]).is_empty()
+    let private = || catalog::find(&format!("{schema}_private"), relation);
+    catalog::find(schema, relation).or_else(private).is_some()
 }
 
 /// Runs a statement, unless its object exists already. An upgrade does not create every object, so it `may_miss` one.

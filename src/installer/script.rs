@@ -55,7 +55,7 @@ impl Script {
 fn column_type(schema: &str, table: &str, column: &str) -> Option<String> {
     let query = "SELECT format_type(a.atttypid, a.atttypmod)
                  FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace
-                 WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = $2 AND a.attname = $3
+                 WHERE n.nspname IN ($1, $1 || '_private') AND c.relname = $2::name AND a.attname = $3
                    AND a.attnum > 0 AND NOT a.attisdropped";
     catalog::values(query, &[schema.into(), table.into(), column.into()]).pop()
 }

@@ -19,7 +19,18 @@ pub fn names_in(code: &str) -> impl Iterator<Item = &str> {
 
 /// Checks whether the relation is `name`, or is named like one that an engine keeps beside it.
 pub fn is_or_serves(relation: &str, name: &str) -> bool {
-    relation
-        .strip_prefix(name)
-        .is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
+    relation.starts_with(name) && stems(relation).any(|stem| stem == name)
+}
+
+/// Returns a relation's name, and each beginning of it that an underscore follows.
+pub fn stems(relation: &str) -> impl Iterator<Item = &str> {
+    let ends = relation.match_indices('_').map(|(end, _)| end);
+    ends.map(|end| &relation[..end]).chain([relation])
+}
+
+/// Returns the word before each opening parenthesis.
+pub fn called_in(code: &str) -> impl Iterator<Item = &str> {
+    let is_border = |letter: char| letter != '_' && !letter.is_alphanumeric();
+    code.match_indices('(')
+        .filter_map(move |(end, _)| code[..end].rsplit(is_border).next())
 }

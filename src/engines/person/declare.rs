@@ -13,8 +13,9 @@ use pgrx::pg_sys::Oid;
 pub fn declare(table: Oid, mut entry: Entry) {
     if entry.exported {
         let people = defaults::declared();
-        let keys = match people.is_empty() && entry.holds != Holds::Parent {
-            true => ForeignKeys(Vec::new()),
+        let keys = match people.is_empty() {
+            true if entry.holds == Holds::Parent => ForeignKeys::of_table(table),
+            true => ForeignKeys::default(),
             false => ForeignKeys::read(),
         };
         let mut links = vec![Link::new(Table::existing(table), entry.clone(), &keys)];

@@ -59,15 +59,23 @@ SELECT k.conrelid, a.attname::text, k.confrelid, b.attname::text, cardinality(k.
 FROM pg_constraint k CROSS JOIN LATERAL unnest(k.conkey, k.confkey) WITH ORDINALITY AS c (here, there, place),
      LATERAL (SELECT attname FROM pg_attribute WHERE attrelid = k.conrelid AND attnum = c.here OFFSET 0) a,
      LATERAL (SELECT attname FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = c.there OFFSET 0) b
-WHERE k.contype = 'f' AND k.conparentid = 0 ORDER BY k.oid, c.place";
+WHERE k.contype = 'f' AND k.conparentid = 0 AND k.conrelid BETWEEN $1 AND $2 ORDER BY k.oid, c.place";
 
 #[derive(Default)]
 pub struct ForeignKeys(pub Vec<Reference>);
 
 impl ForeignKeys {
     pub fn read() -> ForeignKeys {
+        ForeignKeys::of_tables(Oid::from(1), Oid::from(u32::MAX))
+    }
+
+    pub fn of_table(table: Oid) -> ForeignKeys {
+        ForeignKeys::of_tables(table, table)
+    }
+
+    fn of_tables(first: Oid, last: Oid) -> ForeignKeys {
         ForeignKeys(latest_snapshot::reading(|| {
-            catalog::rows(ALL, &[], |row| {
+            catalog::rows(ALL, &[first.into(), last.into()], |row| {
                 Ok(Reference {
                     constraint: row.required(7)?,
                     from: (row.required(1)?, row.required(2)?),
