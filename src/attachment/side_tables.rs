@@ -4,12 +4,11 @@
 use super::kind::Kind;
 use super::table::Table;
 use super::{store, trigger};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self};
 use crate::{error, settings};
 use pgrx::PgLogLevel;
-use pgrx::pg_sys::Oid;
 use serde::Deserialize;
 
 /// A side table as a trigger of its table names it.
@@ -32,7 +31,9 @@ struct Spec {
 /// Returns the side tables of all tables that the current user owns, ordered by table.
 pub fn all() -> Vec<Named> {
     let mut all = Vec::<Named>::new();
-    for trigger in trigger::on(&trigger::tables()) {
+    let mut triggers = trigger::on(&trigger::tables());
+    triggers.dedup_by(|one, other| (one.table, &one.argument) == (other.table, &other.argument));
+    for trigger in triggers {
         // Triggers with other arguments name no side tables.
         let spec = serde_json::from_str::<Spec>(&trigger.argument).ok();
         let Some((spec, table)) = spec.and_then(|spec| Some((spec, Table::of(trigger.table)?)))
@@ -50,7 +51,9 @@ pub fn all() -> Vec<Named> {
             let (name, is_apart) = (place.to_string(), spec.side_schema.is_some());
             if !all
                 .iter()
-                .any(|one| one.table.oid == table.oid && one.name == name)
+                .rev()
+                .take_while(|one| one.table.oid == table.oid)
+                .any(|one| one.name == name)
             {
                 all.push(Named {
                     found: match is_apart {
@@ -64,7 +67,7 @@ pub fn all() -> Vec<Named> {
             }
         }
     }
-    all.sort_by_key(|one| {
+    all.sort_by_cached_key(|one| {
         (
             one.table.name.schema.clone(),
             one.table.name.relation.clone(),
@@ -97,11 +100,8 @@ pub fn schema_for(table: &Table) -> String {
 /// As [`schema_for`], for the default log of an engine. Warns if the other tables of the schema have theirs elsewhere.
 pub fn schema_for_log<K: Kind>(table: &Table, log: &str) -> String {
     let schema = schema_for(table);
-    let is_neighbour = |other: &Oid| {
-        *other != table.oid && Name::of(*other).is_some_and(|name| name.schema == table.name.schema)
-    };
-    let mut neighbours = trigger::tables_calling(K::engine().functions);
-    neighbours.retain(is_neighbour);
+    let mut neighbours = lookup::members_of(&table.name.schema, "pg_class");
+    neighbours.retain(|other| *other != table.oid);
     let used = store::on(&[K::engine()], &neighbours)
         .into_iter()
         .flat_map(|one| one.uses().relations);

@@ -4,8 +4,7 @@ use crate::attachment::kind::Loss;
 use crate::attachment::store::Attachment;
 use crate::attachment::{check, partitions, trigger};
 use crate::error::ddl as errors;
-use crate::pg::catalog::latest;
-use crate::pg::catalog::side_table;
+use crate::pg::catalog::{self, lookup, scan, side_table};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
@@ -42,15 +41,11 @@ pub fn after_loss(mut attachment: Attachment) -> Option<Vec<Attachment>> {
     Some(parts)
 }
 
-/// Finds the table to which $1, a side table of the caller's, is bound.
-const BOUND_TO: &str = "
-SELECT d.refobjid FROM pg_depend d JOIN pg_class c ON c.oid = d.objid
-WHERE (d.classid, d.objid, d.objsubid, d.refclassid, d.deptype) = ('pg_class'::regclass, $1, 0, 'pg_class'::regclass, 'i')
-  AND c.relkind = 'r' AND pg_has_role(c.relowner, 'USAGE')";
-
 /// Lets a side table be dropped alone once its engine is gone. `pg_restore --clean` drops triggers, then each table.
 pub fn release_if_unused(side: Oid) {
-    if let Some(table) = latest::<Oid>(BOUND_TO, &[side.into()]).pop()
+    if let Some(table) = scan::whole_of(side).filter(|_| lookup::is_table(side))
+        && lookup::owner(side)
+            .is_some_and(|owner| catalog::has_privileges_of(catalog::current_user(), owner))
         && trigger::on(&[side, table]).is_empty()
     {
         side_table::release(side);

@@ -5,8 +5,8 @@
 use crate::attachment::kind::Engine;
 use crate::attachment::trigger::{self, Trigger};
 use crate::engines;
-use crate::pg::catalog::invalidation;
 use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{invalidation, scan};
 use pgrx::pg_sys::Oid;
 use rustc_hash::{FxHashMap, FxHashSet};
 use serde_json::Value;
@@ -14,27 +14,28 @@ use std::cell::Cell;
 
 /// The terms by which an argument can name the objects.
 #[derive(Default)]
-pub struct Mentions(FxHashSet<String>);
+pub struct Mentions {
+    qualified: FxHashSet<String>,
+    relations: Vec<(Oid, Name)>,
+}
 
 impl Mentions {
     /// Each of `others` is a type as `schema.type`, a schema as `schema.`, or a function as `.function(`.
-    pub fn of(relations: impl Iterator<Item = Name>, others: Vec<String>) -> Mentions {
-        let mut terms = FxHashSet::from_iter(others);
-        for name in relations {
-            terms.insert(name.to_string());
-            // An engine may name several relations by the stem of `<stem>_<part>`.
-            terms.extend(
-                name.relation
-                    .rsplit_once('_')
-                    .map(|(stem, _)| stem.to_owned()),
-            );
-            terms.insert(name.relation);
+    pub fn of(relations: &[Oid], others: Vec<String>) -> Mentions {
+        let relations = Vec::from_iter(
+            relations
+                .iter()
+                .filter_map(|one| Some((*one, Name::of(*one)?))),
+        );
+        let names = relations.iter().map(|(_, name)| name.to_string());
+        Mentions {
+            qualified: names.chain(others).collect(),
+            relations,
         }
-        Mentions(terms)
     }
 
     pub fn are_in_sql(&self, sql: &str) -> bool {
-        terms_of(sql).any(|term| self.0.contains(term))
+        terms_of(sql).any(|term| self.qualified.contains(term))
     }
 
     /// Returns the tables whose triggers may name one of the objects, some of them more than once. With `are_bare`, it asks
@@ -42,11 +43,12 @@ impl Mentions {
     pub fn tables(&self, are_bare: bool) -> Vec<Oid> {
         // An ERROR leaves the cell empty, so the next call reads all arguments again.
         let index = TermIndex::updated(INDEX.take(), are_bare);
-        let found = self
-            .0
-            .iter()
-            .filter_map(|term| index.tables.get(term))
-            .flatten();
+        let qualified = self.qualified.iter().flat_map(|term| index.with(term));
+        let found = qualified.chain(
+            self.relations
+                .iter()
+                .flat_map(|(relation, name)| index.with_bare_name(*relation, name)),
+        );
         let found = found.filter(|(table, names_bare)| {
             (*names_bare || !are_bare) && !lookup::is_of_other_session(*table)
         });
@@ -90,6 +92,29 @@ impl TermIndex {
             false => trigger::tables(),
         });
         index
+    }
+
+    fn with(&self, term: &str) -> impl Iterator<Item = &(Oid, bool)> + use<'_> {
+        self.tables.get(term).into_iter().flatten()
+    }
+
+    /// Leaves out the tables of other tenants. A bare name means a relation in the table's own schema, one in a schema that
+    /// the argument names, or a side table that is bound to the table.
+    fn with_bare_name(&self, relation: Oid, name: &Name) -> Vec<&(Oid, bool)> {
+        // An engine may name several relations by the stem of `<stem>_<part>`.
+        let stem = name.relation.rsplit_once('_').map(|(stem, _)| stem);
+        let terms = stem.into_iter().chain([name.relation.as_str()]);
+        let mut found = Vec::from_iter(terms.flat_map(|term| self.with(term)));
+        if !found.is_empty() {
+            let (schema, whole) = (lookup::schema(relation), scan::whole_of(relation));
+            let naming_schema = self.tables.get(&name.schema);
+            found.retain(|place| {
+                lookup::schema(place.0) == schema
+                    || whole == Some(place.0)
+                    || naming_schema.is_some_and(|all| all.contains(place))
+            });
+        }
+        found
     }
 
     fn add(&mut self, tables: &[Oid]) {

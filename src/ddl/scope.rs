@@ -4,15 +4,10 @@ use super::mentions::{self, Mentions};
 use crate::attachment::store::{self, Attachment};
 use crate::attachment::trigger;
 use crate::engines;
-use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{latest, quote_ident, type_name};
+use crate::pg::catalog::{latest, lookup, quote_ident, scan, type_name};
 use crate::pg::trees::ddl_command::{Action, Command, Target};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
-
-const OF_SCHEMA: &str = "
-SELECT objid FROM pg_depend WHERE refclassid = 'pg_namespace'::regclass AND classid = $2::regclass
-   AND refobjid = (SELECT oid FROM pg_namespace WHERE nspname = $1::name)";
 
 /// Finds the row type of relation $1 if it is a composite type, or if another object uses it as one.
 const COMPOSITE: &str = "
@@ -30,16 +25,11 @@ WHERE classid = 'pg_type'::regclass OR objsubid > 0";
 
 const OF_TYPES: &str = "SELECT typrelid FROM pg_type WHERE oid = ANY ($1) AND typrelid <> 0";
 
-const BELOW: &str = "
-SELECT inhrelid FROM unnest($1) AS r (oid), LATERAL (SELECT inhrelid FROM pg_inherits WHERE inhparent = r.oid OFFSET 0) i";
-
-/// Finds the tables of which the relations $1 are parts, and the views that read them.
-const ABOVE: &str = "
-SELECT above FROM unnest($1) AS r (oid), LATERAL (
-    SELECT inhparent FROM pg_inherits WHERE inhrelid = r.oid
-    UNION ALL
-    SELECT (SELECT ev_class FROM pg_rewrite w WHERE w.oid = objid) FROM pg_depend
-    WHERE refclassid = 'pg_class'::regclass AND refobjid = r.oid AND classid = 'pg_rewrite'::regclass OFFSET 0) AS a (above)";
+/// Finds the views that read the relations $1.
+const VIEWS: &str = "
+SELECT (SELECT ev_class FROM pg_rewrite w WHERE w.oid = objid)
+FROM unnest($1) AS r (oid), LATERAL (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_class'::regclass AND refobjid = r.oid OFFSET 0) d
+WHERE classid = 'pg_rewrite'::regclass";
 
 #[derive(Default)]
 pub struct Scope {
@@ -59,11 +49,8 @@ impl Scope {
                 }
                 Target::Role(role) => relations.extend(latest::<Oid>(OF_ROLE, &[(*role).into()])),
                 Target::Schema(name) => {
-                    let members = |class: &str| {
-                        latest::<Oid>(OF_SCHEMA, &[name.as_str().into(), class.into()])
-                    };
-                    relations.extend(members("pg_class"));
-                    types.extend(members("pg_type"));
+                    relations.extend(lookup::members_of(name, "pg_class"));
+                    types.extend(lookup::members_of(name, "pg_type"));
                     in_expressions.push(format!("{}.", quote_ident(name)));
                 }
                 Target::Type(oid) => {
@@ -76,7 +63,7 @@ impl Scope {
         if !types.is_empty() {
             relations.extend(latest::<Oid>(
                 OF_TYPES,
-                &[reachable(types, CONTAINING).into()],
+                &[reachable(types, |types| latest(CONTAINING, &[types.to_vec().into()])).into()],
             ));
         }
         // A new partition leaves the other partitions of its table as they are.
@@ -85,13 +72,13 @@ impl Scope {
             Action::Attach => relations.len().min(1),
             _ => 0,
         };
-        let below = reachable(relations.split_off(siblings_stay), BELOW);
+        let below = reachable(relations.split_off(siblings_stay), scan::children);
         Scope::above([relations, below].concat(), in_expressions)
     }
 
     /// Finds the attachments that use these relations or their parts.
     pub fn around(relations: Vec<Oid>) -> Scope {
-        Scope::above(reachable(relations, BELOW), Vec::new())
+        Scope::above(reachable(relations, scan::children), Vec::new())
     }
 
     /// Finds the attachments that use these relations or those above them, or have one of these texts in an expression.
@@ -99,13 +86,10 @@ impl Scope {
         if relations.is_empty() && in_expressions.is_empty() {
             return Scope::default();
         }
-        let relations = reachable(relations, ABOVE);
+        let relations = reachable(relations, users);
         // Most engines have triggers on all tables that they name, so they cannot name a table without any.
         let is_bare = in_expressions.is_empty() && !trigger::may_be_on(&relations);
-        let mentions = Mentions::of(
-            relations.iter().copied().filter_map(Name::of),
-            in_expressions,
-        );
+        let mentions = Mentions::of(&relations, in_expressions);
         let mut tables = mentions.tables(is_bare);
         if !is_bare {
             tables.extend(&relations);
@@ -146,14 +130,22 @@ impl Scope {
     }
 }
 
+/// Returns the tables of which the relations are parts, and the views that read them.
+fn users(relations: &[Oid]) -> Vec<Oid> {
+    let parents = relations.iter().copied().flat_map(scan::parents);
+    parents
+        .chain(latest::<Oid>(VIEWS, &[relations.to_vec().into()]))
+        .collect()
+}
+
 /// Returns the objects and all that repeating `step` finds. The planner would size a recursive query for 200,000 rows.
-fn reachable(mut open: Vec<Oid>, step: &'static str) -> Vec<Oid> {
+fn reachable(mut open: Vec<Oid>, step: fn(&[Oid]) -> Vec<Oid>) -> Vec<Oid> {
     let mut found = HashSet::new();
     loop {
         open.retain(|next| found.insert(*next));
         if open.is_empty() {
             return Vec::from_iter(found);
         }
-        open = latest(step, &[open.into()]);
+        open = step(&open);
     }
 }

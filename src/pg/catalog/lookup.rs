@@ -87,6 +87,11 @@ pub fn is_partitioned(relation: Oid) -> bool {
     kind(relation) == b'p'
 }
 
+pub fn schema(relation: Oid) -> Oid {
+    // SAFETY: any OID is acceptable; an unknown one gives InvalidOid.
+    unsafe { pg_sys::get_rel_namespace(relation) }
+}
+
 pub fn is_partition(relation: Oid) -> bool {
     // SAFETY: any OID is acceptable; an unknown one gives false.
     unsafe { pg_sys::get_rel_relispartition(relation) }
@@ -95,7 +100,7 @@ pub fn is_partition(relation: Oid) -> bool {
 /// Checks whether the relation is a temporary one of another session.
 pub fn is_of_other_session(relation: Oid) -> bool {
     // SAFETY: any OID is acceptable; an unknown one has no schema, which gives false.
-    unsafe { pg_sys::isOtherTempNamespace(pg_sys::get_rel_namespace(relation)) }
+    unsafe { pg_sys::isOtherTempNamespace(schema(relation)) }
 }
 
 pub fn owner(relation: Oid) -> Option<Oid> {
@@ -154,4 +159,14 @@ pub fn partitions(table: Oid) -> Vec<Oid> {
         level = super::scan::children(&level);
         all.extend(level.iter().copied().filter(|one| is_table(*one)));
     }
+}
+
+const MEMBERS: &str = "
+SELECT objid FROM (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_namespace'::regclass
+                   AND refobjid = (SELECT oid FROM pg_namespace WHERE nspname = $1::name) OFFSET 0) d
+WHERE classid = (SELECT $2::regclass)";
+
+/// Returns the objects of a schema that lie in a catalog, such as `pg_class`.
+pub fn members_of(schema: &str, catalog: &str) -> Vec<Oid> {
+    super::latest(MEMBERS, &[schema.into(), catalog.into()])
 }

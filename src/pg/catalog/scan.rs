@@ -13,20 +13,38 @@ pub(super) struct CatalogIndex {
 
 impl CatalogIndex {
     /// Passes each row with one of the keys to `read`, as the latest snapshot shows it. The row is valid during that call.
-    pub fn scan(&self, keys: &[Oid], mut read: impl FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc)) {
+    pub fn scan(&self, keys: &[Oid], read: impl FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc)) {
+        self.scan_columns(keys.iter().map(|key| [*key]), read);
+    }
+
+    /// As [`CatalogIndex::scan`], for an index whose first `N` columns are OIDs that follow each other in the catalog.
+    fn scan_columns<const N: usize>(
+        &self,
+        keys: impl Iterator<Item = [Oid; N]>,
+        mut read: impl FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc),
+    ) {
         let lock = pg_sys::AccessShareLock as LOCKMODE;
         // SAFETY: the catalog is open and the snapshot is active while the scans run. Each scan gets a key of its own,
         // because systable_beginscan may overwrite the column's number. After an ERROR the abort closes scan and catalog.
         latest_snapshot::reading(|| unsafe {
             let catalog = pg_sys::table_open(self.catalog.into(), lock);
-            for value in keys {
+            for values in keys {
                 pgrx::check_for_interrupts!();
-                let mut key = pg_sys::ScanKeyData::default();
+                let mut key = [pg_sys::ScanKeyData::default(); N];
                 let (strategy, equals) =
                     (pg_sys::BTEqualStrategyNumber as u16, pg_sys::F_OIDEQ.into());
-                pg_sys::ScanKeyInit(&mut key, self.column, strategy, equals, (*value).into());
+                for ((part, value), column) in key.iter_mut().zip(values).zip(self.column..) {
+                    pg_sys::ScanKeyInit(part, column, strategy, equals, value.into());
+                }
                 let (index, snapshot) = (self.index.into(), pg_sys::GetActiveSnapshot());
-                let scan = pg_sys::systable_beginscan(catalog, index, true, snapshot, 1, &mut key);
+                let scan = pg_sys::systable_beginscan(
+                    catalog,
+                    index,
+                    true,
+                    snapshot,
+                    N as i32,
+                    key.as_mut_ptr(),
+                );
                 while let Some(row) = pg_sys::systable_getnext(scan).as_mut() {
                     read(row, (*catalog).rd_att);
                 }
@@ -72,6 +90,49 @@ fn inheritance(index: &CatalogIndex, tables: &[Oid]) -> Vec<[Oid; 2]> {
     // SAFETY: a row of pg_inherits begins with inhrelid and inhparent, which are never NULL.
     index.scan(tables, |row, _| {
         pairs.push(unsafe { *pg_sys::heap_tuple_get_struct(row) })
+    });
+    pairs
+}
+
+/// `pg_depend_depender_index` and `pg_depend_reference_index`.
+const BY_DEPENDENT: CatalogIndex = CatalogIndex {
+    catalog: 2608,
+    index: 2673,
+    column: 1,
+};
+const BY_REFERENCED: CatalogIndex = CatalogIndex {
+    index: 2674,
+    column: 4,
+    ..BY_DEPENDENT
+};
+
+/// Returns the relations that depend internally on a table, such as its side tables and its TOAST table.
+pub fn internal_parts(table: Oid) -> Vec<Oid> {
+    Vec::from_iter(
+        bindings(&BY_REFERENCED, table)
+            .into_iter()
+            .map(|[part, _]| part),
+    )
+}
+
+/// Returns the relation on which another one depends internally.
+pub fn whole_of(part: Oid) -> Option<Oid> {
+    bindings(&BY_DEPENDENT, part).pop().map(|[_, whole]| whole)
+}
+
+fn bindings(index: &CatalogIndex, relation: Oid) -> Vec<[Oid; 2]> {
+    let (class, mut pairs) = (pg_sys::RelationRelationId, Vec::new());
+    index.scan_columns([[class, relation]].into_iter(), |row, _| {
+        // SAFETY: a row of pg_depend consists of two object addresses and the letter of its kind. None is NULL.
+        let ([part, whole], kind) = unsafe {
+            let ends = pg_sys::heap_tuple_get_struct::<[pg_sys::ObjectAddress; 2]>(row);
+            (*ends, *ends.add(1).cast::<u8>())
+        };
+        if (part.classId, whole.classId, kind) == (class, class, b'i')
+            && part.objectId != whole.objectId
+        {
+            pairs.push([part.objectId, whole.objectId]);
+        }
     });
     pairs
 }

@@ -5,7 +5,7 @@
 //! triggers on the table.
 
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, alter};
+use crate::pg::catalog::{self, alter, scan};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use pgrx::pg_sys;
 
@@ -44,21 +44,21 @@ pub fn release(side: pg_sys::Oid) {
 
 /// Gives the side tables that are bound to a table to its owner, who may have changed.
 pub fn follow_owner(table: pg_sys::Oid) {
-    let others = catalog::rows(OF_OTHERS, &[table.into()], |row| {
-        Ok((row.get::<pg_sys::Oid>(1)?, row.get::<pg_sys::Oid>(2)?))
-    });
-    for (side, owner) in others {
-        if let (Some(side), Some(owner)) = (side, owner) {
+    for side in bound_to(table) {
+        if let Some(owner) =
+            lookup::owner(table).filter(|owner| lookup::owner(side) != Some(*owner))
+        {
             alter::set_owner(side, owner);
         }
     }
 }
 
-const OF_OTHERS: &str = "
-SELECT c.oid, t.relowner FROM pg_class AS t JOIN pg_depend AS d ON (d.refclassid, d.refobjid, d.refobjsubid, d.deptype)
-                                                               = ('pg_class'::regclass, t.oid, 0, 'i')
-JOIN pg_class AS c ON d.classid = 'pg_class'::regclass AND c.oid = d.objid AND c.relkind IN ('r', 'p')
-WHERE t.oid = $1 AND c.relowner <> t.relowner";
+/// Returns the side tables that are bound to a table.
+pub fn bound_to(table: pg_sys::Oid) -> impl Iterator<Item = pg_sys::Oid> {
+    scan::internal_parts(table)
+        .into_iter()
+        .filter(|part| lookup::is_table(*part))
+}
 
 fn address(table: pg_sys::Oid) -> pg_sys::ObjectAddress {
     pg_sys::ObjectAddress {
@@ -85,14 +85,16 @@ impl SideTable {
 /// Returns the side table of that name: one that is bound to the table, also if either has moved to another
 /// schema, or else a table of the same owner beside it.
 pub fn find(table: pg_sys::Oid, name: &str) -> Option<SideTable> {
-    let found = catalog::rows(FIND, &[table.into(), name.into()], |row| {
-        Ok(SideTable {
-            oid: row.get(1)?.unwrap_or(pg_sys::InvalidOid),
-            name: row.get(2)?.unwrap_or_default(),
-            is_bound: row.get(3)?.unwrap_or_default(),
-        })
-    });
-    found.into_iter().next()
+    let mut bound = bound_to(table).filter_map(|side| Some((side, Name::of(side)?)));
+    if let Some((oid, found)) = bound.find(|(_, found)| found.relation == name) {
+        return Some(SideTable {
+            oid,
+            name: found.to_string(),
+            is_bound: true,
+        });
+    }
+    let beside = Name::new(&Name::of(table)?.schema, name);
+    find_apart(&beside, lookup::owner(table)?).filter(|side| side.oid != table)
 }
 
 /// Returns a side table in another schema than its table's. It is never bound: dropping that schema with CASCADE would
@@ -105,13 +107,3 @@ pub fn find_apart(name: &Name, owner: pg_sys::Oid) -> Option<SideTable> {
         is_bound: false,
     })
 }
-
-const FIND: &str = "
-SELECT c.oid, format('%I.%I', n.nspname, c.relname), d.objid IS NOT NULL
-FROM pg_class AS c JOIN pg_namespace AS n ON n.oid = c.relnamespace
-JOIN pg_class AS t ON t.oid = $1 AND t.oid <> c.oid
-LEFT JOIN pg_depend AS d ON (d.classid, d.objid, d.refclassid, d.refobjid, d.deptype)
-                          = ('pg_class'::regclass, c.oid, 'pg_class'::regclass, t.oid, 'i')
-WHERE c.relname = $2 AND c.relkind IN ('r', 'p')
-  AND (d.objid IS NOT NULL OR (c.relnamespace, c.relowner) = (t.relnamespace, t.relowner))
-ORDER BY d.objid IS NULL LIMIT 1";

@@ -1,8 +1,8 @@
 //! Finds the logs by their triggers.
 
 use crate::attachment::trigger;
-use crate::pg::catalog::{self, Required};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{self, scan, side_table};
 use pgrx::pg_sys::Oid;
 
 /// The name and the function of the trigger on each side table.
@@ -10,26 +10,17 @@ pub const PROTECT: &str = "audit_protect";
 /// The functions of the triggers on the log itself.
 const OWN: [&str; 2] = ["audit_append", "audit_append_only"];
 
-/// Finds the log of each side table in $1. A side table depends on its log, or after a restore is only named after it.
-const LOGS_OF_SIDES: &str = "
-SELECT side.oid, l.oid FROM pg_class side JOIN pg_class l ON l.relkind = 'r' AND l.oid = coalesce(
-    (SELECT min(refobjid) FROM pg_depend
-     WHERE (classid, objid, refclassid, deptype) = ('pg_class'::regclass, side.oid, 'pg_class'::regclass, 'i')),
-    (SELECT oid FROM pg_class
-     WHERE right(side.relname, 5) = '_seal' AND (relname, relnamespace) = (left(side.relname, -5)::name, side.relnamespace)))
-WHERE side.oid = ANY ($1)";
-
-/// Returns each protected side table with its log. So a log whose own triggers are gone is still known.
-fn sides_and_logs() -> Vec<(Oid, Oid)> {
-    let sides = [trigger::tables_calling(&[PROTECT]).into()];
-    latest_snapshot::reading(|| {
-        catalog::rows(LOGS_OF_SIDES, &sides, |row| {
-            Ok((row.required(1)?, row.required(2)?))
-        })
-    })
+/// Returns the log of a side table. A side table depends on its log, or after a restore is only named after it.
+fn log_of(side: Oid) -> Option<Oid> {
+    let named = || {
+        let name = Name::of(side)?;
+        catalog::find(&name.schema, name.relation.strip_suffix("_seal")?)
+    };
+    let log = scan::whole_of(side).or_else(named)?;
+    (lookup::is_table(log) && !lookup::is_partitioned(log)).then_some(log)
 }
 
-/// Returns the argument of a log's triggers.
+/// Returns the argument of a log's triggers. Its side tables still have it when its own triggers are gone.
 pub fn argument_of(table: Oid) -> Option<String> {
     let of = |table: Oid, functions: &[&str]| {
         trigger::on(&[table])
@@ -37,10 +28,12 @@ pub fn argument_of(table: Oid) -> Option<String> {
             .find(|one| functions.contains(&one.function.as_str()))
     };
     let of_side = || {
-        sides_and_logs()
-            .into_iter()
-            .filter(|(_, log)| *log == table)
-            .find_map(|(side, _)| of(side, &[PROTECT]))
+        let name = Name::of(table)?;
+        let named = catalog::find(&name.schema, &format!("{}_seal", name.relation));
+        let sides = side_table::bound_to(table).chain(named);
+        sides
+            .filter(|side| log_of(*side) == Some(table))
+            .find_map(|side| of(side, &[PROTECT]))
     };
     Some(of(table, &OWN).or_else(of_side)?.argument)
 }
@@ -48,7 +41,11 @@ pub fn argument_of(table: Oid) -> Option<String> {
 /// Returns the logs of the database.
 pub fn all() -> Vec<Oid> {
     let mut logs = trigger::tables_calling(&OWN);
-    logs.extend(sides_and_logs().into_iter().map(|(_, log)| log));
+    logs.extend(
+        trigger::tables_calling(&[PROTECT])
+            .into_iter()
+            .filter_map(log_of),
+    );
     logs.sort_unstable_by_key(|log| log.to_u32());
     logs.dedup();
     logs

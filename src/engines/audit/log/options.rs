@@ -8,7 +8,7 @@ use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::transaction::latest_snapshot;
-use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked};
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, rehearse};
 use pgrx::pg_sys::Oid;
 
 const KEEP: &str = "keep";
@@ -111,7 +111,8 @@ pub fn seal_terms(log: &Log) {
 /// Checks whether `maintain()` is to cut the log.
 pub fn is_due_for_cuts(table: Oid) -> bool {
     // A locked log is left to the stored options, and the cut itself goes by the notes.
-    let sealed = attempt(|| sealed(table)).unwrap_or_default();
+    // The rollback gives the locks back, so many logs need no more of them than one.
+    let sealed = attempt(|| rehearse(|| sealed(table))).unwrap_or_default();
     let has = |option| match sealed.iter().find(|(name, _)| *name == option) {
         Some((_, value)) => value.is_some(),
         None => options::stored(table, option).is_some(),
