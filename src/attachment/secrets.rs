@@ -10,7 +10,7 @@ use crate::pg::catalog::{self, Required, latest, lookup};
 use crate::pg::keeper::as_owner;
 use crate::pg::transaction::latest_snapshot;
 use crate::text::secret::{looks_like_copy, looks_secret};
-use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
 
 /// Lists each column with those from which it is generated. A flag or a time is no secret, whatever its name.
 const COLUMNS: &str = "
@@ -60,15 +60,28 @@ pub fn to_accept(table: &Table, mut suspects: Vec<String>) -> Vec<String> {
 
 /// Has the caller's attachments accept the columns that exist. It is for the upgrade from a release that stored none.
 pub fn accept_existing(engines: &[&'static Engine]) {
-    for mut one in store::on(engines, &trigger::tables()) {
+    accepting(engines).iter().for_each(partitions::write);
+}
+
+/// Returns the locks that [`accept_existing`] needs.
+pub fn locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
+    let tables = accepting(engines).into_iter().map(|one| one.table.oid);
+    let tables = tables.flat_map(|table| [table].into_iter().chain(lookup::partitions(table)));
+    tables
+        .map(|table| (table, ShareRowExclusiveLock as LOCKMODE))
+        .collect()
+}
+
+/// Returns the caller's attachments that have columns to accept, each with its new argument.
+fn accepting(engines: &[&'static Engine]) -> Vec<store::Attachment> {
+    let mut all = store::on(engines, &trigger::tables());
+    all.retain_mut(|one| {
         let before = one.spec.text();
         one.spec.accept_secrets(&one.table);
-        if one.spec.text() != before
+        one.spec.text() != before
             && catalog::has_privileges_of(catalog::current_user(), one.table.owner)
-        {
-            partitions::write(&one);
-        }
-    }
+    });
+    all
 }
 
 /// Follows the accepted columns through a migration. A dropped one leaves the list.

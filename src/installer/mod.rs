@@ -234,7 +234,7 @@ fn migrate_modules() -> TableIterator<
     let planned = upgrades
         .iter()
         .filter_map(|(_, upgrade)| upgrade.as_ref().ok());
-    upgrade::lock(planned, &mut budget);
+    upgrade::lock(planned, is_earlier, &mut budget);
     budget.within(|| {
         migration::migrate_engines();
         let rows = as_keeper(|| Vec::from_iter(upgrades.into_iter().map(migrate)));
@@ -299,12 +299,7 @@ fn upgrade_modules() {
         !crate::pg::context::is_extension_script() || migration::outdated_extension().is_none();
     with_ordinary_objects(|| {
         migration::pass_on_extension_grants();
-        if is_last {
-            let is_earlier = personal_data::are_due();
-            as_keeper(state::create);
-            upgrade::upgrade();
-            is_earlier.then(personal_data::run);
-        }
+        is_last.then(upgrade::upgrade);
     });
 }
 

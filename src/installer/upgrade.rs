@@ -9,8 +9,8 @@ use super::lock_budget::LockBudget;
 use super::locks::Locks;
 use super::own_changes::{Gap, OwnChanges};
 use super::scope::Scope;
-use super::{migration, old_sessions, registry};
-use crate::attachment::later_triggers;
+use super::{migration, old_sessions, personal_data, registry};
+use crate::attachment::{later_triggers, secrets};
 use crate::pg::keeper::as_keeper;
 use crate::{engines, state};
 use pgrx::pg_sys::{LOCKMODE, Oid};
@@ -87,17 +87,26 @@ impl Upgrade {
     }
 }
 
-/// Locks all relations that the upgrades and the engines' steps change.
-pub fn lock<'a>(upgrades: impl Iterator<Item = &'a Upgrade>, budget: &mut LockBudget) {
+/// Locks all relations that the upgrades and the engines' steps change. `is_earlier` is [`personal_data::are_due`].
+pub fn lock<'a>(
+    upgrades: impl Iterator<Item = &'a Upgrade>,
+    is_earlier: bool,
+    budget: &mut LockBudget,
+) {
     let mut locks = Vec::from_iter(upgrades.flat_map(|upgrade| &upgrade.locks).copied());
     locks.extend(later_triggers::locks(&engines::all()));
     locks.extend(migration::locks_of_engines());
+    if is_earlier {
+        locks.extend(secrets::locks(&engines::all()));
+    }
     budget.lock(&locks);
 }
 
 /// Brings the engines and every installed module to this version.
 pub fn upgrade() {
     let mut budget = LockBudget::of_caller();
+    let is_earlier = personal_data::are_due();
+    as_keeper(state::create);
     let upgrades = as_keeper(|| {
         state::follow_modules();
         Vec::from_iter(
@@ -107,10 +116,11 @@ pub fn upgrade() {
         )
     });
     old_sessions::warn();
-    lock(upgrades.iter(), &mut budget);
+    lock(upgrades.iter(), is_earlier, &mut budget);
     budget.within(|| {
         migration::migrate_engines();
         as_keeper(|| upgrades.into_iter().for_each(Upgrade::run));
         later_triggers::add(&engines::all());
+        is_earlier.then(personal_data::run);
     });
 }
