@@ -52,6 +52,9 @@ errors! {
     other_tenant(name: &str, former: &str, present: &str) ERRCODE_DUPLICATE_OBJECT,
         "benchmark {name} belongs to the tables of schema {former}, not to those of {present}",
         "Give each tenant its own community_core.side_schema, or pass the name {name} to replace that benchmark.";
+    of_other_tenant(name: &str, theirs: &str, own: &str) ERRCODE_UNDEFINED_TABLE,
+        "benchmark {name} belongs to the tables of schema {theirs}, and the search path leads to those of {own}",
+        "If you mean that benchmark, pass the name {name}.";
     has_series(name: &str) ERRCODE_SUCCESSFUL_COMPLETION,
         "benchmark {name} has series, and a series that stays readable can reveal the answers of people who leave",
         "Publish each closed round once, into a table, as the guide \"Surveys\" (docs/surveys.md) shows.";

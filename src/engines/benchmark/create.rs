@@ -51,8 +51,8 @@ pub fn create(definition: &Definition) {
         };
         let types = source_types(definition, &name, id_type);
         let exists = name.oid("benchmark").is_some();
-        let former_schemas =
-            (exists && is_unqualified).then(|| with_settings(|| tenant::schemas(&name)));
+        let schemas = || tenant::schemas(name.oid(SOURCE), triggers::tables(&name));
+        let former_schemas = (exists && is_unqualified).then(|| with_settings(schemas));
         let gains_series = definition.has_series && !name.has_series();
         with_settings(|| {
             if !exists {
@@ -75,7 +75,7 @@ pub fn create(definition: &Definition) {
         }
         with_settings(|| {
             if let Some(former) = &former_schemas {
-                tenant::require_same(&name, former);
+                tenant::require_same(&name.view(), former, &schemas());
             }
             views::keep_private(name.tables().chain(name.oid(SOURCE)).collect());
             if is_new {

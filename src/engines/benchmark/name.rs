@@ -1,6 +1,7 @@
 //! The name of a benchmark, and the names of its tables and view.
 
 use super::subject::IdType;
+use super::tenant;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::rows::record::Record;
@@ -91,6 +92,7 @@ impl Name {
     /// Finds a benchmark, without a schema along the search path and then in the side schema.
     pub fn find(text: &str) -> Name {
         let (schema, table) = Name::parse(text);
+        let shared = settings::side_schema().filter(|_| schema.is_none());
         let usual = || Vec::from_iter(search_path().into_iter().chain(settings::side_schema()));
         let schemas = schema.map_or_else(usual, |schema| vec![schema]);
         let names = schemas.into_iter().map(|schema| Name {
@@ -98,9 +100,13 @@ impl Name {
             table: table.clone(),
         });
         let mut found = names.filter(|name| name.owner().is_some());
-        found
+        let name = found
             .next()
-            .unwrap_or_else(|| error::raise(error::benchmark::no_such_benchmark(text)))
+            .unwrap_or_else(|| error::raise(error::benchmark::no_such_benchmark(text)));
+        if shared.as_ref() == Some(&name.schema) {
+            tenant::require_own(&name.view(), name.oid(SOURCE), &search_path());
+        }
+        name
     }
 
     /// Returns the benchmark whose view a relation is.

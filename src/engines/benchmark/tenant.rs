@@ -1,9 +1,8 @@
-//! Keeps one tenant's migration from replacing another tenant's benchmark of the same unqualified name.
+//! Keeps one tenant from replacing, dropping or reading another tenant's benchmark of the same unqualified name.
 
-use super::name::{Name, SOURCE};
-use super::triggers;
 use crate::error;
-use crate::pg::catalog;
+use crate::pg::catalog::{self, lookup};
+use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
 /// Lists the schemas of the tables $2, and of the relations and functions that the view $1 names.
@@ -14,18 +13,39 @@ WITH used (class, object) AS (
     UNION SELECT 'pg_class'::regclass::oid, unnest($2))
 SELECT (pg_identify_object(class, object, 0)).schema FROM used";
 
-/// Returns the schemas from which a benchmark reads.
-pub fn schemas(name: &Name) -> BTreeSet<String> {
-    let arguments = [name.oid(SOURCE).into(), triggers::tables(name).into()];
-    BTreeSet::from_iter(catalog::values(SCHEMAS, &arguments))
+/// Lists the relations that the view $1 names.
+const READ: &str = "
+SELECT DISTINCT d.refobjid FROM pg_rewrite r JOIN pg_depend d ON (d.classid, d.objid) = (r.tableoid, r.oid)
+WHERE r.ev_class = $1 AND d.refobjid <> $1 AND d.refclassid = 'pg_class'::regclass";
+
+/// Returns the schemas from which a benchmark reads, given its source and its tables with triggers.
+pub fn schemas(source: Option<Oid>, watched: Vec<Oid>) -> BTreeSet<String> {
+    BTreeSet::from_iter(catalog::values(SCHEMAS, &[source.into(), watched.into()]))
 }
 
 /// Raises an error if the benchmark now reads another schema in place of a former one. Tenants may share further schemas,
 /// such as that of the consent table.
-pub fn require_same(name: &Name, former: &BTreeSet<String>) {
-    let present = schemas(name);
-    let (left, entered) = (former.difference(&present), present.difference(former));
+pub fn require_same(view: &str, former: &BTreeSet<String>, present: &BTreeSet<String>) {
+    let (left, entered) = (former.difference(present), present.difference(former));
     if let Some((left, entered)) = left.zip(entered).next() {
-        error::raise(error::benchmark::other_tenant(&name.view(), left, entered));
+        error::raise(error::benchmark::other_tenant(view, left, entered));
+    }
+}
+
+/// Raises an error if the search path is that of another tenant. Such a path lacks a schema that the source reads, and has
+/// in its place a schema with tables of the same names.
+pub fn require_own(view: &str, source: Option<Oid>, path: &[String]) {
+    let read = catalog::values(READ, &[source.into()]).into_iter();
+    let read = Vec::from_iter(read.filter_map(lookup::Name::of));
+    let schemas = BTreeSet::from_iter(read.iter().map(|table| &table.schema));
+    for theirs in schemas.iter().filter(|schema| !path.contains(schema)) {
+        let replaces = |own: &&String| {
+            let mut tables = read.iter().filter(|table| table.schema == **theirs);
+            !schemas.contains(own)
+                && tables.all(|table| catalog::find(own, &table.relation).is_some())
+        };
+        if let Some(own) = path.iter().find(replaces) {
+            error::raise(error::benchmark::of_other_tenant(view, theirs, own));
+        }
     }
 }

@@ -15,6 +15,13 @@ CALL define('pay', 'east.scores', 'consents');
 SELECT community_core.refresh_benchmark('pay');
 SELECT test.fails($$CALL define('pay', 'west.scores', 'consents')$$, '42710', 'engines.pay');
 SELECT test.equal(min(average), 30, 'tenants that share their consents') FROM engines.pay;
+SET search_path = west, public;
+SELECT test.fails(format('SELECT community_core.%s(''pay'')', call), '42P01', 'engines.pay .* east, .* west')
+FROM unnest('{drop_benchmark, refresh_benchmark, benchmark, benchmark_coverage, benchmark_shares, benchmark_position, benchmark_accuracy}'::text[]) AS call;
+SELECT test.equal(min(average), 30, 'the qualified name') FROM community_core.benchmark('engines.pay');
+SET search_path = east, public;
+SELECT test.equal(min(average), 30, 'its own tenant') FROM community_core.benchmark('pay');
+RESET search_path;
 -- A source may gain or lose a schema, and a qualified name replaces the benchmark.
 CALL define('pay', 'east.scores LEFT JOIN west.consents ON false', 'consents');
 CALL define('pay', 'east.scores', 'consents');
