@@ -8,9 +8,9 @@ use pgrx::pg_sys::{self, LOCKMODE, Oid};
 
 /// Returns the statement that makes trigger $2 fire in the same sessions as trigger $1, unless those are the usual ones.
 const SAME_SESSIONS: &str = "
-SELECT format('ALTER TABLE ONLY %s %s TRIGGER %I', tgrelid::regclass,
-              CASE tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'A' THEN 'ENABLE ALWAYS' ELSE 'ENABLE REPLICA' END, $2)
-FROM pg_trigger WHERE oid = $1 AND tgenabled <> 'O'";
+SELECT format('ALTER TABLE ONLY %s %s TRIGGER %I', table_id::regclass,
+              CASE state WHEN 'disabled' THEN 'DISABLE' ELSE 'ENABLE ' || state END, $2)
+FROM @triggers@ t WHERE oid = $1 AND state <> 'enabled'";
 
 /// Checks whether the database was created or upgraded by a release that has these triggers. Earlier ones lack this table.
 pub fn are_expected() -> bool {

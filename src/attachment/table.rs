@@ -51,9 +51,8 @@ const REQUIRED: &str = "
 SELECT attname::text FROM pg_attribute
 WHERE attrelid = $1 AND attnum > 0 AND attnotnull AND NOT atthasdef AND attidentity = ''
   AND (SELECT typdefault FROM pg_type WHERE oid = atttypid) IS NULL
-  AND NOT EXISTS (SELECT FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid
-                  WHERE t.tgrelid = $1 AND t.tgtype & 7 = 7
-                    AND (f.pronamespace <> to_regnamespace('community_core') OR f.proname = 'maintain_new_parent'))";
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.is_on_insert
+                  AND (t.own_function IS NULL OR t.own_function = 'maintain_new_parent'))";
 
 const IS_PART: &str = "SELECT true FROM pg_inherits WHERE inhrelid = $1";
 

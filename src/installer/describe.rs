@@ -191,7 +191,7 @@ fn facts(schema: &str, names: Option<Vec<String>>) -> Description {
     let facts = Spi::connect(|client| -> spi::Result<Vec<(Key, String)>> {
         let mut cursor = with_settings(&[SAFE_SEARCH_PATH], || {
             client.open_cursor(
-                include_str!("describe.sql"),
+                &catalog::with_triggers(include_str!("describe.sql")),
                 &[namespaces.into(), names.into()],
             )
         });

@@ -34,14 +34,14 @@ WITH app_role AS (
       AND NOT EXISTS (SELECT FROM pg_depend d WHERE d.classid = 'pg_proc'::regclass
                       AND d.objid = p.oid AND d.deptype = 'e')
 ), hung AS (
-    SELECT t.oid FROM relation r JOIN pg_trigger t ON t.tgrelid = r.oid
+    SELECT t.oid FROM relation r JOIN @triggers@ t ON t.table_id = r.oid
     UNION
     -- A module may also hang a trigger on a table outside, such as auth.users: its own function tells.
     -- OFFSET keeps the planner from reading the dependencies of all triggers for each function, as old statistics suggest.
     SELECT d.objid FROM routine p,
          LATERAL (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid = p.oid OFFSET 0) AS d
     WHERE d.classid = 'pg_trigger'::regclass
-      AND ($2 IS NULL OR (SELECT tgrelid::regclass::text FROM pg_trigger WHERE oid = d.objid) = ANY ($2))
+      AND ($2 IS NULL OR (SELECT table_id::regclass::text FROM @triggers@ t WHERE oid = d.objid) = ANY ($2))
 ), fact (rank, namespace, kind, relation, name, definition) AS (
     SELECT 1, t.typnamespace, 'enum type', '', t.typname::text,
            (SELECT string_agg(quote_literal(e.enumlabel), ', ' ORDER BY e.enumsortorder)
@@ -67,8 +67,8 @@ WITH app_role AS (
     SELECT 5, relnamespace, 'not null', relname::text, attname::text, '' FROM attribute WHERE attnotnull
     UNION ALL
     SELECT 6, relnamespace, 'constraint', r.relname::text, c.conname::text, pg_get_constraintdef(c.oid, true)
-           || CASE WHEN EXISTS (SELECT FROM pg_trigger t WHERE t.tgconstraint = c.oid
-                                AND t.tgenabled = 'D') THEN ' (not enforced)' ELSE '' END
+           || CASE WHEN EXISTS (SELECT FROM @triggers@ t WHERE t.constraint_id = c.oid
+                                AND t.state = 'disabled') THEN ' (not enforced)' ELSE '' END
     FROM relation r JOIN pg_constraint c ON c.conrelid = r.oid
     WHERE c.contype IN ('c', 'f', 'p', 'u', 'x')
     UNION ALL
@@ -92,19 +92,17 @@ WITH app_role AS (
     FROM relation, registrar WHERE relkind IN ('v', 'm')
     UNION ALL
     SELECT 10, relnamespace, 'trigger', CASE WHEN c.relnamespace = ANY ($1) THEN c.relname::text
-                               ELSE t.tgrelid::regclass::text END,
-           t.tgname::text,
+                               ELSE t.table_id::regclass::text END,
+           t.trigger_name::text,
            substring(pg_get_triggerdef(t.oid, true) FROM ' (?:BEFORE|AFTER|INSTEAD OF) .*$')
-    FROM hung JOIN pg_trigger t USING (oid) JOIN pg_class c ON c.oid = t.tgrelid
-    WHERE NOT t.tgisinternal
+    FROM hung JOIN @triggers@ t USING (oid) JOIN pg_class c ON c.oid = t.table_id
+    WHERE NOT t.is_internal
     UNION ALL
     SELECT 11, relnamespace, 'trigger state', CASE WHEN c.relnamespace = ANY ($1) THEN c.relname::text
-                                     ELSE t.tgrelid::regclass::text END,
-           t.tgname::text,
-           CASE t.tgenabled WHEN 'O' THEN 'enabled' WHEN 'D' THEN 'disabled'
-                            WHEN 'R' THEN 'replica' ELSE 'always' END
-    FROM hung JOIN pg_trigger t USING (oid) JOIN pg_class c ON c.oid = t.tgrelid
-    WHERE NOT t.tgisinternal
+                                     ELSE t.table_id::regclass::text END,
+           t.trigger_name::text, t.state
+    FROM hung JOIN @triggers@ t USING (oid) JOIN pg_class c ON c.oid = t.table_id
+    WHERE NOT t.is_internal
     UNION ALL
     SELECT 12, relnamespace, 'row security', relname::text, '', 'enabled' FROM relation WHERE relrowsecurity
     UNION ALL

@@ -180,10 +180,10 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
 }
 
 /// One trigger on auth.users serves every audit log. It goes with the last one.
-const UNUSED_TRIGGER: &str = "SELECT 'DROP TRIGGER audit_erase_person ON auth.users' FROM pg_trigger u JOIN pg_proc f ON f.oid = u.tgfoid
-    WHERE u.tgrelid = to_regclass('auth.users') AND u.tgname = 'audit_erase_person'
-      AND NOT EXISTS (SELECT FROM pg_trigger t JOIN pg_proc p ON p.oid = t.tgfoid
-                      WHERE p.pronamespace = f.pronamespace AND p.proname = 'audit_append')";
+const UNUSED_TRIGGER: &str =
+    "SELECT 'DROP TRIGGER audit_erase_person ON auth.users' FROM @triggers@ u
+    WHERE u.table_id = to_regclass('auth.users') AND u.trigger_name = 'audit_erase_person'
+      AND NOT EXISTS (SELECT FROM @triggers@ t WHERE t.own_function = 'audit_append')";
 
 /// Drops relations in one statement, so that they may need each other.
 fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (Key, String)>) {

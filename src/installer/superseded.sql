@@ -8,7 +8,7 @@ WITH relation AS (
            concat(format('CREATE POLICY %I ON %s FOR %s', p.policyname, r.id, p.cmd), ' USING (' || p.qual || ')', ' WITH CHECK (' || p.with_check || ')')
     FROM pg_policies p JOIN relation r ON r.relname = p.tablename WHERE p.schemaname = $2 AND p.roles = '{public}' AND p.permissive = 'PERMISSIVE'
     UNION ALL
-    SELECT t.tgname, format('TRIGGER %I ON %s', t.tgname, r.id), pg_get_triggerdef(t.oid) FROM pg_trigger t JOIN relation r ON r.oid = t.tgrelid
+    SELECT t.trigger_name, format('TRIGGER %I ON %s', t.trigger_name, r.id), pg_get_triggerdef(t.oid) FROM @triggers@ t JOIN relation r ON r.oid = t.table_id
     UNION ALL
     SELECT r.relname, 'MATERIALIZED VIEW ' || r.id, concat_ws('; ', format('CREATE MATERIALIZED VIEW %s AS %s', r.id, pg_get_viewdef(r.oid)),
            (SELECT string_agg(pg_get_indexdef(i.indexrelid), '; ') FROM pg_index i WHERE i.indrelid = r.oid),

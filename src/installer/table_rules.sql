@@ -30,7 +30,7 @@ FROM subject s CROSS JOIN LATERAL (
            format('CREATE OR REPLACE TRIGGER %I BEFORE UPDATE ON %I FOR EACH ROW EXECUTE FUNCTION community_core.update_updated_at_column()',
                   s.relname || '_set_updated_at', s.relname)
     WHERE EXISTS (SELECT FROM pg_attribute WHERE attrelid = s.oid AND attname = 'updated_at' AND NOT attisdropped)
-      AND NOT EXISTS (SELECT FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid
-                      WHERE t.tgrelid = s.oid AND t.tgname = s.relname || '_set_updated_at' AND f.proname <> 'update_updated_at_column')
+      AND NOT EXISTS (SELECT FROM @triggers@ t JOIN pg_proc f ON f.oid = t.function_id
+                      WHERE t.table_id = s.oid AND t.trigger_name = s.relname || '_set_updated_at' AND f.proname <> 'update_updated_at_column')
 ) AS rule (step, kind, name, statement)
 ORDER BY rule.step

@@ -52,8 +52,8 @@ pub fn as_owner<T>(owner: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
 /// Returns the roles whose tables have an engine, if the caller has their privileges and they may call the engines.
 pub fn engine_owners() -> Vec<pg_sys::Oid> {
     let owners = "SELECT DISTINCT c.relowner
-    FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid JOIN pg_class c ON c.oid = t.tgrelid
-    WHERE f.pronamespace = 'community_core'::regnamespace AND pg_has_role(c.relowner, 'USAGE')
+    FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id
+    WHERE t.own_function IS NOT NULL AND pg_has_role(c.relowner, 'USAGE')
       AND has_schema_privilege(c.relowner, 'community_core', 'USAGE')";
     catalog::values(owners, &[])
 }

@@ -6,7 +6,7 @@ SELECT 'index', a.log, 'warn', 1::numeric, 'indexes',
 FROM pg_class c
 JOIN pg_attribute h ON (h.attrelid, h.attname, h.atttypid) = (c.oid, 'happened_at', 'timestamptz'::regtype),
      format('%s.%I', c.relnamespace::regnamespace, c.relname) AS a (log)
-WHERE c.oid IN (SELECT tgrelid FROM pg_trigger WHERE tgfoid = to_regproc('community_core.audit_append'))
+WHERE c.oid IN (SELECT table_id FROM @triggers@ t WHERE own_function = 'audit_append')
   AND c.reltuples >= 100000 AND pg_has_role(c.relowner, 'USAGE')
   AND NOT EXISTS (SELECT FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid JOIN pg_am m ON m.oid = x.relam
                   WHERE i.indrelid = c.oid AND i.indkey[0] = h.attnum AND i.indisvalid AND i.indpred IS NULL AND m.amname = 'btree')

@@ -1,10 +1,9 @@
 -- Retention policies whose rows leave copies in a log. Columns: check_name, object, level, value, unit, detail, hint.
 
 WITH RECURSIVE argument AS MATERIALIZED (
-    SELECT t.tgrelid AS relation, f.proname AS engine, convert_from(substr(t.tgargs, 1, length(t.tgargs) - 1), getdatabaseencoding())::jsonb AS spec
-    FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid
-    WHERE f.pronamespace = 'community_core'::regnamespace AND t.tgnargs = 1
-      AND (f.proname IN ('retention_policy', 'stored_options') OR t.tgname = 'audit_record_insert')
+    SELECT t.table_id AS relation, t.own_function AS engine, t.spec
+    FROM @triggers@ t
+    WHERE t.own_function IS NOT NULL AND (t.own_function IN ('retention_policy', 'stored_options') OR t.trigger_name = 'audit_record_insert')
 ), treated (policy_table, relation, columns) AS (
     SELECT relation, relation, CASE WHEN spec ->> 'action' IN ('null', 'anonymize') THEN spec -> 'columns' END
     FROM argument WHERE engine = 'retention_policy'

@@ -6,35 +6,35 @@ SELECT 'audit_protection', a.log, CASE WHEN a.problem IS NULL THEN 'ok' ELSE 'er
 FROM community_core.audit_logs() a ORDER BY a.log;
 
 -- A partition that came later has no triggers: rows written into it by its own name are not recorded.
-SELECT 'audit_unrecorded', t.tgrelid::regclass::text, CASE count(c.oid) WHEN 0 THEN 'ok' ELSE 'error' END, count(c.oid)::numeric, 'partitions',
+SELECT 'audit_unrecorded', t.table_id::regclass::text, CASE count(c.oid) WHEN 0 THEN 'ok' ELSE 'error' END, count(c.oid)::numeric, 'partitions',
        coalesce('not recorded by its own name: ' || string_agg(c.oid::regclass::text, ', ' ORDER BY c.oid), 'every partition is recorded'),
-       CASE WHEN count(c.oid) > 0 THEN format('SELECT community_core.audit_changes(%L) again. It keeps the log, the mapping and exclude.', t.tgrelid::regclass) END
-FROM pg_trigger t JOIN pg_class r ON r.oid = t.tgrelid AND r.relkind = 'p'
-CROSS JOIN LATERAL pg_partition_tree(t.tgrelid) p
+       CASE WHEN count(c.oid) > 0 THEN format('SELECT community_core.audit_changes(%L) again. It keeps the log, the mapping and exclude.', t.table_id::regclass) END
+FROM @triggers@ t JOIN pg_class r ON r.oid = t.table_id AND r.relkind = 'p'
+CROSS JOIN LATERAL pg_partition_tree(t.table_id) p
 LEFT JOIN pg_class c ON c.oid = p.relid AND c.relkind <> 'f'
-     AND NOT EXISTS (SELECT FROM pg_trigger o WHERE o.tgrelid = p.relid AND o.tgfoid = t.tgfoid AND o.tgname = t.tgname)
-WHERE t.tgfoid = (SELECT to_regprocedure('community_core.audit_record()')) AND t.tgname = 'audit_record_insert' AND pg_has_role(r.relowner, 'USAGE')
-GROUP BY t.tgrelid;
+     AND NOT EXISTS (SELECT FROM @triggers@ o WHERE o.table_id = p.relid AND o.function_id = t.function_id AND o.trigger_name = t.trigger_name)
+WHERE t.function_id = (SELECT to_regprocedure('community_core.audit_record()')) AND t.trigger_name = 'audit_record_insert' AND pg_has_role(r.relowner, 'USAGE')
+GROUP BY t.table_id;
 
 -- remedy.rs gives this hint to the other checks that name the same triggers.
-SELECT 'trigger_off', t.tgrelid::regclass::text, 'error', count(*)::numeric, 'triggers',
-       'off: ' || string_agg(t.tgname, ', ' ORDER BY t.tgname),
-       concat('ALTER TABLE ', t.tgrelid::regclass,
-              string_agg(format(' ENABLE%s TRIGGER %I', CASE WHEN f.proname IN ('audit_append_only', 'audit_protect') THEN ' ALWAYS' END, t.tgname),
-                         ',' ORDER BY t.tgname),
-              CASE WHEN bool_or(f.proname IN ('maintain_counter', 'maintain_new_parent')) THEN (
+SELECT 'trigger_off', t.table_id::regclass::text, 'error', count(*)::numeric, 'triggers',
+       'off: ' || string_agg(t.trigger_name, ', ' ORDER BY t.trigger_name),
+       concat('ALTER TABLE ', t.table_id::regclass,
+              string_agg(format(' ENABLE%s TRIGGER %I', CASE WHEN t.own_function IN ('audit_append_only', 'audit_protect') THEN ' ALWAYS' END, t.trigger_name),
+                         ',' ORDER BY t.trigger_name),
+              CASE WHEN bool_or(t.own_function IN ('maintain_counter', 'maintain_new_parent')) THEN (
                   SELECT string_agg(DISTINCT format('; SELECT community_core.recount_counters(%L)', k.parent), '') FROM community_core.counters() k
-                  WHERE coalesce(pg_partition_root(t.tgrelid), t.tgrelid::regclass)::text IN (k.parent, k.child)) END)
-FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_proc f ON f.oid = t.tgfoid
-WHERE f.pronamespace = 'community_core'::regnamespace AND t.tgenabled IN ('D', 'R') AND pg_has_role(c.relowner, 'USAGE')
-GROUP BY t.tgrelid;
+                  WHERE coalesce(pg_partition_root(t.table_id), t.table_id::regclass)::text IN (k.parent, k.child)) END)
+FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id
+WHERE t.own_function IS NOT NULL AND NOT t.is_enabled AND pg_has_role(c.relowner, 'USAGE')
+GROUP BY t.table_id;
 
 -- ENABLE TRIGGER, as after a bulk load, does not bring ALWAYS back.
-SELECT 'audit_guard', t.tgrelid::regclass::text, 'warn', 1::numeric, 'triggers',
-       format('trigger %s lets a session with session_replication_role = replica change entries', t.tgname),
-       format('ALTER TABLE %s ENABLE ALWAYS TRIGGER %I', t.tgrelid::regclass, t.tgname)
-FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid JOIN pg_proc f ON f.oid = t.tgfoid
-WHERE f.pronamespace = 'community_core'::regnamespace AND f.proname IN ('audit_append_only', 'audit_protect') AND t.tgenabled = 'O'
+SELECT 'audit_guard', t.table_id::regclass::text, 'warn', 1::numeric, 'triggers',
+       format('trigger %s lets a session with session_replication_role = replica change entries', t.trigger_name),
+       format('ALTER TABLE %s ENABLE ALWAYS TRIGGER %I', t.table_id::regclass, t.trigger_name)
+FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id
+WHERE t.own_function IN ('audit_append_only', 'audit_protect') AND t.state = 'enabled'
   AND pg_has_role(c.relowner, 'USAGE')
 ORDER BY 2;
 

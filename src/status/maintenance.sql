@@ -18,11 +18,11 @@ SELECT 'maintenance', 'tables of ' || quote_ident(o.rolname), 'warn', count(*)::
        CASE WHEN o.rolsuper THEN format('ALTER TABLE %s OWNER TO %I, for each of them.', min(t.name), current_user)
             ELSE format('GRANT %I TO %I', o.rolname, current_user) END
 FROM (SELECT DISTINCT c.oid::regclass::text, c.relowner
-      FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid JOIN pg_class c ON c.oid = t.tgrelid
-      WHERE f.pronamespace = 'community_core'::regnamespace AND t.tgparentid = 0 AND c.relpersistence <> 't'
-        AND f.proname IN ('maintain_new_parent', 'audit_append', 'benchmark_changed', 'retention_policy')
+      FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id
+      WHERE NOT t.is_inherited AND c.relpersistence <> 't'
+        AND t.own_function IN ('maintain_new_parent', 'audit_append', 'benchmark_changed', 'retention_policy')
         AND NOT pg_has_role(c.relowner, 'USAGE')
-        AND (f.proname <> 'retention_policy' OR NOT EXISTS (
+        AND (t.own_function <> 'retention_policy' OR NOT EXISTS (
             SELECT FROM community_state.maintenance m
             WHERE starts_with(m.task, format('CALL community_core.apply_retention() -- %s ', c.oid::regclass))))) AS t (name, owner)
 JOIN pg_roles o ON o.oid = t.owner

@@ -138,8 +138,8 @@ fn benchmark_warnings() -> Vec<Row> {
     rows.collect()
 }
 
-fn run_all(checks: &str) -> Vec<Row> {
-    let checks = parser::split(checks).into_iter();
+fn run_all(checks: &'static str) -> Vec<Row> {
+    let checks = parser::split(&catalog::with_triggers(checks)).into_iter();
     checks.flat_map(|check| run(&check.text)).collect()
 }
 
@@ -154,8 +154,9 @@ fn run_declared(name: &str, list: fn() -> Vec<String>) -> Vec<Row> {
 }
 
 fn run(check: &String) -> Vec<Row> {
-    // Names of checks are their first literals.
-    let name = check.split('\'').nth(1).unwrap_or_default();
+    // The name of a check is the first literal of its outer SELECT, which begins a line.
+    let outer = &check[check.find("\nSELECT '").unwrap_or(0)..];
+    let name = outer.split('\'').nth(1).unwrap_or_default();
     guarded(name, || row::query(check, &[]))
 }
 

@@ -28,13 +28,13 @@ WITH place AS (
         UNION ALL SELECT schema, 'row security', name, '' FROM relation WHERE relrowsecurity
         UNION ALL SELECT r.schema, 'column', r.name, a.attname::text FROM relation r JOIN pg_attribute a ON a.attrelid = r.oid
                   WHERE a.attnum > 0 AND NOT a.attisdropped
-        UNION ALL SELECT r.schema, 'trigger', r.name, t.tgname::text FROM relation r JOIN pg_trigger t ON t.tgrelid = r.oid
-                  WHERE t.tgenabled IN ('O', 'A')
+        UNION ALL SELECT r.schema, 'trigger', r.name, t.trigger_name::text FROM relation r JOIN @triggers@ t ON t.table_id = r.oid
+                  WHERE t.is_enabled
         UNION ALL SELECT r.schema, 'policy', r.name, p.polname::text FROM relation r JOIN pg_policy p ON p.polrelid = r.oid
         UNION ALL SELECT p.schema, 'function', '', f.proname::text FROM place p JOIN pg_proc f ON f.pronamespace = p.oid)
     UNION ALL
     SELECT * FROM wanted w WHERE strpos(w.relation, '.') > 0
-      AND NOT EXISTS (SELECT FROM pg_trigger t WHERE t.tgrelid = to_regclass(w.relation) AND t.tgname = w.name AND t.tgenabled IN ('O', 'A'))
+      AND NOT EXISTS (SELECT FROM @triggers@ t WHERE t.table_id = to_regclass(w.relation) AND t.trigger_name = w.name AND t.is_enabled)
 )
 SELECT 'rules', p.schema, CASE WHEN count(m.kind) = 0 THEN 'ok' ELSE 'error' END, count(m.kind)::numeric, 'objects',
        coalesce('missing or off: ' || string_agg(m.kind || coalesce(' ' || nullif(m.relation, ''), '') || coalesce(' ' || nullif(m.name, ''), ''), ', '
@@ -52,5 +52,5 @@ WHERE c.relkind IN ('r', 'p')
        OR EXISTS (SELECT FROM pg_depend d JOIN pg_class side ON side.oid = d.objid AND side.relkind IN ('r', 'p') AND side.oid <> c.oid
                   WHERE d.refclassid = 'pg_class'::regclass AND d.refobjid = c.oid AND d.refobjsubid = 0
                     AND d.classid = 'pg_class'::regclass AND d.deptype = 'i'))
-  AND NOT EXISTS (SELECT FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid WHERE t.tgrelid = c.oid AND f.pronamespace = 'community_core'::regnamespace)
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE t.table_id = c.oid AND t.own_function IS NOT NULL)
   AND NOT EXISTS (SELECT FROM community_state.module m WHERE n.nspname IN (m.schema, m.schema || '_private'));

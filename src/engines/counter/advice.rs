@@ -14,16 +14,16 @@ use pgrx::pg_sys::Oid;
 
 /// Finds the application's triggers on child $1 or parent $2 whose code seems to assign to the parent's column $3.
 const WRITERS: &str = r#"
-SELECT quote_ident(t.tgname), t.tgrelid::regclass::text
-FROM pg_trigger t JOIN pg_proc f ON f.oid = t.tgfoid, pg_class p,
+SELECT quote_ident(t.trigger_name), t.table_id::regclass::text
+FROM @triggers@ t JOIN pg_proc f ON f.oid = t.function_id, pg_class p,
      LATERAL (SELECT '"?' || regexp_replace($3, '\W', '\\\&', 'g') || '"?\s*') AS c (pattern),
      LATERAL (SELECT regexp_replace(f.prosrc, '--[^\n]*', '', 'g')) AS s (code)
-WHERE t.tgrelid IN ($1, $2) AND p.oid = $2 AND NOT t.tgisinternal AND t.tgenabled IN ('O', 'A')
-  AND f.pronamespace <> 'community_core'::regnamespace
+WHERE t.table_id IN ($1, $2) AND p.oid = $2 AND NOT t.is_internal AND t.is_enabled
+  AND t.own_function IS NULL
   AND (s.code ~* ('(\mset\s|,)\s*' || c.pattern || '=') AND position(lower(p.relname) IN lower(s.code)) > 0
-       OR t.tgrelid = $2 AND s.code ~* ('(;|\mbegin|\mthen|\melse)\s*new\.' || c.pattern || ':?=')
-       OR t.tgrelid = $1 AND s.code ~* '\mexecute\M'
-          AND position('\x00'::bytea || convert_to($3, 'UTF8') || '\x00'::bytea IN '\x00'::bytea || t.tgargs) > 0)
+       OR t.table_id = $2 AND s.code ~* ('(;|\mbegin|\mthen|\melse)\s*new\.' || c.pattern || ':?=')
+       OR t.table_id = $1 AND s.code ~* '\mexecute\M'
+          AND position('\x00'::bytea || convert_to($3, 'UTF8') || '\x00'::bytea IN '\x00'::bytea || t.arguments) > 0)
 ORDER BY 2, 1"#;
 
 pub fn warn_of_writers(counter: &Counter, child: Oid, parent: Oid) {

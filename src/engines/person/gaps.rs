@@ -21,7 +21,7 @@ WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND c.relpersistence <> '
   AND (n.nspname::text, c.relname::text) NOT IN (
       SELECT schema || CASE WHEN is_private THEN '_private' ELSE '' END, relation
       FROM community_state.module_object WHERE origin = 'module' AND kind = 'table')
-  AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname IN ('audit_append', 'audit_protect'))";
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name IN ('audit_append', 'audit_protect'))";
 
 const WITHOUT_KEY: &str = "
 SELECT attrelid, attname::text, atttypid FROM pg_attribute a
@@ -166,7 +166,7 @@ fn call_for_unreached(table: &Table, parents: &[Table]) -> String {
 }
 
 const HAS_LARGE: &str = "
-SELECT true FROM pg_class c JOIN pg_trigger ON tgrelid = c.oid AND tgname = 'audit_append' WHERE reltuples >= 100000 LIMIT 1";
+SELECT true FROM pg_class c JOIN @triggers@ t ON table_id = c.oid AND trigger_name = 'audit_append' WHERE reltuples >= 100000 LIMIT 1";
 
 const IS_LARGE: &str = "SELECT true FROM pg_class WHERE oid = $1 AND pg_has_role(relowner, 'USAGE') AND reltuples >= 100000";
 

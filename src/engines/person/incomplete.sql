@@ -2,7 +2,7 @@
 SELECT m.schema FROM community_state.module m
 WHERE m.module <> 'identity' AND m.removed_at IS NULL AND (
     SELECT bool_and(EXISTS (
-        SELECT FROM pg_trigger t WHERE t.tgname = o.name::name
-          AND t.tgrelid = to_regclass(format('%I.%I', o.schema || CASE WHEN o.is_private THEN '_private' ELSE '' END, o.relation))))
+        SELECT FROM @triggers@ t WHERE t.trigger_name = o.name::name
+          AND t.table_id = to_regclass(format('%I.%I', o.schema || CASE WHEN o.is_private THEN '_private' ELSE '' END, o.relation))))
     FROM community_state.module_object o
     WHERE o.schema = m.schema AND o.origin = 'module' AND o.kind = 'trigger' AND o.name LIKE 'personal\_data\_%') IS NOT TRUE

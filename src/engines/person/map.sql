@@ -1,10 +1,8 @@
 -- The map of personal data: the declared entries, and for the modules' tables those that foreign keys imply.
 WITH RECURSIVE declared AS (
-    SELECT t.tgrelid AS relation, k.key AS name, spec
-    FROM pg_depend d JOIN pg_trigger t ON t.oid = d.objid
-    CROSS JOIN LATERAL (
-        SELECT convert_from(substr(t.tgargs, 1, length(t.tgargs) - 1), getdatabaseencoding())::jsonb
-        WHERE t.tgfoid = d.refobjid OFFSET 0) AS a (spec)
+    SELECT t.table_id AS relation, k.key AS name, spec
+    FROM pg_depend d
+    CROSS JOIN LATERAL (SELECT table_id, spec FROM @triggers@ t WHERE (t.oid, t.function_id) = (d.objid, d.refobjid) OFFSET 0) t
     CROSS JOIN LATERAL jsonb_each(spec -> 'columns') k
     WHERE d.classid = 'pg_trigger'::regclass AND d.refclassid = 'pg_proc'::regclass
       AND d.refobjid = (SELECT to_regprocedure('community_core.personal_data_entry()')) AND k.value ? 'key'

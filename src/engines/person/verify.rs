@@ -20,11 +20,11 @@ pub type Finding = (String, String, String, i64);
 /// Lists the tables, the logs last. Seals repeat what their entries hold.
 const TABLES: &str = "
 SELECT c.oid, has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'), row_security_active(c.oid),
-       EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'audit_append') AS is_log
+       EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_append') AS is_log
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE (c.relkind IN ('r', 'p') OR c.relkind = 'm' AND c.relispopulated) AND NOT c.relispartition AND c.relpersistence <> 't'
   AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'community_core', 'community_state')
-  AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'audit_protect')
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_protect')
 ORDER BY is_log, 1";
 
 /// Lists the columns that can hold text, and says whether each is a document or an array.

@@ -153,6 +153,14 @@ pub fn base_type(type_oid: pg_sys::Oid) -> pg_sys::Oid {
     unsafe { pg_sys::getBaseType(type_oid) }
 }
 
+/// Replaces `@triggers@` in a constant query by the subquery that lists the triggers.
+pub fn with_triggers(query: &'static str) -> String {
+    query.replace(
+        "@triggers@",
+        concat!("(", include_str!("triggers.sql"), ")"),
+    )
+}
+
 /// The text of a query. A constant is planned once per backend, because planning a query of the catalog takes longer than
 /// running it. A text that was built is planned each time.
 pub trait Query {
@@ -165,7 +173,7 @@ impl Query for &'static str {
             /// Never freed: when the process exits, the memory contexts of the plans are gone.
             static KEPT: RefCell<FxHashMap<&'static str, &'static Statement>> = RefCell::default();
         }
-        let new = || &*Box::leak(Box::new(Statement::like(self, arguments)));
+        let new = || &*Box::leak(Box::new(Statement::like(&with_triggers(self), arguments)));
         KEPT.with_borrow_mut(|kept| *kept.entry(self).or_insert_with(new))
     }
 }

@@ -1,4 +1,5 @@
-//! Reads `pg_trigger`. [`super::alter`] writes it.
+//! Reads `pg_trigger`. [`super::alter`] writes it. No file outside this folder queries that catalog: Rust calls these
+//! functions, and a constant query names `@triggers@`, whose columns are in `triggers.sql`.
 
 use super::lookup::{self, text};
 use super::scan::{self, CatalogIndex};

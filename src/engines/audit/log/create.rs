@@ -143,7 +143,7 @@ JOIN pg_class s ON s.relowner = c.relowner AND s.relkind = 'r' AND s.relname LIK
 LEFT JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.deptype) = ('pg_class'::regclass, s.oid, 'pg_class'::regclass, 'i')
 WHERE c.oid = $1 AND coalesce(d.refobjid = c.oid, s.relnamespace = c.relnamespace)
   AND (SELECT count(*) FROM pg_attribute WHERE attrelid = s.oid AND attname IN ('chain', 'sequence', 'erasure')) = 3
-  AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = s.oid AND tgname = 'audit_protect') ORDER BY 2 DESC";
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = s.oid AND trigger_name = 'audit_protect') ORDER BY 2 DESC";
 
 /// Has people erased from the logs when their accounts are deleted. One trigger does it for every log.
 fn erase_with_account(name: &str) {
@@ -164,7 +164,7 @@ const ACCOUNTS: &str = "
 SELECT has_table_privilege(c.oid, 'TRIGGER') FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = 'id' AND a.atttypid = 'uuid'::regtype
 WHERE n.nspname = 'auth' AND c.relname = 'users' AND c.relkind = 'r'
-  AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'audit_erase_person')";
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_erase_person')";
 
 /// Returns the columns that a standing log keeps, or the given ones. `fits` compares both.
 fn continued(

@@ -118,17 +118,15 @@ fn find_faults(log: &Log) -> Vec<String> {
 }
 
 const TRIGGER: &str = "
-SELECT pg_get_triggerdef(t.oid), t.tgenabled IN ('O', 'A'),
-       l.lanname = 'c' AND p.prosrc = p.proname || '_wrapper' AND n.nspname = 'community_core'
-FROM pg_trigger t JOIN pg_proc p ON p.oid = t.tgfoid JOIN pg_language l ON l.oid = p.prolang
-JOIN pg_namespace n ON n.oid = p.pronamespace
-WHERE t.tgrelid = $1 AND t.tgname = $2";
+SELECT pg_get_triggerdef(t.oid), t.is_enabled,
+       l.lanname = 'c' AND p.prosrc = p.proname || '_wrapper' AND t.own_function IS NOT NULL
+FROM @triggers@ t JOIN pg_proc p ON p.oid = t.function_id JOIN pg_language l ON l.oid = p.prolang
+WHERE t.table_id = $1 AND t.trigger_name = $2";
 
 /// Finds triggers and rules that can change entries before they are stored, and tables whose rows appear among them.
 const MEDDLERS: &str = "
-SELECT format('trigger %I on %s can change entries', t.tgname, t.tgrelid::regclass)
-FROM pg_trigger t JOIN pg_proc p ON p.oid = t.tgfoid JOIN pg_namespace n ON n.oid = p.pronamespace
-WHERE t.tgrelid = $1 AND t.tgtype & 3 = 3 AND n.nspname <> 'community_core' AND t.tgenabled <> 'D'
+SELECT format('trigger %I on %s can change entries', t.trigger_name, t.table_id::regclass)
+FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.own_function IS NULL AND t.state <> 'disabled'
 UNION ALL
 SELECT format('rule %I on %s can change entries', rulename, ev_class::regclass) FROM pg_rewrite WHERE ev_class = $1
 UNION ALL

@@ -113,8 +113,7 @@ pub fn fields_of(log: Oid, times: &[String]) -> Vec<Field> {
 const FIELDS: &str = "
 SELECT a.attname::text, format_type(a.atttypid, a.atttypmod), a.atttypid, t.typcategory = 'S', NOT (a.attnotnull OR t.typnotnull),
        a.atthasdef OR a.attidentity <> '' OR t.typdefault IS NOT NULL,
-       EXISTS (SELECT FROM pg_trigger g JOIN pg_proc p ON p.oid = g.tgfoid
-               WHERE g.tgrelid = $1 AND g.tgtype & 7 = 7 AND p.pronamespace <> to_regnamespace('community_core')),
+       EXISTS (SELECT FROM @triggers@ g WHERE g.table_id = $1 AND g.is_before_row AND g.is_on_insert AND g.own_function IS NULL),
        EXISTS (SELECT FROM pg_index i WHERE i.indrelid = $1 AND a.attnum = ANY (i.indkey)),
        CASE WHEN a.atttypid = 'varchar'::regtype AND a.atttypmod > 0 THEN a.atttypmod - 4 END,
        (SELECT pg_get_expr(d.adbin, 0) FROM pg_attrdef d WHERE (d.adrelid, d.adnum) = ($1, a.attnum) AND a.attgenerated = '')
