@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures the longest wait of a request during the updates from 0.3.0 and 0.4.0, with 100,000 rows in each table and with
 # 10,000. Then counts the deadlocks of an update under the load of benches/deadlocks.sh.
-# usage: benches/upgrade.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
+# usage: benches/upgrade.sh        PG_CONFIG says which PostgreSQL; ROWS, ROUNDS and RELEASES scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/cluster.sh
@@ -30,10 +30,12 @@ WHERE replace(schemaname, '_private', '') IN (SELECT schema FROM community_core.
 SQL
 }
 
+# The requests must use a table that the update locks, or they never wait.
 cat >"$cluster/requests.sql" <<'SQL'
 \set person random(1, 20)
 UPDATE auth.users SET updated_at = now() WHERE id = test.id(:person);
 SELECT count(*) FROM spaces.post_tags JOIN spaces.posts p ON p.id = post_id WHERE p.id = test.id(:person);
+SELECT FROM spaces.spaces, linkup.linkups LIMIT 1;
 INSERT INTO forum.community_posts (author_id, content) VALUES (test.id(:person), 'Hello');
 \sleep 10 ms
 SQL

@@ -4,5 +4,6 @@ mod api;
 mod former;
 mod frozen;
 mod manual;
+mod old_sessions;
 mod stored;
 pub mod upgrade;
