@@ -109,9 +109,11 @@ COMMENT ON FUNCTION without_person(jsonb) IS
 -- Stripe still sends events after a person has left.
 CREATE OR REPLACE FUNCTION forget_customer() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    customer CONSTANT text := @private@.customer_of_event(NEW.payload);
 BEGIN
     IF EXISTS (SELECT FROM @private@.all_stripe_customers c JOIN @schema@.users u ON u.id = c.user_id
-               WHERE c.stripe_customer_id IN (NEW.payload #>> '{data,object,customer}', NEW.payload #>> '{data,object,id}')
+               WHERE c.stripe_customer_id IN (customer, NEW.payload #>> '{data,object,id}')
                  AND u.deleted_at IS NOT NULL) THEN
         NEW.payload := @schema@.without_person(NEW.payload);
     END IF;
