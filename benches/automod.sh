@@ -2,13 +2,17 @@
 # Measures what automod costs: ordinary members post, under the policies, in a space with one rule of each type that
 # lets them pass, beside the same posts in a space without rules.
 # usage: benches/automod.sh        PG_CONFIG says which PostgreSQL; MEMBERS, ROUNDS and POSTS scale it
-# Rounds are interleaved, so that a busy machine is busy for both; medians are compared.
+# Rounds are interleaved, so that a busy machine is busy for both; medians are compared. The limit applies to instructions.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
 # shellcheck source=scripts/report.sh
 . scripts/report.sh
+# shellcheck source=scripts/instructions.sh
+. scripts/instructions.sh
+# shellcheck source=scripts/requests.sh
+. scripts/requests.sh
 bin=$("${PG_CONFIG:?}" --bindir)
 members=${MEMBERS:-2000} rounds=${ROUNDS:-9} posts=${POSTS:-2000}
 trap stop_cluster EXIT
@@ -57,7 +61,10 @@ for _ in $(seq "$rounds"); do
             | sed -n 's/^latency average = \([0-9.]*\) ms.*/\1/p' >>"$cluster/$variant"
     done
 done
+report_heading
+report_rounds automod 'a post under one rule of each type' 'without rules' ms "$cluster/with" "$cluster/without"
+start_counting
+compare_instructions automod 'a post under one rule of each type' 'without rules' with without 100 '<= 1.3' || failed=1
 held=$(psql -c "SELECT count(*) FROM spaces.posts WHERE state <> 'published'")
 [ "$held" = 0 ] || { echo "$held posts were held"; exit 1; }
-report_heading
-report_rounds automod 'a post under one rule of each type' 'without rules' ms "$cluster/with" "$cluster/without" '<= 1.3'
+exit "${failed:-0}"

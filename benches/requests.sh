@@ -10,6 +10,8 @@ cd "$(dirname "$0")/.."
 . scripts/cluster.sh
 # shellcheck source=scripts/report.sh
 . scripts/report.sh
+# shellcheck source=scripts/instructions.sh
+. scripts/instructions.sh
 # shellcheck source=scripts/requests.sh
 . scripts/requests.sh
 bin=$("${PG_CONFIG:?}" --bindir)
@@ -74,8 +76,9 @@ vote_reads() {
         -c 'SELECT sum(seq_tup_read + idx_tup_fetch) FROM pg_stat_xact_user_tables' | tail -n 1
 }
 in_turns "rows read for one vote at $size spaces" "at $((size / 10))" rows '<= 1' vote_reads large small 1
-compare "the forum's feed with authors" 'without them' 'SELECT * FROM forum.feed() p LEFT JOIN forum.author(p) ON true' \
-    'SELECT * FROM forum.feed()' 100 '<= 3'
+request authors 'SELECT * FROM forum.feed() p LEFT JOIN forum.author(p) ON true'
+request feed 'SELECT * FROM forum.feed()'
+compare_requests requests "the forum's feed with authors" 'without them' authors feed 100 || failed=1
 
 post="INSERT INTO spaces.posts (title, space_id) SELECT 'Frost tonight',"
 compare "a post to $((2 * size)) followers" 'a post to nobody' "$post test.id(3)" "$post test.id(4)" $((writes / 4)) '<= 2'
@@ -112,4 +115,7 @@ reactions() {
             FROM generate_series(1, $size / 20) AS post, generate_series(1, 200) AS person" | awk '/^Time/ { print $2 }'
 }
 in_turns "$((10 * size)) reactions in one statement" 'PL/pgSQL row trigger' ms '<= 0.4' reactions founders plain 2
+
+start_counting
+compare_instructions requests "the forum's feed with authors" 'without them' authors feed 50 '<= 3' || failed=1
 exit "$failed"

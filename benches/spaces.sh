@@ -10,6 +10,8 @@ cd "$(dirname "$0")/.."
 . scripts/cluster.sh
 # shellcheck source=scripts/report.sh
 . scripts/report.sh
+# shellcheck source=scripts/instructions.sh
+. scripts/instructions.sh
 # shellcheck source=scripts/requests.sh
 . scripts/requests.sh
 bin=$("${PG_CONFIG:?}" --bindir)
@@ -122,8 +124,8 @@ report_heading
 question='a question with 5,000 comments, by path'
 compare "$question" 'without policies' path path.owner
 compare "$question" 'walking the threads' path walk
-compare_requests spaces 'the newest 50 posts of a space, as PostgREST asks' 'without policies' served served.owner 1000 '<= 1.2' || failed=1
-compare_requests spaces 'the newest 50 posts of a space, the query alone' 'without policies' with without 1000 '<= 1.2' || failed=1
+compare_requests spaces 'the newest 50 posts of a space, as PostgREST asks' 'without policies' served served.owner 1000 || failed=1
+compare_requests spaces 'the newest 50 posts of a space, the query alone' 'without policies' with without 1000 || failed=1
 within() {
     request "SELECT * FROM spaces.$2;" >"$cluster/call.sql"
     report_request spaces "$1" call 10 "$3" || failed=1
@@ -134,4 +136,7 @@ for sort in newest top hot; do
 done
 within 'a search for a word in 1 of 1,000 posts' "search('word' || :n % 1000)" 50000
 within 'a search for a word in half of the posts' "search('template')" 50000
+start_counting
+compare_instructions spaces 'the newest 50 posts of a space, as PostgREST asks' 'without policies' served served.owner 200 '<= 1.2' || failed=1
+compare_instructions spaces 'the newest 50 posts of a space, the query alone' 'without policies' with without 200 '<= 1.2' || failed=1
 exit "${failed:-0}"

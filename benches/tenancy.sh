@@ -8,6 +8,8 @@ cd "$(dirname "$0")/.."
 . scripts/cluster.sh
 # shellcheck source=scripts/report.sh
 . scripts/report.sh
+# shellcheck source=scripts/instructions.sh
+. scripts/instructions.sh
 # shellcheck source=scripts/requests.sh
 . scripts/requests.sh
 bin=$("${PG_CONFIG:?}" --bindir)
@@ -58,6 +60,11 @@ for mode in prepared simple; do
         request_time without postgres 500 "$mode" >>"$cluster/$mode.without"
     done
     report_rounds tenancy "a request for the newest 50 rows, $mode statements" 'the same without policies' us \
-        "$cluster/$mode.with" "$cluster/$mode.without" '<= 1.2' || failed=1
+        "$cluster/$mode.with" "$cluster/$mode.without" || failed=1
+done
+start_counting
+for mode in prepared simple; do
+    report_row tenancy "a request for the newest 50 rows, $mode statements" 'the same without policies' 'k instructions' \
+        "$(request_instructions with authenticated 200 "$mode")" "$(request_instructions without postgres 200 "$mode")" '' '<= 1.2' || failed=1
 done
 exit "$failed"

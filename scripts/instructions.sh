@@ -17,7 +17,7 @@ instructions_each() {
     printf '%s\n' "\\if :counted_runs = 0" "$mark" '\endif' "$(cat "$1")" '\set counted_runs :counted_runs + 1' \
         "\\if :counted_runs = $runs" "$mark" '\endif' >"$cluster/counted.sql"
     rm -f "$cluster"/callgrind.*
-    "$bin/pgbench" -n -M "${3:-prepared}" -D "counted_runs=$((-uncounted))" -t $((uncounted + runs)) --random-seed=1 \
+    "$bin/pgbench" -n -M "${3:-prepared}" -D turn=0 -D "counted_runs=$((-uncounted))" -t $((uncounted + runs)) --random-seed=1 \
         -f "$cluster/counted.sql" >"$cluster/counted.log" 2>&1 || { cat "$cluster/counted.log" >&2; return 1; }
     mv "$cluster"/callgrind.*.2 "$cluster/profile"
     awk -v runs="$runs" '$1 == "totals:" { print $2 / runs / 1000 }' "$cluster/profile"

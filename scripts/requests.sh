@@ -39,7 +39,7 @@ report_request() {
     report_limit "$1" "$2" us "$time" "$5"
 }
 
-# compare_requests BENCH WORK AGAINST OURS_FILE OTHER_FILE REQUESTS MUST [AIM]
+# compare_requests BENCH WORK AGAINST OURS_FILE OTHER_FILE REQUESTS [MUST [AIM]]
 # Mixes both requests at random on one connection, so that a machine whose speed changes is as fast for one as for the other.
 # Each round has about REQUESTS requests. A script can count them in :turn.
 compare_requests() {
@@ -52,4 +52,16 @@ compare_requests() {
         for round in $(seq "$rounds"); do split -n "l/$round/$rounds" "$cluster/side" | median; done >"${files[side]}"
     done
     report_rounds "$1" "$2" "$3" us "${files[@]}" "${@:7}"
+}
+
+# request_instructions FILE ROLE REQUESTS [PROTOCOL]
+# The instructions of one request of $cluster/FILE.sql, in thousands. Needs start_counting of instructions.sh.
+request_instructions() {
+    PGOPTIONS="$PGOPTIONS -c role=$2" instructions_each "$cluster/$1.sql" "$3" "${4:-prepared}"
+}
+
+# compare_instructions BENCH WORK AGAINST OURS_FILE OTHER_FILE REQUESTS MUST
+compare_instructions() {
+    report_row "$1" "$2" "$3" 'k instructions' "$(request_instructions "$4" authenticated "$6")" \
+        "$(request_instructions "$5" authenticated "$6")" '' "$7"
 }
