@@ -12,6 +12,8 @@ const MOST_RESULTS: usize = 100_000;
 struct Memo {
     condition: pg_sys::FmgrInfo,
     results: HashMap<[u8; 16], Option<bool>>,
+    /// Neighbouring rows usually have one parent, which then needs no hashing.
+    last: Option<(Uuid, Option<bool>)>,
 }
 
 /// Returns `condition(key)`. `call` is the running call of the SQL function that asks.
@@ -46,10 +48,18 @@ impl Memo {
         Memo {
             condition,
             results: HashMap::new(),
+            last: None,
         }
     }
 
     fn result(&mut self, key: Uuid) -> Option<bool> {
+        if self.last.is_none_or(|(last, _)| last != key) {
+            self.last = Some((key, self.look_up(key)));
+        }
+        self.last?.1
+    }
+
+    fn look_up(&mut self, key: Uuid) -> Option<bool> {
         if let Some(known) = self.results.get(key.as_bytes()) {
             return *known;
         }

@@ -186,7 +186,9 @@ fn names_in(value: &Value, domains: &[Domain]) -> bool {
 
 fn plainly_names(text: &str, domains: &[Domain]) -> bool {
     let text = readable(text);
-    text.split(|c| !of_a_host(c))
+    text.split_ascii_whitespace()
+        .filter(|word| word.as_bytes().contains(&b'.'))
+        .flat_map(|word| word.split(|c| !of_a_host(c)))
         .flat_map(hosts)
         .map(|host| host.trim_matches('.'))
         .filter(|host| host.contains('.'))

@@ -131,16 +131,14 @@ BEGIN
         texts := ARRAY[NEW.body];
     END IF;
     SELECT v.action, v.message, rules.ids[v.place] AS rule_id, rules.types[v.place] AS rule_type INTO verdict
-    FROM (SELECT pg_catalog.array_agg(r.id ORDER BY r.created_at, r.id) AS ids,
-                 pg_catalog.array_agg(r.rule_type ORDER BY r.created_at, r.id) AS types,
-                 pg_catalog.array_agg(r.config::text ORDER BY r.created_at, r.id) AS configs,
-                 pg_catalog.array_agg(@schema@.automod_fact(r.rule_type, r.config, writer, NEW.space_id,
-                                                            CASE TG_WHEN WHEN 'AFTER' THEN NEW.id END)
-                                      ORDER BY r.created_at, r.id) AS facts
-          FROM @schema@.automod_rules r
-          -- Only banned domains apply to edits. Authors can edit existing texts even when a rate limit stops new ones.
-          WHERE r.space_id = NEW.space_id AND r.enabled
-            AND (TG_OP = 'INSERT' OR r.rule_type = 'banned_domain')) AS rules,
+    FROM (SELECT pg_catalog.array_agg(r.id) AS ids, pg_catalog.array_agg(r.rule_type) AS types,
+                 pg_catalog.array_agg(r.config::text) AS configs,
+                 pg_catalog.array_agg(CASE WHEN r.rule_type <> 'banned_domain' THEN @schema@.automod_fact(
+                     r.rule_type, r.config, writer, NEW.space_id, CASE TG_WHEN WHEN 'AFTER' THEN NEW.id END) END) AS facts
+          FROM (SELECT a.id, a.rule_type, a.config FROM @schema@.automod_rules a
+                -- Only banned domains apply to edits. Authors can edit existing texts even when a rate limit stops new ones.
+                WHERE a.space_id = NEW.space_id AND a.enabled AND (TG_OP = 'INSERT' OR a.rule_type = 'banned_domain')
+                ORDER BY a.created_at, a.id) AS r) AS rules,
          LATERAL community_core.automod_verdict(rules.types, rules.configs, rules.facts, TG_ARGV[0], texts) v;
     IF TG_WHEN = 'AFTER' THEN
         INSERT INTO @schema@.reports (space_id, target_type, target_id, reported_id, reporter_id, reason, automatic)
