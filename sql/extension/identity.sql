@@ -1,6 +1,5 @@
 -- The caller of a request, and the fields of a sign-up.
 
--- signup_field, signup_name and signup_picture are single expressions, which PostgreSQL puts in place of their calls.
 CREATE FUNCTION signup_field(metadata jsonb, key text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN CASE WHEN jsonb_typeof(metadata -> key) = 'string' THEN nullif(btrim(metadata ->> key, E' \t\n\r'), '') END;
@@ -36,18 +35,13 @@ Example:
 SELECT community_core.signup_text('{"name": "Ada"}', '{full_name,name}');
 $$;
 
+-- Dumps of earlier releases name this function in their grants.
 CREATE FUNCTION signup_name_field(metadata jsonb, key text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE
 RETURN CASE WHEN metadata ->> key !~ '[^[:space:]]@[^[:space:]@]+[.][^[:space:]]' THEN signup_field(metadata, key) END;
 
 COMMENT ON FUNCTION signup_name_field(jsonb, text) IS
 'Internal. As signup_field, but NULL for a text with an e-mail address, which some providers send as the name.';
-
-CREATE FUNCTION signup_name(metadata jsonb) RETURNS text
-LANGUAGE sql IMMUTABLE PARALLEL SAFE
-RETURN clean_value('name', left(coalesce(
-    signup_name_field(metadata, 'full_name'), signup_name_field(metadata, 'name'), signup_name_field(metadata, 'display_name'),
-    signup_name_field(metadata, 'user_name'), signup_name_field(metadata, 'preferred_username')), 100));
 
 COMMENT ON FUNCTION signup_name(jsonb) IS
 $$Returns the name that a person gave at sign-up, cut to 100 characters, or NULL.
@@ -62,10 +56,6 @@ Errors: None.
 Example:
 SELECT community_core.signup_name('{"full_name": "Ada"}');
 $$;
-
-CREATE FUNCTION signup_picture(metadata jsonb) RETURNS text
-LANGUAGE sql IMMUTABLE PARALLEL SAFE
-RETURN clean_value('link 2000', coalesce(signup_field(metadata, 'avatar_url'), signup_field(metadata, 'picture')));
 
 COMMENT ON FUNCTION signup_picture(jsonb) IS
 $$Returns the address of the picture that a person gave at sign-up, or NULL if there is none or it would run code.

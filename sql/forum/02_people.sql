@@ -62,14 +62,24 @@ $$;
 COMMENT ON FUNCTION require_user() IS
     'Returns the caller''s id, or raises 42501 if nobody is signed in. For other functions.';
 
+-- The body is text and has no settings, so each request plans it in place, and no view depends on the column. If the
+-- account lacks the column, its name means the NULL of the outer query.
+CREATE OR REPLACE FUNCTION @private@.signup_metadata(anyelement) RETURNS SETOF jsonb
+LANGUAGE sql STABLE ROWS 1 AS $$
+    SELECT found.metadata FROM (SELECT NULL::pg_catalog.jsonb) AS absent (raw_user_meta_data),
+        LATERAL (SELECT raw_user_meta_data::pg_catalog.jsonb FROM (SELECT ($1).*) AS account) AS found (metadata)
+$$;
+COMMENT ON FUNCTION @private@.signup_metadata(anyelement) IS
+    'Internal. Returns raw_user_meta_data of a row of auth.users, or NULL if the table lacks that column. Stable. For member_names.';
+GRANT EXECUTE ON FUNCTION @private@.signup_metadata(anyelement) TO authenticated, service_role;
+
 -- The names behind ids. A caller has an id from a row that the caller may read, such as a post. The functions named
 -- author return them, so that a request embeds them: community_posts?select=*,author(*).
 CREATE OR REPLACE VIEW member_names WITH (security_barrier) AS
 SELECT u.id AS user_id, coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
        coalesce(p.avatar_url::text, community_core.signup_picture(signup.metadata)) AS avatar_url
 FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
--- OFFSET makes the row a document once, not once for each key.
-CROSS JOIN LATERAL (SELECT to_jsonb(u) -> 'raw_user_meta_data' OFFSET 0) AS signup (metadata);
+CROSS JOIN LATERAL @private@.signup_metadata(u.*) AS signup (metadata);
 COMMENT ON VIEW member_names IS
     'Name and picture of each user: those chosen for this community, or else those of the sign-up. For the functions that embed a person.';
 

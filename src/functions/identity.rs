@@ -40,5 +40,12 @@ fn is_service() -> bool {
 extension_sql_file!(
     "../../sql/extension/identity.sql",
     name = "identity_comments",
-    requires = [request_claims, request_user, is_service, clean_value]
+    requires = [
+        request_claims,
+        request_user,
+        is_service,
+        clean_value,
+        signup_name,
+        signup_picture
+    ]
 );

@@ -79,8 +79,7 @@ impl<const CHARACTERS: usize> FromDatum for Start<CHARACTERS> {
             }
             let slice = pg_sys::pg_detoast_datum_slice(datum.cast_mut_ptr(), 0, bytes + 4);
             let slice = <&[u8]>::from_datum(slice.into(), false)?;
-            let end = pg_sys::pg_mbcliplen(slice.as_ptr().cast(), slice.len() as i32, bytes);
-            Some(Start(utf8::from_server(&slice[..end as usize])))
+            Some(Start(utf8::from_server(utf8::clip(slice, bytes as usize))))
         }
     }
 }

@@ -40,6 +40,17 @@ pub fn from_server(mut bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
+/// Returns the whole characters within the first `most` bytes of a text in the database's encoding.
+pub fn clip(bytes: &[u8], most: usize) -> &[u8] {
+    if bytes.len() <= most {
+        return bytes;
+    }
+    // SAFETY: the function reads within the given length, and returns at most `most`.
+    let end =
+        unsafe { pg_sys::pg_mbcliplen(bytes.as_ptr().cast(), bytes.len() as i32, most as i32) };
+    &bytes[..end as usize]
+}
+
 impl FromDatum for Utf8 {
     unsafe fn from_polymorphic_datum(
         datum: pg_sys::Datum,

@@ -2,7 +2,8 @@
 -- Each native function that app roles can call or reach gets 100 MB in each argument of variable size, with 120 MB of memory
 -- to spare. A function that copied the argument would abort the backend.
 CREATE TABLE notes (id text PRIMARY KEY);
-CREATE TABLE huge AS SELECT body AS text, ARRAY[body] AS texts FROM repeat('é a ', 20000000) AS body;
+CREATE TABLE huge AS SELECT body AS text, ARRAY[body] AS texts, jsonb_build_object('name', body) AS document
+FROM repeat('é a ', 20000000) AS body;
 CREATE TABLE usual (name text, type regtype, value text);
 INSERT INTO usual VALUES ('language', 'text', '''simple'''), ('rule', 'text', '''name'''), ('kind', 'text', '''own'''),
     (NULL, 'text', '''a'''), (NULL, 'text[]', '''{Jo}'''), (NULL, 'regclass', '''notes''');
@@ -10,6 +11,7 @@ CREATE VIEW calls AS
 SELECT format('SELECT count(*) FROM huge, LATERAL %s(%s) AS result', p.oid::regproc, (
            SELECT string_agg(format('(%s)::%s', CASE WHEN a.place <> large.place THEN coalesce(u.value, 'NULL')
                                                      WHEN a.type = 'text'::regtype THEN 'huge.text'
+                                                     WHEN a.type = 'jsonb'::regtype THEN 'huge.document'
                                                      WHEN a.type = 'text[]'::regtype THEN 'huge.texts' ELSE 'no value for this type' END,
                                     a.type::regtype), ', ' ORDER BY a.place)
            FROM unnest(p.proargtypes) WITH ORDINALITY AS a (type, place) LEFT JOIN LATERAL (
@@ -36,7 +38,7 @@ EXCEPTION WHEN OTHERS OR query_canceled THEN
     RETURN SQLSTATE;
 END $$;
 SELECT test.holds(count(*) >= 25, 'the catalogue has the functions') FROM calls;
-SELECT test.holds(outcome = '22001' OR outcome = 'answered' AND call ~ 'search_', call || ' gives ' || outcome)
+SELECT test.holds(outcome = '22001' OR outcome = 'answered' AND call ~ 'search_|signup_', call || ' gives ' || outcome)
 FROM calls, outcome(call);
 
 -- Search reads only the start, and finds there what it finds in a short text.

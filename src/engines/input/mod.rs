@@ -11,6 +11,7 @@ pub mod lapses;
 mod quota;
 pub mod quota_settings;
 mod rule;
+mod signup;
 pub mod spec;
 mod upsert;
 mod values;

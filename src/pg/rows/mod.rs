@@ -5,6 +5,7 @@ pub mod changed_rows;
 pub mod check;
 pub mod column_default;
 pub mod column_order;
+pub mod jsonb_argument;
 pub mod jsonb_text;
 pub mod jsonb_value;
 pub mod moved_rows;

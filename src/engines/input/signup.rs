@@ -1,0 +1,54 @@
+//! Finds the name and the picture in a person's sign-up metadata. A feed asks for both once per row.
+
+use super::rule::Rule;
+use crate::pg::limited::KB;
+use crate::pg::rows::jsonb_argument::JsonbArgument;
+use crate::pg::utf8::{self, Utf8};
+use pgrx::prelude::*;
+
+const NAME_KEYS: [&str; 5] = [
+    "full_name",
+    "name",
+    "display_name",
+    "user_name",
+    "preferred_username",
+];
+const NAME_CHARACTERS: usize = 100;
+
+#[pg_extern(immutable, parallel_safe, strict)]
+fn signup_name(metadata: JsonbArgument) -> Option<Utf8> {
+    let name = fields(&metadata, &NAME_KEYS).find(|name| !has_address(name))?;
+    let name = String::from_iter(name.chars().take(NAME_CHARACTERS));
+    Rule::parse("name").clean(&name).ok().map(Utf8)
+}
+
+#[pg_extern(immutable, parallel_safe, strict)]
+fn signup_picture(metadata: JsonbArgument) -> Option<Utf8> {
+    let link = fields(&metadata, &["avatar_url", "picture"]).next()?;
+    Rule::parse("link 2000").clean(&link).ok().map(Utf8)
+}
+
+/// Returns the texts under the keys as `signup_field` does, each cut to 64 kB.
+fn fields(metadata: &JsonbArgument, keys: &[&str]) -> impl Iterator<Item = String> {
+    let is_filled = |byte: &u8| !b" \t\n\r".contains(byte);
+    keys.iter().filter_map(move |key| {
+        let text = metadata.string(key)?;
+        let text = &text[text.iter().position(is_filled)?..=text.iter().rposition(is_filled)?];
+        Some(utf8::from_server(utf8::clip(text, 64 * KB)))
+    })
+}
+
+/// Checks whether a text contains an e-mail address, which some providers send as the name.
+fn has_address(text: &str) -> bool {
+    text.match_indices('@').any(|(at, _)| {
+        let is_in_word = |character: char| !character.is_whitespace();
+        let rest = &text[at + 1..];
+        let host = rest
+            .split(|c| c == '@' || !is_in_word(c))
+            .next()
+            .unwrap_or_default();
+        let mut dots = host.match_indices('.');
+        text[..at].ends_with(is_in_word)
+            && dots.any(|(dot, _)| dot > 0 && rest[dot + 1..].starts_with(is_in_word))
+    })
+}

@@ -1,0 +1,59 @@
+//! Reads single strings of a `jsonb` argument in place. Rust copies nothing, so the argument needs no limit.
+
+use pgrx::callconv::{Arg, ArgAbi};
+use pgrx::pgrx_sql_entity_graph::metadata::{
+    ArgumentError, ReturnsError, ReturnsRef, SqlMappingRef, SqlTranslatable, TypeOrigin,
+};
+use pgrx::{FromDatum, pg_sys};
+
+/// A detoasted `jsonb`, which lives until its function returns.
+pub struct JsonbArgument(*mut pg_sys::Jsonb);
+
+impl JsonbArgument {
+    /// Returns the string under an ASCII key of an object, in the database's encoding.
+    pub fn string(&self, key: &str) -> Option<&[u8]> {
+        let mut value = pg_sys::JsonbValue::default();
+        // SAFETY: the lookup needs an object, as the header confirms. It fills `value` unless it returns NULL, and a string
+        // then points into the argument.
+        unsafe {
+            let root = &raw mut (*self.0).root;
+            if (*root).header & pg_sys::JB_FOBJECT == 0 {
+                return None;
+            }
+            let (start, length) = (key.as_ptr().cast(), key.len() as i32);
+            let found = pg_sys::getKeyJsonValueFromContainer(root, start, length, &mut value);
+            (!found.is_null() && value.type_ == pg_sys::jbvType::jbvString).then(|| {
+                let string = value.val.string;
+                std::slice::from_raw_parts(string.val.cast(), string.len as usize)
+            })
+        }
+    }
+}
+
+impl FromDatum for JsonbArgument {
+    unsafe fn from_polymorphic_datum(
+        datum: pg_sys::Datum,
+        is_null: bool,
+        _type: pg_sys::Oid,
+    ) -> Option<Self> {
+        // SAFETY: the datum is a jsonb. The result is aligned and has a header of four bytes, as in DatumGetJsonbP.
+        (!is_null).then(|| Self(unsafe { pg_sys::pg_detoast_datum(datum.cast_mut_ptr()) }.cast()))
+    }
+}
+
+// SAFETY: the argument's SQL type is jsonb, which `from_polymorphic_datum` reads.
+unsafe impl<'fcx> ArgAbi<'fcx> for JsonbArgument {
+    unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> Self {
+        // SAFETY: as the trait promises.
+        crate::error::required(unsafe { arg.unbox_arg_using_from_datum() }, "jsonb")
+    }
+}
+
+// SAFETY: as above.
+unsafe impl SqlTranslatable for JsonbArgument {
+    const TYPE_IDENT: &'static str = "community_core::JsonbArgument";
+    const TYPE_ORIGIN: TypeOrigin = TypeOrigin::External;
+    const ARGUMENT_SQL: Result<SqlMappingRef, ArgumentError> = Ok(SqlMappingRef::literal("jsonb"));
+    const RETURN_SQL: Result<ReturnsRef, ReturnsError> =
+        Ok(ReturnsRef::One(SqlMappingRef::literal("jsonb")));
+}
