@@ -55,8 +55,12 @@ fn run(version: &str, page: &str) {
     assert!(wrong.is_empty(), "\n{wrong}");
 }
 
+/// Statements that are only wrapped differently are the same.
 fn have_same_text(one: &[Block], other: &[Block]) -> bool {
-    let text = |block: &Block| (block.sql.clone(), block.output.clone());
+    let text = |block: &Block| {
+        let words = Vec::from_iter(block.sql.split_whitespace());
+        (words.join(" "), block.output.clone())
+    };
     one.iter().map(text).eq(other.iter().map(text))
 }
 
@@ -66,6 +70,7 @@ const MANUAL: &str = "```sql\nSELECT 1;\n```\n```text\n1\n```\n";
 fn a_stored_page_runs_unless_its_statements_and_outputs_are_those_of_today() {
     let is_same = |today: &str| have_same_text(&blocks(MANUAL), &blocks(today));
     assert!(is_same(&format!("Other words.\n\n{MANUAL}")));
+    assert!(is_same(&MANUAL.replace("SELECT 1", "SELECT\n    1")));
     assert!(!is_same(&MANUAL.replace("SELECT 1", "SELECT 1.0")));
     assert!(!is_same(&MANUAL.replace("\n1\n", "\n2\n")));
     assert!(!is_same(""));

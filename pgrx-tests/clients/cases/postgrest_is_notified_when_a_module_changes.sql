@@ -1,4 +1,6 @@
 -- release: 0.2.0
+\set modules forum
+\ir ../../support/only_modules.sql
 CREATE EXTENSION dblink;
 SELECT dblink_connect(format('host=%s port=%s user=%s dbname=%s', :'HOST', :'PORT', :'USER', :'DBNAME'));
 SELECT dblink_exec('LISTEN pgrst');

@@ -1,4 +1,6 @@
 -- release: 0.2.0
+\set modules spaces,tenancy
+\ir ../../support/only_modules.sql
 INSERT INTO auth.users (id, email) VALUES (test.id(91), 'a@example.net'), (test.id(92), 'b@example.net');
 INSERT INTO spaces.spaces (id, slug, name, created_by) VALUES (test.id(93), 'old-votes', 'Old', test.id(91));
 INSERT INTO spaces.posts (id, space_id, author_id, title) VALUES (test.id(94), test.id(93), test.id(91), 'Old');

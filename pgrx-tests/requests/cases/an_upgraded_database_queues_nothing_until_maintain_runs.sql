@@ -1,4 +1,6 @@
 -- release: 0.2.0
+\set modules spaces,forum
+\ir ../../support/only_modules.sql
 ALTER EXTENSION community_core UPDATE;
 SET search_path = spaces;
 SET community_core.spaces_notify_at_once = 2;

@@ -1,4 +1,6 @@
 -- release: 0.2.0
+\set modules founders
+\ir ../../../support/only_modules.sql
 \ir ../clock.sql
 -- Two members of each block have changed, which froze it. People with the usual answer were left without a block.
 UPDATE shop.scores SET score = score + 20 WHERE user_id IN (SELECT unnest(members[1:2]) FROM shop.by_team_blocks);

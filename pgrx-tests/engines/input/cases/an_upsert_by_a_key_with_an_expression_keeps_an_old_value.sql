@@ -1,4 +1,6 @@
 -- release: 0.2.0
+\set modules spaces
+\ir ../../../support/only_modules.sql
 INSERT INTO auth.users (id, email) VALUES (test.id(901), 'old@example.org');
 SELECT test.be(901);
 SELECT id AS space FROM spaces.create_space('old-values', 'Old') \gset

@@ -1,4 +1,6 @@
 -- release: 0.2.0
+\set modules founders,forum,spaces
+\ir ../../../support/only_modules.sql
 INSERT INTO auth.users (id, email) VALUES (test.id(901), 'old@example.org');
 SELECT test.be(901);
 INSERT INTO founders.community_profiles (display_name, avatar_url, stage) VALUES (E'Zoe\u0308lle ', 'javascript:x', repeat('a', 900));

@@ -1,4 +1,6 @@
 -- release: 0.2.0
+\set modules spaces
+\ir ../../../../support/only_modules.sql
 \ir ../payer.sql
 SELECT test.pledge();
 SELECT id AS donation FROM claim_due_pledges(99) WHERE profile_id = test.id(900) \gset
