@@ -6,6 +6,7 @@ INSERT INTO r VALUES (1, 'before');
 ALTER TABLE r RENAME TO r_old;
 CREATE TABLE r (LIKE r_old INCLUDING ALL);
 SELECT audit_changes('r', erasable => true);
+SELECT test.equal(count(*), 0, 'the row left with the renamed table') FROM verify_recording('r');
 UPDATE r_old SET v = 'after';
 SELECT test.equal(audit_row_at('r', '1', now()) ->> 'v', 'before');
 SELECT test.equal(erased, 1) FROM erase_audit_record('r', '1');

@@ -109,6 +109,10 @@ impl Timeline {
             };
             let (at, kind, what) = match note.event {
                 Event::TableRenamed { former, table } => {
+                    // Another table had this name, and took its rows along.
+                    if !is_own(&table) {
+                        remove(&former, None);
+                    }
                     for alias in earliest
                         .iter_mut()
                         .filter(|alias| alias.identity.has_name_of(&table))
