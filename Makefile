@@ -12,10 +12,10 @@ SINCE ?= HEAD
 ROUNDS ?= 50
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo app screenshots clients check test faults types docs upgrade install package bench clean
+.PHONY: help setup demo app screenshots clients check check-deep test faults types docs upgrade install package bench clean
 
 help: ## list these targets
-	@grep -hE '^[a-z]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
+	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
 	@echo "  PG=15|16|17|18 chooses the PostgreSQL, PG_CONFIG=/path/pg_config an installation of your own"
 
 setup: ## install what building and testing need; nothing the second time
@@ -35,6 +35,9 @@ clients: setup ## play one story with each client of examples/clients, through P
 
 check: setup ## run format, clippy and the tests of the folders that changed; SINCE=commit counts from there
 	@scripts/check $(PG) $(SINCE)
+
+check-deep: setup ## run the checks for a release or a change in src/pg, on a server with assertions and under valgrind
+	@scripts/check-deep
 
 test: setup ## run every test; TEST=name runs those whose name contains it
 	@scripts/test $(PG) $(TEST)
