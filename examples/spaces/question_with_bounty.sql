@@ -17,7 +17,7 @@ VALUES ('question', :'question', 50, 'EUR', now() + interval '7 days') RETURNING
 
 -- The server has charged her card, and says so with the provider's id of the payment.
 SET ROLE service_role;
-SELECT status FROM spaces.fund_bounty(:'bounty', 'pi_beans');
+SELECT status FROM spaces.report_bounty_payment(:'bounty', 'pi_beans');
 
 -- Ben finds the question, joins the space and answers.
 SET ROLE authenticated;
