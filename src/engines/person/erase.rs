@@ -10,7 +10,6 @@ use super::job::{self, Job, Reason};
 use super::link::Link;
 use super::notes;
 use super::search::{self, Person, Visit};
-use crate::engines::audit::recorded::Recorded;
 use crate::pg::context::{SAFE_SEARCH_PATH, message_start, with_settings};
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
@@ -120,7 +119,7 @@ fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
         )
     });
     known.unwrap_or_else(|| {
-        let links = Rc::<[Link]>::from(job::links(people, &Recorded::tables()));
+        let links = Rc::<[Link]>::from(job::links(people));
         NOTED.with_borrow_mut(|noted| noted.links.push((key, links.clone())));
         links
     })

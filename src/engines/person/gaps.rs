@@ -180,13 +180,9 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
         .into_iter()
         .map(|people| Some(people.table.oid));
     let accounts = catalog::find("auth", "users").map(|_| None);
-    let erasable = Recorded::tables();
     for people in declared.chain(accounts) {
-        for link in job::links(people, &erasable) {
-            let recorded = erasable
-                .contains(&link.table.oid)
-                .then(|| Recorded::of(link.table.oid))
-                .flatten();
+        for link in job::links(people) {
+            let recorded = Recorded::erasable(link.table.oid);
             let is_large = |one: &Recorded| {
                 !catalog::values::<bool>(IS_LARGE, &[one.log().find().into()]).is_empty()
             };

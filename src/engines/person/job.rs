@@ -46,8 +46,8 @@ pub struct Job {
 }
 
 /// Returns the links that lead to a recorded table, and of which an erasure takes rows.
-pub fn links(people: Option<Oid>, recorded: &[Oid]) -> Vec<Link> {
-    if recorded.is_empty() {
+pub fn links(people: Option<Oid>) -> Vec<Link> {
+    if !Recorded::may_be_any() {
         return Vec::new();
     }
     let mut links = map::links();
@@ -62,7 +62,8 @@ pub fn links(people: Option<Oid>, recorded: &[Oid]) -> Vec<Link> {
     // A table's owner has to put it on the map before another owner's deletion reads it.
     let owner = people.and_then(Table::of).map(|people| people.owner);
     links.retain(|link| !link.is_default || Some(link.table.owner) == owner);
-    let mut needed = HashSet::<Oid>::from_iter(recorded.iter().copied());
+    let mut needed = HashSet::<Oid>::from_iter(links.iter().map(|link| link.table.oid));
+    needed.retain(|table| Recorded::erasable(*table).is_some());
     let missing = |needed: &HashSet<Oid>| {
         let children = links.iter().filter(|link| needed.contains(&link.table.oid));
         children
@@ -82,7 +83,7 @@ pub fn links(people: Option<Oid>, recorded: &[Oid]) -> Vec<Link> {
 
 impl Job {
     pub fn new(people: Option<Oid>, reason: Reason) -> Job {
-        let links = links(people, &Recorded::tables());
+        let links = links(people);
         let reading = Job::reading(&links.iter().map(|link| link.table.oid).collect());
         Job {
             links,
@@ -93,13 +94,9 @@ impl Job {
 
     /// Returns a job without links, for [`Job::read_logs`] on these tables.
     pub fn reading(tables: &HashSet<Oid>) -> Job {
-        let erasable = Recorded::tables()
-            .into_iter()
-            .filter(|table| tables.contains(table));
+        let recording = |table: &Oid| Some((*table, Recorded::erasable(*table)?));
         Job {
-            recorded: erasable
-                .filter_map(|table| Some((table, Recorded::of(table)?)))
-                .collect(),
+            recorded: tables.iter().filter_map(recording).collect(),
             links: Vec::new(),
             reason: Reason::Deletion,
             counts: BTreeMap::new(),
