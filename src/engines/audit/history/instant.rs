@@ -2,6 +2,7 @@
 
 use super::reader::{Change, Reader};
 use super::statements;
+use crate::pg::context::with_settings;
 use crate::pg::statement::each_row;
 use crate::pg::transaction;
 use pgrx::prelude::*;
@@ -36,15 +37,12 @@ impl Instant {
         let open = BTreeSet::new();
         let mut instant = Instant { time, open };
         if let Some(last) = changes[..instant.count(changes)].last()
-            && let Some(start) = last.time.filter(|_| reader.has_exact_times())
+            && let Some(start) = last.time
+            && wrote_after(reader, time, start, last.transaction.as_deref())
         {
-            let arguments = [time.into(), start.into(), last.transaction.clone().into()];
-            reader.log.as_owner(|| {
-                reader.is_open.read(&arguments, |_| {
-                    let open = &mut instant.open;
-                    open.insert((start.into_inner(), last.transaction.clone()));
-                })
-            });
+            instant
+                .open
+                .insert((start.into_inner(), last.transaction.clone()));
         }
         instant
     }
@@ -104,16 +102,32 @@ pub fn settled_notes(reader: &Reader, time: TimestampWithTimeZone) -> i64 {
             .filter(|(_, began)| *began == Some(start))
             .map(|(at, _)| *at)
     };
-    let mut is_open = own().any(|at| at > moment);
-    if !is_open && reader.has_exact_times() {
-        let start = TimestampWithTimeZone::try_from(start).ok();
-        let arguments = [time.into(), start.into(), None::<&str>.into()];
-        reader
-            .log
-            .as_owner(|| reader.is_open.read(&arguments, |_| is_open = true));
-    }
+    let is_open = own().any(|at| at > moment)
+        || TimestampWithTimeZone::try_from(start)
+            .is_ok_and(|start| wrote_after(reader, time, start, None));
     own()
         .min()
         .filter(|_| is_open)
         .map_or(moment, |first| first - 1)
+}
+
+/// Checks whether the transaction with this start and id wrote an entry after the time.
+fn wrote_after(
+    reader: &Reader,
+    time: TimestampWithTimeZone,
+    start: TimestampWithTimeZone,
+    id: Option<&str>,
+) -> bool {
+    let mut is_found = false;
+    if reader.has_exact_times() {
+        let read = || {
+            reader
+                .is_open
+                .read(&[time.into(), start.into(), id.into()], |_| is_found = true)
+        };
+        // After a large transaction, the planner expects a scan to find such an entry at once. Mostly there is none.
+        let settings = [(c"jit", "off"), (c"enable_seqscan", "off")];
+        reader.log.as_owner(|| with_settings(&settings, read));
+    }
+    is_found
 }
