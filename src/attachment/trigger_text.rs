@@ -28,10 +28,12 @@ impl<'a> TriggerText<'a> {
 
     /// Returns the argument, if the trigger is one of this kind.
     pub fn spec<K: Kind + DeserializeOwned>(self) -> Option<K> {
-        K::engine()
-            .functions
-            .contains(&self.function)
-            .then_some(())?;
+        self.argument(K::engine().functions)
+    }
+
+    /// Returns the argument, if the trigger calls one of the functions. Unit tests cannot link an engine, so their code calls this.
+    pub fn argument<T: DeserializeOwned>(self, functions: &[&str]) -> Option<T> {
+        functions.contains(&self.function).then_some(())?;
         let quoted = self.literal.strip_prefix('\'')?.strip_suffix('\'')?;
         serde_json::from_str(&quoted.replace("''", "'")).ok()
     }

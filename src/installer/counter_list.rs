@@ -3,7 +3,7 @@
 use super::describe::{Description, Key};
 use super::kind::ObjectKind;
 use crate::attachment::trigger_text::TriggerText;
-use crate::engines::counter::spec::{Children, Counter, Counters};
+use crate::engines::counter::spec::{CHILD, Children, Counter, Counters, PARENT};
 
 /// Checks whether the trigger `found` is `wanted` with more counters or more children.
 pub fn extends(found: &str, wanted: &str) -> bool {
@@ -11,12 +11,16 @@ pub fn extends(found: &str, wanted: &str) -> bool {
     let Some((found, wanted)) = both.filter(|(found, wanted)| found.head == wanted.head) else {
         return false;
     };
-    if let Some((found, wanted)) = found.spec::<Counters>().zip(wanted.spec::<Counters>()) {
+    if let [Some(found), Some(wanted)] =
+        [found, wanted].map(|one| one.argument::<Counters>(&[CHILD]))
+    {
         return found.partition_of == wanted.partition_of
             && contains_all(&found.counters, &wanted.counters);
     }
-    let both = found.spec::<Children>().zip(wanted.spec::<Children>());
-    both.is_some_and(|(found, wanted)| contains_all(&found.children, &wanted.children))
+    let [found, wanted] = [found, wanted].map(|one| one.argument::<Children>(&[PARENT]));
+    found
+        .zip(wanted)
+        .is_some_and(|(found, wanted)| contains_all(&found.children, &wanted.children))
 }
 
 fn contains_all<T: PartialEq>(found: &[T], wanted: &[T]) -> bool {
