@@ -56,7 +56,7 @@ Arguments:
 Errors:
 - 2BP01: A view reads the benchmark.
 - 42501: The caller does not own the benchmark.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SELECT community_core.drop_benchmark('public.by_stage');
@@ -79,7 +79,7 @@ gone.
 
 Errors:
 - 42501: The caller does not own the benchmark.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SELECT community_core.refresh_benchmark('public.by_stage');
@@ -103,7 +103,7 @@ current.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SELECT dimensions, contributors, average, median FROM community_core.benchmark('public.by_stage') ORDER BY dimensions;
@@ -131,7 +131,7 @@ reason: `too few people`, `too few people for a total`, `equal values`, `a value
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SELECT dimensions, reason, people FROM community_core.benchmark_coverage('public.by_stage') ORDER BY dimensions;
@@ -148,7 +148,7 @@ tell that somebody has taken part.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SELECT dimensions, share FROM community_core.benchmark_shares('public.by_stage') ORDER BY dimensions;
@@ -169,7 +169,7 @@ groups with the most dimensions come first.
 
 Errors:
 - 42501: The caller lacks EXECUTE, or SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SET request.jwt.claims = '{"sub": "00000000-0000-4000-8000-000000000039"}';
@@ -189,7 +189,7 @@ hidden group are NULL. `is_far` marks averages that differ by more than 5 roundi
 
 Errors:
 - 42501: The caller does not own the benchmark.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SELECT dimensions, people, published_average, is_far FROM community_core.benchmark_accuracy('public.by_stage') ORDER BY dimensions;

@@ -4,15 +4,19 @@ use super::foreign_keys::ForeignKeys;
 use super::link::Link;
 use super::spec::{Entry, Holds};
 use super::{defaults, export, map};
-use crate::attachment::secrets;
 use crate::attachment::table::Table;
+use crate::attachment::{module_script, secrets};
 use crate::error::person as errors;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 pub fn declare(table: Oid, mut entry: Entry) {
     if entry.exported {
-        let people = defaults::declared();
+        // A module's entries are about accounts, so their check needs none of the application's foreign keys.
+        let people = match module_script::is_running() {
+            true => Vec::new(),
+            false => defaults::declared(),
+        };
         let keys = match people.is_empty() {
             true if entry.holds == Holds::Parent => ForeignKeys::of_table(table),
             true => ForeignKeys::default(),
