@@ -146,6 +146,7 @@ fn is_known_to_be(name: &CStr, value: &str) -> bool {
                 let zone = pg_sys::pg_get_timezone_name(pg_sys::session_timezone);
                 [c"UTC", c"Etc/UTC"].contains(&CStr::from_ptr(zone))
             }
+            (b"extra_float_digits", "1") => pg_sys::extra_float_digits == 1,
             (b"client_encoding", "UTF8") => {
                 pg_sys::pg_get_client_encoding() == pg_sys::pg_enc::PG_UTF8 as i32
             }

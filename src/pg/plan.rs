@@ -2,16 +2,19 @@
 //!
 //! PostgreSQL keeps a generic plan until the next ANALYZE. A plan for a small table reads all of it, also after a load.
 
+use crate::pg::context::with_settings;
 use crate::pg::unwinding::garbage::{self, Garbage};
 use pgrx::{PgList, pg_sys};
 use std::cell::Cell;
-use std::ffi::CString;
+use std::ffi::{CStr, CString};
 use std::time::{Duration, Instant};
 
 pub struct Plan {
     prepared: pg_sys::SPIPlanPtr,
     /// The plan's small tables, with their pages after its first run.
     small_tables: Cell<Option<Vec<(pg_sys::Oid, u32)>>>,
+    /// The number of the generic plan that [`Plan::make_under`] made last.
+    generation: Cell<Option<i32>>,
 }
 
 /// A faster run has read no large table, and is not worth a look at the tables.
@@ -34,6 +37,7 @@ impl Plan {
         Plan {
             prepared,
             small_tables: Cell::new(None),
+            generation: Cell::new(None),
         }
     }
 
@@ -47,14 +51,39 @@ impl Plan {
         match self.small_tables.take() {
             None => self.small_tables.set(Some(self.measure())),
             Some(tables) if start.elapsed() > FAST && tables.iter().any(has_grown) => {
-                for plan in self.generic_plans() {
-                    // SAFETY: an invalidation message does the same, also to a plan that is running.
-                    unsafe { (*plan).is_valid = false };
-                }
+                self.invalidate();
             }
             tables => self.small_tables.set(tables),
         }
         result
+    }
+
+    /// Makes the generic plan of one statement under some settings, unless that plan is still valid. The settings do not reach
+    /// the triggers that the statement fires, and cost a run nothing. SPI must be connected.
+    pub fn make_under(&self, settings: &[(&CStr, &str)]) {
+        // SAFETY: the plan source holds its generic plan.
+        let is_own = |plan: &*mut pg_sys::CachedPlan| unsafe {
+            (**plan).is_valid && Some((**plan).generation) == self.generation.get()
+        };
+        if self.generic_plans().iter().any(is_own) {
+            return;
+        }
+        self.invalidate();
+        // SAFETY: the call parses and plans with the connection's transition tables, as a run would. For a kept statement it
+        // registers its reference with the current resource owner.
+        with_settings(settings, || unsafe {
+            if let Some(plan) = pg_sys::SPI_plan_get_cached_plan(self.prepared).as_mut() {
+                self.generation.set(Some(plan.generation));
+                pg_sys::ReleaseCachedPlan(plan, pg_sys::CurrentResourceOwner);
+            }
+        });
+    }
+
+    fn invalidate(&self) {
+        for plan in self.generic_plans() {
+            // SAFETY: an invalidation message does the same, also to a plan that is running.
+            unsafe { (*plan).is_valid = false };
+        }
     }
 
     fn measure(&self) -> Vec<(pg_sys::Oid, u32)> {

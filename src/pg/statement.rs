@@ -9,11 +9,13 @@ use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use pgrx::spi::{self, SpiClient, SpiHeapTupleData};
 use std::cell::OnceCell;
+use std::ffi::CStr;
 
 pub struct Statement {
     sql: String,
     parameters: Vec<pg_sys::Oid>,
     planner_options: u32,
+    planner_settings: Vec<(&'static CStr, &'static str)>,
     /// For transition tables of less than 10, 100 and 1,000 rows.
     plans: [OnceCell<Plan>; 3],
 }
@@ -25,6 +27,7 @@ impl Statement {
             sql,
             parameters: parameters.to_vec(),
             planner_options: pg_sys::CURSOR_OPT_GENERIC_PLAN,
+            planner_settings: Vec::new(),
             plans: Default::default(),
         }
     }
@@ -40,6 +43,12 @@ impl Statement {
         let mut statement = Statement::like(sql, arguments);
         statement.planner_options = pg_sys::CURSOR_OPT_CUSTOM_PLAN | pg_sys::CURSOR_OPT_PARALLEL_OK;
         statement
+    }
+
+    /// Has the generic plan made under these settings.
+    pub fn planned_under(mut self, settings: Vec<(&'static CStr, &'static str)>) -> Statement {
+        self.planner_settings = settings;
+        self
     }
 
     pub fn sql(&self) -> &str {
@@ -116,6 +125,9 @@ impl Statement {
         let kept = self.plans.get(transition_rows.max(1).ilog10() as usize);
         let prepare = || Plan::prepare(&self.sql, &self.parameters, self.planner_options);
         let plan = kept.unwrap_or(&for_many).get_or_init(prepare);
+        if !self.planner_settings.is_empty() {
+            plan.make_under(&self.planner_settings);
+        }
         // SAFETY: SPI is connected, and the executor compares the types of the arguments with the plan's. The receiver
         // outlives the call.
         let (status, rows) = unsafe {

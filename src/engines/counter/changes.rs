@@ -104,11 +104,6 @@ impl Delta<'_> {
         format!("(SELECT {keys}, {sums} FROM ({parts}) AS t {grouped} {any}) AS d")
     }
 
-    /// Returns a row if any figure can change.
-    pub fn any(self) -> String {
-        format!("SELECT 1 FROM {} LIMIT 1", self.changes())
-    }
-
     /// Returns `FROM` and `WHERE` of the changed parents.
     pub fn parents(self) -> String {
         format!(
@@ -128,31 +123,6 @@ impl Delta<'_> {
         Some(format!(
             "SELECT 1 FROM {} WHERE {any} LIMIT 1",
             self.changes()
-        ))
-    }
-
-    /// Locks the parent whose key is `$1`, …, if one inserted or deleted child can change which child a figure picks.
-    pub fn lock_one(self) -> Option<String> {
-        let (group, sides) = (self.0, self.sides());
-        let [(rows, _)] = &sides[..] else {
-            return None;
-        };
-        let picking = group.figures.iter().filter(|figure| figure.kind.picks());
-        let conditions = picking.map(|figure| figure.condition.as_deref());
-        let counts = match Option::<Vec<_>>::from_iter(conditions) {
-            None => String::new(),
-            Some(none) if none.is_empty() => return None,
-            Some(all) => format!(
-                " AND EXISTS (SELECT FROM {rows} AS t WHERE ({}))",
-                all.join(") OR (")
-            ),
-        };
-        let (all, is_it) = (
-            group.all_parents(),
-            group.refers(|i, _| format!("${}", i + 1)),
-        );
-        Some(format!(
-            "SELECT 1 {all} WHERE {is_it}{counts} FOR NO KEY UPDATE OF p"
         ))
     }
 
@@ -281,34 +251,6 @@ impl Delta<'_> {
              GROUP BY {keys}",
             group.child
         )
-    }
-
-    /// Adds one inserted or deleted child to the parent whose key is `$1`, …. The parent is not locked, so a sum that
-    /// would have to be recounted is left alone. So is a parent whose figures do not change.
-    pub fn add_one(self) -> Option<String> {
-        let (group, sides) = (self.0, self.sides());
-        let [(rows, sign)] = &sides[..] else {
-            return None;
-        };
-        let amount = |figure: &Figure| match figure.aggregate().as_str() {
-            "count(*)" => format!("{sign}1"),
-            amount => format!("COALESCE((SELECT {sign}{amount} FROM {rows} AS t), 0)"),
-        };
-        let set = group
-            .figures(|_, figure| format!("{} = {}", figure.column, figure.plus(&amount(figure))));
-        let any = each(&group.figures, " OR ", |_, figure| {
-            format!("{} <> 0", amount(figure))
-        });
-        let mut is_it = group.refers(|i, _| format!("${}", i + 1));
-        for figure in &group.figures {
-            if figure.method == (Method::Add { is_numeric: true }) {
-                is_it += &format!(" AND {0} - ({0}) = 0", figure.plus(&amount(figure)));
-            }
-        }
-        Some(format!(
-            "UPDATE {} AS p SET {set} WHERE {is_it} AND ({any})",
-            group.parent
-        ))
     }
 }
 

@@ -8,17 +8,11 @@ use super::indexes::Fit;
 use super::spec::Sort;
 use crate::pg::catalog::operators;
 use pgrx::pg_sys::Oid;
-use std::ffi::CStr;
-
-/// A range needs these settings. An incremental sort would let an index on the key alone serve its order, and the estimate
-/// of a range grows with the table until it calls for JIT.
-pub const RANGE_SETTINGS: [(&CStr, &str); 2] =
-    [(c"enable_incremental_sort", "off"), (c"jit", "off")];
 
 pub struct ChildQuery {
     /// `FROM` and `WHERE` of the children of `p` that count. For a figure that picks a child, it ends with `LIMIT 1`.
     pub sql: String,
-    /// The query needs [`RANGE_SETTINGS`].
+    /// The query compares the key by a range.
     pub has_range: bool,
     /// An index finds the children of one parent.
     pub is_indexed: bool,

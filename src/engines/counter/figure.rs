@@ -29,7 +29,8 @@ pub struct Figure {
     pub method: Method,
     /// The aggregate's argument.
     pub value: String,
-    /// The children that count, unless all do.
+    pub filter: Option<String>,
+    /// The children that count, unless all do: those that pass the filter, and have a value where NULL is skipped.
     pub condition: Option<String>,
     /// For a figure that is the value of one child: the order in which that child comes first.
     pub order: String,
@@ -130,6 +131,9 @@ impl Figure {
         let (value, children) = (&self.value, &self.children.sql);
         if !self.kind.picks() {
             return self.or_start(&format!("SELECT {} {children}", self.aggregate()), "true");
+        }
+        if self.start.is_none() {
+            return self.cast(&format!("SELECT {value} {children}"));
         }
         format!(
             "(SELECT {} FROM (SELECT) AS one \

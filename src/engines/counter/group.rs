@@ -4,11 +4,16 @@
 //! Aliases: `p` is a parent, `t` a child, `w` a parent's stored figures (`s0`, …) beside its actual ones (`a0`, …). The
 //! columns of a key are `k0`, …, those of an identity `i0`, …. An argument `parents` is a `FROM` and `WHERE` of `p`.
 
-use super::child_query::RANGE_SETTINGS;
+use super::extreme::Extreme;
 use super::figure::{Figure, Method};
 use crate::pg::catalog::{Column, quote_literal};
+use crate::pg::statement::Statement;
 use pgrx::pg_sys;
+use std::cell::OnceCell;
 use std::ffi::CStr;
+
+/// Figures are compared as texts, which must have all digits.
+pub const ALL_DIGITS: (&CStr, &str) = (c"extra_float_digits", "1");
 
 /// A column of the parent and the column of the child that refers to it, as SQL.
 pub struct Key {
@@ -41,10 +46,15 @@ pub struct Group {
     pub child_first: bool,
     /// Reading the children of one parent after another costs no more than reading them all at once.
     pub is_indexed: bool,
+    /// Computes `key_index` when it is first needed. A write that only adds never needs it.
+    pub find_key_index: Box<dyn Fn() -> bool>,
+    /// Each figure has an index that begins with the whole key.
+    pub key_index: OnceCell<bool>,
     /// Parents are locked in the order of these columns.
     pub identity: Vec<Identity>,
     pub keys: Vec<Key>,
     pub figures: Vec<Figure>,
+    pub extremes: Vec<Extreme>,
     /// The columns of the child that the group reads.
     pub reads: Vec<String>,
 }
@@ -68,15 +78,29 @@ impl Group {
         self.has(|method| matches!(method, Method::Look | Method::Distinct(_)))
     }
 
-    /// Returns the settings under which the figures are brought up to date. Values are compared as texts, which must have
-    /// all digits.
-    pub fn settings(groups: &[Group]) -> Vec<(&'static CStr, &'static str)> {
-        let mut figures = groups.iter().flat_map(|group| &group.figures);
-        let mut settings = vec![(c"extra_float_digits", "1")];
-        if figures.any(|figure| figure.children.has_range) {
-            settings.extend(RANGE_SETTINGS);
+    fn has_key_index(&self) -> bool {
+        *self.key_index.get_or_init(&self.find_key_index)
+    }
+
+    /// Returns the settings for planning a statement that reads the children of the parents of one write.
+    ///
+    /// With few parents, the planner expects each to have a large share of the children. It would scan them all for a
+    /// small or new parent, and compile the statement at each run.
+    pub fn planner_settings(&self) -> Vec<(&'static CStr, &'static str)> {
+        let mut settings = vec![(c"jit", "off")];
+        if self.has_key_index() {
+            settings.push((c"enable_seqscan", "off"));
+        }
+        // An incremental sort would let an index on the key alone serve the order of a range.
+        if self.figures.iter().any(|figure| figure.children.has_range) {
+            settings.push((c"enable_incremental_sort", "off"));
         }
         settings
+    }
+
+    /// Prepares a statement that reads the children of the parents of one write.
+    pub fn statement(&self, sql: String, parameters: &[pg_sys::Oid]) -> Statement {
+        Statement::new(sql, parameters).planned_under(self.planner_settings())
     }
 
     pub fn keys(&self, one: impl Fn(usize, &Key) -> String) -> String {
@@ -183,6 +207,20 @@ impl Group {
         )
     }
 
+    /// As [`Group::compared`], for the parents of one write. It asks the index for each parent, because the planner can
+    /// answer a join by reading all children.
+    fn compared_each(&self, parents: &str) -> String {
+        if !self.has_key_index() {
+            return self.compared(parents);
+        }
+        let figures =
+            self.figures(|i, one| format!("{} AS s{i}, {} AS a{i}", one.stored(), one.look()));
+        format!(
+            "(SELECT {}, {figures} {parents} OFFSET 0) AS w",
+            self.identity()
+        )
+    }
+
     /// Compares `p` with a row that has the identity of a parent.
     pub fn is_same(&self, other: &str) -> String {
         each(&self.identity, " AND ", |i, own| {
@@ -213,6 +251,15 @@ impl Group {
         )
     }
 
+    /// As [`Group::wrong`], for the parents of one write.
+    pub fn wrong_each(&self, parents: &str) -> String {
+        format!(
+            "SELECT 1 FROM {} WHERE {}",
+            self.compared_each(parents),
+            self.is_wrong()
+        )
+    }
+
     /// Stores the actual figures of `w` where they differ. The parents are locked.
     pub fn store(&self, compared: &str) -> String {
         let set = self.figures(|i, figure| format!("{} = w.a{i}", figure.column));
@@ -223,16 +270,16 @@ impl Group {
         )
     }
 
-    /// Sets wrong figures right. The parents are locked.
+    /// Sets the figures right of the parents of one write. They are locked.
     pub fn correct(&self, parents: &str) -> String {
-        self.store(&self.compared(parents))
+        self.store(&self.compared_each(parents))
     }
 
     /// Sets the figures right of the parents that meet the condition and lie at the places `$1`. The planner expects far too
     /// many rows from `w`. It would read the whole table unless both sides of the join have the condition.
     pub fn correct_at(&self, condition: &str) -> String {
         let condition = format!("{condition} AND p.ctid = ANY ($1::tid[])");
-        let correct = self.correct(&self.parents_where(&condition));
+        let correct = self.store(&self.compared(&self.parents_where(&condition)));
         format!("{correct} AND {condition}")
     }
 

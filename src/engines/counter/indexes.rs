@@ -98,6 +98,14 @@ impl<'a> Indexes<'a> {
         first.any(|column| key.contains(&column.expression))
     }
 
+    /// Checks whether an index is certain to find the children of one parent, and no others.
+    pub fn has_whole_key(&self) -> bool {
+        let key = key(self.counter);
+        self.usable
+            .iter()
+            .any(|one| one.is_certain && one.fit(&key, &[]).is_some())
+    }
+
     /// Returns the best index that has the key and then the first keys of `order`.
     pub fn fit(&self, order: &[Sort]) -> Option<Fit> {
         let (key, order) = (key(self.counter), self.as_in_an_index(order));

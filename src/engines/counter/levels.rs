@@ -134,6 +134,9 @@ pub fn wait_for_commit() {
 /// Returns the held rows that can be applied, each with whether it would wait for the commit. A call from a trigger of the
 /// application leaves the rows of the call around it alone.
 fn due(extent: Extent, is_nested: bool) -> Vec<(bool, Key)> {
+    if held_rows::is_unused() {
+        return Vec::new();
+    }
     let is_own = |child| CHILDREN.with_borrow(|all| all.iter().flatten().any(|one| *one == child));
     let is_due = |(at_commit, Key { table, .. }): &(bool, Key)| match extent {
         Extent::Everything => true,
@@ -206,7 +209,7 @@ fn visit(steps: &[Step]) {
                 {
                     let at_commit = target.first().at_commit;
                     let can_add = !was_counted(plan.child, at_commit)
-                        && (plan.is_tracked || !target.counts_distinct());
+                        && (plan.is_tracked || !target.needs_order());
                     upkeep(|| target.apply(client, changes, can_add));
                     // The parent's triggers may have written children, which a recount has seen.
                     if target.recounts(changes) && (!plan.is_tracked || step.is_held()) {

@@ -11,7 +11,7 @@ use super::registry::is_tracked;
 use super::target::Target;
 use crate::pg::context::as_role_safely;
 use crate::pg::rows::row_set::Changes;
-use crate::pg::transaction::held_rows::Key;
+use crate::pg::transaction::held_rows::{self, Key};
 use crate::pg::transaction::{deferred, open_statements};
 use crate::pg::upkeep::upkeep;
 use pgrx::pg_sys::Oid;
@@ -41,6 +41,9 @@ fn after_statement(plan: &Plan, changes: &Changes) {
         target,
         changes,
     }));
+    if steps.is_empty() && held_rows::is_unused() && !levels::is_running() {
+        return;
+    }
     if levels::adopts(plan.child) {
         return steps.iter().for_each(Step::hold);
     }

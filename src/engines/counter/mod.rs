@@ -17,6 +17,7 @@
 //! 4. **Order.** [`levels`] visits the tables of parents, lower levels first: posts, then people.
 //! 5. **Apply.** [`target`] locks the changed parents, then runs one UPDATE for each group, as the tables' owner.
 //!    [`changes`] and [`figure`] write that SQL, and [`child_query`] the part that looks at the children.
+//!    [`single`] has cheaper statements for one inserted or deleted child, and [`extreme`] often spares them the look.
 //! 6. **Climb.** That UPDATE is a write to posts, which are children too. Its rows are held until the visit to people.
 //!
 //! The parent's row triggers are in [`new_parent`]. One protects the figures from all writes but those of phase 5 and of
@@ -45,6 +46,7 @@ mod changes;
 mod checks;
 mod child_query;
 pub mod exact;
+mod extreme;
 mod figure;
 mod group;
 mod indexes;
@@ -53,6 +55,7 @@ mod kind;
 mod levels;
 mod maintain;
 mod new_parent;
+mod one_child;
 mod orphans;
 mod partition_rows;
 mod plan;
@@ -62,6 +65,7 @@ mod request;
 mod resolve;
 mod rollups;
 pub mod sample;
+mod single;
 pub mod spec;
 mod target;
 pub mod validate;

@@ -3,19 +3,20 @@
 
 use super::maintain;
 use super::registry::{children_of, counters_of};
-use super::resolve::{find_table, is_always_referenced, is_partition, start_of};
+use super::resolve::{find_table, is_partition, referenced_index, start_of};
 use super::spec::Counter;
 use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, stored};
 use crate::pg::context::as_role_safely;
 use crate::pg::rows::column_default::OwnMemory;
-use crate::pg::rows::referential_action;
 use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::rows::{referential_action, reused_key};
 use crate::pg::upkeep::is_upkeep;
 use pgrx::pg_sys::{Datum, Oid};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
+use std::collections::BTreeSet;
 
 thread_local! {
     static PLANS: &'static Registry<Plan> = Registry::leak();
@@ -34,8 +35,8 @@ struct Link {
     child: Oid,
     parent: Oid,
     at_commit: bool,
-    /// A child can come before its parent.
-    child_first: bool,
+    /// The parent's indexes that the foreign keys use. It is `None` if a child can come before its parent.
+    indexes: Option<Vec<Oid>>,
     /// The columns of all keys.
     key: Vec<Stored>,
     key_names: Vec<String>,
@@ -66,14 +67,14 @@ pub fn parent_changed<'a>(
     let mut new = new?;
     if identity.is_before {
         if !is_upkeep() {
-            plan.protect(table.oid(), old.as_ref(), &mut new);
+            plan.protect(table, old.as_ref(), &mut new);
         }
         return Some(new.into_result());
     }
     for link in plan
         .links
         .iter()
-        .filter(|link| link.needs_recount(old.as_ref(), &new))
+        .filter(|link| link.needs_recount(trigger, old.as_ref(), &new))
     {
         maintain::recount_parent(
             link.child,
@@ -118,7 +119,7 @@ impl Plan {
 
     /// Gives a new parent the figures of one without children, and an updated one those that it had. The action
     /// of a foreign key passes, because the old figure refers to a row that is gone.
-    fn protect(&self, table: Oid, old: Option<&Row>, new: &mut Row) {
+    fn protect(&self, table: &PgRelation, old: Option<&Row>, new: &mut Row) {
         let figures = self.links.iter().flat_map(|link| &link.figures);
         let kept = figures.filter(|figure| figure.is_protected).map(|figure| {
             (
@@ -127,7 +128,9 @@ impl Plan {
             )
         });
         let changed = kept.filter(|(column, value)| !is_same(*column, new.value(*column), *value));
-        let changed = changed.filter(|(column, _)| !referential_action::sets(table, column.number));
+        let changed = changed.filter(|(column, _)| {
+            !old.is_some_and(|old| referential_action::must_change(table, old, column.number))
+        });
         new.replace(&Vec::from_iter(changed));
     }
 }
@@ -140,14 +143,18 @@ impl Link {
         table: &PgRelation,
         memory: &OwnMemory,
     ) -> Link {
-        let keys = counters.iter().flat_map(|counter| &counter.key);
-        let mut key_names = Vec::from_iter(keys.map(|(_, key)| key.clone()));
+        let keys = BTreeSet::from_iter(counters.iter().map(|counter| &counter.key));
+        let mut key_names =
+            Vec::from_iter(keys.iter().copied().flatten().map(|(_, key)| key.clone()));
         key_names.sort_unstable();
         key_names.dedup();
         let figure = |counter: &Counter| {
             let column = catalog::column(table, &counter.column);
             let (base, modifier) = column_value::base_type(column.type_oid, column.type_mod);
             let start = start_of(counter, parent).and_then(|start| {
+                if counter.kind.starts_at_zero() {
+                    return Some(start);
+                }
                 let text = format!(
                     "SELECT ({start})::{}::text",
                     catalog::type_name(base, modifier)
@@ -164,9 +171,10 @@ impl Link {
             child,
             parent: parent.oid(),
             at_commit: counters[0].at_commit,
-            child_first: !counters
-                .iter()
-                .all(|one| is_always_referenced(child, parent.oid(), &one.key)),
+            indexes: keys
+                .into_iter()
+                .map(|key| referenced_index(child, parent.oid(), key))
+                .collect(),
             key: key_names
                 .iter()
                 .map(|name| stored(&catalog::column(table, name)))
@@ -177,13 +185,16 @@ impl Link {
     }
 
     /// Checks whether a parent can have wrong figures. A new one that children cannot have come before is right if it
-    /// starts without any, unless changes to a former parent of its key have yet to be applied.
-    fn needs_recount(&self, old: Option<&Row>, new: &Row) -> bool {
+    /// starts without any, unless a former parent of its key has left children, or changes that have yet to be applied.
+    fn needs_recount(&self, trigger: &PgTrigger, old: Option<&Row>, new: &Row) -> bool {
         let differs = |column: Stored, value| !is_same(column, new.value(column), value);
         match old {
             Some(old) => self.key.iter().any(|key| differs(*key, old.value(*key))),
             None => {
-                self.child_first
+                let is_reused = |index: &Oid| reused_key::is_reused(trigger, *index);
+                self.indexes
+                    .as_ref()
+                    .is_none_or(|all| all.iter().any(is_reused))
                     || self
                         .figures
                         .iter()

@@ -9,10 +9,12 @@ use crate::pg::transaction::key_lock;
 use pgrx::pg_sys::Oid;
 use pgrx::spi::SpiClient;
 
-/// Locks the keys whose hashes a statement over `rows` rows returns. Returns the number of keys.
-pub fn lock(client: &mut SpiClient, parent: Oid, hashes: &Statement, rows: i64) -> usize {
+/// Locks, in one order, the keys whose hashes some statements over `rows` rows return. Returns the number of keys of each.
+pub fn lock(client: &mut SpiClient, parent: Oid, hashes: &[&Statement], rows: i64) -> Vec<usize> {
     let mut keys = Vec::new();
-    let found = hashes.each_sized(client, rows, &[], |row| keys.extend(row.get::<i64>(1)));
+    let read =
+        |one: &&Statement| one.each_sized(client, rows, &[], |row| keys.extend(row.get::<i64>(1)));
+    let found = hashes.iter().map(read).collect();
     key_lock::take(parent, keys);
     found
 }

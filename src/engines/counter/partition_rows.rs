@@ -1,7 +1,7 @@
 //! Corrects the figures after a partition was attached or detached, by reading only its rows and their parents.
 
 use super::changes::{self, Delta, Sets, row_names};
-use super::group::{Group, each};
+use super::group::{ALL_DIGITS, Group, each};
 use super::resolve::groups;
 use super::spec::Counters;
 use super::{inspect, maintain, recount, target};
@@ -52,9 +52,6 @@ pub fn of_child(child: &Table, spec: &Counters, moved: &[Oid], is_added: bool) -
         let sql = format!("WITH {name} AS NOT MATERIALIZED ({rows}) {sql}");
         Statement::new(sql, &[])
     };
-    let run = |sql: String| {
-        Spi::connect_mut(|client| upkeep(|| statement(sql).execute(client, &[])));
-    };
     maintain::flush(child.oid);
     as_owner(child.owner, || {
         let all = groups(spec, &open(child.oid));
@@ -67,7 +64,10 @@ pub fn of_child(child: &Table, spec: &Counters, moved: &[Oid], is_added: bool) -
                     true => delta.apply(),
                     false => delta.0.correct(&delta.parents()),
                 };
-                with_settings(&Group::settings(same), || run(sql));
+                let update = statement(sql).planned_under(delta.0.planner_settings());
+                with_settings(&[ALL_DIGITS], || {
+                    Spi::connect_mut(|client| upkeep(|| update.execute(client, &[])))
+                });
             }
         }
     });

@@ -5,7 +5,7 @@
 
 use super::group::Group;
 use crate::error::{self, counter as errors};
-use crate::pg::context::message_start;
+use crate::pg::context::{message_start, with_settings};
 use crate::pg::statement::Statement;
 use crate::pg::transaction::{self, latest_snapshot};
 use pgrx::prelude::*;
@@ -57,6 +57,15 @@ pub fn correct(
     let (correct, places) = (group.correct_at(condition), [places.into()]);
     // Planning for the actual places tells the planner how many there are.
     Statement::once(&correct, &places).execute(client, &places) as i64
+}
+
+/// As [`require_latest`], for the parents of one write.
+pub fn look_again(client: &mut SpiClient, group: &Group, wrong: impl FnOnce() -> String) {
+    if latest_snapshot::is_needed() {
+        with_settings(&group.planner_settings(), || {
+            require_latest(client, group, wrong)
+        });
+    }
 }
 
 /// Raises 40001 if children were committed that this transaction does not see. `wrong` returns the wrong parents. In a

@@ -4,11 +4,8 @@
 use super::resolve::find_table;
 use super::spec::{CHILD, Children, Counter, Counters};
 use crate::attachment::{store, trigger};
-use crate::pg::catalog::latest;
+use crate::pg::catalog::constraints;
 use pgrx::pg_sys::Oid;
-
-const REFERENCING: &str =
-    "SELECT tgconstrrelid FROM pg_trigger WHERE tgrelid = $1 AND tgconstrrelid <> 0";
 
 /// The counters of a child table.
 pub fn counters_of(child: Oid) -> Counters {
@@ -42,7 +39,7 @@ pub fn of_parent(parent: Oid) -> Vec<(Oid, Counter)> {
 /// to a child that was renamed.
 pub fn children_of(parent: Oid) -> Vec<Oid> {
     let named = named_children(parent).into_iter();
-    let mut children = latest::<Oid>(REFERENCING, &[parent.into()]);
+    let mut children = constraints::linked_tables(parent);
     children.extend(named.filter_map(|name| find_table(&name)));
     children.sort_unstable_by_key(|child| child.to_u32());
     children.dedup();

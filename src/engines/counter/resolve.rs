@@ -2,6 +2,7 @@
 //! is maintained. It runs as the tables' owner, because parsing an expression can run the owner's code.
 
 use super::child_query::{Comparison, Siblings};
+use super::extreme;
 use super::figure::{Figure, Method};
 use super::group::{Group, Identity, Key};
 use super::indexes::{self, Indexes};
@@ -9,11 +10,13 @@ use super::spec::{Counter, CounterKind, Counters, Sort};
 use crate::error::{self, counter as errors};
 use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
+use crate::pg::catalog::{constraints, operators};
+use crate::pg::transaction::latest_snapshot;
 use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
+use std::cell::OnceCell;
 
 const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
 const FRACTIONS: [Oid; 3] = [pg_sys::NUMERICOID, pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
@@ -51,15 +54,27 @@ fn group(counters: &[&Counter], child: &PgRelation) -> Group {
     let is_served = |figure: &Figure| {
         !matches!(figure.method, Method::Look | Method::Distinct(_)) || figure.children.is_indexed
     };
+    let (table, own) = (
+        child.oid(),
+        Vec::from_iter(counters.iter().copied().cloned()),
+    );
+    let compares_alike = keys.iter().all(|key| comparison(key).types.is_some());
+    let has_key_index = move || {
+        let has = |one| Indexes::of(one, &catalog::open(table)).has_whole_key();
+        compares_alike && latest_snapshot::reading(|| own.iter().all(has))
+    };
     Group {
+        find_key_index: Box::new(has_key_index),
+        key_index: OnceCell::new(),
         parent_oid: parent.oid(),
         child_oid: child.oid(),
         parent: qualified_name(&parent),
         child: child_name,
         at_commit: first.at_commit,
-        child_first: !is_always_referenced(child.oid(), parent.oid(), &first.key),
+        child_first: referenced_index(child.oid(), parent.oid(), &first.key).is_none(),
         is_indexed: figures.iter().all(is_served),
         identity: identity(&parent, &keys),
+        extremes: extreme::all(counters, &figures, child, &parent),
         keys,
         figures,
         reads,
@@ -67,13 +82,8 @@ fn group(counters: &[&Counter], child: &PgRelation) -> Group {
 }
 
 pub fn primary_key(table: Oid) -> Vec<String> {
-    catalog::values(
-        "SELECT a.attname::text FROM pg_index AS i, unnest(i.indkey) WITH ORDINALITY AS k(number, place)
-             JOIN pg_attribute AS a ON a.attnum = k.number
-         WHERE i.indrelid = $1 AND i.indisprimary AND i.indimmediate AND k.place <= i.indnkeyatts
-           AND a.attrelid = i.indrelid ORDER BY k.place",
-        &[table.into()],
-    )
+    let numbers = constraints::primary_key(table).into_iter();
+    Vec::from_iter(numbers.filter_map(|number| lookup::column_name(table, number)))
 }
 
 /// The columns of the parent's primary key, or else those of the counter's key.
@@ -108,12 +118,9 @@ fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> K
         })
     };
     // Equal keys are one group of children only if they compare as the parent's do.
-    let collation = if key.collation == reference.collation || key.collation == pg_sys::InvalidOid {
-        String::new()
-    } else {
-        let name = "SELECT $1::regcollation::text";
-        let names = catalog::values::<String>(name, &[key.collation.into()]);
-        format!(" COLLATE {}", names.concat())
+    let collation = match key.collation == reference.collation {
+        true => String::new(),
+        false => collate(key.collation),
     };
     let hash = |column: &Column| match catalog::base_type(column.type_oid) {
         base if INTEGERS.contains(&base) => pg_sys::INT8OID,
@@ -131,6 +138,15 @@ fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> K
         parent_column: key,
         child_column: reference,
     }
+}
+
+/// Returns the COLLATE clause, unless the type has no collation.
+pub fn collate(collation: Oid) -> String {
+    if collation == pg_sys::InvalidOid {
+        return String::new();
+    }
+    let name = catalog::values::<String>("SELECT $1::regcollation::text", &[collation.into()]);
+    format!(" COLLATE {}", name.concat())
 }
 
 /// Adds the columns of the child that the figure reads to `reads`.
@@ -221,6 +237,7 @@ fn figure(
             true => siblings.first(&scan, fit(&scan)),
             false => siblings.all(),
         },
+        filter: counter.filter.clone(),
         condition,
         order: match scan.is_empty() {
             // All children of a parent have the same value.
@@ -352,23 +369,21 @@ pub fn find_table(name: &str) -> Option<Oid> {
     Name::parse(name)?.find()
 }
 
-/// Checks whether a foreign key lets no child be without its parent at the end of a statement. With a partitioned
-/// parent, a child can refer to a row that its REPEATABLE READ transaction does not see.
-pub fn is_always_referenced(child: Oid, parent: Oid, key: &[(String, String)]) -> bool {
-    let pairs = key
-        .iter()
-        .map(|(child, parent)| format!("{} {}", quote_ident(child), quote_ident(parent)));
-    let found = catalog::values::<bool>(
-        "SELECT true FROM pg_constraint AS f JOIN pg_class AS parent ON parent.oid = f.confrelid
-         WHERE f.contype = 'f' AND f.conrelid = $1 AND f.confrelid = $2 AND f.convalidated AND NOT f.condeferrable
-           AND parent.relkind = 'r' AND cardinality(f.conkey) = cardinality($3)
-           AND (SELECT array_agg(quote_ident(c.attname) || ' ' || quote_ident(p.attname))
-                FROM ROWS FROM (unnest(f.conkey), unnest(f.confkey)) AS k(child, parent)
-                JOIN pg_attribute AS c ON c.attrelid = f.conrelid AND c.attnum = k.child
-                JOIN pg_attribute AS p ON p.attrelid = f.confrelid AND p.attnum = k.parent) @> $3",
-        &[child.into(), parent.into(), Vec::from_iter(pairs).into()],
-    );
-    !found.is_empty()
+/// Returns the parent's index of a foreign key that lets no child be without its parent at the end of a statement. With a
+/// partitioned parent, a child can refer to a row that its REPEATABLE READ transaction does not see.
+pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Option<Oid> {
+    let pairs = key.iter().map(|(reference, key)| {
+        lookup::column_number(child, reference).zip(lookup::column_number(parent, key))
+    });
+    let pairs = Option::<Vec<_>>::from_iter(pairs).filter(|_| !lookup::is_partitioned(parent))?;
+    let found = constraints::foreign_keys(child).into_iter().find(|one| {
+        let mut own = one.columns.iter().zip(&one.referenced_columns);
+        one.always_holds
+            && one.referenced == parent
+            && own.len() == pairs.len()
+            && own.all(|(reference, key)| pairs.contains(&(*reference, *key)))
+    });
+    Some(found?.index)
 }
 
 pub fn is_partition(table: Oid, root: Oid) -> bool {

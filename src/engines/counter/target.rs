@@ -2,20 +2,18 @@
 
 use super::changes::{self, Delta, Sets, new_parents_name};
 use super::figure::Method;
-use super::group::{Group, Key, each};
+use super::group::{ALL_DIGITS, Group, each};
 use super::orphans;
-use super::recount::require_latest;
+use super::recount::look_again;
+use super::single::Single;
 use crate::error::{self, counter as errors};
-use crate::pg::catalog::operators;
-use crate::pg::catalog::{self, Column};
+use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::rows::row::Stored;
 use crate::pg::rows::row_set::{Changes, RowSet};
 use crate::pg::statement::Statement;
-use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::latest_snapshot;
-use pgrx::datum::DatumWithOid;
-use pgrx::pg_sys::{self, Oid};
+use pgrx::pg_sys::Oid;
 use pgrx::spi::SpiClient;
 use rustc_hash::FxHashMap;
 use std::cell::{Cell, OnceCell, RefCell};
@@ -30,6 +28,8 @@ pub struct Target {
     stored: OnceCell<Vec<Stored>>,
     /// No other target of this backend has this number.
     id: u64,
+    /// For one deleted child, and for one inserted child.
+    singles: [OnceCell<Option<Single>>; 2],
     work: RefCell<FxHashMap<Sets, Rc<Work>>>,
     /// The statements that lock the parents of this target and of others.
     joint_locks: RefCell<FxHashMap<Combination, Rc<Statement>>>,
@@ -49,9 +49,6 @@ thread_local! {
 
 /// The statements for one combination of sets.
 struct Work {
-    single: Option<Single>,
-    /// Locks the parent of one inserted or deleted child by these columns, which costs less than `lock`.
-    lock_one: Option<(Vec<Column>, Statement)>,
     lock: Statement,
     /// One for each group.
     updates: Vec<Update>,
@@ -64,15 +61,6 @@ struct Update {
     any_not_finite: Option<Statement>,
 }
 
-/// The statements for one inserted or deleted child, whose parent needs no lock in advance.
-struct Single {
-    key: Vec<Column>,
-    add: Statement,
-    try_lock: Statement,
-    /// Finds out whether the child counts, unless every child does.
-    any_change: Option<Statement>,
-}
-
 /// The statements that recount one group for new parents.
 struct Renewal {
     parents: String,
@@ -83,15 +71,6 @@ struct Renewal {
 
 fn statement(sql: String) -> Statement {
     Statement::new(sql, &[])
-}
-
-/// Returns the child's key among the columns of the rows, and its types. A partition may have its columns in another order
-/// than the partitioned table.
-fn child_key(group: &Group, rows: &RowSet) -> (Vec<Column>, Vec<Oid>) {
-    let column = |key: &Key| catalog::column(&rows.table, &key.child_column.name);
-    let key = Vec::from_iter(group.keys.iter().map(column));
-    let types = key.iter().map(|column| column.type_oid).collect();
-    (key, types)
 }
 
 /// Runs a statement of [`changes::lock`] until it has locked each parent that it found. Returns their number.
@@ -116,6 +95,7 @@ impl Target {
             reads: Vec::new(),
             stored: OnceCell::new(),
             id: LAST_ID.get(),
+            singles: Default::default(),
             work: RefCell::default(),
             joint_locks: RefCell::default(),
             renewals: OnceCell::new(),
@@ -202,7 +182,12 @@ impl Target {
         self.new_parents(changes).is_some() || self.counts_distinct()
     }
 
-    pub fn counts_distinct(&self) -> bool {
+    /// Checks whether a figure goes wrong if the deletion of a child is applied before its insertion.
+    pub fn needs_order(&self) -> bool {
+        self.counts_distinct() || self.groups.iter().any(|group| !group.extremes.is_empty())
+    }
+
+    fn counts_distinct(&self) -> bool {
         let is_distinct = |method: &Method| matches!(method, Method::Distinct(_));
         self.groups.iter().any(|group| group.has(is_distinct))
     }
@@ -213,7 +198,7 @@ impl Target {
             let mut apply = || self.apply_children(client, changes, rows, can_add);
             match self.groups.iter().all(Group::only_adds) {
                 true => apply(),
-                false => with_settings(&Group::settings(&self.groups), apply),
+                false => with_settings(&[ALL_DIGITS], apply),
             }
         }
         if let Some(parents) = self.new_parents(changes) {
@@ -234,43 +219,40 @@ impl Target {
         can_add: bool,
     ) {
         let (sets, rows) = (self.sets(changes), changes.count());
-        let new = || Rc::new(Work::of(&self.deltas(changes), some));
-        let work = Rc::clone(self.work.borrow_mut().entry(sets).or_insert_with(new));
-        if let (true, 1, Some(single)) = (can_add, rows, &work.single)
-            && some.with_first_row(&single.key, |key| {
-                // A child with a NULL in its key has no parent.
-                key.is_none_or(|key| single.add(client, self.first().parent_oid, &key))
-            })
-        {
-            return;
+        if let (true, 1, false, [group]) = (can_add, rows, sets.has_new_parents, &self.groups[..]) {
+            let delta = Delta(group, sets);
+            let single =
+                self.singles[usize::from(sets.has_new)].get_or_init(|| Single::of(delta, some));
+            if single
+                .as_ref()
+                .is_some_and(|one| one.apply(client, delta, some))
+            {
+                return;
+            }
         }
-        let lock_one = work.lock_one.as_ref().filter(|_| rows == 1);
-        let is_locked = lock_one.is_some_and(|(key, lock)| {
-            some.with_first_row(key, |key| {
-                key.is_some_and(|key| lock.execute(client, &key) > 0)
-            })
-        });
-        if !is_locked && self.lock(client, &work, rows) == 0 {
+        let new = || Rc::new(Work::of(&self.deltas(changes)));
+        let work = Rc::clone(self.work.borrow_mut().entry(sets).or_insert_with(new));
+        if self.lock(client, &work, rows) == 0 {
             return;
         }
         for (update, group) in work.updates.iter().zip(&self.groups) {
             let delta = Delta(group, sets);
             if !can_add || group.reads_children() && !group.is_indexed {
                 update.correct.execute_sized(client, rows);
-                require_latest(client, group, || group.wrong(&delta.parents()));
+                look_again(client, group, || group.wrong_each(&delta.parents()));
                 continue;
             }
             update.apply.execute_sized(client, rows);
             if group.reads_children() {
                 // Another session may have written a child that left the parent as it was.
-                require_latest(client, group, || delta.wrong());
+                look_again(client, group, || delta.wrong());
             }
             let not_finite = update
                 .any_not_finite
                 .as_ref()
                 .filter(|_| latest_snapshot::is_needed());
             if not_finite.is_some_and(|any| any.execute_sized(client, rows) > 0) {
-                require_latest(client, group, || group.wrong(&delta.parents()));
+                look_again(client, group, || group.wrong_each(&delta.parents()));
             }
         }
     }
@@ -284,16 +266,17 @@ impl Target {
         if is_complete || !self.groups.iter().any(|group| group.child_first) {
             return locked;
         }
-        for (Update { orphans, .. }, group) in work.updates.iter().zip(&self.groups) {
-            if !group.child_first {
-                continue;
-            }
-            let missing = orphans::lock(client, group.parent_oid, orphans, rows);
+        let all = work.updates.iter().zip(&self.groups);
+        let all = Vec::from_iter(
+            all.filter_map(|(one, group)| group.child_first.then_some(&one.orphans)),
+        );
+        let missing = orphans::lock(client, self.first().parent_oid, &all, rows);
+        for (orphans, missing) in all.iter().zip(missing) {
             if missing > 0
                 && latest_snapshot::is_needed()
                 && latest_snapshot::execute(orphans.sql(), &[]) < missing
             {
-                error::raise(errors::parent_is_newer(&group.parent));
+                error::raise(errors::parent_is_newer(&self.first().parent));
             }
         }
         lock(client)
@@ -301,27 +284,14 @@ impl Target {
 }
 
 impl Work {
-    fn of(deltas: &[Delta], rows: &RowSet) -> Work {
+    fn of(deltas: &[Delta]) -> Work {
         let update = |delta: &Delta| Update {
-            apply: statement(delta.apply()),
-            correct: statement(delta.0.correct(&delta.parents())),
+            apply: delta.0.statement(delta.apply(), &[]),
+            correct: delta.0.statement(delta.0.correct(&delta.parents()), &[]),
             orphans: statement(delta.orphans()),
             any_not_finite: delta.any_not_finite().map(statement),
         };
         Work {
-            single: match deltas {
-                [delta] if delta.0.only_adds() && !delta.1.has_new_parents => {
-                    Single::of(*delta, rows)
-                }
-                _ => None,
-            },
-            lock_one: match deltas {
-                [delta] if !delta.1.has_new_parents => delta.lock_one().map(|sql| {
-                    let (key, types) = child_key(delta.0, rows);
-                    (key, Statement::new(sql, &types))
-                }),
-                _ => None,
-            },
             lock: statement(changes::lock(deltas)),
             updates: deltas.iter().map(update).collect(),
         }
@@ -348,8 +318,9 @@ impl Renewal {
             hashes: statement(format!(
                 "SELECT {hash} FROM {new} AS p WHERE NOT {lacks_key}"
             )),
-            correct: statement(group.correct(&parents)),
-            correct_without_key: can_lack_key.then(|| statement(group.correct(&without_key))),
+            correct: group.statement(group.correct(&parents), &[]),
+            correct_without_key: can_lack_key
+                .then(|| group.statement(group.correct(&without_key), &[])),
             parents,
         }
     }
@@ -357,62 +328,11 @@ impl Renewal {
     /// The transaction has written the parents, so they are locked.
     fn run(&self, client: &mut SpiClient, group: &Group, rows: i64) {
         if group.child_first {
-            orphans::lock(client, group.parent_oid, &self.hashes, rows);
+            orphans::lock(client, group.parent_oid, &[&self.hashes], rows);
         }
         for correct in [&self.correct].into_iter().chain(&self.correct_without_key) {
             correct.execute_sized(client, rows);
         }
-        require_latest(client, group, || group.wrong(&self.parents));
-    }
-}
-
-impl Single {
-    fn of(delta: Delta, rows: &RowSet) -> Option<Single> {
-        let (group, add) = (delta.0, delta.add_one()?);
-        let (key, types) = child_key(group, rows);
-        let (all, is_it) = (
-            group.all_parents(),
-            group.refers(|i, _| format!("${}", i + 1)),
-        );
-        let try_lock = format!("SELECT 1 {all} WHERE {is_it} FOR NO KEY UPDATE SKIP LOCKED");
-        let counts_all = group
-            .figures
-            .iter()
-            .any(|figure| figure.aggregate() == "count(*)");
-        Some(Single {
-            key,
-            add: Statement::new(add, &types),
-            try_lock: Statement::new(try_lock, &types),
-            any_change: (!counts_all).then(|| statement(delta.any())),
-        })
-    }
-
-    /// Adds to the parent, and returns whether the work is done.
-    ///
-    /// If another session waits for the same parent, this one queues on an advisory lock. Each commit then wakes one
-    /// session instead of all. A session that has the parent locked already does not queue behind those that wait for it.
-    fn add(&self, client: &mut SpiClient, parent: Oid, key: &[DatumWithOid]) -> bool {
-        let changes_nothing = |client: &mut SpiClient| {
-            let any_change = self.any_change.as_ref();
-            any_change.is_some_and(|any| any.execute_sized(client, 1) == 0)
-        };
-        let hashes = key.iter().zip(&self.key);
-        let hash = hashes.fold(0_u32, |hash, (value, column)| {
-            hash.rotate_left(5) ^ operators::hash(value, column.collation)
-        });
-        let (queue, mode) = (Of::Row(parent, hash), pg_sys::ExclusiveLock);
-        let mut is_first = advisory_lock::try_take(queue, mode);
-        if !is_first && changes_nothing(client) {
-            return true;
-        }
-        if !is_first && self.try_lock.execute(client, key) == 0 {
-            advisory_lock::take(queue, mode);
-            is_first = true;
-        }
-        let added = self.add.execute(client, key) > 0;
-        if is_first {
-            advisory_lock::release(queue, mode);
-        }
-        added || changes_nothing(client)
+        look_again(client, group, || group.wrong_each(&self.parents));
     }
 }

@@ -2,6 +2,7 @@
 
 pub mod alter;
 pub mod column_value;
+pub mod constraints;
 pub mod emptied_tables;
 pub mod invalidation;
 pub mod lookup;

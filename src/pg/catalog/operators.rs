@@ -3,7 +3,7 @@
 use crate::pg::catalog::quote_ident;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys;
-use std::ffi::CStr;
+use std::ffi::{CStr, CString};
 use std::ptr;
 
 /// `<` between two types, as SQL that no search path changes.
@@ -58,6 +58,21 @@ fn operator(left: pg_sys::Oid, right: pg_sys::Oid, strategy: u32) -> Option<Stri
             "pg_catalog" => name(1).into_owned(),
             schema => format!("OPERATOR({}.{})", quote_ident(schema), name(1)),
         })
+    }
+}
+
+/// Applies an operator to two expressions of the given types, as SQL that no search path changes.
+pub fn clause(
+    left: (&str, pg_sys::Oid),
+    operator: pg_sys::Oid,
+    right: (&str, pg_sys::Oid),
+) -> String {
+    let [a, b] = [left.0, right.0].map(|sql| CString::new(sql).unwrap_or_default());
+    // SAFETY: both texts are NUL-terminated, and so is the buffer that the function appends to.
+    unsafe {
+        let sql = pg_sys::makeStringInfo();
+        pg_sys::generate_operator_clause(sql, a.as_ptr(), left.1, operator, b.as_ptr(), right.1);
+        CStr::from_ptr((*sql).data).to_string_lossy().into_owned()
     }
 }
 

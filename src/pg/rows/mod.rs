@@ -11,6 +11,7 @@ pub mod jsonb_value;
 pub mod moved_rows;
 pub mod record;
 pub mod referential_action;
+pub mod reused_key;
 pub mod row;
 pub mod row_set;
 pub mod sent_rows;

@@ -1,26 +1,107 @@
-//! Tells the UPDATE of a foreign key's SET NULL, SET DEFAULT or CASCADE from the statements of clients.
+//! Finds the columns that a foreign key's SET NULL, SET DEFAULT or CASCADE has to change.
+//!
+//! PostgreSQL does not tell a trigger that an action fired it. The rows do: the old values refer to a row that is gone.
 
-use crate::pg::catalog::lookup::{column_name, text};
+use crate::pg::catalog::constraints::{self, ForeignKey};
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::{self, Column, lookup, operators, quote_ident};
+use crate::pg::keeper::as_owner;
+use crate::pg::rows::row::{Row, Stored};
+use crate::pg::statement::Statement;
 use pgrx::pg_sys::{self, Oid};
+use pgrx::{PgRelation, Spi};
+use std::cell::OnceCell;
 
-/// Checks whether a referential action has fired the running BEFORE trigger, and sets this column.
-///
-/// Engines, and the triggers that an action fires, run in the same security context as the action. So the innermost
-/// statement must also have the form that `ri_triggers.c` writes.
-pub fn sets(table: Oid, column: i16) -> bool {
-    // SAFETY: both read backend state. The context is NULL or NUL-terminated, with the innermost statement first.
-    let context =
-        unsafe { pg_sys::InNoForceRLSOperation().then(|| text(pg_sys::GetErrorContextStack())) };
-    let assignments = context.flatten().and_then(|context| {
-        let (_, statement) = context.lines().next()?.split_once("UPDATE ")?;
-        let (assignments, condition) = statement.split_once(" SET ")?.1.split_once(" WHERE $")?;
-        condition
-            .contains(" OPERATOR(")
-            .then(|| assignments.to_owned())
-    });
-    assignments.is_some_and(|assignments| {
-        column_name(table, column).is_some_and(|name| {
-            assignments.contains(&format!("\"{}\" = ", name.replace('"', "\"\"")))
+thread_local! {
+    static ACTIONS: &'static Registry<Actions> = Registry::leak();
+}
+
+/// The foreign keys whose actions update a table.
+struct Actions {
+    table: Oid,
+    keys: Vec<(ForeignKey, OnceCell<Option<Search>>)>,
+}
+
+/// The query for a referenced row.
+struct Search {
+    columns: Vec<Stored>,
+    owner: Oid,
+    statement: Statement,
+}
+
+impl Remembered for Actions {
+    fn depends_on(&self, table: Oid) -> bool {
+        table == self.table || self.keys.iter().any(|(key, _)| key.referenced == table)
+    }
+}
+
+/// Checks in a BEFORE UPDATE trigger whether keeping the old value of a column would undo an action.
+pub fn must_change(table: &PgRelation, old: &Row, column: i16) -> bool {
+    // SAFETY: reads a flag of this backend. Each action sets it, and no statement of a client does.
+    if !unsafe { pg_sys::InNoForceRLSOperation() } {
+        return false;
+    }
+    let actions = ACTIONS.with(|all| all.get(table.oid(), || Actions::of(table.oid())));
+    let keys = actions.keys.iter();
+    keys.filter(|(key, _)| key.columns.contains(&column))
+        .filter_map(|(key, search)| search.get_or_init(|| Search::of(table, key)).as_ref())
+        .any(|search| search.misses(old))
+}
+
+impl Actions {
+    fn of(table: Oid) -> Actions {
+        let keys = constraints::foreign_keys(table)
+            .into_iter()
+            .filter(|key| key.updates);
+        Actions {
+            table,
+            keys: keys.map(|key| (key, OnceCell::new())).collect(),
+        }
+    }
+}
+
+impl Search {
+    fn of(table: &PgRelation, key: &ForeignKey) -> Option<Search> {
+        let referenced = catalog::open(key.referenced);
+        let (own, other) = (
+            columns(table, &key.columns)?,
+            columns(&referenced, &key.referenced_columns)?,
+        );
+        let conditions = key.operators.iter().enumerate().map(|(i, operator)| {
+            let (left, right) = (quote_ident(&other[i].name), format!("${}", i + 1));
+            operators::clause(
+                (&left, other[i].type_oid),
+                *operator,
+                (&right, own[i].type_oid),
+            )
+        });
+        let sql = format!(
+            "SELECT FROM {}{} WHERE {}",
+            if referenced.is_table() { "ONLY " } else { "" },
+            catalog::qualified_name(&referenced),
+            Vec::from_iter(conditions).join(" AND ")
+        );
+        Some(Search {
+            columns: own.iter().map(catalog::stored).collect(),
+            owner: catalog::owner(&referenced),
+            statement: Statement::new(sql, &Vec::from_iter(own.iter().map(|one| one.type_oid))),
         })
-    })
+    }
+
+    /// Reads the referenced table as its owner, as the foreign key does.
+    fn misses(&self, row: &Row) -> bool {
+        row.arguments(&self.columns).is_some_and(|key| {
+            let find = || Spi::connect_mut(|client| self.statement.execute(client, &key));
+            as_owner(self.owner, find) == 0
+        })
+    }
+}
+
+fn columns(table: &PgRelation, numbers: &[i16]) -> Option<Vec<Column>> {
+    let names = numbers
+        .iter()
+        .map(|one| lookup::column_name(table.oid(), *one));
+    names
+        .map(|name| Some(catalog::column(table, &name?)))
+        .collect()
 }

@@ -137,20 +137,20 @@ impl RowSet {
         }
     }
 
-    /// Runs `work` with the values of some columns in the first row, or with `None` if one of them is NULL.
+    /// Runs `work` with the values of some columns in the first row.
     pub fn with_first_row<T>(
         &self,
         columns: &[Column],
-        work: impl FnOnce(Option<Vec<DatumWithOid>>) -> T,
+        work: impl FnOnce(&[DatumWithOid]) -> T,
     ) -> T {
         // SAFETY: the slot holds a row of the table while `work` runs, and each value has its column's type.
         self.with_slot(|slot| unsafe {
             let has_row = pg_sys::tuplestore_gettupleslot(self.store, true, true, slot);
             let value = |column: &Column| {
-                let value = has_row.then(|| attribute(slot, column.number))??;
-                Some(DatumWithOid::new(value, column.type_oid))
+                let value = has_row.then(|| attribute(slot, column.number)).flatten();
+                DatumWithOid::new(value, column.type_oid)
             };
-            work(columns.iter().map(value).collect())
+            work(&Vec::from_iter(columns.iter().map(value)))
         })
     }
 

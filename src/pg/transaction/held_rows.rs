@@ -92,6 +92,11 @@ fn forget(first: SubTransactionId) {
     });
 }
 
+/// Checks whether the transaction has held no row so far.
+pub fn is_unused() -> bool {
+    HELD.with_borrow(|held| held.queues.is_empty())
+}
+
 /// Raises 54001 if applying rows has caused further rows too often.
 pub fn require_progress(round: usize, table: Oid) {
     pgrx::check_for_interrupts!();

@@ -3,6 +3,7 @@ CREATE TABLE board (site int DEFAULT 1, id int UNIQUE, figure int, PRIMARY KEY (
 INSERT INTO board (id) SELECT generate_series(1, 1000);
 
 -- Fills a child, and checks that one write under each of two boards reads few rows, and leaves the right figures.
+-- Without the protection, each write looks at the children.
 CREATE PROCEDURE test.reads_few(aggregate text, indexes text, board_id text DEFAULT '1 + n % 5', key text[] DEFAULT '{board_id}',
                                 filter text DEFAULT NULL, partitioning text DEFAULT '')
 LANGUAGE plpgsql AS $$
@@ -19,7 +20,8 @@ BEGIN
     EXECUTE format('INSERT INTO topic (id, board_id, score) SELECT n, %s, n * 7919 %% 10007 FROM generate_series(1, 6000) n', board_id);
     EXECUTE indexes;
     ANALYZE topic;
-    PERFORM community_core.create_rollup('board', 'figure', aggregate, 'topic', key, array_replace(key, 'board_id', 'id'), filter);
+    PERFORM community_core.create_rollup('board', 'figure', aggregate, 'topic', key, array_replace(key, 'board_id', 'id'), filter,
+                                         protect => false);
     EXECUTE count_rows INTO before;
     INSERT INTO topic (id, board_id, score) VALUES (7000, 1000, 3);
     INSERT INTO topic (id, board_id, score) VALUES (7001, 5, 3);
@@ -52,7 +54,7 @@ CREATE TABLE topic (board_id int, score int) PARTITION BY HASH (board_id);
 CREATE TABLE topic_0 PARTITION OF topic FOR VALUES WITH (MODULUS 2, REMAINDER 0);
 CREATE TABLE topic_1 PARTITION OF topic FOR VALUES WITH (MODULUS 2, REMAINDER 1);
 CREATE INDEX ON topic (board_id, score);
-SELECT community_core.create_rollup('board', 'figure', 'max(score)', 'topic', '{board_id}', '{id}');
+SELECT community_core.create_rollup('board', 'figure', 'max(score)', 'topic', '{board_id}', '{id}', protect => false);
 \connect
 BEGIN;
 INSERT INTO topic VALUES (1, 1);

@@ -28,3 +28,22 @@ DELETE FROM person WHERE id = 1;
 UPDATE topic SET last_post_id = NULL;
 SELECT test.equal(last_post_id, 2) FROM topic;
 SELECT test.equal(count(*), 0) FROM community_core.verify_counters();
+
+-- The key has two columns and an odd name, and refers to a partitioned table that the parent's owner may not read.
+CREATE TABLE account (site int, name text, PRIMARY KEY (site, name)) PARTITION BY LIST (site);
+CREATE TABLE account_1 PARTITION OF account FOR VALUES IN (1);
+CREATE TABLE account_2 PARTITION OF account FOR VALUES IN (2);
+CREATE TABLE room (id int PRIMARY KEY, site int, U&"last\000Aguest" varchar(9),
+                   FOREIGN KEY (site, U&"last\000Aguest") REFERENCES account ON DELETE SET NULL (U&"last\000Aguest"));
+CREATE TABLE visit (id int PRIMARY KEY, room_id int REFERENCES room, site int, guest text, FOREIGN KEY (site, guest) REFERENCES account ON DELETE CASCADE);
+CREATE INDEX ON visit (room_id, id);
+ALTER TABLE room OWNER TO pg_monitor;
+ALTER TABLE visit OWNER TO pg_monitor;
+SELECT community_core.create_rollup('room', E'last\nguest', 'last(guest ORDER BY id)', 'visit');
+INSERT INTO account VALUES (1, 'ada'), (1, 'bob'), (2, 'bob');
+INSERT INTO room VALUES (1, 1);
+BEGIN;
+INSERT INTO visit VALUES (1, 1, 1, 'ada'), (2, 1, 1, 'bob');
+DELETE FROM account WHERE (site, name) = (1, 'bob');
+SELECT test.equal(room::text, '(1,1,ada)') FROM room;
+COMMIT;

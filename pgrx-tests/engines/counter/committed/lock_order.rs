@@ -101,6 +101,35 @@ fn two_first_children_can_both_make_their_parent() {
 }
 
 #[test]
+fn the_missing_parents_of_two_rollups_are_locked_in_one_order() {
+    let database = database(
+        "CREATE TABLE person (id int PRIMARY KEY, sent int NOT NULL DEFAULT 0, got int NOT NULL DEFAULT 0);
+         CREATE TABLE letter (sender int, receiver int);
+         SELECT community_core.create_counter('letter', 'sender', 'person', 'sent');
+         SELECT community_core.create_counter('letter', 'receiver', 'person', 'got')",
+    );
+    let mut holder = database.connect();
+    let order = "SELECT n FROM generate_series(1::bigint, 2) n ORDER BY hash_record_extended(ROW(n), 0) LIMIT 1";
+    let first = number(&mut holder, order);
+    let letter = |sender, receiver| format!("INSERT INTO letter VALUES ({sender}, {receiver})");
+    // A statement that waits for the first key has not taken the second.
+    for waiting in [letter(1, 2), letter(2, 1)] {
+        run(&mut holder, &format!("BEGIN; {}", letter(first, first)));
+        behind(
+            &database,
+            &mut holder,
+            &waiting,
+            &(letter(1, 2) + "; COMMIT"),
+        );
+    }
+    run(&mut holder, "INSERT INTO person VALUES (1), (2)");
+    assert_eq!(
+        number(&mut holder, "SELECT sum(sent + got) FROM person"),
+        12
+    );
+}
+
+#[test]
 fn imports_wait_for_each_other_only_if_they_share_a_key() {
     let database = database(WITHOUT_FOREIGN_KEY);
     let import = |table: &str, year: i32| {
@@ -158,6 +187,39 @@ fn a_delete_counts_although_its_parent_is_renumbered_or_replaced_meanwhile() {
             number(&mut holder, "SELECT (sent + got)::bigint FROM person"),
             0
         );
+    }
+}
+
+#[test]
+fn a_child_that_waited_is_compared_with_the_latest_maximum() {
+    let database = database(
+        "CREATE TABLE topic (id int PRIMARY KEY, last_at int, last_id int);
+         CREATE TABLE reply (id int PRIMARY KEY, at int NOT NULL, topic int DEFAULT 1 REFERENCES topic);
+         CREATE INDEX ON reply (topic, at);
+         INSERT INTO topic VALUES (1);
+         SELECT community_core.create_rollup('topic', 'last_at', 'max(at)', 'reply');
+         SELECT community_core.create_rollup('topic', 'last_id', 'last(id ORDER BY at)', 'reply')",
+    );
+    let insert = |id: i64, at: i64| format!("INSERT INTO reply VALUES ({id}, {at})");
+    let delete = |id: i64| format!("DELETE FROM reply WHERE id = {id}");
+    let mut holder = database.connect();
+    for (first, second, last) in [
+        (insert(1, 50), insert(2, 10), 1),
+        (delete(1), insert(3, 20), 3),
+        (insert(4, 15), delete(3), 4),
+        (delete(4), delete(2), 0),
+        (insert(5, 30), insert(6, 30), 6),
+    ] {
+        run(&mut holder, &format!("BEGIN; {first}"));
+        behind(&database, &mut holder, &second, "COMMIT");
+        assert_eq!(
+            number(
+                &mut holder,
+                "SELECT coalesce(last_id, 0)::bigint FROM topic"
+            ),
+            last
+        );
+        assert_eq!(differences(&mut holder), 0);
     }
 }
 
