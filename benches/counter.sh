@@ -12,6 +12,8 @@ bin=$("${PG_CONFIG:-pg_config}" --bindir)
 . scripts/cluster.sh
 # shellcheck source=scripts/report.sh
 . scripts/report.sh
+# shellcheck source=scripts/instructions.sh
+. scripts/instructions.sh
 trap stop_cluster EXIT
 start_cluster "$bin" shared_buffers=512MB max_wal_size=8GB checkpoint_timeout=1h max_connections=50 \
     autovacuum=off
@@ -72,6 +74,12 @@ throughput() {
         kill "$pid"
         wait "$pid" 2>/dev/null || true
     done
+}
+
+# Thousands of instructions for each like of 16 clients on one post.
+hot_instructions() {
+    echo "INSERT INTO $1.likes (post_id) VALUES (1);" >"$cluster/like.sql"
+    PGDATABASE=postgres instructions_each "$cluster/like.sql" 30 prepared 10 16
 }
 
 # Transactions a second of 16 clients that like one post and then stay open for 5 ms.
@@ -177,12 +185,18 @@ for aggregate in "${aggregates[@]}"; do
     done
 done
 
+# The scheduler decides the throughput beside busy cores, so that limit applies to instructions.
+start_counting
+measure work 1 'engine per_row' hot_instructions
+restart_cluster
+
 report_heading
 compare bulk engine statement "${CHILDREN:-200000} children, 10000 parents" 'the trigger by hand' ms '<= 1.05' '<= 0.95'
 compare bulk engine per_row "${CHILDREN:-200000} children, 10000 parents" 'PL/pgSQL row trigger' ms '<= 0.4' '<= 0.3'
 compare spread engine per_row 'one child per transaction, 4 clients' 'PL/pgSQL row trigger' tps '>= 0.95' '>= 1.1'
 compare hot engine per_row '16 clients, one parent' 'PL/pgSQL row trigger' tps '>= 2' '>= 3'
-compare busy engine per_row '16 clients, one parent, half of the cores busy' 'PL/pgSQL row trigger' tps '>= 2' '>= 3'
+compare busy engine per_row '16 clients, one parent, half of the cores busy' 'PL/pgSQL row trigger' tps '' '>= 3'
+compare work engine per_row '16 clients, one parent, instructions' 'PL/pgSQL row trigger' thousands '<= 0.5' '<= 0.33'
 compare open at_commit per_row '16 clients, one parent, open 5 ms, at_commit' 'PL/pgSQL row trigger' tps '>= 8' '>= 12'
 report_row counter 'two likes on 5 parents, at_commit: deadlocked' 'all of the load' transactions "$deadlocked" 800 '' '<= 0' || failed=1
 compare attach online locked "longest wait while attaching to $attached rows" create_counter ms '<= 0.02' '<= 0.005'

@@ -83,22 +83,26 @@ processor_time() {
     awk -v warm="$1" -v runs="$2" -v statement="$3" -v clock="$clock" 'BEGIN {
         print "PREPARE one AS " statement ";"
         for (i = 0; i < warm; i++) print "EXECUTE one;"
-        # A sleep makes the kernel bring the time up to date.
-        print "DO $$ BEGIN PERFORM pg_sleep(0.001); END $$;" clock
+        # A sleep makes the kernel bring the time up to date. A DO block would load PL/pgSQL before the first write.
+        print "SELECT FROM pg_sleep(0.001);" clock
         for (i = 0; i < runs; i++) print "EXECUTE one;"
-        print "DO $$ BEGIN PERFORM pg_sleep(0.001); END $$;" clock }' | psql |
+        print "SELECT FROM pg_sleep(0.001);" clock }' | psql |
         awk -v runs="$2" 'NR == 1 { start = $1 } END { print ($1 - start) / 1000 / runs }'
 }
 
 any() { echo "(SELECT 1 + floor(random() * $1)::int)"; }
 
+first_write() {
+    for _ in 1 2 3 4 5; do
+        processor_time 0 1 "INSERT INTO $1.comments (post_id) VALUES ($(any 1000))"
+    done | median
+}
+
 for _ in $(seq "$rounds"); do
     for variant in engine per_row; do
         processor_time 100 "$writes" "UPDATE $variant.comments SET body = random() WHERE id = $(any 10000)" >>"$cluster/edit.$variant"
         processor_time 100 "$writes" "INSERT INTO $variant.replies (topic_id, author) VALUES ($(any 1000), $(any 1000))" >>"$cluster/last.$variant"
-        for _ in 1 2 3 4 5; do
-            processor_time 0 1 "INSERT INTO $variant.comments (post_id) VALUES ($(any 1000))"
-        done | median >>"$cluster/first.$variant"
+        first_write "$variant" >>"$cluster/first.$variant"
     done
     # Few writes, which are deleted again, so that the small board stays small.
     for board in 1 2; do
@@ -110,6 +114,20 @@ done
 each=$(((writes + 5) / 6))
 printf '%s\n' '\set person random(1, 10)' '\set comment random(1, 100)' 'INSERT INTO levels.likes VALUES (:person, :comment)' >"$cluster/like.sql"
 deadlocked=$("$bin/pgbench" -n -c 6 -t "$each" -f "$cluster/like.sql" | sed -n 's/^number of failed transactions: \([0-9]*\).*/\1/p')
+differences=$(psql -c "SELECT count(*) FROM community_core.verify_counters()")
+
+# Without max beside it, last has to look at the children. PostgreSQL 15 sorts all settings for each one that a library defines,
+# which a preloaded library spares each connection.
+psql -o /dev/null -c "SELECT community_core.drop_rollup('engine.topics', 'last_at')" \
+    -c "ALTER SYSTEM SET shared_preload_libraries = community_core, plpgsql"
+# shellcheck disable=SC2119
+restart_cluster
+for _ in $(seq "$rounds"); do
+    for variant in engine per_row; do
+        processor_time 100 "$writes" "INSERT INTO $variant.replies (topic_id, author) VALUES ($(any 1000), $(any 1000))" >>"$cluster/alone.$variant"
+        first_write "$variant" >>"$cluster/preloaded.$variant"
+    done
+done
 
 failed=0
 compare() { report_rounds counter_schemas "$1" "$2" us "$cluster/$3" "$cluster/$4" "$5" "$6" || failed=1; }
@@ -119,6 +137,7 @@ compare "an edit of a child's unrelated column, CPU" 'row trigger, UPDATE OF' ed
 compare 'one insert under max and last, CPU' 'PL/pgSQL row trigger' last.engine last.per_row '<= 1.5' '<= 1.2'
 compare "one insert under max, 5 parents, $siblings siblings" '100 siblings' siblings.1 siblings.2 '<= 1.5' '<= 1'
 compare "a connection's first write, CPU" 'PL/pgSQL row trigger' first.engine first.per_row '' '<= 2'
-differences=$(psql -c "SELECT count(*) FROM community_core.verify_counters()")
+compare "a connection's first write, both preloaded, CPU" 'PL/pgSQL row trigger' preloaded.engine preloaded.per_row '' '<= 2'
+compare 'one insert under last alone, CPU' 'PL/pgSQL row trigger' alone.engine alone.per_row '' '<= 1.5'
 echo "differences between the rollups and a recount: $differences"
 [ "$differences" = 0 ] && [ "$failed" = 0 ]

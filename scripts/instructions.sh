@@ -9,7 +9,7 @@ start_counting() {
     restart_cluster valgrind --quiet --tool=callgrind --dump-before=pg_conf_load_time --callgrind-out-file="$cluster/callgrind.%p"
 }
 
-# instructions_each FILE RUNS [PROTOCOL [UNCOUNTED]]
+# instructions_each FILE RUNS [PROTOCOL [UNCOUNTED [CLIENTS]]]
 # Prints the instructions of one run of a script for pgbench, in thousands. The first runs (10) fill the caches and do not count.
 # The script's last statement needs its semicolon. The profile stays in $cluster/profile, for callgrind_annotate.
 instructions_each() {
@@ -17,8 +17,9 @@ instructions_each() {
     printf '%s\n' "\\if :counted_runs = 0" "$mark" '\endif' "$(cat "$1")" '\set counted_runs :counted_runs + 1' \
         "\\if :counted_runs = $runs" "$mark" '\endif' >"$cluster/counted.sql"
     rm -f "$cluster"/callgrind.*
-    "$bin/pgbench" -n -M "${3:-prepared}" -D turn=0 -D "counted_runs=$((-uncounted))" -t $((uncounted + runs)) --random-seed=1 \
+    "$bin/pgbench" -n -c "${5:-1}" -M "${3:-prepared}" -D turn=0 -D "counted_runs=$((-uncounted))" -t $((uncounted + runs)) --random-seed=1 \
         -f "$cluster/counted.sql" >"$cluster/counted.log" 2>&1 || { cat "$cluster/counted.log" >&2; return 1; }
-    mv "$cluster"/callgrind.*.2 "$cluster/profile"
-    awk -v runs="$runs" '$1 == "totals:" { print $2 / runs / 1000 }' "$cluster/profile"
+    local profiles=("$cluster"/callgrind.*.2)
+    awk -v runs=$((runs * ${5:-1})) '$1 == "totals:" { sum += $2 } END { print sum / runs / 1000 }' "${profiles[@]}"
+    mv "${profiles[0]}" "$cluster/profile"
 }
