@@ -181,7 +181,7 @@ set one. To preview an undo, roll it back.
 The database computes rollups and generated columns again, and identity keys return as they were. A match of a mutual
 choice that the transaction made stays. A time column that a trigger sets to the present keeps that time, and its later
 changes refuse nothing. Entries hold `json` as `jsonb` and do not tell JSON's null from NULL, so a nullable column gets NULL.
-An array returns with subscripts from 1, and a floating-point -0 returns as 0.
+An array returns with subscripts from 1 and a warning, since entries hold no subscripts. A floating-point -0 returns as 0.
 
 A restored row has the default in each column that is excluded or was added since, with a warning. Another warning names
 each table that a cascade may have reached and that the log did not record.

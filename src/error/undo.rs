@@ -37,6 +37,9 @@ errors! {
     default_taken(table: &str, column: &str, reason: &str) ERRCODE_WARNING,
         "column \"{column}\" of the restored rows of {table} has its default, because {reason}",
         "Set its values with an UPDATE.";
+    unknown_bounds(table: &str, column: &str) ERRCODE_WARNING,
+        "the log does not hold the subscripts of the arrays in column \"{column}\" of {table}, and a restored array starts at 1",
+        "If these arrays started at another subscript, set it with an UPDATE.";
     unrecorded_cascade(table: &str) ERRCODE_WARNING,
         "a cascade of the undone transaction may have reached table {table}, which the log did not record",
         "To undo such changes in future, record {table} in the same log with community_core.audit_changes.";

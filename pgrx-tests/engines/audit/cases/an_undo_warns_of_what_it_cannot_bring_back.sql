@@ -17,3 +17,12 @@ FROM unnest(ARRAY['"code".*excluded', '"seats".*older than the column', 'reached
 
 \set said `psql -XAtqc "SET request.jwt.claims = '7'; UPDATE rooms SET seats = 1; UPDATE rooms SET seats = 2" 2>&1`
 SELECT test.equal(regexp_count(:'said', 'not a JSON object'), 1, 'malformed claims raise one warning in a session');
+
+CREATE TABLE weeks (id int PRIMARY KEY, hours int[], note jsonb);
+SELECT audit_changes('weeks');
+INSERT INTO weeks VALUES (1, '[0:1]={8,6}', '[1]'), (2, '[0:1]={8,6}', '[1]');
+\set undo 'SELECT community_core.undo_transaction(''weeks'', max(id)::text) FROM audit_log'
+\set said `psql -XAtq -c "UPDATE weeks SET note = NULL" -c :'undo' 2>&1`
+SELECT test.holds(:'said' ~ 'UPDATE' AND :'said' !~ 'WARNING', :'said');
+\set said `psql -XAtq -c "DELETE FROM weeks WHERE id = 1" -c :'undo' -c "UPDATE weeks SET hours = '{8,6}'" -c :'undo' 2>&1`
+SELECT test.equal(regexp_count(:'said', 'WARNING[^\n]*subscripts[^\n]*"hours"'), 2, 'lost subscripts raise a warning');

@@ -28,13 +28,16 @@ struct Tally {
     passed: Image,
     was_deleted: bool,
     has_own_change: bool,
+    /// The row since it took another deferrable key. It tells the row from another that still has that key.
+    moved: Option<Image>,
 }
 
 /// The rows of one table.
 pub struct Tallies {
     key: Vec<String>,
-    /// The row that had each key last.
-    holders: HashMap<Image, usize>,
+    is_deferrable: bool,
+    /// The rows that took each key, the latest last. Several rows can have a deferrable key at once.
+    holders: HashMap<Image, Vec<usize>>,
     rows: Vec<Tally>,
 }
 
@@ -45,9 +48,10 @@ pub fn part(image: &Image, columns: &[String]) -> Image {
 }
 
 impl Tallies {
-    pub fn new(key: &[String]) -> Tallies {
+    pub fn new(key: &[String], is_deferrable: bool) -> Tallies {
         Tallies {
             key: key.to_vec(),
+            is_deferrable,
             holders: HashMap::new(),
             rows: Vec::new(),
         }
@@ -62,12 +66,32 @@ impl Tallies {
         ) else {
             return;
         };
-        let place = self.holders.remove(&from).unwrap_or_else(|| {
-            self.rows.push(Tally::default());
-            self.rows.len() - 1
-        });
-        self.holders.insert(to.clone(), place);
+        let leaving = old.as_ref().filter(|_| from != to || new.is_none());
+        let is_moved = self.is_deferrable && from != to;
+        let mut holders = self.holders.remove(&from).unwrap_or_default();
+        let fits = |place: &usize| match (leaving, &self.rows[*place].moved) {
+            (Some(old), Some(moved)) => old == moved,
+            _ => true,
+        };
+        let place = match holders.iter().rposition(fits) {
+            Some(found) => holders.remove(found),
+            None => {
+                self.rows.push(Tally::default());
+                self.rows.len() - 1
+            }
+        };
+        if self.is_deferrable {
+            self.holders.insert(from, holders);
+        }
+        // A deleted row gives way to one that still has the key.
+        let holders = self.holders.entry(to.clone()).or_default();
+        holders.insert(if new.is_some() { holders.len() } else { 0 }, place);
         let row = &mut self.rows[place];
+        if is_moved || row.moved.is_some() {
+            row.moved
+                .get_or_insert_default()
+                .extend(new.clone().unwrap_or_default());
+        }
         row.key = to;
         row.surplus += i32::from(old.is_some()) - i32::from(new.is_some());
         row.was_deleted |= new.is_none();

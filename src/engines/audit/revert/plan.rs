@@ -9,8 +9,9 @@ use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::error::{self, undo as errors};
-use pgrx::pg_sys;
+use pgrx::{PgLogLevel, pg_sys};
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// The change of one row that the undo makes.
 pub struct Write {
@@ -86,7 +87,11 @@ pub fn writes(
             "it has no recorded primary key",
         ));
     }
-    let mut tallies = Tallies::new(&target.key);
+    let mut tallies = Tallies::new(&target.key, target.has_deferrable_key());
+    let mut arrays = BTreeSet::new();
+    let array = |(name, value): (&String, &String)| {
+        target.columns[name].has_array(value).then(|| name.clone())
+    };
     for entry in entries {
         pgrx::check_for_interrupts!();
         let [old, new] = images(target, table, &recorded, entry);
@@ -94,6 +99,10 @@ pub fn writes(
             .as_ref()
             .zip(new.as_ref())
             .is_some_and(|(old, new)| is_upkeep(target, old, new));
+        // An UPDATE that changes only subscripts leaves equal images.
+        if old == new {
+            arrays.extend(old.iter().flatten().filter_map(array));
+        }
         tallies.add(old, new, is_upkeep);
     }
     let changes = tallies
@@ -102,7 +111,19 @@ pub fn writes(
     let writes = changes
         .into_iter()
         .filter_map(|change| write(place, target, change));
-    writes.collect()
+    let writes = Vec::from_iter(writes);
+    for write in &writes {
+        arrays.extend(
+            write
+                .columns
+                .iter()
+                .filter_map(|name| array((name, &write.wanted[name]))),
+        );
+    }
+    for name in arrays {
+        errors::unknown_bounds(&target.name, &name).report(PgLogLevel::WARNING);
+    }
+    writes
 }
 
 /// Returns the old and the new image of an entry, each with the key and with the present names of the columns.

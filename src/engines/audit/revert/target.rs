@@ -38,6 +38,12 @@ impl TargetColumn {
         [pg_sys::JSONOID, pg_sys::JSONBOID].contains(&self.base_type)
     }
 
+    /// Checks whether a value of an image is an SQL array with elements, or a composite value that has one.
+    pub fn has_array(&self, value: &str) -> bool {
+        let is_nested = || value.starts_with('{') && value.contains("\": [");
+        !self.is_json() && (value.starts_with('[') && value != "[]" || is_nested())
+    }
+
     /// Checks whether the database computes the column.
     pub fn is_computed(&self) -> bool {
         self.is_generated || self.is_derived
@@ -86,6 +92,11 @@ impl Target {
             relatives,
             table,
         }
+    }
+
+    pub fn has_deferrable_key(&self) -> bool {
+        let sql = "SELECT NOT indimmediate FROM pg_index WHERE indrelid = $1 AND indisprimary";
+        catalog::latest::<bool>(sql, &[self.table.oid.into()]) == [true]
     }
 
     pub fn key_of(&self, image: &Image) -> Image {
