@@ -262,3 +262,8 @@ extension_sql_file!(
         spaces_setting
     ]
 );
+
+/// Returns `community_core.audit_context` in the database's encoding, unless it is empty.
+pub fn audit_context() -> Option<CString> {
+    AUDIT_CONTEXT.get().filter(|text| !text.is_empty())
+}

@@ -146,7 +146,7 @@ pub trait Hooks: Argument {
     /// Runs right after [`Hooks::before_ddl`], for an engine that needs the statement's targets.
     fn before_command(&self, _table: &Table, _command: &Command) {}
 
-    /// Runs after a statement changed the table, when all attachments have their present names.
+    /// Runs after a statement changed the table or a side table, when all attachments have their present names.
     fn after_ddl(&self, _table: &Table) {}
 
     /// Accepts the columns that look like secrets now, as the create call does.

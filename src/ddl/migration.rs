@@ -134,7 +134,9 @@ pub fn end(event: &Event) {
             }
         }
         // This comes after all names are written, because an engine may replace the triggers of other tables.
-        let is_changed = |one: &&Attachment| scope.relations.contains(&one.table.oid);
+        let is_changed = |one: &&Attachment| {
+            scope.relations.contains(&one.table.oid) || !one.spec.side_tables().is_empty()
+        };
         for attachment in scope.attachments.iter().filter(is_changed) {
             if let Some(now) = attachment.reload() {
                 as_owner(now.table.owner, || now.spec.after_ddl(&now.table));

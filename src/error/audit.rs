@@ -31,6 +31,9 @@ errors! {
     missing_side_table(table: &str, log: &str) ERRCODE_UNDEFINED_TABLE,
         "table {table} of audit log {log} does not exist",
         "Call community_core.create_audit_log('{log}') again.";
+    large_image(most: u32) ERRCODE_PROGRAM_LIMIT_EXCEEDED,
+        "the recorded values of a row exceed the {most} bytes that jsonb can hold",
+        "Leave out its largest columns with the argument exclude of community_core.audit_changes.";
     altered_side_table(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot write to table {table}: {reason}",
         "Undo the change of this table, which the audit engine maintains.";

@@ -1,5 +1,6 @@
 //! Runs code with another role's rights or other settings, and restores both afterwards, even after an error.
 
+use crate::pg::unguarded;
 use pgrx::pg_sys;
 use std::ffi::{CStr, CString};
 
@@ -13,7 +14,7 @@ pub fn as_role<T>(role: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
 /// rights at the end of the transaction. Nor can it leave a setting behind, such as a search path for the caller's next query.
 pub fn as_role_restricted<T>(role: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
     // SAFETY: GetUserId only reads backend state.
-    if unsafe { pg_sys::GetUserId() } == role {
+    if unsafe { unguarded::GetUserId() } == role {
         return as_role(role, work);
     }
     let _level = SettingsLevel::open(false);
@@ -61,17 +62,17 @@ fn as_role_with<T>(role: pg_sys::Oid, more_flags: u32, work: impl FnOnce() -> T)
     impl Drop for Restore {
         fn drop(&mut self) {
             // SAFETY: the values were read by GetUserIdAndSecContext in this backend.
-            unsafe { pg_sys::SetUserIdAndSecContext(self.0, self.1) }
+            unsafe { unguarded::SetUserIdAndSecContext(self.0, self.1) }
         }
     }
     let mut restore = Restore(pg_sys::InvalidOid, 0);
     // SAFETY: both calls only touch this backend's user id and security flags; `restore` puts
     // them back on every way out, an unwinding ERROR included.
     unsafe {
-        pg_sys::GetUserIdAndSecContext(&mut restore.0, &mut restore.1);
+        unguarded::GetUserIdAndSecContext(&mut restore.0, &mut restore.1);
         let flags =
             pg_sys::SECURITY_LOCAL_USERID_CHANGE | pg_sys::SECURITY_NOFORCE_RLS | more_flags;
-        pg_sys::SetUserIdAndSecContext(role, restore.1 | flags as i32);
+        unguarded::SetUserIdAndSecContext(role, restore.1 | flags as i32);
     }
     let result = work();
     drop(restore);
@@ -143,12 +144,12 @@ fn is_known_to_be(name: &CStr, value: &str) -> bool {
                     && pg_sys::DateOrder == pg_sys::DATEORDER_MDY as i32
             }
             (b"TimeZone", "UTC") => {
-                let zone = pg_sys::pg_get_timezone_name(pg_sys::session_timezone);
+                let zone = unguarded::pg_get_timezone_name(pg_sys::session_timezone);
                 [c"UTC", c"Etc/UTC"].contains(&CStr::from_ptr(zone))
             }
             (b"extra_float_digits", "1") => pg_sys::extra_float_digits == 1,
             (b"client_encoding", "UTF8") => {
-                pg_sys::pg_get_client_encoding() == pg_sys::pg_enc::PG_UTF8 as i32
+                unguarded::pg_get_client_encoding() == pg_sys::pg_enc::PG_UTF8 as i32
             }
             _ => false,
         }
@@ -163,6 +164,39 @@ fn is_set_to(name: &CStr, value: &CStr) -> bool {
         let current = pg_sys::GetConfigOption(name.as_ptr(), true, false);
         !current.is_null() && CStr::from_ptr(current) == value
     }
+}
+
+/// As [`with_settings`], with `enable_seqscan` and `jit` off.
+pub fn preferring_indexes<T>(work: impl FnOnce() -> T) -> T {
+    // SAFETY: both are the variables of settings without hooks.
+    unsafe {
+        with_variable(&raw mut pg_sys::enable_seqscan, false, || {
+            with_variable(&raw mut pg_sys::jit_enabled, false, || {
+                with_settings(&[], work)
+            })
+        })
+    }
+}
+
+/// Runs `work` with another value in the variable of a setting, which costs far less than [`with_settings`].
+///
+/// # Safety
+/// `variable` is a static variable of PostgreSQL, from which no hook derives other state.
+pub(in crate::pg) unsafe fn with_variable<V: Copy, T>(
+    variable: *mut V,
+    value: V,
+    work: impl FnOnce() -> T,
+) -> T {
+    struct Restore<V: Copy>(*mut V, V);
+    impl<V: Copy> Drop for Restore<V> {
+        fn drop(&mut self) {
+            // SAFETY: the variable gets back the value that it had.
+            unsafe { *self.0 = self.1 }
+        }
+    }
+    // SAFETY: as the caller says.
+    let _restore = Restore(variable, unsafe { variable.replace(value) });
+    work()
 }
 
 /// The search path for code that runs as an owner: it finds PostgreSQL's own objects only.

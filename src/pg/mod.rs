@@ -29,6 +29,7 @@ pub mod statement;
 pub mod text_search;
 pub mod transaction;
 pub mod trees;
+mod unguarded;
 mod unwinding;
 pub mod upkeep;
 pub mod utf8;

@@ -1,7 +1,10 @@
 //! Tells a trigger where the statement that fired it comes from.
 
+use crate::pg::rows::varlena_bytes;
+use crate::pg::unguarded;
 use crate::pg::{catalog, keeper};
-use pgrx::pg_sys;
+use pgrx::{IntoDatum, pg_sys};
+use std::ffi::CStr;
 
 /// Checks whether the owner or the service loads a dump, by the two settings that each dump turns off.
 pub fn is_restore(owner: pg_sys::Oid) -> bool {
@@ -18,11 +21,45 @@ pub fn is_owners_trigger(owner: pg_sys::Oid) -> bool {
 }
 
 /// Returns `session_user`, the role that opened the connection.
-pub fn login() -> String {
+pub fn login() -> ServerText {
+    // SAFETY: reads a variable that is set before the session's first statement.
+    name_of(unsafe { unguarded::GetSessionUserId() })
+}
+
+/// Returns the role of SET ROLE, or else `session_user`.
+pub fn role() -> ServerText {
+    // SAFETY: as above.
+    name_of(unsafe { unguarded::GetOuterUserId() })
+}
+
+fn name_of(role: pg_sys::Oid) -> ServerText {
     // SAFETY: with `noerr`, the look-up returns a palloc'ed NUL-terminated name, or NULL for a role that was dropped.
-    let name = unsafe {
-        let name = pgrx::pg_sys::GetUserNameFromId(pgrx::pg_sys::GetSessionUserId(), true);
-        super::catalog::lookup::text(name)
-    };
-    name.unwrap_or_default()
+    ServerText::new(unsafe {
+        let name = pg_sys::GetUserNameFromId(role, true);
+        if name.is_null() {
+            c""
+        } else {
+            CStr::from_ptr(name)
+        }
+    })
+}
+
+/// A `text` in the current memory context.
+pub struct ServerText(pg_sys::Datum);
+
+impl ServerText {
+    /// Copies a string that has the database's encoding.
+    pub fn new(text: &CStr) -> ServerText {
+        ServerText(varlena_bytes::datum(text.to_bytes()))
+    }
+}
+
+impl IntoDatum for ServerText {
+    fn into_datum(self) -> Option<pg_sys::Datum> {
+        Some(self.0)
+    }
+
+    fn type_oid() -> pg_sys::Oid {
+        pg_sys::TEXTOID
+    }
 }

@@ -4,12 +4,13 @@
 use crate::pg::catalog;
 use crate::pg::catalog::trigger_cache::Known;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::direct::cached_state::CachedState;
 use crate::pg::direct::open_table::{self, Described, OpenTable};
 use crate::pg::direct::plain::{Author, is_plain};
-use crate::pg::direct::shelf::Shelf;
 use crate::pg::rows::row::Stored;
 use crate::pg::rows::sent_rows::{Sending, SentRow, send};
 use crate::pg::statement::parameter_list;
+use crate::pg::unguarded;
 use crate::pg::utf8;
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, NodeTag, Oid};
@@ -22,7 +23,7 @@ pub struct DirectInsert {
     own_triggers: &'static [&'static str],
     sql: String,
     parameters: Vec<Oid>,
-    compiled: Shelf<Compiled>,
+    compiled: CachedState<Compiled>,
 }
 
 struct Compiled {
@@ -53,7 +54,7 @@ impl DirectInsert {
             own_triggers,
             sql,
             parameters: parameters.to_vec(),
-            compiled: Shelf::default(),
+            compiled: CachedState::default(),
         }
     }
 
@@ -81,7 +82,10 @@ impl DirectInsert {
     fn is_allowed(&self) -> bool {
         // SAFETY: reads the state of the session, and the catalog for a table that is locked.
         unsafe {
-            let (user, insert) = (pg_sys::GetUserId(), pg_sys::ACL_INSERT as pg_sys::AclMode);
+            let (user, insert) = (
+                unguarded::GetUserId(),
+                pg_sys::ACL_INSERT as pg_sys::AclMode,
+            );
             !pg_sys::XactReadOnly
                 && pg_sys::SessionReplicationRole != pg_sys::SESSION_REPLICATION_ROLE_REPLICA as i32
                 && pg_sys::pg_class_aclcheck(self.table, user, insert)
@@ -172,8 +176,9 @@ impl Ready<'_> {
                 *(*slot).tts_values.add(place) = value;
                 *(*slot).tts_isnull.add(place) = false;
             }
-            pg_sys::ExecStoreVirtualTuple(slot);
+            unguarded::ExecStoreVirtualTuple(slot);
             let row = send(slot, sent);
+            table.open_partial_indexes(slot);
             pg_sys::ExecSimpleRelationInsert(executor.target, executor.state, slot);
             read(row);
             pg_sys::ExecClearTuple(slot);

@@ -3,18 +3,31 @@
 //! its value in an update.
 
 use crate::error;
-use crate::pg::catalog;
-use crate::pg::direct::open_table::{self, Executor, OpenTable};
+use crate::pg::context::with_variable;
+use crate::pg::direct::open_table::{self, ColumnLayout, Executor, OpenTable};
 use crate::pg::rows::column_default::{ColumnDefault, Evaluator};
-use crate::pg::rows::jsonb_value::{self, Object};
 use crate::pg::rows::transition_tables::read_values;
+use crate::pg::rows::varlena_bytes;
 use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::unguarded;
+use crate::pg::{catalog, claims};
 use pgrx::pg_sys::{self, Datum, Oid};
-use pgrx::{FromDatum, IntoDatum, PgRelation};
+use pgrx::{IntoDatum, PgRelation};
 use rustc_hash::FxBuildHasher;
+use std::cell::Cell;
 use std::ffi::CString;
 use std::hash::BuildHasher;
 use std::ptr::null_mut;
+use std::rc::Rc;
+
+/// The limit of a GIN index's pending list. The default of 4 MB stays in the index for good, each search reads all of it, and
+/// one commit has to merge it.
+const PENDING_KB: i32 = 64;
+
+/// Locks the table for writing, and checks that this runs no code of its owner.
+pub fn is_plain(table: Oid) -> bool {
+    open_table::lock(table, &[]).is_plain
+}
 
 /// The value of a column.
 #[derive(Clone, Copy)]
@@ -23,8 +36,8 @@ pub enum Field<'a> {
     /// Is read by the input function of the column's type.
     Text(&'a str),
     Bytes(&'a [u8]),
-    /// A `jsonb` array, or NULL if there is no object.
-    Objects(&'a [Object<'a>]),
+    /// A container of [`crate::pg::rows::jsonb_format`].
+    Jsonb(&'a [u8]),
     Number(i64),
     Time(pg_sys::TimestampTz),
 }
@@ -50,24 +63,16 @@ enum Attempt {
 /// An open table. After an ERROR, the abort releases what [`DirectTable::close`] would.
 pub struct DirectTable<const COLUMNS: usize> {
     table: OpenTable,
-    /// The place and type of each column that the caller writes.
-    columns: [(usize, Oid); COLUMNS],
-    /// The place and name of each other column.
-    added: Vec<(usize, String)>,
+    layout: Rc<ColumnLayout>,
 }
 
 impl<const COLUMNS: usize> DirectTable<COLUMNS> {
     /// Opens an ordinary table to write these columns. The first one is the key of [`DirectTable::lock`].
-    pub fn open(table: Oid, names: [&str; COLUMNS]) -> Self {
+    pub fn open(table: Oid, names: &'static [&'static str; COLUMNS]) -> Self {
         let table = OpenTable::open(open_table::lock(table, &[]));
-        let columns = names.map(|name| table.column(name));
-        let is_added = |(place, _): &(usize, &str)| columns.iter().all(|own| own.0 != *place);
-        let added = table.columns().filter(is_added);
-        let added = Vec::from_iter(added.map(|(place, name)| (place, name.to_owned())));
         DirectTable {
+            layout: table.layout(names),
             table,
-            columns,
-            added,
         }
     }
 
@@ -86,7 +91,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             target, state, new, ..
         } = self.table.executor;
         // Made here, since `write` resets the memory of the row.
-        let evaluator = (!self.added.is_empty()).then(Evaluator::new);
+        let evaluator = (!self.layout.added.is_empty()).then(Evaluator::new);
         let default = |_, name: &str| {
             // SAFETY: the relation is open.
             let table = unsafe { PgRelation::from_pg(self.table.relation) };
@@ -94,9 +99,13 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                 .as_ref()?
                 .value(&ColumnDefault::of(&[table], name))
         };
-        // SAFETY: `write` has filled the slot with a row of the table.
+        // SAFETY: `write` has filled the slot with a row of the table. The setting has no hook.
         self.write(row, default, || unsafe {
-            pg_sys::ExecSimpleRelationInsert(target, state, new)
+            let insert = || pg_sys::ExecSimpleRelationInsert(target, state, new);
+            match self.is_plain() {
+                true => with_variable(&raw mut pg_sys::gin_pending_list_limit, PENDING_KB, insert),
+                false => insert(),
+            }
         });
     }
 
@@ -107,13 +116,12 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             state,
             new,
             found,
-            ref updated,
             ..
         } = self.table.executor;
         // SAFETY: the row is locked, so it is there. The slot keeps its values until it is cleared or filled again.
         unsafe {
             pg_sys::ExecClearTuple(found);
-            if !self.added.is_empty() {
+            if !self.layout.added.is_empty() {
                 let (any, mut place) = (&raw mut pg_sys::SnapshotAnyData, place.0);
                 pg_sys::table_tuple_fetch_row_version(self.table.relation, &mut place, any, found);
                 read_values(found);
@@ -128,7 +136,9 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             (*found).tts_tid = place.0;
             let mut recheck = pg_sys::EPQState::default();
             pg_sys::ExecSimpleRelationUpdate(target, state, &mut recheck, found, new);
-            updated.set(Some((*new).tts_tid));
+            if let Field::Text(key) = row[0] {
+                self.last_place(key).set(Some((*new).tts_tid));
+            }
         });
     }
 
@@ -150,13 +160,14 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                     *(*new).tts_isnull.add(place) = false;
                 }
             };
-            for (field, (place, type_oid)) in row.into_iter().zip(self.columns) {
+            for (field, &(place, type_oid)) in row.into_iter().zip(&self.layout.written) {
                 set(place, self.datum(field, type_oid));
             }
-            for (place, name) in &self.added {
+            for (place, name) in &self.layout.added {
                 set(*place, added(*place, name));
             }
-            pg_sys::ExecStoreVirtualTuple(new);
+            unguarded::ExecStoreVirtualTuple(new);
+            self.table.open_partial_indexes(new);
             store();
             pg_sys::ExecClearTuple(new);
         });
@@ -164,8 +175,14 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
 
     fn datum(&self, field: Field, type_oid: Oid) -> Option<Datum> {
         match (field, type_oid) {
-            (Field::Null | Field::Objects([]), _) => None,
-            (Field::Text(text), pg_sys::TEXTOID) => text.into_datum(),
+            (Field::Null, _) => None,
+            (Field::Text(text), pg_sys::TEXTOID) => Some(varlena_bytes::datum(text.as_bytes())),
+            (Field::Text(text), pg_sys::INT8OID) if let Ok(number) = text.parse::<i64>() => {
+                number.into_datum()
+            }
+            (Field::Text(text), pg_sys::UUIDOID) if let Some(id) = claims::uuid(text) => {
+                id.into_datum()
+            }
             (Field::Text(text), _) => {
                 let text = CString::new(text).unwrap_or_default();
                 let (mut function, mut parameter) = (Oid::INVALID, Oid::INVALID);
@@ -176,8 +193,9 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
                     Some(pg_sys::OidInputFunctionCall(function, text, parameter, -1))
                 }
             }
-            (Field::Objects(objects), pg_sys::JSONBOID) => Some(jsonb_value::array(objects)),
-            (Field::Bytes(bytes), pg_sys::BYTEAOID) => bytes.into_datum(),
+            (Field::Jsonb(bytes), pg_sys::JSONBOID) | (Field::Bytes(bytes), pg_sys::BYTEAOID) => {
+                Some(varlena_bytes::datum(bytes))
+            }
             (Field::Number(number), pg_sys::INT8OID)
             | (Field::Time(number), pg_sys::TIMESTAMPTZOID) => number.into_datum(),
             _ => self.refuse("a column has another type"),
@@ -223,20 +241,26 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         }
     }
 
-    /// Returns a column of the row that was just locked. `column` counts among those of `open`.
-    pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> T {
-        let ((place, type_oid), row) = (self.columns[column], self.table.executor.found);
-        // SAFETY: `lock` has left a row of the table in the slot. `try_from_datum` compares the column's type with T.
-        let value = unsafe {
-            if (*row).tts_nvalid as usize <= place {
-                pg_sys::slot_getsomeattrs_int(row, place as i32 + 1);
+    /// Returns a `bigint` of the row that was just locked. `column` counts among those of `open`.
+    pub fn number(&self, column: usize) -> i64 {
+        self.value(column, pg_sys::INT8OID).value() as i64
+    }
+
+    /// As [`DirectTable::number`], for a `bytea`.
+    pub fn bytes(&self, column: usize) -> Vec<u8> {
+        // SAFETY: a bytea has a variable length.
+        unsafe { varlena_bytes::of(self.value(column, pg_sys::BYTEAOID)) }.to_vec()
+    }
+
+    fn value(&self, column: usize, wanted: Oid) -> Datum {
+        let ((place, type_oid), row) = (self.layout.written[column], self.table.executor.found);
+        // SAFETY: `lock` has left a row of the table in the slot.
+        unsafe {
+            read_values(row);
+            if type_oid != wanted || *(*row).tts_isnull.add(place) {
+                self.refuse("a column is NULL or has another type");
             }
-            let is_null = *(*row).tts_isnull.add(place);
-            T::try_from_datum(*(*row).tts_values.add(place), is_null, type_oid)
-        };
-        match value {
-            Ok(Some(value)) => value,
-            _ => self.refuse("a column is NULL or has another type"),
+            *(*row).tts_values.add(place)
         }
     }
 
@@ -302,24 +326,29 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         attempt.unwrap_or(Attempt::Missing)
     }
 
-    /// As [`DirectTable::scan`], if the row is still where this session has last updated one. That needs no index.
+    fn last_place(&self, key: &str) -> &Cell<Option<pg_sys::ItemPointerData>> {
+        let places = &self.table.executor.updated;
+        &places[FxBuildHasher.hash_one(key) as usize % places.len()]
+    }
+
+    /// As [`DirectTable::scan`], if the row is still where this session has last updated it. That needs no index.
     fn recall<T>(
         &self,
         key: &str,
         read: impl FnOnce(pg_sys::ItemPointerData, &mut pg_sys::SnapshotData) -> T,
     ) -> Option<T> {
         let (relation, found) = (self.table.relation, self.table.executor.found);
-        let mut place = self.table.executor.updated.get()?;
+        let mut place = self.last_place(key).get()?;
         let mut dirty = dirty_snapshot();
         // SAFETY: the page exists, and the fetch checks that the place holds a visible row. The slot of a heap pins its page.
         // Pruning moves the row within that page, so nothing reads the slot until the lock fills it again.
         unsafe {
-            let fork = pg_sys::ForkNumber::MAIN_FORKNUM;
             let is_there = (*(*relation).rd_rel).relam == pg_sys::HEAP_TABLE_AM_OID
-                && pgrx::itemptr::item_pointer_get_block_number_no_check(place)
-                    < pg_sys::RelationGetNumberOfBlocksInFork(relation, fork)
+                && self
+                    .table
+                    .has_page(pgrx::itemptr::item_pointer_get_block_number_no_check(place))
                 && pg_sys::table_tuple_fetch_row_version(relation, &mut place, &mut dirty, found)
-                && self.get::<String>(0) == key;
+                && varlena_bytes::of(self.value(0, pg_sys::TEXTOID)) == key.as_bytes();
             if !is_there {
                 return None;
             }
@@ -337,13 +366,14 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         key: &str,
         read: impl FnOnce(pg_sys::ItemPointerData, &mut pg_sys::SnapshotData) -> T,
     ) -> Option<T> {
-        let ((place, type_oid), target) = (self.columns[0], self.table.executor.target);
-        // SAFETY: `open` has opened and locked the indexes. A primary key is a B-tree, whose first column is
+        let ((place, type_oid), target) = (self.layout.written[0], self.table.executor.target);
+        // SAFETY: `open` has opened and locked all but partial indexes. A primary key is a B-tree, whose first column is
         // checked to be the text that the scan key compares. Snapshot and key outlive the scan.
         unsafe {
             let mut indexes = (0..(*target).ri_NumIndices as usize)
                 .map(|i| *(*target).ri_IndexRelationDescs.add(i));
-            let primary = indexes.find(|index| (*(**index).rd_index).indisprimary);
+            let primary =
+                indexes.find(|index| !index.is_null() && (*(**index).rd_index).indisprimary);
             let Some(index) = primary.filter(|_| type_oid == pg_sys::TEXTOID) else {
                 self.refuse("its primary key is missing")
             };

@@ -1,7 +1,7 @@
 //! Writes seals, heads and the entries of a log without an executor. [`plain`] decides whether a table allows that.
 
+pub(super) mod cached_state;
 pub mod direct_insert;
 pub mod direct_table;
 pub(super) mod open_table;
 pub(super) mod plain;
-pub(super) mod shelf;

@@ -5,9 +5,10 @@ use crate::error;
 use crate::pg::catalog;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
+use crate::pg::direct::cached_state::CachedState;
 use crate::pg::direct::plain::is_plain_table;
-use crate::pg::direct::shelf::Shelf;
 use crate::pg::keeper::as_owner;
+use crate::pg::transaction::deferred;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::Cell;
 use std::ptr::null_mut;
@@ -22,7 +23,17 @@ pub(in crate::pg) struct Described {
     pub is_plain: bool,
     /// The name and type of each column, in their order.
     columns: Vec<(String, Oid)>,
-    idle: Shelf<Executor>,
+    layout: Cell<Option<Rc<ColumnLayout>>>,
+    idle: CachedState<Executor>,
+}
+
+/// The columns of a table, divided into those that an engine writes and the others.
+pub(in crate::pg) struct ColumnLayout {
+    names: &'static [&'static str],
+    /// The place and type of each column in `names`.
+    pub written: Vec<(usize, Oid)>,
+    /// The place and name of each other column.
+    pub added: Vec<(usize, String)>,
 }
 
 impl Remembered for Described {
@@ -49,10 +60,10 @@ pub(in crate::pg) struct Executor {
     /// The row that is written, and the one that was read last.
     pub new: *mut pg_sys::TupleTableSlot,
     pub found: *mut pg_sys::TupleTableSlot,
-    /// The place of the row that was updated last. Any row may lie there now.
-    pub updated: Cell<Option<pg_sys::ItemPointerData>>,
+    /// The places of the rows that were updated last, by the hashes of their keys. Any row may lie there now.
+    pub updated: [Cell<Option<pg_sys::ItemPointerData>>; 8],
     /// Each index, with the addresses at which it and its columns were described when it was open last.
-    indexes: Vec<(Oid, Addresses)>,
+    indexes: Vec<(Oid, Cell<Addresses>)>,
 }
 
 type Addresses = (pg_sys::Relation, pg_sys::TupleDesc);
@@ -80,7 +91,8 @@ pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Describ
                 is_plain_table(relation.as_ptr(), own_triggers)
             }),
             columns: Vec::from_iter(relation.tuple_desc().iter().map(column)),
-            idle: Shelf::default(),
+            layout: Cell::new(None),
+            idle: CachedState::default(),
         }
     };
     TABLES.with(|tables| tables.get(table, describe))
@@ -112,7 +124,7 @@ impl OpenTable {
     }
 
     /// Returns the place and the type of a column, or raises 42703.
-    pub fn column(&self, name: &str) -> (usize, Oid) {
+    fn column(&self, name: &str) -> (usize, Oid) {
         let mut columns = self.described.columns.iter().enumerate();
         match columns.find(|(_, column)| column.0 == name) {
             Some((place, (_, type_oid))) => (place, *type_oid),
@@ -123,11 +135,65 @@ impl OpenTable {
         }
     }
 
-    /// Returns the place and the name of each column.
-    pub fn columns(&self) -> impl Iterator<Item = (usize, &str)> {
-        let all = self.described.columns.iter().enumerate();
-        let kept = all.filter(|(_, (_, type_oid))| *type_oid != Oid::INVALID);
-        kept.map(|(place, (name, _))| (place, name.as_str()))
+    /// Finds the columns with these names, or raises 42703.
+    pub fn layout(&self, names: &'static [&'static str]) -> Rc<ColumnLayout> {
+        let known = self
+            .described
+            .layout
+            .take()
+            .filter(|known| std::ptr::eq(known.names, names));
+        let layout = known.unwrap_or_else(|| {
+            let all = self.described.columns.iter().enumerate();
+            let added = all.filter(|(_, (name, type_oid))| {
+                *type_oid != Oid::INVALID && !names.contains(&name.as_str())
+            });
+            Rc::new(ColumnLayout {
+                names,
+                written: names.iter().map(|name| self.column(name)).collect(),
+                added: added
+                    .map(|(place, (name, _))| (place, name.clone()))
+                    .collect(),
+            })
+        });
+        self.described.layout.set(Some(layout.clone()));
+        layout
+    }
+
+    /// Checks whether the table has this page. The size that was measured last saves a system call.
+    pub fn has_page(&self, page: pg_sys::BlockNumber) -> bool {
+        let fork = pg_sys::ForkNumber::MAIN_FORKNUM;
+        // SAFETY: the relation is open and locked. Each truncation has reset that size by then, through CacheInvalidateSmgr.
+        unsafe {
+            let known = (*self.relation)
+                .rd_smgr
+                .as_ref()
+                .map(|file| file.smgr_cached_nblocks[fork as usize]);
+            known.is_some_and(|pages| pages != pg_sys::InvalidBlockNumber && page < pages)
+                || page < pg_sys::RelationGetNumberOfBlocksInFork(self.relation, fork)
+        }
+    }
+
+    /// Opens the partial indexes that the row belongs in. Call this before each write: ExecInsertIndexTuples skips a closed index.
+    ///
+    /// # Safety
+    /// The slot holds a row of the table.
+    pub unsafe fn open_partial_indexes(&self, row: *mut pg_sys::TupleTableSlot) {
+        let Executor { state, target, .. } = self.executor;
+        // SAFETY: the target has a place for each index. Only a plain table has closed ones, and nothing changes its row later.
+        unsafe {
+            let context = (*state).es_per_tuple_exprcontext;
+            (*context).ecxt_scantuple = row;
+            for i in 0..self.executor.indexes.len() {
+                if (*(*target).ri_IndexRelationDescs.add(i)).is_null()
+                    && pg_sys::ExecQual(
+                        (**(*target).ri_IndexRelationInfo.add(i)).ii_PredicateState,
+                        context,
+                    )
+                {
+                    self.executor.open_index(i);
+                }
+            }
+        }
     }
 
     /// Runs `write` in the memory of one row, and then the row's AFTER triggers.
@@ -157,8 +223,11 @@ impl OpenTable {
         unsafe {
             if self.is_plain() {
                 // The commit releases the locks for less.
-                for (_, (index, _)) in &self.executor.indexes {
-                    pg_sys::index_close(*index, pg_sys::NoLock as pg_sys::LOCKMODE);
+                for i in 0..self.executor.indexes.len() {
+                    let index = (*target).ri_IndexRelationDescs.add(i).replace(null_mut());
+                    if !index.is_null() {
+                        pg_sys::index_close(index, pg_sys::NoLock as pg_sys::LOCKMODE);
+                    }
                 }
                 pg_sys::ExecClearTuple(self.executor.found);
                 let idle = &self.described.idle;
@@ -187,7 +256,8 @@ impl Executor {
             let target: *mut pg_sys::ResultRelInfo =
                 pg_sys::palloc0(size_of::<pg_sys::ResultRelInfo>()).cast();
             pg_sys::InitResultRelInfo(target, relation, 0, null_mut(), 0);
-            if is_plain {
+            // No trigger may fire in the pre-commit callback. One that is found there is younger than the work it would see.
+            if is_plain || deferred::is_over() {
                 (*target).ri_TrigDesc = null_mut();
             }
             pg_sys::ExecOpenIndices(target, false);
@@ -199,35 +269,50 @@ impl Executor {
             pg_sys::MemoryContextSwitchTo(caller);
             let indexes = (0..(*target).ri_NumIndices as usize).map(|i| {
                 let index = *(*target).ri_IndexRelationDescs.add(i);
-                ((*index).rd_id, (index, (*index).rd_att))
+                ((*index).rd_id, Cell::new((index, (*index).rd_att)))
             });
             Executor {
                 state,
                 target,
                 new,
                 found,
-                updated: Cell::new(None),
+                updated: Default::default(),
                 indexes: indexes.collect(),
             }
         }
     }
 
-    /// Opens the indexes again.
+    /// Opens the indexes again, but for partial ones whose predicate is compiled.
     ///
     /// # Safety
     /// The executor was made for this relation, which is open for writing and has not changed since.
-    unsafe fn resume(mut self, relation: pg_sys::Relation) -> Executor {
-        // SAFETY: the arrays of the target have a place for each index. What GIN caches points to the two addresses.
+    unsafe fn resume(self, relation: pg_sys::Relation) -> Executor {
+        // SAFETY: the arrays of the target have a place for each index.
         unsafe {
             (*self.target).ri_RelationDesc = relation;
-            for (i, (oid, before)) in self.indexes.iter_mut().enumerate() {
-                let index = pg_sys::index_open(*oid, WRITING);
-                *(*self.target).ri_IndexRelationDescs.add(i) = index;
-                if std::mem::replace(before, (index, (*index).rd_att)) != *before {
-                    (**(*self.target).ri_IndexRelationInfo.add(i)).ii_AmCache = null_mut();
+            for i in 0..self.indexes.len() {
+                if (**(*self.target).ri_IndexRelationInfo.add(i))
+                    .ii_PredicateState
+                    .is_null()
+                {
+                    self.open_index(i);
                 }
             }
         }
         self
+    }
+
+    /// # Safety
+    /// The table is open for writing, and this index is closed.
+    unsafe fn open_index(&self, i: usize) {
+        let (oid, before) = &self.indexes[i];
+        // SAFETY: the arrays of the target have a place for each index. What GIN caches points to the two addresses.
+        unsafe {
+            let index = pg_sys::index_open(*oid, WRITING);
+            *(*self.target).ri_IndexRelationDescs.add(i) = index;
+            if before.replace((index, (*index).rd_att)) != before.get() {
+                (**(*self.target).ri_IndexRelationInfo.add(i)).ii_AmCache = null_mut();
+            }
+        }
     }
 }

@@ -18,9 +18,8 @@ const CHANGING: [u32; 7] = [
 ];
 
 /// These are plain only for some arguments. So an engine's statement may call them, but not a table's definition.
-const OF_ENGINES: [u32; 4] = [
+const OF_ENGINES: [u32; 3] = [
     pg_sys::F_CONVERT_TO,
-    pg_sys::F_CURRENT_SETTING_TEXT,
     pg_sys::F_JSONB_BUILD_ARRAY_ANY,
     pg_sys::F_TO_JSONB,
 ];

@@ -1,13 +1,17 @@
 //! Reads the rows that a statement changed from its transition tables, compares their values and converts them to `jsonb`.
 
+use crate::pg::rows::jsonb_format::{self, Child};
 use crate::pg::rows::row::{Stored, is_same};
+use crate::pg::rows::sent_rows::integer;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::rows::transition_tables::read_values;
+use crate::pg::rows::varlena_bytes;
+use crate::pg::unguarded;
 use pgrx::datum::DatumWithOid;
-use pgrx::pg_sys::JsonbIteratorToken::{WJB_BEGIN_OBJECT, WJB_END_OBJECT, WJB_KEY, WJB_VALUE};
-use pgrx::pg_sys::{Datum, JsonbValue, jbvType};
+use pgrx::pg_sys::Datum;
 use pgrx::prelude::*;
 use pgrx::{PgMemoryContexts, PgTupleDesc, varlena};
+use std::ffi::CStr;
 use std::mem::ManuallyDrop;
 use std::ptr::null_mut;
 
@@ -32,8 +36,6 @@ pub fn each_changed_row(
     mut work: impl FnMut(&ChangedRow),
 ) {
     let data = trigger.trigger_data();
-    // After an ERROR, this memory goes with its parent.
-    let mut of_row = ManuallyDrop::new(PgMemoryContexts::new("community_core changed row"));
     // SAFETY: a transition table holds rows of the trigger's relation, which is open. Other readers have pointers of their
     // own, and may select them in `work`. After an ERROR, the abort releases the slots and restores the memory context.
     unsafe {
@@ -52,24 +54,30 @@ pub fn each_changed_row(
         let counts = readers
             .iter()
             .flatten()
-            .map(|(rows, ..)| pg_sys::tuplestore_tuple_count(*rows));
-        for _ in 0..counts.min().unwrap_or(0) {
+            .map(|(rows, ..)| unguarded::tuplestore_tuple_count(*rows));
+        let count = counts.min().unwrap_or(0);
+        // A single row uses the trigger's memory. After an ERROR, this memory goes with that, its parent.
+        let mut of_row = ManuallyDrop::new(
+            (count > 1).then(|| PgMemoryContexts::new("community_core changed row")),
+        );
+        for _ in 0..count {
             pgrx::check_for_interrupts!();
             for &(rows, pointer, slot) in readers.iter().flatten() {
                 pg_sys::tuplestore_select_read_pointer(rows, pointer);
                 pg_sys::tuplestore_gettupleslot(rows, true, false, slot);
                 read_values(slot);
             }
-            let caller = pg_sys::MemoryContextSwitchTo(of_row.value());
+            let caller = pg_sys::CurrentMemoryContext;
+            pg_sys::MemoryContextSwitchTo(of_row.as_ref().map_or(caller, PgMemoryContexts::value));
             work(&ChangedRow { columns, slots });
             pg_sys::MemoryContextSwitchTo(caller);
-            of_row.reset();
+            of_row.iter_mut().for_each(|memory| memory.reset());
         }
         for &(_, _, slot) in readers.iter().flatten() {
             pg_sys::ExecDropSingleTupleTableSlot(slot);
         }
+        drop(ManuallyDrop::into_inner(of_row));
     }
-    drop(ManuallyDrop::into_inner(of_row));
 }
 
 impl ChangedRow<'_> {
@@ -116,99 +124,84 @@ impl ChangedRow<'_> {
         !is_same(column, old, new)
     }
 
-    /// Returns the columns as `to_jsonb` would, with its size. `replace` can give a column another value.
+    /// Returns the columns as `to_jsonb` would, with its size. `places` are in the order of `jsonb` keys. `replace` can
+    /// give a column another value.
     pub fn image(
         &self,
         side: Side,
         places: &[usize],
         replace: impl Fn(usize) -> Option<StoredJsonb>,
     ) -> (DatumWithOid<'_>, usize) {
-        let mut state = null_mut();
-        // SAFETY: the tokens are those of one object. Its texts lie in the table's description, the row or the current
-        // memory context, and so outlive the call that copies them into the result.
+        // SAFETY: names and values lie in the table's description, the row or the current memory context, and so outlive
+        // the call that copies them into the result. That has the bytes of a jsonb.
         unsafe {
             let slot = self.slots[side as usize];
             let descriptor = PgTupleDesc::from_pg_unchecked((*slot).tts_tupleDescriptor);
-            pg_sys::pushJsonbValue(&mut state, WJB_BEGIN_OBJECT, null_mut());
+            let mut members = Vec::with_capacity(places.len());
             for &place in places {
                 let column = self.columns[place];
                 let Some(attribute) = descriptor.get(column.number as usize - 1) else {
                     continue;
                 };
-                let name = std::ffi::CStr::from_ptr(attribute.attname.data.as_ptr());
-                let mut value = match replace(place).and_then(IntoDatum::into_datum) {
+                let value = match replace(place).and_then(IntoDatum::into_datum) {
                     Some(other) => json_value(Some(other), pg_sys::JSONBOID),
                     None => json_value(self.value(side, place), column.type_oid),
                 };
-                pg_sys::pushJsonbValue(&mut state, WJB_KEY, &mut string(name.to_bytes()));
-                pg_sys::pushJsonbValue(&mut state, WJB_VALUE, &mut value);
+                members.push((
+                    CStr::from_ptr(attribute.attname.data.as_ptr()).to_bytes(),
+                    value,
+                ));
             }
-            let image = pg_sys::JsonbValueToJsonb(pg_sys::pushJsonbValue(
-                &mut state,
-                WJB_END_OBJECT,
-                null_mut(),
-            ));
+            let image = jsonb_format::object(&members);
+            let size = image.len() + pg_sys::VARHDRSZ;
             (
-                DatumWithOid::new(Datum::from(image), pg_sys::JSONBOID),
-                varlena::varsize_any(image.cast()),
+                DatumWithOid::new(varlena_bytes::datum(&image), pg_sys::JSONBOID),
+                size,
             )
         }
     }
-}
-
-fn string(bytes: &[u8]) -> JsonbValue {
-    let mut value = JsonbValue {
-        type_: jbvType::jbvString,
-        ..Default::default()
-    };
-    value.val.string.len = bytes.len() as i32;
-    value.val.string.val = bytes.as_ptr().cast_mut().cast();
-    value
 }
 
 /// Converts a value as `to_jsonb` does. That function prints and parses each value, which the usual types can skip.
 ///
 /// # Safety
 /// The value has this type. The result points into it, or into the current memory context.
-unsafe fn json_value(value: Option<Datum>, type_oid: pg_sys::Oid) -> JsonbValue {
-    let mut json = JsonbValue {
-        type_: jbvType::jbvNull,
-        ..Default::default()
-    };
+unsafe fn json_value<'a>(value: Option<Datum>, type_oid: pg_sys::Oid) -> Child<'a> {
     let Some(value) = value else {
-        return json;
+        return Child::Null;
     };
     // SAFETY: each arm reads the value as its type stores it. `to_jsonb` takes that type from the call's expression.
     unsafe {
+        let number = |number: pg_sys::Numeric| {
+            Child::Number(std::slice::from_raw_parts(
+                number.cast(),
+                varlena::varsize_any(number.cast()),
+            ))
+        };
+        if type_oid == pg_sys::NUMERICOID {
+            let plain = pg_sys::pg_detoast_datum(value.cast_mut_ptr()).cast();
+            if !pg_sys::numeric_is_nan(plain) && !pg_sys::numeric_is_inf(plain) {
+                return number(plain);
+            }
+        }
         match type_oid {
-            pg_sys::BOOLOID => {
-                (json.type_, json.val.boolean) = (jbvType::jbvBool, value.value() != 0)
-            }
+            pg_sys::BOOLOID => Child::Bool(value.value() != 0),
             pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID => {
-                let number = match type_oid {
-                    pg_sys::INT2OID => (value.value() as i16).into(),
-                    pg_sys::INT4OID => (value.value() as i32).into(),
-                    _ => value.value() as i64,
-                };
-                (json.type_, json.val.numeric) =
-                    (jbvType::jbvNumeric, pg_sys::int64_to_numeric(number));
+                number(pg_sys::int64_to_numeric(integer(value, type_oid)))
             }
-            pg_sys::TEXTOID | pg_sys::VARCHAROID => {
-                json = string(varlena::varlena_to_byte_slice(
-                    pg_sys::pg_detoast_datum_packed(value.cast_mut_ptr()),
-                ));
+            pg_sys::TEXTOID | pg_sys::VARCHAROID => Child::Text(varlena_bytes::of(value)),
+            pg_sys::DATEOID | pg_sys::TIMESTAMPOID | pg_sys::TIMESTAMPTZOID => {
+                let text = pg_sys::JsonEncodeDateTime(null_mut(), value, type_oid, null_mut());
+                Child::Text(CStr::from_ptr(text).to_bytes())
             }
             pg_sys::UUIDOID => {
                 let text = pg_sys::palloc0(36).cast::<[u8; 36]>();
                 uuid::Uuid::from_bytes(*value.cast_mut_ptr())
                     .hyphenated()
                     .encode_lower(&mut *text);
-                json = string(&*text);
+                Child::Text(&*text)
             }
-            pg_sys::JSONBOID => pg_sys::JsonbToJsonbValue(
-                pg_sys::pg_detoast_datum(value.cast_mut_ptr()).cast(),
-                &mut json,
-            ),
+            pg_sys::JSONBOID => jsonb_format::as_child(varlena_bytes::of(value)),
             _ => {
                 let mut argument = pg_sys::Param {
                     paramtype: type_oid,
@@ -224,9 +217,8 @@ unsafe fn json_value(value: Option<Datum>, type_oid: pg_sys::Oid) -> JsonbValue 
                 pg_sys::fmgr_info(pg_sys::F_TO_JSONB.into(), &mut function);
                 function.fn_expr = (&raw mut call).cast();
                 let converted = pg_sys::FunctionCall1Coll(&mut function, pg_sys::InvalidOid, value);
-                pg_sys::JsonbToJsonbValue(converted.cast_mut_ptr(), &mut json);
+                jsonb_format::as_child(varlena_bytes::of(converted))
             }
         }
     }
-    json
 }

@@ -2,10 +2,11 @@
 
 use crate::error;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
+use crate::pg::rows::{jsonb_format, varlena_bytes};
+use crate::pg::unguarded;
 use pgrx::array::Scalar;
 use pgrx::datum::UnboxDatum;
 use pgrx::prelude::*;
-use pgrx::varlena;
 use std::ffi::CStr;
 
 /// The row that the executor has just produced. Columns count from 1.
@@ -52,14 +53,8 @@ impl Record<'_> {
         if self.nulls[i] || !types.contains(&self.types[i]) {
             return None;
         }
-        let mut value: *mut pg_sys::varlena = self.values[i].cast_mut_ptr();
         // SAFETY: values of these types have a variable length, and live as long as the row.
-        unsafe {
-            if varlena::varatt_is_1b_e(value) || varlena::varatt_is_4b_c(value) {
-                value = pg_sys::pg_detoast_datum_packed(value);
-            }
-            Some(varlena::varlena_to_byte_slice(value))
-        }
+        Some(unsafe { varlena_bytes::of(self.values[i]) })
     }
 
     /// Returns a copy of a `jsonb`. NULL and values of other types have none.
@@ -84,8 +79,19 @@ impl Record<'_> {
 /// The value has this type.
 pub(in crate::pg) unsafe fn output(value: pg_sys::Datum, type_oid: pg_sys::Oid) -> String {
     let (mut function, mut is_varlena) = (pg_sys::InvalidOid, false);
-    // SAFETY: an output function returns a palloc'ed NUL-terminated string.
+    // SAFETY: each arm reads the value as its type stores it. An output function returns a palloc'ed NUL-terminated string.
     unsafe {
+        let is_utf8 = || unguarded::GetDatabaseEncoding() == pg_sys::pg_enc::PG_UTF8 as i32;
+        let printed = match type_oid {
+            pg_sys::INT8OID => return (value.value() as i64).to_string(),
+            pg_sys::XID8OID => return value.value().to_string(),
+            pg_sys::TEXTOID if is_utf8() => Some(varlena_bytes::of(value).to_vec()),
+            pg_sys::JSONBOID if is_utf8() => jsonb_format::print(&[], varlena_bytes::of(value)),
+            _ => None,
+        };
+        if let Some(Ok(text)) = printed.map(String::from_utf8) {
+            return text;
+        }
         pg_sys::getTypeOutputInfo(type_oid, &mut function, &mut is_varlena);
         let text = pg_sys::OidOutputFunctionCall(function, value);
         let length = CStr::from_ptr(text).count_bytes() as i32;

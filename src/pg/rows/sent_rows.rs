@@ -1,8 +1,9 @@
 //! Reads the rows that a statement inserted as the bytes of their send functions, without SPI.
 
 use crate::pg::rows::transition_tables::{read_values, start_reading};
+use crate::pg::rows::{jsonb_format, varlena_bytes};
+use pgrx::PgMemoryContexts;
 use pgrx::prelude::*;
-use pgrx::{PgMemoryContexts, varlena};
 use std::borrow::Cow;
 
 /// The way in which the values of a column become bytes.
@@ -12,6 +13,9 @@ pub enum Sending {
     Integer(pg_sys::Oid),
     /// The stored bytes of a text, in a database whose encoding is UTF8.
     Text,
+    /// The version 1 and the text of a `jsonb`, in such a database.
+    Jsonb,
+    Uuid,
     /// The send function of the column's type, which is one of PostgreSQL's own.
     Function(pg_sys::Oid),
 }
@@ -23,6 +27,8 @@ impl Sending {
         let is_utf8 = unsafe { pg_sys::GetDatabaseEncoding() } == pg_sys::pg_enc::PG_UTF8 as i32;
         match function.to_u32() {
             pg_sys::F_TEXTSEND | pg_sys::F_VARCHARSEND if is_utf8 => Sending::Text,
+            pg_sys::F_JSONB_SEND if is_utf8 => Sending::Jsonb,
+            pg_sys::F_UUID_SEND => Sending::Uuid,
             pg_sys::F_TIMESTAMPTZ_SEND | pg_sys::F_XID8SEND => Sending::Integer(pg_sys::INT8OID),
             _ => Sending::Function(function),
         }
@@ -73,17 +79,22 @@ pub(in crate::pg) unsafe fn send<'a>(
     let send = |&(number, sending): &(i16, Sending)| unsafe {
         let place = number as usize - 1;
         let value = *(*slot).tts_values.add(place);
-        let bytes = |value| varlena::varlena_to_byte_slice(value).into();
+        let sent = |function| {
+            varlena_bytes::of(pg_sys::OidSendFunctionCall(function, value).into()).into()
+        };
         (!*(*slot).tts_isnull.add(place)).then(|| match sending {
             Sending::Integer(type_oid) => integer(value, type_oid).to_be_bytes().to_vec().into(),
-            Sending::Text => bytes(pg_sys::pg_detoast_datum_packed(value.cast_mut_ptr())),
-            Sending::Function(function) => bytes(pg_sys::OidSendFunctionCall(function, value)),
+            Sending::Text => varlena_bytes::of(value).into(),
+            Sending::Jsonb => jsonb_format::print(&[1], varlena_bytes::of(value))
+                .map_or_else(|| sent(pg_sys::F_JSONB_SEND.into()), Cow::Owned),
+            Sending::Uuid => std::slice::from_raw_parts(value.cast_mut_ptr::<u8>(), 16).into(),
+            Sending::Function(function) => sent(function),
         })
     };
     columns.iter().map(send).collect()
 }
 
-fn integer(value: pg_sys::Datum, type_oid: pg_sys::Oid) -> i64 {
+pub(super) fn integer(value: pg_sys::Datum, type_oid: pg_sys::Oid) -> i64 {
     match type_oid {
         pg_sys::INT2OID => (value.value() as i16).into(),
         pg_sys::INT4OID => (value.value() as i32).into(),

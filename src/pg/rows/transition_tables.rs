@@ -1,5 +1,6 @@
 //! Makes transition tables readable in SQL, under the names in the trigger's REFERENCING clause.
 
+use crate::pg::unguarded;
 use pgrx::pg_sys;
 use pgrx::prelude::*;
 use pgrx::spi::SpiClient;
@@ -23,7 +24,7 @@ pub fn count_rows(trigger: &PgTrigger) -> i64 {
     tables
         .filter(|table| !table.is_null())
         // SAFETY: the transition tables live as long as the trigger runs.
-        .map(|table| unsafe { pg_sys::tuplestore_tuple_count(table) })
+        .map(|table| unsafe { unguarded::tuplestore_tuple_count(table) })
         .sum()
 }
 

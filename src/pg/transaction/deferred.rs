@@ -25,6 +25,7 @@ pub enum Stage {
     Migration,
     Erasure,
     BenchmarkQueues,
+    Seals,
 }
 
 struct Request {
@@ -95,6 +96,11 @@ pub fn at_commit(stage: Stage, work: fn()) {
 /// Checks whether work can wait for the commit. Work of a restricted context cannot: it would run with the caller's rights.
 pub fn is_possible() -> bool {
     !is_restricted() && !transaction::is_ending() && table().is_some()
+}
+
+/// Checks whether the commit has passed the deferred trigger, and with it the last moment for the application's code.
+pub fn is_over() -> bool {
+    transaction::is_ending() && table().is_some()
 }
 
 /// Runs `statements`. In a restricted context, it then runs the work of one stage that they requested.

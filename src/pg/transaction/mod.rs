@@ -17,6 +17,7 @@ pub(super) mod rollback;
 pub mod subtransaction;
 pub mod table_lock;
 
+use crate::pg::unguarded;
 use pgrx::pg_sys::{self, TransactionId};
 use pgrx::{PgMemoryContexts, pg_guard};
 use std::cell::{Cell, RefCell};
@@ -26,7 +27,12 @@ use std::ffi::c_void;
 /// Returns the subtransaction that is writing: the one of the innermost savepoint.
 pub fn current() -> TransactionId {
     // SAFETY: gives the running transaction an id if it has none.
-    unsafe { pg_sys::GetCurrentTransactionId() }
+    unsafe {
+        match unguarded::GetCurrentTransactionIdIfAny() {
+            pg_sys::InvalidTransactionId => pg_sys::GetCurrentTransactionId(),
+            id => id,
+        }
+    }
 }
 
 /// Checks whether a subtransaction was rolled back, alone or together with one around it.
@@ -38,7 +44,7 @@ pub fn is_rolled_back(subtransaction: TransactionId) -> bool {
 /// Returns the id of the running transaction if it has written something.
 pub fn id() -> Option<TransactionId> {
     // SAFETY: reads the state of the transaction.
-    let id = unsafe { pg_sys::GetTopTransactionIdIfAny() };
+    let id = unsafe { unguarded::GetTopTransactionIdIfAny() };
     (id != pg_sys::InvalidTransactionId).then_some(id)
 }
 
@@ -48,10 +54,16 @@ pub fn is_own(id: TransactionId) -> bool {
     unsafe { pg_sys::TransactionIdIsCurrentTransactionId(id) }
 }
 
+/// Returns `clock_timestamp()`.
+pub fn clock() -> pg_sys::TimestampTz {
+    // SAFETY: reads the system's clock.
+    unsafe { unguarded::GetCurrentTimestamp() }
+}
+
 /// Returns `now()`.
 pub fn start() -> pg_sys::TimestampTz {
     // SAFETY: reads the state of the transaction.
-    unsafe { pg_sys::GetCurrentTransactionStartTimestamp() }
+    unsafe { unguarded::GetCurrentTransactionStartTimestamp() }
 }
 
 thread_local! {

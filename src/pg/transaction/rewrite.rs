@@ -7,7 +7,9 @@ use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Required};
 use pgrx::pg_sys::{self, Oid};
 
-const FILES: &str = "SELECT oid, relfilenode FROM pg_class WHERE oid = ANY ($1)";
+/// OFFSET keeps the index scan.
+const FILES: &str = "
+SELECT c.* FROM unnest($1) AS t (oid), LATERAL (SELECT oid, relfilenode FROM pg_class WHERE oid = t.oid OFFSET 0) c";
 
 const UNDER_VIEW: &str = "
 WITH RECURSIVE used (relation) AS (

@@ -71,6 +71,7 @@ pub struct Reader {
     /// The present and former names of the key's columns.
     pub key_names: Vec<Vec<String>>,
     pub keyed: Statement,
+    pub any_unkeyed: Statement,
     pub has_unkeyed: Statement,
     pub unkeyed: Statement,
     pub is_open: Statement,
@@ -171,6 +172,7 @@ impl Reader {
             key,
             key_names: key_names.into_iter().collect(),
             keyed: unprepared(),
+            any_unkeyed: unprepared(),
             has_unkeyed: unprepared(),
             unkeyed: unprepared(),
         };
@@ -190,6 +192,7 @@ impl Reader {
             pg_sys::TIMESTAMPTZOID,
             pg_sys::TEXTOID,
         ];
+        reader.any_unkeyed = Statement::new(reader.sql(statements::ANY_UNKEYED, None), &[]);
         reader.is_open = Statement::new(reader.sql(statements::IS_OPEN, None), &types);
         reader
     }

@@ -2,7 +2,7 @@
 
 use super::key::Key;
 use super::reader::{Change, Reader};
-use crate::pg::context::with_settings;
+use crate::pg::context::preferring_indexes;
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::record::Record as Row;
 use crate::pg::transaction::rewrite;
@@ -43,16 +43,20 @@ impl Record {
         let arguments = Vec::from_iter([ids].into_iter().chain(reader.key_names.iter().map(part)));
         let (mut changes, mut has_unkeyed) = (Vec::new(), false);
         let mut add = |row: &Row| changes.extend(reader.change(row));
-        // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
-        with_settings(&[(c"jit", "off"), (c"enable_seqscan", "off")], || {
+        let read = || {
             reader.keyed.read(&arguments, &mut add);
-            reader
-                .has_unkeyed
-                .read(&arguments, |row| has_unkeyed = row.required(1));
+            reader.any_unkeyed.read(&[], |_| has_unkeyed = true);
+            if has_unkeyed {
+                reader
+                    .has_unkeyed
+                    .read(&arguments, |row| has_unkeyed = row.required(1));
+            }
             if has_unkeyed {
                 reader.unkeyed.read(&arguments, &mut add);
             }
-        });
+        };
+        // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
+        preferring_indexes(read);
         changes
     }
 }

@@ -9,6 +9,10 @@ SELECT <facts>, r.before, r.after, true, <had_key>, <has_key>
 FROM ONLY <log> l, LATERAL (SELECT <old>, <new>) r (before, after)
 WHERE (<is_wanted>) AND <id> IS NOT NULL AND <is_of_table>";
 
+/// Finds any entry of the table that names no row. Most tables have none, and then need neither statement below.
+pub const ANY_UNKEYED: &str =
+    "SELECT true FROM ONLY <log> l WHERE <id> IS NULL AND <is_of_table> LIMIT 1";
+
 /// Checks whether [`UNKEYED`] can find anything. It starts much faster, and reads no image.
 pub const HAS_UNKEYED: &str = "
 SELECT EXISTS (SELECT FROM ONLY <log> l WHERE <id> IS NULL AND <bulk_ids> IS NULL AND <is_of_table>)

@@ -23,10 +23,10 @@ pub fn seal_rows(log: &Log, erasable: &Erasable, each_row: impl FnOnce(&mut dyn 
         );
         items.push(item);
         if items.len() == unsealed::PORTION {
-            seal::later(items.drain(..));
+            seal::later(log, items.drain(..));
         }
     });
-    seal::later(items);
+    seal::later(log, items);
     for person in named {
         seal::changing(log, || erase::erase_unsealed(log, person, None));
     }

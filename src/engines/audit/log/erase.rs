@@ -126,6 +126,7 @@ pub fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
         error::raise(error::audit::conflict(&log.name()));
     }
     seal::later(
+        log,
         orders
             .into_iter()
             .map(|(chain, order)| seal::text_item(log, &chain, argument::write(&order))),

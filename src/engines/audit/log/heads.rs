@@ -9,9 +9,11 @@ use super::personal::Secret;
 use super::unsealed::{Item, Wanted};
 use super::{Log, lane};
 use crate::pg::direct::direct_table::{DirectTable, Field, IfBusy, Place};
+use crate::pg::rows::jsonb_format;
 use pgrx::pg_sys::TimestampTz;
+use rustc_hash::FxBuildHasher;
 use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::hash::BuildHasher;
 
 /// The locked end of a lane.
 struct Head {
@@ -26,19 +28,20 @@ struct Head {
 pub struct Heads {
     seals: DirectTable<8>,
     heads: DirectTable<3>,
-    /// The locked lanes of each chain. Entries go into the first.
-    chains: BTreeMap<String, Vec<Head>>,
+    /// The locked lanes of each chain, in the order of the chains. Entries go into the first lane.
+    chains: Vec<(String, Vec<Head>)>,
 }
 
 thread_local! {
-    /// The later lane that this backend has found free most recently.
-    static LAST_FREE: Cell<u8> = const { Cell::new(2) };
+    /// The chains whose first lane was busy lately, at the place of their hashes. Each has that hash, the lane that this
+    /// backend took last, and the number of its commits since it had the first lane.
+    static CONTENDED: [Cell<(u64, u8, u8)>; 16] = const { [const { Cell::new((0, 1, 0)) }; 16] };
 }
 
 impl Heads {
     pub fn open(log: &Log) -> Heads {
         let [seals, heads] = log.side_tables();
-        let of_seal = [
+        let of_seal = &[
             "chain",
             "sequence",
             "entry",
@@ -49,9 +52,9 @@ impl Heads {
             "erasure",
         ];
         Heads {
-            heads: DirectTable::open(heads, ["chain", "size", "hash"]),
+            heads: DirectTable::open(heads, &["chain", "size", "hash"]),
             seals: DirectTable::open(seals, of_seal),
-            chains: BTreeMap::new(),
+            chains: Vec::new(),
         }
     }
 
@@ -66,19 +69,39 @@ impl Heads {
             let wait = |lane| self.lock_lane(&chain, lane, IfBusy::Wait);
             let mut lanes = Vec::from_iter(needed.into_iter().filter_map(wait));
             if lanes.is_empty() {
-                lanes.extend(self.lock_any(&chain, if chain == NOTES { 1 } else { log.lanes }));
+                lanes.extend(self.lock_any(log, &chain));
             }
-            self.chains.insert(chain, lanes);
+            self.chains.push((chain, lanes));
         }
     }
 
     /// Takes the first lane, or else a free one. Waits only if all are busy.
-    fn lock_any(&self, chain: &str, lanes: u8) -> Option<Head> {
-        let start = LAST_FREE.get().clamp(2, lanes.max(2));
-        for lane in [1].into_iter().chain(start..=lanes).chain(2..start) {
+    ///
+    /// After four commits in later lanes, only each 32nd starts at the first lane. Busy backends thus keep a lane each, whose
+    /// head they find without an index.
+    fn lock_any(&self, log: &Log, chain: &str) -> Option<Head> {
+        let lanes = if chain == NOTES { 1 } else { log.lanes };
+        let key = FxBuildHasher.hash_one((log.table, chain));
+        let (known, last, commits) = CONTENDED.with(|all| all[key as usize % all.len()].get());
+        let (last, commits) = if known == key {
+            (last, commits)
+        } else {
+            (1, 0)
+        };
+        let start = last.min(lanes);
+        let preferred = if commits < 4 || commits % 32 == 0 {
+            1
+        } else {
+            start
+        };
+        let others = (start..=lanes)
+            .chain(1..start)
+            .filter(|lane| *lane != preferred);
+        for lane in [preferred].into_iter().chain(others) {
             if let Some(head) = self.lock_lane(chain, lane, IfBusy::Skip) {
-                if lane > 1 {
-                    LAST_FREE.set(lane);
+                if lane > 1 || known == key {
+                    let commits = if lane > 1 { commits.wrapping_add(1) } else { 0 };
+                    CONTENDED.with(|all| all[key as usize % all.len()].set((key, lane, commits)));
                 }
                 return Some(head);
             }
@@ -95,8 +118,8 @@ impl Heads {
         Some(Head {
             lane,
             place,
-            size: self.heads.get(1),
-            hash: hash::from_bytes(Some(&self.heads.get::<Vec<u8>>(2))),
+            size: self.heads.number(1),
+            hash: hash::from_bytes(Some(&self.heads.bytes(2))),
             is_changed: false,
             name,
         })
@@ -105,14 +128,20 @@ impl Heads {
     /// Seals an item of one of the locked chains. `written_at` is None for entries that no transaction of now wrote.
     pub fn append(&mut self, item: &Item, written_at: Option<TimestampTz>) {
         let is_fit = |head: &&mut Head| item.lane.is_none_or(|lane| lane == head.lane);
-        let mut lanes = self.chains.get_mut(&item.chain).into_iter().flatten();
-        let Some(head) = lanes.find(is_fit) else {
+        let place = self
+            .chains
+            .binary_search_by_key(&&item.chain, |(chain, _)| chain);
+        let Some(head) = place
+            .ok()
+            .and_then(|place| self.chains[place].1.iter_mut().find(is_fit))
+        else {
             unreachable!("the lane of each item is locked")
         };
         head.size += 1;
         head.hash = hash::link(&head.hash, &head.name, head.size, written_at, &item.digest);
         head.is_changed = true;
-        let secrets = Vec::from_iter(item.secrets.iter().map(Secret::object));
+        let secrets = (!item.secrets.is_empty())
+            .then(|| jsonb_format::array(item.secrets.iter().map(Secret::object)));
         self.seals.insert([
             Field::Text(&head.name),
             Field::Number(head.size),
@@ -120,7 +149,7 @@ impl Heads {
             written_at.map_or(Field::Null, Field::Time),
             Field::Bytes(&item.digest),
             Field::Bytes(&head.hash),
-            Field::Objects(&secrets),
+            secrets.as_deref().map_or(Field::Null, Field::Jsonb),
             item.order.as_deref().map_or(Field::Null, Field::Text),
         ]);
     }
@@ -129,8 +158,8 @@ impl Heads {
     pub fn store(self) {
         for head in self
             .chains
-            .values()
-            .flatten()
+            .iter()
+            .flat_map(|(_, lanes)| lanes)
             .filter(|head| head.is_changed)
         {
             let row = [

@@ -94,5 +94,6 @@ impl Hooks for AuditLog {
 
     fn after_ddl(&self, table: &Table) {
         follow::after(table.oid);
+        super::seal::follow_side_tables(table.oid);
     }
 }

@@ -470,9 +470,12 @@ impl<'a> Row<'a> {
                 .and_then(|place| log.columns[place].id(values[place].as_deref()));
             id.unwrap_or_default()
         };
+        let parts = log.spec.chain_by.iter().map(text);
         Row {
             key: text(&log.spec.key),
-            chain: Vec::from_iter(log.spec.chain_by.iter().map(text)).join("/"),
+            chain: parts
+                .reduce(|all, part| all + "/" + &part)
+                .unwrap_or_default(),
             values,
         }
     }

@@ -8,7 +8,7 @@
 use super::hash::{Hash, hash_of};
 use crate::pg::claims::uuid;
 use crate::pg::random;
-use crate::pg::rows::jsonb_value::{Object, Scalar};
+use crate::pg::rows::jsonb_format::{self, Child};
 use pgrx::Uuid;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -103,12 +103,13 @@ pub struct Secret {
 }
 
 impl Secret {
-    fn new(column: &str, inside: bool, person: &impl ToString) -> Secret {
+    fn new(column: &str, inside: bool, person: String) -> Secret {
+        let salt = uuid::Uuid::from_bytes(random::bytes()).simple();
         Secret {
             column: column.to_owned(),
             inside,
-            person: Some(person.to_string()),
-            salt: Some(format!("{:032x}", u128::from_be_bytes(random::bytes()))),
+            person: Some(person),
+            salt: Some(salt.encode_lower(&mut [0; 32]).to_owned()),
             commitment: None,
         }
     }
@@ -119,17 +120,22 @@ impl Secret {
             .unwrap_or_default()
     }
 
-    /// Returns the secret as [`Secret::list`] reads it.
-    pub fn object(&self) -> Object<'_> {
+    /// Returns the secret as a `jsonb` object, which [`Secret::list`] reads.
+    pub fn object(&self) -> Vec<u8> {
+        fn text(value: &Option<String>) -> Option<Child<'_>> {
+            Some(Child::Text(value.as_ref()?.as_bytes()))
+        }
         let values = [
-            ("column", Some(Scalar::Text(&self.column))),
-            ("inside", self.inside.then_some(Scalar::True)),
-            ("person", self.person.as_deref().map(Scalar::Text)),
-            ("salt", self.salt.as_deref().map(Scalar::Text)),
-            ("commitment", self.commitment.as_deref().map(Scalar::Text)),
+            ("salt", text(&self.salt)),
+            ("column", Some(Child::Text(self.column.as_bytes()))),
+            ("inside", self.inside.then_some(Child::Bool(true))),
+            ("person", text(&self.person)),
+            ("commitment", text(&self.commitment)),
         ];
-        let present = values.into_iter();
-        Vec::from_iter(present.filter_map(|(key, value)| Some((key, value?))))
+        let present = values
+            .iter()
+            .filter_map(|(key, value)| Some((key.as_bytes(), (*value)?)));
+        jsonb_format::object(&Vec::from_iter(present))
     }
 
     pub fn is_of(&self, person: &str) -> bool {
@@ -145,11 +151,12 @@ impl Secret {
 
     /// Returns sha256(salt || value).
     fn commit(&self, value: &[u8]) -> Hash {
-        let salt = hex::decode(self.salt.as_deref().unwrap_or_default()).unwrap_or_default();
-        Sha256::new_with_prefix(salt)
-            .chain_update(value)
-            .finalize()
-            .into()
+        let (text, mut usual) = (self.salt.as_deref().unwrap_or_default(), [0; 16]);
+        let salted = match hex::decode_to_slice(text, &mut usual) {
+            Ok(()) => Sha256::new_with_prefix(usual),
+            Err(_) => Sha256::new_with_prefix(hex::decode(text).unwrap_or_default()),
+        };
+        salted.chain_update(value).finalize().into()
     }
 
     /// Returns what stands for the person's id in a document.
@@ -165,13 +172,16 @@ impl Secret {
 /// Finds the erasable values of an entry. If a column has several secrets as a whole, the first one is hashed.
 pub fn secrets(columns: &[PersonalColumn], values: &Values, erasable: &Erasable) -> Vec<Secret> {
     let mut secrets = personal_secrets(columns, values, &erasable.personal);
+    if erasable.record_keys.is_empty() {
+        return secrets;
+    }
     let all = || columns.iter().zip(values);
     let keys = all().filter(|(column, _)| erasable.record_keys.contains(&column.name));
     for key in keys.filter_map(|(column, value)| column.id(value.as_deref())) {
         let own = all().filter(|(column, value)| {
             value.is_some() && erasable.record_values.contains(&column.name)
         });
-        secrets.extend(own.map(|(column, _)| Secret::new(&column.name, false, &record(&key))));
+        secrets.extend(own.map(|(column, _)| Secret::new(&column.name, false, record(&key))));
     }
     secrets
 }
@@ -218,12 +228,15 @@ fn personal_secrets(
                 owner = before.or(ids.first().map(Uuid::to_string));
                 told_by = Some(name);
             }
-            let inside = ids.iter().map(|id| Secret::new(name, true, id));
+            let inside = ids.iter().map(|id| Secret::new(name, true, id.to_string()));
             secrets.extend(inside);
         }
         if let (None, Some(owner)) = (key, &owner) {
-            secrets.push(Secret::new(name, false, owner));
+            secrets.push(Secret::new(name, false, owner.clone()));
         }
+    }
+    if secrets.len() < 2 {
+        return secrets;
     }
     // A column that is listed twice has one secret of a kind.
     let mut seen = HashSet::new();

@@ -1,6 +1,7 @@
 //! Seals entries. Each gets the next number of its chain, and a hash that covers it and the entry before it.
 //!
-//! Sealing is the last work of a transaction, so the heads of its chains are locked for a short time only.
+//! Sealing is the last work of a transaction, so the heads of its chains are locked for a short time only. It runs in the
+//! pre-commit callback, unless the owner has put code on a side table: then it is the last stage of the deferred trigger.
 
 use super::chain::order_digest;
 use super::heads::Heads;
@@ -11,7 +12,9 @@ use super::{Log, Row, lane, statements};
 use crate::attachment::argument;
 use crate::pg::catalog::{self, invalidation};
 use crate::pg::context::as_role;
+use crate::pg::direct::direct_table;
 use crate::pg::keeper::as_owner;
+use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::{self, latest_snapshot, rewrite};
 use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::RefCell;
@@ -109,9 +112,27 @@ pub fn lock_notes(log: &Log) {
 }
 
 /// Has the items sealed right before the transaction commits.
-pub fn later(items: impl IntoIterator<Item = Item>) {
+pub fn later(log: &Log, items: impl IntoIterator<Item = Item>) {
     begin();
     unsealed::add(items);
+    defer_owners_code(log);
+}
+
+/// Follows a change of the side tables that comes after the transaction's entries.
+pub fn follow_side_tables(table: Oid) {
+    if unsealed::logs().contains(&table.to_u32())
+        && let Ok(log) = Log::look_up(table)
+    {
+        defer_owners_code(&log);
+    }
+}
+
+/// Keeps the owner's triggers, defaults and constraints out of the pre-commit callback. Locks the side tables, so that no other
+/// transaction adds any.
+fn defer_owners_code(log: &Log) {
+    if !log.sides.into_iter().flatten().all(direct_table::is_plain) {
+        deferred::at_commit(Stage::Seals, seal_noted);
+    }
 }
 
 /// Remembers a person who is erased, for entries that the transaction writes later.
@@ -122,7 +143,10 @@ pub fn note_erased(log: Oid, person: &str) {
 
 fn begin() {
     if unsealed::begin() {
-        transaction::before_commit(seal_noted);
+        transaction::before_commit(|| {
+            seal_noted();
+            unsealed::clear();
+        });
     }
 }
 
@@ -145,7 +169,6 @@ fn seal_noted() {
             seal_waiting(&log);
         }
     }
-    unsealed::clear();
 }
 
 /// Seals the items now. `written_at` is None for entries that no transaction of now wrote.

@@ -7,7 +7,6 @@ use crate::pg::rows::row::Stored;
 use crate::pg::transaction;
 use crate::pg::writer;
 use pgrx::IntoDatum;
-use pgrx::datum::datetime_support::clock_timestamp;
 use pgrx::pg_sys::{self, Datum};
 
 /// The first columns of a ready-made log, in every release.
@@ -28,7 +27,7 @@ pub fn values(log: &Log) -> impl Iterator<Item = (Stored, Datum)> {
     stamps.filter_map(|(column, stamp)| {
         let value = match stamp {
             Stamp::Start => transaction::start().into(),
-            Stamp::Clock => clock_timestamp().into_inner().into(),
+            Stamp::Clock => transaction::clock().into(),
             Stamp::Login => writer::login().into_datum()?,
         };
         Some((*column, value))

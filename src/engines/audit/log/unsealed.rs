@@ -32,13 +32,16 @@ pub struct Item {
     pub order: Option<String>,
 }
 
-/// Chains, each with the lanes that its orders need.
-pub type Wanted = BTreeMap<String, BTreeSet<u8>>;
+/// Chains, each with the lanes that its orders need, in their order.
+pub type Wanted = BTreeMap<String, Vec<u8>>;
 
 impl Item {
     pub fn add_to(&self, wanted: &mut Wanted) {
         match wanted.get_mut(&self.chain) {
-            Some(lanes) => lanes.extend(self.lane),
+            Some(lanes) => self
+                .lane
+                .into_iter()
+                .for_each(|lane| insert_sorted(lanes, lane)),
             None => drop(wanted.insert(self.chain.clone(), self.lane.into_iter().collect())),
         }
     }
@@ -61,7 +64,7 @@ struct Spilled {
 #[derive(Default)]
 struct Noted {
     transaction: Option<TransactionId>,
-    logs: BTreeSet<u32>,
+    logs: Vec<u32>,
     spool: Option<Spool>,
     spilled: Vec<Spilled>,
     /// The items that follow the spilled ones.
@@ -99,7 +102,7 @@ pub fn begin() -> bool {
 pub fn add(items: impl IntoIterator<Item = Item>) {
     write(|noted, by| {
         for item in items {
-            noted.logs.insert(item.log.to_u32());
+            insert_sorted(&mut noted.logs, item.log.to_u32());
             noted.items.push((by, item.into()));
         }
         if noted.items.len() > (spool::work_mem() / 64).min(64 * PORTION) {
@@ -154,6 +157,12 @@ impl Noted {
         }
     }
 
+    /// Returns the length of the list up to which the log's items have their seals.
+    fn sealed_length(&self, log: Oid) -> usize {
+        let own = standing(&self.sealed).filter(|(table, _)| *table == log);
+        own.map(|(_, length)| *length).max().unwrap_or(0)
+    }
+
     /// Returns the log's items in a spilled portion, or behind the last one.
     fn portion(&self, number: usize, log: Oid, person: Option<&str>) -> Vec<Rc<Item>> {
         let items = match self.spilled.get(number).zip(self.spool.as_ref()) {
@@ -175,11 +184,7 @@ impl Noted {
                 )
             }
         };
-        let sealed = standing(&self.sealed)
-            .filter(|(table, _)| *table == log)
-            .map(|(_, length)| *length)
-            .max();
-        let start = sealed.unwrap_or(0).saturating_sub(number * PORTION);
+        let start = self.sealed_length(log).saturating_sub(number * PORTION);
         let replaced = self.replaced.get(&log);
         let latest = |item: &Item| standing(replaced?.get(item.entry.as_ref()?)?).last();
         standing(items.get(start..).unwrap_or_default())
@@ -191,12 +196,18 @@ impl Noted {
     }
 }
 
+fn insert_sorted<T: Ord>(set: &mut Vec<T>, value: T) {
+    if let Err(place) = set.binary_search(&value) {
+        set.insert(place, value);
+    }
+}
+
 fn short_hash(person: &str) -> u32 {
     FxBuildHasher.hash_one(person) as u32
 }
 
-/// Returns the logs that have items.
-pub fn logs() -> BTreeSet<u32> {
+/// Returns the logs that have items, in their order.
+pub fn logs() -> Vec<u32> {
     read(|noted| noted.logs.clone())
 }
 
@@ -210,7 +221,13 @@ pub fn portions(log: Oid, person: Option<&str>) -> impl Iterator<Item = Vec<Rc<I
 /// Returns the chains of the log's items.
 pub fn wanted(log: Oid) -> Wanted {
     read(|noted| {
-        let mut chains = noted.chains.get(&log).cloned().unwrap_or_default();
+        let is_waiting = |_: &&Wanted| noted.sealed_length(log) < noted.spilled.len() * PORTION;
+        let mut chains = noted
+            .chains
+            .get(&log)
+            .filter(is_waiting)
+            .cloned()
+            .unwrap_or_default();
         for item in noted.portion(noted.spilled.len(), log, None) {
             item.add_to(&mut chains);
         }

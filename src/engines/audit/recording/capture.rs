@@ -42,6 +42,7 @@ struct Recorder {
     insert_one: Statement,
     direct: Option<DirectEntry>,
     inputs: RowInputs,
+    has_other_actors: bool,
     /// The erasable parts of this table's entries. Overrides the log's own list.
     erasable: Rc<Erasable>,
 }
@@ -79,9 +80,10 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
             Recorder::new(trigger, table, operation)
         })
     });
-    if !IS_WARNED.get()
+    let user = claims::user();
+    if user.is_none()
+        && !IS_WARNED.get()
         && recorder.inputs.entries.has_actors()
-        && claims::user().is_none()
         && claims::are_malformed()
     {
         IS_WARNED.set(true);
@@ -98,7 +100,7 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
     let write = || {
         as_role(recorder.owner, || {
             with_settings(&recorder.settings, || {
-                recorder.write(trigger, operation, rows)
+                recorder.write(trigger, operation, rows, user)
             })
         })
     };
@@ -122,14 +124,20 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
 }
 
 impl Recorder {
-    fn write(&self, trigger: &PgTrigger, operation: Operation, rows: i64) {
+    fn write(
+        &self,
+        trigger: &PgTrigger,
+        operation: Operation,
+        rows: i64,
+        user: Option<pgrx::Uuid>,
+    ) {
         let entries = &self.inputs.entries;
         // Rows that a policy deletes by a cascade are removed, too.
         let is_removal = removal::table().is_some_and(|table| {
             operation == Operation::Delete || operation == Operation::Update && table == self.table
         });
         if !is_removal && rows == images_of_row(operation) {
-            return self.write_one(trigger);
+            return self.write_one(trigger, user);
         }
         let variant = Variant {
             is_one: operation == Operation::Truncate,
@@ -147,7 +155,7 @@ impl Recorder {
             with_settings(&[(c"jit", "off"), SAFE_SEARCH_PATH], || {
                 Spi::connect_mut(|client| {
                     changed.register(client, ROWS);
-                    let arguments = arguments(entries.has_other_actors());
+                    let arguments = arguments(user, self.has_other_actors);
                     let sql = if rows > MANY && entries.can_combine() {
                         entries.insert_combined(
                             variant,
@@ -165,9 +173,10 @@ impl Recorder {
     }
 
     /// Records a single row, with an INSERT that starts faster.
-    fn write_one(&self, trigger: &PgTrigger) {
-        self.inputs.each(trigger, false, |mut inputs, _| {
-            inputs.splice(..0, arguments(self.inputs.entries.has_other_actors()));
+    fn write_one(&self, trigger: &PgTrigger, user: Option<pgrx::Uuid>) {
+        self.inputs.each(trigger, false, |of_row, _| {
+            let shared = arguments(user, self.has_other_actors);
+            let inputs = Vec::from_iter(shared.into_iter().chain(of_row));
             let direct = self.direct.as_ref();
             if !direct.is_some_and(|entry| entry.write(&self.erasable, &inputs)) {
                 with_settings(&[SAFE_SEARCH_PATH], || {
@@ -196,7 +205,7 @@ impl Recorder {
         let people = People::of(table, &recording, &log);
         let entries = Entries::new(table, &recording, &people.owners, &log, operation);
         let inputs = RowInputs::new(table, entries, recording.changes_only);
-        let shared = arguments(false).map(|argument| argument.oid());
+        let shared = arguments(None, false).map(|argument| argument.oid());
         let with_row = [&shared[..], &inputs.types].concat();
         let insert_one = inputs.entries.insert(Variant {
             is_one: true,
@@ -210,6 +219,7 @@ impl Recorder {
             insert: Statement::new(inputs.entries.insert(Variant::default()), &shared),
             insert_one: Statement::new(insert_one.clone(), &with_row),
             direct: DirectEntry::new(&log, insert_one, &with_row),
+            has_other_actors: inputs.entries.has_other_actors(),
             inputs,
             erasable: erasable(&recording, &people, &log).into(),
         }

@@ -10,6 +10,8 @@ use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::{quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::rows::changed_rows::Side;
+use crate::pg::writer::{self, ServerText};
+use crate::settings;
 use pgrx::datum::DatumWithOid;
 use pgrx::{PgRelation, pg_sys};
 use std::ffi::CStr;
@@ -21,7 +23,7 @@ pub const HASH_LENGTH: i32 = 71;
 /// The column of a log that lists the keys in a bulk entry, so that an index finds the entry.
 pub const BULK_IDS: &str = "bulk_record_ids";
 const NULL: &str = "NULL";
-const ARGUMENTS: usize = 3;
+const ARGUMENTS: usize = 5;
 /// The name under which an INSERT reads the inputs of several rows.
 pub const ROWS: &CStr = c"changed_rows";
 
@@ -60,17 +62,32 @@ pub struct Entries {
     is_erasable: bool,
 }
 
-/// Returns the arguments of each INSERT: the actor as uuid, text and number.
-pub fn arguments(has_other_actors: bool) -> [DatumWithOid<'static>; ARGUMENTS] {
-    let user = claims::user();
-    let text = has_other_actors
-        .then(|| {
-            user.map(|user| uuid::Uuid::from_bytes(*user.as_bytes()).to_string())
-                .or_else(claims::subject)
-        })
+/// Returns the arguments of each INSERT: the actor as uuid, text and number, the role and the context.
+pub fn arguments(
+    user: Option<pgrx::Uuid>,
+    has_other_actors: bool,
+) -> [DatumWithOid<'static>; ARGUMENTS] {
+    let mut buffer = [0; 36];
+    let subject = (has_other_actors && user.is_none())
+        .then(claims::subject)
         .flatten();
-    let number = text.as_ref().and_then(|text| text.parse::<i64>().ok());
-    [user.into(), text.into(), number.into()]
+    let text = match user {
+        Some(user) => Some(
+            &*uuid::Uuid::from_bytes(*user.as_bytes())
+                .hyphenated()
+                .encode_lower(&mut buffer),
+        ),
+        None => subject.as_deref(),
+    };
+    let number = subject.as_ref().and_then(|text| text.parse::<i64>().ok());
+    let context = settings::audit_context().as_deref().map(ServerText::new);
+    [
+        user.into(),
+        text.into(),
+        number.into(),
+        writer::role().into(),
+        context.into(),
+    ]
 }
 
 impl Entries {
@@ -221,16 +238,12 @@ impl Entries {
                 None if field.is_text => "$2".to_owned(),
                 None => "$1".to_owned(),
             },
-            Source::Role => {
-                "coalesce(nullif(current_setting('role'), 'none'), session_user)".to_owned()
-            }
+            Source::Role => "$4".to_owned(),
             Source::Transaction if field.base_type == pg_sys::XID8OID => {
                 "pg_current_xact_id()".to_owned()
             }
             Source::Transaction => "pg_current_xact_id()::text".to_owned(),
-            Source::Context => {
-                "nullif(current_setting('community_core.audit_context'), '')".to_owned()
-            }
+            Source::Context => "$5".to_owned(),
             Source::Default(call) if field.evaluates(call) => call.clone(),
             Source::Default(text) => quote_literal(text),
             _ if self.operation == Operation::Truncate => NULL.to_owned(),

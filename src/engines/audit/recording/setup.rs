@@ -187,7 +187,7 @@ pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Res
             entries.insert(Variant::default())
         );
         let plan = || {
-            Spi::run_with_args(&sql, &arguments(false))
+            Spi::run_with_args(&sql, &arguments(None, false))
                 .unwrap_or_else(|failure| error::spi(failure))
         };
         match attempt(|| keeper::as_owner(catalog::owner(table), plan)) {
