@@ -52,6 +52,17 @@ BEGIN
     PERFORM community_core.set_option('laned.accounts', 'record', 'changes');
 END $$;
 
+-- The laned table has 40 columns, and its mapping chooses the changed ones.
+CREATE PROCEDURE make_mapped_rivals(rows bigint) LANGUAGE plpgsql AS $$
+BEGIN
+    CALL make_shaped_rivals(rows, 'wide');
+    PERFORM community_core.set_option('laned.accounts', 'record', 'rows');
+    PERFORM community_core.audit_changes('laned.accounts', 'laned.audit_log', mapping => '{
+        "transaction_id": "transaction", "table_schema": "schema", "table_name": "table", "operation": "operation",
+        "record_id": "key", "old_record_id": "old.key", "actor_id": "user", "role": "role", "context": "context",
+        "old_data": "old.changed", "new_data": "new.changed"}');
+END $$;
+
 CREATE FUNCTION bytes_of_log(schema regnamespace) RETURNS numeric LANGUAGE sql RETURN (
     SELECT sum(pg_total_relation_size(oid)) FROM pg_class WHERE relnamespace = schema AND relkind = 'r' AND relname LIKE 'audit_log%');
 

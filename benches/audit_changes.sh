@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures UPDATEs of one column under the option record = changes, with 16 lanes, an actor and autovacuum, beside the plain
-# trigger of benches/audit.sql. It needs a release build.
+# trigger of benches/audit.sql. Also measures the mappings of changed columns, and an undo of bulk entries. It needs a release build.
 # usage: benches/audit_changes.sh        PG_CONFIG says which PostgreSQL; ROWS, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -8,6 +8,8 @@ cd "$(dirname "$0")/.."
 . scripts/report.sh
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
+# shellcheck source=scripts/instructions.sh
+. scripts/instructions.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 rows=${ROWS:-20000} rounds=${ROUNDS:-3}
 trap stop_cluster EXIT
@@ -34,6 +36,21 @@ for _ in $(seq "$rounds"); do
     done
 done
 
+deleted=$((rows * 5 + 1))
+sql -c "CALL make_table('undone', $deleted)"
+sql -c '\timing on' -c 'DELETE FROM undone.accounts' \
+    -c "SELECT count(*) FROM community_core.undo_transaction('undone.accounts', '1')" | awk '/^Time/ { print $2 }' >"$cluster/undo"
+[ "$(sql -c 'SELECT count(*) FROM undone.accounts')" = "$deleted" ]
+
+sql -c 'CALL make_mapped_rivals(1000)'
+start_counting
+for rival in plain laned; do
+    printf '%s\n' '\set id random(1, 1000)' "UPDATE $rival.accounts SET cents = cents + 1 WHERE id = :id;" >"$cluster/write.sql"
+    instructions_each "$cluster/write.sql" 200 >"$cluster/mapped.$rival"
+done
+restart_cluster
+[ "$(sql -c "SELECT bool_and(new_data - 'cents' = '{}' AND actor_id IS NOT NULL) FROM laned.audit_log")" = t ]
+
 failed=0
 # row WORK SHAPE MUST AIM
 row() {
@@ -44,4 +61,8 @@ row '3 columns' narrow '>= 0.8' '>= 1.1'
 row '40 columns' wide '>= 1.05' '>= 1.4'
 row 'an unchanged text of 50 KB' text '>= 10' '>= 20'
 report_limit audit_changes 'entry of 40 columns on disk' bytes "$(median <"$cluster/bytes.wide")" 750 '<= 0.87' || failed=1
+report_rounds audit_changes 'old.changed and new.changed, 40 columns' 'row trigger, no seals' 'k instructions' \
+    "$cluster/mapped.laned" "$cluster/mapped.plain" '<= 1' || failed=1
+report_row audit_changes "undo of $deleted deleted rows" 'their DELETE' ms "$(tail -n 1 "$cluster/undo")" "$(head -n 1 "$cluster/undo")" '' ||
+    failed=1
 exit "$failed"

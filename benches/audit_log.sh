@@ -8,6 +8,8 @@ cd "$(dirname "$0")/.."
 . scripts/report.sh
 # shellcheck source=scripts/cluster.sh
 . scripts/cluster.sh
+# shellcheck source=scripts/instructions.sh
+. scripts/instructions.sh
 bin=$("${PG_CONFIG:-pg_config}" --bindir)
 rows=${ROWS:-50000} entries=${ENTRIES:-1000000} loaded=${LOADED:-200000} rounds=${ROUNDS:-5}
 trap stop_cluster EXIT
@@ -68,10 +70,24 @@ for _ in $(seq "$rounds"); do
     done
 done
 
+# valgrind hides the processor's SHA instructions, so the count leaves out the code that stands in for them.
+counted=$((rows / 25))
+sql -c 'CALL make_tables()'
+start_counting
+for rival in plain chained; do
+    echo "INSERT INTO $rival.target SELECT * FROM source OFFSET (1 + :counted_runs) * $counted LIMIT $counted;" >"$cluster/insert.sql"
+    all=$(instructions_each "$cluster/insert.sql" 1 simple 1)
+    callgrind_annotate --auto=no "$cluster/profile" |
+        awk -v all="$all" '/sha2::sha256::/ { gsub(",", "", $1); all -= $1 / 1000 } END { print all }' >"$cluster/counted.$rival"
+done
+restart_cluster
+
 failed=0
 report_heading
 report_rounds audit_log "$rows inserts" 'row trigger, no chain' s "$cluster/insert.chained" "$cluster/insert.plain" '<= 1.0' || failed=1
 report_rounds audit_log "$rows inserts" "row trigger without actor or owner's rights" s "$cluster/insert.chained" "$cluster/insert.bare"
+report_rounds audit_log "$counted inserts, without SHA-256's rounds" 'row trigger, no chain' 'k instructions' \
+    "$cluster/counted.chained" "$cluster/counted.plain" '<= 1.0' || failed=1
 report_rounds audit_log "verify $((entries / 2)) entries" 'hash of each' s "$cluster/verify" "$cluster/hash" '<= 1.5' || failed=1
 report_rounds audit_log "erase one of $entries" "of $((entries / 10))" ms "$cluster/erase.large" "$cluster/erase.small" '<= 1.5' ||
     failed=1

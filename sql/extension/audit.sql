@@ -7,6 +7,9 @@ commits.
 Existing rows are sealed in the order in which they are stored. Calling it again repairs the log and seals no entry.
 After `drop_audit_log` it continues the chains. Deleting a person's row in `auth.users` erases the person from the log.
 
+Your own row triggers, defaults and constraints on the tables of seals and heads run at the commit, after deferred triggers.
+A trigger that a transaction creates after its last entry may not fire until the next transaction.
+
 Arguments:
 - log: An ordinary table of the caller, with a primary key of one uuid, integer or text column.
 - chain_by: Columns of these types. Each combination of their values has a chain. NULL keeps what the log has; a new log

@@ -176,7 +176,7 @@ $$Undoes what one transaction did to the tables that are recorded in the same lo
 
 It applies the net change of each row in reverse, with the caller's rights and under row security, and changes everything or
 nothing. Its writes are recorded, so an undo can be undone. Their context is `undo of entry <entry>`, unless the session has
-set one. To preview an undo, roll it back.
+set one. To preview an undo, roll it back. It needs about 5 KB of memory for each narrow row.
 
 The database computes rollups and generated columns again, and identity keys return as they were. A match of a mutual
 choice that the transaction made stays. A time column that a trigger sets to the present keeps that time, and its later
