@@ -77,7 +77,7 @@ start_counting
 for rival in plain chained; do
     echo "INSERT INTO $rival.target SELECT * FROM source OFFSET (1 + :counted_runs) * $counted LIMIT $counted;" >"$cluster/insert.sql"
     all=$(instructions_each "$cluster/insert.sql" 1 simple 1)
-    callgrind_annotate --auto=no "$cluster/profile" |
+    callgrind_annotate --auto=no --threshold=100 "$cluster/profile" |
         awk -v all="$all" '/sha2::sha256::/ { gsub(",", "", $1); all -= $1 / 1000 } END { print all }' >"$cluster/counted.$rival"
 done
 restart_cluster
