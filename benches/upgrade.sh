@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures the longest wait of a request during the updates from 0.3.0 and 0.4.0, with 100,000 rows in each table and with
 # 10,000. Then counts the deadlocks of an update under the load of benches/deadlocks.sh.
-# usage: benches/upgrade.sh        PG_CONFIG says which PostgreSQL; ROWS, ROUNDS and RELEASES scale it
+# usage: benches/upgrade.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
 . scripts/cluster.sh
@@ -13,8 +13,18 @@ start_cluster "$bin" fsync=off full_page_writes=off max_wal_size=8GB shared_buff
 export PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -qX -o /dev/null -v ON_ERROR_STOP=1 "$@"; }
 stored() { tar -xzOf "pgrx-tests/releases/$1.tar.gz" "./$2"; }
-# The longest wait in the update from 0.3.0 to 0.4.0, in milliseconds, as this bench measured it at commit 21ad8f9.
-former_wait=${FORMER_WAIT:-2629}
+
+# The rival is the update from 0.3.0 with the library of 0.4.0, which is built from its commit once.
+[ -e target/0.4.0/Cargo.toml ] || { mkdir -p target && git archive --prefix=0.4.0/ 7e359ca | tar -x -C target; }
+major=$("$PG_CONFIG" --version | sed -E 's/^PostgreSQL ([0-9]+).*/\1/')
+former=$(scripts/copy-postgres "$(PG_CONFIG='' scripts/pg-config "$major")" "$cluster/former")
+env -u CARGO_TARGET_DIR target/0.4.0/scripts/install "$former" >&2
+
+# Restarts the cluster with the PostgreSQL of a pg_config.
+run_with() {
+    server_command[0]=$("$1" --bindir)/postgres
+    restart_cluster env
+}
 
 # Loads the database of release $1 as `site`.
 load_site() {
@@ -74,7 +84,7 @@ deadlocks() {
 
 PGDATABASE=postgres report_heading
 failed=0
-for release in ${RELEASES:-0.3.0 0.4.0}; do
+for release in 0.3.0 0.4.0; do
     load_site "$release"
     count=$(deadlocks)
     report_row upgrade "update from $release under the mixed load" 'one update' deadlocks "$count" 1 '' '<= 0' || failed=1
@@ -84,9 +94,13 @@ for release in ${RELEASES:-0.3.0 0.4.0}; do
     for _ in $(seq "$rounds"); do
         for database in tenth site; do longest_wait "$database" >>"$cluster/$database-$release"; done
     done
+    if [ "$release" = 0.3.0 ]; then
+        run_with "$former"
+        for _ in $(seq "$rounds"); do longest_wait site >>"$cluster/former-waits"; done
+        run_with "$PG_CONFIG"
+    fi
     work="longest wait of a request, update from $release"
     report_rounds upgrade "$work" 'a tenth of the rows' ms "$cluster/site-$release" "$cluster/tenth-$release" '<= 1.5' || failed=1
 done
-report_row upgrade "$work" 'the update to 0.4.0, as recorded' ms "$(median <"$cluster/site-$release")" "$former_wait" '' \
-    '<= 0.5' '<= 0.1' || failed=1
+report_rounds upgrade "$work" 'the update to 0.4.0' ms "$cluster/site-0.4.0" "$cluster/former-waits" '<= 0.5' '<= 0.1' || failed=1
 exit "$failed"
