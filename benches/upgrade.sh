@@ -15,10 +15,11 @@ psql() { "$bin/psql" -qX -o /dev/null -v ON_ERROR_STOP=1 "$@"; }
 stored() { tar -xzOf "pgrx-tests/releases/$1.tar.gz" "./$2"; }
 
 # The rival is the update from 0.3.0 with the library of 0.4.0, which is built from its commit once.
-[ -e target/0.4.0/Cargo.toml ] || { mkdir -p target && git archive --prefix=0.4.0/ 7e359ca | tar -x -C target; }
+checkout=${XDG_CACHE_HOME:-$HOME/.cache}/community_core/release-0.4.0
+[ -e "$checkout/Cargo.toml" ] || { mkdir -p "$checkout" && git archive 7e359ca | tar -x -C "$checkout"; }
 major=$("$PG_CONFIG" --version | sed -E 's/^PostgreSQL ([0-9]+).*/\1/')
 former=$(scripts/copy-postgres "$(PG_CONFIG='' scripts/pg-config "$major")" "$cluster/former")
-env -u CARGO_TARGET_DIR target/0.4.0/scripts/install "$former" >&2
+env -u CARGO_TARGET_DIR "$checkout/scripts/install" "$former" >&2
 
 # Restarts the cluster with the PostgreSQL of a pg_config.
 run_with() {
