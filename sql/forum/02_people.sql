@@ -70,7 +70,7 @@ LANGUAGE sql STABLE ROWS 1 AS $$
         LATERAL (SELECT raw_user_meta_data::pg_catalog.jsonb FROM (SELECT ($1).*) AS account) AS found (metadata)
 $$;
 COMMENT ON FUNCTION @private@.signup_metadata(anyelement) IS
-    'Internal. Returns raw_user_meta_data of a row of auth.users, or NULL if the table lacks that column. Stable. For member_names.';
+    'Internal. Returns raw_user_meta_data of a row of auth.users, or NULL if the table lacks that column. Stable. For account_names.';
 GRANT EXECUTE ON FUNCTION @private@.signup_metadata(anyelement) TO authenticated, service_role;
 
 -- The names behind ids. A caller has an id from a row that the caller may read, such as a post. The functions named
@@ -79,13 +79,22 @@ CREATE OR REPLACE VIEW member_names WITH (security_barrier) AS
 SELECT u.id AS user_id, coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
        coalesce(p.avatar_url::text, community_core.signup_picture(signup.metadata)) AS avatar_url
 FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
-CROSS JOIN LATERAL @private@.signup_metadata(u.*) AS signup (metadata);
+-- OFFSET makes the row a document once, not once for each key.
+CROSS JOIN LATERAL (SELECT to_jsonb(u) -> 'raw_user_meta_data' OFFSET 0) AS signup (metadata);
 COMMENT ON VIEW member_names IS
     'Name and picture of each user: those chosen for this community, or else those of the sign-up. For the functions that embed a person.';
 
+-- member_names cannot use the faster signup_metadata: a role of the application that reads that view lacks EXECUTE on it.
+CREATE OR REPLACE VIEW @private@.account_names WITH (security_barrier) AS
+SELECT u.id AS user_id, coalesce(p.display_name::text, community_core.signup_name(signup.metadata)) AS display_name,
+       coalesce(p.avatar_url::text, community_core.signup_picture(signup.metadata)) AS avatar_url
+FROM auth.users u LEFT JOIN profiles p ON p.id = u.id
+CROSS JOIN LATERAL @private@.signup_metadata(u.*) AS signup (metadata);
+COMMENT ON VIEW @private@.account_names IS 'The rows of member_names, with less work for each. For authors.';
+
 -- App roles cannot name this view, so they cannot list it. with_name can, because its body is parsed when it is created.
 CREATE OR REPLACE VIEW @private@.authors AS
-SELECT n.user_id, n.display_name, n.avatar_url FROM member_names n WHERE (SELECT is_member());
+SELECT n.user_id, n.display_name, n.avatar_url FROM @private@.account_names n WHERE (SELECT is_member());
 COMMENT ON VIEW @private@.authors IS 'The rows of member_names, if the caller is a member. For with_name.';
 GRANT SELECT ON @private@.authors TO authenticated, service_role;
 
