@@ -134,8 +134,6 @@ CREATE OR REPLACE FUNCTION "repeat_erasures"() RETURNS void
 STRICT
 LANGUAGE c
 AS 'MODULE_PATHNAME', 'repeat_erasures_wrapper';
-REVOKE EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture FROM PUBLIC, anon;
-GRANT EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
 CREATE OR REPLACE FUNCTION "require_commits"(
 	"procedure" TEXT
 ) RETURNS void
@@ -144,6 +142,20 @@ LANGUAGE c
 AS 'MODULE_PATHNAME', 'require_commits_wrapper';
 CREATE OR REPLACE FUNCTION resume_deferred_work() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', 'resume_deferred_work_wrapper';
 CREATE OR REPLACE FUNCTION run_deferred_work() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', 'run_deferred_work_wrapper';
+CREATE OR REPLACE FUNCTION "signup_name"(
+	"metadata" jsonb
+) RETURNS text
+IMMUTABLE STRICT PARALLEL SAFE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'signup_name_wrapper';
+CREATE OR REPLACE FUNCTION "signup_picture"(
+	"metadata" jsonb
+) RETURNS text
+IMMUTABLE STRICT PARALLEL SAFE
+LANGUAGE c
+AS 'MODULE_PATHNAME', 'signup_picture_wrapper';
+REVOKE EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture FROM PUBLIC, anon;
+GRANT EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
 CREATE OR REPLACE PROCEDURE @extschema@.maintain(time_limit interval DEFAULT '10 minutes')
 LANGUAGE plpgsql AS $$
 BEGIN
@@ -390,6 +402,38 @@ COMMENT ON FUNCTION has_due_erasures() IS
 'Internal. Checks whether maintain() has to search for erased people.';
 COMMENT ON FUNCTION repeat_erasures() IS
 'Internal. Erases the rows of recently erased people that were deleted since, from erasable recordings.';
+COMMENT ON FUNCTION create_audit_log(regclass, text[], text[]) IS
+$$Makes a table an audit log: its entries cannot be changed, and each is sealed into a hash chain before its transaction
+commits.
+
+Existing rows are sealed in the order in which they are stored. Calling it again repairs the log and seals no entry.
+After `drop_audit_log` it continues the chains. Deleting a person's row in `auth.users` erases the person from the log.
+
+Your own row triggers, defaults and constraints on the tables of seals and heads run at the commit, after deferred triggers.
+A trigger that a transaction creates after its last entry may not fire until the next transaction.
+
+Arguments:
+- log: An ordinary table of the caller, with a primary key of one uuid, integer or text column.
+- chain_by: Columns of these types. Each combination of their values has a chain. NULL keeps what the log has; a new log
+  gets one chain.
+- erasable: Nullable columns that `erase_audit_subject` may empty. A uuid column names a person, as does a text or
+  integer column that comes first. The columns after it belong to that person. `column.key` names the ids under a key of
+  a document. NULL keeps the log's list.
+
+Errors:
+- 22004: `log` is NULL.
+- 42501: The caller does not own the table.
+- 42703: A column does not exist.
+- 42804: A column's type cannot name a chain.
+- 42P16: The table or an erasable column does not fit.
+- 55000: The log has another `chain_by`, or more erasable columns.
+
+Example:
+CREATE TABLE logins (id bigint PRIMARY KEY, user_id uuid, address inet);
+SELECT community_core.create_audit_log('logins', erasable => '{user_id,address}');
+-- This fails:
+DELETE FROM logins WHERE id = 1;
+$$;
 COMMENT ON FUNCTION seal_audit(regclass) IS
 $$Seals the entries that `verify_audit` reports as unsealed, as the latest of their chains.
 
@@ -460,7 +504,8 @@ COMMENT ON FUNCTION verify_recording(regclass) IS
 $$Lists the rows of a recorded table that differ from their latest entry, or are gone without one.
 
 It compares the columns that both have, and skips rows without entries. A TRUNCATE, a cut or an erasure explains a missing
-row. A partition that left the table explains every missing row whose latest entry is older.
+row. So does a partition that left the table, for the rows within its bounds. If it left before release 0.5.0 or before the
+recording's last start, it explains every missing row whose latest entry is older.
 
 Arguments:
 - target: A recorded table with a primary key.
@@ -483,12 +528,12 @@ $$Undoes what one transaction did to the tables that are recorded in the same lo
 
 It applies the net change of each row in reverse, with the caller's rights and under row security, and changes everything or
 nothing. Its writes are recorded, so an undo can be undone. Their context is `undo of entry <entry>`, unless the session has
-set one. To preview an undo, roll it back.
+set one. To preview an undo, roll it back. It needs about 5 KB of memory for each narrow row.
 
 The database computes rollups and generated columns again, and identity keys return as they were. A match of a mutual
 choice that the transaction made stays. A time column that a trigger sets to the present keeps that time, and its later
 changes refuse nothing. Entries hold `json` as `jsonb` and do not tell JSON's null from NULL, so a nullable column gets NULL.
-An array returns with subscripts from 1, and a floating-point -0 returns as 0.
+An array returns with subscripts from 1 and a warning, since entries hold no subscripts. A floating-point -0 returns as 0.
 
 A restored row has the default in each column that is excluded or was added since, with a warning. Another warning names
 each table that a cascade may have reached and that the log did not record.
@@ -577,6 +622,23 @@ SELECT community_core.create_benchmark('public.overall',
 SELECT community_core.refresh_benchmark('public.overall');
 SELECT contributors, average FROM community_core.benchmark('public.overall');
 $$;
+COMMENT ON FUNCTION drop_benchmark(text) IS
+$$Drops a benchmark with its triggers, views and tables.
+
+The record of the people who were published in the last 30 days is dropped too.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Errors:
+- 2BP01: A view reads the benchmark.
+- 42501: The caller does not own the benchmark.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+
+Example:
+SELECT community_core.drop_benchmark('public.by_stage');
+SELECT count(*) FROM community_core.benchmarks();
+$$;
 COMMENT ON FUNCTION refresh_benchmark(text, boolean) IS
 $$Brings a benchmark up to date with the changes since the last refresh.
 
@@ -593,10 +655,48 @@ gone.
 
 Errors:
 - 42501: The caller does not own the benchmark.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SELECT community_core.refresh_benchmark('public.by_stage');
+$$;
+COMMENT ON FUNCTION benchmark(text) IS
+$$Returns the published groups of a benchmark.
+
+The block of a person who withdraws is hidden in the same transaction.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: `dimensions` holds the series and the values of the group, and has no values for everybody. `contributors` is
+rounded down, and the figures are rounded. A quantile is NULL if fewer than k people lie beyond it, and the median if
+fewer than k lie outside its window. `released_at` is the day (UTC) on which the oldest values in the figure were
+current.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+
+Example:
+SELECT dimensions, contributors, average, median FROM community_core.benchmark('public.by_stage') ORDER BY dimensions;
+$$;
+COMMENT ON FUNCTION benchmark_coverage(text) IS
+$$Returns the reason why each group of a benchmark is not published.
+
+Arguments:
+- name: The benchmark, as `name` or `schema.name`.
+
+Returns: `reason` is NULL for a published group. With `people rest`, `back_on` is the day by which enough people have
+rested. Only the owner sees `people` (who consent), `published` (who are in the figures), and the groups with another
+reason: `too few people`, `too few people for a total`, `equal values`, `a value dominates`, `people are in wider groups`,
+`waiting for the monthly deal`, `below min_coverage`, or `this transaction has withdrawn a member`.
+
+Errors:
+- 42501: The caller lacks SELECT on the benchmark's view.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
+
+Example:
+SELECT dimensions, reason, people FROM community_core.benchmark_coverage('public.by_stage') ORDER BY dimensions;
 $$;
 COMMENT ON FUNCTION benchmark_shares(text) IS
 $$Returns the share of each published group's people that is in its figure.
@@ -609,7 +709,7 @@ tell that somebody has taken part.
 
 Errors:
 - 42501: The caller lacks SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SELECT dimensions, share FROM community_core.benchmark_shares('public.by_stage') ORDER BY dimensions;
@@ -629,7 +729,7 @@ groups with the most dimensions come first.
 
 Errors:
 - 42501: The caller lacks EXECUTE, or SELECT on the benchmark's view.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SET request.jwt.claims = '{"sub": "00000000-0000-4000-8000-000000000039"}';
@@ -648,7 +748,7 @@ hidden group are NULL. `is_far` marks averages that differ by more than 5 roundi
 
 Errors:
 - 42501: The caller does not own the benchmark.
-- 42P01: The benchmark does not exist.
+- 42P01: The benchmark does not exist, or the bare name finds another tenant's in the side schema.
 
 Example:
 SELECT dimensions, people, published_average, is_far FROM community_core.benchmark_accuracy('public.by_stage') ORDER BY dimensions;
