@@ -72,6 +72,10 @@ impl Removals {
 fn test(reader: &Reader, (extent, version): &Area) -> Statement {
     let bounds = match extent {
         Extent::Table(partition) => bounds::of(*partition, reader.table),
+        // The log's owner can write any note, and must not borrow the rights of the table's owner.
+        Extent::Bounds(_) if !catalog::has_privileges_of(reader.log.owner, reader.owner) => {
+            "true".to_owned()
+        }
         Extent::Bounds(bounds) => bounds.clone(),
     };
     let columns = &reader.timeline.columns;
