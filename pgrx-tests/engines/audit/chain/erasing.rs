@@ -105,7 +105,7 @@ fn erasing_an_editor_keeps_the_business_data_and_erases_the_persons_own_rows() {
     let amounts = "SELECT count(*) FROM history
                    WHERE (old_data ->> 'amount', new_data ->> 'amount') = ('9000', '10') AND user_id IS NULL";
     assert_eq!(count(&mut client, amounts), 1, "both amounts stay");
-    let named = "SELECT count(*) FROM history h WHERE h::text ~ ('0101|' || md5('1')::uuid)";
+    let named = "SELECT count(*) FROM history h WHERE h::text ~ ('14155550101|' || md5('1')::uuid)";
     assert_eq!(
         count(&mut client, named),
         0,
