@@ -14,12 +14,11 @@ const IS_EMPTY: &str = "SELECT NOT EXISTS (TABLE <people>) AND NOT EXISTS (TABLE
 
 const FROM_SOURCE: &str = "SELECT subject, value, bucket, observed_at, dimensions FROM <source>";
 
-/// Stores the first group with label $1. It has $2 people, and its blocks have the buckets $3 and are those after $4.
+/// Stores the first group with label $1. It has $2 people, the buckets $3 with the counts $4, and the blocks after $5.
 const FIRST_GROUP: &str = "
 INSERT INTO <groups>
-SELECT convert_from($1, 'UTF8')::text[], $2, coalesce(array_agg(bucket ORDER BY bucket), '{}'),
-       coalesce(array_agg(count ORDER BY bucket), '{}'), (SELECT coalesce(sum(total), 0) FROM <blocks> WHERE block > $4 AND block <= $4 + $2), now()
-FROM (SELECT bucket, count(*) FROM (SELECT unnest($3)) AS member (bucket) GROUP BY bucket) AS bin";
+SELECT convert_from($1, 'UTF8')::text[], $2, $3, $4, coalesce(sum(total), 0), now()
+FROM <blocks> WHERE block > $5 AND block <= $5 + $2";
 
 /// Stores the first people of a benchmark, who are in their blocks already. $1 are the labels.
 const ENTER: &str = "
@@ -63,9 +62,13 @@ pub fn fill(blocks: &Blocks) -> Option<Vec<Subject>> {
         candidates.sort_by_cached_key(|one| deal::lot(dealer.seed, &one.subject));
         dealer.form((&None, label), candidates, &Vec::from_iter(0..count));
         let dealt = candidates.iter().filter(|one| one.block.is_some());
-        let buckets = Vec::from_iter(dealt.map(|one| one.value.bucket)).into();
+        let mut buckets = Vec::from_iter(dealt.map(|one| one.value.bucket));
+        buckets.sort_unstable_by(f64::total_cmp);
+        let bins = Vec::from_iter(buckets.chunk_by(f64::eq));
+        let buckets = array(&bins, |bin| bin[bin.len() - 1]);
+        let counts = array(&bins, |bin| bin.len() as i64);
         let (label, count) = (label.as_bytes().into(), (count as i64).into());
-        blocks.execute(FIRST_GROUP, &[label, count, buckets, before]);
+        blocks.execute(FIRST_GROUP, &[label, count, buckets, counts, before]);
         people.extend(candidates.drain(..).map(|one| (one, place as i32)));
     }
     // Sorts by primary key, which speeds up the index inserts.

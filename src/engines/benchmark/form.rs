@@ -3,7 +3,7 @@
 use super::blocks::{Blocks, Series};
 use super::deal::{self, Value};
 use super::subject::Subject;
-use crate::pg::rows::record::Record;
+use crate::pg::rows::{self, record::Record};
 use crate::pg::statement::Statement;
 use pgrx::Spi;
 use pgrx::datum::DatumWithOid;
@@ -16,7 +16,7 @@ const LAST_BLOCK: &str = "SELECT coalesce(max(block), 0), random() FROM <blocks>
 const FORM: &str = "
 INSERT INTO <blocks> (block, label, members, buckets, total, released_at)
 SELECT block, (SELECT convert_from($1, 'UTF8')::text[]), $2[first:last], $3[first:last], total, now()
-FROM unnest($4, $5, $6, $7) AS formed (block, total, first, last)";
+FROM (SELECT unnest($4), unnest($5), unnest($6), unnest($7)) AS formed (block, total, first, last)";
 
 /// Keeps the lists of [`FORM`] short, because PostgreSQL finds a slice of texts by walking the array from its start.
 const BLOCKS_PER_INSERT: usize = 200;
@@ -157,5 +157,5 @@ impl<'a> Dealer<'a> {
 }
 
 pub fn array<T, V: pgrx::IntoDatum>(items: &[T], value: impl Fn(&T) -> V) -> DatumWithOid<'static> {
-    Vec::from_iter(items.iter().map(value)).into()
+    rows::array::of(items.iter().map(value))
 }

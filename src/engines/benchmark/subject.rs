@@ -1,5 +1,6 @@
 //! The id of a person: a uuid, an integer or a text.
 
+use crate::pg::rows::array;
 use crate::pg::rows::record::Record;
 use crate::pg::rows::row::{Row, Stored};
 use crate::pg::{catalog, claims};
@@ -91,17 +92,13 @@ impl IdType {
         self,
         people: Option<impl IntoIterator<Item = &'a Subject>>,
     ) -> DatumWithOid<'static> {
-        let people = people.map(IntoIterator::into_iter);
-        match self {
-            IdType::Uuid => people
-                .map(|all| Vec::from_iter(all.map(Subject::uuid)))
-                .into(),
-            IdType::Integer => people
-                .map(|all| Vec::from_iter(all.map(Subject::integer)))
-                .into(),
-            IdType::Text => people
-                .map(|all| Vec::from_iter(all.map(Subject::text)))
-                .into(),
+        match (self, people.map(IntoIterator::into_iter)) {
+            (IdType::Uuid, Some(all)) => array::of(all.map(Subject::uuid)),
+            (IdType::Integer, Some(all)) => array::of(all.map(Subject::integer)),
+            (IdType::Text, Some(all)) => array::of(all.map(Subject::text)),
+            (IdType::Uuid, None) => DatumWithOid::null::<Vec<Uuid>>(),
+            (IdType::Integer, None) => DatumWithOid::null::<Vec<i64>>(),
+            (IdType::Text, None) => DatumWithOid::null::<Vec<StoredText>>(),
         }
     }
 }

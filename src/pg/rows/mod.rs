@@ -1,6 +1,7 @@
 //! Reads and changes rows and their values: those of row triggers, of transition tables and of query results.
 
 pub mod argument_rows;
+pub mod array;
 pub mod changed_rows;
 pub mod check;
 pub mod column_default;

@@ -18,6 +18,7 @@ pub struct Record<'a> {
 
 impl Record<'_> {
     /// Returns the value of a column, unless it is NULL.
+    #[inline]
     pub fn get<T: FromDatum + IntoDatum + 'static>(&self, column: usize) -> Option<T> {
         let i = column - 1;
         // SAFETY: the value has this type, which `try_from_datum` compares with T.
