@@ -22,6 +22,9 @@ errors! {
     refused_row(table: &str, key: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot undo the change of row {key} of {table}: {reason}",
         "List the row's changes with community_core.audit_history, and undo any later transaction first.";
+    unrestorable_row(table: &str, key: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot undo the change of row {key} of {table}: {reason}",
+        "Read the transaction's entries in the log, and write the values that should return.";
     person(table: &str, key: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot undo the insert of row {key} of {table}: deleting from a table of people erases the person",
         "To erase the person, delete the row yourself.";

@@ -82,7 +82,7 @@ UPDATE topics SET id = DEFAULT WHERE title = 'new';
 SELECT test.fails(latest(), '55000', 'GENERATED ALWAYS');
 INSERT INTO replies VALUES (3, 2, repeat('large', 300000));
 DELETE FROM replies WHERE id = 3;
-SELECT test.fails(latest(), '55000', 'stored as a hash');
+SELECT test.fails(latest(), '55000', 'stored as a hash.*write the values');
 INSERT INTO keyless VALUES (1);
 SELECT test.fails(latest(), '55000', 'no recorded primary key');
 INSERT INTO people VALUES (1);

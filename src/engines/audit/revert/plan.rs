@@ -107,7 +107,7 @@ pub fn writes(
     }
     let changes = tallies
         .finish()
-        .unwrap_or_else(|key| target.refuse(&key, "its entries contradict each other"));
+        .unwrap_or_else(|key| target.give_up(&key, "its entries contradict each other"));
     let writes = changes
         .into_iter()
         .filter_map(|change| write(place, target, change));
@@ -179,7 +179,7 @@ fn images(
         let key = record_id.or_else(|| Some(target.key_text(old.as_ref().or(new.as_ref())?)));
         error::raise(match key {
             Some(key) => {
-                errors::refused_row(&target.name, &key, "its values were erased from the log")
+                errors::unrestorable_row(&target.name, &key, "its values were erased from the log")
             }
             None => {
                 errors::refused_table(&target.name, "the values of a row were erased from the log")
@@ -269,7 +269,7 @@ fn write(table: usize, target: &Target, change: NetChange) -> Option<Write> {
     };
     for (name, value) in write.wanted.iter().chain(&write.expected) {
         if let Some(loss) = loss(&target.columns[name], value) {
-            target.refuse(
+            target.give_up(
                 write.row(),
                 &format!("the value of column \"{name}\" was {loss}"),
             );
@@ -281,12 +281,12 @@ fn write(table: usize, target: &Target, change: NetChange) -> Option<Write> {
         let reason = format!(
             "the log does not tell the JSON arrays in column \"{name}\" from further dimensions"
         );
-        target.refuse(write.row(), &reason);
+        target.give_up(write.row(), &reason);
     }
     let is_fixed =
         |name: &&String| operation == Operation::Update && target.columns[*name].is_fixed;
     if let Some(name) = write.columns.iter().find(is_fixed) {
-        target.refuse(
+        target.give_up(
             write.row(),
             &format!("column \"{name}\" changed, and is GENERATED ALWAYS"),
         );

@@ -117,6 +117,15 @@ impl Target {
         error::raise(errors::refused_row(&self.name, &self.key_text(row), reason))
     }
 
+    /// As [`Target::refuse`], where the entries are the cause, and no later change.
+    pub fn give_up(&self, row: &Image, reason: &str) -> ! {
+        error::raise(errors::unrestorable_row(
+            &self.name,
+            &self.key_text(row),
+            reason,
+        ))
+    }
+
     /// Returns some columns of an image as [`Target::record`] reads them.
     pub fn encode(&self, image: &Image, columns: &[String]) -> String {
         let mut image = part(image, columns);
