@@ -254,6 +254,14 @@ impl SmallDisk {
         assert!(mounted.is_ok_and(|output| output.status.success()));
         SmallDisk(directory.to_owned())
     }
+
+    /// Fills the disk but for so many bytes.
+    fn leave(&self, bytes: u64) {
+        let mut file = std::fs::File::create(format!("{}/filler", self.0)).expect("a file");
+        std::io::copy(&mut std::io::repeat(1), &mut file).expect_err("a full disk");
+        let size = file.metadata().expect("its size").len();
+        file.set_len(size - bytes).expect("room");
+    }
 }
 
 impl Drop for SmallDisk {
@@ -286,6 +294,7 @@ fn a_full_disk_is_told_as_one_and_leaves_nothing_half_done() {
     client
         .batch_execute("CREATE TABLE ballast AS SELECT repeat(md5(n::text), 30) FROM generate_series(1, 12000) AS n")
         .expect("what can be thrown away later");
+    disk.leave(6 << 20);
     let mut full = 0;
     for round in 0..400 {
         let (name, statements) = WORKS[round % (WORKS.len() - 1)];

@@ -145,9 +145,10 @@ fn pg_cron_runs_the_job_of_the_page_on_monitoring() {
     let commands = commands_after(include_str!("../../docs/monitoring.md"), "With pg_cron");
     cluster.shell(
         &commands
-            .replace("*/10 ", "* ")
+            .replace("*/10 * * * *", "@yearly")
             .replace("-d community", "-d postgres"),
     );
+    let mut client = cluster.run_cron_jobs();
     wait_until(
         &mut client,
         "SELECT count(*) > 0 FROM cron.job_run_details WHERE status IN ('succeeded', 'failed')",

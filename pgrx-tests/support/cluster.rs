@@ -32,7 +32,19 @@ impl Cluster {
         Cluster::private(&[
             "shared_preload_libraries = 'pg_cron'",
             "cron.use_background_workers = on",
+            "fsync = off",
         ])
+    }
+
+    /// Has pg_cron run its jobs now, by a restart, and returns a new connection. The next full minute is a long wait.
+    pub fn run_cron_jobs(&self) -> Client {
+        let now = "UPDATE cron.job SET schedule = '@reboot'";
+        self.connect("postgres", "postgres")
+            .batch_execute(now)
+            .expect(now);
+        self.down("INT");
+        self.up();
+        self.connect("postgres", "postgres")
     }
 
     /// A private one whose data directory `fill` makes, a base backup say; not started yet.

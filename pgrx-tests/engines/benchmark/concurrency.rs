@@ -390,6 +390,9 @@ fn pg_cron_refreshes_as_the_owner() {
              SELECT cron.schedule('benchmarks', '* * * * *', 'SELECT community_core.refresh_benchmark(''figures.irs_by_stage'')')",
         )
         .expect("a job");
+    let mut client = cluster.run_cron_jobs();
+    let as_owner = "SET ROLE keeper; SET search_path = figures";
+    client.batch_execute(as_owner).expect(as_owner);
     wait_until(&mut client, "SELECT count(*) > 0 FROM irs_by_stage");
     assert_eq!(published(&mut client), "seed 5 75");
 }

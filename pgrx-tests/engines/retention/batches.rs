@@ -375,9 +375,9 @@ fn pg_cron_runs_the_documented_line() {
     let line = page
         .lines()
         .find(|line| line.contains("cron.schedule"))
-        .expect("a line for pg_cron")
-        .replace("17 3 * * *", "* * * * *");
-    client.batch_execute(&line).expect("a schedule");
+        .expect("a line for pg_cron");
+    client.batch_execute(line).expect("a schedule");
+    let mut client = cluster.run_cron_jobs();
     let deadline = std::time::Instant::now() + std::time::Duration::from_secs(180);
     while number(&mut client, "SELECT count(*) FROM notes") != 100 {
         assert!(

@@ -172,17 +172,17 @@ fn attempt(
     for statements in lists {
         client.batch_execute("BEGIN").expect("begin");
         disguise(client, world, role, "20s");
+        client
+            .batch_execute("SAVEPOINT before")
+            .expect("a savepoint");
         for sql in &statements {
-            client
-                .batch_execute("SAVEPOINT before")
-                .expect("a savepoint");
             if let Err(error) = client.simple_query(sql)
                 && let Some(accident) = is_accident(&error)
             {
                 accidents.push(format!("as {role}: {sql}\n    {accident}"));
             }
             client
-                .batch_execute("ROLLBACK TO before; RELEASE before")
+                .batch_execute("ROLLBACK TO before")
                 .expect("undo the statement");
         }
         client.batch_execute("ROLLBACK").expect("rollback");
