@@ -351,8 +351,8 @@ COMMENT ON FUNCTION erase_person(regclass, text) IS
 $$Erases the copies of a person's rows from erasable recordings, while the person's row stays.
 
 Call it after the application has blanked the account. It changes no table of the application. For 30 days, `maintain()`
-also erases the person's rows that are deleted later. A role with EXECUTE on this function can erase every person of
-every declared table.
+also erases the person's rows that are deleted later, within a day. A role with EXECUTE on this function can erase every
+person of every declared table.
 
 Arguments:
 - people: A table of `declare_people`.
