@@ -42,7 +42,7 @@ SELECT community_core.create_rollup('shop.members', 'last_order', 'last(id ORDER
 INSERT INTO shop.orders SELECT n, 1 + n % 30, n, date '2026-01-01' + n FROM generate_series(1, 90) AS n;
 SELECT community_core.create_rollup('shop.members', 'largest', 'max(amount)', 'shop.orders', validate => false);
 
--- A default log in a side schema, with lanes, a cut, a note, a hold and an erased person of the application's own.
+-- A default log in a side schema, with lanes, a cut, a note and an erased person of the application's own.
 SET community_core.side_schema = 'shop_side';
 SELECT community_core.declare_people('shop.members');
 SELECT community_core.audit_changes('shop.orders', erasable => true);
@@ -54,6 +54,38 @@ SELECT community_core.set_option('shop_side.audit_log', 'keep', '7 years');
 UPDATE shop.orders SET amount = amount + 1 WHERE id <= 10;
 DELETE FROM shop.members WHERE id = 2;
 SELECT community_core.seal_audit_note('shop_side.audit_log', 'Checked by the auditor.');
+
+-- Entries of changed columns, across a migration and an undo. Lines follow their cart without a foreign key.
+CREATE TABLE shop.carts (id int PRIMARY KEY, member_id bigint REFERENCES shop.members, name text, wish text);
+CREATE TABLE shop.cart_lines (id int PRIMARY KEY, cart_id int, title text);
+SELECT community_core.declare_parent('shop.cart_lines', 'cart_id', 'shop.carts');
+SELECT community_core.audit_changes(target, erasable => true) FROM unnest('{shop.carts,shop.cart_lines}'::regclass[]) AS target;
+SELECT community_core.set_option('shop.carts', 'record', 'changes');
+INSERT INTO shop.carts VALUES (1, 3, 'Books', 'soon'), (2, 4, 'Tools', 'wrapped');
+INSERT INTO shop.cart_lines VALUES (1, 1, 'Atlas'), (2, 2, 'Saw');
+ALTER TABLE shop.carts RENAME wish TO remark;
+UPDATE shop.carts SET remark = 'never';
+SELECT community_core.undo_transaction('shop.carts', entry) FROM community_core.audit_history('shop.carts', '1') WHERE operation = 'UPDATE';
+SELECT community_core.erase_person('shop.members', '4');
+
+-- The bounds of a partition that left and of a truncated default one, and a column that names nobody.
+CREATE TABLE shop.visits (id int PRIMARY KEY, member_id bigint) PARTITION BY RANGE (id);
+CREATE TABLE shop.early_visits PARTITION OF shop.visits FOR VALUES FROM (0) TO (10);
+CREATE TABLE shop.other_visits PARTITION OF shop.visits DEFAULT;
+SELECT community_core.declare_personal_data('shop.visits', 'member_id', holds => 'nobody');
+SELECT community_core.audit_changes('shop.visits', 'shop_side.audit_log');
+INSERT INTO shop.visits VALUES (1), (11);
+DROP TABLE shop.early_visits;
+TRUNCATE shop.other_visits;
+INSERT INTO shop.visits VALUES (12);
+
+-- An entry that was sealed late.
+SET session_replication_role = replica;
+INSERT INTO shop.history (operation, table_name) VALUES ('IMPORT', 'prices');
+RESET session_replication_role;
+SELECT community_core.seal_audit('shop.history');
+
+-- A hold comes after the erasures, which it would refuse.
 SELECT community_core.set_option('shop_side.audit_log', 'hold', 'A dispute');
 
 -- A survey with a series for each question.
