@@ -7,6 +7,7 @@ use super::image::Image;
 use super::reader::{Change, Reader};
 use super::timeline::ChangeKind;
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::source::Source;
 use std::collections::BTreeSet;
 
 /// The known values of a row, under the names of one version of the columns.
@@ -142,7 +143,7 @@ impl<'a> Replay<'a> {
         names
     }
 
-    fn holds_whole(&self, change: &Change, image: &Option<Image>) -> bool {
+    pub fn holds_whole(&self, change: &Change, image: &Option<Image>) -> bool {
         let has_all = |image: &Image| {
             let names = self.reader.names(self.reader.version_of(change));
             names.iter().all(|name| image.contains_key(name))
@@ -150,6 +151,7 @@ impl<'a> Replay<'a> {
         change.operation != Operation::Update
             || change.moment > self.reader.partial_until()
             || self.reader.partial_until().is_none()
+            || change.moment < self.reader.timeline.columns_since && self.reader.has(Source::New)
             || image.as_ref().is_some_and(has_all)
     }
 

@@ -56,8 +56,18 @@ fn rebuild(
     {
         replay.add_columns_since(first);
     }
-    if !replay.has(&names) {
+    // Earlier releases noted no columns. Where the names of that time are unknown, a whole image has the last word.
+    let columns_since = reader.timeline.columns_since;
+    let is_partial = |last: &Change| !replay.holds_whole(last, &last.new);
+    let knows_names = match columns_since {
+        Some(known) => known <= instant.microseconds(),
+        None => version > 0 || earlier.last().is_some_and(is_partial),
+    };
+    if !replay.has(&names) && (knows_names || !was_whole) {
         replay.undo(later, since, || live_row(record));
+    }
+    if knows_names && columns_since.is_some() && reader.is_present && replay.has(&names) {
+        replay.values.retain(|name, _| names.contains(name));
     }
     if !was_whole && replay.has_lost_values() && !replay.has(&names) {
         return None;

@@ -60,6 +60,8 @@ pub struct Timeline {
     pub aliases: Vec<Alias>,
     pub breaks: Vec<Break>,
     pub columns: Columns,
+    /// The last migration whose note does not name the columns, as those of release 0.4.0. Earlier columns are unknown.
+    pub columns_since: Option<i64>,
     /// Entries of UPDATEs from before this time may hold only the changed columns.
     pub partial_until: Option<i64>,
     pub removals: Vec<Removal>,
@@ -189,6 +191,9 @@ impl Timeline {
                     let (at, began, is_followed) = (note.at, note.began, columns.is_some());
                     let migration = columns.map(|change| Migration { at, began, change });
                     timeline.columns.0.extend(migration);
+                    if !is_followed && matches!(cause, Cause::ColumnsChanged) {
+                        timeline.columns_since.get_or_insert(at);
+                    }
                     match cause {
                         Cause::ColumnsChanged if is_followed => continue,
                         Cause::ColumnsChanged | Cause::PartitionAttached => {
