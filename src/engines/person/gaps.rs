@@ -2,7 +2,7 @@
 
 use super::column_names::{is_named_after, only_acts, refers_plainly_to, refers_to};
 use super::defaults::{self, Declared};
-use super::foreign_keys::Place;
+use super::foreign_keys::{Action, Place};
 use super::job;
 use super::link::{Link, Takes};
 use super::map::{self, as_modules_owner};
@@ -110,7 +110,7 @@ fn items(people: &Declared, links: &[Link]) -> Vec<(String, String)> {
             let link = Link::of_default(table, &column, Holds::Person, &Default::default());
             items.push((
                 format!("{}.{column} looks like a person's id", link.table.name),
-                link.call(is_own),
+                suggestion(&link, is_own),
             ));
         }
     }
@@ -118,7 +118,7 @@ fn items(people: &Declared, links: &[Link]) -> Vec<(String, String)> {
         if let Some(doubt) = link.doubt {
             named.insert(link.table.oid);
             let text = format!("{}.{} {doubt}", link.table.name, link.place.1);
-            items.push((text, link.call(link.entry.exported)));
+            items.push((text, suggestion(link, link.entry.exported)));
         }
     }
     let is_decided = |link: &&Link| !link.is_default || link.takes() != Takes::Nothing;
@@ -201,4 +201,14 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
     }
     missing.retain(|_, statements| !statements.is_empty());
     missing
+}
+
+/// Returns a call that decides a column. It gives an erasure no rows that the person may only have acted on.
+fn suggestion(link: &Link, is_own: bool) -> String {
+    let is_cleared = link.action == Some(Action::Clears);
+    let acts = link.only_acts || link.action.is_none() && only_acts(&link.place.1);
+    match !is_own && acts && link.is_nullable && !is_cleared {
+        true => link.call_that_keeps(),
+        false => link.call(is_own),
+    }
 }

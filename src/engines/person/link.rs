@@ -1,5 +1,6 @@
 //! An entry of the map together with its table, and with the people to whom it leads.
 
+use super::column_names::only_acts;
 use super::foreign_keys::{Action, ForeignKeys, Parent, Place};
 use super::spec::{Entry, Holds, Role};
 use crate::attachment::secrets;
@@ -118,6 +119,13 @@ impl Link {
         call + ")"
     }
 
+    /// Returns the call after which the column neither exports nor erases a row.
+    pub fn call_that_keeps(&self) -> String {
+        let call = self.call(false);
+        let open = call.strip_suffix(')').unwrap_or(&call);
+        format!("{open}, stays => true, erasure => 'The entries stay.')")
+    }
+
     pub fn takes(&self) -> Takes {
         let clears = self.action == Some(Action::Clears);
         match self.entry.exported {
@@ -131,7 +139,8 @@ impl Link {
 
     /// Checks whether the children of the link's rows go with the person too.
     pub fn leads_on(&self) -> bool {
-        self.takes() != Takes::Nothing || self.entry.stays || self.parent.is_some()
+        let stays_own = self.entry.stays && !only_acts(&self.place.1);
+        self.takes() != Takes::Nothing || stays_own || self.parent.is_some()
     }
 
     /// Checks whether the entry says that its whole table has nobody's rows.

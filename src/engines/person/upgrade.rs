@@ -30,12 +30,7 @@ fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
         let is_new = link.action.is_none()
             && link.entry.holds == Holds::Person
             && link.takes() == Takes::Deleted;
-        let call = link.call(false);
-        let call = format!(
-            "{}, stays => true, erasure => 'The entries stay.')",
-            call.strip_suffix(')')?
-        );
-        return (is_new && can_be_erased).then_some((MORE, call));
+        return (is_new && can_be_erased).then(|| (MORE, link.call_that_keeps()));
     }
     let refuses = link.action == Some(Action::Refuses);
     match (link.only_acts, link.has_company) {
