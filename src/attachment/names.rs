@@ -5,7 +5,7 @@ use super::table::Table;
 use crate::error::{self, attachment as errors};
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, side_table};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;

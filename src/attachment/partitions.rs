@@ -6,7 +6,7 @@ use super::table::Table;
 use super::trigger::{self, Definition, Trigger};
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, alter};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;

@@ -7,7 +7,7 @@ use super::problem::{Check, Level};
 use super::table::Table;
 use super::{partitions, store, trigger};
 use crate::pg::catalog::{self, Required, latest, lookup};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::latest_snapshot;
 use crate::text::secret::{looks_like_copy, looks_secret};
 use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};

@@ -11,7 +11,7 @@ use crate::error::{self, ddl as errors};
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_ordinary_objects, with_settings};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::table_lock::{lock_all, try_with_lock};

@@ -108,7 +108,7 @@ errors! {
     shared_schema(schema: &str, reason: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "schema \"{schema}\" cannot hold a module: {reason}",
         "Make the database's owner the only role that can create objects in \"{schema}\", or give another schema.";
-    not_keeper(owner: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+    not_state_owner(owner: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "the modules of this database belong to role {owner}",
         "Call this as {owner} or as a superuser.";
     joined_to_modules(table: &str, owner: &str) ERRCODE_WARNING,

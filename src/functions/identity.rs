@@ -1,7 +1,7 @@
 //! SQL functions that return the caller of a request, from the setting `request.jwt.claims`. A malformed claim makes
 //! the request anonymous. It is never an error and never another person.
 
-use crate::pg::{catalog, claims, keeper};
+use crate::pg::{catalog, claims, owner_rights};
 use pgrx::prelude::*;
 use pgrx::{JsonB, Uuid};
 use serde_json::Value;
@@ -32,7 +32,7 @@ fn request_user() -> Option<Uuid> {
 #[pg_extern(stable, parallel_restricted)]
 fn is_service() -> bool {
     let registry = catalog::find_named(c"community_state", c"module");
-    keeper::is_service(registry.map_or(pg_sys::InvalidOid, |table| {
+    owner_rights::is_service(registry.map_or(pg_sys::InvalidOid, |table| {
         catalog::owner(&catalog::open(table))
     }))
 }

@@ -5,7 +5,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::error::module as errors;
 use crate::pg::catalog::{self, Required, quote_ident};
-use crate::pg::keeper::as_keeper;
+use crate::pg::owner_rights::as_state_owner;
 use crate::{engines, state};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -23,7 +23,7 @@ SELECT true FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE (n.nspname, c.relname) = ('auth', 'users')
   AND NOT (has_schema_privilege($1::name, n.oid, 'USAGE') AND has_table_privilege($1::name, c.oid, 'SELECT'))";
 
-/// Changing an owner runs no code, and only the keeper reads the registry. An obstacle is a warning, and nothing changes.
+/// Changing an owner runs no code, and only the state's owner reads the registry. An obstacle is a warning, and nothing changes.
 pub fn hand_over() {
     let read = |row: spi::SpiHeapTupleData| Ok((row.required(1)?, row.required(2)?));
     let owners: Option<(Oid, String)> = catalog::rows(OWNERS, &[], read).pop();
@@ -31,12 +31,12 @@ pub fn hand_over() {
         return;
     };
     let all = "SELECT schema FROM community_state.module";
-    let schemas = as_keeper(|| catalog::values::<String>(all, &[]));
+    let schemas = as_state_owner(|| catalog::values::<String>(all, &[]));
     if schemas.is_empty() {
         return;
     }
     let role = quote_ident(&heir);
-    if as_keeper(|| registry::installed("auth")).is_none()
+    if as_state_owner(|| registry::installed("auth")).is_none()
         && !catalog::values::<bool>(UNREADABLE_ACCOUNTS, &[heir.as_str().into()]).is_empty()
     {
         return errors::unreadable_accounts(&role).report(PgLogLevel::WARNING);

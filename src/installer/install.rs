@@ -16,7 +16,7 @@ use super::scope::Scope;
 use super::script::Script;
 use super::{adopt, clashes, defaults, migration, obstacles, stand_in};
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::keeper::as_keeper;
+use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::rehearse;
 use crate::{error, state};
 
@@ -28,7 +28,7 @@ const SCRATCH: &str = "community_core scratch";
 /// Installs `module` in `schema`, as far as the part called `part`, if one is named. Installed parts stay.
 pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
     let wanted = part.map(|part| module.parts_through(part));
-    as_keeper(|| {
+    as_state_owner(|| {
         check_schema_name(module, schema);
         let parts = wanted_parts(module, prepare(module, schema), wanted);
         bring_about(module, schema, parts);
@@ -212,10 +212,10 @@ pub fn schema_exists(schema: &str) -> bool {
 pub fn install_chosen(words: &[String]) {
     let chosen = definition::chosen(words);
     if !registry::is_restoring() {
-        as_keeper(state::create);
+        as_state_owner(state::create);
         for (module, part) in chosen {
             install(module, module.name, part);
         }
-        as_keeper(state::follow_modules);
+        as_state_owner(state::follow_modules);
     }
 }

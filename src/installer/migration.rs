@@ -19,7 +19,7 @@ use super::registry::{self, Origin, objects, record_objects, run};
 use super::statements::callable;
 use crate::pg::catalog::{self, Required, lookup, quote_ident};
 use crate::pg::context::with_settings;
-use crate::pg::keeper::{as_owner, engine_owners};
+use crate::pg::owner_rights::{as_owner, engine_owners};
 use crate::pg::transaction::subtransaction::{attempt, rehearse};
 use crate::pg::trees::parser::split;
 use crate::{error, sql_files};

@@ -50,7 +50,7 @@ use crate::engines;
 use crate::error::{self, required};
 use crate::pg::catalog;
 use crate::pg::context::with_ordinary_objects;
-use crate::pg::keeper::as_keeper;
+use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction;
 use crate::settings;
 use crate::state;
@@ -65,7 +65,7 @@ fn install_module(
 ) -> String {
     let module = definition::find(required(module, "module"));
     let schema = schema.unwrap_or(module.home());
-    let is_due = as_keeper(|| migration::is_due(schema));
+    let is_due = as_state_owner(|| migration::is_due(schema));
     migration::require_updated_extension();
     if is_due {
         migration::migrate_engines();
@@ -135,7 +135,7 @@ fn modules() -> TableIterator<
         name!(parts, Vec<String>),
     ),
 > {
-    let modules = as_keeper(|| {
+    let modules = as_state_owner(|| {
         if !registry::exists() {
             return Vec::new();
         }
@@ -172,7 +172,7 @@ fn verify_module(
         name!(actual, Option<String>),
     ),
 > {
-    let rows = as_keeper(|| {
+    let rows = as_state_owner(|| {
         let schemas = schema.map_or_else(registry::schemas, |schema| vec![schema.to_owned()]);
         let differences = schemas.into_iter().flat_map(|schema| {
             let installed = registry::require(&schema);
@@ -221,7 +221,7 @@ fn migrate_modules() -> TableIterator<
     handover::hand_over();
     let mut budget = lock_budget::LockBudget::of_caller();
     let is_earlier = personal_data::are_due();
-    let upgrades = as_keeper(|| {
+    let upgrades = as_state_owner(|| {
         state::create();
         state::follow_modules();
         migration::require_updated_extension();
@@ -237,7 +237,7 @@ fn migrate_modules() -> TableIterator<
     upgrade::lock(planned, is_earlier, &mut budget);
     budget.within(|| {
         migration::migrate_engines();
-        let rows = as_keeper(|| Vec::from_iter(upgrades.into_iter().map(migrate)));
+        let rows = as_state_owner(|| Vec::from_iter(upgrades.into_iter().map(migrate)));
         // A module that failed must stay as it was.
         if rows.iter().all(|(.., failure)| failure.is_none()) {
             later_triggers::add(&engines::all());
@@ -275,7 +275,7 @@ fn migrate(
 
 #[pg_extern]
 fn catch_up_batch() -> bool {
-    as_keeper(|| {
+    as_state_owner(|| {
         state::take_over();
         catch_up::run_batch()
     })
@@ -313,7 +313,7 @@ fn update_updated_at_column<'a>(
         return Ok(None);
     };
     let mut new = new.into_owned();
-    if !crate::pg::upkeep::is_upkeep() {
+    if !crate::pg::rollup_write::is_rollup_write() {
         let now = pgrx::datum::datetime_support::now();
         if new.set_by_name("updated_at", now).is_err() {
             let table = trigger.table_name().unwrap_or_default();

@@ -9,7 +9,7 @@ use super::install::{check_schema_name, defined, prepare, schema_exists, wanted_
 use super::kind::ObjectKind;
 use super::{obstacles, registry};
 use crate::pg::context::with_settings;
-use crate::pg::keeper::as_keeper;
+use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::{attempt, message, rehearse, sql_error_code};
 use pgrx::PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE;
 
@@ -17,7 +17,7 @@ use pgrx::PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE;
 pub fn plan(module: &'static Module, schema: &str, part: Option<&str>) -> Vec<Finding> {
     let wanted = part.map(|part| module.parts_through(part));
     let silently = [(c"client_min_messages", "warning")];
-    as_keeper(|| {
+    as_state_owner(|| {
         check_schema_name(module, schema);
         with_settings(&silently, || rehearse(|| findings(module, schema, wanted)))
     })

@@ -11,13 +11,13 @@ use super::{adopt, dangers, defaults, leave, migration, statements};
 use crate::error;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::keeper::as_keeper;
+use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::prelude::*;
 
 /// Removes the module in `schema`, or the parts from `part` on.
 pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
-    as_keeper(|| {
+    as_state_owner(|| {
         let installed = match registry::installed(schema) {
             Some(installed) if !installed.is_removed || drop_data => installed,
             _ => error::raise(error::module::not_installed(schema, &registry::schemas())),

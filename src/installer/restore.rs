@@ -7,7 +7,7 @@
 use super::recognition;
 use crate::engines;
 use crate::pg::catalog::{self, Required, latest, run};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::trees::ddl_command::Event;
 use crate::pg::writer;

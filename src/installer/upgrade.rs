@@ -11,7 +11,7 @@ use super::own_changes::{Gap, OwnChanges};
 use super::scope::Scope;
 use super::{migration, old_sessions, personal_data, registry};
 use crate::attachment::{later_triggers, secrets};
-use crate::pg::keeper::as_keeper;
+use crate::pg::owner_rights::as_state_owner;
 use crate::{engines, state};
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
@@ -106,8 +106,8 @@ pub fn lock<'a>(
 pub fn upgrade() {
     let mut budget = LockBudget::of_caller();
     let is_earlier = personal_data::are_due();
-    as_keeper(state::create);
-    let upgrades = as_keeper(|| {
+    as_state_owner(state::create);
+    let upgrades = as_state_owner(|| {
         state::follow_modules();
         Vec::from_iter(
             registry::schemas()
@@ -119,7 +119,7 @@ pub fn upgrade() {
     lock(upgrades.iter(), is_earlier, &mut budget);
     budget.within(|| {
         migration::migrate_engines();
-        as_keeper(|| upgrades.into_iter().for_each(Upgrade::run));
+        as_state_owner(|| upgrades.into_iter().for_each(Upgrade::run));
         later_triggers::add(&engines::all());
         is_earlier.then(personal_data::run);
     });

@@ -14,14 +14,15 @@ pub mod cursor;
 pub mod direct;
 #[cfg(any(test, feature = "pg_test"))]
 pub mod heap;
-pub mod keeper;
 pub mod library;
 pub mod limited;
 pub mod memoized;
+pub mod owner_rights;
 mod plan;
 pub mod random;
 pub mod refusal;
 pub mod removal;
+pub mod rollup_write;
 pub mod rows;
 #[cfg(not(target_os = "macos"))]
 mod standby;
@@ -31,6 +32,5 @@ pub mod transaction;
 pub mod trees;
 mod unguarded;
 mod unwinding;
-pub mod upkeep;
 pub mod utf8;
 pub mod writer;

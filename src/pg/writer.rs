@@ -2,7 +2,7 @@
 
 use crate::pg::rows::varlena_bytes;
 use crate::pg::unguarded;
-use crate::pg::{catalog, keeper};
+use crate::pg::{catalog, owner_rights};
 use pgrx::{IntoDatum, pg_sys};
 use std::ffi::CStr;
 
@@ -10,7 +10,7 @@ use std::ffi::CStr;
 pub fn is_restore(owner: pg_sys::Oid) -> bool {
     // SAFETY: reads two settings of this backend.
     let has_settings = unsafe { !pg_sys::check_function_bodies && !pg_sys::row_security };
-    has_settings && keeper::is_service(owner)
+    has_settings && owner_rights::is_service(owner)
 }
 
 /// Checks whether the statement runs in another trigger, with the owner's privileges.

@@ -23,7 +23,7 @@ pub fn has(table: &str) -> bool {
     catalog::find("community_state", table).is_some()
 }
 
-/// Creates the tables, or brings them to the present format. The caller acts as the keeper.
+/// Creates the tables, or brings them to the present format. The caller acts as the state's owner.
 pub fn create() {
     take_over();
     if !has("module") {
@@ -47,18 +47,20 @@ pub fn create_progress() {
     }
 }
 
-/// Gives an open schema to the keeper, as whom the caller acts. No statement runs as the former owner.
+/// Gives an open schema to the state's owner, as whom the caller acts. No statement runs as the former owner.
 pub fn take_over() {
-    let keeper = catalog::current_user();
+    let state_owner = catalog::current_user();
     for found in catalog::latest::<Vec<Oid>>(OF_FORMER_OWNER, &[]) {
         if let [schema, tables @ ..] = &found[..] {
-            alter::set_schema_owner(*schema, keeper);
-            tables.iter().for_each(|one| alter::set_owner(*one, keeper));
+            alter::set_schema_owner(*schema, state_owner);
+            tables
+                .iter()
+                .for_each(|one| alter::set_owner(*one, state_owner));
         }
     }
 }
 
-/// Opens the schema if it has no module, and closes it otherwise. The caller acts as the keeper.
+/// Opens the schema if it has no module, and closes it otherwise. The caller acts as the state's owner.
 pub fn follow_modules() {
     if has("module") {
         let statements = catalog::values::<String>(include_str!("open.sql"), &[]);

@@ -5,7 +5,7 @@ use super::progress;
 use super::run::Run;
 use super::task::{self, Task};
 use crate::error::required;
-use crate::pg::keeper::as_keeper;
+use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::{attempt, message};
 use pgrx::datum::Interval;
 use pgrx::prelude::*;
@@ -32,7 +32,7 @@ fn continue_maintenance() -> bool {
 
 #[pg_extern(stable)]
 fn maintenance_tasks() -> SetOfIterator<'static, String> {
-    let tasks = as_keeper(|| Task::all(|failure| failure.rethrow()));
+    let tasks = as_state_owner(|| Task::all(|failure| failure.rethrow()));
     SetOfIterator::new(tasks.into_iter().map(|task| task.statement))
 }
 
@@ -48,7 +48,7 @@ fn run_maintenance_batch(task: Option<&str>) -> bool {
 
 /// Runs and records a statement outside a run.
 fn run_alone(statement: &str) -> Outcome {
-    as_keeper(|| {
+    as_state_owner(|| {
         crate::state::take_over();
         let outcome = attempt(|| task::execute(statement));
         let outcome = outcome.unwrap_or_else(|failure| Outcome::Problem(message(&failure)));

@@ -18,7 +18,7 @@ mod verification;
 
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
-use crate::pg::keeper::{as_keeper, as_owner, engine_owners, is_keeper};
+use crate::pg::owner_rights::{as_owner, as_state_owner, engine_owners, is_state_owner};
 use crate::pg::transaction::subtransaction;
 use crate::pg::trees::parser;
 use pgrx::AnyNumeric;
@@ -49,8 +49,8 @@ fn status() -> TableIterator<
         if catalog::values::<bool>(MAY_LIST, &[]) == [true] {
             rows.extend(run_all(include_str!("attachments.sql")));
         }
-        if crate::state::has("module_object") && is_keeper() {
-            as_keeper(|| {
+        if crate::state::has("module_object") && is_state_owner() {
+            as_state_owner(|| {
                 rows.extend(run_all(include_str!("modules.sql")));
                 rows.extend(run_all(include_str!("maintenance.sql")));
                 if progress::exists() {

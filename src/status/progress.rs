@@ -1,5 +1,5 @@
 //! Reads and writes what `maintain` remembers. `community_state.maintenance` has the last result of each task, and
-//! `community_state.maintenance_progress` its tries since. The caller acts as the keeper.
+//! `community_state.maintenance_progress` its tries since. The caller acts as the state's owner.
 
 use crate::error;
 use crate::pg::catalog::{self, Required};

@@ -9,7 +9,7 @@ use super::task::{Occasion, Task};
 use super::verification::SLICE;
 use crate::error;
 use crate::pg::catalog::{self, Required};
-use crate::pg::keeper::as_keeper;
+use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::deadline::Deadline;
 use crate::pg::transaction::maintenance_lock;
 use crate::pg::transaction::subtransaction::{message, sql_error_code};
@@ -47,12 +47,12 @@ impl Run {
             Ok((Occasion { id, start }, Deadline::at(row.get(3)?)))
         };
         let (occasion, deadline) = catalog::rows(clock, &[time_limit.into()], read).pop()?;
-        if !as_keeper(maintenance_lock::try_take) {
+        if !as_state_owner(maintenance_lock::try_take) {
             notice!("maintain() is running in another session, so this call does nothing");
             return None;
         }
         limit_waits(deadline);
-        as_keeper(crate::state::take_over);
+        as_state_owner(crate::state::take_over);
         let queue = plan(deadline);
         let mut run = Run {
             occasion,
@@ -90,13 +90,13 @@ impl Run {
                 }
                 self.queue.push_back(turn);
             }
-            Ok(outcome) => as_keeper(|| progress::finish(statement, outcome.problem())),
+            Ok(outcome) => as_state_owner(|| progress::finish(statement, outcome.problem())),
             Err(failure) => match obstacle(&failure) {
                 Some(obstacle) => {
-                    as_keeper(|| progress::give_up(statement, obstacle));
+                    as_state_owner(|| progress::give_up(statement, obstacle));
                     notice!("maintain() did not finish {statement}: {obstacle}");
                 }
-                None => as_keeper(|| progress::finish(statement, Some(&message(&failure)))),
+                None => as_state_owner(|| progress::finish(statement, Some(&message(&failure)))),
             },
         }
         self.start_next();
@@ -108,7 +108,7 @@ impl Run {
             && !turn.is_started
             && !self.deadline.time_left().is_zero()
         {
-            as_keeper(|| progress::start(&turn.task.statement, self.occasion.start));
+            as_state_owner(|| progress::start(&turn.task.statement, self.occasion.start));
             turn.is_started = true;
         }
     }
@@ -118,7 +118,7 @@ impl Run {
 /// third try first, in case it needs the time of a whole run. Its steps shrink with each try.
 fn plan(deadline: Deadline) -> VecDeque<Turn> {
     let mut is_complete = true;
-    let tasks = as_keeper(|| {
+    let tasks = as_state_owner(|| {
         Task::all(|failure| {
             warning!("maintain() leaves out some tasks: {}", message(&failure));
             is_complete = false;
@@ -126,7 +126,7 @@ fn plan(deadline: Deadline) -> VecDeque<Turn> {
     });
     let tasks = Vec::from_iter(tasks.into_iter().flat_map(Task::parts));
     let statements = Vec::from_iter(tasks.iter().map(|task| task.statement.clone()));
-    let known = as_keeper(|| progress::list(statements, is_complete));
+    let known = as_state_owner(|| progress::list(statements, is_complete));
     let of = |task: &Task| known.get(&task.statement).copied().unwrap_or_default();
     let mut tasks = tasks;
     tasks.sort_by_cached_key(|task| {

@@ -8,7 +8,7 @@ use crate::engines::counter::validate;
 use crate::error;
 use crate::pg::catalog::{self, Required, quote_literal};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
-use crate::pg::keeper::as_keeper;
+use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::batch;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use crate::pg::trees::parser;
@@ -60,7 +60,7 @@ WHERE (p.schemaname, p.tablename) = (part[1]::name, part[2]::name) AND pg_has_ro
 type Placed = ((i32, i32), Task);
 
 impl Task {
-    /// Returns the keeper's tasks in their order. `skip` gets the error of each query that could not list its tasks.
+    /// Returns the tasks in their order. `skip` gets the error of each query that could not list its tasks.
     pub fn all(mut skip: impl FnMut(CaughtError)) -> Vec<Task> {
         let mut tasks = Vec::new();
         let mut add = |list: &dyn Fn() -> Vec<Placed>| match attempt(list) {
@@ -104,19 +104,19 @@ impl Task {
         let statement = self.statement.as_str();
         let verify = |sliced: Option<Outcome>| sliced.unwrap_or_else(|| execute(statement));
         match &mut self.work {
-            Work::Statement => as_keeper(|| execute(statement)),
+            Work::Statement => as_state_owner(|| execute(statement)),
             Work::Retention {
                 table,
                 policy,
                 after,
             } => apply_retention(*table, policy, after, occasion, rows.min(RETENTION_BATCH)),
-            Work::Validation(parent) => as_keeper(|| validate_batch(*parent)),
-            Work::Counters { parent, children } => as_keeper(|| {
+            Work::Validation(parent) => as_state_owner(|| validate_batch(*parent)),
+            Work::Counters { parent, children } => as_state_owner(|| {
                 let pages = Pages::of(parent, children);
                 verify(pages.and_then(|pages| verification::step(statement, &pages, rows)))
             }),
             Work::Log(log) => {
-                as_keeper(|| verify(verification::step(statement, &Chains::of(*log), rows)))
+                as_state_owner(|| verify(verification::step(statement, &Chains::of(*log), rows)))
             }
         }
     }

@@ -5,7 +5,7 @@ use crate::engines::counter::validate::{Pending, Step};
 use crate::error::{self, batch as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, lookup, quote_literal};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::batch;
 use pgrx::JsonB;
 use pgrx::pg_sys::Oid;

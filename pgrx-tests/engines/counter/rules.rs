@@ -322,7 +322,7 @@ mod tests {
     /// Lets the triggers of a test ask what the engine tells other engines' triggers.
     #[pg_extern]
     fn the_counter_is_maintaining() -> bool {
-        crate::pg::upkeep::is_upkeep()
+        crate::pg::rollup_write::is_rollup_write()
     }
 
     #[pg_test]

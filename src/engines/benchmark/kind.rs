@@ -12,7 +12,7 @@ use crate::attachment::trigger::Definition;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{latest, quote_literal, run};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::trees::ddl_command::{Action, Target};
 use pgrx::pg_sys::Oid;
 

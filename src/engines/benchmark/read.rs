@@ -5,7 +5,7 @@ use super::name::Name;
 use super::subject::IdType;
 use super::{definition, hidden, options, series, triggers};
 use crate::pg::rows::record::Record;
-use crate::pg::{catalog, keeper, statement::each_row, transaction};
+use crate::pg::{catalog, owner_rights, statement::each_row, transaction};
 use crate::{error, settings};
 use pgrx::prelude::*;
 use pgrx::{AnyNumeric, JsonB};
@@ -122,7 +122,7 @@ impl Benchmark {
     fn groups(&self, sums: &str) -> BTreeMap<Label, Sum> {
         // The owner and the service can read the values themselves, unless they act for a person.
         let is_member =
-            !keeper::is_service(catalog::current_user()) || IdType::Text.caller().is_some();
+            !owner_rights::is_service(catalog::current_user()) || IdType::Text.caller().is_some();
         let mut groups: BTreeMap<Label, Sum> = BTreeMap::new();
         each_row(&self.sql(sums), &[], |row| {
             let bins = Vec::from_iter(zip(row.numbers::<f64>(2), row.numbers::<i64>(3)));

@@ -9,8 +9,8 @@ use super::{advice, maintain};
 use crate::attachment::{check, store};
 use crate::error::{self, counter as errors};
 use crate::pg::catalog::{self, open, qualified_name, quote_ident, run};
-use crate::pg::keeper::as_owner;
-use crate::pg::upkeep::upkeep;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::rollup_write::as_rollup_write;
 use pgrx::pg_sys;
 use pgrx::prelude::*;
 
@@ -102,7 +102,7 @@ fn count(child: pg_sys::Oid, new: &Counters) {
     for group in groups {
         maintain::before_recount(child);
         Spi::connect_mut(|client| {
-            replaced += upkeep(|| recount::correct(client, &group, "true", None));
+            replaced += as_rollup_write(|| recount::correct(client, &group, "true", None));
             require_latest(client, &group, || group.wrong(&group.all_parents()));
         });
     }

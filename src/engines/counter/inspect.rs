@@ -12,10 +12,10 @@ use crate::attachment::store::{self, Attachment};
 use crate::attachment::table::Table;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, open};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::table_lock::lock_all;
-use crate::pg::upkeep::upkeep;
 use pgrx::prelude::*;
 
 /// The tables that have counters, partitions not included.
@@ -151,7 +151,7 @@ pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
             );
             maintain::before_recount(group.child_oid);
             Spi::connect_mut(|client| {
-                corrected += upkeep(|| recount::correct(client, group, "true", left));
+                corrected += as_rollup_write(|| recount::correct(client, group, "true", left));
                 if at_most.is_none_or(|at_most| corrected < at_most) {
                     require_latest(client, group, || group.wrong(&parents));
                 }

@@ -10,7 +10,7 @@ use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::quote_literal;
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::trees::ddl_command::Action;
 use pgrx::pg_sys::Oid;
 

@@ -13,10 +13,10 @@ use super::target::Target;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::context::as_role_safely;
+use crate::pg::rollup_write::{as_rollup_write, is_rollup_write};
 use crate::pg::rows::row_set::Changes;
 use crate::pg::transaction::held_rows::{self, Key, Purpose};
 use crate::pg::transaction::{self, deferred, open_statements};
-use crate::pg::upkeep::{is_upkeep, upkeep};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::cell::RefCell;
@@ -71,7 +71,7 @@ pub fn purpose(at_commit: bool) -> &'static Purpose {
 
 /// Checks whether a visit's own UPDATE fired the running trigger. That call of [`apply`] then takes care of the child.
 pub fn adopts(child: Oid) -> bool {
-    is_upkeep() && add_child(child)
+    is_rollup_write() && add_child(child)
 }
 
 /// Checks whether a call of [`apply`] is running, as in a trigger of a parent.
@@ -210,7 +210,7 @@ fn visit(steps: &[Step]) {
                     let at_commit = target.first().at_commit;
                     let can_add = !was_counted(plan.child, at_commit)
                         && (plan.is_tracked || !target.needs_order());
-                    upkeep(|| target.apply(client, changes, can_add));
+                    as_rollup_write(|| target.apply(client, changes, can_add));
                     // The parent's triggers may have written children, which a recount has seen.
                     if target.recounts(changes) && (!plan.is_tracked || step.is_held()) {
                         counted(plan.child, at_commit);

@@ -10,10 +10,10 @@ use super::recount::{self, counted, require_latest};
 use super::registry::is_tracked;
 use super::target::Target;
 use crate::pg::context::as_role_safely;
+use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::rows::row_set::Changes;
 use crate::pg::transaction::held_rows::{self, Key};
 use crate::pg::transaction::{deferred, open_statements};
-use crate::pg::upkeep::upkeep;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 
@@ -123,7 +123,7 @@ fn recount_all(plan: &Plan) {
         before_recount(plan.child);
         as_role_safely(plan.owner, || {
             Spi::connect_mut(|client| {
-                upkeep(|| recount::correct(client, group, "true", None));
+                as_rollup_write(|| recount::correct(client, group, "true", None));
                 require_latest(client, group, || group.wrong(&group.all_parents()));
             });
         });

@@ -9,10 +9,10 @@ use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, stored};
 use crate::pg::context::as_role_safely;
+use crate::pg::rollup_write::is_rollup_write;
 use crate::pg::rows::column_default::OwnMemory;
 use crate::pg::rows::row::{Row, Stored, is_same};
 use crate::pg::rows::{referential_action, reused_key};
-use crate::pg::upkeep::is_upkeep;
 use pgrx::pg_sys::{Datum, Oid};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
@@ -66,7 +66,7 @@ pub fn parent_changed<'a>(
     let (old, new) = Row::old_and_new(trigger);
     let mut new = new?;
     if identity.is_before {
-        if !is_upkeep() {
+        if !is_rollup_write() {
             plan.protect(table, old.as_ref(), &mut new);
         }
         return Some(new.into_result());

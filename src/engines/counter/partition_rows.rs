@@ -9,10 +9,10 @@ use crate::attachment::table::Table;
 use crate::attachment::{check, store};
 use crate::pg::catalog::{self, lookup, open};
 use crate::pg::context::with_settings;
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::statement::Statement;
 use crate::pg::transaction::latest_snapshot;
-use crate::pg::upkeep::upkeep;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 
@@ -66,7 +66,7 @@ pub fn of_child(child: &Table, spec: &Counters, moved: &[Oid], is_added: bool) -
                 };
                 let update = statement(sql).planned_under(delta.0.planner_settings());
                 with_settings(&[ALL_DIGITS], || {
-                    Spi::connect_mut(|client| upkeep(|| update.execute(client, &[])))
+                    Spi::connect_mut(|client| as_rollup_write(|| update.execute(client, &[])))
                 });
             }
         }
@@ -109,6 +109,8 @@ fn recount_parents(group: &Group, rows: &str) {
     let can_lack_key = group.keys.iter().any(|key| !key.parent_column.not_null);
     let without_key = can_lack_key.then(|| group.lacks_key());
     for condition in [is_new].into_iter().chain(without_key) {
-        Spi::connect_mut(|client| upkeep(|| recount::correct(client, group, &condition, None)));
+        Spi::connect_mut(|client| {
+            as_rollup_write(|| recount::correct(client, group, &condition, None))
+        });
     }
 }

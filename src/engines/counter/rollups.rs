@@ -12,7 +12,7 @@ use crate::error::{self, counter as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, open, quote_literal};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use pgrx::prelude::*;
 
 fn request(

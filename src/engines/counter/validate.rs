@@ -13,9 +13,9 @@ use crate::attachment::table::Table;
 use crate::attachment::{partitions, store};
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, open, quote_literal};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::transaction::batch::keep_writers_out;
-use crate::pg::upkeep::upkeep;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use serde_json::json;
@@ -153,7 +153,7 @@ fn batch(group: &Group, after: Option<&[String]>, step: &mut Step) -> Vec<String
             .iter()
             .sum::<i64>();
         Spi::connect_mut(|client| {
-            step.corrected += upkeep(|| recount::correct(client, group, &range, None));
+            step.corrected += as_rollup_write(|| recount::correct(client, group, &range, None));
             recount::require_latest(client, group, || group.wrong(&parents));
         });
     }

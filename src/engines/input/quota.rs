@@ -8,7 +8,7 @@ use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::rows::transition_tables;
 use crate::pg::statement::Statement;
-use crate::pg::{catalog, claims, context, keeper, writer};
+use crate::pg::{catalog, claims, context, owner_rights, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -33,7 +33,7 @@ pub fn count(trigger: &PgTrigger) {
     let identity = catalog::trigger_identity(trigger);
     let owner = catalog::owner(&identity.relation);
     let rows = transition_tables::count_rows(trigger);
-    if rows == 0 || keeper::is_service(owner) || writer::is_owners_trigger(owner) {
+    if rows == 0 || owner_rights::is_service(owner) || writer::is_owners_trigger(owner) {
         return;
     }
     let quota =

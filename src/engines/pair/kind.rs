@@ -8,7 +8,7 @@ use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 

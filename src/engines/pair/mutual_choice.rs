@@ -101,7 +101,7 @@ pub fn rebuild(table: pg_sys::Oid, makes_matches: bool) -> bool {
         catalog::owner(&choices),
     );
     drop(choices);
-    crate::pg::keeper::as_owner(owner, || {
+    crate::pg::owner_rights::as_owner(owner, || {
         side.drop_table();
         create_side_table(table, &choice, &names);
         let statement = if makes_matches { upsert } else { set_flags };

@@ -2,7 +2,7 @@
 
 use crate::error::{self, person as errors};
 use crate::pg::catalog;
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::deferred::{Stage, finishing};
 use crate::pg::transaction::subtransaction::{attempt, message};
 use pgrx::Uuid;

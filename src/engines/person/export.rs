@@ -10,7 +10,7 @@ use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::claims;
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use pgrx::Uuid;
 use pgrx::pg_sys::Oid;
 

@@ -11,7 +11,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::recorded::Recorded;
 use crate::engines::audit::recorded::search::{self as log_search, Past, Wanted};
 use crate::pg::catalog::{self, operators, quote_ident, written};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::datum::TimestampWithTimeZone;

@@ -8,7 +8,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store, trigger};
 use crate::pg::catalog::{self, Required};
 use crate::pg::context::with_settings;
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use pgrx::{PgRelation, pg_sys};
 
 const TRIGGER: &str = "personal_data_";

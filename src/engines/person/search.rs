@@ -5,7 +5,7 @@ use super::spec::{Holds, Id, Role};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::catalog::{lookup, operators};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys;
 use std::collections::{BTreeMap, BTreeSet};
 

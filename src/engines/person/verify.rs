@@ -8,7 +8,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::recorded::Recorded;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::rewrite;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;

@@ -11,7 +11,7 @@ use crate::attachment::trigger::Definition;
 use crate::error::retention as errors;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, quote_literal};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::{DATEOID, TIMESTAMPOID, TIMESTAMPTZOID};
 

@@ -7,7 +7,7 @@ use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::direct::cached_state::CachedState;
 use crate::pg::direct::plain::is_plain_table;
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::deferred;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::Cell;

@@ -5,7 +5,7 @@
 use crate::pg::catalog::constraints::{self, ForeignKey};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, Column, lookup, operators, quote_ident};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::rows::row::{Row, Stored};
 use crate::pg::statement::Statement;
 use pgrx::pg_sys::{self, Oid};

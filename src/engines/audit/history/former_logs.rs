@@ -7,7 +7,7 @@ use crate::engines::audit::log::note::{self, Event};
 use crate::engines::audit::spec::AuditLog;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{lookup, side_table};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
 

@@ -7,7 +7,7 @@ use crate::error;
 use crate::pg::catalog::{self, Column, Required};
 use crate::pg::context::with_settings;
 use crate::pg::statement::Statement;
-use crate::pg::{claims, keeper};
+use crate::pg::{claims, owner_rights};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
@@ -94,7 +94,7 @@ impl KeyReader {
         };
         let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
         let (id, hashed, array) =
-            keeper::as_owner(self.owner, || with_settings(&settings, read)).remove(0);
+            owner_rights::as_owner(self.owner, || with_settings(&settings, read)).remove(0);
         let mut ids = vec![id, hashed];
         ids.dedup();
         let values =

@@ -7,7 +7,7 @@ use super::record::Record;
 use super::trail::trail;
 use crate::engines::audit::log::{KeyType, table_name};
 use crate::engines::audit::recording::operation::Operation;
-use crate::pg::{catalog, keeper};
+use crate::pg::{catalog, owner_rights};
 use pgrx::prelude::*;
 use std::collections::BTreeSet;
 
@@ -165,7 +165,7 @@ fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
         "SELECT {bounds} FROM jsonb_populate_record(NULL::{}, $1::jsonb)",
         table_name(table)
     );
-    keeper::as_owner(reader.owner, || {
+    owner_rights::as_owner(reader.owner, || {
         catalog::values::<bool>(&sql, &[image::json(&row).into()])
     }) == [true]
 }

@@ -6,7 +6,7 @@ use super::reader::{Change, Reader};
 use super::timeline::Extent;
 use crate::engines::audit::recording::bounds;
 use crate::pg::catalog::{self, Column, quote_ident};
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::statement::Statement;
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;

@@ -6,7 +6,7 @@ use crate::engines::audit::source::Source;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
 use crate::pg::context::with_settings;
-use crate::pg::keeper;
+use crate::pg::owner_rights;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::pg_sys::{self, Oid};
@@ -71,7 +71,7 @@ fn key_in_table(record: &Record) -> Option<String> {
     );
     let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
     let read = || with_settings(&settings, || catalog::values::<String>(&sql, &[]).pop());
-    match attempt(|| keeper::as_owner(record.reader.owner, read)) {
+    match attempt(|| owner_rights::as_owner(record.reader.owner, read)) {
         Ok(key) => key,
         // The history stays readable if the owner may not read the table.
         Err(failure)

@@ -18,7 +18,7 @@ use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::cursor::Cursor;
-use crate::pg::keeper;
+use crate::pg::owner_rights;
 use crate::pg::transaction::{self, latest_snapshot, rewrite};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
@@ -131,7 +131,7 @@ impl Iterator for Merge {
 /// Runs `work` as an owner, with the settings under which entries are written.
 pub fn as_owner<T>(owner: Oid, work: impl FnOnce() -> T) -> T {
     let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[(c"jit", "off")]].concat();
-    keeper::as_owner(owner, || with_settings(&settings, work))
+    owner_rights::as_owner(owner, || with_settings(&settings, work))
 }
 
 const ACCESS: &str = "

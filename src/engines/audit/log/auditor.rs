@@ -4,7 +4,7 @@ use super::find;
 use crate::attachment::options;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::keeper;
+use crate::pg::owner_rights;
 use pgrx::pg_sys::Oid;
 
 pub const OPTION: &str = "auditor";
@@ -74,6 +74,6 @@ fn change(verb: &str, privileges: &'static str, preposition: &str, name: &str) {
     });
     for (privilege, grantor) in listed.into_iter().flatten() {
         let command = format!("{verb} {privilege} {preposition} {}", quote_ident(name));
-        keeper::as_owner(grantor, || catalog::run(&command));
+        owner_rights::as_owner(grantor, || catalog::run(&command));
     }
 }

@@ -15,7 +15,7 @@ use crate::error;
 use crate::pg::catalog::{self, Required, quote_ident};
 
 use crate::pg::catalog::side_table;
-use crate::pg::keeper;
+use crate::pg::owner_rights;
 use crate::pg::statement::Statement;
 use crate::pg::transaction::latest_snapshot;
 use pgrx::PgRelation;
@@ -126,7 +126,8 @@ fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
         .into_iter()
         .flatten()
         .find_map(|(seal, is_bound)| {
-            let last = keeper::as_owner(catalog::owner(table), || note::in_table(&seal)).pop()?;
+            let last =
+                owner_rights::as_owner(catalog::owner(table), || note::in_table(&seal)).pop()?;
             match last.event {
                 Event::LogDropped { definition } if is_bound || last.log == name => {
                     Some(definition)

@@ -12,7 +12,7 @@ use crate::error;
 use crate::pg::context::message_start;
 use crate::pg::transaction::subtransaction::{attempt, message};
 use crate::pg::transaction::{latest_snapshot, table_lock};
-use crate::pg::{catalog, keeper};
+use crate::pg::{catalog, owner_rights};
 use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -250,7 +250,7 @@ fn keep_recordings_working(log: &Log, column: &str, default: Option<&String>) {
         found
             .mapping
             .insert(column.to_owned(), Source::Default(text));
-        keeper::as_owner(owner, || recording::rewrite(table, &found));
+        owner_rights::as_owner(owner, || recording::rewrite(table, &found));
     }
 }
 

@@ -13,7 +13,7 @@ use crate::attachment::argument;
 use crate::pg::catalog::{self, invalidation};
 use crate::pg::context::as_role;
 use crate::pg::direct::direct_table;
-use crate::pg::keeper::as_owner;
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::{self, latest_snapshot, rewrite};
 use pgrx::pg_sys::{Oid, TimestampTz};

@@ -14,7 +14,7 @@ use crate::pg::catalog::invalidation;
 use crate::pg::catalog::quote_qualified;
 use crate::pg::catalog::unpinned::{self, Write};
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::keeper;
+use crate::pg::owner_rights;
 use crate::pg::transaction::subtransaction::{
     attempt, attempt_unless_locked, is_about_values, message,
 };
@@ -148,7 +148,7 @@ fn note_start(table: &PgRelation, log: &Log) {
     let owner = catalog::owner(table);
     let read = || {
         latest_snapshot::reading(|| {
-            keeper::as_owner(owner, || catalog::values::<bool>(&any_row, &[]))
+            owner_rights::as_owner(owner, || catalog::values::<bool>(&any_row, &[]))
         })
     };
     if seal::is_in_use(log) || attempt_unless_locked(read).is_ok_and(|rows| !rows.is_empty()) {
@@ -190,7 +190,7 @@ pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Res
             Spi::run_with_args(&sql, &arguments(None, false))
                 .unwrap_or_else(|failure| error::spi(failure))
         };
-        match attempt(|| keeper::as_owner(catalog::owner(table), plan)) {
+        match attempt(|| owner_rights::as_owner(catalog::owner(table), plan)) {
             Ok(()) => (),
             Err(failure) if is_about_values(&failure) => return Err(message(&failure)),
             Err(failure) => failure.rethrow(),

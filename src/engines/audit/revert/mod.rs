@@ -26,7 +26,7 @@ use crate::attachment::{store, trigger};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::context::with_settings;
-use crate::pg::keeper;
+use crate::pg::owner_rights;
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::{self, latest_snapshot, table_lock};
 use constraints::Action;
@@ -352,7 +352,7 @@ fn refuse_module(table: Oid) {
     };
     let arguments = [name.schema.as_str().into(), name.relation.as_str().into()];
     if let Some(module) =
-        keeper::as_owner(owner, || catalog::values::<String>(MODULE, &arguments)).pop()
+        owner_rights::as_owner(owner, || catalog::values::<String>(MODULE, &arguments)).pop()
     {
         error::raise(errors::of_module(&name.to_string(), &module));
     }

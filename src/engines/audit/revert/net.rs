@@ -15,7 +15,7 @@ pub struct NetChange {
     pub passed: Image,
     pub was_deleted: bool,
     /// Only an engine changed the row.
-    pub is_upkeep: bool,
+    pub is_rollup_write: bool,
 }
 
 #[derive(Default)]
@@ -58,7 +58,7 @@ impl Tallies {
     }
 
     /// Adds an entry. Each of its images has the key.
-    pub fn add(&mut self, old: Option<Image>, new: Option<Image>, is_upkeep: bool) {
+    pub fn add(&mut self, old: Option<Image>, new: Option<Image>, is_rollup_write: bool) {
         let key_of = |image: Option<&Image>| image.map(|image| part(image, &self.key));
         let (Some(from), Some(to)) = (
             key_of(old.as_ref().or(new.as_ref())),
@@ -95,7 +95,7 @@ impl Tallies {
         row.key = to;
         row.surplus += i32::from(old.is_some()) - i32::from(new.is_some());
         row.was_deleted |= new.is_none();
-        row.has_own_change |= !is_upkeep;
+        row.has_own_change |= !is_rollup_write;
         let mut new = new.unwrap_or_default();
         for (column, value) in old.unwrap_or_default() {
             match new.get(&column) == Some(&value) {
@@ -161,7 +161,7 @@ impl Tally {
             after,
             passed: self.passed,
             was_deleted: self.was_deleted,
-            is_upkeep: !self.has_own_change,
+            is_rollup_write: !self.has_own_change,
         }))
     }
 }

@@ -95,15 +95,15 @@ pub fn writes(
     for entry in entries {
         pgrx::check_for_interrupts!();
         let [old, new] = images(target, table, &recorded, entry);
-        let is_upkeep = old
+        let is_rollup_write = old
             .as_ref()
             .zip(new.as_ref())
-            .is_some_and(|(old, new)| is_upkeep(target, old, new));
+            .is_some_and(|(old, new)| is_rollup_write(target, old, new));
         // An UPDATE that changes only subscripts leaves equal images.
         if old == new {
             arrays.extend(old.iter().flatten().filter_map(array));
         }
-        tallies.add(old, new, is_upkeep);
+        tallies.add(old, new, is_rollup_write);
     }
     let changes = tallies
         .finish()
@@ -221,7 +221,7 @@ fn key_of_id(target: &Target, id: &str) -> Image {
 }
 
 /// Checks whether an UPDATE is that of a rollup. The application's trigger may have moved a time on with it.
-fn is_upkeep(target: &Target, old: &Image, new: &Image) -> bool {
+fn is_rollup_write(target: &Target, old: &Image, new: &Image) -> bool {
     let changed = || {
         old.iter()
             .filter(|(name, value)| new.get(*name) != Some(value))
@@ -252,7 +252,7 @@ fn write(table: usize, target: &Target, change: NetChange) -> Option<Write> {
         (is_needed || !column.is_computed()) && wanted.get(*name) != expected.get(*name)
     };
     let columns = Vec::from_iter(wanted.keys().filter(is_written).cloned());
-    if operation == Operation::Update && (columns.is_empty() || change.is_upkeep) {
+    if operation == Operation::Update && (columns.is_empty() || change.is_rollup_write) {
         return None;
     }
     let write = Write {

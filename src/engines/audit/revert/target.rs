@@ -8,7 +8,7 @@ use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS};
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, Required, column_value, lookup, operators, quote_ident};
 use crate::pg::context::with_settings;
-use crate::pg::keeper;
+use crate::pg::owner_rights;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::Statement;
 use pgrx::pg_sys::{self, Oid};
@@ -211,7 +211,7 @@ impl Target {
             _ => between(""),
         };
         let mut found = vec![false; keys.len()];
-        keeper::as_owner(self.table.owner, || {
+        owner_rights::as_owner(self.table.owner, || {
             self.select(keys, &test, "", |place, row| found[place] = row.value(2))
         });
         found
@@ -227,7 +227,7 @@ impl Target {
 /// Runs `work` as an owner, with the settings under which entries are written.
 pub fn as_owner<T>(owner: Oid, work: impl FnOnce() -> T) -> T {
     let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
-    keeper::as_owner(owner, || with_settings(&settings, work))
+    owner_rights::as_owner(owner, || with_settings(&settings, work))
 }
 
 /// Returns SQL for some columns of a row as an image.

@@ -6,32 +6,32 @@ use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
 use pgrx::pg_sys;
 
-/// The owner of the database is the keeper while `community_state` is missing, and inherits an open one unless it is a
+/// The owner of the database is the state's owner while `community_state` is missing, and inherits an open one unless it is a
 /// superuser. `crate::state` has the rules.
-const KEEPER: &str = "
+const STATE_OWNER: &str = "
 SELECT CASE WHEN n.oid IS NULL OR NOT r.rolsuper AND NOT c.relrowsecurity
                  AND EXISTS (SELECT FROM aclexplode(n.nspacl) WHERE grantee = 'pg_database_owner'::regrole)
             THEN d.datdba ELSE n.nspowner END
 FROM pg_database d JOIN pg_roles r ON r.oid = d.datdba LEFT JOIN pg_namespace n ON n.nspname = 'community_state'
 LEFT JOIN pg_class c ON (c.relnamespace, c.relname) = (n.oid, 'module') WHERE d.datname = current_database()";
 
-fn keeper() -> pg_sys::Oid {
-    let found = catalog::values(KEEPER, &[]).pop();
+fn state_owner() -> pg_sys::Oid {
+    let found = catalog::values(STATE_OWNER, &[]).pop();
     found.unwrap_or_else(catalog::current_user)
 }
 
-/// Checks whether the caller may use [`as_keeper`].
-pub fn is_keeper() -> bool {
-    catalog::has_privileges_of(catalog::current_user(), keeper())
+/// Checks whether the caller may use [`as_state_owner`].
+pub fn is_state_owner() -> bool {
+    catalog::has_privileges_of(catalog::current_user(), state_owner())
 }
 
 /// Runs `work` as the owner of schema `community_state`, or as the owner of the database who will create or inherit it.
-pub fn as_keeper<T>(work: impl FnOnce() -> T) -> T {
-    let keeper = keeper();
-    if !catalog::has_privileges_of(catalog::current_user(), keeper) {
+pub fn as_state_owner<T>(work: impl FnOnce() -> T) -> T {
+    let state_owner = state_owner();
+    if !catalog::has_privileges_of(catalog::current_user(), state_owner) {
         let name = "SELECT rolname::text FROM pg_roles WHERE oid = $1";
-        let name = catalog::values::<String>(name, &[keeper.into()]).concat();
-        error::raise(error::module::not_keeper(&name));
+        let name = catalog::values::<String>(name, &[state_owner.into()]).concat();
+        error::raise(error::module::not_state_owner(&name));
     }
     // Only the registry of the format before release 0.2.0 has this table.
     if catalog::find_named(c"community_state", c"module_part").is_some() {
@@ -39,7 +39,7 @@ pub fn as_keeper<T>(work: impl FnOnce() -> T) -> T {
     }
     // A module keeps all its tables in its own schema.
     with_settings(&[(c"community_core.side_schema", "")], || {
-        as_owner(keeper, work)
+        as_owner(state_owner, work)
     })
 }
 

@@ -8,8 +8,8 @@ thread_local! {
     static DEPTH: Cell<Option<i32>> = const { Cell::new(None) };
 }
 
-/// Runs `work`, whose updates are upkeep.
-pub fn upkeep<T>(work: impl FnOnce() -> T) -> T {
+/// Runs `work`, whose updates are those of a rollup.
+pub fn as_rollup_write<T>(work: impl FnOnce() -> T) -> T {
     struct Restore(Option<i32>);
     impl Drop for Restore {
         fn drop(&mut self) {
@@ -20,8 +20,8 @@ pub fn upkeep<T>(work: impl FnOnce() -> T) -> T {
     work()
 }
 
-/// Checks whether the running trigger was fired by upkeep itself. Triggers that such a trigger fires in turn were not.
-pub fn is_upkeep() -> bool {
+/// Checks whether the running trigger was fired by such an update. Triggers that such a trigger fires in turn were not.
+pub fn is_rollup_write() -> bool {
     DEPTH
         .get()
         .is_some_and(|depth| depth + 1 == trigger_depth())
