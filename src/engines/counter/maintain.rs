@@ -12,7 +12,7 @@ use super::target::Target;
 use crate::pg::context::as_role_safely;
 use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::rows::row_set::Changes;
-use crate::pg::transaction::held_rows::{self, Key};
+use crate::pg::transaction::held_rows;
 use crate::pg::transaction::{deferred, open_statements};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -26,12 +26,13 @@ pub fn child_changed(trigger: &PgTrigger) {
         (_, true) => open_statements::start(ENGINE, plan.child, trigger),
         (_, false) => {
             open_statements::end(ENGINE, plan.child, trigger);
-            after_statement(&plan, &Changes::of(trigger));
+            after_statement(&plan, trigger);
         }
     }
 }
 
-fn after_statement(plan: &Plan, changes: &Changes) {
+fn after_statement(plan: &Plan, trigger: &PgTrigger) {
+    let changes = &Changes::of(trigger);
     let targets = plan
         .targets
         .iter()
@@ -47,8 +48,13 @@ fn after_statement(plan: &Plan, changes: &Changes) {
     if levels::adopts(plan.child) {
         return steps.iter().for_each(Step::hold);
     }
-    // The last statement of the query applies the rows of all, so that each table of parents is visited once.
-    if open_statements::query_goes_on(ENGINE) && !levels::is_running() && deferred::is_possible() {
+    // The last statement of the query applies the rows of all, so that each table of parents is visited once. But the
+    // application's own statement trigger may read the figures.
+    if open_statements::query_goes_on(ENGINE)
+        && !levels::is_running()
+        && deferred::is_possible()
+        && !open_statements::is_followed(trigger)
+    {
         steps.iter().for_each(Step::hold);
         return levels::wait_for_commit();
     }
@@ -67,25 +73,6 @@ fn applies_within_a_parents_trigger(plan: &Plan) -> bool {
     };
     let mut at_once = plan.targets.iter().filter(|one| !one.first().at_commit);
     open_statements::is_only_applying(ENGINE, plan.child) && at_once.all(adds)
-}
-
-/// Has the new row of a parent's trigger recounted, as soon as all changes to the child are known.
-pub fn recount_parent(
-    child: Oid,
-    at_commit: bool,
-    parent: Oid,
-    trigger: &PgTrigger,
-    key: &[String],
-) {
-    purpose(at_commit).hold_target(
-        Key {
-            table: child,
-            target: parent,
-        },
-        trigger,
-        key,
-    );
-    levels::apply(Extent::Due(child), Vec::new());
 }
 
 /// Checks whether children may have left a parent, and that change has yet to be applied.

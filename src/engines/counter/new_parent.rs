@@ -1,6 +1,7 @@
 //! The work of the parent's triggers. One protects the figures from clients. The other has a parent recounted that is new
 //! or has a new key. Neither locks a child unless it needs that recount.
 
+use super::levels::{self, Extent};
 use super::maintain;
 use super::registry::{children_of, counters_of};
 use super::resolve::{find_table, is_partition, referenced_index, start_of};
@@ -13,6 +14,7 @@ use crate::pg::rollup_write::is_rollup_write;
 use crate::pg::rows::column_default::OwnMemory;
 use crate::pg::rows::row::{Row, Stored, is_same};
 use crate::pg::rows::{referential_action, reused_key};
+use crate::pg::transaction::held_rows::Key;
 use pgrx::pg_sys::{Datum, Oid};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
@@ -68,6 +70,11 @@ pub fn parent_changed<'a>(
     if identity.is_before {
         if !is_rollup_write() {
             plan.protect(table, old.as_ref(), &mut new);
+            let cleared = plan
+                .links
+                .iter()
+                .filter(|link| link.is_cleared_early(old.as_ref(), &new));
+            cleared.for_each(|link| link.hold_for_recount(trigger));
         }
         return Some(new.into_result());
     }
@@ -76,13 +83,8 @@ pub fn parent_changed<'a>(
         .iter()
         .filter(|link| link.needs_recount(trigger, old.as_ref(), &new))
     {
-        maintain::recount_parent(
-            link.child,
-            link.at_commit,
-            link.parent,
-            trigger,
-            &link.key_names,
-        );
+        link.hold_for_recount(trigger);
+        levels::apply(Extent::Due(link.child), Vec::new());
     }
     None
 }
@@ -182,6 +184,31 @@ impl Link {
             key_names,
             figures: counters.iter().map(figure).collect(),
         }
+    }
+
+    /// Has the trigger's new row recounted, as soon as all changes to the child are known.
+    fn hold_for_recount(&self, trigger: &PgTrigger) {
+        let key = Key {
+            table: self.child,
+            target: self.parent,
+        };
+        levels::purpose(self.at_commit).hold_target(key, trigger, &self.key_names);
+    }
+
+    /// Checks whether a foreign key's action has changed a figure while the child's deletion waits for the commit. If the
+    /// child comes back, the two changes cancel out.
+    fn is_cleared_early(&self, old: Option<&Row>, new: &Row) -> bool {
+        let has_passed = |Figure {
+                              column,
+                              is_protected,
+                              ..
+                          }: &Figure| {
+            *is_protected
+                && old.is_some_and(|old| !is_same(*column, new.value(*column), old.value(*column)))
+        };
+        self.at_commit
+            && self.figures.iter().any(has_passed)
+            && maintain::may_subtract(self.child, true)
     }
 
     /// Checks whether a parent can have wrong figures. A new one that children cannot have come before is right if it

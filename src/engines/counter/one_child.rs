@@ -116,8 +116,13 @@ impl<'a> OneChild<'a> {
             let wins = if self.is_new { &extreme.wins } else { "false" };
             changes.push(wins.to_owned());
             conditions.extend((!must_win).then(|| format!("({wins} OR {})", self.keeps(extreme))));
-            let wins = if must_win { "true" } else { wins };
             for figure in extreme.figures.iter().map(|i| &group.figures[*i]) {
+                // A custom plan computes the value in advance, unless the filter stands before it.
+                let wins = if must_win && figure.filter.is_none() {
+                    "true"
+                } else {
+                    wins
+                };
                 let (column, value, stored) =
                     (&figure.column, figure.cast(&figure.value), figure.stored());
                 set.push(format!(

@@ -93,7 +93,7 @@ impl TriggerRow<'_> {
 }
 
 /// Returns the name of a function, if it is one of the extension.
-fn own_function(function: Oid) -> Option<String> {
+pub(in crate::pg) fn own_function(function: Oid) -> Option<String> {
     // SAFETY: the look-ups answer InvalidOid or NULL for an object that does not exist.
     unsafe {
         let schema = pg_sys::get_namespace_oid(c"community_core".as_ptr(), true);

@@ -3,6 +3,7 @@
 //! Several are open at once in an upsert, a MERGE, a cascade, or while a trigger writes its own table. Their AFTER
 //! triggers then fire in another order than the rows were written in.
 
+use crate::pg::catalog::triggers::own_function;
 use crate::pg::transaction::rollback::{self, Forget};
 use pgrx::PgTrigger;
 use pgrx::pg_sys::{self, CommandId, Oid, SubTransactionId};
@@ -76,31 +77,47 @@ pub fn is_start(trigger: &PgTrigger) -> bool {
     trigger.trigger_data().tg_event & mask == pg_sys::TRIGGER_EVENT_BEFORE
 }
 
-/// Notes the statement of a BEFORE trigger, unless no AFTER trigger with the same function would end it.
-pub fn start(engine: &'static str, table: Oid, trigger: &PgTrigger) {
-    let statement = statement_of(trigger);
-    let wanted = match statement.1 {
+/// Returns the functions of the enabled AFTER STATEMENT triggers for the trigger's operation, in the order of firing.
+fn after_triggers<'a>(trigger: &'a PgTrigger) -> impl Iterator<Item = Oid> + 'a {
+    let wanted = match statement_of(trigger).1 {
         pg_sys::TRIGGER_EVENT_INSERT => pg_sys::TRIGGER_TYPE_INSERT,
         pg_sys::TRIGGER_EVENT_UPDATE => pg_sys::TRIGGER_TYPE_UPDATE,
         pg_sys::TRIGGER_EVENT_DELETE => pg_sys::TRIGGER_TYPE_DELETE,
-        _ => return,
+        _ => 0,
     };
-    let ends = |other: &pg_sys::Trigger| {
-        other.tgfoid == trigger.trigger().tgfoid
-            && other.tgtype as u32 == wanted
+    // SAFETY: the relation is open while its trigger runs, and its descriptor lists as many triggers as it says. The callers
+    // take no lock while they iterate, so no invalidation replaces the descriptor.
+    let all = unsafe {
+        let all = (*trigger.trigger_data().tg_relation).trigdesc.as_ref();
+        all.map(|all| std::slice::from_raw_parts(all.triggers, all.numtriggers as usize))
+    };
+    let other_kinds = pg_sys::TRIGGER_TYPE_ROW | pg_sys::TRIGGER_TYPE_BEFORE;
+    let fires = move |other: &&pg_sys::Trigger| {
+        let kind = other.tgtype as u32;
+        kind & wanted != 0
+            && kind & other_kinds == 0
             && matches!(other.tgenabled as u8, b'O' | b'A')
     };
-    // SAFETY: the relation is open, and its descriptor lists as many triggers as it says.
-    let is_ended = unsafe {
-        let all = (*trigger.trigger_data().tg_relation).trigdesc.as_ref();
-        all.is_some_and(|all| {
-            let all = std::slice::from_raw_parts(all.triggers, all.numtriggers as usize);
-            all.iter().any(ends)
-        })
-    };
-    if is_ended {
-        push(engine, table, Some(statement));
+    all.unwrap_or_default()
+        .iter()
+        .filter(fires)
+        .map(|one| one.tgfoid)
+}
+
+/// Notes the statement of a BEFORE trigger, unless no AFTER trigger with the same function would end it.
+pub fn start(engine: &'static str, table: Oid, trigger: &PgTrigger) {
+    if after_triggers(trigger).any(|function| function == trigger.trigger().tgfoid) {
+        push(engine, table, Some(statement_of(trigger)));
     }
+}
+
+/// Checks whether a statement trigger of the application fires after this AFTER trigger.
+pub fn is_followed(trigger: &PgTrigger) -> bool {
+    let own = trigger.trigger().tgfoid;
+    let later = Vec::from_iter(after_triggers(trigger).skip_while(|function| *function != own));
+    later
+        .into_iter()
+        .any(|function| own_function(function).is_none())
 }
 
 /// Ends the statement of an AFTER trigger.
