@@ -221,7 +221,8 @@ impl Undo {
                 .iter()
                 .any(is_own)
                 .then(|| "a TRUNCATE removed its rows".to_owned());
-            if let Some(reason) = truncation.or_else(|| table.gap_since(first)) {
+            let gap = || table.gap_since(first).or_else(|| table.drop_by(start));
+            if let Some(reason) = truncation.or_else(gap) {
                 error::raise(errors::refused_table(&target.name, &reason));
             }
             let mut writes = plan::writes(undo.targets.len(), &target, table, entries);

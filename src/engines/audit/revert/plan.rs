@@ -92,6 +92,9 @@ pub fn writes(
     let array = |(name, value): (&String, &String)| {
         target.columns[name].has_array(value).then(|| name.clone())
     };
+    let last = entries.iter().map(|entry| entry.moment).max();
+    let mut added = table.fills_since(last.unwrap_or(i64::MAX));
+    added.retain(|name, _| recorded.contains(name));
     for entry in entries {
         pgrx::check_for_interrupts!();
         let [old, new] = images(target, table, &recorded, entry);
@@ -111,8 +114,12 @@ pub fn writes(
     let writes = changes
         .into_iter()
         .filter_map(|change| write(place, target, change));
-    let writes = Vec::from_iter(writes);
-    for write in &writes {
+    let mut writes = Vec::from_iter(writes);
+    for write in &mut writes {
+        // Deleting the row would also lose what was written to a later column.
+        if write.operation == Operation::Delete {
+            write.expected.extend(added.clone());
+        }
         arrays.extend(
             write
                 .columns

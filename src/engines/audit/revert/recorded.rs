@@ -72,6 +72,28 @@ impl RecordedTable {
         })
     }
 
+    /// Returns a reason if the transaction of this start dropped a column. Its changes may then hold the only copy of the values.
+    pub fn drop_by(&self, start: i64) -> Option<String> {
+        let migrations = self.timeline.columns.0.iter();
+        migrations
+            .filter(|one| one.began == Some(start))
+            .find_map(|one| {
+                let is_gone = |(number, _): &&(i16, String)| {
+                    one.change.after.iter().all(|kept| kept.0 != *number)
+                };
+                let (_, name) = one.change.before.iter().find(is_gone)?;
+                Some(format!(
+                    "the transaction also dropped or excluded column \"{name}\""
+                ))
+            })
+    }
+
+    /// Returns the values that rows got in the columns that were added after a time.
+    pub fn fills_since(&self, moment: i64) -> Image {
+        let columns = &self.timeline.columns;
+        columns.fills(columns.version(moment), columns.present())
+    }
+
     /// Returns the latest cut of the log, with the time before which entries may be gone.
     pub fn cut(&self) -> Option<(i64, String)> {
         self.timeline.last_cut().map(|cut| (cut.at, cut.reason()))

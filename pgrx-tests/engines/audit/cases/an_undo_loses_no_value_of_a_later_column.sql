@@ -1,0 +1,17 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE posts (id int PRIMARY KEY, body text);
+SELECT audit_changes('posts');
+INSERT INTO posts VALUES (1, 'edited');
+INSERT INTO posts VALUES (2, 'untouched');
+ALTER TABLE posts ADD notes text, ADD seen_at timestamptz DEFAULT now(), ADD rank numeric DEFAULT 1.50;
+UPDATE posts SET notes = 'later work' WHERE id = 1;
+SELECT test.fails($$SELECT undo_transaction('posts', '1')$$, '55000', '"notes" has changed since');
+SELECT test.equal(string_agg(operation, ' '), 'DELETE') FROM undo_transaction('posts', '2');
+
+BEGIN;
+ALTER TABLE posts ADD content text;
+UPDATE posts SET content = body;
+ALTER TABLE posts DROP body;
+COMMIT;
+SELECT test.fails($$SELECT undo_transaction('posts', max(id)::text) FROM audit_log$$, '55000', 'also dropped .* "body"');
