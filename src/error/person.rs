@@ -55,6 +55,9 @@ errors! {
     no_note(id: &str) ERRCODE_WARNING,
         "no erasure of person {id} is noted, so rows behind deleted parents are not found",
         "Pass texts of the person to find such rows.";
+    rows_of_several(table: &str, column: &str) ERRCODE_WARNING,
+        "table {table} has rows of one of several people who were erased together",
+        "Delete its rows whose column \"{column}\" names a deleted parent.";
     no_accounts() ERRCODE_UNDEFINED_TABLE,
         "table auth.users does not exist",
         "Install a module first.";

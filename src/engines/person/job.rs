@@ -64,6 +64,13 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
     links.retain(|link| !link.is_default || Some(link.table.owner) == owner);
     let mut needed = HashSet::<Oid>::from_iter(links.iter().map(|link| link.table.oid));
     needed.retain(|table| Recorded::erasable(*table).is_some());
+    // `verify_erasure` needs the keys that lead to entries and rows which the erasure leaves.
+    if people.is_some() && !needed.is_empty() {
+        let can_stay =
+            |link: &&Link| link.action.is_none() || Recorded::of(link.table.oid).is_some();
+        let children = links.iter().filter(|link| link.parent.is_some());
+        needed.extend(children.filter(can_stay).map(|link| link.table.oid));
+    }
     let missing = |needed: &HashSet<Oid>| {
         let children = links.iter().filter(|link| needed.contains(&link.table.oid));
         children
@@ -276,7 +283,8 @@ impl Job {
             };
             let whole_key = search::has_whole_key(link, values);
             let mut conditions = whole_key.iter().chain(&link.entry.condition);
-            (takes == Takes::All || past.is_deleted || live.contains(key))
+            let is_former_key = past.has_moved && takes == Takes::Named && !link.is_nullable;
+            (takes == Takes::All || past.is_deleted || is_former_key || live.contains(key))
                 && conditions.all(|one| meets(past, one))
         });
         let outliving = rows

@@ -34,8 +34,8 @@ WITH RECURSIVE typed (name, type, is_array) AS (
     UNION ALL
     SELECT c.name, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.typelem END, c.is_array OR t.typtype <> 'd'
     FROM typed c JOIN pg_type t ON t.oid = c.type WHERE t.typtype = 'd' OR t.typcategory = 'A')
-SELECT c.name::text, c.is_array OR t.typname IN ('json', 'jsonb') FROM typed c JOIN pg_type t ON t.oid = c.type
-WHERE t.typtype = 'b' AND (t.typcategory = 'S' OR t.typname IN ('json', 'jsonb', 'xml', 'inet', 'tsvector', 'hstore'))";
+SELECT c.name::text, c.is_array AND t.typtype <> 'c' OR t.typname IN ('json', 'jsonb') FROM typed c JOIN pg_type t ON t.oid = c.type
+WHERE t.typtype = 'c' OR t.typtype = 'b' AND (t.typcategory = 'S' OR t.typname IN ('json', 'jsonb', 'xml', 'inet', 'tsvector', 'hstore'))";
 
 struct Search {
     person: Person,
@@ -113,7 +113,10 @@ fn columns(people: Oid, person: &Person) -> Vec<(Link, Vec<Value>)> {
     let mut values = search::in_tables(&links, person);
     let id = person.ids.concat();
     match notes::read(Some((people, &id))).pop() {
-        Some(note) => note.parents.pass_to(&links, &mut values),
+        Some(note) => {
+            note.parents.pass_to(&links, &mut values);
+            warn_of_shared_keys(people, &links);
+        }
         None if links.iter().any(|link| link.parent.is_some()) => {
             errors::no_note(&id).report(PgLogLevel::WARNING)
         }
@@ -134,6 +137,33 @@ fn columns(people: Oid, person: &Person) -> Vec<(Link, Vec<Value>)> {
         .into_iter()
         .zip(values.into_iter().map(Vec::from_iter));
     columns.filter(|(_, values)| !values.is_empty()).collect()
+}
+
+/// Names each table with rows behind a deleted parent that a search for several people has found. They may be this person's.
+fn warn_of_shared_keys(people: Oid, links: &[Link]) {
+    let nobody = Person::default();
+    let mut values = search::start(links, &nobody);
+    for note in notes::read(None)
+        .iter()
+        .filter(|note| note.people == people)
+    {
+        note.shared.pass_to(links, &mut values);
+    }
+    // A foreign key leaves no such row.
+    let loose = links
+        .iter()
+        .zip(values)
+        .filter(|(link, values)| link.action.is_none() && !values.is_empty());
+    for (link, values) in loose {
+        let (table, condition) = (
+            link.table.name.to_string(),
+            search::condition(link, &Vec::from_iter(values), &nobody),
+        );
+        let any = format!("SELECT true FROM {table} t WHERE {condition} LIMIT 1");
+        if as_owner(link.table.owner, || catalog::values::<bool>(&any, &[])) == [true] {
+            errors::rows_of_several(&table, &link.place.1).report(PgLogLevel::WARNING);
+        }
+    }
 }
 
 /// Spells out both cases of each letter, because PostgreSQL folds only those that the locale knows.
@@ -166,9 +196,10 @@ impl Search {
             let name = row.required::<String>(1)?;
             let column = format!("{alias}.{}", quote_ident(&name));
             let test = match row.required(2)? {
-                // `json` accepts a NUL, which `jsonb` refuses.
+                // `json` accepts a NUL and half a surrogate pair, which `jsonb` refuses.
                 true => format!(
-                    r#"EXISTS (SELECT FROM jsonb_path_query(replace(to_json({column})::text, '\u0000', '\u0020')::jsonb, 'strict $.**') v
+                    r#"EXISTS (SELECT FROM jsonb_path_query(regexp_replace(replace(to_json({column})::text, '\u0000', '\u0020'),
+                                   '(\\\\|\\ud[89ab]..\\ud[c-f]..)|\\ud[89a-f]..', '\1', 'gi')::jsonb, 'strict $.**') v
                                WHERE CASE jsonb_typeof(v) WHEN 'array' THEN false
                                      WHEN 'object' THEN EXISTS (SELECT FROM jsonb_object_keys(v) k WHERE k ~ {pattern})
                                      ELSE v #>> '{{}}' ~ {pattern} END)"#
@@ -234,7 +265,9 @@ impl Search {
 
     /// Counts the entries with a text or with the actor, and those that hold values of a row that ever named the person.
     fn in_log(&self, log: &Table) -> Vec<Finding> {
-        let recorded = Vec::from_iter(self.recorded.iter().filter(|one| one.log() == log.name));
+        let mut recorded = Vec::from_iter(self.recorded.iter().filter(|one| one.log() == log.name));
+        let stopped = recorded.first().map(|one| one.stopped_beside());
+        recorded.splice(..0, stopped.iter().flatten());
         let label = |column: &str, kind: &str, test: &str| {
             format!(
                 "CASE WHEN {test} THEN {} END",
@@ -259,21 +292,25 @@ impl Search {
                 .filter(|(_, (link, _))| link.table.oid == one.table.oid);
             for (number, (link, values)) in own {
                 let values = format!("{}::text[]", search::array(&search::texts(values, 0)));
+                // A dropped table is likely to have had an `id` too, with another meaning.
+                let is_own = match link.place.1 == "id" {
+                    true => one.is_named(),
+                    false => one.may_be_own(),
+                };
                 let mut test = format!(
-                    "{} OR {}",
+                    "({is_own}) AND ({} OR {})",
                     one.has_value(&link.place.1, &values),
                     one.has_value_in_bulk(&link.place.1, &values)
                 );
                 if let Some(own_key) = one.logged_key() {
                     let live = search::array(self.live.get(&number).map_or(&[], Vec::as_slice));
-                    test += &format!(r#" OR replace({own_key}, '"', '') = ANY ({live}::text[])"#);
+                    test += &format!(
+                        r#" OR {} AND replace({own_key}, '"', '') = ANY ({live}::text[])"#,
+                        one.is_named()
+                    );
                     key = own_key;
                 }
-                named.push(label(
-                    &link.place.1,
-                    "log",
-                    &format!("({}) AND ({test})", one.may_be_own()),
-                ));
+                named.push(label(&link.place.1, "log", &test));
                 has_values = one.has_values();
             }
         }

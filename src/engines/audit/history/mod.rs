@@ -13,7 +13,7 @@ pub(super) mod record;
 mod removals;
 mod replay;
 mod row;
-mod spelling;
+pub(super) mod spelling;
 mod statements;
 mod table;
 pub(super) mod timeline;

@@ -88,6 +88,27 @@ impl Recorded {
         }
     }
 
+    /// Returns the tables that are no longer recorded, and have left entries in this log. They serve only to search it.
+    pub fn stopped_beside(&self) -> Vec<Recorded> {
+        let notes = self.reader().map(|reader| note::all(&reader.log));
+        let stopped = |note: note::Note| {
+            let note::Event::RecordingStopped { table, mapping, .. } = note.event else {
+                return None;
+            };
+            let table = Name::new(&table.schema, &table.name).find_table()?;
+            let mapping = mapping.unwrap_or_else(|| self.spec.mapping.clone());
+            Recorded::of(table).is_none().then_some(Recorded {
+                table: Table::of(table)?,
+                spec: Recording {
+                    mapping,
+                    ..self.spec.clone()
+                },
+                readers: Vec::new().into(),
+            })
+        };
+        notes.into_iter().flatten().filter_map(stopped).collect()
+    }
+
     /// Raises an error if the log is gone, or cannot tell the entries of one row.
     fn readers(&self) -> &[Rc<Reader>] {
         self.readers

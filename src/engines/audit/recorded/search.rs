@@ -3,9 +3,9 @@
 use super::Recorded;
 use crate::engines::audit::access;
 use crate::engines::audit::history::image::{self, Image};
-use crate::engines::audit::history::order;
 use crate::engines::audit::history::reader::Reader;
 use crate::engines::audit::history::record::Record;
+use crate::engines::audit::history::{order, spelling};
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use crate::pg::transaction::{self, latest_snapshot, rewrite};
@@ -26,6 +26,8 @@ pub struct Wanted<'a> {
 pub struct Past {
     values: Image,
     pub is_deleted: bool,
+    /// Its last entry gave it another key.
+    pub has_moved: bool,
 }
 
 /// The query of one log.
@@ -120,6 +122,20 @@ fn readable(recorded: &Recorded) -> impl Iterator<Item = &Rc<Reader>> {
     readers.filter(|reader| reader.is_present || access::owns(reader.log.table))
 }
 
+/// Checks whether a row has left its table without an entry, as with a partition.
+fn was_removed(recorded: &Recorded, record: &Record) -> bool {
+    let (reader, table) = (&record.reader, &recorded.table.name);
+    let row = || {
+        format!(
+            "SELECT true FROM {table} r WHERE {}",
+            spelling::has_key(record)
+        )
+    };
+    reader.is_present
+        && !reader.timeline.removals.is_empty()
+        && catalog::written::<bool>(&row(), &[]).is_empty()
+}
+
 impl Past {
     /// Returns `None` unless an entry holds values of the row.
     pub fn of(recorded: &Recorded, key: &str) -> Option<Past> {
@@ -127,17 +143,19 @@ impl Past {
         let mut histories = Vec::new();
         for reader in readable(recorded) {
             match attempt(|| Record::new(reader.clone(), key)) {
-                Ok(record) => histories.push((reader, order::changes(&record))),
+                Ok(record) => histories.push((order::changes(&record), record)),
                 // The key is that of another table, and has another type.
                 Err(failure) if is_about_values(&failure) => return None,
                 Err(failure) => failure.rethrow(),
             }
         }
-        histories.sort_by_key(|(_, changes)| changes.last().map(|last| last.moment));
+        histories.sort_by_key(|(changes, _)| changes.last().map(|last| last.moment));
         let mut past = Past::default();
-        for (reader, changes) in histories {
+        for (changes, record) in histories {
+            let reader = &record.reader;
             for change in changes {
                 past.is_deleted = change.new.is_none();
+                past.has_moved = !change.exists && !past.is_deleted;
                 let moment = change.moment.unwrap_or(i64::MAX);
                 for mut image in [change.old, change.new].into_iter().flatten() {
                     image.retain(|_, value| value != "null");
@@ -146,6 +164,7 @@ impl Past {
                     past.values.extend(image.into_iter().chain(renamed));
                 }
             }
+            past.is_deleted = past.is_deleted || !past.has_moved && was_removed(recorded, &record);
         }
         (!past.values.is_empty()).then_some(past)
     }
