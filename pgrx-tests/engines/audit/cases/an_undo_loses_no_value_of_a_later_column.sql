@@ -15,3 +15,12 @@ UPDATE posts SET content = body;
 ALTER TABLE posts DROP body;
 COMMIT;
 SELECT test.fails($$SELECT undo_transaction('posts', max(id)::text) FROM audit_log$$, '55000', 'also dropped .* "body"');
+
+CREATE TABLE events (id int PRIMARY KEY) PARTITION BY LIST (id);
+CREATE TABLE other_events PARTITION OF events DEFAULT;
+SELECT audit_changes('events');
+INSERT INTO events VALUES (1);
+SELECT format($$SELECT undo_transaction('events', '%s')$$, max(id)) AS undo FROM audit_log \gset
+ALTER TABLE events ADD details json DEFAULT '{}';
+UPDATE events SET details = '["later work"]';
+SELECT test.fails(:'undo', '55000', '"details" has changed since');

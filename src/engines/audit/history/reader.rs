@@ -153,6 +153,9 @@ impl Reader {
             .iter()
             .map(|alias| alias.identity.key.clone());
         let key_names = BTreeSet::from_iter(names.filter(|names| names.len() == key.columns.len()));
+        // The present names come first, because another column may have taken a former one.
+        let mut key_names = Vec::from_iter(key_names);
+        key_names.sort_by_key(|names| names.iter().ne(key.columns.iter().map(|one| &one.name)));
         let unprepared = || Statement::new(String::new(), &[]);
         let descriptor = relation.tuple_desc();
         let recorded = descriptor.iter();
@@ -170,7 +173,7 @@ impl Reader {
             is_present,
             timeline,
             key,
-            key_names: key_names.into_iter().collect(),
+            key_names,
             keyed: unprepared(),
             any_unkeyed: unprepared(),
             has_unkeyed: unprepared(),

@@ -52,11 +52,15 @@ SELECT CASE inhrelid WHEN $1 THEN inhparent ELSE inhrelid END FROM pg_inherits
 WHERE (inhrelid = $1 OR inhparent = $1) AND NOT (SELECT relispartition FROM pg_class WHERE oid = inhrelid) ORDER BY 1";
 
 /// Reads the JSON value that the existing rows got in the new column $2 of table $1, if the catalog knows that all got the same.
-const FILL: &str = "
+/// Only tables with storage have that value, so it looks at the whole family $3. jsonb refuses some escapes of `json`.
+const FILL: &str = r"
 SELECT CASE WHEN atthasmissing THEN (array_to_json(attmissingval) -> 0)::jsonb::text
             WHEN NOT atthasdef AND attidentity = '' AND t.typdefault IS NULL THEN 'null' END
 FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
-WHERE attrelid = $1 AND attnum = $2 AND (NOT atthasmissing OR t.oid < 16384 AND t.oid <> 'json'::regtype OR t.typtype = 'e')";
+WHERE attrelid = ANY ($3) AND (attrelid = $1 OR atthasmissing) AND attname = $2::name
+  AND (NOT atthasmissing OR t.typtype = 'e'
+       OR t.oid < 16384 AND (t.oid <> 'json'::regtype OR strpos(attmissingval::text, '\u') = 0))
+ORDER BY atthasmissing DESC LIMIT 1";
 
 /// Runs `work`, which changes the argument of a table's recording, and seals a note of what that changes in its entries.
 pub fn noting(table: Oid, work: impl FnOnce()) {
@@ -185,7 +189,9 @@ impl Description {
 
     fn fills(&self, table: Oid, before: &Self) -> BTreeMap<String, String> {
         let fill = |column: &Column| {
-            let value = catalog::latest(FILL, &[table.into(), column.number.into()]).pop()?;
+            let family = [vec![table], lookup::partitions(table)].concat();
+            let arguments = [table.into(), column.name.as_str().into(), family.into()];
+            let value = catalog::latest(FILL, &arguments).pop()?;
             Some((column.name.clone(), value))
         };
         let added = self.columns.iter();
