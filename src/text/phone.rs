@@ -78,6 +78,13 @@ fn number(written: &str) -> Option<String> {
     {
         return Some(written);
     }
+    // A spreadsheet has saved the number with a decimal.
+    if written
+        .strip_suffix(".0")
+        .is_some_and(|whole| has_digits(whole.trim_start_matches('+'), 17))
+    {
+        return None;
+    }
     let number = without_punctuation(&written);
     if has_digits(&number, 8) {
         return Some(number);
