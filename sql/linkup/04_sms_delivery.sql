@@ -149,3 +149,18 @@ COMMENT ON FUNCTION keep_latest_sms_status() IS
     'Trigger: ignores a status of an earlier stage, such as sent after delivered. A status that Twilio does not define is stored.';
 CREATE OR REPLACE TRIGGER sms_messages_keep_latest_status BEFORE UPDATE OF status ON sms_messages
     FOR EACH ROW EXECUTE FUNCTION keep_latest_sms_status();
+
+CREATE OR REPLACE FUNCTION @private@.refuse_second_spelling() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NEW.phone_e164 IS DISTINCT FROM OLD.phone_e164 AND EXISTS (
+        SELECT FROM @schema@.users u WHERE u.phone_e164 = ANY (@private@.phone_spellings(NEW.phone_e164)) AND u.id <> NEW.id) THEN
+        RAISE EXCEPTION 'another user has this phone number'
+            USING ERRCODE = 'unique_violation', CONSTRAINT = 'users_phone_e164_uniq', HINT = 'Look for the user under +52 and +521.';
+    END IF;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.refuse_second_spelling() IS 'Internal. Trigger: refuses (23505) the other spelling of a stored Mexican number.';
+CREATE OR REPLACE TRIGGER users_refuse_second_spelling AFTER INSERT OR UPDATE OF phone_e164 ON users
+    FOR EACH ROW WHEN (NEW.phone_e164 LIKE '+52%') EXECUTE FUNCTION @private@.refuse_second_spelling();

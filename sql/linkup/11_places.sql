@@ -139,7 +139,12 @@ BEGIN
             ORDER BY o.offered_at DESC, o.waitlisted_at DESC, o.id DESC LIMIT greatest(-@schema@.free_places(NEW), 0)))
         RETURNING i.invited_user_id
     LOOP
-        PERFORM @schema@.drop_reminders(NEW.id, person);
+        -- Other news, such as a move, still concerns a person who waits. One who has heard of the offer hears of its end.
+        UPDATE @schema@.linkup_reminders r SET status = 'failed'
+        WHERE r.linkup_id = NEW.id AND r.user_id = person AND r.status = 'pending' AND r.reminder_type = 'place_offered';
+        IF NOT FOUND THEN
+            PERFORM @schema@.remind(NEW.id, person, 'place_canceled', NEW.id);
+        END IF;
     END LOOP;
     RETURN NULL;
 END;
