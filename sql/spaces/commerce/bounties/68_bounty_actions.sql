@@ -215,6 +215,7 @@ COMMENT ON FUNCTION expire_bounties(int, timestamptz) IS
 $$Gives expired funded bounties back to their sponsors, oldest first, and returns them.
 
 A disputed bounty does not expire. `maintain()` calls it. Therefore refund the payments on the webhook `bounty.refunded`.
+`report_refund` sends it too, for a payment that has already gone back.
 Arguments:
 - how_many: The most rows to return.
 - at: The time that counts as the present.

@@ -79,8 +79,12 @@ BEGIN
     ELSIF NOT has_lapsed THEN
         PERFORM @schema@.emit_event(event.space_id, 'ticket.cancelled', jsonb_build_object('event_id', OLD.event_id, 'ticket_id', OLD.id));
     END IF;
-    PERFORM @private@.withdraw_news_to(OLD.profile_id, '{ticket.booked, event.reminder, event.place_offered, event.moved, event.link_changed}',
-                                       jsonb_build_object('event_id', OLD.event_id));
+    -- A person who waits again still needs the news of a move.
+    PERFORM @private@.withdraw_news_to(OLD.profile_id,
+        '{ticket.booked, event.reminder, event.place_offered, event.link_changed}'::text[] || ARRAY(
+            SELECT 'event.moved' WHERE NOT EXISTS (SELECT FROM @schema@.event_waitlist w
+                                                   WHERE w.event_id = OLD.event_id AND w.profile_id = OLD.profile_id AND w.status = 'waiting')),
+        jsonb_build_object('event_id', OLD.event_id));
     -- Holders who cancel need no news of it. Holders who leave the space do.
     IF has_lapsed OR OLD.profile_id IS DISTINCT FROM auth.uid() OR pg_trigger_depth() > 1 THEN
         PERFORM @schema@.notify(OLD.profile_id, CASE WHEN has_lapsed THEN 'ticket.released' ELSE 'ticket.cancelled' END,

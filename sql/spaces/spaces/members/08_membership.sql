@@ -258,6 +258,10 @@ BEGIN
     IF FOUND THEN
         RETURN true;
     END IF;
+    -- A ban that has run out stays in the row until maintain() comes.
+    UPDATE @schema@.sanctions s SET status = 'expired', ended_at = now()
+    WHERE s.space_id = set_member_role.space_id AND s.profile_id = set_member_role.profile_id
+      AND s.type = 'space_ban' AND s.status IN ('active', 'appealed') AND s.expires_at <= now();
     SELECT m.status INTO standing FROM @schema@.space_members m
     WHERE m.space_id = set_member_role.space_id AND m.profile_id = set_member_role.profile_id AND m.suspended_role IS NULL;
     IF standing <> 'active' AND set_member_role.role IN ('owner', 'moderator') THEN
