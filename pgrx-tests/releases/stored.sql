@@ -79,7 +79,9 @@ DROP TABLE shop.early_visits;
 TRUNCATE shop.other_visits;
 INSERT INTO shop.visits VALUES (12);
 
--- An entry that was sealed late.
+-- A trigger that was off, and an entry that was sealed late.
+ALTER TABLE shop.cart_lines DISABLE TRIGGER audit_record_insert;
+ALTER TABLE shop.cart_lines ENABLE TRIGGER audit_record_insert;
 SET session_replication_role = replica;
 INSERT INTO shop.history (operation, table_name) VALUES ('IMPORT', 'prices');
 RESET session_replication_role;

@@ -24,8 +24,10 @@ CALL follow_the_hint('attachment audit_protection trigger_off');
 ALTER TABLE audit_log_seal DISABLE TRIGGER audit_protect, ENABLE TRIGGER audit_protect;
 CALL follow_the_hint('audit_guard');
 
+SELECT community_core.audit_changes('likes', exclude => '{post_id}', erasable => true);
 INSERT INTO likes VALUES (2, 1);
 SELECT format('DROP TRIGGER %I ON likes', tgname) FROM pg_trigger WHERE tgname LIKE 'audit\_record\_%' \gexec
+SELECT test.holds(hint LIKE $$%exclude => ARRAY['post_id'], erasable => true)%$$, hint) FROM faults;
 CALL follow_the_hint('recording_lost');
 SELECT community_core.stop_audit_changes('likes');
 SELECT test.equal(count(*), 0, 'a stopped recording is not lost') FROM faults;
@@ -47,6 +49,8 @@ SELECT community_core.create_value_rules('notes', '{"title": "text 20"}');
 -- Roles belong to the whole server, so this one is rolled back.
 BEGIN;
 CREATE ROLE case_auditor;
+CREATE ROLE case_migrator;
+GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA community_core TO case_migrator;
 SELECT community_core.set_option('audit_log', 'auditor', 'case_auditor');
 ALTER ROLE case_auditor RENAME TO case_examiner;
 CALL follow_the_hint('auditor');

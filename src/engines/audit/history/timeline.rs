@@ -187,6 +187,7 @@ impl Timeline {
                     cause,
                     detail,
                     columns,
+                    ..
                 } if is_own(&table) => {
                     let (at, began, is_followed) = (note.at, note.began, columns.is_some());
                     let migration = columns.map(|change| Migration { at, began, change });

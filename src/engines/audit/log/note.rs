@@ -91,6 +91,9 @@ pub enum Event {
         /// With these, a change of the columns alone does not end the past. Release 0.4.0 sealed none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         columns: Option<ColumnChange>,
+        /// Outlasts the recording's last trigger.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        privacy: Option<Privacy>,
     },
     /// `seal_audit` sealed entries that were written without seals.
     EntriesSealed {
@@ -125,6 +128,13 @@ pub enum Cause {
     MappingChanged,
     InheritanceChanged,
     KeyChanged,
+}
+
+/// The arguments of `audit_changes` that keep values out of the log.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Privacy {
+    pub exclude: Vec<String>,
+    pub erasable: bool,
 }
 
 /// The recorded columns of a table before and after a migration. A number pairs a column's two names within this note only,

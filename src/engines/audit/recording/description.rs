@@ -126,6 +126,7 @@ impl Description {
                 cause: cause.unwrap_or(Cause::ColumnsChanged),
                 detail: detail.clone(),
                 columns,
+                privacy: None,
             };
             gap::try_to_seal(&target, recording, event, &detail);
         }

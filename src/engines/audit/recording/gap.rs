@@ -1,7 +1,7 @@
 //! Seals notes where a table changes in a way that its entries do not show.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::log::note::{self, Cause, Event, Identity};
+use crate::engines::audit::log::note::{self, Cause, Event, Identity, Privacy};
 use crate::engines::audit::log::{Log, seal, unsealed};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
@@ -46,6 +46,10 @@ pub fn seal(table: &Table, recording: &Recording, cause: Cause, detail: &str) {
         cause,
         detail: detail.to_owned(),
         columns: None,
+        privacy: matches!(cause, Cause::TriggersOff).then(|| Privacy {
+            exclude: recording.exclude.clone(),
+            erasable: recording.erasable,
+        }),
     };
     try_to_seal(table, recording, event, detail);
 }
