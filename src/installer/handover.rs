@@ -49,7 +49,9 @@ pub fn hand_over() {
     for statement in catalog::values::<String>(include_str!("handover.sql"), &arguments) {
         catalog::run(&statement);
     }
-    notice!("the modules now belong to {role}, the owner of the database");
+    notice!(
+        "the modules, and their owner's other objects in their schemas, now belong to {role}, the owner of the database"
+    );
 }
 
 /// Finds a table of the former owner outside the modules' schemas that an engine joins with one inside.
