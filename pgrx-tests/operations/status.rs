@@ -142,6 +142,11 @@ mod tests {
     #[pg_test]
     fn every_queue_that_is_watched_is_there() {
         be(As::Owner);
+        // status() skips a table that is locked, as while autovacuum truncates what other tests rolled back.
+        run(&text(
+            "SELECT 'LOCK ' || string_agg(format('%I.%I', schemaname, tablename), ', ') || ' IN ACCESS SHARE MODE'
+             FROM pg_tables WHERE schemaname ~ '^(linkup|spaces|community_state)'",
+        ));
         let queues = "SELECT count(*)::text FROM community_core.status() WHERE check_name = 'queue' AND level <> 'error' AND object ~ '^(linkup|spaces)'";
         let installed = "SELECT (2 * count(*) FILTER (WHERE module = 'linkup') + 5 * count(*) FILTER (WHERE module = 'spaces'))::text
                          FROM community_core.modules() WHERE schema IN ('linkup', 'spaces')";
