@@ -198,13 +198,9 @@ impl Link {
     /// Checks whether a foreign key's action has changed a figure while the child's deletion waits for the commit. If the
     /// child comes back, the two changes cancel out.
     fn is_cleared_early(&self, old: Option<&Row>, new: &Row) -> bool {
-        let has_passed = |Figure {
-                              column,
-                              is_protected,
-                              ..
-                          }: &Figure| {
-            *is_protected
-                && old.is_some_and(|old| !is_same(*column, new.value(*column), old.value(*column)))
+        let has_passed = |figure: &Figure| {
+            let (column, value) = (figure.column, new.value(figure.column));
+            figure.is_protected && old.is_some_and(|old| !is_same(column, value, old.value(column)))
         };
         self.at_commit
             && self.figures.iter().any(has_passed)
