@@ -3,7 +3,7 @@
 
 use super::dangers::Adoption;
 use super::definition::Module;
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::difference::compare;
 use super::finding::Finding;
 use super::kind::ObjectKind;
@@ -21,7 +21,7 @@ pub struct Former {
     /// Tables that this installation adopts.
     pub adopted: Vec<String>,
     /// The objects that the registry knew before.
-    known: HashSet<Key>,
+    known: HashSet<FactKey>,
 }
 
 impl Former {
@@ -41,7 +41,7 @@ impl Former {
             objects(schema, Origin::Kept),
         );
         let mut facts = objects(schema, Origin::Before);
-        let ours: HashSet<Key> = [&made, &kept, &facts]
+        let ours: HashSet<FactKey> = [&made, &kept, &facts]
             .into_iter()
             .flat_map(|known| known.facts.iter().map(|(key, _)| key.clone()))
             .collect();
@@ -103,7 +103,7 @@ impl Former {
     /// Returns `expected` without an adopted table's own triggers and the objects that it defines differently.
     pub fn without_theirs(&self, expected: Description) -> Description {
         let theirs = self.facts.index();
-        let is_theirs = |key: &Key, definition: &str| match key.kind {
+        let is_theirs = |key: &FactKey, definition: &str| match key.kind {
             ObjectKind::Table
             | ObjectKind::Default
             | ObjectKind::Constraint
@@ -123,7 +123,7 @@ impl Former {
 /// Drops the objects that `superseded.sql` lists. Returns the statements that create them again.
 pub fn supersede(module: &str, schema: &str) -> Description {
     let query = include_str!("superseded.sql");
-    let facts = catalog::rows(query, &[module.into(), schema.into()], Key::read);
+    let facts = catalog::rows(query, &[module.into(), schema.into()], FactKey::read);
     for (key, _) in &facts {
         notice!("module {module} replaces {} until it is removed", key.name);
         run(&format!("DROP {}", key.name), &[]);
@@ -161,7 +161,7 @@ pub fn require_own_schema(schema: &str) {
 }
 
 /// Gives an adopted table the columns, defaults and keys that later statements need.
-pub fn complete(table: &str, expected: &Description, repairs: &[Key]) {
+pub fn complete(table: &str, expected: &Description, repairs: &[FactKey]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
     for key in missing.clone().filter(|key| key.kind == ObjectKind::Column) {
         let fact = |kind: ObjectKind| expected.get(&key.as_kind(kind)).unwrap_or_default();
@@ -228,7 +228,7 @@ fn leads_to_parent(table: &str, constraint: &str, expected: &Description) -> boo
     let Some((column, _)) = rest.and_then(|rest| rest.split_once(')')) else {
         return false;
     };
-    let entry = Key::of(
+    let entry = FactKey::of(
         ObjectKind::Trigger,
         table,
         &format!("personal_data_{column}"),

@@ -4,7 +4,7 @@
 use super::adopt::{self, Former};
 use super::comments::Comments;
 use super::definition::Module;
-use super::describe::{Description, Key, Touched};
+use super::describe::{Description, FactKey, Touched};
 use super::difference::Difference;
 use super::existing::Existing;
 use super::finding::{self, Finding, refuse_obstacles};
@@ -54,9 +54,9 @@ pub struct Change {
     /// The definition, without the objects that adopted tables keep.
     pub ours: Description,
     /// The objects to drop.
-    pub obsolete: Vec<(Key, String)>,
+    pub obsolete: Vec<(FactKey, String)>,
     /// The objects to create or replace.
-    pub repairs: Vec<Key>,
+    pub repairs: Vec<FactKey>,
     /// The statements that have work to do.
     pub script: Script,
     comments: Comments,
@@ -202,9 +202,9 @@ fn obsolete(
     ours: &Description,
     found: &Description,
     former: &Former,
-) -> Vec<(Key, String)> {
+) -> Vec<(FactKey, String)> {
     let (wanted, there, theirs) = (ours.index(), found.index(), former.facts.index());
-    let has_column = |key: &Key| wanted.contains_key(&key.as_kind(ObjectKind::Column));
+    let has_column = |key: &FactKey| wanted.contains_key(&key.as_kind(ObjectKind::Column));
     let mut obsolete = goal.scope.obsolete(goal.schema, ours);
     obsolete.retain(|(key, definition)| {
         there.contains_key(key)
@@ -219,7 +219,7 @@ fn obsolete(
 }
 
 /// Predicts the schema without the objects that go first. A trigger outside the schema takes its function along.
-fn after_first_drops(found: &Description, obsolete: &[(Key, String)]) -> Description {
+fn after_first_drops(found: &Description, obsolete: &[(FactKey, String)]) -> Description {
     let mut facts = found.facts.clone();
     for (gone, definition) in obsolete
         .iter()

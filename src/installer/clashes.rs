@@ -1,6 +1,6 @@
 //! Finds the application's relations and types that bear a name which the module needs for something else.
 
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::difference::holds;
 use super::finding::{Effect, Finding};
 use super::kind::ObjectKind;
@@ -36,7 +36,7 @@ struct Named {
 
 impl Named {
     /// Checks whether it prevents the creation of an object of the module. Two objects of one kind are compared elsewhere.
-    fn is_in_place_of(&self, key: &Key, definition: &str, found: &Description) -> bool {
+    fn is_in_place_of(&self, key: &FactKey, definition: &str, found: &Description) -> bool {
         let what = self.what.as_str();
         let keys = ["PRIMARY KEY", "UNIQUE", "EXCLUDE"];
         let is_key = keys.iter().any(|start| definition.starts_with(start));
@@ -88,7 +88,7 @@ pub fn is_vacant(schema: &str) -> bool {
 /// Returns the obstacles to a first installation.
 pub fn all(schema: &str, expected: &Description, found: &Description) -> Vec<Finding> {
     let named = named(schema);
-    let obstacle = |(key, definition): &(Key, String)| {
+    let obstacle = |(key, definition): &(FactKey, String)| {
         if let Some(Named { what, name, .. }) = named
             .iter()
             .find(|one| one.is_in_place_of(key, definition, found))
@@ -107,7 +107,11 @@ pub fn all(schema: &str, expected: &Description, found: &Description) -> Vec<Fin
 }
 
 /// An engine takes over a table that it has left behind, but completes no other.
-fn unfit_for_engine(table: &Key, expected: &Description, found: &Description) -> Option<String> {
+fn unfit_for_engine(
+    table: &FactKey,
+    expected: &Description,
+    found: &Description,
+) -> Option<String> {
     found.get(table)?;
     let name = &table.relation;
     let is_of_engine = |description: &Description| {
@@ -130,7 +134,11 @@ fn unfit_for_engine(table: &Key, expected: &Description, found: &Description) ->
 }
 
 /// The installation adds missing labels, but PostgreSQL lets no definition use them before the commit.
-fn lacking_labels(of_type: &Key, expected: &Description, found: &Description) -> Option<String> {
+fn lacking_labels(
+    of_type: &FactKey,
+    expected: &Description,
+    found: &Description,
+) -> Option<String> {
     let (present, name) = (found.get(of_type)?, &of_type.name);
     let is_used = |label: &str| {
         let constant = format!("{label}::{name}");

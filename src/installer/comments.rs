@@ -1,7 +1,7 @@
 //! Compares and restores the comments on a module's objects. An application may replace them, because tools such as
 //! PostGraphile read them.
 
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::existing::code;
 use super::kind::ObjectKind;
 use super::registry::{Origin, objects, record_objects, run};
@@ -28,7 +28,7 @@ impl Comments {
     }
 
     /// Leaves out the functions among `repairs`, which may get other arguments.
-    pub fn unchanged(&self, repairs: &[Key]) -> Unchanged<'_> {
+    pub fn unchanged(&self, repairs: &[FactKey]) -> Unchanged<'_> {
         let (found, mut all) = (self.found.index(), HashMap::<_, Vec<_>>::new());
         for (key, text) in self
             .recorded
@@ -117,7 +117,7 @@ fn comments(schema: &str) -> Description {
          WHERE n.nspname IN ($1, $1 || '_private') AND m.classid IN ('pg_class'::regclass, 'pg_proc'::regclass, 'pg_type'::regclass)
          ORDER BY d.classoid, d.objoid, d.objsubid",
         &[schema.into()],
-        Key::read,
+        FactKey::read,
     );
     Description { facts }
 }

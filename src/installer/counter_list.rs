@@ -1,6 +1,6 @@
 //! Compares and merges the triggers of counters. All counters of a table share them, so they also list those of the application.
 
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::kind::ObjectKind;
 use crate::attachment::trigger_text::TriggerText;
 use crate::engines::counter::spec::{CHILD, Children, Counter, Counters, PARENT};
@@ -28,13 +28,13 @@ fn contains_all<T: PartialEq>(found: &[T], wanted: &[T]) -> bool {
 }
 
 /// Returns the columns that the counters of a description maintain.
-pub fn columns(description: &Description) -> Vec<Key> {
+pub fn columns(description: &Description) -> Vec<FactKey> {
     let triggers = description.of_kind(ObjectKind::Trigger);
     let mut columns = Vec::new();
     for Counter { parent, column, .. } in
         triggers.flat_map(|(_, text)| counters(TriggerText::parse(text)))
     {
-        let key = Key::of(
+        let key = FactKey::of(
             ObjectKind::Column,
             parent.rsplit('.').next().unwrap_or(&parent),
             &column,

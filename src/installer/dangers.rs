@@ -1,7 +1,7 @@
 //! Finds what goes wrong in silence when a module adopts tables: writes that begin to fail, lost values, open rows.
 
 use super::counter_list;
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::difference::Difference;
 use super::finding::{Effect, Finding};
 use super::kind::ObjectKind;
@@ -61,7 +61,7 @@ impl Adoption<'_> {
             .collect()
     }
 
-    fn required_column(&self, key: &Key) -> Option<String> {
+    fn required_column(&self, key: &FactKey) -> Option<String> {
         let is_unknown = self
             .expected
             .get(&key.as_kind(ObjectKind::Column))
@@ -81,7 +81,7 @@ impl Adoption<'_> {
         policies.any(|(key, _)| key.relation == table && !key.name.ends_with("_all_service_role"))
     }
 
-    fn open_policy(&self, key: &Key, definition: &str) -> Option<String> {
+    fn open_policy(&self, key: &FactKey, definition: &str) -> Option<String> {
         let roles = definition.strip_prefix("permissive ")?.split('(').next()?;
         (names_app_role(roles) && self.has_policies(&key.relation) && self.expected.get(key).is_none()).then(|| {
             format!(
@@ -91,7 +91,7 @@ impl Adoption<'_> {
         })
     }
 
-    fn open_table(&self, key: &Key) -> Option<String> {
+    fn open_table(&self, key: &FactKey) -> Option<String> {
         let mut grants = self.found.of_kind(ObjectKind::Grant);
         let is_open = self
             .found
@@ -139,7 +139,7 @@ impl Adoption<'_> {
     }
 
     fn recounted(&self) -> Vec<Finding> {
-        let recount = |key: Key| {
+        let recount = |key: FactKey| {
             let rows = self.rows_with(&key, "<> 0")?;
             let detail = format!(
                 "column {} of table {} becomes a counter, so its values in {rows} rows give way to a recount",
@@ -156,8 +156,8 @@ impl Adoption<'_> {
     fn moved(&self) -> Vec<Finding> {
         let moved = |(table, column, secrets, _): (&str, &str, &str, &str)| {
             self.expected
-                .get(&Key::of(ObjectKind::Table, secrets, ""))?;
-            let key = Key::of(ObjectKind::Column, table, column);
+                .get(&FactKey::of(ObjectKind::Table, secrets, ""))?;
+            let key = FactKey::of(ObjectKind::Column, table, column);
             let rows = self.rows_with(&key, "::text <> '{}'")?;
             let detail = format!(
                 "the values of column {column} in {rows} rows of table {table} move to table {secrets}"
@@ -168,7 +168,7 @@ impl Adoption<'_> {
     }
 
     /// Counts the rows of an adopted table whose column passes `test`.
-    fn rows_with(&self, column: &Key, test: &str) -> Option<i64> {
+    fn rows_with(&self, column: &FactKey, test: &str) -> Option<i64> {
         self.found
             .get(column)
             .filter(|_| self.tables.contains(&column.relation))?;

@@ -5,7 +5,7 @@
 //! no repair or upgrade brings it back. It leaves with `remove_module`, and returns as it was with `install_module`.
 
 use super::definition::Module;
-use super::describe::{Description, Key, Touched};
+use super::describe::{Description, FactKey, Touched};
 use super::kind::ObjectKind;
 use super::placeholders::in_schema;
 use super::registry::{Origin, objects, run};
@@ -34,7 +34,7 @@ pub fn apply(module: &Module, schema: &str, before: &Description) {
 }
 
 /// Returns the triggers of the defaults that are in force on the tables of `own`. Adopted tables have none.
-pub fn in_force(module: &Module, schema: &str, own: &Description) -> Vec<(Key, String)> {
+pub fn in_force(module: &Module, schema: &str, own: &Description) -> Vec<(FactKey, String)> {
     let (defaults, adopted) = (defaults(module), objects(schema, Origin::Before));
     let tables = defaults.iter().map(|(trigger, _)| trigger.relation.clone());
     let mut facts = Description::default()
@@ -48,19 +48,19 @@ pub fn in_force(module: &Module, schema: &str, own: &Description) -> Vec<(Key, S
     facts
 }
 
-fn has_table(description: &Description, trigger: &Key) -> bool {
+fn has_table(description: &Description, trigger: &FactKey) -> bool {
     description
         .of_kind(ObjectKind::Table)
         .any(|(table, _)| table.relation == trigger.relation)
 }
 
-fn defaults(module: &Module) -> Vec<(Key, String)> {
+fn defaults(module: &Module) -> Vec<(FactKey, String)> {
     let read = |script: String| {
         let line = script
             .lines()
             .find_map(|line| line.strip_prefix("-- Trigger: "))?;
         let (name, table) = line.split_once(" ON ")?;
-        let trigger = Key {
+        let trigger = FactKey {
             kind: ObjectKind::Trigger,
             is_private: false,
             relation: table.to_owned(),

@@ -1,7 +1,7 @@
 //! Describes the objects of a schema as facts, so that two schemas can be compared.
 
 use super::kind::ObjectKind;
-use super::placeholders::{Names, search_path};
+use super::placeholders::{SchemaNames, search_path};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
@@ -11,7 +11,7 @@ use std::collections::HashMap;
 
 /// `relation` is empty for what belongs to no relation; `name` for what a relation has but once.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Key {
+pub struct FactKey {
     pub kind: ObjectKind,
     /// True if the object lies in the module's private schema.
     pub is_private: bool,
@@ -19,7 +19,7 @@ pub struct Key {
     pub name: String,
 }
 
-impl std::fmt::Display for Key {
+impl std::fmt::Display for FactKey {
     fn fmt(&self, formatter: &mut std::fmt::Formatter) -> std::fmt::Result {
         let kind = self.kind.to_string();
         let words = [&kind, &self.relation, &self.name].map(String::as_str);
@@ -28,15 +28,15 @@ impl std::fmt::Display for Key {
     }
 }
 
-impl Key {
+impl FactKey {
     /// Stands for a schema that was there before its module.
-    pub fn schema() -> Key {
-        Key::of(ObjectKind::Schema, "", "")
+    pub fn schema() -> FactKey {
+        FactKey::of(ObjectKind::Schema, "", "")
     }
 
     /// Returns the key of an object that is not private.
-    pub fn of(kind: ObjectKind, relation: &str, name: &str) -> Key {
-        Key {
+    pub fn of(kind: ObjectKind, relation: &str, name: &str) -> FactKey {
+        FactKey {
             kind,
             is_private: false,
             relation: relation.to_owned(),
@@ -45,8 +45,8 @@ impl Key {
     }
 
     /// Returns the key of another fact about the same object.
-    pub fn as_kind(&self, kind: ObjectKind) -> Key {
-        Key {
+    pub fn as_kind(&self, kind: ObjectKind) -> FactKey {
+        FactKey {
             kind,
             ..self.clone()
         }
@@ -63,10 +63,10 @@ impl Key {
     }
 
     /// Reads a fact from a row of kind, relation, name, definition and is_private.
-    pub fn read(row: spi::SpiHeapTupleData) -> spi::Result<(Key, String)> {
+    pub fn read(row: spi::SpiHeapTupleData) -> spi::Result<(FactKey, String)> {
         let text = |column: usize| row.get::<String>(column).map(Option::unwrap_or_default);
         let kind = text(1)?;
-        let key = Key {
+        let key = FactKey {
             kind: ObjectKind::named(&kind)
                 .unwrap_or_else(|| error::raise(error::module::unknown_kind(&kind))),
             is_private: row.get(5)?.unwrap_or_default(),
@@ -80,7 +80,7 @@ impl Key {
 /// Facts in the order a person reads them, which is also the order in which they can be repaired.
 #[derive(Clone, Debug, Default)]
 pub struct Description {
-    pub facts: Vec<(Key, String)>,
+    pub facts: Vec<(FactKey, String)>,
 }
 
 /// The relations and functions that a change can reach.
@@ -98,7 +98,7 @@ impl Description {
             Touched::Named(names) => names,
         };
         let wanted = FxHashSet::from_iter(names.iter().map(String::as_str));
-        let is_touched = |key: &Key| wanted.contains(key.bare_name());
+        let is_touched = |key: &FactKey| wanted.contains(key.bare_name());
         let kept = self
             .facts
             .iter()
@@ -110,19 +110,19 @@ impl Description {
         }
     }
 
-    pub fn index(&self) -> HashMap<&Key, &str> {
+    pub fn index(&self) -> HashMap<&FactKey, &str> {
         self.facts
             .iter()
             .map(|(key, definition)| (key, definition.as_str()))
             .collect()
     }
 
-    pub fn get(&self, key: &Key) -> Option<&str> {
+    pub fn get(&self, key: &FactKey) -> Option<&str> {
         let fact = self.facts.iter().find(|(other, _)| other == key);
         fact.map(|(_, definition)| definition.as_str())
     }
 
-    pub fn of_kind(&self, kind: ObjectKind) -> impl Iterator<Item = &(Key, String)> {
+    pub fn of_kind(&self, kind: ObjectKind) -> impl Iterator<Item = &(FactKey, String)> {
         self.facts.iter().filter(move |(key, _)| key.kind == kind)
     }
 
@@ -137,7 +137,7 @@ impl Description {
 
     /// The same facts about a schema of another name. `from` must be a name that needs quotes, so
     /// that the identifier and the bare text, in a trigger's arguments say, can be told apart.
-    pub fn renamed(self, from: &Names, to: &Names) -> Description {
+    pub fn renamed(self, from: &SchemaNames, to: &SchemaNames) -> Description {
         let in_json = |identifier: &str| identifier.replace('"', "\\\"");
         let identifiers = |text: String| {
             text.replace(&from.private, &to.private)
@@ -156,7 +156,7 @@ impl Description {
             .facts
             .into_iter()
             .map(|(key, text)| {
-                let key = Key {
+                let key = FactKey {
                     kind: key.kind,
                     is_private: key.is_private,
                     relation: bare(key.relation),
@@ -188,7 +188,7 @@ fn facts(schema: &str, names: Option<Vec<String>>) -> Description {
         (c"search_path", path.as_str()),
         (c"quote_all_identifiers", "off"),
     ];
-    let facts = Spi::connect(|client| -> spi::Result<Vec<(Key, String)>> {
+    let facts = Spi::connect(|client| -> spi::Result<Vec<(FactKey, String)>> {
         let mut cursor = with_settings(&[SAFE_SEARCH_PATH], || {
             client.open_cursor(
                 &catalog::with_triggers(include_str!("describe.sql")),
@@ -198,7 +198,7 @@ fn facts(schema: &str, names: Option<Vec<String>>) -> Description {
         with_settings(&by_name, || {
             cursor
                 .fetch(std::ffi::c_long::MAX)?
-                .map(Key::read)
+                .map(FactKey::read)
                 .collect()
         })
     });

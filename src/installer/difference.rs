@@ -1,14 +1,14 @@
 //! Finds the differences between a module's definition and its schema. Objects that the application added do not
 //! count.
 
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::kind::ObjectKind;
 use super::{counter_list, value_list};
 use std::collections::{HashMap, HashSet};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Difference {
-    pub key: Key,
+    pub key: FactKey,
     pub what: &'static str,
     pub expected: Option<String>,
     pub actual: Option<String>,
@@ -77,9 +77,9 @@ pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> 
 
 /// Checks whether `actual`, whose index is `there`, has the object as `definition` describes it.
 pub fn holds(
-    key: &Key,
+    key: &FactKey,
     definition: &str,
-    there: &HashMap<&Key, &str>,
+    there: &HashMap<&FactKey, &str>,
     actual: &Description,
 ) -> bool {
     match there.get(key) {
@@ -88,7 +88,7 @@ pub fn holds(
     }
 }
 
-fn is_satisfied(key: &Key, wanted: &str, found: &str) -> bool {
+fn is_satisfied(key: &FactKey, wanted: &str, found: &str) -> bool {
     // A module's relaxed CHECK is NOT VALID to spare the upgrade a scan. The application may have validated it.
     found == wanted
         || wanted.strip_suffix(" NOT VALID") == Some(found)
@@ -100,7 +100,7 @@ fn is_satisfied(key: &Key, wanted: &str, found: &str) -> bool {
 }
 
 /// A user's own `users_pk` does what `users_pkey` would; an adopted table keeps its names.
-fn is_there_by_another_name(key: &Key, definition: &str, actual: &Description) -> bool {
+fn is_there_by_another_name(key: &FactKey, definition: &str, actual: &Description) -> bool {
     if key.kind != ObjectKind::Constraint && key.kind != ObjectKind::Index {
         return false;
     }
@@ -148,7 +148,7 @@ mod comparing {
         let facts = facts
             .iter()
             .map(|(kind, relation, name, definition)| {
-                let key = Key {
+                let key = FactKey {
                     kind: *kind,
                     is_private: false,
                     relation: (*relation).into(),

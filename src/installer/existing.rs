@@ -1,6 +1,6 @@
 //! Decides which statements of the topic files have work to do in a schema that held something before.
 
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::kind::ObjectKind;
 use super::scope::Scope;
 use super::statements::qualified;
@@ -43,13 +43,13 @@ pub const RULES: &[ObjectKind] = &[
 pub struct Existing<'a> {
     pub expected: &'a Description,
     /// Facts of `expected` that are missing or changed, and within the scope.
-    pub repairs: &'a [Key],
+    pub repairs: &'a [FactKey],
     pub scope: &'a Scope,
 }
 
 impl Existing<'_> {
     /// Checks whether a repair concerns the table, named as SQL names it: the whole of it, or `part` of it.
-    pub fn concerns(&self, table: &str, part: impl Fn(&Key) -> bool) -> bool {
+    pub fn concerns(&self, table: &str, part: impl Fn(&FactKey) -> bool) -> bool {
         let mut repairs = self.repairs.iter();
         repairs.any(|key| {
             (key.kind == ObjectKind::Table || part(key)) && qualified(&key.relation) == table
@@ -57,7 +57,7 @@ impl Existing<'_> {
     }
 
     /// Checks whether the owner's version of some object stays.
-    pub fn keeps(&self, is_meant: impl Fn(&Key) -> bool) -> bool {
+    pub fn keeps(&self, is_meant: impl Fn(&FactKey) -> bool) -> bool {
         self.scope.own.kept.iter().any(is_meant)
     }
 
@@ -78,7 +78,7 @@ impl Existing<'_> {
             }
             StatementKind::ChangeTable(table) => {
                 // Skipping the statement loses nothing: the later comparison repairs each missing change.
-                let is_structure = |key: &Key| !RULES.contains(&key.kind);
+                let is_structure = |key: &FactKey| !RULES.contains(&key.kind);
                 let is_safe = !self.scope.is_brief
                     && !self.keeps(|key| key.relation == *table && is_structure(key));
                 !self.concerns(&quote_ident(table), |key| is_safe && is_structure(key))
@@ -105,7 +105,7 @@ impl Existing<'_> {
             }
             StatementKind::Call if calls(code, "") && !calls(code, "publish_realtime(") => false,
             StatementKind::Other if code.starts_with("GRANT ") => {
-                let is_named = |key: &Key| mentions(code, key.bare_name());
+                let is_named = |key: &FactKey| mentions(code, key.bare_name());
                 self.keeps(|key| {
                     matches!(key.kind, ObjectKind::Grant | ObjectKind::FunctionGrant)
                         && is_named(key)
@@ -131,7 +131,7 @@ impl Existing<'_> {
     /// Checks whether attaching an engine again may repair the object. An engine makes triggers, views and side tables, and
     /// fills columns that the call names. A description does not contain `k` and `band` of a benchmark: if they alone change,
     /// the benchmark needs another name.
-    fn may_repair(&self, call: &str, names: &FxHashSet<&str>, key: &Key) -> bool {
+    fn may_repair(&self, call: &str, names: &FxHashSet<&str>, key: &FactKey) -> bool {
         let is_named = || stems(&key.relation).any(|stem| names.contains(stem));
         match key.kind {
             ObjectKind::Trigger | ObjectKind::TriggerState => {
@@ -144,7 +144,7 @@ impl Existing<'_> {
     }
 
     /// Checks whether the call would read its tables for a trigger that it does not make.
-    fn is_of_other_engine(&self, call: &str, trigger: &Key) -> bool {
+    fn is_of_other_engine(&self, call: &str, trigger: &FactKey) -> bool {
         let Some(engine) = engine_read_by(call) else {
             return false;
         };

@@ -1,6 +1,6 @@
 //! One thing that an installation would do, or be stopped by.
 
-use super::describe::Key;
+use super::describe::FactKey;
 use crate::error;
 use pgrx::prelude::*;
 
@@ -27,7 +27,7 @@ impl Effect {
         }
     }
 
-    pub fn of(self, key: &Key, detail: String) -> Finding {
+    pub fn of(self, key: &FactKey, detail: String) -> Finding {
         Finding {
             effect: self,
             key: key.clone(),
@@ -38,7 +38,7 @@ impl Effect {
 
 pub struct Finding {
     pub effect: Effect,
-    pub key: Key,
+    pub key: FactKey,
     pub detail: String,
 }
 

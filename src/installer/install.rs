@@ -5,11 +5,11 @@
 use super::change::{Change, Goal, grant_usage};
 use super::comments::Comments;
 use super::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
-use super::describe::{Description, Key, Touched, describe};
+use super::describe::{Description, FactKey, Touched, describe};
 use super::difference::compare;
 use super::finding::refuse_obstacles;
 use super::kind::ObjectKind;
-use super::placeholders::Names;
+use super::placeholders::SchemaNames;
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::run_scripts::Run;
 use super::scope::Scope;
@@ -90,7 +90,7 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
     if !schema_exists(schema) {
         run(&format!("CREATE SCHEMA {}", quote_ident(schema)), &[]);
     } else if registry::installed(schema).is_none() {
-        was_there.facts.push((Key::schema(), String::new()));
+        was_there.facts.push((FactKey::schema(), String::new()));
     }
     if registry::installed(schema).is_none()
         && found
@@ -151,7 +151,7 @@ pub fn intact(module: &'static Module, schema: &str, parts: usize) -> Option<Des
 /// Returns what the first `parts` parts define, found by installing them in a scratch schema and undoing that. Only
 /// PostgreSQL knows how it writes a definition.
 pub fn rehearsed(module: &'static Module, schema: &str, parts: usize) -> Description {
-    let scratch = Names::of(SCRATCH);
+    let scratch = SchemaNames::of(SCRATCH);
     let description = rehearse(|| {
         run(&format!("CREATE SCHEMA {}", scratch.identifier), &[]);
         stand_in::create();
@@ -164,7 +164,7 @@ pub fn rehearsed(module: &'static Module, schema: &str, parts: usize) -> Descrip
         grant_usage(SCRATCH);
         describe(SCRATCH)
     });
-    let mut description = description.renamed(&scratch, &Names::of(schema));
+    let mut description = description.renamed(&scratch, &SchemaNames::of(schema));
     stand_in::take_out_of(&mut description);
     // The type of an adopted column may lie in the schema itself, whose name `describe` leaves out.
     let own = format!("{}.", quote_ident(schema));

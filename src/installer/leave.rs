@@ -1,7 +1,7 @@
 //! Frees the tables that outlive their module of everything that needs the module or the extension.
 
 use super::definition::IDENTITY_SCHEMA;
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::kind::ObjectKind;
 use super::registry::{self, run};
 use super::statements;
@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 
 /// Drops the defaults, CHECKs and indexes of `ours` that call such a function. Ids get PostgreSQL's own default.
 /// An installation brings everything back.
-pub fn drop_calls(own: &Description, ours: &[&(Key, String)]) {
+pub fn drop_calls(own: &Description, ours: &[&(FactKey, String)]) {
     let functions = FxHashSet::from_iter(
         own.of_kind(ObjectKind::Function)
             .map(|(key, _)| key.bare_name()),
@@ -50,7 +50,7 @@ pub fn drop_calls(own: &Description, ours: &[&(Key, String)]) {
 /// Drops the options of those tables of `own` that have no engine left.
 pub fn drop_options(schema: &str, own: &Description) {
     let private = format!("{schema}_private");
-    let find = |(key, _): &(Key, String)| {
+    let find = |(key, _): &(FactKey, String)| {
         catalog::find(
             if key.is_private { &private } else { schema },
             &key.relation,

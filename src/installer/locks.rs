@@ -2,7 +2,7 @@
 
 use super::change::Change;
 use super::comments;
-use super::describe::{Key, Touched};
+use super::describe::{FactKey, Touched};
 use super::existing::{code, engine_read_by};
 use super::kind::ObjectKind;
 use super::migration;
@@ -89,7 +89,7 @@ impl Locks {
         *known = mode.max(*known);
     }
 
-    fn add_object(&mut self, key: &Key, mode: u32) {
+    fn add_object(&mut self, key: &FactKey, mode: u32) {
         use ObjectKind::{FunctionGrant, Grant, SchemaGrant};
         if !key.relation.is_empty() && !matches!(key.kind, Grant | FunctionGrant | SchemaGrant) {
             self.add(&key.relation, mode);

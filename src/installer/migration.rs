@@ -12,9 +12,9 @@
 
 use super::catch_up;
 use super::definition::VERSION;
-use super::describe::{Description, Key, describe};
+use super::describe::{Description, FactKey, describe};
 use super::kind::ObjectKind;
-use super::placeholders::{Names, in_schema};
+use super::placeholders::{SchemaNames, in_schema};
 use super::registry::{self, Origin, objects, record_objects, run};
 use super::statements::callable;
 use crate::pg::catalog::{self, Required, lookup, quote_ident};
@@ -101,7 +101,7 @@ pub fn queue_catch_up(schema: &str) {
             .next()
             .unwrap_or_default()
             .trim_start_matches("-- ");
-        catch_up::queue(schema, name, &Names::of(schema).fill(step));
+        catch_up::queue(schema, name, &SchemaNames::of(schema).fill(step));
     }
 }
 
@@ -119,14 +119,14 @@ pub fn tables(schema: &str) -> Vec<String> {
 pub fn has_work(schema: &str, expected: &Description, found: &Description) -> bool {
     let recorded = objects(schema, Origin::Module);
     !due_steps(schema).is_empty()
-        || !moves(&Names::of(schema), expected, &recorded, found).is_empty()
+        || !moves(&SchemaNames::of(schema), expected, &recorded, found).is_empty()
 }
 
 /// Runs the due steps, and moves objects that lie in the wrong one of the module's two schemas. `found` describes the
 /// schema before; the result describes it afterwards.
 pub fn migrate(schema: &str, expected: &Description, found: Description) -> Description {
     let mut recorded = objects(schema, Origin::Module);
-    let names = Names::of(schema);
+    let names = SchemaNames::of(schema);
     let (moves, steps) = (
         moves(&names, expected, &recorded, &found),
         due_steps(schema),
@@ -157,27 +157,27 @@ pub fn migrate(schema: &str, expected: &Description, found: Description) -> Desc
 }
 
 fn moves(
-    names: &Names,
+    names: &SchemaNames,
     expected: &Description,
     recorded: &Description,
     found: &Description,
 ) -> Vec<String> {
     let (wanted, ours, there) = (expected.index(), recorded.index(), found.index());
-    let schema = |key: &Key| {
+    let schema = |key: &FactKey| {
         if key.is_private {
             &names.private
         } else {
             &names.identifier
         }
     };
-    let statements = |key: &Key| {
+    let statements = |key: &FactKey| {
         let (kind, name) = match key.kind {
             ObjectKind::Table | ObjectKind::View => ("TABLE", quote_ident(&key.relation)),
             ObjectKind::Function => ("ROUTINE", callable(&key.name)),
             ObjectKind::EnumType => ("TYPE", quote_ident(&key.name)),
             _ => return None,
         };
-        let twin = Key {
+        let twin = FactKey {
             is_private: !key.is_private,
             ..key.clone()
         };
@@ -248,7 +248,7 @@ fn run_step(step: &str) {
 }
 
 /// Copies the grants of a module's obsolete function to the function of that name with further arguments.
-pub fn pass_on_grants(schema: &str, obsolete: &Key, expected: &Description) {
+pub fn pass_on_grants(schema: &str, obsolete: &FactKey, expected: &Description) {
     let start = obsolete.name.trim_end_matches(')');
     let mut functions = expected.of_kind(ObjectKind::Function);
     if !obsolete.is_private && functions.any(|(key, _)| key.name.starts_with(start)) {

@@ -2,7 +2,7 @@
 
 use super::counter_list;
 use super::definition::Module;
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::difference::Difference;
 use super::finding::{Effect, Finding};
 use super::kind::ObjectKind;
@@ -42,9 +42,9 @@ pub fn in_auth(module: &Module, parts: usize) -> Vec<Finding> {
     );
     let missing = missing
         .iter()
-        .map(|name| Key::of(ObjectKind::Function, "", &format!("auth.{name}()")));
+        .map(|name| FactKey::of(ObjectKind::Function, "", &format!("auth.{name}()")));
     let stop = Effect::Stop(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE);
-    let lack = |key: Key| {
+    let lack = |key: FactKey| {
         stop.of(
             &key,
             format!("schema auth lacks {key}, which the module needs"),
@@ -57,10 +57,10 @@ pub fn in_auth(module: &Module, parts: usize) -> Vec<Finding> {
 pub fn among_objects(
     expected: &Description,
     found: &Description,
-    ours: &HashSet<Key>,
+    ours: &HashSet<FactKey>,
 ) -> Vec<Finding> {
     let there = found.index();
-    let obstacle = |(key, wanted): &(Key, String)| {
+    let obstacle = |(key, wanted): &(FactKey, String)| {
         let name = if key.name.is_empty() {
             &key.relation
         } else {
@@ -168,7 +168,7 @@ fn orders_pairs(expected: &Description, table: &str) -> bool {
 
 /// Returns the end of a query for the rows that break a rule, with the rule's SQLSTATE.
 fn breaking_rows(
-    key: &Key,
+    key: &FactKey,
     rule: &str,
     expected: &Description,
     found: &Description,
@@ -195,7 +195,7 @@ fn breaking_rows(
         ObjectKind::Constraint if rule.starts_with("FOREIGN KEY") => {
             let (columns, rest) = rule.split_once('(')?.1.split_once(") REFERENCES ")?;
             let (parent, keys) = rest.split_once(')')?.0.split_once('(')?;
-            let table = Key::of(ObjectKind::Table, parent, "");
+            let table = FactKey::of(ObjectKind::Table, parent, "");
             let mut rows = format!("WHERE ROW({columns}) IS NOT NULL");
             if found.get(&table).is_some() || expected.get(&table).is_none() {
                 let aliases = Vec::from_iter(

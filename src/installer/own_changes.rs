@@ -4,7 +4,7 @@
 //! owner, and stays. If the release changes the same object, a warning names it. The release then replaces only code and
 //! structure, which its other code needs. Rights, policies, defaults and engine calls are always the owner's choice.
 
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::difference::{Difference, holds};
 use super::kind::ObjectKind;
 use super::placeholders::{in_schema, without_directive};
@@ -29,9 +29,9 @@ pub struct Gap {
 #[derive(Default)]
 pub struct OwnChanges {
     /// The objects that stay as they are, or missing.
-    pub kept: HashSet<Key>,
+    pub kept: HashSet<FactKey>,
     /// The objects that both the owner and the release have changed, and that are worth a warning.
-    contested: Vec<Key>,
+    contested: Vec<FactKey>,
     found: Description,
 }
 
@@ -39,7 +39,7 @@ impl OwnChanges {
     pub fn find(schema: &str, expected: &Description, found: Description, gap: Gap) -> OwnChanges {
         let recorded = objects(schema, Origin::Module);
         let (before, there) = (recorded.index(), found.index());
-        let is_changed = |key: &Key, wanted: &str| {
+        let is_changed = |key: &FactKey, wanted: &str| {
             let is_same = |old: &&str| without_directive(old) == without_directive(wanted);
             gap.is_other_release && !before.get(key).is_some_and(is_same)
         };
@@ -49,16 +49,16 @@ impl OwnChanges {
                 .iter()
                 .filter(|(key, wanted)| is_changed(key, wanted)),
         );
-        let is_needed = |key: &Key| match key.kind {
+        let is_needed = |key: &FactKey| match key.kind {
             ObjectKind::Table | ObjectKind::Column | ObjectKind::EnumType => gap.is_other_release,
             ObjectKind::Function | ObjectKind::View => release
                 .iter()
                 .any(|(other, text)| other != key && mentions(text, key.bare_name())),
             _ => false,
         };
-        let (mut changes, mut restored) = (OwnChanges::default(), Vec::<&Key>::new());
+        let (mut changes, mut restored) = (OwnChanges::default(), Vec::<&FactKey>::new());
         for (key, wanted) in &expected.facts {
-            let is_part = |whole: &&Key| is_part_of(whole, key, wanted);
+            let is_part = |whole: &&FactKey| is_part_of(whole, key, wanted);
             if holds(key, wanted, &there, &found) || restored.iter().any(is_part) {
                 continue;
             }
@@ -122,7 +122,7 @@ impl OwnChanges {
 
     /// Undoes what engine calls and replaced triggers have done to the kept objects.
     pub fn put_back(&self, schema: &str, expected: &Description, look: impl Fn() -> Description) {
-        let is_at_risk = |key: &&Key| {
+        let is_at_risk = |key: &&FactKey| {
             matches!(
                 key.kind,
                 ObjectKind::Trigger | ObjectKind::TriggerState | ObjectKind::Grant
@@ -177,7 +177,7 @@ impl OwnChanges {
 }
 
 /// Checks whether the object was dropped together with a table or column.
-fn is_part_of(whole: &Key, key: &Key, definition: &str) -> bool {
+fn is_part_of(whole: &FactKey, key: &FactKey, definition: &str) -> bool {
     whole.relation == key.relation
         && match whole.kind {
             ObjectKind::Table => true,
@@ -187,7 +187,7 @@ fn is_part_of(whole: &Key, key: &Key, definition: &str) -> bool {
 }
 
 /// Returns the statement that makes an object what it was.
-fn reversal(key: &Key, before: Option<&str>, now: Option<&str>) -> Option<String> {
+fn reversal(key: &FactKey, before: Option<&str>, now: Option<&str>) -> Option<String> {
     match (before, now) {
         _ if before == now => None,
         (None, now) => statements::undo(key, now?),

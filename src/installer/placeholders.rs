@@ -15,15 +15,15 @@ const VISIBLE: &str = concat!(
 /// `@schema:raw@` its bare text for use inside a quoted identifier. `@private@` is the schema beside it that app roles
 /// cannot name.
 #[derive(Clone)]
-pub struct Names {
+pub struct SchemaNames {
     pub identifier: String,
     pub private: String,
     pub raw: String,
 }
 
-impl Names {
-    pub fn of(schema: &str) -> Names {
-        Names {
+impl SchemaNames {
+    pub fn of(schema: &str) -> SchemaNames {
+        SchemaNames {
             identifier: quote_ident(schema),
             private: quote_ident(&format!("{schema}_private")),
             raw: schema.to_owned(),
@@ -40,7 +40,7 @@ impl Names {
 
 /// The search path along which the names of a module's objects need no schema, private ones included.
 pub fn search_path(schema: &str) -> String {
-    let names = Names::of(schema);
+    let names = SchemaNames::of(schema);
     format!("{}, {}, pg_temp", names.identifier, names.private)
 }
 

@@ -2,7 +2,7 @@
 
 use super::adopt::{self, Former};
 use super::definition::{IDENTITY_SCHEMA, Module};
-use super::describe::{Key, describe};
+use super::describe::{FactKey, describe};
 use super::difference::compare;
 use super::finding::{Effect, Finding};
 use super::install::{check_schema_name, defined, prepare, schema_exists, wanted_parts};
@@ -27,7 +27,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     let new_schemas = [IDENTITY_SCHEMA, schema]
         .into_iter()
         .filter(|name| !schema_exists(name));
-    let add = |name| Effect::Add.of(&Key::of(ObjectKind::Schema, "", name), String::new());
+    let add = |name| Effect::Add.of(&FactKey::of(ObjectKind::Schema, "", name), String::new());
     let new_schemas = Vec::from_iter(new_schemas.map(add));
     // Until a subtransaction has an id, its queries do not see its earlier changes.
     registry::run("SELECT", &[]);
@@ -35,7 +35,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
         Ok(installed) => installed,
         Err(failure) if sql_error_code(&failure) == ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
         Err(failure) => {
-            let key = Key::of(ObjectKind::Schema, "", schema);
+            let key = FactKey::of(ObjectKind::Schema, "", schema);
             return vec![Effect::Stop(sql_error_code(&failure)).of(&key, message(&failure))];
         }
     };
@@ -69,7 +69,7 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
             obstacles::in_rows(schema, &expected, &found, &new_rules),
         );
     }
-    let until_removal = |(key, _): &(Key, String)| {
+    let until_removal = |(key, _): &(FactKey, String)| {
         Effect::Replace.of(key, "until the module is removed".to_owned())
     };
     findings.extend(superseded.facts.iter().map(until_removal));

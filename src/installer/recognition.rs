@@ -1,7 +1,7 @@
 //! Recognizes the objects of modules without the registry, whose rows a restore brings late or not at all.
 
 use super::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
-use super::placeholders::{Names, fill_types};
+use super::placeholders::{SchemaNames, fill_types};
 use crate::pg::catalog::latest;
 use crate::pg::trees::parser::{StatementKind, split};
 use std::cell::OnceCell;
@@ -61,7 +61,7 @@ fn holds(schema: &str, module: &Module) -> bool {
 }
 
 fn names(module: &Module) -> HashSet<String> {
-    let schema = Names::of(module.name);
+    let schema = SchemaNames::of(module.name);
     let topics = module.topics(module.part_names().len());
     let statements = topics
         .iter()

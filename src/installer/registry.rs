@@ -2,7 +2,7 @@
 //! exists, CREATE EXTENSION installs nothing, because a restored dump brings the tables.
 
 use super::definition::{self, Module, VERSION};
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use crate::error;
 use crate::pg::catalog;
 use crate::state;
@@ -157,7 +157,7 @@ pub fn objects(schema: &str, origin: Origin) -> Description {
         "SELECT kind, relation, name, definition, is_private FROM community_state.module_object
          WHERE schema = $1 AND origin = $2 ORDER BY ordinal",
         &[schema.into(), origin.name().into()],
-        Key::read,
+        FactKey::read,
     );
     Description { facts }
 }
@@ -168,7 +168,7 @@ pub fn record_objects(schema: &str, origin: Origin, objects: &Description) {
         &[schema.into(), origin.name().into()],
     );
     let keys = objects.facts.iter().map(|(key, _)| key);
-    let column = |pick: fn(&(Key, String)) -> &String| -> Vec<String> {
+    let column = |pick: fn(&(FactKey, String)) -> &String| -> Vec<String> {
         objects
             .facts
             .iter()

@@ -2,7 +2,7 @@
 //! with CASCADE. So PostgreSQL names everything that the application built on them.
 
 use super::definition::IDENTITY;
-use super::describe::{Description, Key, describe};
+use super::describe::{Description, FactKey, describe};
 use super::install::{bring_about, rehearsed, schema_exists};
 use super::kind::ObjectKind;
 use super::placeholders::in_schema;
@@ -104,7 +104,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         .of_kind(ObjectKind::Table)
         .map(|(key, _)| key.relation.as_str())
         .collect();
-    let is_adopted = |key: &Key| adopted.contains(&key.relation.as_str());
+    let is_adopted = |key: &FactKey| adopted.contains(&key.relation.as_str());
     let ours: Vec<_> = own
         .facts
         .iter()
@@ -186,7 +186,7 @@ const UNUSED_TRIGGER: &str =
       AND NOT EXISTS (SELECT FROM @triggers@ t WHERE t.own_function = 'audit_append')";
 
 /// Drops relations in one statement, so that they may need each other.
-fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (Key, String)>) {
+fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (FactKey, String)>) {
     let names: Vec<_> = relations
         .map(|(key, _)| quote_ident(&key.relation))
         .collect();
@@ -196,7 +196,7 @@ fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (Key, S
 }
 
 /// Takes from adopted tables what the module added to them. Columns hold data, and go only with it.
-fn give_back(ours: &[&(Key, String)], is_adopted: &dyn Fn(&Key) -> bool, drop_data: bool) {
+fn give_back(ours: &[&(FactKey, String)], is_adopted: &dyn Fn(&FactKey) -> bool, drop_data: bool) {
     let mut kinds = vec![
         ObjectKind::Grant,
         ObjectKind::RowSecurity,
@@ -234,7 +234,12 @@ fn drop_unless_needed(statement: &str) -> bool {
     }
 }
 
-fn announce(schema: &str, ours: &[&(Key, String)], tables: &[&(Key, String)], drop_data: bool) {
+fn announce(
+    schema: &str,
+    ours: &[&(FactKey, String)],
+    tables: &[&(FactKey, String)],
+    drop_data: bool,
+) {
     let schema_name = quote_ident(schema);
     if drop_data {
         let names: Vec<String> = tables.iter().map(|(key, _)| key.relation.clone()).collect();
@@ -264,7 +269,7 @@ fn announce(schema: &str, ours: &[&(Key, String)], tables: &[&(Key, String)], dr
 fn drop_schema(schema: &str) {
     let was_there = objects(schema, Origin::Before)
         .index()
-        .contains_key(&Key::schema());
+        .contains_key(&FactKey::schema());
     let private = format!("{schema}_private");
     let schemas = [private.as_str(), schema]
         .into_iter()

@@ -2,10 +2,10 @@
 //! triggers that all tables of modules have. Existing objects stay, unless they differ from the definition.
 
 use super::adopt;
-use super::describe::Key;
+use super::describe::FactKey;
 use super::existing::{Existing, RULES, code};
 use super::kind::ObjectKind;
-use super::placeholders::{self, Names, search_path};
+use super::placeholders::{self, SchemaNames, search_path};
 use super::registry::run;
 use super::script::Script;
 use crate::engines::counter::exact::ExactCalls;
@@ -29,7 +29,7 @@ pub struct Run<'a> {
 impl Run<'_> {
     /// Runs the statements, and then adds the rules of the tables.
     pub fn run(&self, script: &Script) {
-        let names = Names::of(self.schema);
+        let names = SchemaNames::of(self.schema);
         let path = search_path(self.schema);
         let settings = [
             (c"search_path", path.as_str()),
@@ -81,7 +81,7 @@ impl Run<'_> {
     /// Gives a table the rules that all tables have, but for those that the owner has changed.
     fn add_table_rules(&self, table: &str) {
         let (existing, name) = (self.existing.as_ref(), quote_ident(table));
-        let is_rule = |key: &Key| RULES.contains(&key.kind) || key.kind == ObjectKind::Column;
+        let is_rule = |key: &FactKey| RULES.contains(&key.kind) || key.kind == ObjectKind::Column;
         if existing.is_some_and(|existing| !existing.concerns(&name, is_rule)) {
             return;
         }
@@ -97,7 +97,7 @@ impl Run<'_> {
             |row| Ok((row.required(1)?, row.get(2)?, row.required(3)?)),
         );
         for (kind, name, statement) in rules {
-            let is_changed = |key: &Key| {
+            let is_changed = |key: &FactKey| {
                 key.relation == table
                     && Some(key.kind) == ObjectKind::named(&kind)
                     && name.as_ref().is_none_or(|name| *name == key.name)

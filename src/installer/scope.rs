@@ -1,7 +1,7 @@
 //! Limits what an upgrade changes. It leaves the owner's changes alone, and reads no large table.
 
 use super::catch_up;
-use super::describe::{Description, Key};
+use super::describe::{Description, FactKey};
 use super::difference::{Difference, compare};
 use super::kind::ObjectKind;
 use super::own_changes::OwnChanges;
@@ -25,9 +25,9 @@ pub struct Scope {
     pub is_brief: bool,
     pub own: OwnChanges,
     /// New indexes of large tables, which `status()` recommends.
-    unbuilt: HashSet<Key>,
+    unbuilt: HashSet<FactKey>,
     /// New or changed constraints of large tables, which `catch_up` validates.
-    unvalidated: Vec<Key>,
+    unvalidated: Vec<FactKey>,
 }
 
 impl Scope {
@@ -79,7 +79,7 @@ impl Scope {
     }
 
     /// Returns the recorded objects that `expected` lacks. An index stays while its table waits for a new one.
-    pub fn obsolete(&self, schema: &str, expected: &Description) -> Vec<(Key, String)> {
+    pub fn obsolete(&self, schema: &str, expected: &Description) -> Vec<(FactKey, String)> {
         let mut facts = objects(schema, Origin::Module).without(expected).facts;
         facts.retain(|(key, _)| match key.kind {
             ObjectKind::Index => !self.unbuilt.iter().any(|new| new.relation == key.relation),
@@ -89,11 +89,11 @@ impl Scope {
     }
 
     /// Checks whether a finding about the object counts. A function of `auth` is the owner's matter in an upgrade.
-    pub fn is_concerned_by(&self, object: &Key) -> bool {
+    pub fn is_concerned_by(&self, object: &FactKey) -> bool {
         !(self.own.kept.contains(object) || self.is_upgrade && object.name.starts_with("auth."))
     }
 
-    pub fn is_unvalidated(&self, constraint: &Key) -> bool {
+    pub fn is_unvalidated(&self, constraint: &FactKey) -> bool {
         self.unvalidated.contains(constraint)
     }
 
@@ -117,6 +117,6 @@ impl Scope {
 }
 
 /// Returns the name of the step that validates a constraint.
-pub fn validation(constraint: &Key) -> String {
+pub fn validation(constraint: &FactKey) -> String {
     format!("Validates {constraint}.")
 }

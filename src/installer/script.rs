@@ -1,7 +1,7 @@
 //! Reads the topic files of a module as a list of statements for one schema.
 
 use super::definition::Module;
-use super::placeholders::{self, Names};
+use super::placeholders::{self, SchemaNames};
 use super::stand_in;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::context::with_settings;
@@ -28,7 +28,7 @@ impl Script {
     }
 
     fn read(topics: Vec<String>, schema: &str, home: &str) -> Script {
-        let names = Names::of(schema);
+        let names = SchemaNames::of(schema);
         let statements = |text: &String| {
             let text = placeholders::fill_types(text, |table, name| column_type(home, table, name));
             with_settings(&[], || split(&names.fill(&text)))

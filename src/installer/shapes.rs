@@ -2,7 +2,7 @@
 
 use super::counter_list;
 use super::dangers::Adoption;
-use super::describe::Key;
+use super::describe::FactKey;
 use super::difference::Difference;
 use super::finding::{Effect, Finding};
 use super::kind::ObjectKind;
@@ -36,7 +36,7 @@ impl Adoption<'_> {
                 unfit_partition_key(name, &table, new),
             ];
             findings.extend(reasons.into_iter().flatten().map(|reason| {
-                let key = Key::of(ObjectKind::Table, name, "");
+                let key = FactKey::of(ObjectKind::Table, name, "");
                 Effect::Stop(ERRCODE_INVALID_TABLE_DEFINITION)
                     .of(&key, format!("table {name} {reason}"))
             }));
@@ -56,14 +56,14 @@ impl Adoption<'_> {
                         && TriggerText::parse(text).is_some_and(|call| call.function == LOG)
                 })
         };
-        let writes = |(key, text): &&(Key, String)| {
+        let writes = |(key, text): &&(FactKey, String)| {
             text.starts_with("FOREIGN KEY")
                 && (text.contains(" CASCADE") || text.contains(" SET "))
                 && self.tables.contains(&key.relation)
                 && is_log(&key.relation)
                 && !mentions(topics, &key.name)
         };
-        let obstacle = |(key, _): &(Key, String)| {
+        let obstacle = |(key, _): &(FactKey, String)| {
             let (name, table) = (&key.name, &key.relation);
             let detail =
                 format!("foreign key {name} would change or delete entries of the log {table}");
@@ -101,8 +101,9 @@ impl Adoption<'_> {
 
     /// A table keeps its own primary key if that has the name of the module's. Foreign keys then need another unique key.
     fn other_primary_key(&self, name: &str, new: &[Difference]) -> Option<String> {
-        let is_primary =
-            |(key, text): &&(Key, String)| key.relation == name && text.starts_with("PRIMARY KEY");
+        let is_primary = |(key, text): &&(FactKey, String)| {
+            key.relation == name && text.starts_with("PRIMARY KEY")
+        };
         let (key, wanted) = self
             .expected
             .of_kind(ObjectKind::Constraint)
@@ -132,7 +133,7 @@ impl Adoption<'_> {
         })
     }
 
-    fn unfit_counter(&self, column: &Key) -> Option<Finding> {
+    fn unfit_counter(&self, column: &FactKey) -> Option<Finding> {
         let key = column.as_kind(ObjectKind::Default);
         let found = self.found.get(&key)?;
         let is_other_number = found.parse::<f64>().is_ok_and(|start| start != 0.0);

@@ -1,6 +1,6 @@
 //! Builds the statements that create or drop the object of a fact. Names resolve in the module's schema.
 
-use super::describe::Key;
+use super::describe::FactKey;
 use super::difference::Difference;
 use super::kind::ObjectKind;
 use super::value_list;
@@ -65,14 +65,14 @@ pub fn mend(difference: &Difference) -> Option<String> {
 }
 
 /// Returns None for a generated or identity column.
-pub fn set_default(key: &Key, definition: &str) -> Option<String> {
+pub fn set_default(key: &FactKey, definition: &str) -> Option<String> {
     let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
     let is_expression = !definition.starts_with("stored ") && !definition.starts_with("identity ");
     is_expression.then(|| format!("ALTER TABLE {relation} ALTER {name} SET DEFAULT {definition}"))
 }
 
 /// The statement that drops what a fact describes; None where it goes with something else.
-pub fn undo(key: &Key, definition: &str) -> Option<String> {
+pub fn undo(key: &FactKey, definition: &str) -> Option<String> {
     let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
     let change = |change: &str| format!("ALTER TABLE {relation} {change}");
     Some(match key.kind {
@@ -106,7 +106,7 @@ pub fn undo(key: &Key, definition: &str) -> Option<String> {
 }
 
 /// Returns the function of a trigger on a table outside the schema. Only with that function can the module's owner drop it.
-pub fn function_of_outer_trigger<'a>(key: &Key, definition: &'a str) -> Option<&'a str> {
+pub fn function_of_outer_trigger<'a>(key: &FactKey, definition: &'a str) -> Option<&'a str> {
     let is_outer = key.kind == ObjectKind::Trigger && key.relation.contains('.');
     let (_, call) = definition
         .rsplit_once("EXECUTE FUNCTION ")

@@ -1,7 +1,7 @@
 //! Takes the steps of a validation for `validate_rollups`, `catch_up` and `maintain`. Each step commits its place in
 //! `community_state.maintenance_progress`, so any of them goes on where the last one stopped.
 
-use crate::engines::counter::validate::{Pending, Step};
+use crate::engines::counter::validate::{Pending, ValidationStep};
 use crate::error::{self, batch as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, lookup, quote_literal};
@@ -28,7 +28,7 @@ pub fn task(parent: &str) -> String {
 }
 
 /// Takes the next step for `parent`, or for any parent of the caller's. Without `after`, it goes on at the stored place.
-pub fn step(parent: Option<Oid>, after: &[String]) -> Option<Step> {
+pub fn step(parent: Option<Oid>, after: &[String]) -> Option<ValidationStep> {
     let pending = Pending::next(parent)?;
     let task = task(pending.parent());
     let stored = || {

@@ -1,7 +1,7 @@
 //! Compares the published figures with the true ones, for the benchmark's owner.
 
 use super::figures::{Histogram, Rules};
-use super::name::{Name, SOURCE};
+use super::name::{BenchmarkName, SOURCE};
 use super::read::{Benchmark, Label};
 use super::{anonymous, deal};
 use crate::pg::rows::record::Record;
@@ -34,7 +34,7 @@ type Number = Option<AnyNumeric>;
 pub type Accuracy = (JsonB, i64, Number, Number, Number, Number, Number, bool);
 
 pub fn accuracy(name: &str, full: bool) -> Vec<Accuracy> {
-    let name = Name::find(name);
+    let name = BenchmarkName::find(name);
     name.require_owner();
     Benchmark::open(&name, |benchmark| {
         let figures = benchmark.figures().into_iter();

@@ -1,6 +1,6 @@
 //! Leaves out the accounts of anonymous sign-ins. A reader could create k - 1 of them and learn one member's value.
 
-use super::name::Name;
+use super::name::BenchmarkName;
 use super::subject::IdType;
 use crate::pg::catalog;
 use crate::settings;
@@ -18,7 +18,7 @@ INSERT INTO <queue> SELECT DISTINCT subject FROM <source>
 WHERE <changed> AND EXISTS (SELECT FROM auth.users AS account WHERE account.id = subject AND account.is_anonymous)";
 
 /// Checks whether the benchmark has to leave out anonymous accounts, and its owner can recognize them.
-pub fn are_left_out(name: &Name) -> bool {
+pub fn are_left_out(name: &BenchmarkName) -> bool {
     let are_marked =
         |users: pgrx::pg_sys::Oid| catalog::values::<bool>(ARE_MARKED, &[users.into()]) == [true];
     !settings::allows_anonymous_sign_ins()
@@ -27,7 +27,7 @@ pub fn are_left_out(name: &Name) -> bool {
 }
 
 /// Makes `<source>` in a statement stand for the people who count.
-pub fn leave_out(name: &Name, statement: &str) -> String {
+pub fn leave_out(name: &BenchmarkName, statement: &str) -> String {
     match are_left_out(name) {
         true => statement.replace("<source>", PERMANENT),
         false => statement.to_owned(),

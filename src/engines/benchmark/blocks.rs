@@ -1,7 +1,7 @@
 //! The blocks of a benchmark during a refresh: judges their values, and keeps the groups' sums equal to theirs.
 
 use super::deal::{self, Value};
-use super::name::Name;
+use super::name::BenchmarkName;
 use super::statements as sql;
 use super::subject::IdType;
 use crate::pg::rows::record::Record;
@@ -14,7 +14,7 @@ use std::iter::zip;
 pub type Series = Option<String>;
 
 pub struct Blocks<'a> {
-    pub name: &'a Name,
+    pub name: &'a BenchmarkName,
     pub id_type: IdType,
     /// The minimum block size. It is at least 3, because two people could each derive the other's value.
     pub k: i64,
@@ -26,7 +26,7 @@ pub struct Blocks<'a> {
 
 impl Blocks<'_> {
     /// Reads the rules of a benchmark that the transaction has locked against other refreshes.
-    pub fn open(name: &Name, shows_unanimous: bool) -> Option<Blocks<'_>> {
+    pub fn open(name: &BenchmarkName, shows_unanimous: bool) -> Option<Blocks<'_>> {
         let rules = "SELECT greatest(<k>, 3), step IS NOT NULL FROM <benchmark>";
         let read = |row: &Record| (row.value(1), row.value(2));
         let (k, is_bounded) = name.rows(rules, &[], read).pop()?;

@@ -1,6 +1,6 @@
 //! Finds sources that give wrong or revealing figures. `status()` reports them, and so does the call that meets them.
 
-use super::name::{Name, SOURCE};
+use super::name::{BenchmarkName, SOURCE};
 use super::triggers;
 use crate::attachment::lapse::Lapse;
 use crate::pg::catalog;
@@ -40,7 +40,7 @@ pub fn warnings() -> Vec<Warning> {
 /// Returns the current user's benchmarks in which all people rest, as after `note_lost_commits`.
 pub fn resting() -> Vec<Lapse> {
     let end = "SELECT to_char(rests_until AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI \"UTC\"') FROM <memory> WHERE person = <everybody>";
-    let lapse = |name: Name| {
+    let lapse = |name: BenchmarkName| {
         name.oid("memory")
             .filter(|table| lookup::owner(*table) == Some(catalog::current_user()))?;
         let end: String = rehearse(|| name.rows(end, &[], |row| row.value(1))).pop()?;
@@ -60,14 +60,14 @@ pub fn resting() -> Vec<Lapse> {
 }
 
 /// Returns the number of people who were in several groups, or had several latest rows, at the last refresh.
-pub fn ambiguous_people(name: &Name) -> i64 {
+pub fn ambiguous_people(name: &BenchmarkName) -> i64 {
     let count = "SELECT ambiguous_people FROM <benchmark>";
     let read = || name.rows(count, &[], |row| row.value(1)).pop();
     name.is_current().then(read).flatten().unwrap_or(0)
 }
 
 /// Warns if another benchmark with a trigger on one of these tables publishes the same column.
-pub fn warn_of_overlap(name: &Name, tables: impl Iterator<Item = pg_sys::Oid>) {
+pub fn warn_of_overlap(name: &BenchmarkName, tables: impl Iterator<Item = pg_sys::Oid>) {
     let origins = own_origins(tables.flat_map(triggers::benchmarks_of).collect());
     if let Some(warning) = overlap(name, &origins) {
         warning.report.report(PgLogLevel::WARNING);
@@ -75,9 +75,9 @@ pub fn warn_of_overlap(name: &Name, tables: impl Iterator<Item = pg_sys::Oid>) {
 }
 
 /// Returns the columns from which each benchmark of the current user takes its value.
-fn own_origins(names: Vec<Name>) -> BTreeMap<Name, BTreeSet<Origin>> {
+fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<Origin>> {
     let names = BTreeSet::from_iter(names).into_iter();
-    let own = |name: Name| {
+    let own = |name: BenchmarkName| {
         let is_own = lookup::owner(name.oid("benchmark")?)? == catalog::current_user();
         let source = name.oid(SOURCE).filter(|_| is_own)?;
         let value = lookup::column_number(source, "value")?;
@@ -86,7 +86,10 @@ fn own_origins(names: Vec<Name>) -> BTreeMap<Name, BTreeSet<Origin>> {
     names.filter_map(own).collect()
 }
 
-fn overlap(name: &Name, origins: &BTreeMap<Name, BTreeSet<Origin>>) -> Option<Warning> {
+fn overlap(
+    name: &BenchmarkName,
+    origins: &BTreeMap<BenchmarkName, BTreeSet<Origin>>,
+) -> Option<Warning> {
     let own = origins.get(name)?;
     let others = origins.iter();
     let others = others.filter(|(other, columns)| *other != name && !own.is_disjoint(columns));

@@ -2,7 +2,7 @@
 
 use super::definition::Definition;
 use super::labels::MOST_DIMENSIONS;
-use super::name::{Name, SOURCE, TABLES, with_settings};
+use super::name::{BenchmarkName, SOURCE, TABLES, with_settings};
 use super::spec::Holds;
 use super::subject::IdType;
 use super::triggers::{self, Watched};
@@ -22,7 +22,7 @@ const MIGRATIONS: [&str; 2] = [
 
 pub fn create(definition: &Definition) {
     check(definition);
-    let (schema, table) = Name::parse(definition.name);
+    let (schema, table) = BenchmarkName::parse(definition.name);
     let consent = definition.consent.unwrap_or_else(|| {
         let schema = schema.iter().map(|schema| quote_ident(schema) + ".");
         find_table(&(schema.collect::<String>() + "consent_preferences"))
@@ -36,7 +36,7 @@ pub fn create(definition: &Definition) {
     let mut tables = vec![Watched::new(&consent, &columns.subject, Holds::Consent)];
     tables.extend(watched(definition, &consent, id_type));
     let (home, is_unqualified) = (&tables[0].schema, schema.is_none());
-    let name = Name {
+    let name = BenchmarkName {
         schema: schema.unwrap_or_else(|| default_schema(&table, &consent)),
         table,
     };
@@ -101,7 +101,7 @@ pub fn create(definition: &Definition) {
 
 /// Returns the schema of a benchmark whose name has none. An existing benchmark stays beside its consent table.
 fn default_schema(name: &str, consent: &PgRelation) -> String {
-    let beside = Name {
+    let beside = BenchmarkName {
         schema: consent.namespace().to_owned(),
         table: name.to_owned(),
     };
@@ -203,7 +203,11 @@ fn require_type(table: &str, column: &str, found: pg_sys::Oid, wanted: pg_sys::O
 }
 
 /// Checks the columns of the source, and returns their types: subject, time, value, then those of the label.
-fn source_types(definition: &Definition, name: &Name, id_type: IdType) -> Vec<pg_sys::Oid> {
+fn source_types(
+    definition: &Definition,
+    name: &BenchmarkName,
+    id_type: IdType,
+) -> Vec<pg_sys::Oid> {
     let fixed = ["subject", "observed_at", "value"].into_iter();
     let label = definition.label_columns();
     let dimensions = label.iter().map(String::as_str);
@@ -230,7 +234,7 @@ fn source_types(definition: &Definition, name: &Name, id_type: IdType) -> Vec<pg
 
 /// Drops a benchmark: its views, triggers and tables.
 pub fn drop(name: &str) {
-    let name = Name::find(name);
+    let name = BenchmarkName::find(name);
     name.require_owner();
     name.tables().for_each(side_table::release);
     name.as_owner(|| {

@@ -1,7 +1,7 @@
 //! The definition of a benchmark. It is the one row of `<name>_benchmark`, and also that table's column defaults, which
 //! outlast TRUNCATE and a schema-only dump.
 
-use super::name::Name;
+use super::name::BenchmarkName;
 use super::subject::IdType;
 use super::{figures, rest, series};
 use crate::error;
@@ -64,7 +64,7 @@ impl Definition<'_> {
     }
 
     /// Stores the definition. Blocks that were formed under another one retire.
-    pub fn store(&self, name: &Name, id_type: IdType) {
+    pub fn store(&self, name: &BenchmarkName, id_type: IdType) {
         let arguments = [
             self.dimensions.clone().into(),
             self.category.into(),
@@ -96,12 +96,12 @@ impl Definition<'_> {
 }
 
 /// Returns a select list of the definition's defaults. Tables of release 0.2.0 have none.
-pub fn defaults(name: &Name) -> Option<String> {
+pub fn defaults(name: &BenchmarkName) -> Option<String> {
     catalog::values(DEFAULTS, &[name.oid("benchmark").into()]).pop()
 }
 
 /// Inserts the definition's row if it is missing.
-pub fn restore(name: &Name) {
+pub fn restore(name: &BenchmarkName) {
     if name
         .rows("SELECT one FROM <benchmark>", &[], |_| ())
         .is_empty()

@@ -1,6 +1,6 @@
 //! Finds the blocks that withdrawals hide. Readers subtract them, and the next refresh retires the same ones.
 
-use super::name::Name;
+use super::name::BenchmarkName;
 
 /// The withdrawals that concern a block, each with this block.
 const HIT: &str = "
@@ -30,7 +30,7 @@ WHERE renewed && early.blocks
   AND (step IS NULL OR (SELECT count(*) FROM unnest(renewed) AS block WHERE block <> ALL (early.blocks)) < greatest(<k>, 3))";
 
 /// Replaces `<hidden>` by the WITH queries `hit` and `hidden`. They read the statement's WITH query `withdrawn`.
-pub fn expand(name: &Name, statement: &str) -> String {
+pub fn expand(name: &BenchmarkName, statement: &str) -> String {
     let uncovered = if name.is_migrated() { UNCOVERED } else { "" };
     let hit = if name.has_series() {
         HIT_IN_SERIES
@@ -42,7 +42,7 @@ pub fn expand(name: &Name, statement: &str) -> String {
 }
 
 /// Replaces `<seen>` by the last column of a new withdrawal, with its comma.
-pub fn stamp(name: &Name, statement: &str) -> String {
+pub fn stamp(name: &BenchmarkName, statement: &str) -> String {
     let seen = ", (SELECT refreshed_at FROM <benchmark>)";
     statement.replace("<seen>", if name.is_migrated() { seen } else { "" })
 }

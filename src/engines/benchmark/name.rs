@@ -71,12 +71,12 @@ JOIN pg_proc f ON f.oid = d.refobjid
 WHERE c.oid = $1 AND f.proname = 'benchmark' AND f.pronamespace = 'community_core'::regnamespace";
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Name {
+pub struct BenchmarkName {
     pub schema: String,
     pub table: String,
 }
 
-impl Name {
+impl BenchmarkName {
     /// Reads `name` or `schema.name` as SQL does.
     pub fn parse(text: &str) -> (Option<String>, String) {
         let parts: Vec<Vec<String>> = catalog::values("SELECT parse_ident($1)", &[text.into()]);
@@ -90,12 +90,12 @@ impl Name {
     }
 
     /// Finds a benchmark, without a schema along the search path and then in the side schema.
-    pub fn find(text: &str) -> Name {
-        let (schema, table) = Name::parse(text);
+    pub fn find(text: &str) -> BenchmarkName {
+        let (schema, table) = BenchmarkName::parse(text);
         let shared = settings::side_schema().filter(|_| schema.is_none());
         let usual = || Vec::from_iter(search_path().into_iter().chain(settings::side_schema()));
         let schemas = schema.map_or_else(usual, |schema| vec![schema]);
-        let names = schemas.into_iter().map(|schema| Name {
+        let names = schemas.into_iter().map(|schema| BenchmarkName {
             schema,
             table: table.clone(),
         });
@@ -110,9 +110,9 @@ impl Name {
     }
 
     /// Returns the benchmark whose view a relation is.
-    pub fn of_view(view: pg_sys::Oid) -> Option<Name> {
+    pub fn of_view(view: pg_sys::Oid) -> Option<BenchmarkName> {
         let lookup::Name { schema, relation } = lookup::Name::of(view)?;
-        let name = Name {
+        let name = BenchmarkName {
             schema,
             table: relation,
         };
@@ -155,7 +155,7 @@ impl Name {
         rows
     }
 
-    /// As [`Name::rows`], for a statement about few people. The planner believes that nearly all people are outdated.
+    /// As [`BenchmarkName::rows`], for a statement about few people. The planner believes that nearly all people are outdated.
     pub fn indexed_rows<T>(
         &self,
         sql: &str,

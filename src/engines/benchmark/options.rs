@@ -1,7 +1,7 @@
 //! The options of a benchmark. Its view stores them.
 
 use super::blocks::Blocks;
-use super::name::Name;
+use super::name::BenchmarkName;
 use super::{renewal, statements as sql};
 use crate::attachment::options::Known;
 use crate::pg::catalog::run;
@@ -17,7 +17,7 @@ const UNANIMOUS: Known = Known {
     default: Some("hide"),
     description: "With show, people who all give one answer are published, so readers can learn a member's answer. \
                   Returning to hide retires such blocks.",
-    applies: |view| Name::of_view(view).is_some(),
+    applies: |view| BenchmarkName::of_view(view).is_some(),
     parse: |value| Some(value.to_lowercase()).filter(|value| value == SHOW || value == "hide"),
     changed: apply_unanimous,
 };
@@ -27,7 +27,7 @@ const MIN_COVERAGE: Known = Known {
     accepts: "a number from 0 to 1",
     default: Some("0"),
     description: "Hides the figures that contain a smaller share of their group. This is no protection of privacy.",
-    applies: |view| Name::of_view(view).is_some(),
+    applies: |view| BenchmarkName::of_view(view).is_some(),
     parse: |value| {
         let share = value.trim().parse::<f64>().ok();
         let share = share.filter(|share| (0.0..=1.0).contains(share));
@@ -37,22 +37,22 @@ const MIN_COVERAGE: Known = Known {
 };
 
 /// Checks whether the rules on equal values are off.
-pub fn shows_unanimous(name: &Name) -> bool {
+pub fn shows_unanimous(name: &BenchmarkName) -> bool {
     value(name, &UNANIMOUS).as_deref() == Some(SHOW)
 }
 
-pub fn min_coverage(name: &Name) -> f64 {
+pub fn min_coverage(name: &BenchmarkName) -> f64 {
     let share = value(name, &MIN_COVERAGE).and_then(|value| value.parse().ok());
     share.unwrap_or(0.0)
 }
 
-fn value(name: &Name, option: &Known) -> Option<String> {
+fn value(name: &BenchmarkName, option: &Known) -> Option<String> {
     option.value(name.oid("")?)
 }
 
 /// Lets the people of failed deals be dealt again, or retires the blocks that only `show` has allowed.
 fn apply_unanimous(view: Oid, former: Option<&str>) {
-    let Some(name) = Name::of_view(view) else {
+    let Some(name) = BenchmarkName::of_view(view) else {
         return;
     };
     let is_shown = shows_unanimous(&name);

@@ -1,7 +1,7 @@
 //! Reads the published figures. A reader needs SELECT on the benchmark's view; the tables are read as their owner.
 
 use super::figures::{Histogram, Rules, round};
-use super::name::Name;
+use super::name::BenchmarkName;
 use super::subject::IdType;
 use super::{definition, hidden, options, series, triggers};
 use crate::pg::rows::record::Record;
@@ -16,7 +16,7 @@ use std::{cmp::Reverse, iter::zip};
 pub type Label = Vec<Option<String>>;
 
 pub struct Benchmark {
-    pub name: Name,
+    pub name: BenchmarkName,
     /// The names of a label's elements.
     columns: Vec<String>,
     pub has_series: bool,
@@ -85,7 +85,7 @@ const SIZES: &str = "SELECT dimensions, people FROM <groups> WHERE people > 0";
 
 impl Benchmark {
     /// Runs `work` as the owner. A benchmark without a source, or with emptied tables, gives no rows.
-    pub fn open<T>(name: &Name, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T> {
+    pub fn open<T>(name: &BenchmarkName, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T> {
         if !name.is_complete() {
             return Vec::new();
         }
@@ -223,7 +223,7 @@ impl Benchmark {
 
 /// Runs `work` as the owner, for a role that may SELECT from the view.
 pub fn as_reader<T>(name: &str, work: impl FnOnce(Benchmark) -> Vec<T>) -> Vec<T> {
-    let name = Name::find(name);
+    let name = BenchmarkName::find(name);
     if !name.oid("").is_some_and(catalog::may_select) {
         error::raise(error::benchmark::may_not_read(&name.view()));
     }
@@ -254,7 +254,7 @@ pub type Listed = (
 /// Returns the benchmarks that the caller may read.
 pub fn benchmarks() -> Vec<Listed> {
     let names = triggers::benchmarks().into_iter();
-    let names: BTreeSet<Name> = names
+    let names: BTreeSet<BenchmarkName> = names
         .filter(|name| {
             name.oid("benchmark").is_some() && name.oid("").is_some_and(catalog::may_select)
         })

@@ -4,7 +4,7 @@
 //! `docs/glossary.md` defines label, bucket, deal, retire and rest.
 
 use super::blocks::{Blocks, Series};
-use super::name::Name;
+use super::name::BenchmarkName;
 use super::subject::Subject;
 use super::{
     anonymous, checks, definition, first, hidden, options, renewal, report, statements as sql,
@@ -18,7 +18,7 @@ use pgrx::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 
 struct Refresh<'a> {
-    name: &'a Name,
+    name: &'a BenchmarkName,
     blocks: Blocks<'a>,
     dimensions: usize,
     /// The queue names all people who changed.
@@ -43,7 +43,7 @@ struct Reports {
 
 /// Refreshes the benchmark. Returns false, with a message, if another session is refreshing it or its source is gone.
 pub fn refresh(name: &str, full: bool) -> bool {
-    let name = Name::find(name);
+    let name = BenchmarkName::find(name);
     name.require_owner();
     if !name.is_complete() {
         error::benchmark::no_source(&name.view()).report(PgLogLevel::WARNING);
@@ -60,7 +60,7 @@ pub fn refresh(name: &str, full: bool) -> bool {
 }
 
 impl Refresh<'_> {
-    fn begin(name: &Name) -> Option<Refresh<'_>> {
+    fn begin(name: &BenchmarkName) -> Option<Refresh<'_>> {
         // Assigns a transaction id, so that the following statements may write and see each other's changes.
         transaction::current();
         definition::restore(name);

@@ -1,7 +1,7 @@
 //! The trigger function of benchmarks. It reports people whose rows changed to the next refresh, and hides the blocks of
 //! people who withdrew. It only inserts into tables without keys: writers wait neither for each other nor for a refresh.
 
-use super::name::{Name, SOURCE, with_settings};
+use super::name::{BenchmarkName, SOURCE, with_settings};
 use super::spec::{self, Holds};
 use super::subject::{IdType, Subject};
 use super::{consent, hidden};
@@ -22,12 +22,12 @@ use std::cell::RefCell;
 enum Attachment {
     Complete(Box<Reporter>),
     /// The benchmark has lost its source or its tables, or the ids have another type by now.
-    Broken(Name),
+    Broken(BenchmarkName),
 }
 
 /// Reports the changes of one table to one benchmark.
 struct Reporter {
-    benchmark: Name,
+    benchmark: BenchmarkName,
     /// The table, and the benchmark's relations that the statements depend on.
     relations: [pg_sys::Oid; 3],
     id_type: IdType,
@@ -86,7 +86,7 @@ impl Remembered for Attachment {
 /// A transaction and the people whom it has yet to put into queues, by the owner of the changed table and the benchmark.
 type Noted = (
     Option<pg_sys::TransactionId>,
-    FxHashMap<(pg_sys::Oid, Name, IdType), Vec<Subject>>,
+    FxHashMap<(pg_sys::Oid, BenchmarkName, IdType), Vec<Subject>>,
 );
 
 thread_local! {
@@ -167,7 +167,7 @@ impl Attachment {
         let arguments = trigger.extra_args().unwrap_or_default();
         let trigger = trigger.name().unwrap_or_default();
         let spec: spec::Benchmark = argument::read(trigger, table.name(), &arguments);
-        let benchmark = Name {
+        let benchmark = BenchmarkName {
             schema: spec
                 .schema
                 .clone()
@@ -182,7 +182,11 @@ impl Attachment {
 }
 
 impl Reporter {
-    fn new(benchmark: &Name, table: &pgrx::PgRelation, spec: spec::Benchmark) -> Option<Reporter> {
+    fn new(
+        benchmark: &BenchmarkName,
+        table: &pgrx::PgRelation,
+        spec: spec::Benchmark,
+    ) -> Option<Reporter> {
         let relations = [
             table.oid(),
             benchmark.oid(SOURCE)?,

@@ -1,6 +1,6 @@
 //! Retires all blocks of a benchmark at once.
 
-use super::name::Name;
+use super::name::BenchmarkName;
 use super::{statements as sql, triggers};
 use crate::pg::catalog::{self, run};
 use std::collections::BTreeSet;
@@ -22,7 +22,7 @@ INSERT INTO <memory> VALUES (<everybody>, now() + <memory_of>)
 ON CONFLICT (person) DO UPDATE SET rests_until = excluded.rests_until";
 
 /// Retires all blocks. The caller has locked the benchmark against refreshes.
-pub fn start_over(name: &Name) {
+pub fn start_over(name: &BenchmarkName) {
     run(&name.sql(START_OVER));
     if name.is_current() {
         // The monthly deal then falls on the end of the rest.
@@ -31,7 +31,7 @@ pub fn start_over(name: &Name) {
 }
 
 /// Forms no block for 30 days, because the benchmark cannot tell which people it has published.
-pub fn rest_everybody(name: &Name) {
+pub fn rest_everybody(name: &BenchmarkName) {
     run(&name.sql(REST_EVERYBODY));
 }
 

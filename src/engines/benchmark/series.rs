@@ -3,7 +3,7 @@
 //! The series is the first element of every stored label, and no group leaves it out. Only a benchmark with series has
 //! the columns `series` of `<name>_people`, which is part of its key, and `present` of `<name>_withdrawn`.
 
-use super::name::Name;
+use super::name::BenchmarkName;
 use super::rest;
 use crate::error;
 use crate::pg::catalog::{self, run};
@@ -35,7 +35,7 @@ pub fn is_in_source(source: &str, dimensions: &[String]) -> bool {
 }
 
 /// Gives the tables of a benchmark without people their columns for series, or takes them away.
-pub fn switch(name: &Name) {
+pub fn switch(name: &BenchmarkName) {
     // The memory's hashes contain the series, so they match nobody afterwards.
     if !name.rows("TABLE <memory> LIMIT 1", &[], |_| ()).is_empty() {
         rest::rest_everybody(name);

@@ -1,7 +1,7 @@
 //! The statements of a refresh. Each `<name>` stands for a table of the benchmark, and the other words in angle
 //! brackets for an expression that [`super::name`] knows.
 
-use super::name::Name;
+use super::name::BenchmarkName;
 
 /// Reads the state. The last column says that this is the first refresh of the day. A row that another refresh has locked
 /// is left out.
@@ -158,7 +158,7 @@ UPDATE <groups> SET released_at = oldest FROM (SELECT label, min(released_at) AS
 WHERE label = dimensions AND released_at IS NULL";
 
 /// Returns the statement that dates the changed labels of a benchmark.
-pub fn date(name: &Name) -> &'static str {
+pub fn date(name: &BenchmarkName) -> &'static str {
     match name.is_migrated() {
         true => DATE,
         false => DATE_UNMIGRATED,

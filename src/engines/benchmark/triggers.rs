@@ -1,7 +1,7 @@
 //! Creates, finds and drops the triggers of a benchmark. They run [`super::report`].
 
 use super::consent;
-use super::name::{Name, TABLES};
+use super::name::{BenchmarkName, TABLES};
 use super::spec::{Benchmark, Holds};
 use crate::attachment::check;
 use crate::attachment::store::{self, Attachment};
@@ -37,31 +37,31 @@ impl Watched {
 }
 
 /// Returns the benchmark that an attachment reports to.
-fn benchmark_of(attachment: &Attachment) -> Option<(Name, &Benchmark)> {
+fn benchmark_of(attachment: &Attachment) -> Option<(BenchmarkName, &Benchmark)> {
     let spec = attachment.typed::<Benchmark>()?;
     let view = attachment.table.beside(&spec.schema, &spec.name);
     let (schema, table) = (view.schema, view.relation);
-    Some((Name { schema, table }, spec))
+    Some((BenchmarkName { schema, table }, spec))
 }
 
 /// Returns the benchmarks that have a trigger.
-pub fn benchmarks() -> Vec<Name> {
+pub fn benchmarks() -> Vec<BenchmarkName> {
     names(&store::all::<Benchmark>())
 }
 
 /// Returns the benchmarks that have a trigger on the table.
-pub fn benchmarks_of(table: pg_sys::Oid) -> Vec<Name> {
+pub fn benchmarks_of(table: pg_sys::Oid) -> Vec<BenchmarkName> {
     names(&store::attachments::<Benchmark>(table))
 }
 
 /// Returns the tables that have a trigger of the benchmark.
-pub fn tables(name: &Name) -> Vec<pg_sys::Oid> {
+pub fn tables(name: &BenchmarkName) -> Vec<pg_sys::Oid> {
     let all = store::all::<Benchmark>();
     let is_own = |one: &&Attachment| benchmark_of(one).is_some_and(|(found, _)| found == *name);
     all.iter().filter(is_own).map(|one| one.table.oid).collect()
 }
 
-fn names(attachments: &[Attachment]) -> Vec<Name> {
+fn names(attachments: &[Attachment]) -> Vec<BenchmarkName> {
     let all = attachments.iter();
     all.filter_map(|one| Some(benchmark_of(one)?.0)).collect()
 }
@@ -75,7 +75,12 @@ pub fn consent_columns(table: &PgRelation) -> consent::Columns {
 
 /// Creates the triggers on the tables, and drops those on tables that are watched no longer. Returns true if a trigger
 /// was missing, disabled or about another column.
-pub fn create(category: &str, consent: &consent::Columns, name: &Name, tables: &[Watched]) -> bool {
+pub fn create(
+    category: &str,
+    consent: &consent::Columns,
+    name: &BenchmarkName,
+    tables: &[Watched],
+) -> bool {
     let mut has_missed = false;
     for watched in tables {
         // A partition may lie in another schema.
@@ -108,7 +113,7 @@ pub fn create(category: &str, consent: &consent::Columns, name: &Name, tables: &
 }
 
 /// Checks whether the table has reported all its changes to the benchmark.
-fn has_reported(watched: &Watched, name: &Name) -> bool {
+fn has_reported(watched: &Watched, name: &BenchmarkName) -> bool {
     store::attachments::<Benchmark>(watched.oid)
         .iter()
         .any(|attachment| {
@@ -125,7 +130,7 @@ fn has_reported(watched: &Watched, name: &Name) -> bool {
 }
 
 /// Drops the triggers on the tables for which `is_obsolete` holds.
-pub fn drop_all(name: &Name, is_obsolete: impl Fn(pg_sys::Oid) -> bool) {
+pub fn drop_all(name: &BenchmarkName, is_obsolete: impl Fn(pg_sys::Oid) -> bool) {
     for attachment in store::all::<Benchmark>() {
         if let Some((benchmark, spec)) = benchmark_of(&attachment)
             && benchmark == *name

@@ -1,7 +1,7 @@
 //! Finds out whether a source can change without a trigger's report. Such a source is read in full once a day,
 //! and before each monthly deal.
 
-use super::name::{Name, SOURCE};
+use super::name::{BenchmarkName, SOURCE};
 use super::triggers;
 use crate::pg::rows::record::Record;
 use crate::pg::trees::clock;
@@ -22,7 +22,7 @@ SELECT object, NULL FROM used JOIN pg_proc f ON (f.tableoid, f.oid) = (class, ob
 
 /// Checks whether the source reads a table without the benchmark's triggers, a function that may read one, or the clock.
 /// The clock as `observed_at` changes no figure.
-pub fn is_in_source(name: &Name) -> bool {
+pub fn is_in_source(name: &BenchmarkName) -> bool {
     let read = |row: &Record| (row.get::<Oid>(1), row.get::<bool>(2));
     let inputs = name.rows(INPUTS, &[name.oid(SOURCE).into()], read);
     inputs.into_iter().any(|input| match input {

@@ -2,7 +2,7 @@
 
 use super::consent;
 use super::definition::Definition;
-use super::name::{Name, SOURCE};
+use super::name::{BenchmarkName, SOURCE};
 use super::options::OPTIONS;
 use super::subject::IdType;
 use crate::attachment::options::{self, Known};
@@ -22,7 +22,7 @@ WHERE c.oid = $1 AND acl.privilege_type = 'SELECT' AND acl.grantee <> c.relowner
 /// if the view is new or has changed.
 pub fn create_source(
     definition: &Definition,
-    name: &Name,
+    name: &BenchmarkName,
     (consent, columns): (&str, &consent::Columns),
     types: &[pg_sys::Oid],
 ) -> bool {
@@ -109,7 +109,7 @@ fn view_text(view: pg_sys::Oid) -> Option<String> {
 
 /// Creates the view that is read. It calls a function, so that neither EXPLAIN nor a condition of a reader's own sees
 /// the tables, and so that it goes when the extension goes. Its readers and options stay. Default privileges admit no guests.
-pub fn create_published(name: &Name, dimensions: &[String], types: &[pg_sys::Oid]) {
+pub fn create_published(name: &BenchmarkName, dimensions: &[String], types: &[pg_sys::Oid]) {
     let columns = dimensions.iter().zip(types).map(|(name, type_oid)| {
         let (key, column) = (quote_literal(name), quote_ident(name));
         let column_type = catalog::type_name(*type_oid, -1);

@@ -16,7 +16,7 @@ use std::ffi::CStr;
 pub const ALL_DIGITS: (&CStr, &str) = (c"extra_float_digits", "1");
 
 /// A column of the parent and the column of the child that refers to it, as SQL.
-pub struct Key {
+pub struct KeyColumns {
     pub parent: String,
     pub child: String,
     /// The operators that compare a parent with a child, two parents and two children.
@@ -52,7 +52,7 @@ pub struct Group {
     pub key_index: OnceCell<bool>,
     /// Parents are locked in the order of these columns.
     pub identity: Vec<Identity>,
-    pub keys: Vec<Key>,
+    pub keys: Vec<KeyColumns>,
     pub figures: Vec<Figure>,
     pub extremes: Vec<Extreme>,
     /// The columns of the child that the group reads.
@@ -103,7 +103,7 @@ impl Group {
         Statement::new(sql, parameters).planned_under(self.planner_settings())
     }
 
-    pub fn keys(&self, one: impl Fn(usize, &Key) -> String) -> String {
+    pub fn keys(&self, one: impl Fn(usize, &KeyColumns) -> String) -> String {
         each(&self.keys, ", ", one)
     }
 
@@ -123,7 +123,7 @@ impl Group {
     }
 
     /// Compares the key of `p` with a child's, whose columns `child` gives.
-    pub fn refers(&self, child: impl Fn(usize, &Key) -> String) -> String {
+    pub fn refers(&self, child: impl Fn(usize, &KeyColumns) -> String) -> String {
         each(&self.keys, " AND ", |i, key| {
             format!("p.{} {} {}", key.parent, key.equals, child(i, key))
         })
@@ -152,7 +152,7 @@ impl Group {
         let stored = self.figures(|i, figure| format!("{} AS s{i}", figure.stored()));
         let grouping = self.keys(|_, key| format!("t.{}", key.child));
         let child_keys = self.keys(|i, key| format!("t.{} AS k{i}", key.child));
-        let refers = |child: &dyn Fn(usize, &Key) -> String| {
+        let refers = |child: &dyn Fn(usize, &KeyColumns) -> String| {
             each(&self.keys, " AND ", |i, key| {
                 format!("p.k{i} {} {}", key.equals, child(i, key))
             })

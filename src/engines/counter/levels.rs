@@ -15,7 +15,7 @@ use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::context::as_role_safely;
 use crate::pg::rollup_write::{as_rollup_write, is_rollup_write};
 use crate::pg::rows::row_set::Changes;
-use crate::pg::transaction::held_rows::{self, Key, Purpose};
+use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
 use crate::pg::transaction::{self, deferred, open_statements};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
@@ -46,7 +46,7 @@ pub enum Extent {
 
 /// The rows of one child for one table of parents.
 #[derive(Clone, Copy)]
-pub struct Step<'a> {
+pub struct ChildRows<'a> {
     pub plan: &'a Plan,
     pub target: &'a Target,
     pub changes: &'a Changes,
@@ -88,7 +88,7 @@ fn add_child(child: Oid) -> bool {
 }
 
 /// Applies some steps, whose rows are not held, together with held rows.
-pub fn apply(extent: Extent, mut steps: Vec<Step>) {
+pub fn apply(extent: Extent, mut steps: Vec<ChildRows>) {
     struct Restore(Option<Vec<Oid>>);
     impl Drop for Restore {
         fn drop(&mut self) {
@@ -102,10 +102,10 @@ pub fn apply(extent: Extent, mut steps: Vec<Step>) {
     for round in 0.. {
         // Rows of one child and parent are applied together.
         let joining = Vec::from_iter(steps.extract_if(.., |step| step.is_held()));
-        joining.iter().for_each(Step::hold);
+        joining.iter().for_each(ChildRows::hold);
         let mut held = due(extent, outer.0.is_some());
         let parents = held.iter().map(|(_, key)| key.target);
-        let Some(parent) = first(parents.chain(steps.iter().map(Step::parent))) else {
+        let Some(parent) = first(parents.chain(steps.iter().map(ChildRows::parent))) else {
             break;
         };
         held_rows::require_progress(round, parent);
@@ -133,12 +133,12 @@ pub fn wait_for_commit() {
 
 /// Returns the held rows that can be applied, each with whether it would wait for the commit. A call from a trigger of the
 /// application leaves the rows of the call around it alone.
-fn due(extent: Extent, is_nested: bool) -> Vec<(bool, Key)> {
+fn due(extent: Extent, is_nested: bool) -> Vec<(bool, HeldKey)> {
     if held_rows::is_unused() {
         return Vec::new();
     }
     let is_own = |child| CHILDREN.with_borrow(|all| all.iter().flatten().any(|one| *one == child));
-    let is_due = |(at_commit, Key { table, .. }): &(bool, Key)| match extent {
+    let is_due = |(at_commit, HeldKey { table, .. }): &(bool, HeldKey)| match extent {
         Extent::Everything => true,
         Extent::Child(child) if child == *table => true,
         _ if open_statements::is_open(ENGINE, *table) => false,
@@ -164,7 +164,7 @@ fn first(tables: impl Iterator<Item = Oid>) -> Option<Oid> {
     })
 }
 
-fn visit_with_held(own: Vec<Step>, held: &[(bool, Key)]) {
+fn visit_with_held(own: Vec<ChildRows>, held: &[(bool, HeldKey)]) {
     let mut taken = Vec::new();
     for (at_commit, key) in held {
         let changes = purpose(*at_commit).take(*key);
@@ -174,7 +174,7 @@ fn visit_with_held(own: Vec<Step>, held: &[(bool, Key)]) {
     }
     let taken = taken.iter().filter_map(|(plan, changes, place)| {
         let target = plan.targets.iter().find(|one| one.place() == *place)?;
-        Some(Step {
+        Some(ChildRows {
             plan,
             target,
             changes,
@@ -184,10 +184,10 @@ fn visit_with_held(own: Vec<Step>, held: &[(bool, Key)]) {
 }
 
 /// Applies the steps of one table of parents.
-fn visit(steps: &[Step]) {
+fn visit(steps: &[ChildRows]) {
     transaction::current();
     Spi::connect_mut(|client| {
-        for Step { plan, changes, .. } in steps {
+        for ChildRows { plan, changes, .. } in steps {
             for (name, rows) in row_names(plan.child)
                 .iter()
                 .zip([&changes.old, &changes.new])
@@ -201,7 +201,7 @@ fn visit(steps: &[Step]) {
         for same in steps.chunk_by(|a, b| a.plan.owner == b.plan.owner) {
             as_role_safely(same[0].plan.owner, || {
                 Target::lock_together(client, same.iter().map(|step| (step.target, step.changes)));
-                for step @ Step {
+                for step @ ChildRows {
                     plan,
                     target,
                     changes,
@@ -221,13 +221,13 @@ fn visit(steps: &[Step]) {
     });
 }
 
-impl Step<'_> {
+impl ChildRows<'_> {
     fn parent(&self) -> Oid {
         self.target.first().parent_oid
     }
 
-    fn key(&self) -> Key {
-        Key {
+    fn key(&self) -> HeldKey {
+        HeldKey {
             table: self.plan.child,
             target: self.parent(),
         }

@@ -4,7 +4,7 @@
 //! Until then [`crate::pg::transaction::held_rows`] keeps them, together with the parents that need a recount.
 
 use super::group::Group;
-use super::levels::{self, AT_COMMIT, AT_ONCE, ENGINE, Extent, Step, purpose};
+use super::levels::{self, AT_COMMIT, AT_ONCE, ChildRows, ENGINE, Extent, purpose};
 use super::plan::{self, Plan};
 use super::recount::{self, counted, require_latest};
 use super::registry::is_tracked;
@@ -37,7 +37,7 @@ fn after_statement(plan: &Plan, trigger: &PgTrigger) {
         .targets
         .iter()
         .filter(|target| target.is_affected(changes));
-    let mut steps = Vec::from_iter(targets.map(|target| Step {
+    let mut steps = Vec::from_iter(targets.map(|target| ChildRows {
         plan,
         target,
         changes,
@@ -46,7 +46,7 @@ fn after_statement(plan: &Plan, trigger: &PgTrigger) {
         return;
     }
     if levels::adopts(plan.child) {
-        return steps.iter().for_each(Step::hold);
+        return steps.iter().for_each(ChildRows::hold);
     }
     // The last statement of the query applies the rows of all, so that each table of parents is visited once. But the
     // application's own statement trigger may read the figures.
@@ -55,7 +55,7 @@ fn after_statement(plan: &Plan, trigger: &PgTrigger) {
         && deferred::is_possible()
         && !open_statements::is_followed(trigger)
     {
-        steps.iter().for_each(Step::hold);
+        steps.iter().for_each(ChildRows::hold);
         return levels::wait_for_commit();
     }
     let waits =

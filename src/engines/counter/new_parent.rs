@@ -14,7 +14,7 @@ use crate::pg::rollup_write::is_rollup_write;
 use crate::pg::rows::column_default::OwnMemory;
 use crate::pg::rows::row::{Row, Stored, is_same};
 use crate::pg::rows::{referential_action, reused_key};
-use crate::pg::transaction::held_rows::Key;
+use crate::pg::transaction::held_rows::HeldKey;
 use pgrx::pg_sys::{Datum, Oid};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
@@ -188,7 +188,7 @@ impl Link {
 
     /// Has the trigger's new row recounted, as soon as all changes to the child are known.
     fn hold_for_recount(&self, trigger: &PgTrigger) {
-        let key = Key {
+        let key = HeldKey {
             table: self.child,
             target: self.parent,
         };

@@ -4,7 +4,7 @@
 use super::child_query::{Comparison, Siblings};
 use super::extreme;
 use super::figure::{Figure, Method};
-use super::group::{Group, Identity, Key};
+use super::group::{Group, Identity, KeyColumns};
 use super::indexes::{self, Indexes};
 use super::spec::{Counter, CounterKind, Counters, Sort};
 use crate::error::{self, counter as errors};
@@ -87,7 +87,7 @@ pub fn primary_key(table: Oid) -> Vec<String> {
 }
 
 /// The columns of the parent's primary key, or else those of the counter's key.
-fn identity(parent: &PgRelation, keys: &[Key]) -> Vec<Identity> {
+fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<Identity> {
     let mut columns = primary_key(parent.oid());
     if columns.is_empty() {
         let own = keys.iter().map(|key| key.parent_column.name.clone());
@@ -104,7 +104,7 @@ fn identity(parent: &PgRelation, keys: &[Key]) -> Vec<Identity> {
     identity.collect()
 }
 
-fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> Key {
+fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> KeyColumns {
     let (key, reference) = (column(parent, key, child), column(child, reference, child));
     let equal = |a: &Column, b: &Column| {
         operators::equal(a.type_oid, b.type_oid).unwrap_or_else(|| {
@@ -127,7 +127,7 @@ fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> K
         pg_sys::VARCHAROID => pg_sys::TEXTOID,
         base => base,
     };
-    Key {
+    KeyColumns {
         parent: quote_ident(&key.name),
         child: quote_ident(&reference.name) + &collation,
         equals: equal(&key, &reference),
@@ -154,7 +154,7 @@ fn figure(
     counter: &Counter,
     child: &PgRelation,
     parent: &PgRelation,
-    keys: &[Key],
+    keys: &[KeyColumns],
     reads: &mut Vec<String>,
 ) -> Figure {
     let (kind, found) = (counter.kind, column(parent, &counter.column, child));
@@ -251,7 +251,7 @@ fn figure(
 }
 
 /// Compares a column of the key of `p` with that of a child.
-fn comparison(key: &Key) -> Comparison {
+fn comparison(key: &KeyColumns) -> Comparison {
     let (parent, child) = (&key.parent_column, &key.child_column);
     Comparison {
         known: format!("p.{}", key.parent),

@@ -24,7 +24,7 @@ use serde_json::json;
 const BATCH: i64 = 1000;
 
 #[derive(Default)]
-pub struct Step {
+pub struct ValidationStep {
     /// The rollups that the step worked on.
     pub title: String,
     pub checked: i64,
@@ -61,11 +61,11 @@ impl Pending {
     }
 
     /// Takes the step after a place. A place that belongs to other rollups means the beginning.
-    pub fn step(&self, after: &[String]) -> Step {
+    pub fn step(&self, after: &[String]) -> ValidationStep {
         let Pending { child, spec } = self;
-        let mut step = Step {
+        let mut step = ValidationStep {
             title: Vec::from_iter(spec.counters.iter().map(Counter::title)).join(" and "),
-            ..Step::default()
+            ..ValidationStep::default()
         };
         let description = describe(child, spec);
         let last = after
@@ -100,7 +100,7 @@ pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
         |group| {
             if number == wanted {
                 maintain::before_recount(group.child_oid);
-                end = Some(batch(group, Some(&after), &mut Step::default()));
+                end = Some(batch(group, Some(&after), &mut ValidationStep::default()));
             }
             number += 1;
         },
@@ -130,7 +130,7 @@ fn describe(child: &Table, spec: &Counters) -> String {
 }
 
 /// Corrects the parents after a key. Returns the last key, or none at the end of the table.
-fn batch(group: &Group, after: Option<&[String]>, step: &mut Step) -> Vec<String> {
+fn batch(group: &Group, after: Option<&[String]>, step: &mut ValidationStep) -> Vec<String> {
     let mut range = format!("NOT {}", group.lacks_key());
     if let Some(key) = after.filter(|key| key.len() == group.keys.len()) {
         range += &format!(" AND {}", compare(group, key, true));

@@ -17,7 +17,7 @@ FROM pg_index WHERE indrelid = $1 AND indisunique AND indimmediate AND indisvali
 ORDER BY indpred IS NOT NULL, indexrelid";
 
 /// A unique index.
-struct Key {
+struct ConflictKey {
     plain: Vec<String>,
     /// The other columns that its expressions read.
     in_expressions: Vec<String>,
@@ -56,7 +56,7 @@ impl StoredValue {
             };
             let (plain, mut in_expressions) = (row.required::<Vec<i16>>(1)?, read_by(2)?);
             in_expressions.retain(|number| !plain.contains(number));
-            Ok(Key {
+            Ok(ConflictKey {
                 plain: names(&plain),
                 in_expressions: names(&in_expressions),
                 in_predicate: names(&read_by(3)?),
@@ -77,7 +77,7 @@ impl StoredValue {
 }
 
 impl Query {
-    fn new(table: &PgRelation, column: &str, key: &Key) -> Query {
+    fn new(table: &PgRelation, column: &str, key: &ConflictKey) -> Query {
         let mut columns = Vec::new();
         let mut argument = |name: &str| {
             columns.push(catalog::stored(&catalog::column(table, name)));

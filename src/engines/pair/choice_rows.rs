@@ -13,13 +13,13 @@ use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, as_role_safely, with_settings};
 use crate::pg::rows::row_set::Changes;
 use crate::pg::statement::Statement;
-use crate::pg::transaction::held_rows::{self, Key, Purpose};
+use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
 use crate::pg::transaction::{latest_snapshot, open_statements};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
 /// The names of a mutual choice, as SQL writes them.
-pub struct Names {
+pub struct ChoiceNames {
     pub choices: String,
     pub state: String,
     matches: String,
@@ -35,8 +35,8 @@ pub struct Names {
     less: String,
 }
 
-impl Names {
-    pub fn new(choice: &MutualChoice, choices: &PgRelation, state: String) -> Names {
+impl ChoiceNames {
+    pub fn new(choice: &MutualChoice, choices: &PgRelation, state: String) -> ChoiceNames {
         let columns = choice.choice_key();
         let types: Vec<_> = columns
             .clone()
@@ -45,7 +45,7 @@ impl Names {
         let key = Vec::from_iter(choice.match_key().map(|column| quote_ident(column)));
         let schema = choice.schema.as_deref().unwrap_or(choices.namespace());
         let equal = types.iter().map(|oid| operators::equal(*oid, *oid));
-        Names {
+        ChoiceNames {
             choices: qualified_name(choices),
             state,
             matches: format!("{}.{}", quote_ident(schema), quote_ident(&choice.matches)),
@@ -78,7 +78,7 @@ impl Names {
 
 /// The choices among `rows` that are a yes, each with whether it counts from now on. A key is NULL only while a migration
 /// replaces its column.
-pub fn source(names: &Names, rows: &str, yes: &str) -> String {
+pub fn source(names: &ChoiceNames, rows: &str, yes: &str) -> String {
     let columns = names.of_choices.join(", ");
     let has_key = names.of_choices.join(" IS DISTINCT FROM NULL AND ");
     format!(
@@ -89,7 +89,7 @@ pub fn source(names: &Names, rows: &str, yes: &str) -> String {
 
 /// Sets the flags that `source` says, and writes the matches that result. As this is one statement, the first yes fails
 /// as the second would if a match cannot be written: an error never tells what the other person chose.
-pub fn upsert(names: &Names, source: &str, is_one: bool) -> String {
+pub fn upsert(names: &ChoiceNames, source: &str, is_one: bool) -> String {
     let (key, match_key) = (names.key.join(", "), names.match_key.join(", "));
     format!(
         "WITH told AS ({} RETURNING *)
@@ -101,7 +101,7 @@ pub fn upsert(names: &Names, source: &str, is_one: bool) -> String {
 
 /// A flag that `source` says nothing about is NULL there, and stays. One row needs neither groups nor an order.
 /// A person who chooses themself sets both flags, and the CHECK of the matches refuses that pair.
-pub fn set_flags(names: &Names, source: &str, is_one: bool) -> String {
+pub fn set_flags(names: &ChoiceNames, source: &str, is_one: bool) -> String {
     let (state, less, key) = (&names.state, &names.less, names.key.join(", "));
     let pair = names.key_of_choice();
     let places: Vec<_> = (1..=pair.len()).map(|place| place.to_string()).collect();
@@ -125,7 +125,7 @@ pub fn set_flags(names: &Names, source: &str, is_one: bool) -> String {
 }
 
 /// Deletes the rows of pairs in which no one says yes any more.
-fn forget(names: &Names) -> String {
+fn forget(names: &ChoiceNames) -> String {
     let pair = names.key_of_choice();
     let same = names.key.iter().zip(&names.equal).zip(pair);
     let same: Vec<_> = same
@@ -184,7 +184,9 @@ impl Maintenance {
         // PostgreSQL itself says that a missing table does not exist.
         let beside = choice.side_name(&own).to_string();
         let state = found.as_ref().map_or(beside, |side| side.name.clone());
-        let mut names = with_settings(&[SAFE_SEARCH_PATH], || Names::new(choice, choices, state));
+        let mut names = with_settings(&[SAFE_SEARCH_PATH], || {
+            ChoiceNames::new(choice, choices, state)
+        });
         for (column, number) in names.key.iter_mut().zip(1..) {
             if let Some(name) = found
                 .as_ref()
@@ -260,7 +262,7 @@ impl Maintenance {
 }
 
 /// Applies the held rows of a table of choices, and those that this writes.
-fn apply_held(key: Key) {
+fn apply_held(key: HeldKey) {
     let table = key.table;
     for round in (0..).take_while(|_| WHOLE_STATEMENTS.holds(table)) {
         held_rows::require_progress(round, table);
@@ -303,7 +305,7 @@ pub fn maintain(trigger: &PgTrigger) {
     }
     let table = choices.oid();
     let (key, is_last) = (
-        Key {
+        HeldKey {
             table,
             target: table,
         },

@@ -1,7 +1,7 @@
 //! Creates mutual choices. Each call builds the side table anew from the choices, so that a second call repairs it.
 
 use super::checks;
-use super::choice_rows::{Names, set_flags, source, upsert};
+use super::choice_rows::{ChoiceNames, set_flags, source, upsert};
 use super::setup::{add_order_check, as_owner, is_ordered, open};
 use super::spec::MutualChoice;
 use crate::attachment::problem::are_comparable;
@@ -72,7 +72,7 @@ pub fn create(wanted: &Wanted) {
     check::require(wanted.choices, &choice);
     let former_side = former_side(wanted.choices);
     let state = choice.side_name(&table).to_string();
-    let names = Names::new(&choice, &choices, state);
+    let names = ChoiceNames::new(&choice, &choices, state);
     // PostgreSQL refuses to alter a table that is open.
     drop((choices, matches));
     as_owner(owner, &[wanted.choices, wanted.matches], || {
@@ -97,7 +97,7 @@ pub fn rebuild(table: pg_sys::Oid, makes_matches: bool) -> bool {
         return false;
     };
     let (names, owner) = (
-        Names::new(&choice, &choices, side.name.clone()),
+        ChoiceNames::new(&choice, &choices, side.name.clone()),
         catalog::owner(&choices),
     );
     drop(choices);
@@ -179,7 +179,7 @@ fn is_used_by_another(side: &SideTable, choices: pg_sys::Oid) -> bool {
 const SIDE_COMMENT: &str = "The choices of each pair, while one of the two says yes. Maintained by community_core.create_mutual_choice.";
 
 /// Only its owner may read the side table: it says who chose whom.
-fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &Names) {
+fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &ChoiceNames) {
     let table = Table::existing(choices);
     // It may have outlived its triggers, which go with the extension. After a restore, only its comment identifies it.
     let is_ours = |side: &SideTable| {

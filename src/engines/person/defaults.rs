@@ -1,7 +1,7 @@
 //! Works out the entries that a declared table of people implies. They are never stored, so they follow each migration.
 
 use super::column_names::only_acts;
-use super::foreign_keys::{Action, ForeignKeys, Place};
+use super::foreign_keys::{ForeignKeys, OnDelete, Place};
 use super::link::{Link, Takes};
 use super::spec::{Holds, Id, People};
 use crate::attachment::store;
@@ -199,7 +199,7 @@ impl Defaults<'_> {
             .keys
             .0
             .iter()
-            .filter(|key| key.action != Action::Clears)
+            .filter(|key| key.action != OnDelete::Clears)
         {
             // The rows of a table that names people itself are those people's.
             let is_named = |link: &Link| {
@@ -239,8 +239,8 @@ impl Defaults<'_> {
             .or(withheld);
         let mut link = Link::of_default(table, &place.1, holds, self.keys);
         let is_key = *place == (people.oid, self.people.key.clone());
-        let action = link.action.filter(|_| !is_key).unwrap_or(Action::Deletes);
-        let outlives = action != Action::Deletes && withheld != Some(INDIRECT);
+        let action = link.action.filter(|_| !is_key).unwrap_or(OnDelete::Deletes);
+        let outlives = action != OnDelete::Deletes && withheld != Some(INDIRECT);
         link.only_acts = outlives && only_acts(&place.1);
         link.has_company = withheld.is_some();
         link.withheld = match withheld {

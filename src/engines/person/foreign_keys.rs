@@ -15,7 +15,7 @@ pub struct Reference {
     pub to: Place,
     /// The key has no other column.
     pub is_alone: bool,
-    pub action: Action,
+    pub action: OnDelete,
 }
 
 /// A whole foreign key. Both lists begin with the column of the map's entry.
@@ -28,27 +28,27 @@ pub struct Parent {
 
 /// The effect of a foreign key when the referenced row is deleted.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Action {
+pub enum OnDelete {
     Refuses,
     Deletes,
     Clears,
 }
 
-impl Action {
+impl OnDelete {
     /// Reads a value of `pg_constraint.confdeltype`.
-    pub fn of(letter: &str) -> Action {
+    pub fn of(letter: &str) -> OnDelete {
         match letter {
-            "c" => Action::Deletes,
-            "n" | "d" => Action::Clears,
-            _ => Action::Refuses,
+            "c" => OnDelete::Deletes,
+            "n" | "d" => OnDelete::Clears,
+            _ => OnDelete::Refuses,
         }
     }
 
     pub fn sentence(self) -> String {
         match self {
-            Action::Refuses => "The foreign key refuses the deletion.",
-            Action::Deletes => "The row is deleted.",
-            Action::Clears => "The row stays without the id.",
+            OnDelete::Refuses => "The foreign key refuses the deletion.",
+            OnDelete::Deletes => "The row is deleted.",
+            OnDelete::Clears => "The row stays without the id.",
         }
         .to_owned()
     }
@@ -81,7 +81,7 @@ impl ForeignKeys {
                     from: (row.required(1)?, row.required(2)?),
                     to: (row.required(3)?, row.required(4)?),
                     is_alone: row.required(5)?,
-                    action: Action::of(&row.required::<String>(6)?),
+                    action: OnDelete::of(&row.required::<String>(6)?),
                 })
             })
         }))
@@ -100,7 +100,7 @@ impl ForeignKeys {
     }
 
     /// Returns `None` if the column is in no foreign key.
-    pub fn action(&self, column: &Place) -> Option<Action> {
+    pub fn action(&self, column: &Place) -> Option<OnDelete> {
         let references = self.0.iter().filter(|one| one.from == *column);
         references.map(|one| one.action).min()
     }

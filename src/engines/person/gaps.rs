@@ -2,7 +2,7 @@
 
 use super::column_names::{is_named_after, only_acts, refers_plainly_to, refers_to};
 use super::defaults::{self, Declared};
-use super::foreign_keys::{Action, Place};
+use super::foreign_keys::{OnDelete, Place};
 use super::job;
 use super::link::{Link, Takes};
 use super::map::{self, as_modules_owner};
@@ -205,7 +205,7 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
 
 /// Returns a call that decides a column. It gives an erasure no rows that the person may only have acted on.
 fn suggestion(link: &Link, is_own: bool) -> String {
-    let is_cleared = link.action == Some(Action::Clears);
+    let is_cleared = link.action == Some(OnDelete::Clears);
     let acts = link.only_acts || link.action.is_none() && only_acts(&link.place.1);
     match !is_own && acts && link.is_nullable && !is_cleared {
         true => link.call_that_keeps(),

@@ -1,7 +1,7 @@
 //! An entry of the map together with its table, and with the people to whom it leads.
 
 use super::column_names::only_acts;
-use super::foreign_keys::{Action, ForeignKeys, Parent, Place};
+use super::foreign_keys::{ForeignKeys, OnDelete, Parent, Place};
 use super::spec::{Entry, Holds, Role};
 use crate::attachment::secrets;
 use crate::attachment::table::Table;
@@ -27,7 +27,7 @@ pub struct Link {
     /// The key column of the entry.
     pub place: Place,
     /// The effect of the key column's foreign key, if it has one.
-    pub action: Option<Action>,
+    pub action: Option<OnDelete>,
     /// The foreign key of a `parent` entry.
     pub parent: Option<Parent>,
     /// The declared tables of people to which the entry leads.
@@ -127,7 +127,7 @@ impl Link {
     }
 
     pub fn takes(&self) -> Takes {
-        let clears = self.action == Some(Action::Clears);
+        let clears = self.action == Some(OnDelete::Clears);
         match self.entry.exported {
             _ if self.entry.stays || self.entry.holds == Holds::Nobody => Takes::Nothing,
             true if clears || !self.is_default => Takes::All,
@@ -161,6 +161,6 @@ impl Link {
 
     /// Checks whether the foreign key keeps a row from outliving the row that it refers to.
     pub fn is_dependent(&self) -> bool {
-        self.action.is_some_and(|action| action != Action::Clears)
+        self.action.is_some_and(|action| action != OnDelete::Clears)
     }
 }

@@ -1,7 +1,7 @@
 //! Reads and changes the map of personal data.
 
 use super::defaults;
-use super::foreign_keys::{Action, ForeignKeys};
+use super::foreign_keys::{ForeignKeys, OnDelete};
 use super::link::Link;
 use super::spec::Entry;
 use crate::attachment::table::Table;
@@ -30,8 +30,8 @@ pub fn links() -> Vec<Link> {
         catalog::rows(include_str!("map.sql"), &[], |row| {
             let mut entry: Entry =
                 argument::read(TRIGGER, "a table of the map", &[row.required(2)?]);
-            let action = row.get::<String>(3)?.map(|letter| Action::of(&letter));
-            entry.erasure = entry.erasure.or(action.map(Action::sentence));
+            let action = row.get::<String>(3)?.map(|letter| OnDelete::of(&letter));
+            entry.erasure = entry.erasure.or(action.map(OnDelete::sentence));
             Ok(Table::of(row.required(1)?).zip(Some(entry)))
         })
     };

@@ -1,7 +1,7 @@
 //! Tells the owners of an earlier release which columns the present defaults treat differently.
 
 use super::defaults::INDIRECT;
-use super::foreign_keys::Action;
+use super::foreign_keys::OnDelete;
 use super::link::{Link, Takes};
 use super::map;
 use super::spec::Holds;
@@ -32,7 +32,7 @@ fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
             && link.takes() == Takes::Deleted;
         return (is_new && can_be_erased).then(|| (MORE, link.call_that_keeps()));
     }
-    let refuses = link.action == Some(Action::Refuses);
+    let refuses = link.action == Some(OnDelete::Refuses);
     match (link.only_acts, link.has_company) {
         (true, false) => Some((
             "the export leaves out its rows, and an erasure takes no live row",

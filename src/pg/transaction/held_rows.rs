@@ -25,7 +25,7 @@ pub struct Purpose {
 
 /// The table whose rows are held, and the table to which they will be applied.
 #[derive(Clone, Copy, PartialEq)]
-pub struct Key {
+pub struct HeldKey {
     pub table: Oid,
     pub target: Oid,
 }
@@ -40,7 +40,7 @@ enum Part {
 
 struct Queue {
     purpose: &'static Purpose,
-    key: Key,
+    key: HeldKey,
     part: Part,
     chunks: Vec<Chunk>,
     /// The number of applied chunks after each subtransaction that applied chunks of an outer one.
@@ -108,7 +108,7 @@ pub fn require_progress(round: usize, table: Oid) {
 
 impl Purpose {
     /// Holds some columns of the rows that a statement wrote to the table or to one of its partitions.
-    pub fn hold(&'static self, key: Key, changes: &Changes, columns: &[String]) {
+    pub fn hold(&'static self, key: HeldKey, changes: &Changes, columns: &[String]) {
         for (part, rows) in [(Part::Old, &changes.old), (Part::New, &changes.new)] {
             let Some(rows) = rows else { continue };
             let copier = Copier::new(&rows.table, key.table, columns);
@@ -119,7 +119,7 @@ impl Purpose {
     }
 
     /// Holds the new row of an AFTER ROW trigger on the target, or on one of its partitions.
-    pub fn hold_target(&'static self, key: Key, trigger: &PgTrigger, columns: &[String]) {
+    pub fn hold_target(&'static self, key: HeldKey, trigger: &PgTrigger, columns: &[String]) {
         let copier = Copier::new(
             &catalog::trigger_identity(trigger).relation,
             key.target,
@@ -157,7 +157,7 @@ impl Purpose {
     }
 
     /// Returns the keys that have rows, possibly more than once.
-    pub fn waiting(&self) -> Vec<Key> {
+    pub fn waiting(&self) -> Vec<HeldKey> {
         HELD.with_borrow(|held| {
             let own = held.queues.iter().filter(|queue| queue.waits_for(self));
             own.map(|queue| queue.key).collect()
@@ -165,7 +165,7 @@ impl Purpose {
     }
 
     /// Returns the held rows, and counts them as applied.
-    pub fn take(&self, key: Key) -> Changes {
+    pub fn take(&self, key: HeldKey) -> Changes {
         let mut changes = Changes::default();
         HELD.with_borrow_mut(|Held { queues, spool }| {
             let is_own = |queue: &&mut Queue| queue.key == key && queue.waits_for(self);
@@ -183,7 +183,7 @@ impl Purpose {
 
     fn with_queue(
         &'static self,
-        key: Key,
+        key: HeldKey,
         part: Part,
         work: impl FnOnce(&mut Queue, &mut Option<Spool>),
     ) {
@@ -228,7 +228,7 @@ fn close() {
 }
 
 impl Queue {
-    fn new(purpose: &'static Purpose, key: Key, part: Part) -> Queue {
+    fn new(purpose: &'static Purpose, key: HeldKey, part: Part) -> Queue {
         Queue {
             purpose,
             key,

@@ -6,7 +6,7 @@ mod names;
 mod redacting;
 mod tokens;
 
-use names::Name;
+use names::PersonName;
 use std::ops::Range;
 use tokens::{Token, occurrences, span, tokens};
 
@@ -33,7 +33,7 @@ pub type Guard = fn(usize);
 const BYTES_PER_BYTE: usize = 160;
 
 pub struct Redactor<'a> {
-    names: Vec<Name>,
+    names: Vec<PersonName>,
     /// Addresses and ids.
     keys: Vec<Vec<Token>>,
     /// Addresses as URLs write them.
@@ -81,7 +81,7 @@ impl<'a> Redactor<'a> {
         let names = names
             .iter()
             .filter(is_short)
-            .flat_map(|name| [Name::new(name), Name::undecorated(name)])
+            .flat_map(|name| [PersonName::new(name), PersonName::undecorated(name)])
             .flatten()
             .collect();
         Redactor {

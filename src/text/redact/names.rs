@@ -12,20 +12,20 @@ const KOREAN_ENDINGS: &[&str] = &[
     "예", "야", "아", "라", "한테", "께", "로", "으로", "였",
 ];
 
-pub struct Name {
+pub struct PersonName {
     tokens: Vec<Token>,
     written: String,
     /// The number of words. The characters of a script without spaces count singly.
     words: usize,
 }
 
-impl Name {
+impl PersonName {
     /// Returns None for a single character, and for a name without a letter.
-    pub fn new(name: &str) -> Option<Name> {
+    pub fn new(name: &str) -> Option<PersonName> {
         let (tokens, written) = (tokens(name), spelling(name));
         let words = word_count(&tokens);
         let is_name = written.chars().count() > 1 && written.contains(char::is_alphabetic);
-        is_name.then_some(Name {
+        is_name.then_some(PersonName {
             tokens,
             written,
             words,
@@ -33,12 +33,12 @@ impl Name {
     }
 
     /// Returns the name without the emoji and other symbols around it, if it has any. People sign without them.
-    pub fn undecorated(name: &str) -> Option<Name> {
+    pub fn undecorated(name: &str) -> Option<PersonName> {
         let tokens = tokens(name);
         let is_part = |token: &Token| token.is_word || token.folded.is_ascii();
         let first = tokens.iter().position(is_part)?;
         let bare = &tokens[first..=tokens.iter().rposition(is_part)?];
-        (bare.len() < tokens.len()).then(|| Name::new(&name[span(bare)]))?
+        (bare.len() < tokens.len()).then(|| PersonName::new(&name[span(bare)]))?
     }
 
     /// Finds the name. One of a single word needs its case and accents, unless `any_case`: Rust is a name, rust is not.
@@ -83,7 +83,7 @@ impl Name {
 
 /// Finds the names that evidence can lose. An author can choose the words of a threat as names, so in doubt they stay.
 pub fn in_evidence<'a>(
-    names: impl Iterator<Item = &'a Name>,
+    names: impl Iterator<Item = &'a PersonName>,
     text: &str,
     tokens: &[Token],
 ) -> Vec<Range<usize>> {

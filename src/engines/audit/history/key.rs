@@ -12,7 +12,7 @@ use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
 
-pub struct Key {
+pub struct RowKey {
     /// The caller's text for each column.
     pub texts: Vec<String>,
     /// The key as the source `key` writes it. A long one is followed by the hash that an indexed or short column has instead.
@@ -74,10 +74,10 @@ impl KeyReader {
         }
     }
 
-    pub fn read(&self, text: &str) -> Key {
+    pub fn read(&self, text: &str) -> RowKey {
         let texts = self.split(text);
         if let Some((id, value)) = self.read_plain(text) {
-            return Key {
+            return RowKey {
                 texts,
                 ids: vec![id],
                 values: vec![value],
@@ -99,7 +99,7 @@ impl KeyReader {
         ids.dedup();
         let values =
             serde_json::from_str(&array).unwrap_or_else(|_| error::raise(error::too_deep()));
-        Key { texts, ids, values }
+        RowKey { texts, ids, values }
     }
 
     /// Reads the usual keys without a query.

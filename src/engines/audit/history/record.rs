@@ -1,6 +1,6 @@
 //! Finds the entries about one row of a recorded table.
 
-use super::key::Key;
+use super::key::RowKey;
 use super::reader::{Change, Reader};
 use crate::pg::context::preferring_indexes;
 use crate::pg::rows::jsonb_text::JsonbText;
@@ -12,7 +12,7 @@ use std::rc::Rc;
 
 pub struct Record {
     pub reader: Rc<Reader>,
-    pub key: Key,
+    pub key: RowKey,
 }
 
 impl Record {

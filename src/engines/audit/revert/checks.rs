@@ -2,7 +2,7 @@
 //!
 //! These queries run as the owner of each table, so that row security hides no row that the undo would harm.
 
-use super::constraints::{Action, ForeignKey};
+use super::constraints::{ForeignKey, KeyAction};
 use super::plan::Write;
 use super::statements::{self, Command};
 use super::target::{Target, as_owner, equal, image_of};
@@ -126,7 +126,9 @@ pub fn require_no_new_children(key: &ForeignKey, targets: &[Target], writes: &[W
         return;
     };
     let leaves = |write: &&Write| match write.operation {
-        Operation::Update => key.on_update == Action::Reset && write.changes(&key.parent_columns),
+        Operation::Update => {
+            key.on_update == KeyAction::Reset && write.changes(&key.parent_columns)
+        }
         other => other == Operation::Delete,
     };
     let (parent, parents) = (

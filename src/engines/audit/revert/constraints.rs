@@ -18,13 +18,13 @@ pub struct ForeignKey {
     pub parent_target: Option<usize>,
     pub child_columns: Vec<String>,
     pub parent_columns: Vec<String>,
-    pub on_delete: Action,
-    pub on_update: Action,
+    pub on_delete: KeyAction,
+    pub on_update: KeyAction,
 }
 
 /// The effect on the child when its parent goes or changes its key.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Action {
+pub enum KeyAction {
     Refuse,
     Cascade,
     /// SET NULL or SET DEFAULT.
@@ -47,9 +47,9 @@ pub fn foreign_keys(targets: &[Target]) -> Vec<ForeignKey> {
             .position(|target| target.relatives.contains(&table))
     };
     let action = |letter: String| match letter.as_str() {
-        "c" => Action::Cascade,
-        "n" | "d" => Action::Reset,
-        _ => Action::Refuse,
+        "c" => KeyAction::Cascade,
+        "n" | "d" => KeyAction::Reset,
+        _ => KeyAction::Refuse,
     };
     catalog::rows(FOREIGN_KEYS, &[], |row| {
         let (child, parent) = (row.required(1)?, row.required(2)?);
@@ -103,7 +103,7 @@ impl ForeignKey {
             let [before, after] = values(write, &self.child_columns);
             let left = before.and_then(|values| leaving.get(&values).copied());
             let joined = after.and_then(|values| arriving.get(&values).copied());
-            let follows = self.on_update == Action::Cascade && left == joined;
+            let follows = self.on_update == KeyAction::Cascade && left == joined;
             let mut add = |first, then, bond| {
                 edges.extend((first != then).then_some(Edge { first, then, bond }))
             };

@@ -29,7 +29,7 @@ use crate::pg::context::with_settings;
 use crate::pg::owner_rights;
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::{self, latest_snapshot, table_lock};
-use constraints::Action;
+use constraints::KeyAction;
 use entries::{Entry, Layout, Named};
 use pgrx::pg_sys::{self, Oid};
 use plan::Write;
@@ -284,7 +284,7 @@ impl Undo {
             let is_derived =
                 |name: &String| derived.contains(&Derived::Column(key.child, name.clone()));
             let is_rollup =
-                key.on_delete != Action::Cascade && key.child_columns.iter().all(is_derived);
+                key.on_delete != KeyAction::Cascade && key.child_columns.iter().all(is_derived);
             if !is_rollup && !derived_tables.contains(&key.child) {
                 checks::require_no_new_children(key, &targets, &writes);
             }

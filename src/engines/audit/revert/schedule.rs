@@ -21,7 +21,7 @@ pub struct Edge {
     pub bond: Bond,
 }
 
-pub enum Step {
+pub enum UndoStep {
     /// One statement. Each of its parts has writes of one group. Only a circle needs several parts.
     Write(Vec<Vec<usize>>),
     /// Moves a row to values that no other row needs, so that rows can swap unique values.
@@ -48,7 +48,7 @@ pub fn steps<'a>(
     groups: &'a [usize],
     edges: &'a [Edge],
     can_park: impl Fn(usize) -> bool + 'a,
-) -> impl Iterator<Item = Step> + 'a {
+) -> impl Iterator<Item = UndoStep> + 'a {
     let mut graph = Graph::new(groups, edges);
     std::iter::from_fn(move || {
         let statement = graph.next_group().map(|group| graph.take(group));
@@ -90,7 +90,7 @@ impl<'a> Graph<'a> {
         ready.min_by_key(|group| self.foreign_waits[*group] > 0)
     }
 
-    fn take(&mut self, group: usize) -> Step {
+    fn take(&mut self, group: usize) -> UndoStep {
         let mut writes = Vec::new();
         while !self.ready[group].is_empty() {
             for write in std::mem::take(&mut self.ready[group]) {
@@ -102,7 +102,7 @@ impl<'a> Graph<'a> {
         for &write in &writes {
             self.close(write, |_| true);
         }
-        Step::Write(vec![writes])
+        UndoStep::Write(vec![writes])
     }
 
     fn close(&mut self, write: usize, is_met: impl Fn(Bond) -> bool) {
@@ -120,15 +120,15 @@ impl<'a> Graph<'a> {
         }
     }
 
-    fn park(&mut self, can_park: impl Fn(usize) -> bool) -> Option<Step> {
+    fn park(&mut self, can_park: impl Fn(usize) -> bool) -> Option<UndoStep> {
         let circles = self.circles(|bond| bond == Bond::Unique);
         let write = circles.into_iter().find(|write| can_park(*write))?;
         self.close(write, |bond| bond == Bond::Unique);
-        Some(Step::Park(write))
+        Some(UndoStep::Park(write))
     }
 
     /// Puts the circles into one statement, in which a write still follows the one that frees its unique value.
-    fn share(&mut self) -> Option<Step> {
+    fn share(&mut self) -> Option<UndoStep> {
         let mut rest = self.circles(|_| true);
         let mut parts = Vec::new();
         for &write in &rest {
@@ -152,7 +152,7 @@ impl<'a> Graph<'a> {
             }
             parts.extend(by_group.into_values());
         }
-        (!parts.is_empty()).then_some(Step::Write(parts))
+        (!parts.is_empty()).then_some(UndoStep::Write(parts))
     }
 
     /// Returns the writes on circles of open edges with such bonds, and on the paths between circles.

@@ -4,7 +4,7 @@
 use super::constraints::UniqueIndex;
 use super::net::part;
 use super::plan::Write;
-use super::schedule::{self, Edge, Step};
+use super::schedule::{self, Edge, UndoStep};
 use super::target::Target;
 use crate::engines::audit::history::image::Image;
 use crate::engines::audit::recording::operation::Operation;
@@ -46,7 +46,7 @@ pub fn apply(
             target.encode(&key, &target.key)
         };
         match step {
-            Step::Park(place) => {
+            UndoStep::Park(place) => {
                 let (target, values) = (&targets[writes[place].table], detour(place));
                 let columns = Vec::from_iter(values.keys().cloned());
                 run(vec![Command {
@@ -58,7 +58,7 @@ pub fn apply(
                 }]);
                 parked.insert(place, values);
             }
-            Step::Write(parts) => {
+            UndoStep::Write(parts) => {
                 let command = |places: &Vec<usize>| {
                     let first = &writes[*places.first()?];
                     let (target, columns) = (&targets[first.table], first.written());

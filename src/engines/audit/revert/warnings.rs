@@ -1,6 +1,6 @@
 //! Warns of what an undo could not bring back.
 
-use super::constraints::{Action, ForeignKey};
+use super::constraints::{ForeignKey, KeyAction};
 use super::plan::Write;
 use super::recorded::RecordedTable;
 use super::target::Target;
@@ -51,10 +51,10 @@ pub fn of_cascades(
         next += 1;
         let reached = keys
             .iter()
-            .filter(|key| key.parent == parent && key.on_delete != Action::Refuse);
+            .filter(|key| key.parent == parent && key.on_delete != KeyAction::Refuse);
         for key in reached.filter(|key| !is_shown(key.child)) {
             names.insert(table_name(key.child));
-            if key.on_delete == Action::Cascade && !parents.contains(&key.child) {
+            if key.on_delete == KeyAction::Cascade && !parents.contains(&key.child) {
                 parents.push(key.child);
             }
         }
