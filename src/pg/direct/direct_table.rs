@@ -1,6 +1,6 @@
 //! Writes an engine's own side table without SPI. Indexes, constraints, row triggers and logical replication work as for
-//! SQL. Statement triggers and privileges do not apply. A column that the application has added gets its default, and keeps
-//! its value in an update.
+//! SQL. Statement triggers, `UPDATE OF`, transition tables and privileges do not apply. A column that the application has added
+//! gets its default, and keeps its value in an update.
 
 use crate::error;
 use crate::pg::context::with_variable;
@@ -168,7 +168,7 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
             }
             unguarded::ExecStoreVirtualTuple(new);
             self.table.open_partial_indexes(new);
-            store();
+            self.table.with_triggers(store);
             pg_sys::ExecClearTuple(new);
         });
     }

@@ -196,7 +196,7 @@ impl OpenTable {
         }
     }
 
-    /// Runs `write` in the memory of one row, and then the row's AFTER triggers.
+    /// Runs `write` in the memory of one row.
     pub fn write_row(&self, write: impl FnOnce()) {
         pgrx::check_for_interrupts!();
         let state = self.executor.state;
@@ -204,15 +204,25 @@ impl OpenTable {
         unsafe {
             let memory = (*(*state).es_per_tuple_exprcontext).ecxt_per_tuple_memory;
             let caller = pg_sys::MemoryContextSwitchTo(memory);
-            if self.is_plain() {
-                write();
-            } else {
-                pg_sys::AfterTriggerBeginQuery();
-                write();
-                pg_sys::AfterTriggerEndQuery(state);
-            }
+            write();
             pg_sys::MemoryContextSwitchTo(caller);
             pg_sys::MemoryContextReset(memory);
+        }
+    }
+
+    /// Runs `store`, which fires a row's BEFORE triggers, and then the AFTER triggers.
+    pub fn with_triggers(&self, store: impl FnOnce()) {
+        if self.is_plain() {
+            return store();
+        }
+        // SAFETY: ExecCallTriggerFunc has each function keep its cache in the current memory, and uses it again for the next
+        // row. So that memory must last as long as the executor's state.
+        unsafe {
+            let caller = pg_sys::MemoryContextSwitchTo((*self.executor.state).es_query_cxt);
+            pg_sys::AfterTriggerBeginQuery();
+            store();
+            pg_sys::AfterTriggerEndQuery(self.executor.state);
+            pg_sys::MemoryContextSwitchTo(caller);
         }
     }
 
