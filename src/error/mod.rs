@@ -55,6 +55,12 @@ errors! {
     undefined_column(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
         "column \"{column}\" of table {table} does not exist",
         "List the columns with \\d {table}.";
+    closed_cursor() ERRCODE_INVALID_CURSOR_STATE,
+        "the cursor of a function of community_core was closed before its last row",
+        "Call the function in FROM, which reads all rows at once.";
+    retyped_own_column(table: &str, column: &str, wanted: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column \"{column}\" of table {table} must have type {wanted}",
+        "Undo the change of this table, which an engine maintains.";
     not_a_table(name: &str) ERRCODE_WRONG_OBJECT_TYPE,
         "{name} is not a table",
         "Name an ordinary or partitioned table.";

@@ -5,9 +5,13 @@ use super::blocks::Blocks;
 use super::deal::{self, Value};
 use super::form::{Candidate, Dealer, array};
 use super::subject::Subject;
+use crate::pg::context::with_settings;
+use crate::pg::direct::bulk_insert::insert_all;
+use crate::pg::rows::typed_datum;
 use crate::pg::statement::each_row;
 use pgrx::prelude::*;
 use rustc_hash::FxHashMap;
+use std::ffi::CStr;
 
 /// Checks whether the benchmark knows no person yet.
 const IS_EMPTY: &str = "SELECT NOT EXISTS (TABLE <people>) AND NOT EXISTS (TABLE <memory>)";
@@ -20,14 +24,18 @@ INSERT INTO <groups>
 SELECT convert_from($1, 'UTF8')::text[], $2, $3, $4, coalesce(sum(total), 0), now()
 FROM <blocks> WHERE block > $5 AND block <= $5 + $2";
 
-/// Stores the first people of a benchmark, who are in their blocks already. $1 are the labels.
-const ENTER: &str = "
-WITH label AS MATERIALIZED (
-    SELECT convert_from(text, 'UTF8')::text[] AS label, place - 1 AS place FROM unnest($1) WITH ORDINALITY AS label (text, place))
-INSERT INTO <people> (subject, dimensions, value, bucket, block, released)
-SELECT subject, label, value, bucket, block, CASE WHEN block > 0 THEN bucket END
-FROM (SELECT unnest($2), unnest($3), unnest($4), unnest($5), unnest($6)) AS person (place, subject, value, bucket, block)
-JOIN label USING (place)";
+const PERSON_COLUMNS: &[&str; 6] = &[
+    "subject",
+    "dimensions",
+    "value",
+    "bucket",
+    "block",
+    "released",
+];
+
+/// The planner charges this cost for each row of a join, but hardly for a join with a unique key. So it would look up the
+/// consent once for each row of the source, where once for each person is enough.
+const WITHOUT_ROW_COST: (&CStr, &str) = (c"cpu_tuple_cost", "0");
 
 /// A row of the source.
 #[derive(Clone, Copy)]
@@ -50,13 +58,14 @@ pub fn fill(blocks: &Blocks) -> Option<Vec<Subject>> {
     if name.has_series() || !name.rows(IS_EMPTY, &[], |row| row.value::<bool>(1))[0] {
         return None;
     }
-    let (mut combinations, tied) = read_source(blocks)?;
+    let (mut combinations, tied) = with_settings(&[WITHOUT_ROW_COST], || read_source(blocks))?;
     blocks.usual.get_or_init(|| {
         let people = combinations.iter().flat_map(|(_, people)| people);
         let usual = deal::majority(&Vec::from_iter(people.map(|one| one.value)));
         FxHashMap::from_iter(usual.map(|(bucket, _)| (None, bucket)))
     });
     let (mut dealer, mut people) = (Dealer::new(blocks), Vec::new());
+    let first_group = name.sql(FIRST_GROUP);
     for (place, (label, candidates)) in combinations.iter_mut().enumerate() {
         let (before, count) = (dealer.last.into(), candidates.len());
         candidates.sort_by_cached_key(|one| deal::lot(dealer.seed, &one.subject));
@@ -68,21 +77,35 @@ pub fn fill(blocks: &Blocks) -> Option<Vec<Subject>> {
         let buckets = array(&bins, |bin| bin[bin.len() - 1]);
         let counts = array(&bins, |bin| bin.len() as i64);
         let (label, count) = (label.as_bytes().into(), (count as i64).into());
-        blocks.execute(FIRST_GROUP, &[label, count, buckets, counts, before]);
-        people.extend(candidates.drain(..).map(|one| (one, place as i32)));
+        each_row(
+            &first_group,
+            &[label, count, buckets, counts, before],
+            |_| (),
+        );
+        people.extend(candidates.drain(..).map(|one| (one, place)));
     }
     // Sorts by primary key, which speeds up the index inserts.
-    people.sort_unstable_by(|a, b| a.0.subject.cmp(&b.0.subject));
-    let subjects = people.iter().map(|(one, _)| &one.subject);
-    let arguments = [
-        array(&combinations, |(label, _)| label.clone().into_bytes()),
-        array(&people, |(_, label)| *label),
-        blocks.id_type.array(Some(subjects)),
-        array(&people, |(one, _)| one.value.exact),
-        array(&people, |(one, _)| one.value.bucket),
-        array(&people, |(one, _)| one.block),
-    ];
-    blocks.execute(ENTER, &arguments);
+    people.sort_unstable_by(|a, b| a.0.subject.order(&b.0.subject));
+    let labels = Vec::from_iter(
+        combinations
+            .iter()
+            .map(|(label, _)| typed_datum::text_array(label)),
+    );
+    insert_all(
+        name.required("people"),
+        PERSON_COLUMNS,
+        &people,
+        |(one, place)| {
+            [
+                blocks.id_type.one(Some(&one.subject)),
+                typed_datum::shared(&labels[*place]),
+                one.value.exact.into(),
+                one.value.bucket.into(),
+                one.block.into(),
+                one.block.map(|_| one.value.bucket).into(),
+            ]
+        },
+    );
     Some(tied)
 }
 

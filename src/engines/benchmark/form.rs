@@ -3,23 +3,21 @@
 use super::blocks::{Blocks, Series};
 use super::deal::{self, Value};
 use super::subject::Subject;
-use crate::pg::rows::{self, record::Record};
-use crate::pg::statement::Statement;
-use pgrx::Spi;
+use crate::pg::direct::bulk_insert::insert_all;
+use crate::pg::rows::{self, record::Record, typed_datum};
 use pgrx::datum::DatumWithOid;
-use std::cell::OnceCell;
 
 /// The number of the last block, and a seed for dealing.
 const LAST_BLOCK: &str = "SELECT coalesce(max(block), 0), random() FROM <blocks>";
 
-/// Stores the blocks $4 with label $1 and the totals $5. Their members lie from $6 to $7 in the lists $2 and $3.
-const FORM: &str = "
-INSERT INTO <blocks> (block, label, members, buckets, total, released_at)
-SELECT block, (SELECT convert_from($1, 'UTF8')::text[]), $2[first:last], $3[first:last], total, now()
-FROM (SELECT unnest($4), unnest($5), unnest($6), unnest($7)) AS formed (block, total, first, last)";
-
-/// Keeps the lists of [`FORM`] short, because PostgreSQL finds a slice of texts by walking the array from its start.
-const BLOCKS_PER_INSERT: usize = 200;
+const BLOCK_COLUMNS: &[&str; 6] = &[
+    "block",
+    "label",
+    "members",
+    "buckets",
+    "total",
+    "released_at",
+];
 
 /// Puts known people into the blocks $1.
 const PLACE: &str = "
@@ -55,8 +53,6 @@ pub struct Dealer<'a> {
     pub last: i32,
     /// The blocks that are not published yet.
     formed: Vec<i32>,
-    /// [`FORM`], planned once for all labels.
-    insert: OnceCell<Statement>,
 }
 
 impl<'a> Dealer<'a> {
@@ -68,7 +64,6 @@ impl<'a> Dealer<'a> {
             seed,
             last,
             formed: Vec::new(),
-            insert: OnceCell::new(),
         }
     }
 
@@ -114,9 +109,7 @@ impl<'a> Dealer<'a> {
                 people[share[*i]].block = Some(self.last);
             }
         }
-        for batch in dealt.chunks(BLOCKS_PER_INSERT) {
-            self.store(label, batch, |i| &people[share[i]]);
-        }
+        self.store(label, &dealt, |i| &people[share[i]]);
         true
     }
 
@@ -127,25 +120,23 @@ impl<'a> Dealer<'a> {
         dealt: &[Vec<usize>],
         person: impl Fn(usize) -> &'p Candidate,
     ) {
-        let (mut members, mut ranges) = (Vec::new(), Vec::new());
-        for block in dealt {
-            ranges.push(members.len()..members.len() + block.len());
-            members.extend(block.iter().map(|i| person(*i)));
-        }
-        let subjects = members.iter().map(|one| &one.subject);
-        let total = |block: &Vec<usize>| block.iter().map(|i| person(*i).value.exact).sum::<f64>();
-        let arguments = [
-            label.as_bytes().into(),
-            self.blocks.id_type.array(Some(subjects)),
-            array(&members, |one| one.value.bucket),
-            array(dealt, |block| person(block[0]).block),
-            array(dealt, total),
-            array(&ranges, |range| range.start as i32 + 1),
-            array(&ranges, |range| range.end as i32),
-        ];
-        let prepare = || Statement::like(&self.blocks.name.sql(FORM), &arguments);
-        let insert = self.insert.get_or_init(prepare);
-        Spi::connect_mut(|client| insert.execute(client, &arguments));
+        let (table, label) = (
+            self.blocks.name.required("blocks"),
+            typed_datum::text_array(label),
+        );
+        insert_all(table, BLOCK_COLUMNS, dealt, |block| {
+            let members = || block.iter().map(|i| person(*i));
+            [
+                person(block[0]).block.into(),
+                typed_datum::shared(&label),
+                self.blocks
+                    .id_type
+                    .array(Some(members().map(|one| &one.subject))),
+                rows::array::of(members().map(|one| one.value.bucket)),
+                typed_datum::numeric(members().map(|one| one.value.exact).sum()),
+                typed_datum::now(),
+            ]
+        });
     }
 
     /// Puts the known people into the new blocks, and adds these to their labels' sums.

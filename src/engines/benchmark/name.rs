@@ -209,7 +209,12 @@ impl BenchmarkName {
     }
 
     fn open(&self, part: &str) -> PgRelation {
-        catalog::open(self.oid(part).unwrap_or_else(|| self.missing()))
+        catalog::open(self.required(part))
+    }
+
+    /// Returns the OID of a part, or raises an error.
+    pub fn required(&self, part: &str) -> pg_sys::Oid {
+        self.oid(part).unwrap_or_else(|| self.missing())
     }
 
     fn missing(&self) -> ! {

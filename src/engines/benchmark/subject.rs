@@ -104,6 +104,15 @@ impl IdType {
 }
 
 impl Subject {
+    /// Compares as `cmp` does, but two uuids as numbers, which is faster.
+    pub fn order(&self, other: &Subject) -> std::cmp::Ordering {
+        let number = |id: &Uuid| u128::from_be_bytes(*id.as_bytes());
+        match (self, other) {
+            (Subject::Uuid(one), Subject::Uuid(other)) => number(one).cmp(&number(other)),
+            _ => self.cmp(other),
+        }
+    }
+
     fn uuid(&self) -> Option<Uuid> {
         match self {
             Subject::Uuid(id) => Some(*id),

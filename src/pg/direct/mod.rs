@@ -1,5 +1,6 @@
-//! Writes seals, heads and the entries of a log without an executor. [`plain`] decides whether a table allows that.
+//! Writes the tables of logs and benchmarks without an executor. [`plain`] decides whether a table allows that.
 
+pub mod bulk_insert;
 pub(super) mod cached_state;
 pub mod direct_insert;
 pub mod direct_table;

@@ -19,5 +19,6 @@ pub mod sent_rows;
 pub mod spool;
 pub mod stored_jsonb;
 pub mod transition_tables;
+pub mod typed_datum;
 pub mod value;
 pub(super) mod varlena_bytes;

@@ -27,6 +27,7 @@ impl Record<'_> {
     }
 
     /// Returns the value of a column, or `T::default()` for NULL.
+    #[inline]
     pub fn value<T: FromDatum + IntoDatum + Default + 'static>(&self, column: usize) -> T {
         self.get(column).unwrap_or_default()
     }

@@ -1,0 +1,164 @@
+//! Inserts many rows into an engine's own table, a page at a time as COPY does. Privileges do not apply. A table that is not
+//! [plain](super::plain) gets an INSERT for each row.
+
+use crate::error;
+use crate::pg::catalog::{self, lookup};
+use crate::pg::direct::open_table::{self, ColumnLayout, Executor, OpenTable};
+use crate::pg::rows::column_default::{ColumnDefault, Evaluator};
+use crate::pg::statement::Statement;
+use crate::pg::unguarded;
+use pgrx::Spi;
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::{self, Datum, Oid, TupleTableSlot};
+use std::ptr::null_mut;
+use std::rc::Rc;
+
+/// A batch fills a few pages, and stays in the processor's cache.
+const ROWS_PER_BATCH: usize = 200;
+
+/// Inserts a row for each item. `values` gives the columns `names`, and runs in memory that is freed with each batch.
+pub fn insert_all<'a, T, const COLUMNS: usize>(
+    table: Oid,
+    names: &'static [&'static str; COLUMNS],
+    items: &[T],
+    values: impl Fn(&T) -> [DatumWithOid<'a>; COLUMNS],
+) {
+    let described = open_table::lock(table, &[]);
+    if !described.is_plain {
+        return insert_each(table, names, items, values);
+    }
+    let insert = BulkInsert::of(table, OpenTable::open(described), names);
+    for batch in items.chunks(ROWS_PER_BATCH) {
+        let evaluator = Evaluator::new();
+        let rows = batch
+            .iter()
+            .map(|item| insert.row(&values(item), &evaluator));
+        insert
+            .table
+            .write_row(|| insert.store(&mut Vec::from_iter(rows)));
+    }
+    insert.table.close();
+}
+
+fn insert_each<'a, T, const COLUMNS: usize>(
+    table: Oid,
+    names: &[&str; COLUMNS],
+    items: &[T],
+    values: impl Fn(&T) -> [DatumWithOid<'a>; COLUMNS],
+) {
+    let (table, names) = (
+        catalog::qualified_name(&catalog::open(table)),
+        names.join(", "),
+    );
+    let parameters = Vec::from_iter((1..=COLUMNS).map(|number| format!("${number}"))).join(", ");
+    let sql = format!("INSERT INTO {table} ({names}) VALUES ({parameters})");
+    let mut insert = None;
+    for item in items {
+        Spi::connect_mut(|client| {
+            let row = values(item);
+            insert
+                .get_or_insert_with(|| Statement::like(&sql, &row))
+                .execute(client, &row)
+        });
+    }
+}
+
+/// An open, plain table.
+struct BulkInsert {
+    oid: Oid,
+    table: OpenTable,
+    layout: Rc<ColumnLayout>,
+    /// The place and the default of each column that the caller leaves out.
+    defaults: Vec<(usize, ColumnDefault)>,
+}
+
+/// A slot with a row of the table. It holds no pin, so it can go with its memory.
+#[repr(transparent)]
+struct NewRow(*mut TupleTableSlot);
+
+impl BulkInsert {
+    fn of(oid: Oid, table: OpenTable, names: &'static [&'static str]) -> BulkInsert {
+        let (layout, relation) = (table.layout(names), [catalog::open(oid)]);
+        let default =
+            |(place, name): &(usize, String)| (*place, ColumnDefault::of(&relation, name));
+        BulkInsert {
+            oid,
+            table,
+            defaults: layout.added.iter().map(default).collect(),
+            layout,
+        }
+    }
+
+    fn row(&self, values: &[DatumWithOid], evaluator: &Evaluator) -> NewRow {
+        // SAFETY: the executor's description of the columns is a copy without a reference count. The slot has a value and a
+        // flag for each column, and each value has its column's type.
+        unsafe {
+            let columns = (*self.table.executor.new).tts_tupleDescriptor;
+            let slot = pg_sys::MakeTupleTableSlot(columns, &raw const pg_sys::TTSOpsVirtual);
+            std::slice::from_raw_parts_mut((*slot).tts_isnull, (*columns).natts as usize)
+                .fill(true);
+            let set = |place: usize, value: Option<Datum>| {
+                if let Some(value) = value {
+                    *(*slot).tts_values.add(place) = value;
+                    *(*slot).tts_isnull.add(place) = false;
+                }
+            };
+            for (value, &(place, type_oid)) in values.iter().zip(&self.layout.written) {
+                if value.oid() != type_oid {
+                    self.refuse_type(place, value.oid());
+                }
+                set(place, value.datum().map(|datum| datum.sans_lifetime()));
+            }
+            for (place, default) in &self.defaults {
+                set(*place, evaluator.value(default));
+            }
+            NewRow(unguarded::ExecStoreVirtualTuple(slot))
+        }
+    }
+
+    fn refuse_type(&self, place: usize, wanted: Oid) -> ! {
+        error::raise(error::retyped_own_column(
+            &catalog::qualified_name(&catalog::open(self.oid)),
+            &lookup::column_name(self.oid, place as i16 + 1).unwrap_or_default(),
+            &catalog::type_name(wanted, -1),
+        ))
+    }
+
+    fn store(&self, rows: &mut [NewRow]) {
+        let (relation, Executor { state, target, .. }) =
+            (self.table.relation, &self.table.executor);
+        // SAFETY: these are the calls of CopyFrom and CopyMultiInsertBufferFlush for a table without triggers and generated
+        // columns. A deferrable key has a trigger, so no index asks for a later check. No call resets the rows' memory.
+        unsafe {
+            for NewRow(row) in rows
+                .iter()
+                .filter(|_| !(*(*relation).rd_att).constr.is_null())
+            {
+                pg_sys::ExecConstraints(*target, *row, *state);
+            }
+            let (slots, count) = (rows.as_mut_ptr().cast(), rows.len() as i32);
+            pg_sys::table_multi_insert(
+                relation,
+                slots,
+                count,
+                (**state).es_output_cid,
+                0,
+                null_mut(),
+            );
+            for NewRow(row) in rows {
+                self.table.open_partial_indexes(*row);
+                pg_sys::ExecInsertIndexTuples(
+                    *target,
+                    *row,
+                    *state,
+                    false,
+                    false,
+                    null_mut(),
+                    null_mut(),
+                    #[cfg(not(feature = "pg15"))]
+                    false,
+                );
+            }
+        }
+    }
+}
