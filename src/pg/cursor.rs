@@ -56,9 +56,7 @@ impl Cursor {
         unsafe {
             let portal = pg_sys::SPI_cursor_find(name.as_ptr());
             if portal.is_null() {
-                crate::error::spi(pgrx::spi::Error::CursorNotFound(
-                    name.to_string_lossy().into_owned(),
-                ));
+                crate::error::raise(crate::error::closed_cursor());
             }
             let mut receiver = Receiver::new(&mut read);
             let forward = pg_sys::FetchDirection::FETCH_FORWARD;
