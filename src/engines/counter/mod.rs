@@ -35,7 +35,7 @@
 //!
 //! - A visit locks its parents `FOR NO KEY UPDATE`, in the order of their keys. `FOR UPDATE` would deadlock with the
 //!   child's foreign key. A figure is read from the children only after that lock.
-//! - A single added child first queues on an advisory lock, so that each commit wakes one writer of a busy parent.
+//! - A single added child first waits in the parent's [`queue`], unless its transaction has locked that parent.
 //! - Without a foreign key, a child can come before its parent. So [`orphans`] locks the keys of missing and new parents.
 //! - Under REPEATABLE READ, a look is repeated with the latest snapshot, and a difference raises 40001.
 //! - Creating or dropping a rollup locks both tables against writers ([`attach`]).
@@ -59,6 +59,7 @@ mod one_child;
 mod orphans;
 mod partition_rows;
 mod plan;
+mod queue;
 mod recount;
 mod registry;
 mod request;

@@ -100,6 +100,12 @@ impl<'a> OneChild<'a> {
         format!("SELECT {stays} {all}, {row} WHERE {is_it} AND {counts} FOR NO KEY UPDATE OF p")
     }
 
+    /// Returns the table and the place of the parent's row.
+    pub fn find(&self) -> String {
+        let (all, row, is_it) = (self.group.all_parents(), &self.row, self.is_parent());
+        format!("SELECT p.tableoid, p.ctid {all}, {row} WHERE {is_it}")
+    }
+
     /// Updates a parent that is not locked, if its figures change and the child alone says how. Returns `None` if it never does.
     pub fn settle(&self) -> Option<String> {
         let (group, mut changes) = (self.group, vec![self.adds()]);

@@ -4,13 +4,13 @@
 use super::changes::Delta;
 use super::group::Group;
 use super::one_child::OneChild;
+use super::queue::{self, ParentQueue};
 use super::recount::look_again;
-use crate::pg::catalog::{self, Column, operators};
+use crate::pg::catalog::{self, Column};
 use crate::pg::rows::row_set::RowSet;
 use crate::pg::statement::Statement;
-use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::transaction::row_lock;
 use pgrx::datum::DatumWithOid;
-use pgrx::pg_sys;
 use pgrx::spi::SpiClient;
 
 pub struct Single {
@@ -18,7 +18,7 @@ pub struct Single {
     columns: Vec<Column>,
     key_length: usize,
     settle: Option<Statement>,
-    /// Waits only if there is a `look`.
+    find: Statement,
     lock: Statement,
     /// Is `None` if all figures add.
     look: Option<Statement>,
@@ -45,7 +45,8 @@ impl Single {
             columns,
             key_length: names.partition_point(|name| place(name).is_some()),
             settle: child.settle().map(statement),
-            lock: statement(child.lock() + if look.is_some() { "" } else { " SKIP LOCKED" }),
+            find: statement(child.find()),
+            lock: statement(child.lock()),
             look,
             any_change: child.any_change().map(statement),
         })
@@ -61,7 +62,8 @@ impl Single {
                 return true;
             }
             let is_applied = match &self.look {
-                None => self.add(client, delta.0, child),
+                None if queue::serves(delta.1.has_new) => self.add(client, delta.0, child),
+                None => self.settle(client, child),
                 Some(look) => {
                     self.settle(client, child) || self.lock_and_look(client, delta, look, child)
                 }
@@ -98,26 +100,25 @@ impl Single {
         is_locked
     }
 
-    /// If another session waits for the same parent, this one queues on an advisory lock. Each commit then wakes one
-    /// session instead of all. A session that has the parent locked already does not queue behind those that wait for it.
     fn add(&self, client: &mut SpiClient, group: &Group, child: &[DatumWithOid]) -> bool {
-        let key = child.iter().zip(&self.columns).take(self.key_length);
-        let hash = key.fold(0_u32, |hash, (value, column)| {
-            hash.rotate_left(5) ^ operators::hash(value, column.collation)
+        let queue = ParentQueue::of(group, &self.columns[..self.key_length], child);
+        if let Some(is_added) = queue.if_empty(|| self.settle(client, child)) {
+            is_added
+        } else if self.changes_nothing(client, child) {
+            true
+        } else if queue.is_shared() || self.must_pass_queue(client, child) {
+            self.settle(client, child)
+        } else {
+            queue.in_turn(|| self.settle(client, child))
+        }
+    }
+
+    /// Checks whether the parent is missing, or locked by this transaction. The sessions in its queue then wait for this one.
+    fn must_pass_queue(&self, client: &mut SpiClient, child: &[DatumWithOid]) -> bool {
+        let mut must_pass = true;
+        self.find.each(client, child, |parent| {
+            must_pass = row_lock::may_be_held(parent.required(1), parent.required(2));
         });
-        let (queue, mode) = (Of::Row(group.parent_oid, hash), pg_sys::ExclusiveLock);
-        let mut is_first = advisory_lock::try_take(queue, mode);
-        if !is_first && self.changes_nothing(client, child) {
-            return true;
-        }
-        if !is_first && self.lock.execute(client, child) == 0 {
-            advisory_lock::take(queue, mode);
-            is_first = true;
-        }
-        let is_added = self.settle(client, child);
-        if is_first {
-            advisory_lock::release(queue, mode);
-        }
-        is_added
+        must_pass
     }
 }

@@ -14,6 +14,7 @@ pub mod maintenance_lock;
 pub mod open_statements;
 pub mod rewrite;
 pub(super) mod rollback;
+pub mod row_lock;
 pub mod subtransaction;
 pub mod table_lock;
 

@@ -100,3 +100,9 @@ pub fn try_with_lock<T>(
     }
     result
 }
+
+/// Takes the lock that an UPDATE of the table takes, until the transaction ends.
+pub fn lock_for_writing(table: Oid) {
+    // SAFETY: any OID is acceptable.
+    unsafe { pg_sys::LockRelationOid(table, pg_sys::RowExclusiveLock as LOCKMODE) };
+}

@@ -2,6 +2,7 @@
 
 mod life;
 mod lock_order;
+mod queue;
 mod races;
 
 use crate::claims::support::client::number;

@@ -1,7 +1,7 @@
 //! Many sessions at once: no deadlock, no drift, nothing lost.
 
 use super::{Dice, at_once, counted, differences, number};
-use crate::claims::support::cluster::{Database, sqlstate, wait_until, wait_until_blocked};
+use crate::claims::support::cluster::{Database, sqlstate, wait_until_blocked};
 
 #[test]
 fn sixteen_sessions_on_one_parent_never_deadlock_and_never_drift() {
@@ -168,49 +168,6 @@ fn two_people_who_liked_each_other_are_erased_at_once_and_nothing_is_lost() {
         assert_eq!(number(&mut client, "SELECT sum(likes) FROM s.posts"), 10);
         assert_eq!(number(&mut client, "SELECT count(*) FROM s.likes"), 10);
         assert_eq!(differences(&mut client), 0);
-    }
-}
-
-#[test]
-fn who_wait_for_a_parent_stand_in_line_and_who_holds_it_does_not_stand_behind_them() {
-    let database = counted();
-    let like = "INSERT INTO s.likes (post_id) VALUES (1)";
-    for held_by in [
-        "UPDATE s.posts SET id = id WHERE id = 1",
-        "SELECT FROM s.posts WHERE id = 1 FOR UPDATE",
-        like,
-    ] {
-        let (mut holder, mut observer) = (database.connect(), database.connect());
-        observer
-            .batch_execute("TRUNCATE s.likes; UPDATE s.posts SET likes = 0")
-            .expect("start anew");
-        holder
-            .batch_execute(&format!("BEGIN; {held_by}"))
-            .expect(held_by);
-        let waiting: Vec<_> = (0..4)
-            .map(|_| database.connect())
-            .map(|mut client| std::thread::spawn(move || client.batch_execute(like)))
-            .collect();
-        wait_until_blocked(&mut observer, 4);
-        if !held_by.starts_with("SELECT") {
-            // Sessions also wait for a moment to add a page to the table.
-            let in_line =
-                "SELECT count(*) = 3 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted
-                AND objsubid = 4 AND classid = 's.posts'::regclass";
-            wait_until(&mut observer, in_line);
-        }
-        let likes = format!("{like}; SAVEPOINT a; {like}; ROLLBACK TO a; COMMIT");
-        holder
-            .batch_execute(&likes)
-            .expect("like what is one's own");
-        for one in waiting {
-            one.join().expect("the thread").expect(like);
-        }
-        assert_eq!(differences(&mut observer), 0, "{held_by}");
-        assert_eq!(
-            number(&mut observer, "SELECT count(*) FROM s.likes"),
-            5 + i64::from(held_by == like)
-        );
     }
 }
 
