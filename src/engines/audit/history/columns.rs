@@ -54,6 +54,12 @@ impl Columns {
         }
     }
 
+    /// Checks whether the column with this present name existed at a time.
+    pub fn existed(&self, present: &str, moment: i64) -> bool {
+        self.name(present.to_owned(), self.present(), self.version(moment))
+            .is_some()
+    }
+
     /// Returns the present name of a column and each former one.
     pub fn all_names(&self, present: &str) -> BTreeSet<String> {
         let name = |version| self.name(present.to_owned(), self.present(), version);

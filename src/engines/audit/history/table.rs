@@ -237,19 +237,8 @@ fn obstacle(reader: &Reader, at: TimestampWithTimeZone) -> Option<String> {
     {
         return Some(format!("{}, which is later", later.reason()));
     }
-    let columns = &reader.timeline.columns;
-    let is_later = |name: &&String| {
-        columns
-            .name((*name).clone(), columns.present(), columns.version(settled))
-            .is_none()
-    };
-    if let Some(name) = reader
-        .key
-        .columns
-        .iter()
-        .map(|one| &one.name)
-        .find(is_later)
-    {
+    let mut key = reader.key.columns.iter().map(|one| &one.name);
+    if let Some(name) = key.find(|name| !reader.timeline.columns.existed(name, settled)) {
         return Some(format!("column {name} of its primary key was added later"));
     }
     if !recording::is_on(reader.table) {

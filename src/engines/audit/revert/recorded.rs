@@ -107,11 +107,7 @@ impl RecordedTable {
 
     /// Returns those of the recorded columns that an entry of this time has.
     pub fn known_at(&self, columns: &[String], moment: i64) -> Vec<String> {
-        let all = &self.timeline.columns;
-        let existed = |name: &&String| {
-            all.name((*name).clone(), all.present(), all.version(moment))
-                .is_some()
-        };
+        let existed = |name: &&String| self.timeline.columns.existed(name, moment);
         columns.iter().filter(existed).cloned().collect()
     }
 }
