@@ -1,6 +1,7 @@
 //! Data opens whole: the database of each stored release reaches this version, by an update and by a restore.
 
 use super::upgrade::{definitions, queries_of_rows, rows};
+use crate::claims::support::client::run;
 use crate::claims::support::cluster::{Cluster, Database};
 use crate::claims::support::populated::{ADDITIONS, assert_same, faults, live_on, texts};
 use crate::claims::support::stored::{FOLDER, loaded, not_updated, unpacked};
@@ -39,16 +40,16 @@ fn assert_opens_whole(version: &str, database: &Database, upgrade: &str) {
     assert_eq!(texts(&mut client, upgrade), [""; 0]);
     assert_same(&before, &rows(&mut client, &queries));
 
-    let fresh = Database::with_modules(database.cluster, "all");
     let mut additions =
         format!("SELECT community_core.install_module('forum', 'second'); {ADDITIONS};");
     if version == "0.2.0" {
         additions += WITHOUT_DEFAULTS;
     }
-    fresh
-        .connect()
-        .batch_execute(&additions)
-        .expect("the application's additions");
+    let fresh = Database::from_template(database.cluster, &additions, || {
+        let fresh = Database::with_modules(database.cluster, "all");
+        run(&mut fresh.connect(), &additions);
+        fresh
+    });
     assert_same(
         &definitions(&mut fresh.connect()),
         &definitions(&mut database.connect()),

@@ -414,5 +414,6 @@ pub fn server_user() -> Option<(u32, u32)> {
             .parse()
             .expect("a user id")
     };
-    Some((number("-u"), number("-g")))
+    static USER: OnceLock<(u32, u32)> = OnceLock::new();
+    Some(*USER.get_or_init(|| (number("-u"), number("-g"))))
 }

@@ -1,5 +1,6 @@
 //! Every module, part and copy can be removed, with and without its data, before it was used and after.
 
+use crate::claims::support::client::run;
 use crate::claims::support::cluster::{Cluster, Database};
 use crate::claims::support::populated::{faults, lived_in, texts};
 use postgres::Client;
@@ -7,18 +8,18 @@ use postgres::Client;
 const LEFT: &str = "SELECT nspname::text FROM pg_namespace
     WHERE nspname NOT LIKE 'pg\\_%' AND nspname NOT IN ('information_schema', 'public', 'shop') ORDER BY 1";
 
-/// Removes in a transaction that is rolled back, and checks the modules that stay.
-fn try_removing(client: &mut Client, what: &str, calls: &str) {
-    client.batch_execute("BEGIN").expect("begin");
-    client
-        .batch_execute(calls)
-        .unwrap_or_else(|error| panic!("{what}: {error:?}"));
-    let differences = texts(
-        client,
-        "SELECT v::text FROM community_core.verify_module() v",
-    );
-    assert_eq!(differences, Vec::<String>::new(), "{what}");
-    client.batch_execute("ROLLBACK").expect("rollback");
+/// Runs the calls in a transaction that is rolled back, and checks the installed modules after each.
+fn try_calls(client: &mut Client, calls: &[String]) {
+    run(client, "BEGIN");
+    for call in calls {
+        run(client, call);
+        let differences = texts(
+            client,
+            "SELECT v::text FROM community_core.verify_module() v",
+        );
+        assert_eq!(differences, Vec::<String>::new(), "{call} of {calls:?}");
+    }
+    run(client, "ROLLBACK");
 }
 
 #[test]
@@ -32,15 +33,14 @@ fn every_module_and_part_can_be_removed_right_away_and_after_use() {
             .flat_map(|schema| [(schema, false), (schema, true)])
         {
             let remove = format!("SELECT community_core.remove_module('{schema}', {data})");
-            try_removing(&mut client, &remove, &remove);
-            let again = format!("{remove}; SELECT community_core.install_module('{schema}')");
-            try_removing(&mut client, &again, &again);
+            let install = format!("SELECT community_core.install_module('{schema}')");
+            try_calls(&mut client, &[remove, install]);
         }
         for data in [false, true] {
             let parts = ["commerce", "content", "spaces"].map(|part| {
                 format!("SELECT community_core.remove_module('spaces', {data}, '{part}');")
             });
-            try_removing(&mut client, "parts", &parts.concat());
+            try_calls(&mut client, &[parts.concat()]);
         }
         for schema in &modules {
             let remove = format!("SELECT community_core.remove_module('{schema}', true)");

@@ -3,6 +3,7 @@
 #[pgrx::pg_schema]
 mod tests {
     use super::super::*;
+    use crate::pg::transaction::subtransaction::rehearse;
     use pgrx::prelude::*;
 
     struct Payer {
@@ -155,7 +156,7 @@ mod tests {
     /// The last word on the old subscription and on the new one, and what follows from both.
     #[pg_test]
     fn in_every_order_of_five_events_of_two_subscriptions_the_last_words_decide() {
-        let mut payer = payer();
+        let payer = payer();
         let stories = [
             // The old plan runs until its period ends; the new one is paid.
             (
@@ -183,25 +184,21 @@ mod tests {
                 .collect();
             for order in orders(events.len()) {
                 let name = format!("{story}{order:?}");
-                payer.customer = format!("cus_{name}");
-                run(&format!(
-                    "UPDATE linkup.stripe_customers SET stripe_customer_id = '{}' WHERE user_id = '{}';
-                     DELETE FROM linkup.subscriptions WHERE user_id = '{1}'",
-                    payer.customer, payer.member.id
-                ));
-                for number in &order {
-                    let [subscription, kind, status] = events[*number][..] else {
-                        panic!("{events:?}")
-                    };
-                    let at = 1000 + *number as i64;
-                    let id = number.to_string();
-                    run(&event(&payer, &id, subscription, kind, at, status));
-                }
-                let standing = text(&format!(
+                let standing = rehearse(|| {
+                    for number in &order {
+                        let [subscription, kind, status] = events[*number][..] else {
+                            panic!("{events:?}")
+                        };
+                        let at = 1000 + *number as i64;
+                        let id = number.to_string();
+                        run(&event(&payer, &id, subscription, kind, at, status));
+                    }
+                    text(&format!(
                     "SELECT concat_ws(' ', s.stripe_subscription_id, s.state, e.eligible_to_participate::text)
                      FROM linkup.subscriptions s JOIN linkup.entitlements e USING (user_id) WHERE user_id = '{}'",
                     payer.member.id
-                ));
+                ))
+                });
                 assert!(standing.ends_with(wanted), "{name}: {standing}");
             }
         }

@@ -47,13 +47,13 @@ pub fn attack(
         disguise(client, world, world.attacker.role(), "10s");
         // The attacker may read back the values that it wrote in this transaction.
         let mut tried = String::new();
+        client
+            .batch_execute("SAVEPOINT before")
+            .expect("a savepoint");
         for _ in 0..STATEMENTS.min(how_many - outcome.statements) {
             let statement = next(world, dice);
             outcome.statements += 1;
             tried += &format!("\n    {}", statement.sql);
-            client
-                .batch_execute("SAVEPOINT before")
-                .expect("a savepoint");
             let end = match client.simple_query(&statement.sql) {
                 Ok(messages) => {
                     outcome.succeeded += 1;
@@ -67,7 +67,7 @@ pub fn attack(
                                 .push(format!("{}\n    tells {fault}", statement.sql));
                         }
                     }
-                    "RELEASE before"
+                    "RELEASE before; SAVEPOINT before"
                 }
                 Err(error) => {
                     if let Some(fault) = refused(world, &error, &tried) {
@@ -75,7 +75,7 @@ pub fn attack(
                             .faults
                             .push(format!("{}\n    {fault}", statement.sql));
                     }
-                    "ROLLBACK TO before; RELEASE before"
+                    "ROLLBACK TO before"
                 }
             };
             client.batch_execute(end).expect("the savepoint's end");

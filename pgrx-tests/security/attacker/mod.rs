@@ -17,9 +17,16 @@ use world::{Attacker, World};
 const RULES: &str = include_str!("rules.txt");
 
 fn prepared(modules: &str) -> (Database<'static>, Client) {
-    let database = Database::with_modules(Cluster::shared(), modules);
-    let mut client = database.connect();
-    world::make(&mut client, RULES);
+    let database = Database::from_template(
+        Cluster::shared(),
+        &format!("the world of {modules}"),
+        || {
+            let database = Database::with_modules(Cluster::shared(), modules);
+            world::make(&mut database.connect(), RULES);
+            database
+        },
+    );
+    let client = database.connect();
     (database, client)
 }
 

@@ -1,7 +1,18 @@
 //! Runs the program that verifies an export without PostgreSQL.
 
 use std::process::{Command, Output};
+use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU32, Ordering};
+
+/// The interpreter itself. The wrapper of a version manager takes longer than most verifications.
+static PYTHON: LazyLock<String> = LazyLock::new(|| {
+    let ask = ["-c", "import sys; print(sys.executable, end='')"];
+    let output = Command::new("python3")
+        .args(ask)
+        .output()
+        .expect("run python3");
+    String::from_utf8(output.stdout).expect("a path")
+});
 
 /// Runs examples/verify_export.
 pub fn review(export: impl AsRef<[u8]>, arguments: &[&str]) -> Output {
@@ -10,7 +21,9 @@ pub fn review(export: impl AsRef<[u8]>, arguments: &[&str]) -> Output {
     let file = std::env::temp_dir().join(format!("audit-export-{}-{number}", std::process::id()));
     std::fs::write(&file, export).expect("write the export");
     let program = concat!(env!("CHECKOUT"), "/examples/verify_export/verify_export.py");
-    let output = Command::new("python3")
+    let output = Command::new(&*PYTHON)
+        // Without site packages: the program needs only the standard library.
+        .arg("-S")
         .arg(program)
         .arg(&file)
         .args(arguments)
