@@ -1,4 +1,4 @@
-//! Inserts many rows into an engine's own table, a page at a time as COPY does. Privileges do not apply. A table that is not
+//! Inserts many rows into an engine's own table, a page at a time as COPY does. A table that is not
 //! [plain](super::plain) gets an INSERT for each row.
 
 use crate::error;
@@ -6,10 +6,9 @@ use crate::pg::catalog::{self, lookup};
 use crate::pg::direct::open_table::{self, ColumnLayout, Executor, OpenTable};
 use crate::pg::rows::column_default::{ColumnDefault, Evaluator};
 use crate::pg::statement::Statement;
-use crate::pg::unguarded;
 use pgrx::Spi;
 use pgrx::datum::DatumWithOid;
-use pgrx::pg_sys::{self, Datum, Oid, TupleTableSlot};
+use pgrx::pg_sys::{self, Oid, TupleTableSlot};
 use std::ptr::null_mut;
 use std::rc::Rc;
 
@@ -24,7 +23,7 @@ pub fn insert_all<'a, T, const COLUMNS: usize>(
     values: impl Fn(&T) -> [DatumWithOid<'a>; COLUMNS],
 ) {
     let described = open_table::lock(table, &[]);
-    if !described.is_plain {
+    if !described.allows_direct_insert() {
         return insert_each(table, names, items, values);
     }
     let insert = BulkInsert::of(table, OpenTable::open(described), names);
@@ -90,29 +89,22 @@ impl BulkInsert {
     }
 
     fn row(&self, values: &[DatumWithOid], evaluator: &Evaluator) -> NewRow {
+        let written = values.iter().zip(&self.layout.written);
+        let written = written.map(|(value, &(place, type_oid))| {
+            if value.oid() != type_oid {
+                self.refuse_type(place, value.oid());
+            }
+            (place, value.datum().map(|datum| datum.sans_lifetime()))
+        });
+        let defaults = self.defaults.iter();
+        let defaults = defaults.map(|(place, default)| (*place, evaluator.value(default)));
         // SAFETY: the executor's description of the columns is a copy without a reference count. The slot has a value and a
         // flag for each column, and each value has its column's type.
         unsafe {
             let columns = (*self.table.executor.new).tts_tupleDescriptor;
             let slot = pg_sys::MakeTupleTableSlot(columns, &raw const pg_sys::TTSOpsVirtual);
-            std::slice::from_raw_parts_mut((*slot).tts_isnull, (*columns).natts as usize)
-                .fill(true);
-            let set = |place: usize, value: Option<Datum>| {
-                if let Some(value) = value {
-                    *(*slot).tts_values.add(place) = value;
-                    *(*slot).tts_isnull.add(place) = false;
-                }
-            };
-            for (value, &(place, type_oid)) in values.iter().zip(&self.layout.written) {
-                if value.oid() != type_oid {
-                    self.refuse_type(place, value.oid());
-                }
-                set(place, value.datum().map(|datum| datum.sans_lifetime()));
-            }
-            for (place, default) in &self.defaults {
-                set(*place, evaluator.value(default));
-            }
-            NewRow(unguarded::ExecStoreVirtualTuple(slot))
+            open_table::fill(slot, written.chain(defaults));
+            NewRow(slot)
         }
     }
 
@@ -130,11 +122,10 @@ impl BulkInsert {
         // SAFETY: these are the calls of CopyFrom and CopyMultiInsertBufferFlush for a table without triggers and generated
         // columns. A deferrable key has a trigger, so no index asks for a later check. No call resets the rows' memory.
         unsafe {
-            for NewRow(row) in rows
-                .iter()
-                .filter(|_| !(*(*relation).rd_att).constr.is_null())
-            {
-                pg_sys::ExecConstraints(*target, *row, *state);
+            if !(*(*relation).rd_att).constr.is_null() {
+                for NewRow(row) in &*rows {
+                    pg_sys::ExecConstraints(*target, *row, *state);
+                }
             }
             let (slots, count) = (rows.as_mut_ptr().cast(), rows.len() as i32);
             pg_sys::table_multi_insert(

@@ -61,7 +61,7 @@ impl DirectInsert {
     /// Returns `None` if the statement must run as SQL, which also raises the errors about rights.
     pub fn ready(&self) -> Option<Ready<'_>> {
         let table = open_table::lock(self.table, self.own_triggers);
-        if !table.is_plain || !self.is_allowed() {
+        if !table.allows_direct_insert() {
             return None;
         }
         let compiled = match self.compiled.take() {
@@ -77,22 +77,6 @@ impl DirectInsert {
             compiled,
             row,
         })
-    }
-
-    fn is_allowed(&self) -> bool {
-        // SAFETY: reads the state of the session, and the catalog for a table that is locked.
-        unsafe {
-            let (user, insert) = (
-                unguarded::GetUserId(),
-                pg_sys::ACL_INSERT as pg_sys::AclMode,
-            );
-            !pg_sys::XactReadOnly
-                && pg_sys::SessionReplicationRole != pg_sys::SESSION_REPLICATION_ROLE_REPLICA as i32
-                && pg_sys::pg_class_aclcheck(self.table, user, insert)
-                    == pg_sys::AclResult::ACLCHECK_OK
-                && pg_sys::check_enable_rls(self.table, user, true)
-                    != pg_sys::CheckEnableRlsResult::RLS_ENABLED as i32
-        }
     }
 
     fn compile(&self, table: Rc<Known<Described>>) -> Compiled {

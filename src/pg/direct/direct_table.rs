@@ -9,7 +9,6 @@ use crate::pg::rows::column_default::{ColumnDefault, Evaluator};
 use crate::pg::rows::transition_tables::read_values;
 use crate::pg::rows::varlena_bytes;
 use crate::pg::transaction::advisory_lock::{self, Of};
-use crate::pg::unguarded;
 use crate::pg::{catalog, claims};
 use pgrx::pg_sys::{self, Datum, Oid};
 use pgrx::{IntoDatum, PgRelation};
@@ -152,21 +151,12 @@ impl<const COLUMNS: usize> DirectTable<COLUMNS> {
         let new = self.table.executor.new;
         // SAFETY: the slot has a value and a flag for each column, and each value has its column's type.
         self.table.write_row(|| unsafe {
-            let width = (*(*new).tts_tupleDescriptor).natts as usize;
-            std::slice::from_raw_parts_mut((*new).tts_isnull, width).fill(true);
-            let set = |place: usize, value: Option<Datum>| {
-                if let Some(value) = value {
-                    *(*new).tts_values.add(place) = value;
-                    *(*new).tts_isnull.add(place) = false;
-                }
-            };
-            for (field, &(place, type_oid)) in row.into_iter().zip(&self.layout.written) {
-                set(place, self.datum(field, type_oid));
-            }
-            for (place, name) in &self.layout.added {
-                set(*place, added(*place, name));
-            }
-            unguarded::ExecStoreVirtualTuple(new);
+            let written = row.into_iter().zip(&self.layout.written);
+            let written =
+                written.map(|(field, &(place, type_oid))| (place, self.datum(field, type_oid)));
+            let others = self.layout.added.iter();
+            let others = others.map(|(place, name)| (*place, added(*place, name)));
+            open_table::fill(new, written.chain(others));
             self.table.open_partial_indexes(new);
             self.table.with_triggers(store);
             pg_sys::ExecClearTuple(new);

@@ -8,8 +8,9 @@ use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::direct::cached_state::CachedState;
 use crate::pg::direct::plain::is_plain_table;
 use crate::pg::owner_rights::as_owner;
-use crate::pg::transaction::deferred;
-use pgrx::pg_sys::{self, Oid};
+use crate::pg::transaction::{deferred, table_lock};
+use crate::pg::unguarded;
+use pgrx::pg_sys::{self, Datum, Oid};
 use std::cell::Cell;
 use std::ptr::null_mut;
 use std::rc::Rc;
@@ -34,6 +35,26 @@ pub(in crate::pg) struct ColumnLayout {
     pub written: Vec<(usize, Oid)>,
     /// The place and name of each other column.
     pub added: Vec<(usize, String)>,
+}
+
+impl Described {
+    /// Returns false if an INSERT must run as SQL, which also raises the errors about rights.
+    pub fn allows_direct_insert(&self) -> bool {
+        // SAFETY: reads the state of the session, and the catalog for a table that is locked.
+        unsafe {
+            let (user, insert) = (
+                unguarded::GetUserId(),
+                pg_sys::ACL_INSERT as pg_sys::AclMode,
+            );
+            self.is_plain
+                && !pg_sys::XactReadOnly
+                && pg_sys::SessionReplicationRole != pg_sys::SESSION_REPLICATION_ROLE_REPLICA as i32
+                && pg_sys::pg_class_aclcheck(self.table, user, insert)
+                    == pg_sys::AclResult::ACLCHECK_OK
+                && pg_sys::check_enable_rls(self.table, user, true)
+                    != pg_sys::CheckEnableRlsResult::RLS_ENABLED as i32
+        }
+    }
 }
 
 impl Remembered for Described {
@@ -71,8 +92,8 @@ type Addresses = (pg_sys::Relation, pg_sys::TupleDesc);
 /// Locks an ordinary table for writing, and describes it. No trigger of a plain table fires: the caller does the work of
 /// those that call the extension's functions `own_triggers`.
 pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Described>> {
-    // SAFETY: takes a lock that the transaction's end releases, and reads the messages about changes to the table.
-    unsafe { pg_sys::LockRelationOid(table, WRITING) };
+    // This also reads the messages about changes to the table.
+    table_lock::lock_for_writing(table);
     let describe = || {
         let relation = catalog::open_relation(table, WRITING);
         if !relation.is_table() {
@@ -96,6 +117,28 @@ pub(in crate::pg) fn lock(table: Oid, own_triggers: &[&str]) -> Rc<Known<Describ
         }
     };
     TABLES.with(|tables| tables.get(table, describe))
+}
+
+/// Stores a row with these values at their places, and NULL elsewhere.
+///
+/// # Safety
+/// The slot is empty. Each place is one of its columns, and each value has that column's type.
+pub(in crate::pg) unsafe fn fill(
+    slot: *mut pg_sys::TupleTableSlot,
+    values: impl Iterator<Item = (usize, Option<Datum>)>,
+) {
+    // SAFETY: a slot has a value and a flag for each column.
+    unsafe {
+        let width = (*(*slot).tts_tupleDescriptor).natts as usize;
+        std::slice::from_raw_parts_mut((*slot).tts_isnull, width).fill(true);
+        for (place, value) in values {
+            if let Some(value) = value {
+                *(*slot).tts_values.add(place) = value;
+                *(*slot).tts_isnull.add(place) = false;
+            }
+        }
+        unguarded::ExecStoreVirtualTuple(slot);
+    }
 }
 
 impl OpenTable {

@@ -41,3 +41,18 @@ SELECT test.fails(change || '; CALL build_and_compare()', state, pattern) FROM (
     ('CREATE UNIQUE INDEX ON figures_people (bucket)', '23505', ''),
     ('ALTER TABLE figures_people ALTER value TYPE numeric', '42804', '"value" .* must have type double precision')) AS cases (change, state, pattern);
 CALL build_and_compare();
+
+-- An owner without the right to insert is refused.
+BEGIN;
+CREATE ROLE builder;
+SELECT format('ALTER DATABASE %I OWNER TO builder', current_database()) \gexec
+SELECT community_core.drop_benchmark('figures');
+ALTER TABLE scores OWNER TO builder;
+ALTER TABLE consents OWNER TO builder;
+SET LOCAL ROLE builder;
+CALL define();
+REVOKE INSERT ON figures_blocks FROM builder;
+SELECT test.fails('CALL build_and_compare()', '42501', 'figures_blocks');
+GRANT INSERT ON figures_blocks TO builder;
+CALL build_and_compare();
+ROLLBACK;

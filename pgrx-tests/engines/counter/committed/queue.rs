@@ -1,4 +1,4 @@
-//! The writers of one parent take turns, and the queue causes no wait that the row's lock would not.
+//! The writers of one parent take turns, without delaying its holder or the writers of other parents.
 
 use super::{Dice, at_once, counted, differences, number};
 use crate::claims::support::client::run;
