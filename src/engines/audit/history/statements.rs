@@ -46,10 +46,10 @@ LATERAL (SELECT coalesce(keys.old, keys.new) UNION ALL SELECT keys.new WHERE key
 WHERE <is_of_table> AND ($1::timestamptz IS NULL OR <happened_at> > $1 OR <time> > $1 OR <time> = ANY ($2::timestamptz[]))
 ORDER BY sorted NULLS FIRST";
 
-/// Reads the images of the live rows, in the order of [`BY_KEY`].
+/// Reads the images of the live rows, in the order of [`BY_KEY`]. If $1 is true, it adds the hashes of compressed values.
 pub const LIVE: &str = "
-SELECT convert_to(<key_after>, 'UTF8') AS sorted, r.after
-FROM (SELECT \"audit image\" FROM <images> i) r (after) ORDER BY sorted";
+SELECT convert_to(<key_after>, 'UTF8') AS sorted, r.after, CASE WHEN $1 THEN r.hashes END
+FROM (SELECT \"audit image\", \"audit hashes\" FROM <images> i) r (after, hashes) ORDER BY sorted";
 
 /// Checks whether the table has an entry of a transaction that had begun at the time $1.
 pub const HAS_EARLIER: &str =

@@ -31,17 +31,23 @@ const PORTION: u32 = 200;
 /// Entries without a key have none, and come first.
 type SortKey = Option<Vec<u8>>;
 
+struct LiveRow {
+    values: Image,
+    /// The hashes that an entry can have in the place of some of the values.
+    hashes: Image,
+}
+
 /// One key, with its live row and its changes, the oldest first.
 struct Keyed {
     key: SortKey,
-    live: Option<Image>,
+    live: Option<LiveRow>,
     changes: Vec<Change>,
 }
 
 struct Merge {
     reader: Rc<Reader>,
     live_cursor: Cursor,
-    live: VecDeque<(SortKey, Option<Image>)>,
+    live: VecDeque<(SortKey, Option<LiveRow>)>,
     changes_cursor: Cursor,
     changes: VecDeque<(SortKey, Change)>,
     /// The earlier changes are not read, so the live row helps to order the later ones.
@@ -68,7 +74,9 @@ impl Merge {
         let live = reader.sql(statements::LIVE, Some(&images::of_table(&name, &columns)));
         let changes = reader.sql(statements::BY_KEY, None);
         Merge {
-            live_cursor: as_owner(reader.owner, || Cursor::open(&live, &[])),
+            live_cursor: as_owner(reader.owner, || {
+                Cursor::open(&live, &[after.is_none().into()])
+            }),
             changes_cursor: as_owner(reader.log.owner, || {
                 Cursor::open(&changes, &[after.into(), starts.into()])
             }),
@@ -89,7 +97,12 @@ impl Merge {
         if live.is_empty() && !self.live_cursor.is_over() {
             as_owner(reader.owner, || {
                 self.live_cursor.fetch(PORTION, |row| {
-                    live.push_back((row.get(1), row.text(2).as_deref().and_then(image::parse)))
+                    let image = |column| row.text(column).as_deref().and_then(image::parse);
+                    let hashes = image(3).unwrap_or_default();
+                    live.push_back((
+                        row.get(1),
+                        image(2).map(|values| LiveRow { values, hashes }),
+                    ))
                 })
             });
         }
@@ -116,13 +129,15 @@ impl Iterator for Merge {
         let live = self
             .live
             .pop_front_if(|(own, _)| *own == key)
-            .and_then(|(_, image)| image);
+            .and_then(|(_, row)| row);
         let mut changes = Vec::new();
         while let Some((_, change)) = self.changes.pop_front_if(|(own, _)| *own == key) {
             changes.push(change);
             self.fetch();
         }
-        let end = self.lacks_start.then_some(live.as_ref());
+        let end = self
+            .lacks_start
+            .then_some(live.as_ref().map(|row| &row.values));
         order::order(&self.reader, &mut changes, end);
         Some(Keyed { key, live, changes })
     }
@@ -193,7 +208,7 @@ pub fn rows_at(table: Oid, at: TimestampWithTimeZone) -> impl Iterator<Item = Im
                 erased += later.iter().filter(|change| change.existed).count() as i64;
             } else if later.first().map_or(live.is_some(), |first| first.existed) {
                 let mut replay = Replay::new(&reader, version);
-                replay.undo(later, None, || live);
+                replay.undo(later, None, || live.map(|row| row.values));
                 if replay.has(&names) {
                     replay.values.retain(|name, _| names.contains(name));
                     return Some(replay.values);
@@ -297,14 +312,16 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
             let mut replay = Replay::new(&reader, reader.timeline.columns.present());
             let logged = replay.apply(&changes, false).then_some(replay.values);
             let columns = match (live, logged) {
-                (Some(live), _) if !latest.exists => Vec::from_iter(live.into_keys()),
+                (Some(live), _) if !latest.exists => Vec::from_iter(live.values.into_keys()),
                 (Some(mut live), Some(logged)) => {
                     // An erasure puts pseudonyms in the place of people's ids.
-                    live.retain(|name, now| {
-                        let value = logged.get(name);
+                    live.values.retain(|name, now| {
+                        let value = logged
+                            .get(name)
+                            .filter(|value| live.hashes.get(name) != Some(value));
                         value.is_some_and(|value| value != now && !order::has_pseudonym(value))
                     });
-                    Vec::from_iter(live.into_keys())
+                    Vec::from_iter(live.values.into_keys())
                 }
                 (None, Some(logged))
                     if has_key(&reader, &logged) && !removals.explain(latest, &logged) =>

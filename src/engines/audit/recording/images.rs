@@ -2,11 +2,14 @@
 
 use super::mapping;
 use crate::engines::audit::spec::Recording;
-use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use pgrx::pg_sys::Oid;
 
 /// Size limit in bytes. An entry stores only the hash and length of a larger value.
 pub const LARGE: usize = 1_000_000;
+
+/// Neither pglz nor lz4 shrinks a value by a greater factor.
+const BEST_COMPRESSION: usize = 256;
 
 /// Lists the columns of table $1 in jsonb key order, which saves `to_jsonb` a sort.
 const COLUMNS: &str = "
@@ -45,14 +48,18 @@ impl ImageColumn {
         format!("{} > {LARGE}", self.size.as_deref().unwrap_or("0"))
     }
 
+    /// Returns SQL for the object that replaces a large value of row `r`.
+    fn hash(&self) -> String {
+        let bytes = &self.bytes;
+        format!(
+            "jsonb_build_object('sha256', encode(sha256({bytes}), 'hex'), 'length', octet_length({bytes}))"
+        )
+    }
+
     /// Returns SQL for the value of row `r` as jsonb. `more` are further WHEN clauses.
     fn short(&self, more: &str) -> String {
-        let ImageColumn { quoted, bytes, .. } = self;
-        format!(
-            "CASE WHEN {} THEN jsonb_build_object('sha256', encode(sha256({bytes}), 'hex'), 'length', octet_length({bytes}))
-                  {more} ELSE to_jsonb(r.{quoted}) END",
-            self.is_large(),
-        )
+        let (is_large, hash, quoted) = (self.is_large(), self.hash(), &self.quoted);
+        format!("CASE WHEN {is_large} THEN {hash} {more} ELSE to_jsonb(r.{quoted}) END")
     }
 
     /// Returns the query for the value $1 as an image has it, unless the type limits its size. $2 lists the texts that
@@ -83,7 +90,30 @@ pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
     columns
 }
 
-/// Returns a subquery with the image of each row of a table, as an entry would have it.
+/// Returns SQL for an object with the hash of each value of row `r` that may have been large before its compression.
+/// The entry that wrote such a value has its hash, and later images have it whole.
+fn hashes_of_compressed(columns: &[ImageColumn]) -> String {
+    let hash = |column: &ImageColumn| {
+        Some(format!(
+            " || CASE WHEN {size} > {} AND pg_column_compression(r.{quoted}) IS NOT NULL
+                      THEN jsonb_build_object({}, {}) ELSE '{{}}' END",
+            LARGE / BEST_COMPRESSION,
+            quote_literal(&column.name),
+            column.hash(),
+            size = column
+                .size
+                .as_ref()
+                .filter(|size| size.starts_with("pg_column_size"))?,
+            quoted = column.quoted,
+        ))
+    };
+    format!(
+        "'{{}}'::jsonb{}",
+        String::from_iter(columns.iter().filter_map(hash))
+    )
+}
+
+/// Returns a subquery with the image of each row of a table, as an entry would have it, and with [`hashes_of_compressed`].
 pub fn of_table(table: &str, columns: &[ImageColumn]) -> String {
     let whole = Vec::from_iter(columns.iter().map(|column| format!("r.{}", column.quoted)));
     let short = columns.iter().map(|column| match column.size {
@@ -93,8 +123,10 @@ pub fn of_table(table: &str, columns: &[ImageColumn]) -> String {
     let (whole, short) = (whole.join(", "), Vec::from_iter(short).join(", "));
     let sizes = columns.iter().filter_map(|column| column.size.as_deref());
     let sizes = Vec::from_iter(sizes.chain(["0"])).join(", ");
+    let hashes = hashes_of_compressed(columns);
     format!(
-        r#"(SELECT r.*, CASE WHEN greatest({sizes}) > {LARGE} THEN to_jsonb("audit short") ELSE to_jsonb("audit whole") END AS "audit image"
+        r#"(SELECT r.*, CASE WHEN greatest({sizes}) > {LARGE} THEN to_jsonb("audit short") ELSE to_jsonb("audit whole") END AS "audit image",
+                   {hashes} AS "audit hashes"
             FROM {table} r, LATERAL (SELECT {whole}) "audit whole", LATERAL (SELECT {short}) "audit short")"#
     )
 }
