@@ -47,7 +47,7 @@ pub struct Job {
 
 /// Returns the links that lead to a recorded table, and of which an erasure takes rows.
 pub fn links(people: Option<Oid>) -> Vec<Link> {
-    if !Recorded::may_be_any() {
+    if Recorded::tables().is_empty() {
         return Vec::new();
     }
     let mut links = map::links();

@@ -204,18 +204,6 @@ pub fn tables_whose(functions: &[&str], is_wanted: impl Fn(&str) -> bool) -> Vec
     triggers.iter().map(|one| one.table).collect()
 }
 
-const ANY_WITH: &str = "
-SELECT true FROM pg_proc f,
-     LATERAL (SELECT objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass AND refobjid = f.oid
-              AND classid = 'pg_trigger'::regclass OFFSET 0) d,
-     LATERAL (SELECT FROM pg_trigger WHERE oid = d.objid AND position($2 IN tgargs) > 0 OFFSET 0) t
-WHERE f.proname = $1::name AND f.pronamespace = (SELECT to_regnamespace('community_core')) LIMIT 1";
-
-/// Checks whether a trigger of the function has the text in its argument. Stops at the first.
-pub fn any_with(function: &str, text: &str) -> bool {
-    !super::latest::<bool>(ANY_WITH, &[function.into(), text.as_bytes().into()]).is_empty()
-}
-
 fn reachable(mut tables: Vec<Oid>) -> Vec<Oid> {
     tables.retain(|table| !lookup::is_of_other_session(*table));
     tables

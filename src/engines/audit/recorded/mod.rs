@@ -45,11 +45,6 @@ impl Recorded {
         })
     }
 
-    /// Checks cheaply whether the database can have an erasable recording.
-    pub fn may_be_any() -> bool {
-        catalog::triggers::any_with(FUNCTION, "erasable")
-    }
-
     /// Returns `None` unless the table has an erasable recording.
     pub fn erasable(table: Oid) -> Option<Recorded> {
         Recorded::of(table).filter(|one| one.spec.erasable)
