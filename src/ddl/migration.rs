@@ -24,7 +24,7 @@ use std::collections::{BTreeMap, HashMap};
 
 /// The state of one transaction.
 #[derive(Default)]
-struct Migration {
+struct MigrationState {
     transaction: Option<TransactionId>,
     /// The states of each attachment's watch, the latest last, with the subtransactions that made them.
     watches: BTreeMap<u32, Vec<(TransactionId, Watch)>>,
@@ -35,17 +35,17 @@ struct Migration {
 }
 
 thread_local! {
-    static MIGRATION: RefCell<Migration> = RefCell::default();
+    static MIGRATION: RefCell<MigrationState> = RefCell::default();
 }
 
 /// Runs `work` unless the event triggers are off. The DDL of `work` itself finds the state borrowed, and is ignored.
-fn with_migration(work: impl FnOnce(&mut Migration)) {
+fn with_migration(work: impl FnOnce(&mut MigrationState)) {
     MIGRATION.with(|migration| {
         if settings::follows_ddl()
             && let Ok(mut migration) = migration.try_borrow_mut()
         {
             if migration.transaction != transaction::id() {
-                *migration = Migration::default();
+                *migration = MigrationState::default();
             }
             for states in migration.watches.values_mut() {
                 while states
@@ -169,11 +169,11 @@ fn commit() {
     with_migration(|migration| {
         migration.refuse_damage();
         migration.all().for_each(Watch::report_dropped_columns);
-        *migration = Migration::default();
+        *migration = MigrationState::default();
     });
 }
 
-impl Migration {
+impl MigrationState {
     fn refuse_damage(&self) {
         let renamed = self
             .former_names

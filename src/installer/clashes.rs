@@ -25,7 +25,7 @@ CROSS JOIN LATERAL (
 WHERE n.nspname IN ($1, $1 || '_private')";
 
 /// A relation or type in one of the module's two schemas.
-struct Named {
+struct SchemaObject {
     name: String,
     is_private: bool,
     /// Such as `sequence` or `enum type`.
@@ -34,7 +34,7 @@ struct Named {
     table: String,
 }
 
-impl Named {
+impl SchemaObject {
     /// Checks whether it prevents the creation of an object of the module. Two objects of one kind are compared elsewhere.
     fn is_in_place_of(&self, key: &FactKey, definition: &str, found: &Description) -> bool {
         let what = self.what.as_str();
@@ -69,9 +69,9 @@ impl Named {
     }
 }
 
-fn named(schema: &str) -> Vec<Named> {
+fn named(schema: &str) -> Vec<SchemaObject> {
     catalog::rows(NAMED, &[schema.into()], |row| {
-        Ok(Named {
+        Ok(SchemaObject {
             name: row.required(1)?,
             is_private: row.required(2)?,
             what: row.required(3)?,
@@ -89,7 +89,7 @@ pub fn is_vacant(schema: &str) -> bool {
 pub fn all(schema: &str, expected: &Description, found: &Description) -> Vec<Finding> {
     let named = named(schema);
     let obstacle = |(key, definition): &(FactKey, String)| {
-        if let Some(Named { what, name, .. }) = named
+        if let Some(SchemaObject { what, name, .. }) = named
             .iter()
             .find(|one| one.is_in_place_of(key, definition, found))
         {

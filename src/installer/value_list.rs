@@ -2,7 +2,7 @@
 
 /// Checks whether `found` is `wanted` with more values in its list.
 pub fn extends(found: &str, wanted: &str) -> bool {
-    match (List::of(found), List::of(wanted)) {
+    match (ValueList::of(found), ValueList::of(wanted)) {
         (Some(found), Some(wanted)) => {
             found.is_like(&wanted)
                 && wanted
@@ -16,7 +16,7 @@ pub fn extends(found: &str, wanted: &str) -> bool {
 
 /// Returns `wanted` with the values that only `found` has added to its list.
 pub fn merged(found: &str, wanted: &str) -> String {
-    match (List::of(found), List::of(wanted)) {
+    match (ValueList::of(found), ValueList::of(wanted)) {
         (Some(found), Some(mut wanted)) if found.is_like(&wanted) => {
             let more = found
                 .values
@@ -35,15 +35,15 @@ pub fn merged(found: &str, wanted: &str) -> String {
     }
 }
 
-struct List<'a> {
+struct ValueList<'a> {
     before: &'a str,
     values: Vec<&'a str>,
     after: &'a str,
 }
 
-impl<'a> List<'a> {
+impl<'a> ValueList<'a> {
     /// The list in `CHECK (kind = ANY (ARRAY['a'::text, 'b'::text]))`, or in the labels `'a', 'b'` of an enum type.
-    fn of(definition: &'a str) -> Option<List<'a>> {
+    fn of(definition: &'a str) -> Option<ValueList<'a>> {
         let start = match definition.find("ARRAY[") {
             Some(start) => start + "ARRAY[".len(),
             None if definition.starts_with('\'') => 0,
@@ -59,7 +59,7 @@ impl<'a> List<'a> {
                     first = place + 1;
                     if character == ']' {
                         let (before, after) = (&definition[..start], &definition[place..]);
-                        return Some(List {
+                        return Some(ValueList {
                             before,
                             values,
                             after,
@@ -70,14 +70,14 @@ impl<'a> List<'a> {
             }
         }
         values.push(definition[first..].trim());
-        (start == 0).then_some(List {
+        (start == 0).then_some(ValueList {
             before: "",
             values,
             after: "",
         })
     }
 
-    fn is_like(&self, other: &List) -> bool {
+    fn is_like(&self, other: &ValueList) -> bool {
         (self.before, self.after) == (other.before, other.after)
     }
 }

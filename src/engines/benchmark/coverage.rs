@@ -38,7 +38,7 @@ pub type Coverage = (
 );
 
 #[derive(Default)]
-struct Group {
+struct CoveredGroup {
     people: i64,
     /// Those in no figure, and the day on which k of them have rested.
     waiting: i64,
@@ -79,8 +79,8 @@ pub fn coverage(name: &str) -> Vec<Coverage> {
     })
 }
 
-fn groups(benchmark: &Benchmark, with_unanimous: bool) -> BTreeMap<Label, Group> {
-    let mut groups: BTreeMap<Label, Group> = BTreeMap::new();
+fn groups(benchmark: &Benchmark, with_unanimous: bool) -> BTreeMap<Label, CoveredGroup> {
+    let mut groups: BTreeMap<Label, CoveredGroup> = BTreeMap::new();
     each_row(&benchmark.sql(PEOPLE), &[with_unanimous.into()], |row| {
         let tried = Vec::from_iter(row.value::<Vec<f64>>(5).into_iter().map(Value::rounded));
         for group in benchmark.groups_of(&row.value(1)) {
@@ -96,7 +96,7 @@ fn groups(benchmark: &Benchmark, with_unanimous: bool) -> BTreeMap<Label, Group>
     groups
 }
 
-impl Group {
+impl CoveredGroup {
     /// Returns the owner's reason for a missing figure.
     fn reason(&self, benchmark: &Benchmark, label: &Label, hidden: Option<Hidden>) -> &'static str {
         let k = benchmark.rules.k;

@@ -41,11 +41,11 @@ pub struct Census {
     combinations: FxHashMap<Label, i64>,
     /// The depth that each combination deserved at the last monthly deal.
     depths: FxHashMap<Label, usize>,
-    groups: FxHashMap<Label, Group>,
+    groups: FxHashMap<Label, LabelGroup>,
 }
 
 #[derive(Clone, Copy, Default)]
-struct Group {
+struct LabelGroup {
     people: i64,
     published: i64,
 }
@@ -104,7 +104,7 @@ impl Census {
         }
     }
 
-    fn group(&self, label: Label) -> Group {
+    fn group(&self, label: Label) -> LabelGroup {
         self.groups.get(&label).copied().unwrap_or_default()
     }
 
@@ -199,7 +199,7 @@ impl Census {
             _ => (1, false),
         };
         let deserves_no_more = |person: &Waiting| self.deserved(person.combination) <= level;
-        let is_open = |person: &Waiting, group: Group| match pass {
+        let is_open = |person: &Waiting, group: LabelGroup| match pass {
             Pass::Deserved(_) => deserves_no_more(person),
             Pass::FirstBlocks => group.published == 0 && deserves_no_more(person),
             Pass::FirstBlocksFromAny(least) => group.published == 0 && group.people >= least,
@@ -214,7 +214,7 @@ impl Census {
             }
         }
         let turn = |label: Label, planned: usize| {
-            let Group { people, published } = self.group(label);
+            let LabelGroup { people, published } = self.group(label);
             let covered = ((published + planned as i64) << 24) / people.max(1);
             Reverse((covered, label))
         };

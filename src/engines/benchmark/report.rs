@@ -19,7 +19,7 @@ use rustc_hash::FxHashMap;
 use std::cell::RefCell;
 
 /// The cache entry of a trigger.
-enum Attachment {
+enum CachedTrigger {
     Complete(Box<Reporter>),
     /// The benchmark has lost its source or its tables, or the ids have another type by now.
     Broken(BenchmarkName),
@@ -74,11 +74,11 @@ const HIDE: &str = "INSERT INTO <withdrawn> VALUES ($1, '{}'<seen>)";
 pub const SUSPEND: &str = "
 INSERT INTO <withdrawn> SELECT NULL WHERE NOT EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL)";
 
-impl Remembered for Attachment {
+impl Remembered for CachedTrigger {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         match self {
-            Attachment::Complete(reporter) => reporter.relations.contains(&table),
-            Attachment::Broken(_) => true,
+            CachedTrigger::Complete(reporter) => reporter.relations.contains(&table),
+            CachedTrigger::Broken(_) => true,
         }
     }
 }
@@ -90,22 +90,23 @@ type Noted = (
 );
 
 thread_local! {
-    static ATTACHMENTS: &'static Registry<Attachment> = Registry::leak();
+    static ATTACHMENTS: &'static Registry<CachedTrigger> = Registry::leak();
     static NOTED: RefCell<Noted> = RefCell::default();
 }
 
 /// Reports the row that fired the trigger.
 pub fn report(trigger: &PgTrigger) {
     let identity = catalog::trigger_identity(trigger);
-    let attachment = ATTACHMENTS.with(|known| known.get(identity.oid, || Attachment::new(trigger)));
+    let attachment =
+        ATTACHMENTS.with(|known| known.get(identity.oid, || CachedTrigger::new(trigger)));
     match &**attachment {
-        Attachment::Complete(reporter) => report_row(reporter, trigger),
-        Attachment::Broken(benchmark) if benchmark.oid("withdrawn").is_some() => {
+        CachedTrigger::Complete(reporter) => report_row(reporter, trigger),
+        CachedTrigger::Broken(benchmark) if benchmark.oid("withdrawn").is_some() => {
             as_role_restricted(catalog::owner(&identity.relation), || {
                 catalog::run(&benchmark.sql(SUSPEND))
             });
         }
-        Attachment::Broken(_) => (),
+        CachedTrigger::Broken(_) => (),
     }
 }
 
@@ -161,8 +162,8 @@ pub fn enqueue_noted() {
     }
 }
 
-impl Attachment {
-    fn new(trigger: &PgTrigger) -> Attachment {
+impl CachedTrigger {
+    fn new(trigger: &PgTrigger) -> CachedTrigger {
         let table = catalog::trigger_identity(trigger).relation;
         let arguments = trigger.extra_args().unwrap_or_default();
         let trigger = trigger.name().unwrap_or_default();
@@ -175,8 +176,8 @@ impl Attachment {
             table: spec.name.clone(),
         };
         match Reporter::new(&benchmark, &table, spec) {
-            Some(reporter) => Attachment::Complete(Box::new(reporter)),
-            None => Attachment::Broken(benchmark),
+            Some(reporter) => CachedTrigger::Complete(Box::new(reporter)),
+            None => CachedTrigger::Broken(benchmark),
         }
     }
 }

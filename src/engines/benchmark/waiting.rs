@@ -39,7 +39,7 @@ struct Dictionary {
 
 /// The people who wait in one series.
 #[derive(Default)]
-struct Queue {
+struct WaitingPeople {
     people: Vec<Candidate>,
     /// The combination of each person.
     combinations: Vec<Label>,
@@ -69,7 +69,7 @@ pub fn deal(
     dealer.publish();
 
     // With one dimension, only the monthly deal has a wider label.
-    let has_enough = |queue: &Queue| {
+    let has_enough = |queue: &WaitingPeople| {
         let fresh = queue.waiting().into_iter().filter(|one| one.is_fresh);
         dimensions > 1 && fresh.count() as i64 >= blocks.k
     };
@@ -127,7 +127,11 @@ fn review(
 }
 
 /// Returns the people of each series in a random order. With setseed(), it does not depend on the query's plan.
-fn read_queues(blocks: &Blocks, dictionary: &mut Dictionary, seed: u64) -> BTreeMap<Series, Queue> {
+fn read_queues(
+    blocks: &Blocks,
+    dictionary: &mut Dictionary,
+    seed: u64,
+) -> BTreeMap<Series, WaitingPeople> {
     let (mut people, mut places, mut texts) = (Vec::new(), FxHashMap::default(), Vec::new());
     each_row(&blocks.name.sql(WAITING), &[], |row| {
         let stored = row.bytes(5).unwrap_or_default();
@@ -149,7 +153,7 @@ fn read_queues(blocks: &Blocks, dictionary: &mut Dictionary, seed: u64) -> BTree
     });
     people.sort_by_cached_key(|(one, place)| deal::lot(seed, (&one.subject, &texts[*place])));
     let mut parsed = vec![None; texts.len()];
-    let mut queues: BTreeMap<Series, Queue> = BTreeMap::new();
+    let mut queues: BTreeMap<Series, WaitingPeople> = BTreeMap::new();
     for (one, place) in people {
         let (series, label) =
             parsed[place].get_or_insert_with(|| dictionary.parse(texts[place].take()));
@@ -172,7 +176,7 @@ fn read_censuses(blocks: &Blocks, dictionary: &mut Dictionary) -> BTreeMap<Serie
     censuses
 }
 
-impl Queue {
+impl WaitingPeople {
     /// Returns the combinations with k fresh people, each with the indexes of all its people.
     fn by_combination(&self, k: i64) -> BTreeMap<Label, Vec<usize>> {
         let mut shares: BTreeMap<Label, Vec<usize>> = BTreeMap::new();

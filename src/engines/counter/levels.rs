@@ -53,14 +53,14 @@ pub struct ChildRows<'a> {
 }
 
 /// A table's place in the order of visits.
-struct Level {
+struct TableLevel {
     name: String,
     /// The table itself, and all that it feeds directly or indirectly.
     tables: Vec<Oid>,
 }
 
 thread_local! {
-    static LEVELS: &'static Registry<Level> = Registry::leak();
+    static LEVELS: &'static Registry<TableLevel> = Registry::leak();
     /// The children that the innermost call of [`apply`] is responsible for.
     static CHILDREN: RefCell<Option<Vec<Oid>>> = const { RefCell::new(None) };
 }
@@ -157,7 +157,7 @@ fn due(extent: Extent, is_nested: bool) -> Vec<(bool, HeldKey)> {
 
 /// Returns the table that is visited first.
 fn first(tables: impl Iterator<Item = Oid>) -> Option<Oid> {
-    let level = |table| LEVELS.with(|levels| levels.get(table, || Level::of(table)));
+    let level = |table| LEVELS.with(|levels| levels.get(table, || TableLevel::of(table)));
     tables.reduce(|a, b| match a != b && level(b).rank() < level(a).rank() {
         true => b,
         false => a,
@@ -244,8 +244,8 @@ impl ChildRows<'_> {
     }
 }
 
-impl Level {
-    fn of(table: Oid) -> Level {
+impl TableLevel {
+    fn of(table: Oid) -> TableLevel {
         let (mut tables, mut done) = (vec![table], 0);
         while let Some(child) = tables.get(done).copied() {
             for counter in counters_of(child).counters {
@@ -255,7 +255,7 @@ impl Level {
             done += 1;
         }
         let name = Name::of(table).unwrap_or_default().to_string();
-        Level { name, tables }
+        TableLevel { name, tables }
     }
 
     fn rank(&self) -> (Reverse<usize>, &str) {
@@ -263,7 +263,7 @@ impl Level {
     }
 }
 
-impl Remembered for Level {
+impl Remembered for TableLevel {
     fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }

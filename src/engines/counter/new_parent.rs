@@ -21,19 +21,19 @@ use pgrx::{AllocatedByPostgres, PgRelation};
 use std::collections::BTreeSet;
 
 thread_local! {
-    static PLANS: &'static Registry<Plan> = Registry::leak();
+    static PLANS: &'static Registry<ParentRollups> = Registry::leak();
 }
 
 /// The rollups of the trigger's table. Columns are those of that table, which may be a partition.
-struct Plan {
+struct ParentRollups {
     tables: Vec<Oid>,
-    links: Vec<Link>,
+    links: Vec<ChildRollups>,
     /// Holds the values; declared last, so that it is freed last.
     _memory: OwnMemory,
 }
 
 /// The rollups that have the same child and timing.
-struct Link {
+struct ChildRollups {
     child: Oid,
     parent: Oid,
     at_commit: bool,
@@ -42,17 +42,17 @@ struct Link {
     /// The columns of all keys.
     key: Vec<Stored>,
     key_names: Vec<String>,
-    figures: Vec<Figure>,
+    figures: Vec<InitialFigure>,
 }
 
-struct Figure {
+struct InitialFigure {
     column: Stored,
     /// The figure of a parent without children.
     start: Option<Datum>,
     is_protected: bool,
 }
 
-impl Remembered for Plan {
+impl Remembered for ParentRollups {
     fn depends_on(&self, table: Oid) -> bool {
         self.tables.contains(&table)
     }
@@ -63,7 +63,7 @@ pub fn parent_changed<'a>(
 ) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
-    let new_plan = || as_role_safely(catalog::owner(table), || Plan::of(table));
+    let new_plan = || as_role_safely(catalog::owner(table), || ParentRollups::of(table));
     let plan = PLANS.with(|plans| plans.get(identity.oid, new_plan));
     let (old, new) = Row::old_and_new(trigger);
     let mut new = new?;
@@ -89,8 +89,8 @@ pub fn parent_changed<'a>(
     None
 }
 
-impl Plan {
-    fn of(table: &PgRelation) -> Plan {
+impl ParentRollups {
+    fn of(table: &PgRelation) -> ParentRollups {
         let (mut tables, mut links, memory) = (vec![table.oid()], Vec::new(), OwnMemory::new());
         for child in children_of(table.oid()) {
             tables.push(child);
@@ -107,12 +107,12 @@ impl Plan {
                     tables.push(parent);
                     // A default can call the owner's code, and a partition can belong to a superuser.
                     let parent = catalog::open(parent);
-                    let link = || Link::of(child, &parent, same, table, &memory);
+                    let link = || ChildRollups::of(child, &parent, same, table, &memory);
                     links.push(as_role_safely(catalog::owner(&parent), link));
                 }
             }
         }
-        Plan {
+        ParentRollups {
             tables,
             links,
             _memory: memory,
@@ -137,14 +137,14 @@ impl Plan {
     }
 }
 
-impl Link {
+impl ChildRollups {
     fn of(
         child: Oid,
         parent: &PgRelation,
         counters: &[Counter],
         table: &PgRelation,
         memory: &OwnMemory,
-    ) -> Link {
+    ) -> ChildRollups {
         let keys = BTreeSet::from_iter(counters.iter().map(|counter| &counter.key));
         let mut key_names =
             Vec::from_iter(keys.iter().copied().flatten().map(|(_, key)| key.clone()));
@@ -163,13 +163,13 @@ impl Link {
                 );
                 catalog::values::<String>(&text, &[]).pop()
             });
-            Figure {
+            InitialFigure {
                 column: stored(&column),
                 start: start.map(|text| column_value::parse(&text, &column, memory)),
                 is_protected: counter.protect,
             }
         };
-        Link {
+        ChildRollups {
             child,
             parent: parent.oid(),
             at_commit: counters[0].at_commit,
@@ -198,7 +198,7 @@ impl Link {
     /// Checks whether a foreign key's action has changed a figure while the child's deletion waits for the commit. If the
     /// child comes back, the two changes cancel out.
     fn is_cleared_early(&self, old: Option<&Row>, new: &Row) -> bool {
-        let has_passed = |figure: &Figure| {
+        let has_passed = |figure: &InitialFigure| {
             let (column, value) = (figure.column, new.value(figure.column));
             figure.is_protected && old.is_some_and(|old| !is_same(column, value, old.value(column)))
         };

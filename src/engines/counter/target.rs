@@ -30,7 +30,7 @@ pub struct Target {
     id: u64,
     /// For one deleted child, and for one inserted child.
     singles: [OnceCell<Option<Single>>; 2],
-    work: RefCell<FxHashMap<Sets, Rc<Work>>>,
+    work: RefCell<FxHashMap<Sets, Rc<SetStatements>>>,
     /// The statements that lock the parents of this target and of others.
     joint_locks: RefCell<FxHashMap<Combination, Rc<Statement>>>,
     renewals: OnceCell<Vec<Renewal>>,
@@ -48,7 +48,7 @@ thread_local! {
 }
 
 /// The statements for one combination of sets.
-struct Work {
+struct SetStatements {
     lock: Statement,
     /// One for each group.
     updates: Vec<Update>,
@@ -230,7 +230,7 @@ impl Target {
                 return;
             }
         }
-        let new = || Rc::new(Work::of(&self.deltas(changes)));
+        let new = || Rc::new(SetStatements::of(&self.deltas(changes)));
         let work = Rc::clone(self.work.borrow_mut().entry(sets).or_insert_with(new));
         if self.lock(client, &work, rows) == 0 {
             return;
@@ -258,7 +258,7 @@ impl Target {
     }
 
     /// Locks the changed parents, and returns their number. It waits for transactions that insert missing ones.
-    fn lock(&self, client: &mut SpiClient, work: &Work, rows: i64) -> i64 {
+    fn lock(&self, client: &mut SpiClient, work: &SetStatements, rows: i64) -> i64 {
         let lock =
             |client: &mut SpiClient| lock_all(client, &work.lock, rows, &self.first().parent);
         let locked = lock(client);
@@ -283,15 +283,15 @@ impl Target {
     }
 }
 
-impl Work {
-    fn of(deltas: &[Delta]) -> Work {
+impl SetStatements {
+    fn of(deltas: &[Delta]) -> SetStatements {
         let update = |delta: &Delta| Update {
             apply: delta.0.statement(delta.apply(), &[]),
             correct: delta.0.statement(delta.0.correct(&delta.parents()), &[]),
             orphans: statement(delta.orphans()),
             any_not_finite: delta.any_not_finite().map(statement),
         };
-        Work {
+        SetStatements {
             lock: statement(changes::lock(deltas)),
             updates: deltas.iter().map(update).collect(),
         }

@@ -34,16 +34,16 @@ pub struct Constraint {
     check: Check,
 }
 
-struct Table(pg_sys::Oid, Vec<Constraint>);
+struct CheckedTable(pg_sys::Oid, Vec<Constraint>);
 
-impl Remembered for Table {
+impl Remembered for CheckedTable {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         table == self.0
     }
 }
 
 thread_local! {
-    static CACHE: &'static Registry<Table> = Registry::leak();
+    static CACHE: &'static Registry<CheckedTable> = Registry::leak();
 }
 
 /// Returns the constraints that have a sentence, declared or derived.
@@ -82,7 +82,7 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
 pub fn explain<'a>(trigger: &'a PgTrigger<'a>, old: Option<Row<'a>>, new: Row<'a>) -> Verdict<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
-    let read = || Table(table.oid(), constraints(table, &argument::of(trigger)));
+    let read = || CheckedTable(table.oid(), constraints(table, &argument::of(trigger)));
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
     let is_unchanged = |field: &Field| {
         old.as_ref()

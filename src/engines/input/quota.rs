@@ -12,21 +12,21 @@ use crate::pg::{catalog, claims, context, owner_rights, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
-struct Quota {
+struct TableQuota {
     tables: [pg_sys::Oid; 2],
     name: String,
     usage: String,
     count: Statement,
 }
 
-impl Remembered for Quota {
+impl Remembered for TableQuota {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         self.tables.contains(&table)
     }
 }
 
 thread_local! {
-    static CACHE: &'static Registry<Quota> = Registry::leak();
+    static CACHE: &'static Registry<TableQuota> = Registry::leak();
 }
 
 pub fn count(trigger: &PgTrigger) {
@@ -37,7 +37,7 @@ pub fn count(trigger: &PgTrigger) {
         return;
     }
     let quota =
-        CACHE.with(|cache| cache.get(identity.oid, || Quota::of(trigger, &identity.relation)));
+        CACHE.with(|cache| cache.get(identity.oid, || TableQuota::of(trigger, &identity.relation)));
     let (Some(limit), Some(person)) = (quota_settings::limit(&quota.name), claims::user()) else {
         return;
     };
@@ -66,8 +66,8 @@ pub fn count(trigger: &PgTrigger) {
     });
 }
 
-impl Quota {
-    fn of(trigger: &PgTrigger, table: &PgRelation) -> Quota {
+impl TableQuota {
+    fn of(trigger: &PgTrigger, table: &PgRelation) -> TableQuota {
         let spec: spec::Quota = argument::of(trigger);
         let missing = || error::input::no_quota_usage(&catalog::qualified_name(table));
         let counts = spec::Quota::usage_beside(&Table::existing(table.oid()))
@@ -87,7 +87,7 @@ impl Quota {
             pg_sys::INT8OID,
             pg_sys::INT4OID,
         ];
-        Quota {
+        TableQuota {
             tables: [table.oid(), counts.oid],
             name: spec.quota,
             usage,

@@ -9,19 +9,19 @@ const LIFTED: i32 = -1;
 
 static IS_ENFORCED: GucSetting<bool> = GucSetting::<bool>::new(true);
 
-struct Quota {
+struct QuotaSetting {
     setting: &'static CStr,
     limit: GucSetting<i32>,
 }
 
-const fn quota(setting: &'static CStr, limit: i32) -> Quota {
-    Quota {
+const fn quota(setting: &'static CStr, limit: i32) -> QuotaSetting {
+    QuotaSetting {
         setting,
         limit: GucSetting::<i32>::new(limit),
     }
 }
 
-static QUOTAS: [Quota; 8] = [
+static QUOTAS: [QuotaSetting; 8] = [
     quota(c"community_core.quota_posts", 500),
     quota(c"community_core.quota_replies", 2000),
     quota(c"community_core.quota_messages", 2000),
@@ -32,7 +32,7 @@ static QUOTAS: [Quota; 8] = [
     quota(c"community_core.quota_payments", 200),
 ];
 
-impl Quota {
+impl QuotaSetting {
     fn name(&self) -> &'static str {
         self.setting
             .to_str()
@@ -67,7 +67,7 @@ pub fn register() {
 /// Returns the rows that a member may add in a day, unless the quota is lifted. Raises 22023 for an unknown quota.
 pub fn limit(name: &str) -> Option<i32> {
     let Some(quota) = QUOTAS.iter().find(|quota| quota.name() == name) else {
-        let known: Vec<_> = QUOTAS.iter().map(Quota::name).collect();
+        let known: Vec<_> = QUOTAS.iter().map(QuotaSetting::name).collect();
         error::raise(error::unknown_setting(name, &known.join(", ")));
     };
     Some(quota.limit.get()).filter(|limit| *limit != LIFTED && IS_ENFORCED.get())

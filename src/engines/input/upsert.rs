@@ -26,7 +26,7 @@ struct ConflictKey {
 }
 
 /// Finds the row that conflicts with a new one in one key and has the same value.
-struct Query {
+struct ConflictQuery {
     statement: Statement,
     /// The first arguments. A NULL among them conflicts with nothing.
     compared: Vec<Stored>,
@@ -37,7 +37,7 @@ struct Query {
 /// The queries for one column: one per unique key.
 pub struct StoredValue {
     table: pg_sys::Oid,
-    queries: Vec<Query>,
+    queries: Vec<ConflictQuery>,
 }
 
 impl StoredValue {
@@ -65,7 +65,10 @@ impl StoredValue {
         });
         StoredValue {
             table: table.oid(),
-            queries: Vec::from_iter(keys.iter().map(|key| Query::new(table, column, key))),
+            queries: Vec::from_iter(
+                keys.iter()
+                    .map(|key| ConflictQuery::new(table, column, key)),
+            ),
         }
     }
 
@@ -76,8 +79,8 @@ impl StoredValue {
     }
 }
 
-impl Query {
-    fn new(table: &PgRelation, column: &str, key: &ConflictKey) -> Query {
+impl ConflictQuery {
+    fn new(table: &PgRelation, column: &str, key: &ConflictKey) -> ConflictQuery {
         let mut columns = Vec::new();
         let mut argument = |name: &str| {
             columns.push(catalog::stored(&catalog::column(table, name)));
@@ -117,7 +120,7 @@ impl Query {
             conditions.join(" AND ")
         );
         let types = Vec::from_iter(columns.iter().map(|column| column.type_oid));
-        Query {
+        ConflictQuery {
             statement: Statement::new(sql, &types),
             in_predicate: key.predicate.is_some().then(|| columns.split_off(compared)),
             compared: columns,

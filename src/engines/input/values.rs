@@ -22,16 +22,16 @@ pub struct RuledColumn {
     stored: OnceCell<StoredValue>,
 }
 
-struct Table(pg_sys::Oid, Vec<RuledColumn>);
+struct TableRules(pg_sys::Oid, Vec<RuledColumn>);
 
-impl Remembered for Table {
+impl Remembered for TableRules {
     fn depends_on(&self, table: pg_sys::Oid) -> bool {
         table == self.0
     }
 }
 
 thread_local! {
-    static CACHE: &'static Registry<Table> = Registry::leak();
+    static CACHE: &'static Registry<TableRules> = Registry::leak();
 }
 
 /// Returns the columns that have a rule. A rule lapses while its column has a type that it does not fit.
@@ -56,7 +56,7 @@ pub fn apply<'a>(
 ) -> Verdict<'a> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
-    let read = || Table(table.oid(), columns(table, argument::of(trigger)));
+    let read = || TableRules(table.oid(), columns(table, argument::of(trigger)));
     let known = CACHE.with(|cache| cache.get(identity.oid, read));
     let mut cleaned = Vec::new();
     for column in &known.1 {

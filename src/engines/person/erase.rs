@@ -32,7 +32,7 @@ struct Deleted {
 }
 
 #[derive(Default)]
-struct Noted {
+struct DeletedPeople {
     transaction: Option<TransactionId>,
     deleted: Vec<Deleted>,
     /// Reading the map is slow, so the statements of one client message share the result.
@@ -40,16 +40,16 @@ struct Noted {
 }
 
 thread_local! {
-    static NOTED: RefCell<Noted> = RefCell::default();
+    static NOTED: RefCell<DeletedPeople> = RefCell::default();
 }
 
 /// Notes a person whose row was just deleted. `old` returns a column of that row.
 pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
     let by = transaction::current();
     if NOTED.with_borrow(|noted| noted.transaction != transaction::id()) {
-        NOTED.set(Noted {
+        NOTED.set(DeletedPeople {
             transaction: transaction::id(),
-            ..Noted::default()
+            ..DeletedPeople::default()
         });
     }
     let links = cached_links(source.1);

@@ -114,7 +114,10 @@ pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
 
 /// Returns SQL that is true for the rows `t` that the link finds by these values.
 pub fn condition(link: &Link, values: &[Value], person: &Person) -> String {
-    let (key, ids) = (Compared::of(link, &link.place.1), array(&texts(values, 0)));
+    let (key, ids) = (
+        ComparedColumn::of(link, &link.place.1),
+        array(&texts(values, 0)),
+    );
     let found = match link.entry.holds {
         Holds::Address => has_address(link, &key.column, person),
         _ if key.base == pg_sys::UUIDARRAYOID => format!("{} && {ids}::uuid[]", key.column),
@@ -137,7 +140,7 @@ pub fn has_whole_key(link: &Link, values: &[Value]) -> Option<String> {
     let parent = link.parent.as_ref().filter(|parent| parent.own.len() > 1)?;
     let (mut lists, mut names, mut tests) = (Vec::new(), Vec::new(), Vec::new());
     for (place, name) in parent.own.iter().enumerate() {
-        let part = Compared::of(link, name);
+        let part = ComparedColumn::of(link, name);
         let list = array(&texts(values, place));
         lists.push(format!("{list}::{}[]", part.type_name));
         names.push(format!("part_{place}"));
@@ -158,15 +161,15 @@ pub fn texts(values: &[Value], place: usize) -> Vec<String> {
 }
 
 /// A column of row `t`, with the operator and the type for a comparison, all as SQL.
-struct Compared {
+struct ComparedColumn {
     column: String,
     base: pg_sys::Oid,
     equal: String,
     type_name: String,
 }
 
-impl Compared {
-    fn of(link: &Link, name: &str) -> Compared {
+impl ComparedColumn {
+    fn of(link: &Link, name: &str) -> ComparedColumn {
         let column = catalog::column(&catalog::open(link.table.oid), name);
         let base = catalog::base_type(column.type_oid);
         // The column may be narrower than the one that it refers to.
@@ -174,7 +177,7 @@ impl Compared {
             Some(Id::Integer) => pg_sys::INT8OID,
             _ => base,
         };
-        Compared {
+        ComparedColumn {
             column: format!("t.{}", quote_ident(&column.name)),
             base,
             equal: operators::equal(base, wide).unwrap_or("=".to_owned()),

@@ -37,7 +37,7 @@ WITH RECURSIVE typed (name, type, is_array) AS (
 SELECT c.name::text, c.is_array AND t.typtype <> 'c' OR t.typname IN ('json', 'jsonb') FROM typed c JOIN pg_type t ON t.oid = c.type
 WHERE t.typtype = 'c' OR t.typtype = 'b' AND (t.typcategory = 'S' OR t.typname IN ('json', 'jsonb', 'xml', 'inet', 'tsvector', 'hstore'))";
 
-struct Search {
+struct RemainsSearch {
     person: Person,
     /// The columns that can name the person, each with the values that do.
     columns: Vec<(Link, Vec<Value>)>,
@@ -51,7 +51,7 @@ struct Search {
 
 pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
     let person = export::person_of(people, id);
-    let mut search = Search {
+    let mut search = RemainsSearch {
         pattern: pattern(texts),
         columns: columns(people, &person),
         person,
@@ -186,7 +186,7 @@ fn pattern(texts: &[String]) -> Option<String> {
     patterns.reduce(|all, one| format!("{all}|{one}"))
 }
 
-impl Search {
+impl RemainsSearch {
     /// Returns each text column of row `alias`, with SQL that is true if it has one of the texts.
     fn text_tests(&self, table: &Table, alias: &str) -> Vec<(String, String)> {
         let Some(pattern) = self.pattern.as_deref().map(quote_literal) else {

@@ -64,7 +64,7 @@ struct Pattern {
     #[serde(default)]
     constraints: BTreeMap<Name, bool>,
     #[serde(default)]
-    preferred_windows: Names,
+    preferred_windows: DistinctNames,
     #[serde(default)]
     confidence: Share,
     #[serde(default)]
@@ -76,7 +76,7 @@ struct Pattern {
 #[derive(Default, Deserialize)]
 #[serde(default, deny_unknown_fields, expecting = "an object")]
 struct Boundaries {
-    no_thanks: Names,
+    no_thanks: DistinctNames,
     hard_constraints: BTreeMap<Name, bool>,
     #[serde(flatten)]
     _object: (),
@@ -126,7 +126,7 @@ struct Name(String);
 /// Names without repetition.
 #[derive(Default, Deserialize)]
 #[serde(try_from = "Vec<Name>")]
-struct Names;
+struct DistinctNames;
 
 /// A short text.
 #[derive(Deserialize)]
@@ -138,7 +138,7 @@ checked! {
     u32 => Days, |value| value <= 100_000, "{value} days are too many", Days;
     String => Name, |value| is_name(&value), "\"{value:.60}\" is not a name (a-z, 0-9, _)", Name(value);
     String => Words, |value| !value.trim().is_empty() && value.chars().count() <= 200, "\"{value:.60}\" is not a short text", Words;
-    Vec<Name> => Names, |value| are_distinct(value.iter()), "a name is there twice", Names;
+    Vec<Name> => DistinctNames, |value| are_distinct(value.iter()), "a name is there twice", DistinctNames;
     Vec<Pattern> => Patterns, |value| are_distinct(value.iter().map(|pattern| &pattern.activity_key)), "an activity_key is there twice", Patterns;
     Size => GroupSize, |value| 2 <= value.min && value.min <= value.max && value.max <= 1_000, "min and max must be from 2 to 1000, and min no more than max", GroupSize;
 }

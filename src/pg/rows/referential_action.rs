@@ -19,11 +19,11 @@ thread_local! {
 /// The foreign keys whose actions update a table.
 struct Actions {
     table: Oid,
-    keys: Vec<(ForeignKey, OnceCell<Option<Search>>)>,
+    keys: Vec<(ForeignKey, OnceCell<Option<ReferenceQuery>>)>,
 }
 
 /// The query for a referenced row.
-struct Search {
+struct ReferenceQuery {
     columns: Vec<Stored>,
     owner: Oid,
     statement: Statement,
@@ -44,7 +44,11 @@ pub fn must_change(table: &PgRelation, old: &Row, column: i16) -> bool {
     let actions = ACTIONS.with(|all| all.get(table.oid(), || Actions::of(table.oid())));
     let keys = actions.keys.iter();
     keys.filter(|(key, _)| key.columns.contains(&column))
-        .filter_map(|(key, search)| search.get_or_init(|| Search::of(table, key)).as_ref())
+        .filter_map(|(key, search)| {
+            search
+                .get_or_init(|| ReferenceQuery::of(table, key))
+                .as_ref()
+        })
         .any(|search| search.misses(old))
 }
 
@@ -60,8 +64,8 @@ impl Actions {
     }
 }
 
-impl Search {
-    fn of(table: &PgRelation, key: &ForeignKey) -> Option<Search> {
+impl ReferenceQuery {
+    fn of(table: &PgRelation, key: &ForeignKey) -> Option<ReferenceQuery> {
         let referenced = catalog::open(key.referenced);
         let (own, other) = (
             columns(table, &key.columns)?,
@@ -81,7 +85,7 @@ impl Search {
             catalog::qualified_name(&referenced),
             Vec::from_iter(conditions).join(" AND ")
         );
-        Some(Search {
+        Some(ReferenceQuery {
             columns: own.iter().map(catalog::stored).collect(),
             owner: catalog::owner(&referenced),
             statement: Statement::new(sql, &Vec::from_iter(own.iter().map(|one| one.type_oid))),

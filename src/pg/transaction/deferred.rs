@@ -28,7 +28,7 @@ pub enum Stage {
     Seals,
 }
 
-struct Request {
+struct DeferredWork {
     stage: Stage,
     work: fn(),
     by: SubTransactionId,
@@ -44,7 +44,7 @@ const SCHEMA: &CStr = c"community_core";
 const NAME: &CStr = c"deferred_work";
 
 thread_local! {
-    static REQUESTS: RefCell<Vec<Request>> = {
+    static REQUESTS: RefCell<Vec<DeferredWork>> = {
         rollback::tell(&Forget(forget));
         RefCell::default()
     };
@@ -84,7 +84,7 @@ pub fn at_commit(stage: Stage, work: fn()) {
     }
     let by = rollback::subtransaction();
     REQUESTS.with_borrow_mut(|all| {
-        all.push(Request {
+        all.push(DeferredWork {
             stage,
             work,
             by,
@@ -132,7 +132,7 @@ fn is_restricted() -> bool {
     unsafe { pg_sys::InSecurityRestrictedOperation() }
 }
 
-fn has_request(is_it: impl Fn(&Request) -> bool) -> bool {
+fn has_request(is_it: impl Fn(&DeferredWork) -> bool) -> bool {
     REQUESTS.with_borrow(|all| all.iter().any(is_it))
 }
 

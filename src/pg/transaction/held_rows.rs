@@ -38,7 +38,7 @@ enum Part {
     Target,
 }
 
-struct Queue {
+struct HeldQueue {
     purpose: &'static Purpose,
     key: HeldKey,
     part: Part,
@@ -62,7 +62,7 @@ enum Bytes {
 
 #[derive(Default)]
 struct Held {
-    queues: Vec<Queue>,
+    queues: Vec<HeldQueue>,
     spool: Option<Spool>,
 }
 
@@ -148,7 +148,7 @@ impl Purpose {
         self.has(|queue| queue.key.table == table && queue.part == Part::Old)
     }
 
-    fn has(&self, is_it: impl Fn(&Queue) -> bool) -> bool {
+    fn has(&self, is_it: impl Fn(&HeldQueue) -> bool) -> bool {
         HELD.with_borrow(|held| {
             held.queues
                 .iter()
@@ -168,7 +168,7 @@ impl Purpose {
     pub fn take(&self, key: HeldKey) -> Changes {
         let mut changes = Changes::default();
         HELD.with_borrow_mut(|Held { queues, spool }| {
-            let is_own = |queue: &&mut Queue| queue.key == key && queue.waits_for(self);
+            let is_own = |queue: &&mut HeldQueue| queue.key == key && queue.waits_for(self);
             for queue in queues.iter_mut().filter(is_own) {
                 let rows = queue.take(spool.as_ref());
                 match queue.part {
@@ -185,16 +185,17 @@ impl Purpose {
         &'static self,
         key: HeldKey,
         part: Part,
-        work: impl FnOnce(&mut Queue, &mut Option<Spool>),
+        work: impl FnOnce(&mut HeldQueue, &mut Option<Spool>),
     ) {
         HELD.with_borrow_mut(|Held { queues, spool }| {
             if queues.is_empty() {
                 transaction::before_commit(close);
             }
-            let is_it =
-                |one: &Queue| one.key == key && one.part == part && std::ptr::eq(one.purpose, self);
+            let is_it = |one: &HeldQueue| {
+                one.key == key && one.part == part && std::ptr::eq(one.purpose, self)
+            };
             let place = queues.iter().position(is_it).unwrap_or_else(|| {
-                queues.push(Queue::new(self, key, part));
+                queues.push(HeldQueue::new(self, key, part));
                 queues.len() - 1
             });
             work(&mut queues[place], spool);
@@ -227,9 +228,9 @@ fn close() {
     }
 }
 
-impl Queue {
-    fn new(purpose: &'static Purpose, key: HeldKey, part: Part) -> Queue {
-        Queue {
+impl HeldQueue {
+    fn new(purpose: &'static Purpose, key: HeldKey, part: Part) -> HeldQueue {
+        HeldQueue {
             purpose,
             key,
             part,

@@ -10,7 +10,7 @@ use std::ffi::{CStr, c_void};
 pub type Origin = (u32, i16);
 
 #[derive(Default)]
-struct Search {
+struct OriginSearch {
     /// The query that is being searched, after those that enclose it.
     queries: Vec<*mut Query>,
     /// The views that are being searched. Views can read each other in a circle.
@@ -20,12 +20,12 @@ struct Search {
 
 /// Follows a column through joins, subqueries, WITH queries and other views. Conditions do not count.
 pub fn of(relation: Oid, column: i16) -> BTreeSet<Origin> {
-    let mut search = Search::default();
+    let mut search = OriginSearch::default();
     search.relation(relation, column);
     search.found
 }
 
-impl Search {
+impl OriginSearch {
     fn relation(&mut self, oid: Oid, column: i16) {
         let Some(relation) = catalog::try_open(oid, pg_sys::AccessShareLock as _) else {
             return;
@@ -122,10 +122,10 @@ unsafe fn visit(node: *mut Node, context: *mut c_void) -> bool {
         match node.as_ref().map(|node| node.type_) {
             None => (),
             Some(NodeTag::T_Var) => {
-                (*context.cast::<Search>()).variable(&*node.cast());
+                (*context.cast::<OriginSearch>()).variable(&*node.cast());
             }
             Some(NodeTag::T_SubLink) => {
-                let search = &mut *context.cast::<Search>();
+                let search = &mut *context.cast::<OriginSearch>();
                 let query = (*node.cast::<pg_sys::SubLink>()).subselect;
                 search.output(query.cast(), 1, search.queries.len());
             }

@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// The catalog's description of a log.
 #[derive(PartialEq)]
-struct Description {
+struct LogDescription {
     name: String,
     key: String,
     key_type: KeyType,
@@ -33,14 +33,14 @@ struct Description {
     defaults: BTreeMap<String, String>,
 }
 
-struct Before {
+struct FormerLog {
     message: pg_sys::TimestampTz,
-    log: Description,
+    log: LogDescription,
     types: Vec<Oid>,
 }
 
 thread_local! {
-    static BEFORE: RefCell<HashMap<Oid, Before>> = RefCell::default();
+    static BEFORE: RefCell<HashMap<Oid, FormerLog>> = RefCell::default();
 }
 
 /// Remembers the log as it is. Writes nothing, so that a restore stays undisturbed.
@@ -48,7 +48,7 @@ pub fn before(table: Oid) {
     let Ok(log) = Log::look_up(table) else {
         return;
     };
-    let before = Before {
+    let before = FormerLog {
         message: message_start(),
         log: latest_snapshot::reading(|| describe(&log)),
         types: types(&catalog::open(table)),
@@ -76,7 +76,7 @@ pub fn after(table: Oid) {
     }
 }
 
-fn describe(log: &Log) -> Description {
+fn describe(log: &Log) -> LogDescription {
     let fields = mapping::fields(log);
     let names = |wanted: fn(&&mapping::Field) -> bool| {
         fields
@@ -91,7 +91,7 @@ fn describe(log: &Log) -> Description {
             defaults.insert(field.name.clone(), catalog::quote_literal(call));
         }
     }
-    Description {
+    LogDescription {
         name: log.name(),
         key: log.spec.key.clone(),
         key_type: log.key_type(),
@@ -118,7 +118,7 @@ UNION ALL SELECT format('label %s %s', oid, enumlabel) FROM pg_enum WHERE enumty
 UNION ALL SELECT format('fields %s %s', oid, ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid ORDER BY attnum))
           FROM pg_type WHERE oid = ANY (ARRAY(TABLE used)) AND typrelid <> 0";
 
-fn follow_log(log: &Log, before: &Description) {
+fn follow_log(log: &Log, before: &LogDescription) {
     let now = latest_snapshot::reading(|| describe(log));
     if now == *before {
         return;

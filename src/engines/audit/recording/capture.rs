@@ -202,7 +202,7 @@ impl Recorder {
             .unwrap_or_else(|| error::raise(error::audit::not_a_log(&recording.log)));
         let log = Log::open(log);
         key_sequence::advance_unused(&log);
-        let people = People::of(table, &recording, &log);
+        let people = PersonColumns::of(table, &recording, &log);
         let entries = Entries::new(table, &recording, &people.owners, &log, operation);
         let inputs = RowInputs::new(table, entries, recording.changes_only);
         let shared = arguments(None, false).map(|argument| argument.oid());
@@ -244,15 +244,15 @@ fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
 
 /// The recorded columns that refer to people.
 #[derive(Default)]
-struct People {
+struct PersonColumns {
     /// The columns that identify the people to whom the row belongs.
     owners: Vec<String>,
     others: Vec<String>,
 }
 
-impl People {
-    fn of(table: &PgRelation, recording: &Recording, log: &Log) -> People {
-        let mut people = People::default();
+impl PersonColumns {
+    fn of(table: &PgRelation, recording: &Recording, log: &Log) -> PersonColumns {
+        let mut people = PersonColumns::default();
         if log.spec.erasable.is_empty() {
             return people;
         }
@@ -287,7 +287,7 @@ SELECT a.attname::text, bool_or(p.owns) FROM people p
 JOIN pg_attribute a ON a.attrelid = p.relation AND a.attnum = p.attribute
 WHERE p.relation = $1 GROUP BY a.attname ORDER BY a.attname";
 
-fn erasable(recording: &Recording, people: &People, log: &Log) -> Erasable {
+fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> Erasable {
     let mut erasable = Erasable {
         personal: personal(recording, people, log),
         ..Erasable::default()
@@ -311,7 +311,7 @@ fn erasable(recording: &Recording, people: &People, log: &Log) -> Erasable {
 
 /// Returns the log columns and jsonb keys (`column.key`) that hold personal data in this table's entries.
 /// If a row belongs to a person, its whole jsonb image is personal. Otherwise only the people's ids in it are.
-fn personal(recording: &Recording, people: &People, log: &Log) -> Vec<String> {
+fn personal(recording: &Recording, people: &PersonColumns, log: &Log) -> Vec<String> {
     let is_image = |column: &&String| {
         let source = recording.mapping.get(*column);
         source.is_some_and(Source::is_image)

@@ -20,7 +20,7 @@ use pgrx::pg_sys::{self, Oid};
 use std::cell::RefCell;
 use std::collections::HashMap;
 
-struct Before {
+struct FormerRecording {
     message: pg_sys::TimestampTz,
     description: Description,
     /// The columns whose values the statement computes anew.
@@ -33,7 +33,7 @@ struct Before {
 }
 
 thread_local! {
-    static BEFORE: RefCell<HashMap<Oid, Before>> = RefCell::default();
+    static BEFORE: RefCell<HashMap<Oid, FormerRecording>> = RefCell::default();
 }
 
 /// Remembers the table as it is. Writes nothing, so that a restore stays undisturbed.
@@ -42,7 +42,7 @@ pub fn before(table: Oid) {
         return;
     };
     let relation = catalog::open(table);
-    let before = latest_snapshot::reading(|| Before {
+    let before = latest_snapshot::reading(|| FormerRecording {
         message: message_start(),
         description: Description::of(table, &found),
         rewritten: Vec::new(),
@@ -138,7 +138,12 @@ pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {
 }
 
 /// Seals the former names of a recorded table and its partitions. Refuses another key for erasable entries.
-fn follow_recording(relation: &PgRelation, found: &Recording, before: &Before, key: &[i16]) {
+fn follow_recording(
+    relation: &PgRelation,
+    found: &Recording,
+    before: &FormerRecording,
+    key: &[i16],
+) {
     let used_log = || {
         let log = Log::look_up(super::log_of(relation, found)?).ok()?;
         log.has_entries().then_some(log)
