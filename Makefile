@@ -21,7 +21,7 @@ help: ## list these targets
 setup: ## install what building and testing need; nothing the second time
 	@scripts/setup $(PG)
 
-demo: setup ## build, start a throwaway cluster, play a story, stop it; DUMP=folder loads a Stack Exchange dump
+demo: setup ## build, start a throwaway cluster, run a story, stop it; DUMP=folder loads a Stack Exchange dump
 	@KEEP=$(KEEP) scripts/demo $(PG) $(DUMP)
 
 app: setup ## build, start a throwaway cluster with lively data, and a web application on it
@@ -30,7 +30,7 @@ app: setup ## build, start a throwaway cluster with lively data, and a web appli
 screenshots: setup ## click through the web application in headless Chromium, and write docs/pictures
 	@scripts/app $(PG) stories docs/pictures
 
-clients: setup ## play one story with each client of examples/clients, through PgBouncer
+clients: setup ## run one story with each client of examples/clients, through PgBouncer
 	@scripts/clients $(PG)
 
 check: setup ## run format, clippy and the tests of the folders that changed; SINCE=commit counts from there
@@ -42,7 +42,7 @@ check-deep: setup ## run the checks for a release or a change in src/pg, on a se
 test: setup ## run every test; TEST=name runs those whose name contains it
 	@scripts/test $(PG) $(TEST)
 
-faults: setup ## play 50 rounds of killed backends and servers; ROUNDS=n plays others
+faults: setup ## run 50 rounds of killed backends and servers; ROUNDS=n runs another number
 	@COMMUNITY_CORE_FAULTS=$(ROUNDS) scripts/test $(PG) operations::faults
 
 types: setup ## write types/database.ts from a database and check it; CHECK=1 only compares
