@@ -47,7 +47,8 @@ compare '2,000 sign-ups with 20 questions as series' 'with one question' ms \
     "$(samples signup series)" "$(samples signup single)" '<= 2.0' '<= 1.1'
 report_limit benchmark 'reading all cells' ms "$(median <"$(samples reading ours)")" 5 '<= 0.2' || failed=1
 
-# callgrind would take a quarter of an hour for all people. It counts one process, so neither side gets workers.
+# callgrind takes a quarter of an hour for all people, where the ratio is about a quarter higher. It counts one process, so
+# neither side gets workers.
 "$bin/createdb" counted
 PGDATABASE=counted PGOPTIONS="$PGOPTIONS -c max_parallel_workers_per_gather=0"
 psql -o /dev/null -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' \
