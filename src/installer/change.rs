@@ -1,4 +1,4 @@
-//! The changes that bring a schema with objects to its module's definition. [`Change::plan`] only reads, and fixes the
+//! The changes that bring a schema with objects to its module's definition. [`ModuleChange::plan`] only reads, and fixes the
 //! statements. So an upgrade can lock exactly their tables, and has little left to do under these locks.
 
 use super::adopt::{self, Former};
@@ -46,7 +46,7 @@ pub struct Goal<'a> {
     pub scope: &'a Scope,
 }
 
-pub struct Change {
+pub struct ModuleChange {
     /// The schema as the plan saw it.
     pub found: Description,
     pub former: Former,
@@ -64,8 +64,8 @@ pub struct Change {
     record: Option<Description>,
 }
 
-impl Change {
-    pub fn plan(goal: Goal, found: Description) -> Change {
+impl ModuleChange {
+    pub fn plan(goal: Goal, found: Description) -> ModuleChange {
         let Goal {
             module,
             schema,
@@ -98,7 +98,7 @@ impl Change {
         }
         let record = Some(scope.recorded(ours.clone()));
         let record = record.filter(|new| new.facts != objects(schema, Origin::Module).facts);
-        Change {
+        ModuleChange {
             found,
             former,
             findings,

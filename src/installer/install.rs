@@ -2,7 +2,7 @@
 //! learn what the module defines. Then it creates missing objects, changes different ones, and leaves the others
 //! alone.
 
-use super::change::{Change, Goal, grant_usage};
+use super::change::{Goal, ModuleChange, grant_usage};
 use super::comments::Comments;
 use super::definition::{self, IDENTITY, IDENTITY_SCHEMA, Module};
 use super::describe::{Description, FactKey, Touched, describe};
@@ -127,7 +127,7 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
         scope: &Scope::default(),
     };
     let found = migration::migrate(schema, goal.expected, found);
-    let mut change = Change::plan(goal, found);
+    let mut change = ModuleChange::plan(goal, found);
     change.former.facts.facts.extend(was_there.facts);
     change.apply(goal, &Touched::All);
 }

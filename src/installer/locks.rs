@@ -1,6 +1,6 @@
 //! Derives the locks of an upgrade from its planned statements. A lock that came later could deadlock with a request.
 
-use super::change::Change;
+use super::change::ModuleChange;
 use super::comments;
 use super::describe::{FactKey, Touched};
 use super::existing::{code, engine_read_by};
@@ -27,7 +27,7 @@ const ALTER: u32 = pg_sys::AccessExclusiveLock;
 pub struct Locks(BTreeMap<String, u32>);
 
 impl Locks {
-    pub fn of(schema: &str, change: &Change) -> Locks {
+    pub fn of(schema: &str, change: &ModuleChange) -> Locks {
         let mut locks = Locks::default();
         let (wanted, there) = (change.ours.index(), change.found.index());
         for key in &change.repairs {
@@ -73,7 +73,7 @@ impl Locks {
     }
 
     /// Returns the locked relations, and the objects that change without a lock.
-    pub fn touched(&self, change: &Change) -> Touched {
+    pub fn touched(&self, change: &ModuleChange) -> Touched {
         let keys = change
             .repairs
             .iter()
@@ -110,7 +110,7 @@ impl Locks {
         }
     }
 
-    fn add_statement(&mut self, statement: &Statement, change: &Change) {
+    fn add_statement(&mut self, statement: &Statement, change: &ModuleChange) {
         let code = code(statement);
         match &statement.kind {
             StatementKind::CreateTable { table, .. } => {
@@ -143,7 +143,7 @@ impl Locks {
     }
 
     /// Adds the relations that a call names. Some engines also change their side tables, and triggers that name them.
-    fn add_named(&mut self, code: &str, change: &Change) {
+    fn add_named(&mut self, code: &str, change: &ModuleChange) {
         let facts = &change.ours.facts;
         let relations = facts
             .iter()

@@ -1,7 +1,7 @@
 //! Brings installed modules to this version. All rehearsals, plans and locks come before the first change.
 
 use super::adopt::Former;
-use super::change::{Change, Goal};
+use super::change::{Goal, ModuleChange};
 use super::definition::Module;
 use super::describe::{Description, Touched, describe};
 use super::install::{defined, prepare};
@@ -22,7 +22,7 @@ pub struct Upgrade {
     parts: usize,
     expected: Description,
     scope: Scope,
-    change: Change,
+    change: ModuleChange,
     /// Migration steps change the schema first, so the plan only predicts the locks.
     has_steps: bool,
     touched: Touched,
@@ -45,7 +45,7 @@ impl Upgrade {
             scope.make_brief(schema, &ours, &found);
         }
         let has_steps = migration::has_work(schema, &expected, &found);
-        let change = Change::plan(
+        let change = ModuleChange::plan(
             Goal {
                 module,
                 schema,
@@ -83,7 +83,7 @@ impl Upgrade {
             return self.change.apply(goal, &self.touched);
         }
         let found = migration::migrate(schema, &self.expected, describe(schema));
-        Change::plan(goal, found).apply(goal, &Touched::All);
+        ModuleChange::plan(goal, found).apply(goal, &Touched::All);
     }
 }
 

@@ -7,16 +7,16 @@ use crate::pg::catalog::lookup::Name;
 const ABOUT_ATTACHMENTS: [&str; 3] = ["counter_problem", "audit_protection", "attachment"];
 
 /// A row that is not ok.
-struct Fault {
+struct ReportedFault {
     check: String,
     object: String,
     detail: String,
     hint: Option<String>,
 }
 
-impl Fault {
-    fn of(row: &Row) -> Option<Fault> {
-        (row.2 != "ok").then(|| Fault {
+impl ReportedFault {
+    fn of(row: &Row) -> Option<ReportedFault> {
+        (row.2 != "ok").then(|| ReportedFault {
             check: row.0.clone(),
             object: row.1.clone().unwrap_or_default(),
             detail: row.5.clone().unwrap_or_default(),
@@ -53,10 +53,10 @@ impl Fault {
 }
 
 pub fn unify(rows: &mut [Row]) {
-    let faults = Vec::from_iter(rows.iter().filter_map(Fault::of));
+    let faults = Vec::from_iter(rows.iter().filter_map(ReportedFault::of));
     for row in rows {
         let is_concerned = row.0 == "trigger_off" || ABOUT_ATTACHMENTS.contains(&row.0.as_str());
-        if let Some(own) = Fault::of(row).filter(|_| is_concerned)
+        if let Some(own) = ReportedFault::of(row).filter(|_| is_concerned)
             && let Some(best) = best(&own, &faults)
         {
             row.6 = best.hint.clone();
@@ -65,11 +65,11 @@ pub fn unify(rows: &mut [Row]) {
 }
 
 /// Returns the row whose hint ends the fault.
-fn best<'a>(own: &Fault, faults: &'a [Fault]) -> Option<&'a Fault> {
+fn best<'a>(own: &ReportedFault, faults: &'a [ReportedFault]) -> Option<&'a ReportedFault> {
     let problems = own.problems();
     let of = |check: &'static str| faults.iter().filter(move |fault| fault.check == check);
-    let shares = |other: &&Fault| other.problems().iter().any(|one| problems.contains(one));
-    let is_only_off = |fault: &Fault| {
+    let shares = |other: &&ReportedFault| other.problems().iter().any(|one| problems.contains(one));
+    let is_only_off = |fault: &ReportedFault| {
         fault
             .problems()
             .iter()

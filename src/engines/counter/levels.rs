@@ -26,17 +26,17 @@ pub const ENGINE: &str = "counter";
 
 pub static AT_ONCE: Purpose = Purpose {
     engine: ENGINE,
-    drain: || apply(Extent::Everything, Vec::new()),
+    drain: || apply(HeldExtent::Everything, Vec::new()),
 };
 
 pub static AT_COMMIT: Purpose = Purpose {
     engine: ENGINE,
-    drain: || apply(Extent::Everything, Vec::new()),
+    drain: || apply(HeldExtent::Everything, Vec::new()),
 };
 
 /// Says which held rows are applied.
 #[derive(Clone, Copy, PartialEq)]
-pub enum Extent {
+pub enum HeldExtent {
     /// Those that are due after a statement on this child.
     Due(Oid),
     /// All rows of this child and those that they cause, even if they would wait.
@@ -88,7 +88,7 @@ fn add_child(child: Oid) -> bool {
 }
 
 /// Applies some steps, whose rows are not held, together with held rows.
-pub fn apply(extent: Extent, mut steps: Vec<ChildRows>) {
+pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
     struct Restore(Option<Vec<Oid>>);
     impl Drop for Restore {
         fn drop(&mut self) {
@@ -96,7 +96,7 @@ pub fn apply(extent: Extent, mut steps: Vec<ChildRows>) {
         }
     }
     let outer = Restore(CHILDREN.replace(Some(Vec::new())));
-    if let Extent::Due(child) | Extent::Child(child) = extent {
+    if let HeldExtent::Due(child) | HeldExtent::Child(child) = extent {
         add_child(child);
     }
     for round in 0.. {
@@ -133,18 +133,18 @@ pub fn wait_for_commit() {
 
 /// Returns the held rows that can be applied, each with whether it would wait for the commit. A call from a trigger of the
 /// application leaves the rows of the call around it alone.
-fn due(extent: Extent, is_nested: bool) -> Vec<(bool, HeldKey)> {
+fn due(extent: HeldExtent, is_nested: bool) -> Vec<(bool, HeldKey)> {
     if held_rows::is_unused() {
         return Vec::new();
     }
     let is_own = |child| CHILDREN.with_borrow(|all| all.iter().flatten().any(|one| *one == child));
     let is_due = |(at_commit, HeldKey { table, .. }): &(bool, HeldKey)| match extent {
-        Extent::Everything => true,
-        Extent::Child(child) if child == *table => true,
+        HeldExtent::Everything => true,
+        HeldExtent::Child(child) if child == *table => true,
         _ if open_statements::is_open(ENGINE, *table) => false,
-        Extent::Child(_) => is_own(*table),
-        Extent::Due(_) if *at_commit => is_own(*table) && !deferred::is_possible(),
-        Extent::Due(_) => is_own(*table) || !is_nested,
+        HeldExtent::Child(_) => is_own(*table),
+        HeldExtent::Due(_) if *at_commit => is_own(*table) && !deferred::is_possible(),
+        HeldExtent::Due(_) => is_own(*table) || !is_nested,
     };
     let waiting = |at_commit| {
         purpose(at_commit)

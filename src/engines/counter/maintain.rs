@@ -4,7 +4,7 @@
 //! Until then [`crate::pg::transaction::held_rows`] keeps them, together with the parents that need a recount.
 
 use super::group::Group;
-use super::levels::{self, AT_COMMIT, AT_ONCE, ChildRows, ENGINE, Extent, purpose};
+use super::levels::{self, AT_COMMIT, AT_ONCE, ChildRows, ENGINE, HeldExtent, purpose};
 use super::plan::{self, Plan};
 use super::recount::{self, counted, require_latest};
 use super::registry::is_tracked;
@@ -62,7 +62,7 @@ fn after_statement(plan: &Plan, trigger: &PgTrigger) {
         open_statements::is_open(ENGINE, plan.child) && !applies_within_a_parents_trigger(plan);
     let later = steps.extract_if(.., |step| waits || step.target.first().at_commit);
     later.for_each(|step| step.hold());
-    levels::apply(Extent::Due(plan.child), steps);
+    levels::apply(HeldExtent::Due(plan.child), steps);
 }
 
 /// Checks whether a parent's trigger has written the child, and can read the new figure at once. That is so where
@@ -84,7 +84,7 @@ pub fn may_subtract(child: Oid, at_commit: bool) -> bool {
 pub fn flush(child: Oid) {
     if AT_ONCE.holds(child) || AT_COMMIT.holds(child) {
         note_open_statements(child);
-        levels::apply(Extent::Child(child), Vec::new());
+        levels::apply(HeldExtent::Child(child), Vec::new());
     }
 }
 

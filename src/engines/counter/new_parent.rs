@@ -1,7 +1,7 @@
 //! The work of the parent's triggers. One protects the figures from clients. The other has a parent recounted that is new
 //! or has a new key. Neither locks a child unless it needs that recount.
 
-use super::levels::{self, Extent};
+use super::levels::{self, HeldExtent};
 use super::maintain;
 use super::registry::{children_of, counters_of};
 use super::resolve::{find_table, is_partition, referenced_index, start_of};
@@ -84,7 +84,7 @@ pub fn parent_changed<'a>(
         .filter(|link| link.needs_recount(trigger, old.as_ref(), &new))
     {
         link.hold_for_recount(trigger);
-        levels::apply(Extent::Due(link.child), Vec::new());
+        levels::apply(HeldExtent::Due(link.child), Vec::new());
     }
     None
 }

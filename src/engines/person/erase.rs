@@ -5,7 +5,7 @@
 //! that were deleted earlier, as by an ORM that deletes the children first.
 
 use super::foreign_keys::Place;
-use super::found::Found;
+use super::found::FoundKeys;
 use super::job::{self, Job, Reason};
 use super::link::Link;
 use super::notes;
@@ -28,7 +28,7 @@ struct Deleted {
     source: Source,
     id: String,
     /// The keys of the parent rows, as far as the tables showed them.
-    values: Found,
+    values: FoundKeys,
 }
 
 #[derive(Default)]
@@ -93,7 +93,7 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
         }
         found
     });
-    let values = Found::of(&links, values);
+    let values = FoundKeys::of(&links, values);
     let deleted = Deleted {
         by,
         is_early: deferred::is_finishing(Stage::Erasure),
@@ -151,7 +151,7 @@ fn erase(source: &Source, mut deleted: Vec<Deleted>) {
     let known = deleted
         .iter()
         .map(|one| &one.values)
-        .fold(Found::default(), Found::with);
+        .fold(FoundKeys::default(), FoundKeys::with);
     let added = job.run(&person, known.clone()).without(&known);
     for one in deleted {
         notes::write(source.0.0, &one.id, one.values, false);

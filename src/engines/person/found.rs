@@ -10,7 +10,7 @@ use std::collections::{BTreeSet, HashMap};
 
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Origin {
+pub enum KeyOrigin {
     /// The columns at these places of the table's primary key.
     PrimaryKey(Vec<usize>),
     UniqueKey(Vec<String>),
@@ -20,12 +20,12 @@ pub enum Origin {
 
 /// The keys of a person's rows, by table.
 #[derive(Clone, Default)]
-pub struct Found(pub HashMap<(Oid, Origin), BTreeSet<Value>>);
+pub struct FoundKeys(pub HashMap<(Oid, KeyOrigin), BTreeSet<Value>>);
 
-impl Found {
+impl FoundKeys {
     /// Takes the values of the `parent` links.
-    pub fn of(links: &[Link], values: Values) -> Found {
-        let mut found = Found::default();
+    pub fn of(links: &[Link], values: Values) -> FoundKeys {
+        let mut found = FoundKeys::default();
         for (link, values) in links.iter().zip(values) {
             if !values.is_empty()
                 && let Some(origin) = origin(link)
@@ -36,18 +36,18 @@ impl Found {
         found
     }
 
-    pub fn add(&mut self, origin: (Oid, Origin), values: impl IntoIterator<Item = Value>) {
+    pub fn add(&mut self, origin: (Oid, KeyOrigin), values: impl IntoIterator<Item = Value>) {
         self.0.entry(origin).or_default().extend(values);
     }
 
-    pub fn with(mut self, other: &Found) -> Found {
+    pub fn with(mut self, other: &FoundKeys) -> FoundKeys {
         for (origin, values) in &other.0 {
             self.add(origin.clone(), values.iter().cloned());
         }
         self
     }
 
-    pub fn without(mut self, known: &Found) -> Found {
+    pub fn without(mut self, known: &FoundKeys) -> FoundKeys {
         self.0.retain(|origin, values| {
             if let Some(known) = known.0.get(origin) {
                 values.retain(|value| !known.contains(value));
@@ -66,13 +66,13 @@ impl Found {
     }
 }
 
-fn origin(link: &Link) -> Option<(Oid, Origin)> {
+fn origin(link: &Link) -> Option<(Oid, KeyOrigin)> {
     let parent = link.parent.as_ref()?;
     let key = Table::of(parent.table)?.primary_key();
     let place = |column| key.iter().position(|name| name == column);
     let origin = match parent.referenced.iter().map(place).collect() {
-        Some(places) => Origin::PrimaryKey(places),
-        None => Origin::UniqueKey(parent.referenced.clone()),
+        Some(places) => KeyOrigin::PrimaryKey(places),
+        None => KeyOrigin::UniqueKey(parent.referenced.clone()),
     };
     Some((parent.table, origin))
 }

@@ -2,14 +2,14 @@
 //! all run it.
 
 use super::foreign_keys::Place;
-use super::found::{Found, Origin};
+use super::found::{FoundKeys, KeyOrigin};
 use super::link::{Link, Takes};
 use super::map;
 use super::search::{self, Person, Referenced, Value, Visit};
 use super::spec::Holds;
 use crate::attachment::table::Table;
 use crate::engines::audit::recorded::Recorded;
-use crate::engines::audit::recorded::search::{self as log_search, Past, Wanted};
+use crate::engines::audit::recorded::search::{self as log_search, EntrySearch, Past};
 use crate::pg::catalog::{self, operators, quote_ident, written};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
@@ -111,7 +111,7 @@ impl Job {
     }
 
     /// Returns the keys of the person's present rows. A live row that is not the person's own leads nowhere.
-    pub fn in_tables(&self, person: &Person) -> Found {
+    pub fn in_tables(&self, person: &Person) -> FoundKeys {
         let mut values = search::start(&self.links, person);
         search::descend(&self.links, &mut values, |visit| {
             let link = visit.link;
@@ -120,7 +120,7 @@ impl Job {
                 false => search::read_table(visit, person),
             }
         });
-        Found::of(&self.links, values)
+        FoundKeys::of(&self.links, values)
     }
 
     /// Returns a log of the job that is on hold.
@@ -132,7 +132,7 @@ impl Job {
     }
 
     /// Erases the rows that the ids and the known keys lead to. Returns these keys, with those that the logs added.
-    pub fn run(&mut self, person: &Person, mut known: Found) -> Found {
+    pub fn run(&mut self, person: &Person, mut known: FoundKeys) -> FoundKeys {
         let mut values = search::start(&self.links, person);
         known.pass_to(&self.links, &mut values);
         self.erase_deleted(&known);
@@ -140,14 +140,14 @@ impl Job {
         search::descend_by_level(&self.links, &mut values, |visits| {
             self.read_logs(visits, |link, recorded, rows| {
                 let keys = rows.outliving.into_iter().map(|key| vec![key]);
-                known.add((link.table.oid, Origin::Outliving), keys);
+                known.add((link.table.oid, KeyOrigin::Outliving), keys);
                 let (erased, kept) = recorded.erase(rows.keys);
                 let sum = counts.entry(link.table.name.to_string()).or_default();
                 *sum = (sum.0 + erased, sum.1.max(kept));
             })
         });
         self.counts = counts;
-        known.with(&Found::of(&self.links, values))
+        known.with(&FoundKeys::of(&self.links, values))
     }
 
     fn since(&self) -> Option<TimestampWithTimeZone> {
@@ -158,18 +158,18 @@ impl Job {
     }
 
     /// Erases the rows that outlived the person, and were deleted since the last search.
-    fn erase_deleted(&self, known: &Found) {
+    fn erase_deleted(&self, known: &FoundKeys) {
         let outliving = self.recorded.iter().filter(|_| self.since().is_some());
         let wanted = Vec::from_iter(outliving.filter_map(|(table, recorded)| {
-            let keys = known.0.get(&(*table, Origin::Outliving))?;
+            let keys = known.0.get(&(*table, KeyOrigin::Outliving))?;
             let values = keys.iter().flatten().cloned().collect();
-            Some(Wanted {
+            Some(EntrySearch {
                 recorded,
                 column: None,
                 values,
             })
         }));
-        for (Wanted { recorded, .. }, keys) in wanted.iter().zip(self.search(&wanted)) {
+        for (EntrySearch { recorded, .. }, keys) in wanted.iter().zip(self.search(&wanted)) {
             let is_deleted =
                 |key: &String| Past::of(recorded, key).is_some_and(|past| past.is_deleted);
             as_owner(recorded.table.owner, || {
@@ -179,9 +179,9 @@ impl Job {
     }
 
     /// Returns the candidates for each of `wanted`. Neighbours with one owner share the queries.
-    fn search(&self, wanted: &[Wanted]) -> Vec<BTreeSet<String>> {
-        let owner = |one: &Wanted| one.recorded.table.owner;
-        let search = |own: &[Wanted]| {
+    fn search(&self, wanted: &[EntrySearch]) -> Vec<BTreeSet<String>> {
+        let owner = |one: &EntrySearch| one.recorded.table.owner;
+        let search = |own: &[EntrySearch]| {
             match self.attempt_as(owner(&own[0]), || log_search::keys(own, self.since())) {
                 Ok(keys) => keys,
                 // One broken recording must not hide the rows of the others.
@@ -202,7 +202,7 @@ impl Job {
         mut treat: impl FnMut(&Link, &Recorded, Taken),
     ) -> Vec<Referenced> {
         let wanted = visits.iter().enumerate().filter_map(|(number, visit)| {
-            let wanted = Wanted {
+            let wanted = EntrySearch {
                 recorded: self.recorded.get(&visit.link.table.oid)?,
                 column: Some(&visit.link.place.1),
                 values: search::texts(&visit.values, 0),

@@ -1,6 +1,6 @@
 //! Remembers erased people in `community_state.erasure`, because applications delete the rest of their rows later.
 
-use super::found::{Found, Origin};
+use super::found::{FoundKeys, KeyOrigin};
 use super::map::as_modules_owner;
 use super::search::Value;
 use crate::attachment::argument;
@@ -10,13 +10,13 @@ use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-pub struct Note {
+pub struct ErasureNote {
     pub people: Oid,
     pub id: String,
     pub row_stays: bool,
-    pub parents: Found,
+    pub parents: FoundKeys,
     /// Keys that belong to one of several people who shared a search.
-    pub shared: Found,
+    pub shared: FoundKeys,
     /// The time from which the next search reads entries.
     pub since: TimestampWithTimeZone,
 }
@@ -24,7 +24,7 @@ pub struct Note {
 /// An element of column `keys`. Its table lies in `tables` as a `regclass`, which survives both a rename and a dump.
 #[derive(Serialize, Deserialize)]
 struct StoredKeys {
-    origin: Origin,
+    origin: KeyOrigin,
     values: BTreeSet<Value>,
     is_shared: bool,
 }
@@ -60,7 +60,7 @@ pub fn is_due() -> bool {
 }
 
 /// Notes a person with the keys of their parent rows. An earlier note keeps its keys, and its 30 days begin anew.
-pub fn write(people: Oid, id: &str, parents: Found, row_stays: bool) {
+pub fn write(people: Oid, id: &str, parents: FoundKeys, row_stays: bool) {
     if exists() {
         let (tables, keys) = stored(parents, false);
         let arguments = [
@@ -75,7 +75,7 @@ pub fn write(people: Oid, id: &str, parents: Found, row_stays: bool) {
 }
 
 /// Adds the keys that a search for these people has found. It cannot tell them apart, so the youngest note gets all.
-pub fn add(people: Oid, ids: Vec<String>, found: Found) {
+pub fn add(people: Oid, ids: Vec<String>, found: FoundKeys) {
     if exists() && !found.0.is_empty() {
         let (tables, keys) = stored(found, ids.len() > 1);
         let arguments = [people.into(), ids.into(), tables.into(), keys.into()];
@@ -83,7 +83,7 @@ pub fn add(people: Oid, ids: Vec<String>, found: Found) {
     }
 }
 
-fn stored(found: Found, is_shared: bool) -> (Vec<Oid>, String) {
+fn stored(found: FoundKeys, is_shared: bool) -> (Vec<Oid>, String) {
     let split = |((table, origin), values)| {
         (
             table,
@@ -99,14 +99,14 @@ fn stored(found: Found, is_shared: bool) -> (Vec<Oid>, String) {
 }
 
 /// Returns the note of one person, or all notes by table, the earliest first.
-pub fn read(person: Option<(Oid, &str)>) -> Vec<Note> {
+pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
     if !exists() {
         return Vec::new();
     }
     let (people, id) = person.unzip();
     as_modules_owner(|| {
         catalog::rows(READ, &[people.into(), id.into()], |row| {
-            let (mut parents, mut shared) = (Found::default(), Found::default());
+            let (mut parents, mut shared) = (FoundKeys::default(), FoundKeys::default());
             let keys: Vec<StoredKeys> =
                 serde_json::from_str(&row.required::<String>(6)?).unwrap_or_default();
             for (table, keys) in row.required::<Vec<Oid>>(5)?.into_iter().zip(keys) {
@@ -117,7 +117,7 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<Note> {
                 };
                 found.add((table, keys.origin), keys.values);
             }
-            Ok(Note {
+            Ok(ErasureNote {
                 people: row.required(1)?,
                 id: row.required(2)?,
                 row_stays: row.required(3)?,

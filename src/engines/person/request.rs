@@ -1,9 +1,9 @@
 //! The searches that no deletion starts: that of `erase_person`, and the later ones of `maintain()`.
 
 use super::export;
-use super::found::Found;
+use super::found::FoundKeys;
 use super::job::{self, Job, Reason};
-use super::notes::{self, Note};
+use super::notes::{self, ErasureNote};
 use super::search::Person;
 use super::spec::People;
 use crate::attachment::store;
@@ -37,7 +37,7 @@ pub fn search_again() {
         .for_each(search_table);
 }
 
-fn search_table(noted: &[Note]) {
+fn search_table(noted: &[ErasureNote]) {
     let (people, ids) = (
         noted[0].people,
         Vec::from_iter(noted.iter().map(|note| note.id.clone())),
@@ -51,7 +51,7 @@ fn search_table(noted: &[Note]) {
     let (returned, noted): (Vec<_>, Vec<_>) = noted
         .iter()
         .partition(|note| !note.row_stays && present.contains(&note.id));
-    let ids = |notes: &[&Note]| Vec::from_iter(notes.iter().map(|note| note.id.clone()));
+    let ids = |notes: &[&ErasureNote]| Vec::from_iter(notes.iter().map(|note| note.id.clone()));
     notes::forget(people, ids(&returned));
     let Some(earliest) = noted.first() else {
         return;
@@ -65,7 +65,7 @@ fn search_table(noted: &[Note]) {
         ..Person::default()
     };
     let keys = noted.iter().flat_map(|note| [&note.parents, &note.shared]);
-    let known = keys.fold(Found::default(), Found::with);
+    let known = keys.fold(FoundKeys::default(), FoundKeys::with);
     let found = job.run(&person, job.in_tables(&person).with(&known));
     // This search may have erased the only entries that lead to rows which are deleted later.
     notes::add(people, person.ids.clone(), found.without(&known));

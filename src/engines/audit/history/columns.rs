@@ -15,9 +15,9 @@ pub struct Migration {
 
 /// The migrations of a table, the oldest first.
 #[derive(Default)]
-pub struct Columns(pub Vec<Migration>);
+pub struct ColumnHistory(pub Vec<Migration>);
 
-impl Columns {
+impl ColumnHistory {
     /// Returns the version that an entry of this time has.
     pub fn version(&self, moment: i64) -> usize {
         self.0.iter().take_while(|one| one.at <= moment).count()

@@ -3,7 +3,7 @@
 use super::image::{self, Image};
 use super::order;
 use super::reader::{Change, Reader};
-use super::timeline::Extent;
+use super::timeline::RemovalExtent;
 use crate::engines::audit::recording::bounds;
 use crate::pg::catalog::{self, Column, quote_ident};
 use crate::pg::owner_rights::as_owner;
@@ -15,7 +15,7 @@ use std::collections::HashMap;
 use std::rc::Rc;
 
 /// An extent, and the version of the columns that its bounds name.
-type Area = (Extent, usize);
+type Area = (RemovalExtent, usize);
 
 pub struct Removals {
     reader: Rc<Reader>,
@@ -40,7 +40,7 @@ impl Removals {
             .truncations
             .iter()
             .filter(|one| order::may_follow(reader, one, latest));
-        let truncated = truncated.map(|one| (Extent::Table(one.table), columns.present()));
+        let truncated = truncated.map(|one| (RemovalExtent::Table(one.table), columns.present()));
         let noted = reader
             .timeline
             .removals
@@ -48,15 +48,15 @@ impl Removals {
             .rev()
             .filter(|one| latest.moment <= Some(one.at));
         let noted = noted.map(|one| match one.extent {
-            Extent::Table(_) => (one.extent.clone(), columns.present()),
-            Extent::Bounds(_) => (one.extent.clone(), columns.version(one.at)),
+            RemovalExtent::Table(_) => (one.extent.clone(), columns.present()),
+            RemovalExtent::Bounds(_) => (one.extent.clone(), columns.version(one.at)),
         });
         // A primary key has all columns by which its table is partitioned.
         let mut key = row.clone();
         key.retain(|name, _| reader.key.columns.iter().any(|column| column.name == *name));
         let key = image::json(&key);
         truncated.chain(noted).any(|area| {
-            area.0 == Extent::Table(reader.table)
+            area.0 == RemovalExtent::Table(reader.table)
                 || passes(
                     reader,
                     self.tests
@@ -71,12 +71,12 @@ impl Removals {
 /// Returns the query that checks whether the key $1 lies in an area.
 fn test(reader: &Reader, (extent, version): &Area) -> Statement {
     let bounds = match extent {
-        Extent::Table(partition) => bounds::of(*partition, reader.table),
+        RemovalExtent::Table(partition) => bounds::of(*partition, reader.table),
         // The log's owner can write any note, and must not borrow the rights of the table's owner.
-        Extent::Bounds(_) if !catalog::has_privileges_of(reader.log.owner, reader.owner) => {
+        RemovalExtent::Bounds(_) if !catalog::has_privileges_of(reader.log.owner, reader.owner) => {
             "true".to_owned()
         }
-        Extent::Bounds(bounds) => bounds.clone(),
+        RemovalExtent::Bounds(bounds) => bounds.clone(),
     };
     let columns = &reader.timeline.columns;
     let describe = |column: &Column| {

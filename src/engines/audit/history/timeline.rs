@@ -1,6 +1,6 @@
 //! Reads from a log's notes which names a table had, and when its entries stopped showing all that happened to it.
 
-use super::columns::{Columns, Migration};
+use super::columns::{ColumnHistory, Migration};
 use crate::engines::audit::log::note::{self, Cause, Event, Identity, Note};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Mapping;
@@ -41,7 +41,7 @@ impl Break {
 
 /// The rows that left a table together.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub enum Extent {
+pub enum RemovalExtent {
     /// All rows of the table, or of one of its present partitions.
     Table(Oid),
     /// The rows that meet the bounds in a note.
@@ -51,7 +51,7 @@ pub enum Extent {
 /// Rows left the table without entries: with a partition, a table of this name, or a TRUNCATE.
 pub struct Removal {
     pub at: i64,
-    pub extent: Extent,
+    pub extent: RemovalExtent,
 }
 
 #[derive(Default)]
@@ -59,7 +59,7 @@ pub struct Timeline {
     /// An entry belongs to the first alias that has its name, and that ended after it.
     pub aliases: Vec<Alias>,
     pub breaks: Vec<Break>,
-    pub columns: Columns,
+    pub columns: ColumnHistory,
     /// The last migration whose note does not name the columns, as those of release 0.4.0. Earlier columns are unknown.
     pub columns_since: Option<i64>,
     /// Entries of UPDATEs from before this time may hold only the changed columns.
@@ -99,10 +99,10 @@ impl Timeline {
                         .iter()
                         .all(|one| one.kind != ChangeKind::Start);
                 let extent = match (bounds, place.map(|place| earliest[place].table)) {
-                    (Some(bounds), _) if is_trusted => Extent::Bounds(bounds),
+                    (Some(bounds), _) if is_trusted => RemovalExtent::Bounds(bounds),
                     // The rows of a former partition have a later note.
                     (_, None | Some(Oid::INVALID)) => return,
-                    (_, Some(table)) => Extent::Table(table),
+                    (_, Some(table)) => RemovalExtent::Table(table),
                 };
                 timeline.removals.push(Removal {
                     at: note.at,

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// The rows of one table that a search looks for.
-pub struct Wanted<'a> {
+pub struct EntrySearch<'a> {
     pub recorded: &'a Recorded,
     /// The column that has one of the values. Without it, they are keys.
     pub column: Option<&'a str>,
@@ -35,14 +35,14 @@ pub struct Past {
 struct Scan {
     /// For each test of the values, the tests of the tables that share it.
     filters: BTreeMap<String, BTreeSet<String>>,
-    /// For each [`Wanted`], a row with its number, and with the entry's key if the entry matches.
+    /// For each [`EntrySearch`], a row with its number, and with the entry's key if the entry matches.
     hits: Vec<String>,
     time_column: Option<String>,
 }
 
 /// Returns for each of `wanted` the keys of the entries that match, in its present and former logs. Reads the entries since
 /// a time, or else all. A key can be that of another table of the same name, which [`Past::of`] finds out.
-pub fn keys(wanted: &[Wanted], since: Option<TimestampWithTimeZone>) -> Vec<BTreeSet<String>> {
+pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec<BTreeSet<String>> {
     // With a transaction id, each query takes its snapshot after its locks, where the isolation level allows it.
     transaction::current();
     let lists = BTreeSet::from_iter(wanted.iter().map(|one| &one.values));

@@ -2,10 +2,10 @@
 //!
 //! These queries run as the owner of each table, so that row security hides no row that the undo would harm.
 
-use super::constraints::{ForeignKey, KeyAction};
-use super::plan::Write;
-use super::statements::{self, Command};
-use super::target::{Target, as_owner, equal, image_of};
+use super::constraints::{KeyAction, UndoForeignKey};
+use super::plan::UndoWrite;
+use super::statements::{self, UndoCommand};
+use super::target::{UndoTarget, as_owner, equal, image_of};
 use crate::attachment::table::Table;
 use crate::engines::audit::history::image::{self, Image};
 use crate::engines::audit::recording::operation::Operation;
@@ -16,7 +16,7 @@ use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// Locks the rows that the undo changes, and reads them with the columns `constrained`. Refuses a row that has changed since.
-pub fn lock(target: &Target, writes: &mut [Write], constrained: &[String]) {
+pub fn lock(target: &UndoTarget, writes: &mut [UndoWrite], constrained: &[String]) {
     let mut columns = BTreeSet::from_iter(constrained.iter().chain(&target.key));
     columns.extend(writes.iter().flat_map(|write| write.expected.keys()));
     let columns = Vec::from_iter(columns.into_iter().cloned());
@@ -51,7 +51,7 @@ pub fn lock(target: &Target, writes: &mut [Write], constrained: &[String]) {
     probe_times(target, writes);
 }
 
-fn compare(target: &Target, write: &mut Write) {
+fn compare(target: &UndoTarget, write: &mut UndoWrite) {
     for (name, value) in &write.expected {
         let column = &target.columns[name];
         if column.is_computed() || write.live.get(name) == Some(value) {
@@ -64,14 +64,14 @@ fn compare(target: &Target, write: &mut Write) {
     }
 }
 
-fn refuse_later_change(target: &Target, write: &Write, column: &str) -> ! {
+fn refuse_later_change(target: &UndoTarget, write: &UndoWrite, column: &str) -> ! {
     target.refuse(
         &write.expected,
         &format!("column \"{column}\" has changed since"),
     )
 }
 
-fn require_free_keys(target: &Target, writes: &[Write]) {
+fn require_free_keys(target: &UndoTarget, writes: &[UndoWrite]) {
     let moving = |except| {
         writes
             .iter()
@@ -88,8 +88,8 @@ fn require_free_keys(target: &Target, writes: &[Write]) {
 }
 
 /// A DELETE does not show whether a trigger sets a time column. An UPDATE that is rolled back does.
-fn probe_times(target: &Target, writes: &[Write]) {
-    let mut by_column = BTreeMap::<&String, Vec<&Write>>::new();
+fn probe_times(target: &UndoTarget, writes: &[UndoWrite]) {
+    let mut by_column = BTreeMap::<&String, Vec<&UndoWrite>>::new();
     for write in writes
         .iter()
         .filter(|write| write.operation == Operation::Delete)
@@ -104,7 +104,7 @@ fn probe_times(target: &Target, writes: &[Write]) {
         let encode =
             |columns: &[String]| Vec::from_iter(rows.iter().map(|row| target.encode(row, columns)));
         let probe = || {
-            statements::run(vec![Command {
+            statements::run(vec![UndoCommand {
                 target,
                 operation: Operation::Update,
                 keys: encode(&target.key),
@@ -121,11 +121,11 @@ fn probe_times(target: &Target, writes: &[Write]) {
 }
 
 /// Refuses to remove a row, or to reset its children, while a row refers to it that the undo does not move away.
-pub fn require_no_new_children(key: &ForeignKey, targets: &[Target], writes: &[Write]) {
+pub fn require_no_new_children(key: &UndoForeignKey, targets: &[UndoTarget], writes: &[UndoWrite]) {
     let (Some(place), Some(child)) = (key.parent_target, Table::of(key.child)) else {
         return;
     };
-    let leaves = |write: &&Write| match write.operation {
+    let leaves = |write: &&UndoWrite| match write.operation {
         Operation::Update => {
             key.on_update == KeyAction::Reset && write.changes(&key.parent_columns)
         }
@@ -203,14 +203,18 @@ pub fn require_no_new_children(key: &ForeignKey, targets: &[Target], writes: &[W
 }
 
 /// Refuses a row that is not as the undo wrote it. A time that a trigger has set to the present passes.
-pub fn read_back(target: &Target, writes: &[Write]) {
+pub fn read_back(target: &UndoTarget, writes: &[UndoWrite]) {
     let mut columns = BTreeSet::from_iter(&target.key);
     columns.extend(writes.iter().flat_map(|write| &write.columns));
     let columns = Vec::from_iter(columns.into_iter().cloned());
-    let rows = target.rows(&Vec::from_iter(writes.iter().map(Write::row)), &columns, "");
+    let rows = target.rows(
+        &Vec::from_iter(writes.iter().map(UndoWrite::row)),
+        &columns,
+        "",
+    );
     let taken =
         HashSet::<Image>::from_iter(writes.iter().map(|write| target.key_of(&write.wanted)));
-    let refuse = |write: &Write, is_untouched: bool, reason: &str| -> ! {
+    let refuse = |write: &UndoWrite, is_untouched: bool, reason: &str| -> ! {
         if is_untouched && write.operation != Operation::Insert && target.is_filtered() {
             error::raise(errors::hidden_row(
                 &target.name,
@@ -219,7 +223,7 @@ pub fn read_back(target: &Target, writes: &[Write]) {
         }
         target.refuse(write.row(), reason)
     };
-    let mut times = BTreeMap::<&String, Vec<(&Write, bool)>>::new();
+    let mut times = BTreeMap::<&String, Vec<(&UndoWrite, bool)>>::new();
     let other_value = |name: &str| format!("a trigger gave column \"{name}\" another value");
     for (write, row) in writes.iter().zip(&rows) {
         let row = match (write.operation, row) {

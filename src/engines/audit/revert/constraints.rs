@@ -1,8 +1,8 @@
 //! Reads the foreign keys and unique indexes that decide in which order an undo writes its rows.
 
-use super::plan::Write;
+use super::plan::UndoWrite;
 use super::schedule::{Bond, Edge};
-use super::target::{Target, as_owner};
+use super::target::{UndoTarget, as_owner};
 use crate::engines::audit::history::image::Image;
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::{self, Required};
@@ -10,7 +10,7 @@ use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
 use std::collections::HashMap;
 
-pub struct ForeignKey {
+pub struct UndoForeignKey {
     pub child: Oid,
     pub parent: Oid,
     /// The places of both tables among the targets.
@@ -40,7 +40,7 @@ SELECT conrelid, confrelid, confdeltype::text, confupdtype::text,
 FROM pg_constraint WHERE contype = 'f' AND conparentid = 0 ORDER BY oid";
 
 /// Returns all foreign keys of the database.
-pub fn foreign_keys(targets: &[Target]) -> Vec<ForeignKey> {
+pub fn foreign_keys(targets: &[UndoTarget]) -> Vec<UndoForeignKey> {
     let place = |table| {
         targets
             .iter()
@@ -53,7 +53,7 @@ pub fn foreign_keys(targets: &[Target]) -> Vec<ForeignKey> {
     };
     catalog::rows(FOREIGN_KEYS, &[], |row| {
         let (child, parent) = (row.required(1)?, row.required(2)?);
-        Ok(ForeignKey {
+        Ok(UndoForeignKey {
             child,
             parent,
             child_target: place(child),
@@ -67,7 +67,7 @@ pub fn foreign_keys(targets: &[Target]) -> Vec<ForeignKey> {
 }
 
 /// Returns the values of the columns before and after a write that changes them. A list with a NULL counts as none.
-fn values<'a>(write: &'a Write, columns: &[String]) -> [Option<Vec<&'a String>>; 2] {
+fn values<'a>(write: &'a UndoWrite, columns: &[String]) -> [Option<Vec<&'a String>>; 2] {
     let known = |value: Option<&'a String>| {
         value.filter(|value| *value != "null" && write.changes(columns))
     };
@@ -83,9 +83,9 @@ fn values<'a>(write: &'a Write, columns: &[String]) -> [Option<Vec<&'a String>>;
     ]
 }
 
-impl ForeignKey {
+impl UndoForeignKey {
     /// Puts a parent's arrival before that of its children, and its leaving after theirs. Marks the columns that its cascade writes.
-    pub fn order(&self, writes: &mut [Write], edges: &mut Vec<Edge>) {
+    pub fn order(&self, writes: &mut [UndoWrite], edges: &mut Vec<Edge>) {
         let of = |table| {
             writes
                 .iter()
@@ -155,7 +155,7 @@ LATERAL (
 WHERE i.indrelid = ANY ($1) AND (i.indisunique OR i.indisexclusion) AND parts.values IS NOT NULL
   AND (i.indrelid = $1[1] OR NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = i.indexrelid))";
 
-pub fn unique_indexes(table: usize, target: &Target) -> Vec<UniqueIndex> {
+pub fn unique_indexes(table: usize, target: &UndoTarget) -> Vec<UniqueIndex> {
     catalog::rows(UNIQUE_INDEXES, &[target.relatives.clone().into()], |row| {
         Ok(UniqueIndex {
             table,
@@ -170,9 +170,9 @@ pub fn unique_indexes(table: usize, target: &Target) -> Vec<UniqueIndex> {
 
 impl UniqueIndex {
     /// Puts the write that frees a value before the one that takes it.
-    pub fn order(&self, target: &Target, writes: &[Write], edges: &mut Vec<Edge>) {
+    pub fn order(&self, target: &UndoTarget, writes: &[UndoWrite], edges: &mut Vec<Edge>) {
         let all_but = |operation| {
-            let is_concerned = |write: &Write| {
+            let is_concerned = |write: &UndoWrite| {
                 let is_cascade = write.operation == Operation::Update && write.written().is_empty();
                 write.table == self.table
                     && write.operation != operation

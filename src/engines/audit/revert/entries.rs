@@ -15,7 +15,7 @@ use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 
 /// An entry, or one row's part of a bulk entry.
-pub struct Entry {
+pub struct UndoEntry {
     pub schema: Option<String>,
     pub table: Option<String>,
     pub operation: Operation,
@@ -27,7 +27,7 @@ pub struct Entry {
 }
 
 /// The entry that the caller has named.
-pub struct Named {
+pub struct NamedEntry {
     pub schema: Option<String>,
     pub table: Option<String>,
     pub transaction: Option<String>,
@@ -95,7 +95,7 @@ impl Layout<'_> {
         SOURCES.iter().all(is_shared)
     }
 
-    pub fn named(&self, entry: &str) -> Option<Named> {
+    pub fn named(&self, entry: &str) -> Option<NamedEntry> {
         let is_key = match self.log.key_type() {
             KeyType::Integer => entry.parse::<i64>().is_ok(),
             KeyType::Uuid => claims::uuid(entry).is_some(),
@@ -104,7 +104,7 @@ impl Layout<'_> {
         let mut named = None;
         if is_key {
             each_row(&self.sql(NAMED), &[entry.into()], |row| {
-                named = Some(Named {
+                named = Some(NamedEntry {
                     schema: row.text(1),
                     table: row.text(2),
                     transaction: row.text(3),
@@ -116,7 +116,7 @@ impl Layout<'_> {
     }
 
     /// Returns the entries of the named entry's transaction. Raises 42501 if row security hides one.
-    pub fn of_transaction(&self, entry: &str) -> Vec<Entry> {
+    pub fn of_transaction(&self, entry: &str) -> Vec<UndoEntry> {
         let (arguments, mut entries) = ([DatumWithOid::from(entry)], Vec::new());
         let is_filtered = "SELECT row_security_active($1)";
         if catalog::values::<bool>(is_filtered, &[self.log.table.into()]) == [true] {
@@ -137,7 +137,7 @@ impl Layout<'_> {
                 // Other words are those of entries that the application writes itself.
                 if operation.name() == word.trim_end() {
                     let [old, new] = [6, 7].map(|place| image::parse(&row.text(place)?));
-                    entries.push(Entry {
+                    entries.push(UndoEntry {
                         schema: row.text(1),
                         table: row.text(2),
                         operation,
@@ -153,11 +153,11 @@ impl Layout<'_> {
     }
 
     /// Returns each TRUNCATE from a time on, with the time at which it was written.
-    pub fn truncations(&self, since: i64) -> Vec<(Named, i64)> {
+    pub fn truncations(&self, since: i64) -> Vec<(NamedEntry, i64)> {
         let (since, mut found) = (TimestampWithTimeZone::try_from(since).ok(), Vec::new());
         self.log.as_owner(|| {
             each_row(&self.sql(TRUNCATIONS), &[since.into()], |row| {
-                let named = Named {
+                let named = NamedEntry {
                     schema: row.text(1),
                     table: row.text(2),
                     transaction: None,

@@ -30,14 +30,14 @@ use crate::pg::owner_rights;
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::{self, latest_snapshot, table_lock};
 use constraints::KeyAction;
-use entries::{Entry, Layout, Named};
+use entries::{Layout, NamedEntry, UndoEntry};
 use pgrx::pg_sys::{self, Oid};
-use plan::Write;
+use plan::UndoWrite;
 use recorded::RecordedTable;
 use rustc_hash::FxBuildHasher;
 use std::collections::{BTreeMap, HashMap};
 use std::hash::BuildHasher;
-use target::Target;
+use target::UndoTarget;
 
 /// Returns the table, the key and the operation of each row that the undo has written, in the order of the writes.
 pub fn undo(
@@ -79,11 +79,11 @@ fn read(
     layout: &Layout,
     table: Oid,
     entry: &str,
-) -> (Vec<RecordedTable>, i64, BTreeMap<usize, Vec<Entry>>) {
+) -> (Vec<RecordedTable>, i64, BTreeMap<usize, Vec<UndoEntry>>) {
     let (log, tables) = (layout.log, recorded::all(layout.log));
     let own = tables.iter().position(|one| one.family.contains(&table));
     let cut = own.and_then(|own| tables[own].cut());
-    let is_own = |named: &Named| {
+    let is_own = |named: &NamedEntry| {
         recorded::find(
             &tables,
             named.schema.as_ref(),
@@ -127,7 +127,7 @@ fn read(
             error::raise(errors::cut(entry, &reason));
         }
     }
-    let mut grouped = BTreeMap::<usize, Vec<Entry>>::new();
+    let mut grouped = BTreeMap::<usize, Vec<UndoEntry>>::new();
     for (place, entry) in by_table(&tables, &entries, named.start)
         .into_iter()
         .zip(entries)
@@ -138,9 +138,9 @@ fn read(
 }
 
 /// Returns the place of each entry's table.
-fn by_table(tables: &[RecordedTable], entries: &[Entry], start: i64) -> Vec<usize> {
+fn by_table(tables: &[RecordedTable], entries: &[UndoEntry], start: i64) -> Vec<usize> {
     let mut known = HashMap::new();
-    let places = entries.iter().map(|Entry { schema, table, .. }| {
+    let places = entries.iter().map(|UndoEntry { schema, table, .. }| {
         *known.entry((schema, table)).or_insert_with(|| {
             recorded::find(tables, schema.as_ref(), table.as_ref(), start).unwrap_or_else(|| {
                 let name = table.as_deref().unwrap_or("without a name");
@@ -152,11 +152,11 @@ fn by_table(tables: &[RecordedTable], entries: &[Entry], start: i64) -> Vec<usiz
 }
 
 struct Undo {
-    targets: Vec<Target>,
+    targets: Vec<UndoTarget>,
     /// The place of each target among the log's tables.
     places: Vec<usize>,
     /// Ordered by their targets.
-    writes: Vec<Write>,
+    writes: Vec<UndoWrite>,
     /// The tables whose rows an engine derives from the targets, and the targets from which it does.
     derived_tables: Vec<Oid>,
     sources: Vec<usize>,
@@ -169,7 +169,7 @@ impl Undo {
         layout: &Layout,
         tables: &[RecordedTable],
         start: i64,
-        entries: BTreeMap<usize, Vec<Entry>>,
+        entries: BTreeMap<usize, Vec<UndoEntry>>,
         engines: &[&'static Engine],
     ) -> Undo {
         let attachments = store::on(engines, &trigger::tables());
@@ -202,13 +202,13 @@ impl Undo {
                 continue;
             }
             refuse_module(table.oid);
-            let target = latest_snapshot::reading(|| Target::of(table.oid, &derived));
+            let target = latest_snapshot::reading(|| UndoTarget::of(table.oid, &derived));
             let first = entries
                 .iter()
                 .map(|entry| entry.moment)
                 .min()
                 .unwrap_or(start);
-            let is_own = |(named, moment): &(Named, i64)| {
+            let is_own = |(named, moment): &(NamedEntry, i64)| {
                 *moment >= first
                     && recorded::find(
                         tables,
@@ -322,13 +322,13 @@ impl Undo {
     }
 }
 
-fn may_insert(target: &Target) -> bool {
+fn may_insert(target: &UndoTarget) -> bool {
     let sql = "SELECT has_table_privilege($1, 'INSERT')";
     catalog::values::<bool>(sql, &[target.table.oid.into()]) == [true] && !target.is_filtered()
 }
 
 /// Refuses to delete a person: that starts an erasure, which nothing can undo.
-fn refuse_erasure(target: &Target, writes: &[Write]) {
+fn refuse_erasure(target: &UndoTarget, writes: &[UndoWrite]) {
     let erases = |one: &trigger::Trigger| {
         ["person_deleted", "audit_erase_person"].contains(&one.function.as_str())
     };

@@ -1,9 +1,9 @@
 //! Turns the entries of one table into the writes that undo them. Refuses entries that lack a needed value.
 
-use super::entries::Entry;
+use super::entries::UndoEntry;
 use super::net::{NetChange, Tallies};
 use super::recorded::RecordedTable;
-use super::target::{Target, TargetColumn};
+use super::target::{TargetColumn, UndoTarget};
 use crate::engines::audit::history::image::{self, Image};
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::recording::operation::Operation;
@@ -14,7 +14,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// The change of one row that the undo makes.
-pub struct Write {
+pub struct UndoWrite {
     /// The place of its table among the targets.
     pub table: usize,
     pub operation: Operation,
@@ -35,7 +35,7 @@ pub struct Write {
     pub later_times: Vec<String>,
 }
 
-impl Write {
+impl UndoWrite {
     /// Returns an image with the key that names the row to the caller.
     pub fn row(&self) -> &Image {
         match self.operation {
@@ -72,10 +72,10 @@ impl Write {
 
 pub fn writes(
     place: usize,
-    target: &Target,
+    target: &UndoTarget,
     table: &RecordedTable,
-    entries: Vec<Entry>,
-) -> Vec<Write> {
+    entries: Vec<UndoEntry>,
+) -> Vec<UndoWrite> {
     let recorded = target
         .columns
         .keys()
@@ -135,12 +135,12 @@ pub fn writes(
 
 /// Returns the old and the new image of an entry, each with the key and with the present names of the columns.
 fn images(
-    target: &Target,
+    target: &UndoTarget,
     table: &RecordedTable,
     recorded: &[String],
-    entry: Entry,
+    entry: UndoEntry,
 ) -> [Option<Image>; 2] {
-    let Entry {
+    let UndoEntry {
         operation,
         moment,
         record_id,
@@ -206,7 +206,7 @@ fn images(
 }
 
 /// Reads the source `key` as an image.
-fn key_of_id(target: &Target, id: &str) -> Image {
+fn key_of_id(target: &UndoTarget, id: &str) -> Image {
     let values = match &target.key[..] {
         [name] => {
             let numbers = [
@@ -228,7 +228,7 @@ fn key_of_id(target: &Target, id: &str) -> Image {
 }
 
 /// Checks whether an UPDATE is that of a rollup. The application's trigger may have moved a time on with it.
-fn is_rollup_write(target: &Target, old: &Image, new: &Image) -> bool {
+fn is_rollup_write(target: &UndoTarget, old: &Image, new: &Image) -> bool {
     let changed = || {
         old.iter()
             .filter(|(name, value)| new.get(*name) != Some(value))
@@ -241,7 +241,7 @@ fn is_rollup_write(target: &Target, old: &Image, new: &Image) -> bool {
     changed().any(|(name, _)| target.columns[name].is_derived) && changed().all(follows)
 }
 
-fn write(table: usize, target: &Target, change: NetChange) -> Option<Write> {
+fn write(table: usize, target: &UndoTarget, change: NetChange) -> Option<UndoWrite> {
     let operation = match (&change.before, &change.after) {
         (Some(_), None) => Operation::Insert,
         (None, _) => Operation::Delete,
@@ -262,7 +262,7 @@ fn write(table: usize, target: &Target, change: NetChange) -> Option<Write> {
     if operation == Operation::Update && (columns.is_empty() || change.is_rollup_write) {
         return None;
     }
-    let write = Write {
+    let write = UndoWrite {
         table,
         operation,
         expected,

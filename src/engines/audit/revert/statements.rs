@@ -3,9 +3,9 @@
 
 use super::constraints::UniqueIndex;
 use super::net::part;
-use super::plan::Write;
+use super::plan::UndoWrite;
 use super::schedule::{self, Edge, UndoStep};
-use super::target::Target;
+use super::target::UndoTarget;
 use crate::engines::audit::history::image::Image;
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::quote_ident;
@@ -15,8 +15,8 @@ use pgrx::prelude::*;
 use std::collections::{BTreeSet, HashMap};
 
 /// One INSERT, UPDATE or DELETE.
-pub struct Command<'a> {
-    pub target: &'a Target,
+pub struct UndoCommand<'a> {
+    pub target: &'a UndoTarget,
     pub operation: Operation,
     pub columns: Vec<String>,
     /// The key and the new values of each row, encoded.
@@ -26,8 +26,8 @@ pub struct Command<'a> {
 
 /// Runs the writes in an order that the edges allow, and returns that order. The tables `late` get their rows after the others.
 pub fn apply(
-    targets: &[Target],
-    writes: &[Write],
+    targets: &[UndoTarget],
+    writes: &[UndoWrite],
     edges: &[Edge],
     indexes: &[UniqueIndex],
     late: &[usize],
@@ -49,7 +49,7 @@ pub fn apply(
             UndoStep::Park(place) => {
                 let (target, values) = (&targets[writes[place].table], detour(place));
                 let columns = Vec::from_iter(values.keys().cloned());
-                run(vec![Command {
+                run(vec![UndoCommand {
                     target,
                     operation: Operation::Update,
                     keys: vec![key(place)],
@@ -65,12 +65,14 @@ pub fn apply(
                     let values = places
                         .iter()
                         .map(|place| target.encode(&writes[*place].wanted, &columns));
-                    (first.operation != Operation::Update || !columns.is_empty()).then(|| Command {
-                        target,
-                        operation: first.operation,
-                        keys: places.iter().copied().map(key).collect(),
-                        values: values.collect(),
-                        columns: columns.clone(),
+                    (first.operation != Operation::Update || !columns.is_empty()).then(|| {
+                        UndoCommand {
+                            target,
+                            operation: first.operation,
+                            keys: places.iter().copied().map(key).collect(),
+                            values: values.collect(),
+                            columns: columns.clone(),
+                        }
                     })
                 };
                 run(parts.iter().filter_map(command).collect());
@@ -83,8 +85,8 @@ pub fn apply(
 
 /// Returns the group of each write: inserts, then updates, then deletes. Without a foreign key that says otherwise, older
 /// tables are taken for parents.
-fn groups(writes: &[Write], late: &[usize]) -> Vec<usize> {
-    let group = |write: &Write| {
+fn groups(writes: &[UndoWrite], late: &[usize]) -> Vec<usize> {
+    let group = |write: &UndoWrite| {
         let (phase, table) = match write.operation {
             Operation::Insert => (0, write.table),
             Operation::Update => (1, write.table),
@@ -103,7 +105,7 @@ fn groups(writes: &[Write], late: &[usize]) -> Vec<usize> {
 }
 
 /// Returns values with which a row leaves its unique values: those by which the transaction did so, or else NULL.
-fn detour(target: &Target, write: &Write, indexes: &[UniqueIndex]) -> Image {
+fn detour(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex]) -> Image {
     let is_unique = |name: &String| {
         indexes
             .iter()
@@ -123,7 +125,7 @@ fn detour(target: &Target, write: &Write, indexes: &[UniqueIndex]) -> Image {
 }
 
 /// Runs the commands one after the other, as one statement.
-pub fn run(commands: Vec<Command>) {
+pub fn run(commands: Vec<UndoCommand>) {
     let texts = commands
         .iter()
         .enumerate()
@@ -152,10 +154,10 @@ pub fn run(commands: Vec<Command>) {
     });
 }
 
-impl Command<'_> {
+impl UndoCommand<'_> {
     /// `place` is the number of commands before it in the statement.
     fn sql(&self, place: usize) -> String {
-        let Command {
+        let UndoCommand {
             target, columns, ..
         } = self;
         let (table, first) = (&target.name, 2 * place + 1);

@@ -50,7 +50,7 @@ impl TargetColumn {
     }
 }
 
-pub struct Target {
+pub struct UndoTarget {
     pub table: Table,
     /// The qualified name.
     pub name: String,
@@ -65,8 +65,8 @@ SELECT a.attname::text, a.atttypid, a.atttypmod, NOT (a.attnotnull OR t.typnotnu
        a.atthasdef OR t.typdefault IS NOT NULL, a.attidentity = 'a'
 FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid WHERE a.attrelid = $1 AND a.attnum > 0";
 
-impl Target {
-    pub fn of(oid: Oid, derived: &[Derived]) -> Target {
+impl UndoTarget {
+    pub fn of(oid: Oid, derived: &[Derived]) -> UndoTarget {
         let table = Table::existing(oid);
         let relatives = [vec![oid], lookup::partitions(oid), lookup::ancestors(oid)].concat();
         let columns = catalog::rows(COLUMNS, &[oid.into()], |row| {
@@ -85,7 +85,7 @@ impl Target {
             };
             Ok((name, column))
         });
-        Target {
+        UndoTarget {
             name: table.name.to_string(),
             key: table.primary_key(),
             columns: columns.into_iter().collect(),
@@ -117,7 +117,7 @@ impl Target {
         error::raise(errors::refused_row(&self.name, &self.key_text(row), reason))
     }
 
-    /// As [`Target::refuse`], where the entries are the cause, and no later change.
+    /// As [`UndoTarget::refuse`], where the entries are the cause, and no later change.
     pub fn give_up(&self, row: &Image, reason: &str) -> ! {
         error::raise(errors::unrestorable_row(
             &self.name,
@@ -126,7 +126,7 @@ impl Target {
         ))
     }
 
-    /// Returns some columns of an image as [`Target::record`] reads them.
+    /// Returns some columns of an image as [`UndoTarget::record`] reads them.
     pub fn encode(&self, image: &Image, columns: &[String]) -> String {
         let mut image = part(image, columns);
         for (name, value) in &mut image {

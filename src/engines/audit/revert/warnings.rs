@@ -1,9 +1,9 @@
 //! Warns of what an undo could not bring back.
 
-use super::constraints::{ForeignKey, KeyAction};
-use super::plan::Write;
+use super::constraints::{KeyAction, UndoForeignKey};
+use super::plan::UndoWrite;
 use super::recorded::RecordedTable;
-use super::target::Target;
+use super::target::UndoTarget;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::undo as errors;
@@ -12,9 +12,9 @@ use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
 /// Names each column that a restored row had no entry for.
-pub fn of_defaults(target: &Target, table: &RecordedTable, writes: &[Write]) {
+pub fn of_defaults(target: &UndoTarget, table: &RecordedTable, writes: &[UndoWrite]) {
     for (name, column) in &target.columns {
-        let lacks = |write: &Write| {
+        let lacks = |write: &UndoWrite| {
             write.operation == Operation::Insert && !write.wanted.contains_key(name)
         };
         if !column.is_computed() && writes.iter().any(lacks) {
@@ -29,9 +29,9 @@ pub fn of_defaults(target: &Target, table: &RecordedTable, writes: &[Write]) {
 
 /// Names each table that a cascade of the restored rows can reach, unless the log shows what happened to it.
 pub fn of_cascades(
-    keys: &[ForeignKey],
-    targets: &[Target],
-    writes: &[Write],
+    keys: &[UndoForeignKey],
+    targets: &[UndoTarget],
+    writes: &[UndoWrite],
     is_shown: impl Fn(Oid) -> bool,
 ) {
     let mut restored = BTreeSet::new();
