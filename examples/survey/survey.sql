@@ -32,7 +32,7 @@ BEGIN
     PERFORM community_core.refresh_benchmark('engines.survey', full => true);
     INSERT INTO results TABLE engines.survey;
     IF NOT FOUND THEN
-        RAISE 'round % has too few answers, or a refresh is running', wanted;
+        RAISE 'round % has too few differing answers, or a refresh is running', wanted;
     END IF;
     UPDATE rounds SET state = 'closed' WHERE number = wanted;
     PERFORM community_core.refresh_benchmark('engines.survey', full => true);
