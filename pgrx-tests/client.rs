@@ -17,7 +17,7 @@ mod claims {
             pub mod concurrency;
             pub mod histories;
         }
-        pub mod counter {
+        pub mod rollup {
             pub mod committed;
         }
         pub mod module {

@@ -65,7 +65,9 @@ fn each_update_and_delete_of_a_refresh_and_of_the_modules_has_a_where() {
     let folders = entries
         .map(|entry| entry.path())
         .filter(|path| path.is_dir());
-    let paths = folders.chain([root.join("src/engines/benchmark/statements.rs")]);
+    let refresh = ["publish/statements.rs", "compat.rs"]
+        .map(|file| root.join("src/engines/benchmark").join(file));
+    let paths = folders.chain(refresh);
     let texts = Vec::from_iter(paths.flat_map(|path| texts_below(&path)));
     let found = texts.iter().flat_map(|text| without_where(text));
     assert_eq!(Vec::from_iter(found), [""; 0]);

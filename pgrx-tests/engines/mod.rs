@@ -2,8 +2,8 @@
 
 pub mod audit;
 pub mod benchmark;
-pub mod counter;
 pub mod module;
 pub mod pair;
 pub mod protect;
 pub mod retention;
+pub mod rollup;

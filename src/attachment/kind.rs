@@ -43,8 +43,8 @@ pub struct Engine {
     pub names_bare_tables: bool,
     /// Attaching a partition makes the engine write the tables that it is on.
     pub writes_at_attach: bool,
-    /// The harm of the undo call, if it has any.
-    pub cost_of_undo: Option<&'static str>,
+    /// The harm of the detach call, if it has any.
+    pub cost_of_detaching: Option<&'static str>,
     pub options: &'static [Known],
     /// Returns the options of a relation whose values lie in the engine's own rows. These override the stored ones.
     pub options_in_data: fn(Oid) -> Vec<(&'static str, Option<String>)>,
@@ -66,7 +66,7 @@ impl Engine {
             acts_as_owner: false,
             names_bare_tables: false,
             writes_at_attach: false,
-            cost_of_undo: None,
+            cost_of_detaching: None,
             options: &[],
             options_in_data: |_| Vec::new(),
             creates: &[],
@@ -91,7 +91,7 @@ pub trait Kind: Hooks {
     fn problems(&self, check: &mut Check) -> Option<()>;
 
     /// Returns the call of the extension that removes a part and leaves the rows.
-    fn undo(&self, table: &Table) -> String;
+    fn detach_call(&self, table: &Table) -> String;
 }
 
 /// The methods that few engines need. Each has a default, so a new engine begins with an empty `impl`.
@@ -104,7 +104,7 @@ pub trait Hooks: Argument {
     /// Takes what the argument leaves to the name of its trigger.
     fn read_name(&mut self, _trigger: &str) {}
 
-    /// Splits the attachment into the parts that one undo call each removes.
+    /// Splits the attachment into the parts that one detach call each removes.
     fn parts(&self) -> Vec<Box<dyn Kind>> {
         vec![self.boxed()]
     }
@@ -208,7 +208,7 @@ pub enum Unseen {
 pub enum Loss {
     /// The part is removed.
     Detach,
-    /// Its triggers are disabled, and it stays a problem until its create or undo call.
+    /// Its triggers are disabled, and it stays a problem until its create or detach call.
     Suspend,
     /// It stays as it is. The text says what it does from now on.
     Keep(&'static str),

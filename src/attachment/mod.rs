@@ -2,7 +2,7 @@
 //!
 //! Triggers are the only record of an attachment. Their one [`argument`] is a JSON text, whose type implements
 //! [`kind::Kind`]. Through that trait an engine describes itself once: its triggers, its [`names`], its [`problem`]s, and
-//! the call that undoes it. The [`store`] reads and writes the triggers. Create calls, migrations and `status()` all
+//! the call that detaches it. The [`store`] reads and writes the triggers. Create calls, migrations and `status()` all
 //! [`check`] the same description.
 
 pub mod argument;

@@ -200,7 +200,7 @@ impl Attachment {
             && (!engine.is_labelled || self.label() == spec.label(&self.table))
     }
 
-    /// Returns the attachment as it is now, unless it was undone or dropped.
+    /// Returns the attachment as it is now, unless it was detached or dropped.
     pub fn reload(&self) -> Option<Attachment> {
         let is_known = |now: &Trigger| self.triggers.iter().any(|then| then.oid == now.oid);
         on(&[self.engine], &[self.table.oid])
@@ -208,7 +208,7 @@ impl Attachment {
             .find(|now| now.triggers.iter().any(is_known))
     }
 
-    /// Splits the attachment into the parts that one undo call each removes.
+    /// Splits the attachment into the parts that one detach call each removes.
     pub fn parts(&self) -> Vec<Attachment> {
         let part = |spec| Attachment {
             spec,
@@ -253,7 +253,10 @@ impl Attachment {
     }
 
     /// Returns the statement that removes a part and leaves the rows.
-    pub fn undo(&self) -> String {
-        format!("SELECT community_core.{}", self.spec.undo(&self.table))
+    pub fn detach_call(&self) -> String {
+        format!(
+            "SELECT community_core.{}",
+            self.spec.detach_call(&self.table)
+        )
     }
 }

@@ -19,7 +19,7 @@ pub fn after_loss(mut attachment: Attachment) -> Option<Vec<Attachment>> {
         Loss::Suspend => {
             partitions::disable(&attachment);
             let problem = &check::damage(&attachment, None).pop()?.text;
-            errors::suspended(&attachment.title(), problem, &attachment.undo())
+            errors::suspended(&attachment.title(), problem, &attachment.detach_call())
                 .report(PgLogLevel::WARNING);
             return None;
         }

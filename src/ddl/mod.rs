@@ -77,7 +77,7 @@ fn attachments(
             table,
             part.engine.name,
             part.label(),
-            part.undo(),
+            part.detach_call(),
             check::report(part),
         ));
     }
@@ -88,13 +88,13 @@ fn attachments(
     } in unreadable
     {
         if let Some(Table { name, .. }) = Table::of(trigger.table).filter(is_callers) {
-            let undo = format!("DROP TRIGGER {} ON {name}", quote_ident(&trigger.name));
+            let detach_call = format!("DROP TRIGGER {} ON {name}", quote_ident(&trigger.name));
             let problem = format!("trigger {} has invalid arguments: {reason}", trigger.name);
             rows.push((
                 name.to_string(),
                 engine.name,
                 Some(trigger.name),
-                undo,
+                detach_call,
                 Some(problem),
             ));
         }

@@ -67,10 +67,10 @@ fn without(tables: &[Oid], others: &[Oid]) -> Vec<Oid> {
 }
 
 pub fn refuse(part: &Attachment, problem: &str) -> ! {
-    let (title, undo) = (part.title(), part.undo());
-    error::raise(match part.engine.cost_of_undo {
-        Some(cost) => errors::breaks_at_a_cost(&title, problem, cost, &undo),
-        None => errors::breaks(&title, problem, &undo),
+    let (title, detach_call) = (part.title(), part.detach_call());
+    error::raise(match part.engine.cost_of_detaching {
+        Some(cost) => errors::breaks_at_a_cost(&title, problem, cost, &detach_call),
+        None => errors::breaks(&title, problem, &detach_call),
     })
 }
 

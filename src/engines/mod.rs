@@ -2,12 +2,12 @@
 
 pub mod audit;
 pub mod benchmark;
-pub mod counter;
 pub mod input;
 pub mod pair;
 pub mod person;
 pub mod protect;
 pub mod retention;
+pub mod rollup;
 
 use crate::attachment::kind::{Engine, Kind};
 use crate::error::required;
@@ -21,8 +21,8 @@ pub fn all() -> Vec<&'static Engine> {
         audit::spec::AuditLog::engine(),
         audit::spec::Recording::engine(),
         benchmark::spec::Benchmark::engine(),
-        counter::spec::Counters::engine(),
-        counter::spec::Children::engine(),
+        rollup::spec::Rollups::engine(),
+        rollup::spec::Children::engine(),
         input::spec::ValueRules::engine(),
         input::spec::Sentences::engine(),
         input::spec::Quota::engine(),
@@ -55,5 +55,5 @@ fn undo_transaction(
     ),
 > {
     let (target, entry) = (required(target, "target"), required(entry, "entry"));
-    TableIterator::new(audit::revert::undo(target.oid(), &entry, &all()))
+    TableIterator::new(audit::undo::undo(target.oid(), &entry, &all()))
 }

@@ -1,15 +1,15 @@
 //! Errors of the event triggers.
 
 errors! {
-    breaks(engine: &str, problem: &str, undo: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
+    breaks(engine: &str, problem: &str, detach_call: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "this migration breaks the {engine}: {problem}",
-        "Run this before the migration: {undo}";
-    breaks_at_a_cost(engine: &str, problem: &str, cost: &str, undo: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
+        "Run this before the migration: {detach_call}";
+    breaks_at_a_cost(engine: &str, problem: &str, cost: &str, detach_call: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "this migration breaks the {engine}: {problem}",
-        "{cost} If you accept that, run this before the migration: {undo}";
-    suspended(engine: &str, problem: &str, undo: &str) ERRCODE_WARNING,
+        "{cost} If you accept that, run this before the migration: {detach_call}";
+    suspended(engine: &str, problem: &str, detach_call: &str) ERRCODE_WARNING,
         "the {engine} has stopped: {problem}",
-        "Call its create function again, or remove it: {undo}";
+        "Call its create function again, or remove it: {detach_call}";
     detach_concurrently(engine: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "the {engine} cannot follow DETACH PARTITION CONCURRENTLY",
         "Detach the partition without CONCURRENTLY.";

@@ -18,7 +18,6 @@ pub mod attachment;
 pub mod audit;
 pub mod batch;
 pub mod benchmark;
-pub mod counter;
 pub mod ddl;
 pub mod input;
 pub mod linkup;
@@ -27,6 +26,7 @@ pub mod pair;
 pub mod person;
 pub mod protect;
 pub mod retention;
+pub mod rollup;
 pub mod spaces;
 pub mod undo;
 

@@ -1,49 +1,46 @@
 //! The module engine installs, repairs, migrates, verifies and removes modules. A module is plain SQL in
 //! `sql/<module>/`, run into one schema. Its tables are ordinary tables of the database's owner, never members of the
 //! extension. Objects of the application stay as they are. `community_state` is the only registry.
+//!
+//! # The phases of an installation
+//!
+//! An installation, a repair and an upgrade take the same way. An empty schema needs only phases 1, 5 and 6.
+//!
+//! 1. **Read.** [`topics`] turns the module's files into statements for one schema.
+//! 2. **Rehearse.** [`apply::install`] runs them in a scratch schema, describes the result and rolls back.
+//! 3. **Compare.** [`compare`] describes the real schema in the same words, and lists the differences.
+//! 4. **Judge.** [`adoption`] finds the application's objects that stop the module. `plan_module` ends here.
+//! 5. **Apply.** [`apply::change`] runs the statements that have work to do, as the owner of the modules.
+//! 6. **Record.** [`registry`] stores the definition, and the objects that the schema had before.
+//!
+//! [`upgrading`] adds the release's migration steps before phase 3, and spares the owner's own changes. [`removal`] drops what
+//! the registry lists as the module's.
+//!
+//! # States
+//!
+//! - A schema is **intact** if it equals the recorded definition of this release. It then needs no rehearsal.
+//! - An upgraded schema **catches up** while steps that grow with the data are queued ([`upgrading::catch_up`]).
+//! - A module that is **removed** without its data leaves its tables, which a later installation adopts.
+//!
+//! # Locks
+//!
+//! - A rehearsal refers to a copy of `auth.users` ([`topics::stand_in`]), so it blocks no sign-in.
+//! - An upgrade plans all modules and takes all locks before its first change ([`upgrading::locks`]). Its waits share one
+//!   `lock_timeout` ([`upgrading::lock_budget`]).
 
-mod adopt;
-mod catch_up;
-mod change;
-mod clashes;
-mod comments;
-mod counter_list;
-mod dangers;
-mod defaults;
-mod definition;
-mod describe;
-mod difference;
-mod existing;
-mod finding;
+mod adoption;
+mod apply;
+mod compare;
+mod compat;
 mod handover;
-mod install;
-mod kind;
-mod leave;
-mod lock_budget;
-mod locks;
-mod migration;
-mod obstacles;
-mod old_sessions;
-mod own_changes;
-mod personal_data;
-mod placeholders;
-mod plan;
 mod recognition;
-mod recount;
 mod registry;
-mod remove;
+mod removal;
 mod restore;
-mod run_scripts;
-mod scope;
-mod script;
-mod shapes;
-mod stand_in;
-mod statements;
-mod upgrade;
-mod value_list;
-mod wording;
+mod topics;
+mod upgrading;
 
-pub use definition::VERSION;
+pub use topics::definition::VERSION;
 
 use crate::attachment::later_triggers;
 use crate::engines;
@@ -54,8 +51,14 @@ use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction;
 use crate::settings;
 use crate::state;
+use adoption::{finding, plan};
+use apply::install;
+use compare::{describe, difference};
 use pgrx::prelude::*;
-use upgrade::Upgrade;
+use removal::remove;
+use topics::definition;
+use upgrading::upgrade::Upgrade;
+use upgrading::{catch_up, lock_budget, migration, scope, upgrade};
 
 #[pg_extern]
 fn install_module(
@@ -220,7 +223,7 @@ fn migrate_modules() -> TableIterator<
 > {
     handover::hand_over();
     let mut budget = lock_budget::LockBudget::of_caller();
-    let is_earlier = personal_data::are_due();
+    let is_earlier = compat::are_due();
     let upgrades = as_state_owner(|| {
         state::create();
         state::follow_modules();
@@ -242,7 +245,7 @@ fn migrate_modules() -> TableIterator<
         if rows.iter().all(|(.., failure)| failure.is_none()) {
             later_triggers::add(&engines::all());
         }
-        is_earlier.then(personal_data::run);
+        is_earlier.then(compat::run);
         TableIterator::new(rows)
     })
 }

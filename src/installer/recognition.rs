@@ -1,7 +1,7 @@
 //! Recognizes the objects of modules without the registry, whose rows a restore brings late or not at all.
 
-use super::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
-use super::placeholders::{SchemaNames, fill_types};
+use super::topics::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
+use super::topics::placeholders::{SchemaNames, fill_types};
 use crate::pg::catalog::latest;
 use crate::pg::trees::parser::{StatementKind, split};
 use std::cell::OnceCell;

@@ -1,8 +1,8 @@
 //! Reads and writes `community_state`, which records the modules, their schemas and their objects. If that schema
 //! exists, CREATE EXTENSION installs nothing, because a restored dump brings the tables.
 
-use super::definition::{self, Module, VERSION};
-use super::describe::{Description, FactKey};
+use super::compare::describe::{Description, FactKey};
+use super::topics::definition::{self, Module, VERSION};
 use crate::error;
 use crate::pg::catalog;
 use crate::state;

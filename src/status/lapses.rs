@@ -11,7 +11,7 @@ pub const CHECKS: [(&str, Find); 5] = [
     ("auditor", audit::lapses::auditors),
     ("column_unprotected", protect::lapses::columns),
     ("column_without_rule", input::lapses::columns),
-    ("benchmark_rest", benchmark::checks::resting),
+    ("benchmark_rest", benchmark::setup::checks::resting),
 ];
 
 pub fn rows(check: &str, lapses: Vec<Lapse>) -> Vec<Row> {

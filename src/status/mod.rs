@@ -123,7 +123,7 @@ const MAY_LIST: &str =
     "SELECT has_function_privilege(to_regproc('community_core.attachments'), 'EXECUTE')";
 
 fn benchmark_warnings() -> Vec<Row> {
-    let warnings = crate::engines::benchmark::checks::warnings().into_iter();
+    let warnings = crate::engines::benchmark::setup::checks::warnings().into_iter();
     let rows = warnings.map(|one| {
         (
             one.check.to_owned(),

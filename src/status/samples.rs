@@ -1,8 +1,8 @@
 //! The checks that read the application's rows. They read no large table whole, and name the index that it lacks.
 
 use super::row::{self, Row};
-use crate::engines::counter;
 use crate::engines::retention::due::{self, Reading};
+use crate::engines::rollup;
 
 const SAMPLED_PARENTS: i32 = 100;
 /// `retention_due.sql` has this number too.
@@ -29,7 +29,7 @@ pub fn retention() -> Vec<Row> {
 }
 
 pub fn counters() -> Vec<Row> {
-    let (mut drifts, unindexed) = counter::sample::indexed(SAMPLED_PARENTS);
+    let (mut drifts, unindexed) = rollup::repair::sample::indexed(SAMPLED_PARENTS);
     drifts.sort();
     let sampled = drifts
         .into_iter()

@@ -4,7 +4,7 @@ use super::outcome::Outcome;
 use super::verification::{self, chains::Chains, pages::Pages};
 use super::{recurring, validation};
 use crate::engines::audit;
-use crate::engines::counter::validate;
+use crate::engines::rollup::repair::validate;
 use crate::error;
 use crate::pg::catalog::{self, Required, quote_literal};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
@@ -32,7 +32,7 @@ enum Work {
     },
     /// The rollups of a parent that were created with `validate => false`.
     Validation(Oid),
-    Counters {
+    Rollups {
         parent: String,
         children: Vec<String>,
     },
@@ -111,7 +111,7 @@ impl Task {
                 after,
             } => apply_retention(*table, policy, after, occasion, rows.min(RETENTION_BATCH)),
             Work::Validation(parent) => as_state_owner(|| validate_batch(*parent)),
-            Work::Counters { parent, children } => as_state_owner(|| {
+            Work::Rollups { parent, children } => as_state_owner(|| {
                 let pages = Pages::of(parent, children);
                 verify(pages.and_then(|pages| verification::step(statement, &pages, rows)))
             }),
@@ -149,7 +149,7 @@ fn counter_verifications() -> Vec<Placed> {
     catalog::rows(PARENTS, &[], |row| {
         let (name, children) = (row.required::<String>(1)?, row.required(2)?);
         let parent = name.clone();
-        let work = Work::Counters { parent, children };
+        let work = Work::Rollups { parent, children };
         Ok(verification_of("verify_counters", &name, work))
     })
 }

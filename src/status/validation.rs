@@ -1,7 +1,7 @@
 //! Takes the steps of a validation for `validate_rollups`, `catch_up` and `maintain`. Each step commits its place in
 //! `community_state.maintenance_progress`, so any of them goes on where the last one stopped.
 
-use crate::engines::counter::validate::{Pending, ValidationStep};
+use crate::engines::rollup::repair::validate::{Pending, ValidationStep};
 use crate::error::{self, batch as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, lookup, quote_literal};

@@ -1,6 +1,7 @@
 //! Chooses the logs that a call works on, and warns of those that the caller may not use.
 
-use super::log::{Log, auditor, find, table_name};
+use super::log::setup::auditor;
+use super::log::{Log, find, table_name};
 use crate::error;
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::{self, lookup};

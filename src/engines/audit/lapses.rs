@@ -2,7 +2,8 @@
 
 use super::access;
 use super::log::note::{self, Cause, Event, Identity, Privacy};
-use super::log::{Log, auditor, table_name};
+use super::log::setup::auditor;
+use super::log::{Log, table_name};
 use super::spec::Recording;
 use crate::attachment::lapse::Lapse;
 use crate::attachment::store;

@@ -16,18 +16,18 @@
 //! - **cut**: the removal of a log's oldest entries. Their seals stay, packed into fewer rows.
 //!
 //! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
-//! reads the past of a row from them, and `revert` undoes a transaction. `recorded` serves the engines that remove data.
+//! reads the past of a row from them, and `undo` takes a transaction back. `log_copies` serves the engines that remove data.
 //!
 //! # How one write goes through
 //!
 //! 1. **Capture.** At the end of a statement, the trigger `audit_record` inserts an entry for each changed row, as the table's
 //!    owner (`recording/capture.rs`). The writer still locks the rows, and that orders the entries of one row.
-//! 2. **Append.** The log sets the entry's times (`log/stamps.rs`), salts its secrets and computes its digest (`log/append.rs`).
+//! 2. **Append.** The log sets the entry's times (`log/sealing/stamps.rs`), salts its secrets and computes its digest (`log/sealing/append.rs`).
 //!    The log's triggers do this for an INSERT by SQL. A single entry of a plain log is written without them.
-//! 3. **Wait.** The digest waits in the backend, or in a temporary file, with the id of its subtransaction (`log/unsealed.rs`).
+//! 3. **Wait.** The digest waits in the backend, or in a temporary file, with the id of its subtransaction (`log/sealing/unsealed.rs`).
 //!    A rollback to a savepoint drops it. An erasure in the same transaction replaces it, and needs no order.
 //! 4. **Seal.** After all deferred triggers, a pre-commit callback locks one lane of each chain, inserts the seals and updates
-//!    the heads (`log/seal.rs`, `log/heads.rs`). It takes logs by OID and chains by name, and reads heads without a snapshot.
+//!    the heads (`log/sealing/seal.rs`, `log/sealing/heads.rs`). It takes logs by OID and chains by name, and reads heads without a snapshot.
 //!
 //! So an entry is waiting, then sealed. Later it can lose its secrets to an erasure, or leave in a cut. Its seal stays.
 //!
@@ -36,30 +36,32 @@
 //! take AccessShareLock only, and check that their snapshot is younger than any rewrite (`pg/transaction/rewrite.rs`).
 
 mod access;
+mod detach;
 mod history;
 pub mod lapses;
 pub mod log;
-pub mod recorded;
+pub mod log_copies;
 mod recording;
-pub mod revert;
 pub mod slices;
 mod source;
 pub mod spec;
 mod triggers;
-mod undo;
+pub mod undo;
 
 use crate::error::{self, required};
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::{attempt, message};
 use access::{audited, owned};
-use log::checkpoint::{self, Checkpoint};
-use log::export::{Export, Since};
-use log::fault::Fault;
 use log::note::Event;
-use log::{
-    Log, create, cut, erase, find, key_sequence, options, personal, seal, seal_shape, verify,
-};
+use log::proof::checkpoint::{self, Checkpoint};
+use log::proof::export::{Export, Since};
+use log::proof::fault::Fault;
+use log::proof::verify;
+use log::removal::{cut, erase};
+use log::sealing::{seal, seal_shape};
+use log::setup::{create, key_sequence};
+use log::{Log, find, options, personal};
 use pgrx::prelude::*;
 
 #[pg_extern]
@@ -96,12 +98,12 @@ fn audit_changes(
 
 #[pg_extern]
 fn stop_audit_changes(target: Option<Regclass>) {
-    undo::stop_recording(required(target, "target").oid());
+    detach::stop_recording(required(target, "target").oid());
 }
 
 #[pg_extern]
 fn drop_audit_log(log: Option<Regclass>) {
-    undo::drop_log(required(log, "log").oid());
+    detach::drop_log(required(log, "log").oid());
 }
 
 #[pg_extern]
@@ -122,14 +124,14 @@ fn seal_audit_shape(log: default!(Option<Regclass>, "NULL")) {
 #[pg_extern]
 fn audit_before_ddl(target: Regclass) {
     catalog::require_owner(&target.open());
-    log::follow::before(target.oid());
+    log::setup::follow::before(target.oid());
     recording::follow::before(target.oid());
 }
 
 #[pg_extern]
 fn audit_after_ddl(target: Regclass) {
     catalog::require_owner(&target.open());
-    log::follow::after(target.oid());
+    log::setup::follow::after(target.oid());
     recording::follow::after(target.oid());
 }
 

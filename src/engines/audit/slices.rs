@@ -2,10 +2,11 @@
 
 use super::access;
 use super::log::note::Fill;
-pub use super::log::scope::Range;
-use super::log::scope::Scope;
+pub use super::log::proof::scope::Range;
+use super::log::proof::scope::Scope;
+use super::log::proof::verify;
 use super::log::shape::Shape;
-use super::log::{Log, statements, table_name, verify};
+use super::log::{Log, statements, table_name};
 use crate::pg::catalog;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;

@@ -1,9 +1,10 @@
 //! The trigger functions of audit logs and of recorded tables.
 
-use super::log::append;
-use super::log::erase;
-use super::log::seal;
-use super::log::{Log, Row, UTF8_CLIENT, find, stamps};
+use super::log::removal::erase;
+use super::log::sealing::append;
+use super::log::sealing::seal;
+use super::log::sealing::stamps;
+use super::log::{Log, Row, UTF8_CLIENT, find};
 use super::recording::capture;
 use super::recording::operation::Operation;
 use crate::error;

@@ -2,7 +2,7 @@
 
 use super::name::{SOURCE, TABLES};
 use super::options::OPTIONS;
-use super::refresh;
+use super::publish::refresh;
 use super::spec::{Benchmark, Holds};
 use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape, Step, Unseen};
 use crate::attachment::names::Names;
@@ -48,7 +48,7 @@ impl Kind for Benchmark {
                 Shape("_queue", &["subject"]),
                 Shape("_withdrawn", &["subject", "kept"]),
             ],
-            cost_of_undo: Some(
+            cost_of_detaching: Some(
                 "Dropping the benchmark forgets who was published in the last 30 days, so a new one within that time can reveal their values.",
             ),
             ..Engine::of::<Benchmark>("benchmark", &[FUNCTION])
@@ -115,7 +115,7 @@ impl Kind for Benchmark {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
+    fn detach_call(&self, table: &Table) -> String {
         format!(
             "drop_benchmark({})",
             quote_literal(&self.view(table).to_string())

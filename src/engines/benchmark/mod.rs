@@ -4,51 +4,52 @@
 //! published figure during the last 30 days. Every published count and average is a sum over whole blocks. So no linear
 //! combination of those that were readable within 30 days describes fewer than k people. `docs/details/benchmark-privacy.md` has the proof.
 //!
-//! [`create`] makes the tables and views of a benchmark, and [`triggers`] its triggers. The triggers run [`report`], which
-//! reports changed people to the next refresh, and hides the blocks of people who withdrew. [`refresh`] retires blocks,
-//! [`renewal`] publishes changed values, and [`waiting`] deals people into new blocks, under the labels that [`labels`]
-//! chooses. [`read`] adds the blocks up.
+//! # The phases of one figure
+//!
+//! 1. **Set up.** [`setup`] checks the definition, and creates the benchmark's tables, its two views and the triggers on the
+//!    watched tables. [`name`] finds these relations again.
+//! 2. **Report.** The triggers run [`changes::report`], which queues changed people for the next refresh. A withdrawal also
+//!    hides the person's block in the writer's transaction.
+//! 3. **Retire.** [`publish::refresh`] reads the queued people from the source, and retires the blocks that lost a member.
+//! 4. **Renew.** [`publish::renewal`] publishes a block's present values once enough of them have changed.
+//! 5. **Deal.** [`publish::waiting`] puts people without a block into new ones, under the labels that [`publish::labels`] chooses.
+//! 6. **Read.** [`reading`] adds the blocks up, and subtracts those that [`changes::hidden`] finds.
+//!
+//! # States
+//!
+//! - A person **waits** for a block, is **published** in one, or **rests** for 30 days after that block retired.
+//! - A block is **outdated** when a member's value has changed, and **hidden** from a withdrawal until a refresh retires it.
+//! - Tables of an earlier release lack some columns until their upgrade. [`compat`] has what stands in for them.
+//!
+//! # Locks
+//!
+//! - A refresh locks the one row of `<name>_benchmark`. A second refresh returns at once.
+//! - The application's writers only insert into the queues, so they never wait for a refresh.
+//! - The create call locks the application's tables and the view before the benchmark's tables, as writers and readers do.
 
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
 use crate::pg::limited::Short;
+use changes::{report, rest};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, AnyNumeric, JsonB};
+use publish::refresh;
+use reading::{accuracy, coverage, position, read};
 use rustc_hash::FxHashMap;
+use setup::{create, definition};
 
-mod accuracy;
-mod aggregate;
-mod anonymous;
-mod blocks;
-pub mod checks;
+pub mod changes;
+mod compat;
 mod consent;
-mod coverage;
-mod create;
-mod deal;
-mod definition;
-mod figures;
-mod first;
-mod form;
-mod hidden;
 mod kind;
-mod labels;
 mod name;
 mod options;
-mod position;
-mod read;
-mod refresh;
-mod renewal;
-mod report;
-mod rest;
+pub mod publish;
+pub mod reading;
 mod series;
+pub mod setup;
 pub mod spec;
-mod statements;
 mod subject;
-mod tenant;
-mod triggers;
-mod unwatched;
-mod views;
-mod waiting;
 
 #[pg_extern(volatile, parallel_unsafe)]
 fn create_benchmark(

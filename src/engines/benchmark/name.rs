@@ -1,7 +1,8 @@
 //! The name of a benchmark, and the names of its tables and view.
 
+use super::setup::tenant;
 use super::subject::IdType;
-use super::tenant;
+use crate::engines::benchmark::compat::{Layout, OF_RELEASE};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::rows::record::Record;
@@ -54,13 +55,6 @@ const OF_SERIES: [(&str, &str, &str); 4] = [
     ("<series>", "1", "0"),
     // Restricts people to the series of `label`.
     ("<in_series>", "AND series = label[1]", ""),
-];
-
-/// Columns that release 0.4.0 adds, and what stands for them in older tables.
-const OF_RELEASE: [(&str, &str, &str); 3] = [
-    ("<tried>", "tried", "NULL::float8"),
-    ("<depth>", "depth", "NULL::integer"),
-    ("<deal_in>", "deal_in", "NULL::interval"),
 ];
 
 /// The owner of a benchmark's view, which outlasts the tables if the consent table is dropped.
@@ -135,7 +129,7 @@ impl BenchmarkName {
         let statement = statement.replace("<memory_of>", MEMORY);
         let statement = statement.replace("<everybody>", EVERYBODY);
         let mut statement = statement.replace("<latest_first>", LATEST_FIRST);
-        let (has_series, is_current) = (self.has_series(), self.is_current());
+        let (has_series, is_current) = (self.has_series(), self.layout() >= Layout::V0_4);
         for (words, holds) in [(&OF_SERIES[..], has_series), (&OF_RELEASE, is_current)] {
             for (word, with, without) in words {
                 statement = statement.replace(word, if holds { with } else { without });
@@ -184,14 +178,8 @@ impl BenchmarkName {
         self.oid(SOURCE).is_some() && self.oid("benchmark").is_some()
     }
 
-    /// Checks whether the tables have the columns that release 0.3.0 adds.
-    pub fn is_migrated(&self) -> bool {
-        catalog::has_column(&self.open("withdrawn"), "seen")
-    }
-
-    /// Checks whether the tables have the columns that release 0.4.0 adds.
-    pub fn is_current(&self) -> bool {
-        self.has_column("benchmark", "deal_in")
+    pub fn layout(&self) -> Layout {
+        Layout::of(|part, column| self.has_column(part, column))
     }
 
     pub fn has_series(&self) -> bool {

@@ -1,9 +1,10 @@
 //! The options of a benchmark. Its view stores them.
 
-use super::blocks::Blocks;
 use super::name::BenchmarkName;
-use super::{renewal, statements as sql};
+use super::publish::blocks::Blocks;
+use super::publish::{renewal, statements as sql};
 use crate::attachment::options::Known;
+use crate::engines::benchmark::compat::Layout;
 use crate::pg::catalog::run;
 use pgrx::pg_sys::Oid;
 
@@ -61,7 +62,7 @@ fn apply_unanimous(view: Oid, former: Option<&str>) {
     }
     name.as_owner(|| {
         run(&name.sql(sql::WAIT_FOR_REFRESH));
-        if is_shown && name.is_current() {
+        if is_shown && name.layout() >= Layout::V0_4 {
             run(&name
                 .sql("UPDATE <people> SET tried = NULL WHERE block IS NULL AND tried IS NOT NULL"));
         } else if let Some(blocks) = Blocks::open(&name, is_shown).filter(|_| !is_shown) {

@@ -3,8 +3,8 @@
 //! The series is the first element of every stored label, and no group leaves it out. Only a benchmark with series has
 //! the columns `series` of `<name>_people`, which is part of its key, and `present` of `<name>_withdrawn`.
 
+use super::changes::rest;
 use super::name::BenchmarkName;
-use super::rest;
 use crate::error;
 use crate::pg::catalog::{self, run};
 use pgrx::prelude::*;

@@ -20,7 +20,7 @@ const SENTENCES: &str = "zz_explain_checks";
 /// Sorts last, so that a statement takes the lock after those of the counters.
 const QUOTA: &str = "zz_count_quota";
 
-fn undo(table: &Table) -> String {
+fn detach_call(table: &Table) -> String {
     format!("drop_value_rules({})", table.literal())
 }
 
@@ -55,8 +55,8 @@ impl Kind for ValueRules {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
-        undo(table)
+    fn detach_call(&self, table: &Table) -> String {
+        detach_call(table)
     }
 }
 
@@ -85,8 +85,8 @@ impl Kind for Sentences {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
-        undo(table)
+    fn detach_call(&self, table: &Table) -> String {
+        detach_call(table)
     }
 }
 
@@ -116,8 +116,8 @@ impl Kind for Quota {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
-        undo(table)
+    fn detach_call(&self, table: &Table) -> String {
+        detach_call(table)
     }
 }
 

@@ -38,7 +38,7 @@ impl Kind for CanonicalPair {
         checks::pair(check, self)
     }
 
-    fn undo(&self, table: &Table) -> String {
+    fn detach_call(&self, table: &Table) -> String {
         format!("drop_canonical_pair({})", table.literal())
     }
 }
@@ -97,7 +97,7 @@ impl Kind for MutualChoice {
         checks::matches(check, self)
     }
 
-    fn undo(&self, table: &Table) -> String {
+    fn detach_call(&self, table: &Table) -> String {
         format!("drop_mutual_choice({})", table.literal())
     }
 }

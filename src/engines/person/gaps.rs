@@ -8,7 +8,7 @@ use super::link::{Link, Takes};
 use super::map::{self, as_modules_owner};
 use super::spec::{Holds, Id};
 use crate::attachment::table::Table;
-use crate::engines::audit::recorded::Recorded;
+use crate::engines::audit::log_copies::Recorded;
 use crate::pg::catalog::{self, Required, quote_literal};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashSet};

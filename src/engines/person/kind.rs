@@ -101,7 +101,7 @@ impl Kind for Entry {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
+    fn detach_call(&self, table: &Table) -> String {
         let key = quote_literal(&self.key());
         format!("undeclare_personal_data({}, {key})", table.literal())
     }
@@ -227,7 +227,7 @@ impl Kind for People {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
+    fn detach_call(&self, table: &Table) -> String {
         format!("undeclare_people({})", table.literal())
     }
 }

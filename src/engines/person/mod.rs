@@ -5,6 +5,7 @@
 //! So is each foreign key to a declared table of people. Deleting a person erases the copies in erasable recordings.
 
 mod column_names;
+pub mod compat;
 mod declare;
 mod defaults;
 mod due;
@@ -22,7 +23,6 @@ mod people;
 mod request;
 mod search;
 pub mod spec;
-pub mod upgrade;
 mod verify;
 
 use self::link::Link;

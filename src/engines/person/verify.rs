@@ -5,7 +5,7 @@ use super::search::{self, Person, Value};
 use super::spec::{Holds, Id};
 use super::{defaults, export, gaps, map, notes};
 use crate::attachment::table::Table;
-use crate::engines::audit::recorded::Recorded;
+use crate::engines::audit::log_copies::Recorded;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;

@@ -72,7 +72,7 @@ impl Kind for Protection {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
+    fn detach_call(&self, table: &Table) -> String {
         format!("unprotect_columns({})", table.literal())
     }
 }

@@ -5,7 +5,7 @@ use super::spec::Retention;
 use crate::attachment::options::Known;
 use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::engines::audit::recorded::Recorded;
+use crate::engines::audit::log_copies::Recorded;
 use crate::pg::catalog::{self, Required, written};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;

@@ -2,7 +2,7 @@
 
 use super::policy::{self, Policy, safely};
 use crate::attachment::table::Table;
-use crate::engines::audit::recorded::Recorded;
+use crate::engines::audit::log_copies::Recorded;
 use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;

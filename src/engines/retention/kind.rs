@@ -68,7 +68,7 @@ impl Kind for Retention {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
+    fn detach_call(&self, table: &Table) -> String {
         let name = quote_literal(&self.name);
         format!("drop_retention_policy({}, {name})", table.literal())
     }

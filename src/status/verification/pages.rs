@@ -5,7 +5,7 @@
 
 use super::walk::{Faults, Walk};
 use crate::attachment::table::Table;
-use crate::engines::counter;
+use crate::engines::rollup;
 use crate::pg::catalog::{self, Required};
 use crate::pg::context::with_settings;
 
@@ -100,7 +100,7 @@ impl Pages {
 
     fn check(&self, range: &str) -> Result<(), Faults> {
         Faults::unless_zero(by_ranges(|| {
-            counter::count_differences(self.parent.oid, range)
+            rollup::count_differences(self.parent.oid, range)
         }))
     }
 }

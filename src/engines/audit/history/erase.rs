@@ -3,8 +3,9 @@
 use super::reader::{self, Reader};
 use super::record::Record;
 use super::{former_logs, spelling};
-use crate::engines::audit::log::erase::{erase_sealed, erase_unsealed};
-use crate::engines::audit::log::{Log, personal, seal};
+use crate::engines::audit::log::removal::erase::{erase_sealed, erase_unsealed};
+use crate::engines::audit::log::sealing::seal;
+use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::{access, recording};
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;

@@ -1,9 +1,9 @@
 //! Describes an audit log.
 
 use super::find::PROTECT;
-use super::follow;
 use super::options::OPTIONS;
-use super::protection::CHANGES;
+use super::setup::follow;
+use super::setup::protection::CHANGES;
 use crate::attachment::kind::{Engine, Hooks, Kind, Shape};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
@@ -77,7 +77,7 @@ impl Kind for AuditLog {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
+    fn detach_call(&self, table: &Table) -> String {
         format!("drop_audit_log({})", table.literal())
     }
 }
@@ -94,6 +94,6 @@ impl Hooks for AuditLog {
 
     fn after_ddl(&self, table: &Table) {
         follow::after(table.oid);
-        super::seal::follow_side_tables(table.oid);
+        super::sealing::seal::follow_side_tables(table.oid);
     }
 }

@@ -2,38 +2,19 @@
 //!
 //! This file reads a log's definition from its triggers and the catalog.
 
-pub mod append;
-pub mod auditor;
-pub mod chain;
-pub mod checkpoint;
 pub mod columns;
-pub mod create;
-pub mod cut;
-pub mod cuts;
-pub mod entries;
-pub mod erase;
-pub mod export;
-pub mod fault;
 pub mod find;
-pub mod follow;
 pub mod hash;
-pub mod heads;
-pub mod key_sequence;
 mod kind;
-pub mod lane;
 pub mod note;
 pub mod options;
-mod pack;
 pub mod personal;
-pub mod protection;
-pub mod scope;
-pub mod seal;
-pub mod seal_shape;
+pub mod proof;
+pub mod removal;
+pub mod sealing;
+pub mod setup;
 pub mod shape;
-pub mod stamps;
 pub mod statements;
-pub mod unsealed;
-pub mod verify;
 
 use super::spec::AuditLog;
 use crate::attachment::argument;
@@ -54,6 +35,8 @@ use columns::Bytes;
 use hash::{Hash, typed};
 use personal::{Erasable, PersonalColumn, Secret, ValueFormat, Values};
 use pgrx::pg_sys::{Oid, TEXTOID};
+use removal::pack;
+use sealing::lane;
 use std::cell::{Cell, OnceCell};
 use std::collections::BTreeMap;
 use std::ffi::CStr;

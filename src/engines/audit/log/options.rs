@@ -1,8 +1,10 @@
 //! The options of a log.
 
-use super::cuts::Cuts;
 use super::note::{self, Event, Terms};
-use super::{LANES, Log, auditor, lane, seal};
+use super::proof::cut_notes::Cuts;
+use super::sealing::{lane, seal};
+use super::setup::auditor;
+use super::{LANES, Log};
 use crate::attachment::options::{self, Known};
 use crate::error;
 use crate::pg::catalog;

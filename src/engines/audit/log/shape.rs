@@ -4,10 +4,10 @@
 //! Notes seal the fills, and the types for entries of release 0.2.0, whose digests cover none.
 
 use super::Log;
-use super::cuts::Cuts;
 use super::hash::{Hash, from_bytes, typed};
 use super::note::{self, Event, Fill, Note};
 use super::personal::{Secret, Values, digest, types};
+use super::proof::cut_notes::Cuts;
 use super::statements;
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::statement::each_row;

@@ -96,7 +96,7 @@ impl Kind for Recording {
         Some(())
     }
 
-    fn undo(&self, table: &Table) -> String {
+    fn detach_call(&self, table: &Table) -> String {
         format!("stop_audit_changes({})", table.literal())
     }
 }

@@ -1,0 +1,71 @@
+//! Ends a recording or a log. Rows and seals stay, and a note records the end.
+
+use super::log::note::Event;
+use super::log::sealing::{seal, seal_shape};
+use super::log::setup::{auditor, protection};
+use super::log::{Log, statements, table_name};
+use super::recording::{self, gap, setup};
+use super::spec::Recording;
+use crate::attachment::store;
+use crate::error;
+use crate::pg::catalog::{self, side_table};
+use crate::pg::transaction::{latest_snapshot, table_lock};
+use pgrx::pg_sys::{self, Oid};
+use std::collections::BTreeMap;
+
+pub fn stop_recording(table: Oid) {
+    lock(table);
+    let Some(found) = store::read::<Recording>(table) else {
+        error::raise(error::audit::not_recorded(&table_name(table)))
+    };
+    setup::note_stop(&catalog::open(table), &found);
+    gap::quietly(|| store::remove(table, &found));
+}
+
+pub fn drop_log(table: Oid) {
+    lock(table);
+    let log = Log::open(table);
+    if let Some((recorded, _)) = latest_snapshot::reading(|| recording::tables_of(table)).first() {
+        error::raise(error::audit::still_recording(
+            &log.name(),
+            &table_name(*recorded),
+        ));
+    }
+    log.attach_side_tables();
+    let sides = Vec::from_iter(
+        log.spec
+            .side_tables
+            .iter()
+            .filter_map(|name| side_table::find(table, name)),
+    );
+    let any_seal = log.sql(statements::ANY_SEAL);
+    let has_seals = || {
+        latest_snapshot::reading(|| {
+            log.as_owner(|| !catalog::values::<bool>(&any_seal, &[]).is_empty())
+        })
+    };
+    let is_whole = sides.len() == 2;
+    let is_unused = is_whole && !log.has_entries() && !has_seals();
+    if is_whole && !is_unused {
+        seal::seal_waiting(&log);
+        seal_shape::seal(&log, BTreeMap::new());
+        seal::note(
+            &log,
+            Event::LogDropped {
+                definition: log.spec.clone(),
+            },
+        );
+    }
+    let auditor = auditor::name(table);
+    protection::remove(&log);
+    auditor::replace(table, auditor.as_deref());
+    for side in sides.iter().filter(|_| is_unused) {
+        side_table::release(side.oid);
+        catalog::run(&format!("DROP TABLE {}", side.name));
+    }
+}
+
+fn lock(table: Oid) {
+    catalog::require_owner(&catalog::open(table));
+    table_lock::lock_all(&[(table, pg_sys::AccessExclusiveLock as pg_sys::LOCKMODE)]);
+}

@@ -1,0 +1,263 @@
+//! Writes checkpoints, and compares logs with them.
+
+use super::cut_notes::{self, Cut, Cuts};
+use super::fault::{Fault, FaultKind};
+use super::scope::{Range, Scope};
+use crate::engines::audit::log::hash::START;
+use crate::engines::audit::log::note::{self, Event, Note, Terms};
+use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::{Log, find, table_name};
+use crate::error;
+use crate::pg::transaction;
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, message};
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// A line of a checkpoint: the end that a chain had.
+#[derive(Serialize, Deserialize)]
+pub struct Mark {
+    log: String,
+    chain: String,
+    size: i64,
+    hash: String,
+    /// The day in UTC. Releases before 0.4.0 wrote none.
+    #[serde(default)]
+    date: Option<String>,
+    #[serde(flatten)]
+    terms: Terms,
+}
+
+/// The lines of a checkpoint, by the name of their log.
+pub struct Checkpoint(BTreeMap<String, Vec<Mark>>);
+
+impl Checkpoint {
+    /// Raises 22023 for an invalid line, and for a text without lines.
+    pub fn parse(text: &str) -> Checkpoint {
+        let mut marks = BTreeMap::<String, Vec<Mark>>::new();
+        let lines = text
+            .lines()
+            .map(|line| line.trim_start_matches('\u{feff}').trim());
+        for (number, line) in (1..).zip(lines).filter(|(_, line)| !line.is_empty()) {
+            let mark: Mark = serde_json::from_str(line)
+                .unwrap_or_else(|_| error::raise(error::audit::wrong_checkpoint(number, line)));
+            marks.entry(mark.log.clone()).or_default().push(mark);
+        }
+        if marks.is_empty() {
+            error::raise(error::audit::empty_checkpoint());
+        }
+        Checkpoint(marks)
+    }
+
+    /// Returns the present and former names of a log that have lines about it.
+    fn names_of(&self, table: Oid) -> Vec<String> {
+        let mut own = Vec::new();
+        for name in names(table) {
+            // Beside lines of a later name, those of a former one are about the log that has taken it.
+            if self.0.contains_key(&name)
+                && !own.contains(&name)
+                && (own.is_empty() || !is_taken(&name))
+            {
+                own.push(name);
+            }
+        }
+        own
+    }
+
+    /// Returns the size that each chain of a log had. It is empty if no line is about the log.
+    pub fn sizes(&self, table: Oid) -> BTreeMap<String, i64> {
+        let mut sizes = BTreeMap::new();
+        for mark in self.names_of(table).iter().flat_map(|name| &self.0[name]) {
+            let size = sizes.entry(mark.chain.clone()).or_insert(0);
+            *size = mark.size.max(*size);
+        }
+        sizes
+    }
+
+    /// Compares one log with the lines of its present and former names. Ignores the lines of other logs.
+    pub fn compare_one(&self, table: Oid, chain: Option<&str>) -> Vec<Fault> {
+        let (mut own, scope) = (self.names_of(table), Scope::of_chain(chain));
+        // Release 0.2.0 sealed no renames, so the hashes alone decide.
+        if let ([], [(name, marks)]) = (&own[..], &Vec::from_iter(&self.0)[..])
+            && marks
+                .iter()
+                .any(|mark| mark.size > 0 && chain.is_none_or(|chain| chain == mark.chain))
+            && attempt_unless_locked(|| Shape::of(&Log::open(table)).has_untyped_entries)
+                .unwrap_or_default()
+        {
+            own.push(name.to_string());
+        }
+        if own.is_empty() {
+            return vec![Fault::of_log(
+                table_name(table),
+                FaultKind::Checkpoint,
+                "the checkpoint has no line about this log",
+            )];
+        }
+        if let Some(chain) = chain
+            && !own.iter().flat_map(|name| &self.0[name]).any(|mark| {
+                scope.has_whole(&mark.chain) && (mark.chain != note::CHAIN || chain == note::CHAIN)
+            })
+        {
+            warning!(
+                "the checkpoint has no line about chain \"{chain}\", and proves nothing about it"
+            );
+        }
+        own.iter()
+            .flat_map(|name| broken(table, &self.0[name], chain))
+            .collect()
+    }
+
+    /// Checks that each log of the checkpoint is continued by a log that has or had its name.
+    pub fn compare_all(&self, tables: &[Oid], chain: Option<&str>) -> Vec<Fault> {
+        let logs: Vec<_> = tables.iter().map(|table| (*table, names(*table))).collect();
+        let of_log = |(name, marks): (&String, &Vec<Mark>)| {
+            let named = logs.iter().filter(|(_, names)| names.contains(name));
+            let best = named
+                .map(|(table, _)| broken(*table, marks, chain))
+                .min_by_key(Vec::len);
+            let gone = |mark: &Mark| {
+                Fault::of_log(
+                    name.clone(),
+                    FaultKind::Checkpoint,
+                    "the caller has no audit log of this name any more",
+                )
+                .in_chain(&mark.chain)
+            };
+            best.unwrap_or_else(|| marks.iter().map(gone).collect())
+        };
+        self.0.iter().flat_map(of_log).collect()
+    }
+}
+
+/// Returns the present name of a log, then its former ones.
+fn names(table: Oid) -> Vec<String> {
+    let former = attempt_unless_locked(|| note::former_names(&Log::open(table)));
+    [vec![table_name(table)], former.unwrap_or_default()].concat()
+}
+
+/// Checks whether a log has this name now.
+pub fn is_taken(name: &str) -> bool {
+    find::all()
+        .into_iter()
+        .any(|table| table_name(table) == name)
+}
+
+/// Finds the chains that do not continue the lines, and the cuts that these did not allow. A log that cannot be read
+/// continues none.
+fn broken(table: Oid, marks: &[Mark], chain: Option<&str>) -> Vec<Fault> {
+    let scope = Scope::of_chain(chain);
+    let wanted = marks.iter().filter(|mark| scope.has_whole(&mark.chain));
+    let fault = |mark: &Mark, notes: &[Note]| {
+        let detail = format!(
+            "the chain does not continue the checkpoint of {} entries{}",
+            mark.size,
+            remark(mark, notes)
+        );
+        Fault::of_log(table_name(table), FaultKind::Checkpoint, &detail)
+            .in_chain(&mark.chain)
+            .at(Some(mark.size), None)
+    };
+    let faults = attempt(|| {
+        let log = Log::open(table);
+        let notes = note::all(&log);
+        let is_broken = |mark: &&Mark| {
+            let hash = match mark.size {
+                0 => Some(START),
+                size => log.hash_at(&mark.chain, size),
+            };
+            hash.is_none_or(|hash| !hex::encode(hash).eq_ignore_ascii_case(&mark.hash))
+        };
+        let mut faults = Vec::from_iter(
+            wanted
+                .clone()
+                .filter(is_broken)
+                .map(|mark| fault(mark, &notes)),
+        );
+        let mut later = later_cuts(marks, &notes);
+        later.retain(|cut| scope.has_whole(&cut.range.chain));
+        faults.extend(cut_notes::forbidden(&log, &later, "the checkpoint"));
+        faults
+    });
+    faults.unwrap_or_else(|_| wanted.map(|mark| fault(mark, &[])).collect())
+}
+
+/// Returns the cuts since the checkpoint, as far as they removed entries that it covers, each with the checkpoint's terms.
+fn later_cuts(marks: &[Mark], notes: &[Note]) -> Vec<Cut> {
+    let mut by_chain = BTreeMap::<&str, Vec<&Mark>>::new();
+    for mark in marks {
+        by_chain.entry(&mark.chain).or_default().push(mark);
+    }
+    let of_chain = |chain: &str| by_chain.get(chain).into_iter().flatten();
+    // A text can hold the checkpoints of several days.
+    let known = |mark: &Mark| {
+        let sizes = of_chain(note::CHAIN)
+            .filter(|notes| (&notes.date, &notes.terms) == (&mark.date, &mark.terms));
+        sizes.map(|notes| notes.size).min().unwrap_or(0)
+    };
+    let mut later = Vec::new();
+    for cut in Cuts::of(notes).all {
+        for mark in of_chain(&cut.range.chain)
+            .filter(|mark| cut.range.after < mark.size && cut.note > known(mark))
+        {
+            let mut covered = cut.clone();
+            covered.range = Range {
+                until: cut.range.until.min(mark.size),
+                ..covered.range
+            };
+            covered.terms = mark.terms.clone();
+            later.push(covered);
+        }
+    }
+    later
+}
+
+/// Quotes the latest note of `seal_audit_note`, unless it is older than the line.
+fn remark(mark: &Mark, notes: &[Note]) -> String {
+    let quoted = notes.iter().rev().find_map(|note| match &note.event {
+        Event::Remark { text } => Some((note::day(note.at), &note.by, text)),
+        _ => None,
+    });
+    match quoted {
+        Some((day, by, text)) if mark.date.as_ref().is_none_or(|date| *date <= day) => {
+            format!("; on {day}, {by} sealed the note \"{text}\"")
+        }
+        _ => String::new(),
+    }
+}
+
+/// Returns the present end of each chain. A log that cannot be read has none, and a warning says why.
+pub fn take(table: Oid) -> Vec<Mark> {
+    let marks = attempt(|| ends(&Log::open(table)));
+    marks.unwrap_or_else(|failure| {
+        warning!(
+            "audit log {} is not in the checkpoint: {}",
+            table_name(table),
+            message(&failure)
+        );
+        Vec::new()
+    })
+}
+
+/// An empty log has one line of size 0, so that the checkpoint names it.
+fn ends(log: &Log) -> Vec<Mark> {
+    let mut ends = Scope::Whole.ends(log);
+    ends.retain(|_, (size, _)| *size > 0);
+    if ends.is_empty() {
+        ends.insert(String::new(), (0, START));
+    }
+    let (date, terms) = (
+        note::day(transaction::start()),
+        Cuts::of(&note::all(log)).terms,
+    );
+    let mark = |(chain, (size, hash))| Mark {
+        log: log.name(),
+        chain,
+        size,
+        hash: hex::encode(hash),
+        date: Some(date.clone()),
+        terms: terms.clone(),
+    };
+    ends.into_iter().map(mark).collect()
+}

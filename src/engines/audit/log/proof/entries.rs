@@ -1,0 +1,143 @@
+//! Compares the entries of a log with their seals.
+
+use super::fault::{Fault, FaultKind};
+use super::scope::Scope;
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::hash::{Hash, from_bytes};
+use crate::engines::audit::log::note::Fill;
+use crate::engines::audit::log::personal::Secret;
+use crate::engines::audit::log::sealing::unsealed;
+use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::statements;
+use crate::pg::catalog;
+use crate::pg::context::with_settings;
+use crate::pg::rows::record::Record;
+use crate::pg::statement::each_row;
+use rustc_hash::FxHashMap;
+use sha2::{Digest, Sha256};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Default)]
+pub struct Compared {
+    pub faults: Vec<Fault>,
+    pub matched: Matched,
+    /// For the place of each column with a `Fill::Each`: the hashes that the entries give now.
+    pub hashes: BTreeMap<usize, BTreeMap<String, String>>,
+}
+
+impl Compared {
+    pub fn has_changes(&self) -> bool {
+        self.faults
+            .iter()
+            .any(|fault| fault.finding.fault == FaultKind::Changed)
+    }
+}
+
+/// Parallel workers turn the values into bytes, which costs more than the planner expects, while this backend hashes.
+/// Workers write text in the database's encoding, so another one than UTF8 gets none.
+fn in_parallel<T>(work: impl FnOnce() -> T) -> T {
+    let workers = match catalog::values("SELECT getdatabaseencoding() = 'UTF8'", &[])[..] {
+        [true] => (c"parallel_tuple_cost", "0"),
+        _ => (c"max_parallel_workers_per_gather", "0"),
+    };
+    with_settings(&[workers, (c"work_mem", "64MB"), (c"jit", "off")], work)
+}
+
+/// The seals whose entry was found: for each chain, a bit for each sequence number.
+#[derive(Default)]
+pub struct Matched(FxHashMap<Vec<u8>, FxHashMap<i64, u64>>);
+
+impl Matched {
+    /// Marks a seal. Returns false if it was marked already.
+    pub fn insert(&mut self, chain: &[u8], sequence: i64) -> bool {
+        let words = match self.0.get_mut(chain) {
+            Some(words) => words,
+            None => self.0.entry(chain.to_owned()).or_default(),
+        };
+        let (word, bit) = (
+            words.entry(sequence >> 6).or_default(),
+            1 << (sequence & 63),
+        );
+        std::mem::replace(word, *word | bit) & bit == 0
+    }
+}
+
+/// Compares each entry with its seal, or with the digest that waits to be sealed.
+pub fn compare(log: &Log, shape: &Shape, scope: &Scope) -> Compared {
+    let (sql, arguments) = scope.query(log, statements::ENTRIES, statements::ENTRIES_OF_RANGES);
+    let waiting = unsealed::entries(log.table);
+    let mut compared = Compared::default();
+    let mut varying = BTreeMap::<(usize, String), Vec<Hash>>::new();
+    let read = |found: &Record| {
+        let values = log.values(found, 7);
+        let chain = found.bytes(1).unwrap_or_default();
+        // A seal vouches for one row. Without its primary key, a log can hold copies.
+        let sequence = found
+            .get(2)
+            .filter(|sequence| compared.matched.insert(chain, *sequence));
+        let mut report = |kind, detail| {
+            let fault =
+                Fault::of_log(log.name(), kind, detail).in_chain(&found.required::<String>(1));
+            compared.faults.push(fault.at(sequence, found.text(6)));
+        };
+        let (secrets, sealed) = match sequence {
+            Some(_) => (Secret::list(found.get(4)), from_bytes(found.bytes(3))),
+            None => match found.text(6).and_then(|key| waiting.get(&key)) {
+                Some(item) => (item.secrets.clone(), item.digest),
+                None => return report(FaultKind::Unsealed, "the entry has no seal of its own"),
+            },
+        };
+        let Some(younger) = shape.younger_columns(log, &values, &secrets, &sealed) else {
+            return report(FaultKind::Changed, "the entry is not what was sealed");
+        };
+        if found.value(5) {
+            report(
+                FaultKind::InventedTime,
+                "the entry has another time than that at which it was written",
+            );
+        }
+        for &place in younger {
+            if let (Some(Fill::Each(_)), Some(value)) = (&shape.fills[place], &values[place]) {
+                let hash = Sha256::new_with_prefix(sealed)
+                    .chain_update(value)
+                    .finalize();
+                varying
+                    .entry((place, found.required(1)))
+                    .or_default()
+                    .push(hash.into());
+            }
+        }
+    };
+    log.as_owner(|| in_parallel(|| each_row(&sql, &arguments, read)));
+    for ((place, chain), mut hashes) in varying {
+        hashes.sort_unstable();
+        let hash = hex::encode(Sha256::digest(hashes.as_flattened()));
+        compared
+            .hashes
+            .entry(place)
+            .or_default()
+            .insert(chain, hash);
+    }
+    compare_varying_fills(log, shape, scope, &mut compared);
+    compared
+}
+
+fn compare_varying_fills(log: &Log, shape: &Shape, scope: &Scope, compared: &mut Compared) {
+    for (place, fill) in shape.fills.iter().enumerate() {
+        let Some(Fill::Each(sealed)) = fill else {
+            continue;
+        };
+        let now = compared.hashes.entry(place).or_default();
+        for chain in BTreeSet::from_iter(sealed.keys().chain(now.keys())) {
+            if scope.has_whole(chain) && sealed.get(chain) != now.get(chain) {
+                let detail = format!(
+                    "column {} lacks the values with which it was added",
+                    log.columns[place].name
+                );
+                compared
+                    .faults
+                    .push(Fault::of_log(log.name(), FaultKind::Changed, &detail).in_chain(chain));
+            }
+        }
+    }
+}

@@ -1,0 +1,10 @@
+//! Verifies a log, and writes the checkpoints and exports that an auditor keeps.
+
+pub mod chain;
+pub mod checkpoint;
+pub mod cut_notes;
+pub mod entries;
+pub mod export;
+pub mod fault;
+pub mod scope;
+pub mod verify;

@@ -1,0 +1,310 @@
+//! Verifies a log: its protection, its entries against their seals, and its seals against each other. All queries share
+//! one snapshot, so commits of other sessions cause no false faults.
+
+use super::chain::{Chain, Seal, order_digest};
+use super::checkpoint::Checkpoint;
+use super::cut_notes::{self, Cuts};
+use super::entries::{self, Matched};
+use super::fault::{Fault, FaultKind};
+use super::scope::{Range, Scope};
+use crate::engines::audit::log::hash::from_bytes;
+use crate::engines::audit::log::note::CHAIN as NOTES;
+use crate::engines::audit::log::personal::Secret;
+use crate::engines::audit::log::removal::pack;
+use crate::engines::audit::log::sealing::{lane, unsealed};
+use crate::engines::audit::log::setup::protection;
+use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::{Log, statements, table_name};
+use crate::pg::catalog;
+use crate::pg::statement::each_row;
+use crate::pg::transaction::rewrite;
+use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Returns the faults of the logs. `is_chosen`: the caller named the one log.
+pub fn verify(
+    logs: &[Oid],
+    is_chosen: bool,
+    chain: Option<&str>,
+    checkpoint: Option<Checkpoint>,
+) -> Vec<Fault> {
+    let of_log = |table: &Oid| verify_log(*table, |_| Scope::of_chain(chain));
+    let mut faults = Vec::from_iter(logs.iter().flat_map(of_log));
+    let chosen = logs.first().copied().filter(|_| is_chosen);
+    if let Some(chain) = chain
+        && !logs
+            .iter()
+            .any(|table| attempt(|| has_chain(&Log::open(*table), chain)).unwrap_or(true))
+    {
+        let log = chosen.map(table_name).unwrap_or_default();
+        faults.push(
+            Fault::of_log(
+                log,
+                FaultKind::UnknownChain,
+                "there is no chain of this name",
+            )
+            .in_chain(chain),
+        );
+    }
+    match (checkpoint, chosen) {
+        (Some(checkpoint), Some(table)) => faults.extend(checkpoint.compare_one(table, chain)),
+        (Some(checkpoint), None) => faults.extend(checkpoint.compare_all(logs, chain)),
+        (None, _) => (),
+    }
+    faults
+}
+
+/// Returns the faults of what was sealed after the checkpoint, in those of the logs that it names.
+pub fn verify_since(logs: &[Oid], checkpoint: &Checkpoint) -> Vec<Fault> {
+    let mut faults = Vec::new();
+    for &table in logs {
+        let known = checkpoint.sizes(table);
+        let new = |(chain, _): (String, i64)| Range {
+            // The notes say how to read the entries, so all of them are checked.
+            after: known
+                .get(&chain)
+                .copied()
+                .filter(|_| chain != NOTES)
+                .unwrap_or(0),
+            until: i64::MAX,
+            chain,
+        };
+        if !known.is_empty() {
+            faults.extend(verify_ranges(table, |sizes| {
+                sizes.into_iter().map(new).collect()
+            }));
+        }
+    }
+    faults.extend(checkpoint.compare_all(logs, None));
+    faults
+}
+
+/// Returns the faults in some ranges of a log's chains. The work grows with the ranges, and not with the log.
+///
+/// `choose` gets the size of each chain and lane, the notes included, and returns at most one range of each. Ranges cannot
+/// show an entry without a seal, nor check the fill of a volatile default. The caller checks the user's rights.
+pub fn verify_ranges(
+    table: Oid,
+    choose: impl FnOnce(BTreeMap<String, i64>) -> Vec<Range>,
+) -> Vec<Fault> {
+    verify_log(table, |log| {
+        let sizes = Scope::Whole
+            .ends(log)
+            .into_iter()
+            .map(|(chain, (size, _))| (chain, size));
+        // A chain whose head is gone still has its seals.
+        let sealed = log.sql(statements::SEALED_CHAINS);
+        let sealed = log.as_owner(|| catalog::values::<String>(&sealed, &[]));
+        let sealed = sealed.into_iter().map(|chain| (chain, 0));
+        Scope::Ranges(choose(sealed.chain(sizes).collect()))
+    })
+}
+
+fn has_chain(log: &Log, chain: &str) -> bool {
+    let sql = log.sql(statements::HAS_CHAIN);
+    !log.as_owner(|| catalog::values::<bool>(&sql, &[lane::with_lanes(chain).into()]))
+        .is_empty()
+        || unsealed::portions(log.table, None)
+            .flatten()
+            .any(|item| item.chain == chain)
+}
+
+/// Returns the faults of a log. One that cannot be read has a single fault that says why.
+fn verify_log(table: Oid, scope: impl FnOnce(&Log) -> Scope) -> Vec<Fault> {
+    let faults = attempt(|| {
+        // The lock takes in the news of a migration that the verifier has waited for.
+        let _locked = catalog::open(table);
+        let log = Log::open(table);
+        rewrite::reading(&log.tables(), || {
+            let (shape, scope) = (Shape::of(&log), scope(&log));
+            if !shape.cuts.all.is_empty() && !matches!(scope, Scope::Ranges(_)) {
+                let seals: i64 = shape.cuts.ends.values().sum();
+                notice!(
+                    "audit log {} was cut: its {seals} oldest seals have no entries",
+                    log.name()
+                );
+            }
+            faults(&log, &shape, &scope)
+        })
+    });
+    faults.unwrap_or_else(|failure| {
+        if sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE {
+            failure.rethrow();
+        }
+        vec![Fault::of_log(
+            table_name(table),
+            FaultKind::Unreadable,
+            &message(&failure),
+        )]
+    })
+}
+
+pub fn faults(log: &Log, shape: &Shape, scope: &Scope) -> Vec<Fault> {
+    let mut faults = Vec::new();
+    for (kind, details) in [
+        (FaultKind::Protection, &protection::faults(log)),
+        (FaultKind::Shape, &shape.faults),
+    ] {
+        faults.extend(
+            details
+                .iter()
+                .map(|detail| Fault::of_log(log.name(), kind, detail)),
+        );
+    }
+    let mut compared = entries::compare(log, shape, scope);
+    faults.extend(compared.faults);
+    let ranges = ranges_by_chain(scope);
+    faults.extend(log.as_owner(|| links(log, scope, &shape.cuts, &mut compared.matched)));
+    let mut cuts = shape.cuts.all.clone();
+    cuts.retain(|cut| match ranges.get(cut.range.chain.as_str()) {
+        Some(range) => range.after < cut.range.until && cut.range.after < range.until,
+        None => scope.has_whole(&cut.range.chain),
+    });
+    faults.extend(cut_notes::forbidden(log, &cuts, "the log"));
+    faults.sort_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
+    faults
+}
+
+fn ranges_by_chain(scope: &Scope) -> BTreeMap<&str, &Range> {
+    match scope {
+        Scope::Ranges(ranges) => ranges
+            .iter()
+            .map(|range| (range.chain.as_str(), range))
+            .collect(),
+        _ => BTreeMap::new(),
+    }
+}
+
+/// Follows each chain from seal to seal, and finds the seals whose entry is gone.
+fn links(log: &Log, scope: &Scope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fault> {
+    let (mut heads, ranges) = (scope.ends(log), ranges_by_chain(scope));
+    let start = |name: String| {
+        let after = ranges.get(name.as_str()).map_or(0, |range| range.after);
+        Chain::new(name, after)
+    };
+    let (sql, arguments) = scope.query(log, statements::SEALS, statements::SEALS_OF_RANGES);
+    let (mut chains, mut cut, mut wanted) = (Vec::<Chain>::new(), 0, i64::MIN..=i64::MAX);
+    each_row(&sql, &arguments, |row| {
+        let name = row.bytes(5).unwrap_or_default();
+        if chains
+            .last()
+            .is_none_or(|chain| chain.name.as_bytes() != name)
+        {
+            let chain = start(row.required(5));
+            cut = cuts.end(&chain.name);
+            if let Some(range) = ranges.get(chain.name.as_str()) {
+                wanted = range.after..=range.until;
+            }
+            chains.push(chain);
+        }
+        let Some(chain) = chains.last_mut() else {
+            return;
+        };
+        for (place, link) in pack::unpack(&chain.name, row).enumerate() {
+            let (sequence, own) = (link.sequence, Some(row).filter(|_| place == 0));
+            if !wanted.contains(&sequence) || chain.begins_behind(sequence, link.hash) {
+                continue;
+            }
+            let entry = || own?.text(6);
+            if own.is_none_or(|row| row.required(9))
+                && sequence > cut
+                && matched.insert(name, sequence)
+            {
+                chain.find(sequence, entry(), FaultKind::Missing, "the entry is gone");
+            }
+            let secrets = Secret::list(own.and_then(|row| row.get(7))).into_iter();
+            let seal = Seal {
+                sequence,
+                written_at: link.written_at,
+                digest: link.digest,
+                hash: link.hash,
+                erased: secrets.filter_map(|secret| secret.commitment).collect(),
+                order: own.and_then(|row| row.get(8)),
+            };
+            chain.take(seal, entry);
+        }
+    });
+    let mut chains = Vec::from_iter(
+        chains
+            .into_iter()
+            .map(|chain| (heads.remove(&chain.name), chain)),
+    );
+    // A chain whose seals are all gone is truncated.
+    chains.extend(
+        heads
+            .into_iter()
+            .map(|(name, head)| (Some(head), start(name))),
+    );
+    let waiting = Vec::from_iter(
+        unsealed::portions(log.table, None)
+            .flatten()
+            .filter(|item| item.order.is_some()),
+    );
+    let mut faults = Vec::new();
+    for (head, mut chain) in chains {
+        let name = chain.name.clone();
+        let own = waiting
+            .iter()
+            .filter(|item| (item.chain.as_str(), item.lane.unwrap_or(1)) == lane::split(&name));
+        own.filter_map(|item| item.order.as_ref())
+            .for_each(|order| chain.account_for(order));
+        let until = ranges
+            .get(name.as_str())
+            .map_or(i64::MAX, |range| range.until);
+        let findings = match head {
+            Some((size, _)) if until < size => {
+                account_for_later_orders(log, &mut chain, until);
+                chain.finish_at(until)
+            }
+            _ => chain.finish(head),
+        };
+        faults.extend(findings.into_iter().map(|finding| Fault {
+            log: log.name(),
+            chain: Some(name.clone()),
+            finding,
+        }));
+    }
+    faults
+}
+
+/// The order to erase a value can lie anywhere behind its entry.
+fn account_for_later_orders(log: &Log, chain: &mut Chain, after: i64) {
+    if chain.awaits_orders() {
+        let arguments = [chain.name.clone().into(), after.into()];
+        each_row(&log.sql(statements::LATER_ORDERS), &arguments, |row| {
+            let order: String = row.required(1);
+            if order_digest(&order) == from_bytes(row.bytes(2)) {
+                chain.account_for(&order);
+            }
+        });
+    }
+}
+
+/// Returns the log's name, its number of chains and of sealed entries, and what weakens its protection.
+pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>) {
+    let read = attempt(|| {
+        let log = Log::open(table);
+        let mut ends = Scope::Whole.ends(&log);
+        ends.retain(|chain, (size, _)| *size > 0 && chain != NOTES);
+        let chains = BTreeSet::from_iter(ends.keys().map(|name| lane::split(name).0));
+        let shape = Shape::of(&log);
+        let entries = ends
+            .iter()
+            .map(|(chain, (size, _))| size - shape.cuts.end(chain))
+            .sum();
+        let faults = [protection::faults(&log), shape.faults].concat();
+        (
+            log.name(),
+            Some(chains.len() as i64),
+            Some(entries),
+            (!faults.is_empty()).then(|| faults.join("; ")),
+        )
+    });
+    read.unwrap_or_else(|failure| match sql_error_code(&failure) {
+        // Another session's lock is no fault of the log.
+        PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
+        _ => (table_name(table), None, None, Some(message(&failure))),
+    })
+}

@@ -1,0 +1,197 @@
+//! Cuts a log: deletes the oldest entries of each chain, packs their seals, and seals a note of it.
+
+use super::pack;
+use crate::engines::audit::log::note::{Event, Fill};
+use crate::engines::audit::log::proof::entries::{self, Compared};
+use crate::engines::audit::log::proof::fault::FaultKind;
+use crate::engines::audit::log::proof::scope::{Range, Scope};
+use crate::engines::audit::log::proof::verify;
+use crate::engines::audit::log::sealing::seal;
+use crate::engines::audit::log::shape::Shape;
+use crate::engines::audit::log::{Log, statements};
+use crate::error;
+use crate::pg::catalog;
+use crate::pg::context::with_settings;
+use crate::pg::statement::{Statement, each_row};
+use crate::pg::transaction::{latest_snapshot, table_lock};
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use std::collections::BTreeMap;
+
+/// The most entries that one transaction removes.
+const BATCH: i64 = 10_000;
+
+/// Returns the present limit of keep $1, which has $2 microseconds: by the calendar, and as the verifiers count. The second column
+/// is rounded down by up to a hundredth of keep, or a day, so that frequent runs seal few notes.
+const LIMIT: &str = "
+SELECT latest, date_bin(least(interval '1 day', greatest(span / 100, interval '1 microsecond')), latest, timestamptz 'epoch')
+FROM make_interval(secs => $2 / 1e6) AS span, least(now() - $1::interval, now() - span) AS latest";
+
+/// Removes a batch of the entries that were written before `before`, or else of those that `keep` lets go. Returns their
+/// number, and whether the batch was full.
+pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, bool) {
+    if latest_snapshot::is_needed() {
+        error::raise(error::audit::cut_in_snapshot());
+    }
+    // The locks keep out other cuts, and changes of the terms.
+    table_lock::lock_all(&[(table, pg_sys::RowExclusiveLock as pg_sys::LOCKMODE)]);
+    let log = Log::open(table);
+    seal::lock_notes(&log);
+    let shape = Shape::of(&log);
+    let before = allowed(&log, &shape, before);
+    let ranges = log.as_owner(|| due_ranges(&log, &shape, before));
+    if ranges.is_empty() {
+        return (0, false);
+    }
+    // With a snapshot for each query, an erasure that commits meanwhile would seem to lack its order.
+    let scope = Scope::Ranges(ranges.clone());
+    let faults = latest_snapshot::reading(|| verify::faults(&log, &shape, &scope));
+    let varying = varying_fills(&log, &shape, &ranges).map(|compared| compared.faults);
+    let is_harmless = |kind| kind == FaultKind::Unsealed;
+    if let Some(fault) = faults
+        .iter()
+        .chain(varying.iter().flatten())
+        .find(|fault| !is_harmless(fault.finding.fault))
+    {
+        error::raise(error::audit::cut_of_fault(
+            &log.name(),
+            fault.finding.fault.name(),
+            &fault.finding.detail,
+        ));
+    }
+    let (entries, latest) = seal::changing(&log, || delete(&log, &ranges));
+    let hashes = varying_fills(&log, &shape, &ranges).map(|compared| compared.hashes);
+    let of_ranges = |mut hashes: BTreeMap<String, String>| {
+        BTreeMap::from_iter(
+            ranges
+                .iter()
+                .map(|range| (range.chain.clone(), hashes.remove(&range.chain))),
+        )
+    };
+    let fills = hashes
+        .into_iter()
+        .flatten()
+        .map(|(place, hashes)| (log.columns[place].name.clone(), of_ranges(hashes)));
+    let event = Event::Cut {
+        before: before.into_inner().max(latest.unwrap_or(i64::MIN)),
+        entries,
+        fills: fills.collect(),
+        chains: ranges
+            .iter()
+            .map(|range| (range.chain.clone(), range.until))
+            .collect(),
+    };
+    seal::note(&log, event);
+    (
+        entries,
+        ranges
+            .iter()
+            .map(|range| range.until - range.after)
+            .sum::<i64>()
+            >= BATCH,
+    )
+}
+
+/// Returns the time before which entries go, or raises an error if the sealed terms forbid the cut.
+fn allowed(
+    log: &Log,
+    shape: &Shape,
+    before: Option<TimestampWithTimeZone>,
+) -> TimestampWithTimeZone {
+    let terms = &shape.cuts.terms;
+    if let Some(reason) = &terms.hold {
+        error::raise(error::audit::cut_on_hold(&log.name(), reason));
+    }
+    let (Some(keep), Some(microseconds), false) =
+        (&terms.keep, terms.keep_microseconds, seal::is_replica(log))
+    else {
+        error::raise(error::audit::cut_without_keep(&log.name()))
+    };
+    let mut limits = None;
+    log.with_text_settings(|| {
+        each_row(LIMIT, &[keep.as_str().into(), microseconds.into()], |row| {
+            limits = Some((row.required::<TimestampWithTimeZone>(1), row.required(2)))
+        })
+    });
+    match (limits, before) {
+        (Some((_, rounded)), None) => rounded,
+        (Some((latest, _)), Some(before)) if before.into_inner() <= latest.into_inner() => before,
+        _ => error::raise(error::audit::cut_too_recent(&log.name(), keep)),
+    }
+}
+
+/// Returns the entries of each chain up to its first younger one, as far as they fit into the batch.
+fn due_ranges(log: &Log, shape: &Shape, before: TimestampWithTimeZone) -> Vec<Range> {
+    let [chains, ends] = shape.cuts.arguments();
+    let mut due = Vec::<(String, i64)>::new();
+    each_row(
+        &log.sql(statements::DUE_CHAINS),
+        &[chains, ends, before.into()],
+        |row| due.push((row.required(1), row.required(2))),
+    );
+    let (mut ranges, mut room) = (Vec::new(), BATCH);
+    for (chain, after) in due {
+        let arguments = [
+            chain.as_str().into(),
+            after.into(),
+            room.into(),
+            before.into(),
+        ];
+        if let Some(end) =
+            catalog::values::<i64>(&log.sql(statements::END_OF_CUT), &arguments).pop()
+        {
+            let until = end.min(after + room);
+            room -= until - after;
+            ranges.push(Range {
+                chain,
+                after,
+                until,
+            });
+        }
+        if room == 0 {
+            break;
+        }
+    }
+    ranges
+}
+
+/// Compares the whole chains of the ranges if they have a volatile fill, whose hash covers all of their older entries.
+fn varying_fills(log: &Log, shape: &Shape, ranges: &[Range]) -> Option<Compared> {
+    let is_varying = |range: &&Range| {
+        shape.fills.iter().any(
+            |fill| matches!(fill, Some(Fill::Each(hashes)) if hashes.contains_key(&range.chain)),
+        )
+    };
+    ranges.iter().find(is_varying)?;
+    let chains = ranges.iter().map(|range| range.chain.clone());
+    Some(entries::compare(
+        log,
+        shape,
+        &Scope::Chains(chains.collect()),
+    ))
+}
+
+/// Deletes the entries and packs their seals. Returns their number, and the time of the latest if the log has exact times.
+fn delete(log: &Log, ranges: &[Range]) -> (i64, Option<i64>) {
+    let (mut count, mut latest) = (0, None);
+    let types = [pg_sys::TEXTOID, pg_sys::INT8OID, pg_sys::INT8OID];
+    let [cut, pack] = [statements::CUT, pack::PACK].map(|sql| Statement::new(log.sql(sql), &types));
+    with_settings(&[(c"enable_seqscan", "off"), (c"jit", "off")], || {
+        Spi::connect_mut(|client| {
+            for Range {
+                chain,
+                after,
+                until,
+            } in ranges
+            {
+                let range = [chain.as_str().into(), (*after).into(), (*until).into()];
+                cut.each(client, &range, |row| {
+                    count += row.required::<i64>(1);
+                    latest = latest.max(row.get(2).map(TimestampWithTimeZone::into_inner));
+                });
+                pack.each(client, &range, |_| ());
+            }
+        })
+    });
+    (count, latest)
+}

@@ -1,0 +1,5 @@
+//! Erases personal values and cuts old entries, so that the log still verifies.
+
+pub mod cut;
+pub mod erase;
+pub mod pack;

@@ -1,0 +1,176 @@
+//! Locks the heads of chains, and appends seals to them. Writes both side tables without SPI.
+//!
+//! A transaction takes its chains in the order of their names, and the lanes of a chain in the order of their numbers. So
+//! chains have no gaps and no forks, and writers of several chains do not deadlock.
+
+use super::lane;
+use super::unsealed::{Item, Wanted};
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::hash::{self, Hash, START};
+use crate::engines::audit::log::note::CHAIN as NOTES;
+use crate::engines::audit::log::personal::Secret;
+use crate::pg::direct::direct_table::{DirectTable, Field, IfBusy, Place};
+use crate::pg::rows::jsonb_format;
+use pgrx::pg_sys::TimestampTz;
+use rustc_hash::FxBuildHasher;
+use std::cell::Cell;
+use std::hash::BuildHasher;
+
+/// The locked end of a lane.
+struct Head {
+    lane: u8,
+    name: String,
+    place: Place,
+    size: i64,
+    hash: Hash,
+    is_changed: bool,
+}
+
+pub struct Heads {
+    seals: DirectTable<8>,
+    heads: DirectTable<3>,
+    /// The locked lanes of each chain, in the order of the chains. Entries go into the first lane.
+    chains: Vec<(String, Vec<Head>)>,
+}
+
+thread_local! {
+    /// The chains whose first lane was busy lately, at the place of their hashes. Each has that hash, the lane that this
+    /// backend took last, and the number of its commits since it had the first lane.
+    static CONTENDED: [Cell<(u64, u8, u8)>; 16] = const { [const { Cell::new((0, 1, 0)) }; 16] };
+}
+
+impl Heads {
+    pub fn open(log: &Log) -> Heads {
+        let [seals, heads] = log.side_tables();
+        let of_seal = &[
+            "chain",
+            "sequence",
+            "entry",
+            "written_at",
+            "digest",
+            "hash",
+            "personal",
+            "erasure",
+        ];
+        Heads {
+            heads: DirectTable::open(heads, &["chain", "size", "hash"]),
+            seals: DirectTable::open(seals, of_seal),
+            chains: Vec::new(),
+        }
+    }
+
+    /// Checks that the owner has given the side tables no code of their own, as in a constraint or a trigger.
+    pub fn is_plain(&self) -> bool {
+        self.heads.is_plain() && self.seals.is_plain()
+    }
+
+    /// Locks the lanes that orders need, or else one lane, of each chain.
+    pub fn lock(&mut self, log: &Log, wanted: Wanted) {
+        for (chain, needed) in wanted {
+            let wait = |lane| self.lock_lane(&chain, lane, IfBusy::Wait);
+            let mut lanes = Vec::from_iter(needed.into_iter().filter_map(wait));
+            if lanes.is_empty() {
+                lanes.extend(self.lock_any(log, &chain));
+            }
+            self.chains.push((chain, lanes));
+        }
+    }
+
+    /// Takes the first lane, or else a free one. Waits only if all are busy.
+    ///
+    /// After four commits in later lanes, only each 32nd starts at the first lane. Busy backends thus keep a lane each, whose
+    /// head they find without an index.
+    fn lock_any(&self, log: &Log, chain: &str) -> Option<Head> {
+        let lanes = if chain == NOTES { 1 } else { log.lanes };
+        let key = FxBuildHasher.hash_one((log.table, chain));
+        let (known, last, commits) = CONTENDED.with(|all| all[key as usize % all.len()].get());
+        let (last, commits) = if known == key {
+            (last, commits)
+        } else {
+            (1, 0)
+        };
+        let start = last.min(lanes);
+        let preferred = if commits < 4 || commits % 32 == 0 {
+            1
+        } else {
+            start
+        };
+        let others = (start..=lanes)
+            .chain(1..start)
+            .filter(|lane| *lane != preferred);
+        for lane in [preferred].into_iter().chain(others) {
+            if let Some(head) = self.lock_lane(chain, lane, IfBusy::Skip) {
+                if lane > 1 || known == key {
+                    let commits = if lane > 1 { commits.wrapping_add(1) } else { 0 };
+                    CONTENDED.with(|all| all[key as usize % all.len()].set((key, lane, commits)));
+                }
+                return Some(head);
+            }
+        }
+        self.heads.count_wait();
+        let queue = 1 + (std::process::id() % u32::from(lanes)) as u8;
+        self.lock_lane(chain, queue, IfBusy::Wait)
+    }
+
+    fn lock_lane(&self, chain: &str, lane: u8, if_busy: IfBusy) -> Option<Head> {
+        let name = lane::name(chain, lane);
+        let empty = [Field::Text(&name), Field::Number(0), Field::Bytes(&START)];
+        let place = self.heads.lock(&name, if_busy, empty)?;
+        Some(Head {
+            lane,
+            place,
+            size: self.heads.number(1),
+            hash: hash::from_bytes(Some(&self.heads.bytes(2))),
+            is_changed: false,
+            name,
+        })
+    }
+
+    /// Seals an item of one of the locked chains. `written_at` is None for entries that no transaction of now wrote.
+    pub fn append(&mut self, item: &Item, written_at: Option<TimestampTz>) {
+        let is_fit = |head: &&mut Head| item.lane.is_none_or(|lane| lane == head.lane);
+        let place = self
+            .chains
+            .binary_search_by_key(&&item.chain, |(chain, _)| chain);
+        let Some(head) = place
+            .ok()
+            .and_then(|place| self.chains[place].1.iter_mut().find(is_fit))
+        else {
+            unreachable!("the lane of each item is locked")
+        };
+        head.size += 1;
+        head.hash = hash::link(&head.hash, &head.name, head.size, written_at, &item.digest);
+        head.is_changed = true;
+        let secrets = (!item.secrets.is_empty())
+            .then(|| jsonb_format::array(item.secrets.iter().map(Secret::object)));
+        self.seals.insert([
+            Field::Text(&head.name),
+            Field::Number(head.size),
+            item.entry.as_deref().map_or(Field::Null, Field::Text),
+            written_at.map_or(Field::Null, Field::Time),
+            Field::Bytes(&item.digest),
+            Field::Bytes(&head.hash),
+            secrets.as_deref().map_or(Field::Null, Field::Jsonb),
+            item.order.as_deref().map_or(Field::Null, Field::Text),
+        ]);
+    }
+
+    /// Stores the new ends of the lanes. They stay locked until the transaction ends.
+    pub fn store(self) {
+        for head in self
+            .chains
+            .iter()
+            .flat_map(|(_, lanes)| lanes)
+            .filter(|head| head.is_changed)
+        {
+            let row = [
+                Field::Text(&head.name),
+                Field::Number(head.size),
+                Field::Bytes(&head.hash),
+            ];
+            self.heads.update(head.place, row);
+        }
+        self.seals.close();
+        self.heads.close();
+    }
+}

@@ -1,0 +1,202 @@
+//! Seals entries. Each gets the next number of its chain, and a hash that covers it and the entry before it.
+//!
+//! Sealing is the last work of a transaction, so the heads of its chains are locked for a short time only. It runs in the
+//! pre-commit callback, unless the owner has put code on a side table: then it is the last stage of the deferred trigger.
+
+use super::heads::Heads;
+use super::lane;
+use super::unsealed::{self, Item, Wanted};
+use crate::attachment::argument;
+use crate::engines::audit::log::note::{self, Event, Note};
+use crate::engines::audit::log::personal::{Erasable, secrets};
+use crate::engines::audit::log::proof::chain::order_digest;
+use crate::engines::audit::log::{Log, Row, statements};
+use crate::pg::catalog::{self, invalidation};
+use crate::pg::context::as_role;
+use crate::pg::direct::direct_table;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::transaction::deferred::{self, Stage};
+use crate::pg::transaction::{self, latest_snapshot, rewrite};
+use pgrx::pg_sys::{Oid, TimestampTz};
+use std::cell::RefCell;
+
+thread_local! {
+    /// The tables that the engine itself is changing.
+    static CHANGING: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Checks whether the engine itself is changing this table.
+pub fn is_changing(table: &str) -> bool {
+    CHANGING.with_borrow(|tables| tables.iter().any(|changing| changing == table))
+}
+
+/// Runs `work` with the rights of the log's owner. It may change what the triggers of the log protect.
+pub fn changing<T>(log: &Log, work: impl FnOnce() -> T) -> T {
+    struct Restore(Vec<String>);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            CHANGING.set(std::mem::take(&mut self.0));
+        }
+    }
+    // Under READ COMMITTED, each statement that writes takes its snapshot after its locks.
+    if latest_snapshot::is_needed() {
+        rewrite::refuse(&log.tables());
+    }
+    attach(log);
+    let tables = vec![log.name(), log.seal.clone(), log.head.clone()];
+    let _restore = Restore(CHANGING.replace(tables));
+    log.as_owner(work)
+}
+
+fn attach(log: &Log) {
+    if !log.is_attached.replace(true) {
+        log.attach_side_tables();
+    }
+}
+
+/// Makes an item of a row of the log.
+pub fn item(log: &Log, row: Row, erasable: &Erasable) -> Item {
+    let secrets = secrets(&log.columns, &row.values, erasable);
+    Item {
+        log: log.table,
+        chain: row.chain,
+        lane: None,
+        entry: Some(row.key),
+        digest: log.digest(&row.values, &secrets),
+        secrets,
+        order: None,
+    }
+}
+
+/// Makes an item of an order or a note, for the chain or lane with this name.
+pub fn text_item(log: &Log, name: &str, text: String) -> Item {
+    let (chain, lane) = lane::split(name);
+    Item {
+        log: log.table,
+        chain: chain.to_owned(),
+        lane: Some(lane),
+        entry: None,
+        digest: order_digest(&text),
+        secrets: Vec::new(),
+        order: Some(text),
+    }
+}
+
+/// Checks whether the log is a logical replica, which receives its seals from its publisher.
+pub fn is_replica(log: &Log) -> bool {
+    let subscribed = "SELECT true FROM pg_subscription_rel WHERE srrelid = $1";
+    !catalog::values::<bool>(subscribed, &[log.table.into()]).is_empty()
+}
+
+/// Checks whether the log has seals. One without any can still take a dump's data, unless it gets a note.
+pub fn is_in_use(log: &Log) -> bool {
+    let sql = log.sql(statements::IS_IN_USE);
+    latest_snapshot::reading(|| log.as_owner(|| catalog::values::<bool>(&sql, &[]))) == [true]
+}
+
+/// Seals a note now, unless the log is a replica.
+pub fn note(log: &Log, event: Event) {
+    if !is_replica(log) {
+        let item = text_item(log, note::CHAIN, argument::write(&Note::new(log, event)));
+        seal(log, &[item], Some(transaction::start()));
+        // Readers of the past keep the notes in their caches.
+        invalidation::announce(log.table);
+    }
+}
+
+/// Keeps other transactions from sealing notes until this one ends.
+pub fn lock_notes(log: &Log) {
+    let wanted = Wanted::from([(note::CHAIN.to_owned(), [1].into())]);
+    if is_in_use(log) && !is_replica(log) {
+        sealing(log, wanted, |_| ());
+    }
+}
+
+/// Has the items sealed right before the transaction commits.
+pub fn later(log: &Log, items: impl IntoIterator<Item = Item>) {
+    begin();
+    unsealed::add(items);
+    defer_owners_code(log);
+}
+
+/// Follows a change of the side tables that comes after the transaction's entries.
+pub fn follow_side_tables(table: Oid) {
+    if unsealed::logs().contains(&table.to_u32())
+        && let Ok(log) = Log::look_up(table)
+    {
+        defer_owners_code(&log);
+    }
+}
+
+/// Keeps the owner's triggers, defaults and constraints out of the pre-commit callback. Locks the side tables, so that no other
+/// transaction adds any.
+fn defer_owners_code(log: &Log) {
+    if !log.sides.into_iter().flatten().all(direct_table::is_plain) {
+        deferred::at_commit(Stage::Seals, seal_noted);
+    }
+}
+
+/// Remembers a person who is erased, for entries that the transaction writes later.
+pub fn note_erased(log: Oid, person: &str) {
+    begin();
+    unsealed::note_erased(log, person);
+}
+
+fn begin() {
+    if unsealed::begin() {
+        transaction::before_commit(|| {
+            seal_noted();
+            unsealed::clear();
+        });
+    }
+}
+
+/// Seals what the transaction has written to the log so far.
+pub fn seal_waiting(log: &Log) {
+    begin();
+    sealing(log, unsealed::wanted(log.table), |heads| {
+        for item in unsealed::portions(log.table, None).flatten() {
+            heads.append(&item, Some(transaction::start()));
+        }
+    });
+    unsealed::note_sealed(log.table);
+}
+
+fn seal_noted() {
+    for table in unsealed::logs() {
+        let table = Oid::from(table);
+        // A log that the transaction has dropped has nothing to seal.
+        if let Ok(log) = Log::look_up(table) {
+            seal_waiting(&log);
+        }
+    }
+}
+
+/// Seals the items now. `written_at` is None for entries that no transaction of now wrote.
+pub fn seal(log: &Log, items: &[Item], written_at: Option<TimestampTz>) {
+    let mut wanted = Wanted::new();
+    items.iter().for_each(|item| item.add_to(&mut wanted));
+    sealing(log, wanted, |heads| {
+        items.iter().for_each(|item| heads.append(item, written_at))
+    });
+}
+
+fn sealing(log: &Log, wanted: Wanted, work: impl FnOnce(&mut Heads)) {
+    if wanted.is_empty() {
+        return;
+    }
+    transaction::current();
+    attach(log);
+    let mut heads = Heads::open(log);
+    let is_plain = heads.is_plain();
+    let write = || {
+        heads.lock(log, wanted);
+        work(&mut heads);
+        heads.store();
+    };
+    if is_plain {
+        as_role(log.owner, write)
+    } else {
+        as_owner(log.owner, write)
+    }
+}

@@ -1,0 +1,62 @@
+//! Seals the shape of a log in a note.
+
+use super::seal;
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::note::{Event, Fill};
+use crate::engines::audit::log::proof::entries;
+use crate::engines::audit::log::proof::scope::Scope;
+use crate::engines::audit::log::shape::Shape;
+use crate::pg::transaction::latest_snapshot;
+use std::collections::BTreeMap;
+
+/// Seals what neither the digests nor earlier notes cover, and returns the shape. `added` has the fills of the columns
+/// that the running statement has added, by their places.
+pub fn seal(log: &Log, added: BTreeMap<usize, Option<Fill>>) -> Shape {
+    let mut shape = latest_snapshot::reading(|| Shape::of(log));
+    let is_new = |shape: &Shape, place: usize| !shape.sealed.contains_key(&log.columns[place].name);
+    let needs_note = !added.is_empty() || !shape.unsealed.is_empty() || shape.has_untyped_entries;
+    if !log.is_typed || !needs_note || !shape.latest.iter().any(|place| is_new(&shape, *place)) {
+        return shape;
+    }
+    let mut varying = Vec::new();
+    for (place, fill) in added {
+        if is_new(&shape, place) {
+            varying.extend(matches!(fill, Some(Fill::Each(_))).then_some(place));
+            shape.unsealed.remove(&place);
+            shape.fills[place] = fill;
+        }
+    }
+    // After a restore the catalog no longer knows a dropped default. A value that every older entry has is the fill.
+    let mut guess = shape.clone();
+    for (place, value) in &shape.unsealed {
+        guess.fills[*place] = value.clone();
+    }
+    let compare =
+        |shape: &Shape| latest_snapshot::reading(|| entries::compare(log, shape, &Scope::Whole));
+    if guess.fills != shape.fills && !compare(&guess).has_changes() {
+        shape = guess;
+    }
+    if !varying.is_empty() {
+        // The hashes cover digests, which an erasure can change until they are sealed.
+        seal::seal_waiting(log);
+        let mut hashes = compare(&shape).hashes;
+        for place in varying {
+            shape.fills[place] = Some(Fill::Each(hashes.remove(&place).unwrap_or_default()));
+        }
+    }
+    let new = shape.latest.iter().filter(|place| is_new(&shape, **place));
+    let fills = new.filter_map(|place| {
+        Some((
+            log.columns[*place].name.clone(),
+            shape.fills[*place].clone()?,
+        ))
+    });
+    seal::note(
+        log,
+        Event::Shape {
+            columns: log.column_types(),
+            fills: fills.collect(),
+        },
+    );
+    shape
+}

@@ -1,0 +1,286 @@
+//! Lists what this transaction has to seal before it commits: its new entries and its orders to erase.
+//!
+//! The list only grows until the transaction ends, and a long one moves to a temporary file. Each item knows the
+//! subtransaction that added it. After a rollback to a savepoint, the items of that subtransaction no longer count, and
+//! items that they replaced count again.
+
+use crate::attachment::argument;
+use crate::engines::audit::log::hash::Hash;
+use crate::engines::audit::log::personal::Secret;
+use crate::error;
+use crate::pg::rows::spool::{self, Extent, Spool};
+use crate::pg::transaction;
+use pgrx::pg_sys::{Oid, TransactionId};
+use rustc_hash::{FxBuildHasher, FxHashMap};
+use serde::{Deserialize, Serialize};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::BuildHasher;
+use std::rc::Rc;
+
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Item {
+    pub log: Oid,
+    pub chain: String,
+    /// An order goes into the lane of its entries. Other items go into any.
+    pub lane: Option<u8>,
+    /// The key of the entry. An order or a note has none.
+    pub entry: Option<String>,
+    pub digest: Hash,
+    pub secrets: Vec<Secret>,
+    /// The text of an order or a note.
+    pub order: Option<String>,
+}
+
+/// Chains, each with the lanes that its orders need, in their order.
+pub type Wanted = BTreeMap<String, Vec<u8>>;
+
+impl Item {
+    pub fn add_to(&self, wanted: &mut Wanted) {
+        match wanted.get_mut(&self.chain) {
+            Some(lanes) => self
+                .lane
+                .into_iter()
+                .for_each(|lane| insert_sorted(lanes, lane)),
+            None => drop(wanted.insert(self.chain.clone(), self.lane.into_iter().collect())),
+        }
+    }
+
+    pub fn names(&self, person: &str) -> bool {
+        self.secrets.iter().any(|secret| secret.is_of(person))
+    }
+}
+
+/// The number of items that are written, read and passed on together.
+pub const PORTION: usize = 1024;
+
+/// `PORTION` items in the temporary file.
+struct Spilled {
+    extent: Extent,
+    /// Sorted hashes of the people whom the items name. They spare an erasure most of the reading.
+    people: Box<[u32]>,
+}
+
+#[derive(Default)]
+struct Noted {
+    transaction: Option<TransactionId>,
+    logs: Vec<u32>,
+    spool: Option<Spool>,
+    spilled: Vec<Spilled>,
+    /// The items that follow the spilled ones.
+    items: Vec<(TransactionId, Rc<Item>)>,
+    /// Later versions of entries, by log and key.
+    replaced: FxHashMap<Oid, FxHashMap<String, Vec<(TransactionId, Rc<Item>)>>>,
+    /// A log, and the length that the list had when the log's items were sealed ahead of the commit.
+    sealed: Vec<(TransactionId, (Oid, usize))>,
+    /// People who were erased from a log in this transaction. Entries that follow may still name them.
+    erased: Vec<(TransactionId, (Oid, String))>,
+    /// The chains of the spilled items, by log.
+    chains: FxHashMap<Oid, Wanted>,
+}
+
+thread_local! {
+    static NOTED: RefCell<Noted> = RefCell::default();
+}
+
+/// Starts the list of the running transaction. Returns false if it has one.
+pub fn begin() -> bool {
+    transaction::current();
+    NOTED.with_borrow_mut(|noted| {
+        let is_first = noted.transaction != transaction::id();
+        if is_first {
+            *noted = Noted {
+                transaction: transaction::id(),
+                ..Noted::default()
+            };
+        }
+        is_first
+    })
+}
+
+/// Adds items to the list that `begin` has started.
+pub fn add(items: impl IntoIterator<Item = Item>) {
+    write(|noted, by| {
+        for item in items {
+            insert_sorted(&mut noted.logs, item.log.to_u32());
+            noted.items.push((by, item.into()));
+        }
+        if noted.items.len() > (spool::work_mem() / 64).min(64 * PORTION) {
+            noted.spill();
+        }
+    });
+}
+
+/// Replaces the item of the same entry.
+pub fn replace(item: Item) {
+    write(|noted, by| {
+        let entries = noted.replaced.entry(item.log).or_default();
+        entries
+            .entry(item.entry.clone().unwrap_or_default())
+            .or_default()
+            .push((by, item.into()));
+    });
+}
+
+pub fn note_erased(log: Oid, person: &str) {
+    write(|noted, by| noted.erased.push((by, (log, person.to_owned()))));
+}
+
+/// Notes that the log's items so far have their seals.
+pub fn note_sealed(log: Oid) {
+    write(|noted, by| {
+        let length = noted.spilled.len() * PORTION + noted.items.len();
+        noted.sealed.push((by, (log, length)));
+    });
+}
+
+impl Noted {
+    fn spill(&mut self) {
+        let spool = self.spool.get_or_insert_with(Spool::create);
+        while let Some(portion) = self.items.get(..PORTION) {
+            let stored =
+                Vec::from_iter(portion.iter().map(|(by, item)| (by.into_inner(), &**item)));
+            let extent = spool.append(argument::write(&stored).as_bytes());
+            let mut people = BTreeSet::new();
+            for (_, item) in self.items.drain(..PORTION) {
+                item.add_to(self.chains.entry(item.log).or_default());
+                people.extend(
+                    item.secrets
+                        .iter()
+                        .filter_map(|secret| secret.person.as_deref().map(short_hash)),
+                );
+            }
+            self.spilled.push(Spilled {
+                extent,
+                people: people.into_iter().collect(),
+            });
+        }
+    }
+
+    /// Returns the length of the list up to which the log's items have their seals.
+    fn sealed_length(&self, log: Oid) -> usize {
+        let own = standing(&self.sealed).filter(|(table, _)| *table == log);
+        own.map(|(_, length)| *length).max().unwrap_or(0)
+    }
+
+    /// Returns the log's items in a spilled portion, or behind the last one.
+    fn portion(&self, number: usize, log: Oid, person: Option<&str>) -> Vec<Rc<Item>> {
+        let items = match self.spilled.get(number).zip(self.spool.as_ref()) {
+            None => &self.items,
+            Some((spilled, _))
+                if person.is_some_and(|person| {
+                    spilled.people.binary_search(&short_hash(person)).is_err()
+                }) =>
+            {
+                return Vec::new();
+            }
+            Some((spilled, spool)) => {
+                let stored: Vec<(u32, Item)> = serde_json::from_slice(&spool.read(spilled.extent))
+                    .unwrap_or_else(|_| error::raise(error::audit::unreadable_spool()));
+                &Vec::from_iter(
+                    stored
+                        .into_iter()
+                        .map(|(by, item)| (TransactionId::from_inner(by), Rc::new(item))),
+                )
+            }
+        };
+        let start = self.sealed_length(log).saturating_sub(number * PORTION);
+        let replaced = self.replaced.get(&log);
+        let latest = |item: &Item| standing(replaced?.get(item.entry.as_ref()?)?).last();
+        standing(items.get(start..).unwrap_or_default())
+            .filter(|item| item.log == log)
+            .map(|item| latest(item).unwrap_or(item))
+            .filter(|item| person.is_none_or(|person| item.names(person)))
+            .cloned()
+            .collect()
+    }
+}
+
+fn insert_sorted<T: Ord>(set: &mut Vec<T>, value: T) {
+    if let Err(place) = set.binary_search(&value) {
+        set.insert(place, value);
+    }
+}
+
+fn short_hash(person: &str) -> u32 {
+    FxBuildHasher.hash_one(person) as u32
+}
+
+/// Returns the logs that have items, in their order.
+pub fn logs() -> Vec<u32> {
+    read(|noted| noted.logs.clone())
+}
+
+/// Returns the items of a log that still have to be sealed, in their order; those that name `person` if there is one.
+pub fn portions(log: Oid, person: Option<&str>) -> impl Iterator<Item = Vec<Rc<Item>>> {
+    let numbers = 0..=read(|noted| noted.spilled.len());
+    let portions = numbers.map(move |number| read(|noted| noted.portion(number, log, person)));
+    portions.filter(|items| !items.is_empty())
+}
+
+/// Returns the chains of the log's items.
+pub fn wanted(log: Oid) -> Wanted {
+    read(|noted| {
+        let is_waiting = |_: &&Wanted| noted.sealed_length(log) < noted.spilled.len() * PORTION;
+        let mut chains = noted
+            .chains
+            .get(&log)
+            .filter(is_waiting)
+            .cloned()
+            .unwrap_or_default();
+        for item in noted.portion(noted.spilled.len(), log, None) {
+            item.add_to(&mut chains);
+        }
+        chains
+    })
+}
+
+/// Returns the log's entries that wait for their seals, by key.
+pub fn entries(log: Oid) -> FxHashMap<String, Rc<Item>> {
+    portions(log, None)
+        .flatten()
+        .filter_map(|item| Some((item.entry.clone()?, item)))
+        .collect()
+}
+
+pub fn erased(log: Oid) -> BTreeSet<String> {
+    read(|noted| {
+        standing(&noted.erased)
+            .filter(|(table, _)| *table == log)
+            .map(|(_, person)| person.clone())
+            .collect()
+    })
+}
+
+/// Forgets everything: it is sealed.
+pub fn clear() {
+    if let Some(spool) = NOTED.take().spool {
+        spool.close();
+    }
+}
+
+/// Leaves out what was rolled back.
+fn standing<T>(all: &[(TransactionId, T)]) -> impl Iterator<Item = &T> {
+    let by_subtransaction = all.chunk_by(|a, b| a.0 == b.0);
+    by_subtransaction
+        .filter(|notes| !transaction::is_rolled_back(notes[0].0))
+        .flatten()
+        .map(|(_, noted)| noted)
+}
+
+fn write(write: impl FnOnce(&mut Noted, TransactionId)) {
+    let by = transaction::current();
+    NOTED.with_borrow_mut(|noted| write(noted, by));
+}
+
+/// Reads the notes of the running transaction; one that was rolled back may have left others.
+fn read<T: Default>(read: impl FnOnce(&Noted) -> T) -> T {
+    NOTED.with_borrow(|noted| {
+        let is_current = noted.transaction.is_some() && noted.transaction == transaction::id();
+        if is_current {
+            read(noted)
+        } else {
+            T::default()
+        }
+    })
+}

@@ -1,0 +1,79 @@
+//! The auditor of a log: a role that may verify and export it. The option grants the functions for that, and revokes them.
+
+use crate::attachment::options;
+use crate::engines::audit::log::find;
+use crate::pg::catalog::lookup;
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::owner_rights;
+use pgrx::pg_sys::Oid;
+
+pub const OPTION: &str = "auditor";
+
+/// Lists EXECUTE on an auditor's functions, each with the role that can grant it. Lists none if that is role $1.
+const FUNCTIONS: &str = "
+SELECT 'EXECUTE ON FUNCTION ' || oid::regprocedure, proowner FROM pg_proc
+WHERE pronamespace = to_regnamespace('community_core') AND proowner <> $1
+  AND proname IN ('verify_audit', 'verify_audit_since', 'audit_checkpoint', 'export_audit', 'export_audit_since')";
+
+/// As [`FUNCTIONS`], for the schema.
+const SCHEMA: &str = "
+SELECT 'USAGE ON SCHEMA community_core', nspowner FROM pg_namespace WHERE nspname = 'community_core' AND nspowner <> $1";
+
+/// Checks whether role $1 may need the schema for more than auditing: it has a grant on another function, or owns a table.
+const USES_SCHEMA: &str = "
+SELECT EXISTS (SELECT FROM pg_proc, aclexplode(proacl) WHERE pronamespace = to_regnamespace('community_core') AND grantee = $1)
+    OR EXISTS (SELECT FROM pg_class WHERE relowner = $1)";
+
+pub fn name(log: Oid) -> Option<String> {
+    options::stored(log, OPTION)
+}
+
+pub fn role(name: &str) -> Option<Oid> {
+    let role = "SELECT oid FROM pg_roles WHERE rolname::text = $1";
+    catalog::values(role, &[name.into()]).pop()
+}
+
+/// Checks whether the current user has the privileges of the log's auditor.
+pub fn is_current_user(log: Oid) -> bool {
+    let auditor = name(log).and_then(|name| role(&name));
+    auditor.is_some_and(|auditor| catalog::has_privileges_of(catalog::current_user(), auditor))
+}
+
+/// Moves the grants from the former auditor of a log to the present one. Only a superuser could make them otherwise.
+pub fn replace(log: Oid, former: Option<&str>) {
+    if let Some(former) = former {
+        dismiss(former);
+    }
+    if let Some(name) = name(log) {
+        for privileges in [SCHEMA, FUNCTIONS] {
+            change("GRANT", privileges, "TO", &name);
+        }
+    }
+}
+
+/// Revokes the grants, unless the role still audits or owns a log. The functions serve no other role.
+fn dismiss(former: &str) {
+    let Some(role) = role(former) else {
+        return;
+    };
+    let is_served = |log: Oid| {
+        name(log).as_deref() == Some(former)
+            || lookup::owner(log).is_some_and(|owner| catalog::has_privileges_of(role, owner))
+    };
+    if !find::all().into_iter().any(is_served) {
+        change("REVOKE", FUNCTIONS, "FROM", former);
+        if catalog::values::<bool>(USES_SCHEMA, &[role.into()]) == [false] {
+            change("REVOKE", SCHEMA, "FROM", former);
+        }
+    }
+}
+
+fn change(verb: &str, privileges: &'static str, preposition: &str, name: &str) {
+    let listed = catalog::rows(privileges, &[role(name).into()], |row| {
+        Ok(row.get::<String>(1)?.zip(row.get::<Oid>(2)?))
+    });
+    for (privilege, grantor) in listed.into_iter().flatten() {
+        let command = format!("{verb} {privilege} {preposition} {}", quote_ident(name));
+        owner_rights::as_owner(grantor, || catalog::run(&command));
+    }
+}

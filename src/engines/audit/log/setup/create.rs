@@ -1,0 +1,389 @@
+//! Makes a table an audit log: creates its side tables and triggers, and seals the rows that it has. A second call
+//! repairs what is missing.
+
+use super::key_sequence;
+use super::protection;
+use crate::engines::audit::log::note::{self, Event};
+use crate::engines::audit::log::proof::fault::FaultKind;
+use crate::engines::audit::log::proof::verify;
+use crate::engines::audit::log::sealing::seal;
+use crate::engines::audit::log::sealing::seal_shape;
+use crate::engines::audit::log::sealing::unsealed;
+use crate::engines::audit::log::{Log, Row};
+use crate::engines::audit::log::{options, statements};
+use crate::engines::audit::spec::AuditLog;
+use crate::error;
+use crate::pg::catalog::{self, Required, quote_ident};
+
+use crate::pg::catalog::side_table;
+use crate::pg::owner_rights;
+use crate::pg::statement::Statement;
+use crate::pg::transaction::latest_snapshot;
+use pgrx::PgRelation;
+use pgrx::pg_sys::{self, Oid};
+use pgrx::prelude::*;
+use std::collections::BTreeMap;
+
+pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<String>>) {
+    let relation = catalog::open_table(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE);
+    let name = catalog::qualified_name(&relation);
+    catalog::require_owner(&relation);
+    let before = Log::look_up(table).ok();
+    side_table::follow_owner(table);
+    let dropped = before
+        .is_none()
+        .then(|| dropped_definition(&relation))
+        .flatten();
+    let known = before.as_ref().map(|log| &log.spec).or(dropped.as_ref());
+    let spec = AuditLog {
+        side_tables: match known {
+            Some(known) => known.side_tables.clone(),
+            None => side_tables(table),
+        },
+        key: key(&relation, &name),
+        chain_by: continued(
+            &name,
+            "chain_by",
+            known.map(|known| &known.chain_by),
+            chain_by,
+            |before, given| before == given,
+        ),
+        erasable: continued(
+            &name,
+            "erasable",
+            known.map(|known| &known.erasable),
+            erasable,
+            |before, given| before.iter().all(|column| given.contains(column)),
+        ),
+        times: match known {
+            Some(known) => Vec::from_iter(
+                known
+                    .times
+                    .iter()
+                    .filter(|time| catalog::has_column(&relation, time))
+                    .cloned(),
+            ),
+            None => catalog::values(TIMES, &[table.into()]),
+        },
+    };
+    check(&relation, &name, &spec);
+    let log = Log::new(
+        table,
+        catalog::owner(&relation),
+        relation.namespace().to_owned(),
+        relation.name().to_owned(),
+        spec,
+    );
+    drop(relation);
+    let is_new = before.is_none() && !exists(&log.seal);
+    log.attach_side_tables();
+    log.as_owner(|| create_side_tables(&log));
+    log.attach_side_tables();
+    protection::install(&log);
+    if !log.spec.erasable.is_empty() {
+        erase_with_account(&name);
+    }
+    // Only now are the side tables known.
+    let log = Log::open(table);
+    key_sequence::advance(&log);
+    if is_new {
+        seal_all(&log);
+        // The transaction's snapshot hides rows that were committed before the lock.
+        if latest_snapshot::is_needed() && latest_snapshot::reading(|| !is_sealed_as_it_is(&log)) {
+            error::raise(error::audit::newer_rows(&name));
+        }
+        return;
+    }
+    if dropped.is_some() {
+        seal::note(&log, Event::LogContinued);
+    }
+    seal_shape::seal(&log, BTreeMap::new());
+    // `drop_audit_log` has reset the options. Otherwise the notes are the authority on them.
+    if dropped.is_some() || options::sealed(table).is_empty() {
+        options::seal_terms(&log);
+    }
+    let unsealed = count_unsealed(&log) - unsealed::entries(table).len() as i64;
+    if unsealed > 0 {
+        warning!(
+            "{unsealed} entries of audit log {name} have no seal. Look at them with verify_audit, then call seal_audit."
+        );
+    }
+}
+
+fn is_sealed_as_it_is(log: &Log) -> bool {
+    let faults = verify::verify(&[log.table], true, None, None);
+    faults
+        .iter()
+        .all(|fault| fault.finding.fault == FaultKind::Protection)
+}
+
+/// Returns the definition that `drop_audit_log` has sealed, if the table was a log before.
+fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
+    let name = catalog::qualified_name(table);
+    let candidates = catalog::rows(LEFT_SEALS, &[table.oid().into()], |row| {
+        Ok(row.get::<String>(1)?.zip(row.get::<bool>(2)?))
+    });
+    candidates
+        .into_iter()
+        .flatten()
+        .find_map(|(seal, is_bound)| {
+            let last =
+                owner_rights::as_owner(catalog::owner(table), || note::in_table(&seal)).pop()?;
+            match last.event {
+                Event::LogDropped { definition } if is_bound || last.log == name => {
+                    Some(definition)
+                }
+                _ => None,
+            }
+        })
+}
+
+/// Finds the tables of seals without triggers that are bound to table $1, or after a restore only lie beside it.
+const LEFT_SEALS: &str = "
+SELECT s.oid::regclass::text, d.refobjid IS NOT NULL FROM pg_class c
+JOIN pg_class s ON s.relowner = c.relowner AND s.relkind = 'r' AND s.relname LIKE '%seal%'
+LEFT JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.deptype) = ('pg_class'::regclass, s.oid, 'pg_class'::regclass, 'i')
+WHERE c.oid = $1 AND coalesce(d.refobjid = c.oid, s.relnamespace = c.relnamespace)
+  AND (SELECT count(*) FROM pg_attribute WHERE attrelid = s.oid AND attname IN ('chain', 'sequence', 'erasure')) = 3
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = s.oid AND trigger_name = 'audit_protect') ORDER BY 2 DESC";
+
+/// Has people erased from the logs when their accounts are deleted. One trigger does it for every log.
+fn erase_with_account(name: &str) {
+    match catalog::values::<bool>(ACCOUNTS, &[]).first() {
+        Some(true) => catalog::run(
+            "CREATE TRIGGER audit_erase_person AFTER DELETE ON auth.users FOR EACH ROW
+             EXECUTE FUNCTION community_core.audit_erase_person()",
+        ),
+        Some(false) => warning!(
+            "a deleted account is not erased from audit log {name}: the role has no TRIGGER privilege on auth.users"
+        ),
+        None => (),
+    }
+}
+
+/// Returns whether the caller may create the trigger on auth.users, if there is such a table without it.
+const ACCOUNTS: &str = "
+SELECT has_table_privilege(c.oid, 'TRIGGER') FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = 'id' AND a.atttypid = 'uuid'::regtype
+WHERE n.nspname = 'auth' AND c.relname = 'users' AND c.relkind = 'r'
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_erase_person')";
+
+/// Returns the columns that a standing log keeps, or the given ones. `fits` compares both.
+fn continued(
+    name: &str,
+    argument: &str,
+    before: Option<&Vec<String>>,
+    given: Option<Vec<String>>,
+    fits: fn(&Vec<String>, &Vec<String>) -> bool,
+) -> Vec<String> {
+    match (before, given) {
+        (Some(before), Some(given)) if !fits(before, &given) => {
+            error::raise(error::audit::other_definition(
+                name,
+                argument,
+                &format!("{before:?}"),
+                &format!("{given:?}"),
+            ))
+        }
+        (_, Some(given)) => given,
+        (Some(before), None) => before.clone(),
+        (None, None) => Vec::new(),
+    }
+}
+
+/// Returns names for the tables of seals and heads. Tables that exist belong to this log, as far as anybody can tell.
+fn side_tables(log: Oid) -> [String; 2] {
+    let names = catalog::rows(SIDE_TABLES, &[log.into()], |row| {
+        Ok([row.required(1)?, row.required(2)?])
+    });
+    let no_name = || {
+        error::raise(error::audit::wrong_table(
+            &crate::engines::audit::log::table_name(log),
+            "has no free names for its side tables",
+        ))
+    };
+    names.into_iter().next().unwrap_or_else(no_name)
+}
+
+/// An archived log keeps its side tables, and the new log of its old name gets others.
+const SIDE_TABLES: &str = "
+SELECT seal, head FROM pg_class c, generate_series(1, 99) n, coalesce(nullif(n, 1)::text, '') number,
+       concat(c.relname, '_seal', number) seal, concat(c.relname, '_head', number) head
+WHERE c.oid = $1 AND NOT EXISTS (
+    SELECT FROM pg_class s WHERE s.relnamespace = c.relnamespace AND s.relname IN (seal, head)
+    AND (NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = s.oid AND attname = 'hash')
+         OR EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid, deptype)
+                        = ('pg_class'::regclass, s.oid, 'pg_class'::regclass, 'i') AND refobjid <> c.oid)))
+ORDER BY n LIMIT 1";
+
+/// Returns the column that is the primary key.
+fn key(relation: &PgRelation, name: &str) -> String {
+    let keys = catalog::values::<String>(KEY, &[relation.oid().into()]);
+    keys.into_iter()
+        .next()
+        .unwrap_or_else(|| error::raise(error::audit::wrong_table(name, "has no such primary key")))
+}
+
+fn check(relation: &PgRelation, name: &str, spec: &AuditLog) {
+    let oid = relation.oid();
+    if let Some(reason) = catalog::values::<String>(UNFIT, &[oid.into()]).first() {
+        error::raise(error::audit::wrong_table(name, reason));
+    }
+    if let Some(constraint) = catalog::values::<String>(WRITING_KEYS, &[oid.into()]).first() {
+        error::raise(error::audit::wrong_foreign_key(name, constraint));
+    }
+    check_columns(relation, spec);
+}
+
+/// Raises an error unless the columns that the definition names are fit for their purpose.
+pub fn check_columns(relation: &PgRelation, spec: &AuditLog) {
+    let name = &catalog::qualified_name(relation);
+    catalog::column(relation, &spec.key);
+    for time in &spec.times {
+        if catalog::column(relation, time).type_oid != pg_sys::TIMESTAMPTZOID {
+            error::raise(error::audit::wrong_time(name, time));
+        }
+    }
+    for column in &spec.chain_by {
+        let column = catalog::column(relation, column);
+        if !NAMING.contains(&column.type_oid) {
+            let type_name = catalog::type_name(column.type_oid, column.type_mod);
+            error::raise(error::audit::wrong_chain(name, &column.name, &type_name));
+        }
+    }
+    for item in &spec.erasable {
+        let has = |name: &str| {
+            relation
+                .tuple_desc()
+                .iter()
+                .any(|column| column.name() == name)
+        };
+        let column = item
+            .split_once('.')
+            .map(|(column, _)| column)
+            .filter(|_| !has(item));
+        let column = catalog::column(relation, column.unwrap_or(item));
+        let reason = match column {
+            _ if column.name == spec.key || spec.chain_by.contains(&column.name) => {
+                "names entries or chains"
+            }
+            _ if column.not_null => "is NOT NULL",
+            _ => continue,
+        };
+        error::raise(error::audit::not_erasable(name, &column.name, reason));
+    }
+}
+
+const NAMING: [Oid; 6] = [
+    pg_sys::UUIDOID,
+    pg_sys::INT2OID,
+    pg_sys::INT4OID,
+    pg_sys::INT8OID,
+    pg_sys::TEXTOID,
+    pg_sys::VARCHAROID,
+];
+
+const KEY: &str = "
+SELECT a.attname::text FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
+WHERE i.indrelid = $1 AND i.indisprimary AND i.indnkeyatts = 1
+  AND a.atttypid IN ('uuid'::regtype, 'int2'::regtype, 'int4'::regtype, 'int8'::regtype, 'text'::regtype, 'varchar'::regtype)";
+
+const UNFIT: &str = "
+SELECT CASE WHEN relkind = 'p' OR relispartition THEN 'is partitioned'
+            WHEN EXISTS (SELECT FROM pg_inherits WHERE c.oid IN (inhrelid, inhparent)) THEN 'inherits'
+            WHEN relpersistence <> 'p' THEN 'does not survive a crash'
+            WHEN octet_length(relname::text) > 56 THEN 'has a name of more than 56 bytes' END
+FROM pg_class c WHERE c.oid = $1";
+
+const WRITING_KEYS: &str = "
+SELECT conname::text FROM pg_constraint WHERE conrelid = $1 AND contype = 'f'
+   AND (confdeltype IN ('c', 'n', 'd') OR confupdtype IN ('c', 'n', 'd')) ORDER BY conname";
+
+/// The columns that the database fills with the time at which the transaction began.
+const TIMES: &str = "
+SELECT a.attname::text FROM pg_attribute a JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
+WHERE a.attrelid = $1 AND a.atttypid = 'timestamptz'::regtype
+  AND pg_get_expr(d.adbin, d.adrelid) IN ('now()', 'CURRENT_TIMESTAMP', 'transaction_timestamp()') ORDER BY a.attname";
+
+fn exists(table: &str) -> bool {
+    !catalog::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).is_empty()
+}
+
+/// Creates the tables of seals and heads if they are missing.
+fn create_side_tables(log: &Log) {
+    let (seal, head, key_type) = (&log.seal, &log.head, log.key_type().sql());
+    let [seal_name, head_name] = &log.spec.side_tables;
+    let name = |table: &str, suffix: &str| quote_ident(&format!("{table}_{suffix}"));
+    catalog::run(&format!(
+        "CREATE TABLE IF NOT EXISTS {seal} (
+             chain text COLLATE \"C\" NOT NULL, sequence bigint NOT NULL, entry {key_type}, written_at timestamptz,
+             digest bytea NOT NULL, hash bytea NOT NULL, personal jsonb, erasure json,
+             CONSTRAINT {} PRIMARY KEY (chain, sequence));
+         COMMENT ON TABLE {seal} IS 'One row for each sealed entry: its number in its chain, when it was written, the hash of its values (digest), and the hash that links it to the entry before (hash).';
+         CREATE TABLE IF NOT EXISTS {head} (
+             chain text COLLATE \"C\" NOT NULL, size bigint NOT NULL, hash bytea NOT NULL,
+             CONSTRAINT {} PRIMARY KEY (chain)) WITH (fillfactor = 50);
+         COMMENT ON TABLE {head} IS 'One row for each chain: the number of its entries, and the hash of the last one.'",
+        name(seal_name, "pkey"),
+        name(head_name, "pkey"),
+    ));
+    if !log.spec.erasable.is_empty() {
+        catalog::run(&format!(
+            "CREATE INDEX IF NOT EXISTS {} ON {seal} USING gin (jsonb_path_query_array(personal, '$[*].person'))
+                 WHERE personal IS NOT NULL",
+            name(seal_name, "person_idx")
+        ));
+    }
+    for table in [seal, head] {
+        revoke_all(table);
+        catalog::run(&format!("ALTER TABLE {table} ENABLE ROW LEVEL SECURITY"));
+    }
+}
+
+/// Revokes what default privileges have granted to others than the owner.
+pub fn revoke_all(table: &str) {
+    for grantee in catalog::values::<String>(GRANTEES, &[table.into()]) {
+        catalog::run(&format!("REVOKE ALL ON {table} FROM {grantee}"));
+    }
+}
+
+const GRANTEES: &str = "
+SELECT DISTINCT CASE a.grantee WHEN 0 THEN 'PUBLIC' ELSE quote_ident(pg_get_userbyid(a.grantee)) END
+FROM pg_class c, aclexplode(c.relacl) a WHERE c.oid = $1::regclass AND a.grantee <> c.relowner";
+
+/// Seals every entry that has no seal and waits for none, in the order in which they are stored. Returns their number.
+pub fn seal_all(log: &Log) -> i64 {
+    const PORTION: usize = 10_000;
+    let unsealed = log.sql(statements::TO_SEAL);
+    let waiting = unsealed::entries(log.table);
+    let mut items = Vec::new();
+    let mut count = 0;
+    log.as_owner(|| {
+        Spi::connect_mut(|client| {
+            Statement::new(unsealed, &[]).each(client, &[], |row| {
+                let row = Row::read(log, row, 1);
+                if !waiting.contains_key(&row.key) {
+                    items.push(seal::item(log, row, &log.erasable));
+                    count += 1;
+                }
+                if items.len() == PORTION {
+                    seal::seal(log, &std::mem::take(&mut items), None);
+                }
+            });
+        });
+    });
+    seal::seal(log, &items, None);
+    count
+}
+
+fn count_unsealed(log: &Log) -> i64 {
+    let count = format!(
+        "SELECT count(*) FROM ({}) AS unsealed",
+        log.sql(statements::UNSEALED)
+    );
+    log.as_owner(|| {
+        catalog::values::<i64>(&count, &[None::<Vec<String>>.into()])
+            .iter()
+            .sum()
+    })
+}

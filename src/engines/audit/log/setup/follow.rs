@@ -1,0 +1,262 @@
+//! Follows DDL on a log: seals what has changed, or refuses a change that would alter entries.
+
+use super::create;
+use crate::engines::audit::log::note::{Event, Fill};
+use crate::engines::audit::log::personal::PersonalColumn;
+use crate::engines::audit::log::proof::entries;
+use crate::engines::audit::log::proof::scope::Scope;
+use crate::engines::audit::log::sealing::{seal, seal_shape};
+use crate::engines::audit::log::shape::constant_defaults;
+use crate::engines::audit::log::{KeyType, Log};
+use crate::engines::audit::recording::follow::{require_casts, types};
+use crate::engines::audit::recording::{self, mapping};
+use crate::engines::audit::source::Source;
+use crate::error;
+use crate::pg::context::message_start;
+use crate::pg::transaction::subtransaction::{attempt, message};
+use crate::pg::transaction::{latest_snapshot, table_lock};
+use crate::pg::{catalog, owner_rights};
+use pgrx::pg_sys::{self, Oid};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+/// The catalog's description of a log.
+#[derive(PartialEq)]
+struct LogDescription {
+    name: String,
+    key: String,
+    key_type: KeyType,
+    columns: Vec<PersonalColumn>,
+    /// Facts on which the bytes of the entries depend. The entries are compared again if one no longer holds.
+    storage: BTreeSet<String>,
+    /// The columns that each INSERT must fill, and those that take no NULL.
+    required: Vec<String>,
+    not_null: Vec<String>,
+    /// SQL for the text of each default that a recording can take over.
+    defaults: BTreeMap<String, String>,
+}
+
+struct FormerLog {
+    message: pg_sys::TimestampTz,
+    log: LogDescription,
+    types: Vec<Oid>,
+}
+
+thread_local! {
+    static BEFORE: RefCell<HashMap<Oid, FormerLog>> = RefCell::default();
+}
+
+/// Remembers the log as it is. Writes nothing, so that a restore stays undisturbed.
+pub fn before(table: Oid) {
+    let Ok(log) = Log::look_up(table) else {
+        return;
+    };
+    let before = FormerLog {
+        message: message_start(),
+        log: latest_snapshot::reading(|| describe(&log)),
+        types: types(&catalog::open(table)),
+    };
+    BEFORE.with_borrow_mut(|all| {
+        all.retain(|_, earlier| earlier.message == before.message);
+        all.insert(table, before);
+    });
+}
+
+/// Compares the log with what `before` has remembered.
+pub fn after(table: Oid) {
+    let before = BEFORE.with_borrow_mut(|all| all.remove(&table));
+    let (Some(before), Ok(log)) = (
+        before.filter(|before| before.message == message_start()),
+        Log::look_up(table),
+    ) else {
+        return;
+    };
+    follow_log(&log, &before.log);
+    if recording::follow::is_retyped(&before.types, &types(&catalog::open(table))) {
+        for (recorded, _) in recording::tables_of(table) {
+            require_casts(&catalog::open(recorded));
+        }
+    }
+}
+
+fn describe(log: &Log) -> LogDescription {
+    let fields = mapping::fields(log);
+    let names = |wanted: fn(&&mapping::Field) -> bool| {
+        fields
+            .iter()
+            .filter(wanted)
+            .map(|field| field.name.clone())
+            .collect()
+    };
+    let mut defaults = log.as_owner(|| constant_defaults(log));
+    for field in &fields {
+        if let Some(call) = field.default.as_ref().filter(|text| field.evaluates(text)) {
+            defaults.insert(field.name.clone(), catalog::quote_literal(call));
+        }
+    }
+    LogDescription {
+        name: log.name(),
+        key: log.spec.key.clone(),
+        key_type: log.key_type(),
+        columns: log.columns.clone(),
+        storage: BTreeSet::from_iter(catalog::values(STORAGE, &[log.table.into()])),
+        required: names(|field| field.is_required()),
+        not_null: names(|field| !field.is_nullable),
+        defaults,
+    }
+}
+
+/// Lists the file of log $1, its columns' types, and the labels and fields of each type within these.
+const STORAGE: &str = "
+WITH RECURSIVE used (type) AS (
+    SELECT atttypid FROM pg_attribute WHERE attrelid = $1 AND attnum > 0
+    UNION
+    SELECT part FROM used JOIN pg_type t ON t.oid = used.type, LATERAL (
+        VALUES (t.typelem), (t.typbasetype)
+        UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0
+        UNION ALL SELECT rngsubtype FROM pg_range WHERE t.oid IN (rngtypid, rngmultitypid)) parts (part))
+SELECT format('file %s', relfilenode) FROM pg_class WHERE oid = $1
+UNION ALL SELECT format('column %s %s', attnum, atttypid) FROM pg_attribute WHERE attrelid = $1 AND attnum > 0
+UNION ALL SELECT format('label %s %s', oid, enumlabel) FROM pg_enum WHERE enumtypid = ANY (ARRAY(TABLE used))
+UNION ALL SELECT format('fields %s %s', oid, ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid ORDER BY attnum))
+          FROM pg_type WHERE oid = ANY (ARRAY(TABLE used)) AND typrelid <> 0";
+
+fn follow_log(log: &Log, before: &LogDescription) {
+    let now = latest_snapshot::reading(|| describe(log));
+    if now == *before {
+        return;
+    }
+    let may_differ = !before.storage.is_subset(&now.storage);
+    if may_differ {
+        // ALTER TYPE locks no table, so other transactions may still be writing entries.
+        table_lock::lock_all(&[(log.table, pg_sys::ShareLock as pg_sys::LOCKMODE)]);
+    }
+    if (&now.key, now.key_type) != (&before.key, before.key_type) {
+        refuse(log, &format!("the seals refer to its key {}", before.key));
+    }
+    if now.columns != before.columns || now.not_null != before.not_null {
+        attempt(|| create::check_columns(&catalog::open(log.table), &log.spec))
+            .unwrap_or_else(|failure| refuse(log, &message(&failure)));
+    }
+    if (may_differ || now.columns != before.columns) && log.has_entries() {
+        follow_columns(log, &before.columns, may_differ);
+    }
+    // A recording writes its operations and kept defaults as text, which can be a label.
+    if before
+        .storage
+        .difference(&now.storage)
+        .any(|fact| fact.starts_with("label "))
+    {
+        for (recorded, _) in recording::tables_of(log.table) {
+            require_casts(&catalog::open(recorded));
+        }
+    }
+    for column in now
+        .required
+        .iter()
+        .filter(|column| !before.required.contains(column))
+    {
+        keep_recordings_working(log, column, before.defaults.get(column));
+    }
+    if now.name != before.name {
+        seal::note(
+            log,
+            Event::LogRenamed {
+                former: before.name.clone(),
+            },
+        );
+    }
+}
+
+fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
+    if let Some(PersonalColumn {
+        name, type_name, ..
+    }) = before
+        .iter()
+        .find(|column| !log.columns.iter().any(|now| now.is_like(column)))
+    {
+        refuse(
+            log,
+            &format!("its entries are sealed with column {name} of type {type_name}"),
+        );
+    }
+    let mut added = BTreeMap::new();
+    for (place, column) in log.columns.iter().enumerate() {
+        if before.iter().any(|known| known.is_like(column)) {
+            continue;
+        }
+        let arguments = [
+            log.table.into(),
+            column.number.into(),
+            log.spec.erasable.clone().into(),
+        ];
+        if let Some(source) = catalog::values::<String>(ERASABLE_SOURCES, &arguments).pop() {
+            refuse(
+                log,
+                &format!(
+                    "an erasure of {source} would change the generated column {}",
+                    column.name
+                ),
+            );
+        }
+        added.insert(
+            place,
+            latest_snapshot::reading(|| log.as_owner(|| fill(log, place, may_differ))),
+        );
+    }
+    let shape = seal_shape::seal(log, added);
+    if may_differ
+        && latest_snapshot::reading(|| entries::compare(log, &shape, &Scope::Whole).has_changes())
+    {
+        refuse(log, "entries would differ from their seals");
+    }
+}
+
+/// Finds the columns among $3 from which column $2 of log $1 is generated.
+const ERASABLE_SOURCES: &str = "
+SELECT a.attname::text FROM pg_attrdef e
+JOIN pg_depend d ON (d.classid, d.objid, d.refobjid) = ('pg_attrdef'::regclass, e.oid, e.adrelid) AND d.refobjsubid <> e.adnum
+JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.refobjid, d.refobjsubid)
+WHERE e.adrelid = $1 AND e.adnum = $2 AND a.attname::text IN (SELECT split_part(unnest($3), '.', 1))";
+
+/// Reads the fill of a column that was just added. Only a rewrite can give each entry its own value.
+fn fill(log: &Log, place: usize, is_rewritten: bool) -> Option<Fill> {
+    let (name, bytes) = (log.name(), &log.sent[place]);
+    let first =
+        catalog::values::<Vec<u8>>(&format!("SELECT {bytes} FROM ONLY {name} l LIMIT 1"), &[])
+            .pop();
+    let other = format!("SELECT true FROM ONLY {name} l WHERE {bytes} IS DISTINCT FROM $1 LIMIT 1");
+    if is_rewritten && !catalog::values::<bool>(&other, &[first.clone().into()]).is_empty() {
+        return Some(Fill::Each(BTreeMap::new()));
+    }
+    first.map(|value| Fill::Same(hex::encode(value)))
+}
+
+/// Has the recordings write the former default into a NOT NULL column that has lost it.
+fn keep_recordings_working(log: &Log, column: &str, default: Option<&String>) {
+    for (table, mut found) in latest_snapshot::reading(|| recording::tables_of(log.table)) {
+        if found.mapping.contains_key(column) {
+            continue;
+        }
+        let (name, owner) = {
+            let table = catalog::open(table);
+            (catalog::qualified_name(&table), catalog::owner(&table))
+        };
+        let text = |default| {
+            log.with_text_settings(|| {
+                catalog::values::<String>(&format!("SELECT ({default})::text"), &[]).pop()
+            })
+        };
+        let Some(text) = default.and_then(text) else {
+            error::raise(error::audit::unfilled_column(&log.name(), column, &name))
+        };
+        found
+            .mapping
+            .insert(column.to_owned(), Source::Default(text));
+        owner_rights::as_owner(owner, || recording::rewrite(table, &found));
+    }
+}
+
+fn refuse(log: &Log, reason: &str) -> ! {
+    error::raise(error::audit::refused_change(&log.name(), reason))
+}

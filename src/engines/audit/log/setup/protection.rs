@@ -1,0 +1,134 @@
+//! Defines the triggers that protect a log and its seals, and reports what weakens this protection. The triggers
+//! refuse changes, and have each entry sealed.
+
+use crate::attachment::trigger::{self, Definition};
+use crate::attachment::{argument, store};
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::find::PROTECT;
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::{self, quote_literal};
+use pgrx::pg_sys::Oid;
+
+/// A trigger, as `pg_get_triggerdef` shows it.
+struct Guard {
+    name: &'static str,
+    table: String,
+    definition: String,
+}
+
+pub const CHANGES: &str = "BEFORE DELETE OR UPDATE OR TRUNCATE";
+
+/// Creates or repairs the triggers. Those that refuse changes fire also where `session_replication_role` is `replica`.
+pub fn install(log: &Log) {
+    let always = |table: &str, trigger: &str| {
+        catalog::run(&format!(
+            "ALTER TABLE {table} ENABLE ALWAYS TRIGGER {trigger}"
+        ))
+    };
+    store::write(log.table, &log.spec);
+    always(&log.name(), "audit_append_only");
+    for side in [&log.seal, &log.head]
+        .into_iter()
+        .filter_map(|side| Name::parse(side))
+    {
+        Definition::per_statement(PROTECT, CHANGES, PROTECT)
+            .create(&side, &argument::write(&log.spec));
+        always(&side.to_string(), PROTECT);
+    }
+}
+
+/// Drops the triggers, and with them the log's options.
+pub fn remove(log: &Log) {
+    store::remove(log.table, &log.spec);
+    for side in [&log.seal, &log.head]
+        .into_iter()
+        .filter_map(|side| Name::parse(side))
+    {
+        trigger::drop(&side, PROTECT);
+    }
+}
+
+/// Returns the triggers that the log must have.
+fn guards(log: &Log) -> Vec<Guard> {
+    let argument = quote_literal(&argument::write(&log.spec));
+    let guard = |name: &'static str, event: &str, table: String, level: &str| Guard {
+        definition: format!(
+            "CREATE TRIGGER {name} {event} ON {table} {level} EXECUTE FUNCTION community_core.{name}({argument})"
+        ),
+        name,
+        table,
+    };
+
+    let refuse = |name, table| guard(name, CHANGES, table, "FOR EACH STATEMENT");
+    let entries = "REFERENCING NEW TABLE AS entries FOR EACH STATEMENT";
+    let mut guards = vec![
+        guard("audit_append", "AFTER INSERT", log.name(), entries),
+        refuse("audit_append_only", log.name()),
+        refuse(PROTECT, log.seal.clone()),
+        refuse(PROTECT, log.head.clone()),
+    ];
+    if !log.spec.times.is_empty() {
+        let each = "FOR EACH ROW";
+        guards.push(guard("audit_time", "BEFORE INSERT", log.name(), each));
+    }
+    guards
+}
+
+/// Returns what weakens the protection of the log, in words.
+pub fn faults(log: &Log) -> Vec<String> {
+    log.as_owner(|| find_faults(log))
+}
+
+fn find_faults(log: &Log) -> Vec<String> {
+    let found =
+        |table: &str| catalog::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).pop();
+    let tables = [
+        (log.name(), Some(log.table)),
+        (log.seal.clone(), found(&log.seal)),
+        (log.head.clone(), found(&log.head)),
+    ];
+    let mut faults = Vec::new();
+    for (table, oid) in &tables {
+        let Some(oid) = oid else {
+            faults.push(format!("table {table} is missing"));
+            continue;
+        };
+        for guard in guards(log).iter().filter(|guard| guard.table == *table) {
+            let found = catalog::rows(TRIGGER, &[(*oid).into(), guard.name.into()], |row| {
+                Ok((
+                    row.get::<String>(1)?,
+                    row.get::<bool>(2)?,
+                    row.get::<bool>(3)?,
+                ))
+            });
+            let problem = match found.first() {
+                None => "is missing",
+                Some((_, _, Some(false))) => "calls a function that is not the extension's",
+                Some((_, Some(false), _)) => "is disabled",
+                Some((definition, ..)) if definition.as_ref() != Some(&guard.definition) => {
+                    "was changed"
+                }
+                Some(_) => continue,
+            };
+            faults.push(format!("trigger {} on {table} {problem}", guard.name));
+        }
+        faults.extend(catalog::values::<String>(MEDDLERS, &[(*oid).into()]));
+    }
+    faults
+}
+
+const TRIGGER: &str = "
+SELECT pg_get_triggerdef(t.oid), t.is_enabled,
+       l.lanname = 'c' AND p.prosrc = p.proname || '_wrapper' AND t.own_function IS NOT NULL
+FROM @triggers@ t JOIN pg_proc p ON p.oid = t.function_id JOIN pg_language l ON l.oid = p.prolang
+WHERE t.table_id = $1 AND t.trigger_name = $2";
+
+/// Finds triggers and rules that can change entries before they are stored, and tables whose rows appear among them.
+const MEDDLERS: &str = "
+SELECT format('trigger %I on %s can change entries', t.trigger_name, t.table_id::regclass)
+FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.own_function IS NULL AND t.state <> 'disabled'
+UNION ALL
+SELECT format('rule %I on %s can change entries', rulename, ev_class::regclass) FROM pg_rewrite WHERE ev_class = $1
+UNION ALL
+SELECT format('table %s inherits from %s', inhrelid::regclass, inhparent::regclass)
+FROM pg_inherits WHERE $1 IN (inhrelid, inhparent)";

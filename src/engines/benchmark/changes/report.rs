@@ -1,0 +1,266 @@
+//! The trigger function of benchmarks. It reports people whose rows changed to the next refresh, and hides the blocks of
+//! people who withdrew. It only inserts into tables without keys: writers wait neither for each other nor for a refresh.
+
+use super::hidden;
+use crate::attachment::argument;
+use crate::engines::benchmark::consent;
+use crate::engines::benchmark::name::{BenchmarkName, SOURCE, with_settings};
+use crate::engines::benchmark::spec::{self, Holds};
+use crate::engines::benchmark::subject::{IdType, Subject};
+use crate::error;
+use crate::pg::catalog;
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::context::as_role_restricted;
+use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::statement::Statement;
+use crate::pg::transaction;
+use crate::pg::transaction::deferred::{self, Stage};
+use pgrx::prelude::*;
+use rustc_hash::FxHashMap;
+use std::cell::RefCell;
+
+/// The cache entry of a trigger.
+enum CachedTrigger {
+    Complete(Box<Reporter>),
+    /// The benchmark has lost its source or its tables, or the ids have another type by now.
+    Broken(BenchmarkName),
+}
+
+/// Reports the changes of one table to one benchmark.
+struct Reporter {
+    benchmark: BenchmarkName,
+    /// The table, and the benchmark's relations that the statements depend on.
+    relations: [pg_sys::Oid; 3],
+    id_type: IdType,
+    owner: pg_sys::Oid,
+    holds: Holds,
+    /// A new row can move a person to another group. With series it is a new answer, which must stay cheap.
+    checks_inserts: bool,
+    /// The column with the person's id.
+    subject: Stored,
+    /// The columns `enabled` and `category` of the consent table, and the category that counts.
+    consent: Option<([Stored; 2], String)>,
+    columns: Vec<Stored>,
+    hide: Statement,
+    hide_if_outdated: Statement,
+}
+
+/// Hides the block of person $1 unless it still describes the person, who must be in the source and in the group. After
+/// a deletion, $2, the block must also publish one of the values that are left. The row lists these in `kept`, because a
+/// refresh may be publishing the deleted value now. A person without a block is hidden, too: a refresh may be forming one.
+const HIDE_IF_OUTDATED: &str = "
+INSERT INTO <withdrawn> SELECT *<seen> FROM (SELECT $1, coalesce((
+    SELECT (SELECT array_agg(source.bucket) FROM (
+        SELECT bucket, first_value(dimensions COLLATE \"C\") OVER (ORDER BY <latest_first>) AS dimensions
+        FROM <source> WHERE subject = $1) AS source WHERE NOT EXISTS (
+        SELECT FROM unnest(block.label, source.dimensions) AS dimension (wanted, found)
+        WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found)
+        HAVING NOT $2 OR bool_or(source.bucket = released))
+    FROM <people> AS person JOIN <blocks> AS block USING (block) WHERE person.subject = $1), '{}') OFFSET 0) AS person (subject, kept)
+WHERE $2 OR kept = '{}'";
+
+/// The same with series. The trigger cannot tell the series of its row, and a refresh may be forming blocks in any of them.
+/// So this describes the person in all series, and [`hidden`] compares the blocks with that.
+const HIDE_IF_OUTDATED_IN_SERIES: &str = "
+INSERT INTO <withdrawn> (subject, seen, present)
+SELECT $1<seen>, jsonb_object_agg(series, present) FROM (
+    SELECT series, jsonb_strip_nulls(jsonb_build_object('dimensions', min(dimensions), 'buckets', jsonb_agg(bucket) FILTER (WHERE $2))) AS present
+    FROM (SELECT series, bucket, first_value(dimensions) OVER (PARTITION BY series ORDER BY <latest_first>) AS dimensions
+          FROM <source> WHERE subject = $1) AS source
+    GROUP BY series) AS person";
+
+const HIDE: &str = "INSERT INTO <withdrawn> VALUES ($1, '{}'<seen>)";
+
+/// Hides all figures until a refresh has read the whole source.
+pub const SUSPEND: &str = "
+INSERT INTO <withdrawn> SELECT NULL WHERE NOT EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL)";
+
+impl Remembered for CachedTrigger {
+    fn depends_on(&self, table: pg_sys::Oid) -> bool {
+        match self {
+            CachedTrigger::Complete(reporter) => reporter.relations.contains(&table),
+            CachedTrigger::Broken(_) => true,
+        }
+    }
+}
+
+/// A transaction and the people whom it has yet to put into queues, by the owner of the changed table and the benchmark.
+type Noted = (
+    Option<pg_sys::TransactionId>,
+    FxHashMap<(pg_sys::Oid, BenchmarkName, IdType), Vec<Subject>>,
+);
+
+thread_local! {
+    static ATTACHMENTS: &'static Registry<CachedTrigger> = Registry::leak();
+    static NOTED: RefCell<Noted> = RefCell::default();
+}
+
+/// Reports the row that fired the trigger.
+pub fn report(trigger: &PgTrigger) {
+    let identity = catalog::trigger_identity(trigger);
+    let attachment =
+        ATTACHMENTS.with(|known| known.get(identity.oid, || CachedTrigger::new(trigger)));
+    match &**attachment {
+        CachedTrigger::Complete(reporter) => report_row(reporter, trigger),
+        CachedTrigger::Broken(benchmark) if benchmark.oid("withdrawn").is_some() => {
+            as_role_restricted(catalog::owner(&identity.relation), || {
+                catalog::run(&benchmark.sql(SUSPEND))
+            });
+        }
+        CachedTrigger::Broken(_) => (),
+    }
+}
+
+fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
+    let rows = Row::old_and_new(trigger);
+    let [old, new] = [&rows.0, &rows.1].map(|row| reporter.person(row.as_ref()?));
+    let (old, new) = (old.as_ref(), new.as_ref());
+    // A WHEN clause would cost more: PostgreSQL parses it for each statement.
+    let (mut is_changed, mut is_deletion) = (old != new, old != new);
+    if let ((Some(before), Some(after)), None) = (&rows, &reporter.consent) {
+        for column in &reporter.columns {
+            let (before, after) = (before.value(*column), after.value(*column));
+            is_changed |= !is_same(*column, before, after);
+            is_deletion |= before.is_some() && after.is_none();
+        }
+    }
+    let people = old.into_iter().chain(new.filter(|_| new != old));
+    as_role_restricted(reporter.owner, || match (trigger.op(), reporter.holds) {
+        (Ok(PgTriggerOperation::Truncate), _) => reporter.hide(None),
+        _ if !is_changed => (),
+        (Ok(PgTriggerOperation::Insert), _) if !reporter.checks_inserts => {
+            people.for_each(|person| reporter.note(person));
+        }
+        (_, Holds::Consent) => {
+            old.into_iter()
+                .for_each(|person| reporter.hide(Some(person)));
+            new.into_iter().for_each(|person| reporter.note(person));
+        }
+        _ => {
+            // A deleted value must not stay published. A changed one may, until the block is released again.
+            for person in people {
+                reporter.hide_if_outdated(person, is_deletion && old == Some(person));
+            }
+        }
+    });
+}
+
+/// Puts the noted people into the queues. In a subtransaction they stay noted, because a rollback would undo the INSERT.
+pub fn enqueue_noted() {
+    let (noted_by, noted) = NOTED.with_borrow(Clone::clone);
+    let noted = noted.into_iter().filter(|_| noted_by == transaction::id());
+    for ((owner, benchmark, id_type), people) in noted {
+        // The transaction may have dropped the benchmark, or converted its ids and queued all people.
+        if benchmark.oid("queue").is_some() && benchmark.id_type() == id_type {
+            let people = id_type.array(Some(&people));
+            let statement = benchmark.sql("INSERT INTO <queue> SELECT pg_catalog.unnest($1)");
+            as_role_restricted(owner, || Spi::run_with_args(&statement, &[people]))
+                .unwrap_or_else(|failure| error::spi(failure));
+        }
+    }
+    if transaction::id() == Some(transaction::current()) {
+        NOTED.take();
+    }
+}
+
+impl CachedTrigger {
+    fn new(trigger: &PgTrigger) -> CachedTrigger {
+        let table = catalog::trigger_identity(trigger).relation;
+        let arguments = trigger.extra_args().unwrap_or_default();
+        let trigger = trigger.name().unwrap_or_default();
+        let spec: spec::Benchmark = argument::read(trigger, table.name(), &arguments);
+        let benchmark = BenchmarkName {
+            schema: spec
+                .schema
+                .clone()
+                .unwrap_or_else(|| table.namespace().to_owned()),
+            table: spec.name.clone(),
+        };
+        match Reporter::new(&benchmark, &table, spec) {
+            Some(reporter) => CachedTrigger::Complete(Box::new(reporter)),
+            None => CachedTrigger::Broken(benchmark),
+        }
+    }
+}
+
+impl Reporter {
+    fn new(
+        benchmark: &BenchmarkName,
+        table: &pgrx::PgRelation,
+        spec: spec::Benchmark,
+    ) -> Option<Reporter> {
+        let relations = [
+            table.oid(),
+            benchmark.oid(SOURCE)?,
+            benchmark.oid("withdrawn")?,
+        ];
+        let stored = |name: &str| catalog::stored(&catalog::column(table, name));
+        let subject = stored(&spec.subject);
+        let id_type = IdType::of(subject.type_oid).filter(|found| *found == benchmark.id_type())?;
+        let columns = table.tuple_desc();
+        let columns = columns.iter().filter(|column| !column.is_dropped());
+        let names = consent::Columns::of(table, Some(&spec));
+        let consent = || {
+            (
+                [stored(&names.enabled), stored(&names.category)],
+                spec.category,
+            )
+        };
+        let sql = |statement| benchmark.sql(&hidden::stamp(benchmark, statement));
+        Some(Reporter {
+            benchmark: benchmark.clone(),
+            relations,
+            id_type,
+            owner: catalog::owner(table),
+            holds: spec.holds,
+            checks_inserts: spec.holds == Holds::Group && !benchmark.has_series(),
+            subject,
+            consent: (spec.holds == Holds::Consent).then(consent),
+            columns: columns.map(|column| stored(column.name())).collect(),
+            hide: Statement::new(sql(HIDE), &[id_type.oid()]),
+            hide_if_outdated: Statement::new(
+                sql(match benchmark.has_series() {
+                    true => HIDE_IF_OUTDATED_IN_SERIES,
+                    false => HIDE_IF_OUTDATED,
+                }),
+                &[id_type.oid(), pg_sys::BOOLOID],
+            ),
+        })
+    }
+
+    /// Hides the block of a person, or all blocks.
+    fn hide(&self, person: Option<&Subject>) {
+        Spi::connect_mut(|client| self.hide.execute(client, &[self.id_type.one(person)]));
+    }
+
+    fn hide_if_outdated(&self, person: &Subject, is_deletion: bool) {
+        let arguments = [self.id_type.one(Some(person)), is_deletion.into()];
+        let run = || Spi::connect_mut(|client| self.hide_if_outdated.execute(client, &arguments));
+        if with_settings(run) == 0 {
+            self.note(person);
+        }
+    }
+
+    /// Notes a person for the queue. One INSERT before the commit costs less than one per row.
+    fn note(&self, person: &Subject) {
+        NOTED.with_borrow_mut(|(noted_by, noted)| {
+            if *noted_by != transaction::id() {
+                (*noted_by, *noted) = (transaction::id(), FxHashMap::default());
+            }
+            let benchmark = (self.owner, self.benchmark.clone(), self.id_type);
+            noted.entry(benchmark).or_default().push(person.clone());
+        });
+        deferred::at_commit(Stage::BenchmarkQueues, enqueue_noted);
+    }
+
+    /// Returns the person of a row. A row of the consent table has one only while it gives the consent.
+    fn person(&self, row: &Row) -> Option<Subject> {
+        let counts = self.consent.iter().all(|([enabled, category], wanted)| {
+            let is_wanted = |found: String| found.trim_end() == wanted.trim_end();
+            row.get(*enabled) == Some(true) && row.text(*category).is_some_and(is_wanted)
+        });
+        self.id_type
+            .read_stored(row, self.subject)
+            .filter(|_| counts)
+    }
+}

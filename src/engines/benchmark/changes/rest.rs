@@ -1,0 +1,54 @@
+//! Retires all blocks of a benchmark at once.
+
+use crate::engines::benchmark::compat::Layout;
+use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::publish::statements as sql;
+use crate::engines::benchmark::setup::triggers;
+use crate::pg::catalog::{self, run};
+use std::collections::BTreeSet;
+
+/// Retires all blocks, and keeps only the time until which each person rests.
+const START_OVER: &str = "
+INSERT INTO <memory> AS old
+SELECT <hash>, CASE WHEN block IS NULL THEN rests_until ELSE now() + <memory_of> END
+FROM <people> WHERE block IS NOT NULL OR rests_until > now()
+ON CONFLICT (person) DO UPDATE SET rests_until = greatest(old.rests_until, excluded.rests_until);
+DELETE FROM <people> WHERE true;
+DELETE FROM <blocks> WHERE true;
+DELETE FROM <groups> WHERE true;
+INSERT INTO <queue> VALUES (NULL)";
+
+/// Lets all people rest, including those whom the benchmark does not know yet.
+const REST_EVERYBODY: &str = "
+INSERT INTO <memory> VALUES (<everybody>, now() + <memory_of>)
+ON CONFLICT (person) DO UPDATE SET rests_until = excluded.rests_until";
+
+/// Retires all blocks. The caller has locked the benchmark against refreshes.
+pub fn start_over(name: &BenchmarkName) {
+    run(&name.sql(START_OVER));
+    if name.layout() >= Layout::V0_4 {
+        // The monthly deal then falls on the end of the rest.
+        run(&name.sql("UPDATE <benchmark> SET deal_in = NULL WHERE one"));
+    }
+}
+
+/// Forms no block for 30 days, because the benchmark cannot tell which people it has published.
+pub fn rest_everybody(name: &BenchmarkName) {
+    run(&name.sql(REST_EVERYBODY));
+}
+
+/// Lets the caller's benchmarks publish nothing for 30 days, and returns their number.
+pub fn rest_benchmarks() -> i64 {
+    let mut names = BTreeSet::from_iter(triggers::benchmarks());
+    names.retain(|name| {
+        name.oid("benchmark").is_some() && name.is_owned_by(catalog::current_user())
+    });
+    for name in &names {
+        name.as_owner(|| {
+            run(&name.sql(sql::WAIT_FOR_REFRESH));
+            start_over(name);
+            rest_everybody(name);
+        });
+    }
+    names.len() as i64
+}

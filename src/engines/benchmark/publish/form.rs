@@ -1,0 +1,153 @@
+//! Makes blocks of the people whom a deal has given one label, and remembers the deals that fail.
+
+use super::blocks::{Blocks, Series};
+use super::deal::{self, Value};
+use crate::engines::benchmark::compat::Layout;
+use crate::engines::benchmark::subject::Subject;
+use crate::pg::direct::bulk_insert::insert_all;
+use crate::pg::rows::{self, record::Record, typed_datum};
+use pgrx::datum::DatumWithOid;
+
+/// The number of the last block, and a seed for dealing.
+const LAST_BLOCK: &str = "SELECT coalesce(max(block), 0), random() FROM <blocks>";
+
+const BLOCK_COLUMNS: &[&str; 6] = &[
+    "block",
+    "label",
+    "members",
+    "buckets",
+    "total",
+    "released_at",
+];
+
+/// Puts known people into the blocks $1.
+const PLACE: &str = "
+UPDATE <people> SET (block, released) = (formed.block, bucket)
+FROM <blocks> AS formed CROSS JOIN unnest(members) AS member WHERE formed.block = ANY ($1) AND subject = member <in_series>";
+
+/// Stores the values of the people $2 if their deal with label $1 has failed, $3, and forgets them otherwise.
+const JUDGE: &str = "
+WITH deal AS (SELECT convert_from($1, 'UTF8')::text[] AS label),
+flagged AS (UPDATE <groups> SET has_failed_deal = $3 WHERE dimensions = (TABLE deal))
+UPDATE <people> SET tried = CASE WHEN $3 THEN bucket END FROM deal WHERE subject = ANY ($2) <in_series>";
+
+pub struct Candidate {
+    pub subject: Subject,
+    pub value: Value,
+    /// The person's bucket at the last failed deal.
+    pub tried: Option<f64>,
+    pub block: Option<i32>,
+}
+
+impl Candidate {
+    /// Checks whether the person counts towards the k whom a deal needs. Otherwise a deal could be repeated for one
+    /// person, and its success would tell that person's value.
+    pub fn is_fresh(&self) -> bool {
+        self.tried != Some(self.value.bucket)
+    }
+}
+
+pub struct Dealer<'a> {
+    blocks: &'a Blocks<'a>,
+    pub seed: u64,
+    /// The number of the last block.
+    pub last: i32,
+    /// The blocks that are not published yet.
+    formed: Vec<i32>,
+}
+
+impl<'a> Dealer<'a> {
+    pub fn new(blocks: &'a Blocks<'a>) -> Dealer<'a> {
+        let read = |row: &Record| (row.value(1), row.value::<f64>(2).to_bits());
+        let (last, seed) = blocks.name.rows(LAST_BLOCK, &[], read)[0];
+        Dealer {
+            blocks,
+            seed,
+            last,
+            formed: Vec::new(),
+        }
+    }
+
+    /// Deals the known people at these indexes, and returns whether they have entered blocks.
+    pub fn deal(
+        &mut self,
+        (series, label): (&Series, &str),
+        people: &mut [Candidate],
+        share: &[usize],
+    ) -> bool {
+        let has_failed = !self.form((series, label), people, share);
+        let were_tried = share.iter().any(|one| people[*one].tried.is_some());
+        for one in share {
+            people[*one].tried = has_failed.then_some(people[*one].value.bucket);
+        }
+        if (has_failed || were_tried) && self.blocks.name.layout() >= Layout::V0_4 {
+            let subjects = share.iter().map(|one| &people[*one].subject);
+            let subjects = self.blocks.id_type.array(Some(subjects));
+            let arguments = [label.as_bytes().into(), subjects, has_failed.into()];
+            self.blocks.name.indexed_rows(JUDGE, &arguments, |_| ());
+        }
+        !has_failed
+    }
+
+    /// Stores blocks of all people at these indexes, or of none. `label` is an array literal.
+    pub fn form(
+        &mut self,
+        (series, label): (&Series, &str),
+        people: &mut [Candidate],
+        share: &[usize],
+    ) -> bool {
+        let blocks = self.blocks;
+        let values = Vec::from_iter(share.iter().map(|one| people[*one].value));
+        let is_fit = |block: &[Value]| blocks.is_fit(series, block);
+        let dealt = deal::evenly(&values, blocks.k as usize, self.seed, is_fit);
+        if dealt.is_empty() {
+            return false;
+        }
+        for block in &dealt {
+            self.last += 1;
+            self.formed.push(self.last);
+            for i in block {
+                people[share[*i]].block = Some(self.last);
+            }
+        }
+        self.store(label, &dealt, |i| &people[share[i]]);
+        true
+    }
+
+    /// Inserts blocks. Each is a list of indexes, which `person` resolves.
+    fn store<'p>(
+        &self,
+        label: &str,
+        dealt: &[Vec<usize>],
+        person: impl Fn(usize) -> &'p Candidate,
+    ) {
+        let (table, label) = (
+            self.blocks.name.required("blocks"),
+            typed_datum::text_array(label),
+        );
+        insert_all(table, BLOCK_COLUMNS, dealt, |block| {
+            let members = || block.iter().map(|i| person(*i));
+            [
+                person(block[0]).block.into(),
+                typed_datum::shared(&label),
+                self.blocks
+                    .id_type
+                    .array(Some(members().map(|one| &one.subject))),
+                rows::array::of(members().map(|one| one.value.bucket)),
+                typed_datum::numeric(members().map(|one| one.value.exact).sum()),
+                typed_datum::now(),
+            ]
+        });
+    }
+
+    /// Puts the known people into the new blocks, and adds these to their labels' sums.
+    pub fn publish(&mut self) {
+        let formed = std::mem::take(&mut self.formed);
+        self.blocks.change(PLACE, &formed);
+        self.blocks.publish(&formed, 1);
+    }
+}
+
+pub fn array<T, V: pgrx::IntoDatum>(items: &[T], value: impl Fn(&T) -> V) -> DatumWithOid<'static> {
+    rows::array::of(items.iter().map(value))
+}

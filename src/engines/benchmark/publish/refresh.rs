@@ -1,0 +1,212 @@
+//! Refreshes a benchmark: reads the changed values, retires or renews the affected blocks, and forms new blocks.
+//!
+//! A block is a fixed set of at least k people who enter and leave the published figures together.
+//! `docs/glossary.md` defines label, bucket, deal, retire and rest.
+
+use super::blocks::{Blocks, Series};
+use super::{first, renewal, statements as sql, waiting};
+use crate::engines::benchmark::changes::{hidden, report};
+use crate::engines::benchmark::compat::Layout;
+use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::options;
+use crate::engines::benchmark::setup::{anonymous, checks, definition, unwatched};
+use crate::engines::benchmark::subject::Subject;
+use crate::error;
+use crate::pg::rows::record::Record;
+use crate::pg::statement::each_row;
+use crate::pg::transaction;
+use pgrx::prelude::*;
+use std::collections::{BTreeMap, BTreeSet};
+
+struct Refresh<'a> {
+    name: &'a BenchmarkName,
+    blocks: Blocks<'a>,
+    dimensions: usize,
+    /// The queue names all people who changed.
+    is_incremental: bool,
+    /// `min_k` exceeds the benchmark's own k.
+    is_k_raised: bool,
+    /// The memory has an entry for all people.
+    is_resting: bool,
+    /// All series have their monthly deal.
+    is_monthly: bool,
+}
+
+/// The triggers' reports since the last refresh.
+#[derive(Default)]
+struct Reports {
+    /// None means all people.
+    changed: Option<Vec<Subject>>,
+    hidden: Vec<i32>,
+    /// All figures are hidden, because any value may have been deleted.
+    is_suspended: bool,
+}
+
+/// Refreshes the benchmark. Returns false, with a message, if another session is refreshing it or its source is gone.
+pub fn refresh(name: &str, full: bool) -> bool {
+    let name = BenchmarkName::find(name);
+    name.require_owner();
+    if !name.is_complete() {
+        error::benchmark::no_source(&name.view()).report(PgLogLevel::WARNING);
+        return false;
+    }
+    name.as_owner(|| {
+        let refresh = Refresh::begin(&name);
+        if refresh.is_none() {
+            let name = name.view();
+            notice!("benchmark {name} is being refreshed by another session");
+        }
+        refresh.map(|refresh| refresh.run(full)).is_some()
+    })
+}
+
+impl Refresh<'_> {
+    fn begin(name: &BenchmarkName) -> Option<Refresh<'_>> {
+        // Assigns a transaction id, so that the following statements may write and see each other's changes.
+        transaction::current();
+        definition::restore(name);
+        let read = |row: &Record| {
+            let flags = [2, 3, 4, 6].map(|column| row.value::<bool>(column));
+            (row.value::<i32>(1), flags, row.get::<bool>(5))
+        };
+        let (dimensions, flags, is_due) = name.rows(sql::LOCK, &[], read).pop()?;
+        let [is_incremental, is_k_raised, is_resting, is_new_day] = flags;
+        let may_miss_changes =
+            is_incremental && (is_new_day || is_due == Some(true)) && unwatched::is_in_source(name);
+        // Tables of earlier releases cannot store a monthly deal.
+        let is_first = is_due.is_none() && name.layout() >= Layout::V0_4;
+        Some(Refresh {
+            name,
+            blocks: Blocks::open(name, options::shows_unanimous(name))?,
+            dimensions: dimensions as usize,
+            is_incremental: is_incremental && !is_first && !may_miss_changes,
+            is_k_raised,
+            is_resting,
+            is_monthly: is_first || is_due == Some(true),
+        })
+    }
+
+    fn run(self, full: bool) {
+        let (name, blocks) = (self.name, &self.blocks);
+        report::enqueue_noted();
+        let reports = self.take_reports(full);
+        if anonymous::are_left_out(name) {
+            blocks.execute(
+                anonymous::ENQUEUE,
+                &[blocks.id_type.array(reports.changed.as_ref())],
+            );
+        }
+        let (before, is_partial) = (self.sizes(), reports.changed.is_some());
+        if reports.changed.is_none()
+            && let Some(ambiguous) = first::fill(blocks)
+        {
+            self.count_ambiguous(None, &ambiguous);
+        } else {
+            self.apply(reports);
+        }
+        let mut doubled = self.doubled_since(&before);
+        // An unwatched table may have brought a whole series, of which this refresh has met only the changed people.
+        if is_partial && !doubled.is_empty() && unwatched::is_in_source(name) {
+            self.apply(Reports::default());
+            doubled = self.doubled_since(&before);
+        }
+        let has_monthly = self.is_monthly || !doubled.is_empty();
+        let is_monthly = |series: &Series| self.is_monthly || doubled.contains(series);
+        let has_unfit = waiting::deal(blocks, self.dimensions, has_monthly, is_monthly);
+        if name.layout() >= Layout::V0_4 {
+            if has_unfit {
+                renewal::free_members_for_unfit(blocks);
+            }
+            blocks.execute(sql::SCHEDULE, &[self.is_monthly.into()]);
+        }
+        blocks.execute(sql::FINISH, &[]);
+        blocks.execute(sql::date(name), &[]);
+    }
+
+    /// Counts the people of each series, if doubling them would bring a monthly deal forward.
+    fn sizes(&self) -> BTreeMap<Series, i64> {
+        if self.is_monthly || self.name.layout() < Layout::V0_4 {
+            return BTreeMap::new();
+        }
+        let read = |row: &Record| (row.text(1), row.value(2));
+        BTreeMap::from_iter(self.name.rows(sql::SIZES, &[], read))
+    }
+
+    /// Returns the series that are new, or have at least twice their former people.
+    fn doubled_since(&self, before: &BTreeMap<Series, i64>) -> BTreeSet<Series> {
+        let mut sizes = self.sizes();
+        sizes.retain(|series, now| *now > 0 && *now >= 2 * before.get(series).unwrap_or(&0));
+        sizes.into_keys().collect()
+    }
+
+    /// Notes which of the changed people are ambiguous, and tells the caller how many such people there are.
+    fn count_ambiguous(&self, changed: Option<&Vec<Subject>>, found: &[Subject]) {
+        let (name, id_type) = (self.name, self.blocks.id_type);
+        if name.layout() < Layout::V0_4 || (found.is_empty() && checks::ambiguous_people(name) == 0)
+        {
+            return;
+        }
+        let arguments = [id_type.array(changed), id_type.array(Some(found))];
+        self.blocks.execute(sql::MARK_AMBIGUOUS, &arguments);
+        let people = checks::ambiguous_people(name);
+        if people > 0 {
+            // A warning at every refresh would fill the server's log.
+            let level = match found.is_empty() {
+                true => PgLogLevel::NOTICE,
+                false => PgLogLevel::WARNING,
+            };
+            error::benchmark::ambiguous_people(&name.view(), people).report(level);
+        }
+    }
+
+    fn take_reports(&self, full: bool) -> Reports {
+        let (mut changed, mut hidden, mut is_suspended) = (Vec::new(), Vec::new(), false);
+        let statement = self.name.sql(&hidden::expand(self.name, sql::TAKE));
+        each_row(&statement, &[], |row| match row.get(2) {
+            Some(block) => hidden.push(block),
+            None => {
+                changed.push(self.blocks.id_type.read(row));
+                is_suspended |= row.value::<bool>(3);
+            }
+        });
+        let changed: Option<Vec<Subject>> = changed.into_iter().collect();
+        Reports {
+            changed: changed.filter(|_| self.is_incremental && !full),
+            hidden,
+            is_suspended,
+        }
+    }
+
+    /// Reads the changed people's values, and retires or renews blocks.
+    fn apply(&self, reports: Reports) {
+        let (blocks, id_type) = (&self.blocks, self.blocks.id_type);
+        let changed = || id_type.array(reports.changed.as_ref());
+        let (mut left, mut touched, mut ambiguous) = (Vec::new(), Vec::new(), Vec::new());
+        let statement = self.name.sql(&anonymous::leave_out(self.name, sql::READ));
+        each_row(&statement, &[changed()], |row| {
+            let list = if row.value(3) {
+                &mut ambiguous
+            } else {
+                &mut left
+            };
+            list.extend(id_type.read(row));
+            touched.extend(row.get::<i32>(2));
+        });
+        self.count_ambiguous(reports.changed.as_ref(), &ambiguous);
+        blocks.execute(sql::REMEMBER, &[changed()]);
+        if self.is_resting {
+            let statement = sql::REMEMBER.replace("<hash>", "<everybody>");
+            blocks.execute(&statement, &[changed()]);
+        }
+
+        // Checks only people who left or changed group. A changed value alone does not break a block.
+        let left = || id_type.array(reports.changed.as_ref().map(|_| &left));
+        let mut broken = blocks.execute(sql::BROKEN, &[left(), reports.is_suspended.into()]);
+        if reports.changed.is_none() || self.is_k_raised {
+            broken.extend(blocks.execute(sql::TOO_SMALL, &[blocks.k.into()]));
+        }
+        blocks.retire([broken, reports.hidden].concat());
+        blocks.execute(sql::FORGET, &[left()]);
+        renewal::renew(blocks, touched);
+    }
+}

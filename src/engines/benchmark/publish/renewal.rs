@@ -1,0 +1,194 @@
+//! Keeps published values near the present ones: renews outdated blocks alone or jointly, and retires those that stay
+//! outdated.
+//!
+//! A block is settled if its last release is more than 30 days old. A refresh reviews a label's settled blocks once a
+//! day, at a time that follows from the label.
+
+use super::blocks::{Blocks, Series, buckets, values};
+use super::deal::{self, Value};
+use crate::engines::benchmark::compat::{Layout, NONE_DUE};
+use crate::pg::rows::record::Record;
+use std::iter::repeat_n;
+
+/// The labels whose time of day has passed since their last review.
+const DUE: &str = "
+SELECT dimensions AS label, reviewed_at FROM <groups>
+WHERE buckets <> '{}' AND (reviewed_at <= now() - interval '1 day' OR reviewed_at IS NULL)";
+
+/// Finds the outdated, settled blocks of due labels, and those of the blocks $1 in which $2 members are outdated. A label
+/// with a NULL has its members in several combinations.
+const OUTDATED: &str = "
+WITH due AS MATERIALIZED (<due>),
+combination AS (
+    SELECT label FROM due
+    UNION SELECT dimensions FROM due JOIN <groups> ON dimensions @> array_remove(label, NULL) WHERE num_nulls(VARIADIC label) > 0),
+found AS (
+    SELECT block, true AS is_touched FROM <people> WHERE block = ANY ($1) AND bucket <> released GROUP BY block HAVING count(*) >= $2
+    UNION ALL
+    SELECT block, false FROM combination CROSS JOIN LATERAL (
+        SELECT block FROM <people> WHERE dimensions = label AND bucket <> released OFFSET 0) AS person),
+outdated AS MATERIALIZED (
+    SELECT * FROM (
+        SELECT block.*, is_touched, reviewed_at, due.label IS NOT NULL AND released_at < now() - <memory_of> AS is_reviewed
+        FROM (SELECT block, bool_or(is_touched) AS is_touched FROM found GROUP BY block) AS one
+        CROSS JOIN LATERAL (SELECT block, label, members, released_at FROM <blocks> WHERE block = one.block OFFSET 0) AS block
+        LEFT JOIN due USING (label)) AS block
+    WHERE is_touched OR is_reviewed)
+SELECT block, dense_rank() OVER (ORDER BY label), is_reviewed, present.*,
+       CASE WHEN is_reviewed AND released_at + periods * interval '90 days' > coalesce(reviewed_at, '-infinity')
+            THEN periods::integer END, label[<series>]
+FROM outdated, floor(date_part('epoch', now() - released_at) / (90 * 86400)) AS periods, LATERAL (
+    SELECT array_agg(value), array_agg(bucket), array_agg(bucket - released) FILTER (WHERE bucket <> released),
+           count(*) FILTER (WHERE bucket <> released AND (released_at <= now() - <memory_of> OR bucket <> ALL (coalesce(former, '{}'))))
+    FROM <people> WHERE subject = ANY (members) <in_series>) AS present
+ORDER BY label, block";
+
+/// Records joint renewals for [`crate::engines::benchmark::changes::hidden`]. $1 has each block once per changed member.
+const RECORD: &str = "
+UPDATE <groups> SET (renewed_at, renewed) = (now(), joint.blocks)
+FROM (SELECT (SELECT label FROM <blocks> WHERE block = one), array_agg(one) AS blocks FROM unnest($1) AS one GROUP BY 1) AS joint
+WHERE dimensions = label";
+
+/// Returns the block $1 if the total, and the group of each of its dimensions, has another block.
+const SPARE: &str = "
+SELECT block FROM <blocks> WHERE block = $1 AND NOT EXISTS (
+    SELECT FROM generate_series(<series>, cardinality(label)) AS place
+    WHERE (place = 0 OR label[place] IS NOT NULL) AND cardinality(members) >= (
+        SELECT sum(count) FROM <groups> CROSS JOIN unnest(counts) AS count
+        WHERE dimensions[:<series>] = label[:<series>] AND (place = 0 OR dimensions[place] = label[place])))";
+
+/// Finds due labels in which $1 people, and 5 % of all, wait after a failed deal although none rests. Returns the values of
+/// that deal, and the published values and blocks of the label's settled blocks. No later change of one person counts.
+const LEFT_OUT: &str = "
+WITH waiting AS MATERIALIZED (
+    SELECT label, array_agg(tried) FILTER (WHERE tried IS NOT NULL) AS buckets
+    FROM (<due> AND has_failed_deal) AS due JOIN <people> ON dimensions = label AND block IS NULL GROUP BY label
+    HAVING count(tried) >= greatest($1, (SELECT people / 20 FROM <groups> WHERE dimensions = label)) AND max(rests_until) <= now())
+SELECT label[<series>], waiting.buckets, member.* FROM waiting CROSS JOIN LATERAL (
+    SELECT array_agg(bucket), array_agg(block) FROM (
+        SELECT unnest(buckets) AS bucket, block FROM <blocks> AS block
+        WHERE block.label = waiting.label AND released_at < now() - <memory_of> ORDER BY block) AS member) AS member";
+
+/// Notes that the blocks $1 are freed for their label's failed deal.
+const FREED: &str = "
+UPDATE <groups> SET has_failed_deal = false WHERE dimensions = (SELECT label FROM <blocks> WHERE block = $1[1])";
+
+struct Outdated {
+    block: i32,
+    label: i64,
+    series: Series,
+    /// The block is settled, and its label is due.
+    is_reviewed: bool,
+    values: Vec<Value>,
+    /// The present bucket less the published one, where they differ.
+    differences: Vec<f64>,
+    /// The members with a bucket that the block did not show for them in the last 30 days.
+    changed: i64,
+    /// The block's age in periods of 90 days if one has just ended, or else 0.
+    periods: i32,
+}
+
+fn with_due(blocks: &Blocks, statement: &str) -> String {
+    statement.replace(
+        "<due>",
+        if blocks.name.layout() >= Layout::V0_3 {
+            DUE
+        } else {
+            NONE_DUE
+        },
+    )
+}
+
+/// Renews or retires outdated blocks. `touched` are the blocks of the people whom this refresh has read.
+pub fn renew(blocks: &Blocks, touched: Vec<i32>) {
+    let read = |row: &Record| Outdated {
+        block: row.value(1),
+        label: row.value(2),
+        is_reviewed: row.value(3),
+        values: values(row, 4),
+        differences: row.value(6),
+        changed: row.value(7),
+        periods: row.value(8),
+        series: row.text(9),
+    };
+    let arguments = [touched.into(), blocks.k.into()];
+    let outdated = blocks
+        .name
+        .indexed_rows(&with_due(blocks, OUTDATED), &arguments, read);
+    let (mut renewed, mut joint) = (Vec::new(), Vec::new());
+    let (mut unfit, mut aged) = (Vec::new(), Vec::new());
+    for label in outdated.chunk_by(|a, b| a.label == b.label) {
+        let is_fit = |one: &Outdated| blocks.is_fit(&one.series, &one.values);
+        let settled = || label.iter().filter(|one| one.is_reviewed);
+        let settled_changes: i64 = settled().map(|one| one.changed).sum();
+        let is_joint = may_renew(blocks, &Vec::from_iter(settled().filter(|one| is_fit(one))));
+        for one in label {
+            let is_fit = is_fit(one);
+            // An unfit block that retired for fewer changes would tell their values.
+            let changes = match one.is_reviewed {
+                true => settled_changes,
+                false => one.changed,
+            };
+            if !is_fit && changes >= blocks.k {
+                unfit.push(one.block);
+            } else if is_fit && is_joint && one.is_reviewed {
+                renewed.push(one.block);
+                joint.extend(repeat_n(one.block, one.changed as usize));
+            } else if is_fit && may_renew(blocks, &[one]) {
+                renewed.push(one.block);
+            } else if one.periods > 0 && one.changed >= 2 {
+                aged.push(one);
+            }
+        }
+    }
+    blocks.retire(unfit);
+    blocks.renew(renewed);
+    blocks.change(RECORD, &joint);
+    let (first_time, again): (Vec<&Outdated>, Vec<_>) =
+        aged.into_iter().partition(|one| one.periods == 1);
+    blocks.retire(again.iter().map(|one| one.block).collect());
+    for one in first_time {
+        blocks.retire(blocks.execute(SPARE, &[one.block.into()]));
+    }
+}
+
+/// Checks whether the difference between the old and the new sum of these blocks may be published.
+fn may_renew(blocks: &Blocks, together: &[&Outdated]) -> bool {
+    let differences = together.iter().flat_map(|one| &one.differences);
+    together.iter().map(|one| one.changed).sum::<i64>() >= blocks.k
+        && (blocks.is_bounded || deal::is_balanced(differences.copied()))
+}
+
+/// Retires blocks whose members make their label's unfit candidates fit. All of them enter together after the rest.
+/// Otherwise the label's figure would leave the candidates out for their values. This happens once per failed deal.
+pub fn free_members_for_unfit(blocks: &Blocks) {
+    let read = |row: &Record| {
+        let numbers = row.value::<Vec<i32>>(4);
+        (row.text(1), buckets(row, 2), buckets(row, 3), numbers)
+    };
+    let labels = blocks
+        .name
+        .indexed_rows(&with_due(blocks, LEFT_OUT), &[blocks.k.into()], read);
+    for (series, waiting, members, numbers) in labels {
+        let mut count = 0;
+        while count < members.len() {
+            // Doubles the number of members, up to the end of a block.
+            let last = numbers[(2 * count).clamp(1, members.len()) - 1];
+            count = numbers.partition_point(|block| *block <= last);
+            if blocks.is_fit(&series, &[&waiting[..], &members[..count]].concat()) {
+                blocks.change(FREED, &numbers);
+                blocks.retire(numbers[..count].to_vec());
+                break;
+            }
+        }
+    }
+}
+
+/// Retires the blocks that publish equal values against the rules.
+pub fn retire_equal(blocks: &Blocks) {
+    let all = "SELECT block, label[<series>], buckets FROM <blocks>";
+    let read = |row: &Record| (row.value(1), row.text(2), buckets(row, 3));
+    let all = blocks.name.rows(all, &[], read).into_iter();
+    let equal = all.filter(|(_, series, values)| blocks.are_too_equal(series, values));
+    blocks.retire(equal.map(|(block, ..)| block).collect());
+}

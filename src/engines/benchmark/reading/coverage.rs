@@ -1,0 +1,135 @@
+//! Tells why a group has no figure, and which share of a group its figure contains.
+
+use super::read::{Benchmark, Figures, Hidden, Label, as_reader};
+use crate::engines::benchmark::publish::deal::{self, Value};
+use crate::engines::benchmark::publish::labels::least_for_total;
+use crate::pg::{catalog, statement::each_row};
+use pgrx::prelude::*;
+use pgrx::{AnyNumeric, JsonB};
+use std::collections::BTreeMap;
+
+/// Counts the people of each combination of dimensions and, by the day on which they have rested, those who are in no
+/// figure. People whose block is hidden rest from the next refresh on. The members of a unanimous block count only if $1:
+/// their rest would show readers that a group without a figure had blocks, and so equal values. The last column has the
+/// values of failed deals.
+const PEOPLE: &str = "
+WITH withdrawn AS (TABLE <withdrawn>), <hidden>
+SELECT dimensions, people, NULL::date AS day, 0::bigint, NULL::float8[] FROM <groups> WHERE people > 0
+UNION ALL
+SELECT dimensions, 0, CASE WHEN rests_until > now() THEN rests_until::date END AS day, count(*),
+       array_agg(tried) FILTER (WHERE tried IS NOT NULL) FROM (
+    SELECT dimensions, CASE WHEN block IS NULL THEN rests_until ELSE now() + <memory_of> END AS rests_until, <tried> AS tried
+    FROM <people> AS one
+    WHERE (block IS NULL OR EXISTS (SELECT FROM <withdrawn> WHERE subject IS NULL) OR block IN (TABLE hidden))
+      AND ($1 OR CASE WHEN block IS NULL THEN former IS NULL
+                      ELSE (SELECT buckets[1] <> ANY (buckets) FROM <blocks> WHERE block = one.block) END)) AS person
+GROUP BY dimensions, day ORDER BY day NULLS FIRST";
+
+const EQUAL_VALUES: &str = "equal values";
+
+/// The dimensions, the reason why nothing is published, the day from which on enough people have rested, the number of
+/// people and how many are published.
+pub type Coverage = (
+    JsonB,
+    Option<&'static str>,
+    Option<Date>,
+    Option<i64>,
+    Option<i64>,
+);
+
+#[derive(Default)]
+struct CoveredGroup {
+    people: i64,
+    /// Those in no figure, and the day on which k of them have rested.
+    waiting: i64,
+    back_on: Option<Date>,
+    /// The values of those whose deal has failed.
+    tried: Vec<Value>,
+}
+
+/// Returns which groups are published. Only the owner gets the numbers, and rows for groups that are neither published
+/// nor resting. Such a row would tell a reader that the group has k people, and so that their values are equal.
+pub fn coverage(name: &str) -> Vec<Coverage> {
+    let caller = catalog::current_user();
+    as_reader(name, |benchmark| {
+        let k = benchmark.rules.k;
+        let is_owner = benchmark.name.is_owned_by(caller);
+        let mut figures = BTreeMap::from_iter(benchmark.all_figures(false));
+        let groups = groups(&benchmark, is_owner || benchmark.shows_unanimous).into_iter();
+        let groups = groups.filter_map(|(label, group)| {
+            let figure = figures.remove(&label);
+            let published = figure.as_ref().and_then(|figure| figure.as_ref().ok());
+            let published = published.map_or(0, |figure| figure.people);
+            let back_on = group
+                .back_on
+                .filter(|_| published < k && group.waiting >= k);
+            let reason = match back_on {
+                _ if published >= k => None,
+                Some(_) => Some("people rest"),
+                None if is_owner => {
+                    Some(group.reason(&benchmark, &label, figure.and_then(Result::err)))
+                }
+                None => return None,
+            };
+            let [people, published] =
+                [group.people, published].map(|count| is_owner.then_some(count));
+            Some((benchmark.object(&label), reason, back_on, people, published))
+        });
+        groups.collect()
+    })
+}
+
+fn groups(benchmark: &Benchmark, with_unanimous: bool) -> BTreeMap<Label, CoveredGroup> {
+    let mut groups: BTreeMap<Label, CoveredGroup> = BTreeMap::new();
+    each_row(&benchmark.sql(PEOPLE), &[with_unanimous.into()], |row| {
+        let tried = Vec::from_iter(row.value::<Vec<f64>>(5).into_iter().map(Value::rounded));
+        for group in benchmark.groups_of(&row.value(1)) {
+            let group = groups.entry(group).or_default();
+            group.people += row.value::<i64>(2);
+            if group.waiting < benchmark.rules.k {
+                group.back_on = row.get(3);
+            }
+            group.waiting += row.value::<i64>(4);
+            group.tried.extend_from_slice(&tried);
+        }
+    });
+    groups
+}
+
+impl CoveredGroup {
+    /// Returns the owner's reason for a missing figure.
+    fn reason(&self, benchmark: &Benchmark, label: &Label, hidden: Option<Hidden>) -> &'static str {
+        let k = benchmark.rules.k;
+        let is_small_total = label.iter().all(Option::is_none)
+            && self.people < least_for_total(k, benchmark.has_series);
+        let has_fresh = self.waiting - self.tried.len() as i64 >= k;
+        match hidden {
+            Some(Hidden::Unanimous) => EQUAL_VALUES,
+            Some(Hidden::LowCoverage) => "below min_coverage",
+            Some(Hidden::Withheld) => "this transaction has withdrawn a member",
+            None if self.people < k => "too few people",
+            None if self.waiting < k => "people are in wider groups",
+            None if has_fresh && is_small_total => "too few people for a total",
+            None if has_fresh => "waiting for the monthly deal",
+            None if benchmark.rules.step.is_some() => EQUAL_VALUES,
+            None if benchmark.shows_unanimous || deal::shared_bucket(&self.tried).is_none() => {
+                "a value dominates"
+            }
+            None => EQUAL_VALUES,
+        }
+    }
+}
+
+/// Returns the share of each published group that is in its figure, rounded down to tenths.
+pub fn shares(name: &str) -> Vec<(JsonB, AnyNumeric)> {
+    as_reader(name, |benchmark| {
+        let share = |group: Figures| {
+            let tenths = 10 * group.people / (group.people + group.missing);
+            let share = format!("{}.{}", tenths / 10, tenths % 10).parse().ok()?;
+            Some((benchmark.object(&group.label), share))
+        };
+        let figures = benchmark.all_figures(true).into_iter();
+        let figures = figures.filter_map(|(_, figures)| share(figures.ok()?));
+        figures.collect()
+    })
+}

@@ -1,0 +1,243 @@
+//! Creates a benchmark: its tables, its definition, its triggers, and the view that readers use.
+
+use super::definition::Definition;
+use super::triggers::{self, Watched};
+use super::{checks, tenant, views};
+use crate::attachment::{side_tables, table::Table};
+use crate::engines::benchmark::changes::report;
+use crate::engines::benchmark::compat::{Layout, MIGRATIONS};
+use crate::engines::benchmark::name::{BenchmarkName, SOURCE, TABLES, with_settings};
+use crate::engines::benchmark::publish::labels::MOST_DIMENSIONS;
+use crate::engines::benchmark::series;
+use crate::engines::benchmark::spec::Holds;
+use crate::engines::benchmark::subject::IdType;
+use crate::pg::catalog::side_table;
+use crate::pg::catalog::{self, quote_ident, run};
+use crate::pg::context::as_role_restricted;
+use crate::{error, settings};
+use pgrx::PgRelation;
+use pgrx::prelude::*;
+
+pub fn create(definition: &Definition) {
+    check(definition);
+    let (schema, table) = BenchmarkName::parse(definition.name);
+    let consent = definition.consent.unwrap_or_else(|| {
+        let schema = schema.iter().map(|schema| quote_ident(schema) + ".");
+        find_table(&(schema.collect::<String>() + "consent_preferences"))
+            .unwrap_or_else(|| error::raise(error::benchmark::no_consent_table(&table)))
+    });
+    let consent = catalog::open(consent);
+    catalog::require_owner(&consent);
+    let columns = triggers::consent_columns(&consent);
+    let id_type = id_type(&consent, &columns.subject);
+    require_one_spelling(consent.oid(), &columns.subject);
+    let mut tables = vec![Watched::new(&consent, &columns.subject, Holds::Consent)];
+    tables.extend(watched(definition, &consent, id_type));
+    let (home, is_unqualified) = (&tables[0].schema, schema.is_none());
+    let name = BenchmarkName {
+        schema: schema.unwrap_or_else(|| default_schema(&table, &consent)),
+        table,
+    };
+    if name.oid("").is_some() && name.owner().is_none() {
+        error::raise(error::benchmark::relation_exists(&name.view()));
+    }
+    as_role_restricted(tables[0].owner, || {
+        columns.require_category(&consent, definition.category);
+        let definition = &Definition {
+            has_series: series::is_in_source(definition.source, &definition.dimensions),
+            ..definition.clone()
+        };
+        let types = source_types(definition, &name, id_type);
+        let exists = name.oid("benchmark").is_some();
+        let schemas = || tenant::schemas(name.oid(SOURCE), triggers::tables(&name));
+        let former_schemas = (exists && is_unqualified).then(|| with_settings(schemas));
+        let gains_series = definition.has_series && !name.has_series();
+        with_settings(|| {
+            if !exists {
+                run(&name.sql(&include_str!("tables.sql").replace("<id>", &id_type.name())));
+            } else if name.layout() < Layout::V0_4 {
+                MIGRATIONS.into_iter().for_each(run);
+            }
+        });
+        // Locks the application's tables and the view before the benchmark's tables, as writers and readers do.
+        let missed_changes =
+            with_settings(|| triggers::create(definition.category, &columns, &name, &tables));
+        with_settings(|| {
+            views::create_published(&name, &definition.label_columns(), &types[3..]);
+            definition.store(&name, id_type);
+        });
+        // The author's search path applies to the source and to nothing else.
+        let is_new = views::create_source(definition, &name, (&tables[0].table, &columns), &types);
+        if let Some(source) = name.oid(SOURCE) {
+            require_one_spelling(source, "subject");
+        }
+        with_settings(|| {
+            if let Some(former) = &former_schemas {
+                tenant::require_same(&name.view(), former, &schemas());
+            }
+            views::keep_private(name.tables().chain(name.oid(SOURCE)).collect());
+            if is_new {
+                // The next refresh reads everything again.
+                run(&name.sql("INSERT INTO <queue> VALUES (NULL)"));
+            }
+            if missed_changes && exists {
+                // People may have withdrawn while a trigger was missing.
+                run(&name.sql(report::SUSPEND));
+            }
+            checks::warn_of_overlap(&name, tables.iter().map(|table| table.oid));
+        });
+        if gains_series {
+            error::benchmark::has_series(&name.view()).report(PgLogLevel::NOTICE);
+        }
+    });
+    if name.schema == *home {
+        for part in name.tables() {
+            side_table::bind(part, consent.oid());
+        }
+    }
+}
+
+/// Returns the schema of a benchmark whose name has none. An existing benchmark stays beside its consent table.
+fn default_schema(name: &str, consent: &PgRelation) -> String {
+    let beside = BenchmarkName {
+        schema: consent.namespace().to_owned(),
+        table: name.to_owned(),
+    };
+    match beside.owner() {
+        Some(_) => beside.schema,
+        None => side_tables::schema_for(&Table::existing(consent.oid())),
+    }
+}
+
+pub fn refuse(argument: &str, value: &dyn ToString, wanted: &str) -> ! {
+    let value = value.to_string();
+    error::raise(error::benchmark::bad_argument(argument, &value, wanted))
+}
+
+fn check(definition: &Definition) {
+    let (k, min_k) = (definition.k, settings::min_k());
+    if k < min_k {
+        error::raise(error::benchmark::below_min_k(k, min_k));
+    }
+    let dimensions = &definition.dimensions;
+    if dimensions.len() > MOST_DIMENSIONS {
+        refuse("dimensions", &dimensions.join(", "), "at most 4 dimensions");
+    }
+    if definition.band < 1 {
+        refuse("band", &definition.band, "1 or more");
+    }
+    match (definition.minimum, definition.maximum) {
+        (None, None) => {}
+        (Some(minimum), Some(maximum)) if minimum < maximum => {}
+        (minimum, _) => {
+            let value = minimum.map_or("NULL".to_owned(), |minimum| minimum.to_string());
+            let wanted = "both minimum and maximum, the smaller first, or neither";
+            refuse("minimum", &value, wanted);
+        }
+    }
+}
+
+/// Finds a table along the caller's search path.
+fn find_table(name: &str) -> Option<pg_sys::Oid> {
+    let find = "SELECT pg_catalog.to_regclass($1)::pg_catalog.oid";
+    Spi::get_one_with_args(find, &[name.into()]).unwrap_or_else(|failure| error::spi(failure))
+}
+
+/// Returns the type of the ids in the consent table.
+fn id_type(consent: &PgRelation, column: &str) -> IdType {
+    let found = catalog::column(consent, column).type_oid;
+    IdType::of(found).unwrap_or_else(|| {
+        let (table, found) = (
+            catalog::qualified_name(consent),
+            catalog::type_name(found, -1),
+        );
+        error::raise(error::benchmark::wrong_id_type(&table, column, &found))
+    })
+}
+
+/// Refuses ids that are equal in several spellings. A withdrawal finds the person's block by the id's bytes.
+fn require_one_spelling(relation: pg_sys::Oid, column: &str) {
+    let find = "SELECT attrelid::regclass::text FROM pg_attribute JOIN pg_collation c ON c.oid = attcollation
+                WHERE attrelid = $1 AND attname = $2 AND NOT collisdeterministic";
+    if let Some(table) = catalog::values::<String>(find, &[relation.into(), column.into()]).pop() {
+        error::raise(error::benchmark::nondeterministic_ids(&table, column));
+    }
+}
+
+/// Returns the tables that `watch` names.
+fn watched(definition: &Definition, consent: &PgRelation, id_type: IdType) -> Vec<Watched> {
+    let mut tables = Vec::new();
+    for (name, subject) in definition.watch.iter().flatten() {
+        let missing = || error::raise(error::benchmark::no_such_table(name));
+        let table = catalog::open(find_table(name).unwrap_or_else(missing));
+        catalog::require_owner(&table);
+        if catalog::owner(&table) != catalog::owner(consent) {
+            let names = [&table, consent].map(catalog::qualified_name);
+            error::raise(error::benchmark::other_owner(&names[0], &names[1]));
+        }
+        let found = catalog::column(&table, subject).type_oid;
+        require_id(name, subject, found, id_type);
+        let mut dimensions = definition.dimensions.iter();
+        let holds = match dimensions.any(|column| catalog::has_column(&table, column)) {
+            true => Holds::Group,
+            false => Holds::Value,
+        };
+        tables.push(Watched::new(&table, subject, holds));
+    }
+    tables
+}
+
+fn require_id(table: &str, column: &str, found: pg_sys::Oid, wanted: IdType) {
+    if IdType::of(found) != Some(wanted) {
+        require_type(table, column, found, wanted.oid());
+    }
+}
+
+fn require_type(table: &str, column: &str, found: pg_sys::Oid, wanted: pg_sys::Oid) {
+    if found != wanted {
+        let [found, wanted] = [found, wanted].map(|oid| catalog::type_name(oid, -1));
+        error::raise(error::benchmark::wrong_type(table, column, &found, &wanted));
+    }
+}
+
+/// Checks the columns of the source, and returns their types: subject, time, value, then those of the label.
+fn source_types(
+    definition: &Definition,
+    name: &BenchmarkName,
+    id_type: IdType,
+) -> Vec<pg_sys::Oid> {
+    let fixed = ["subject", "observed_at", "value"].into_iter();
+    let label = definition.label_columns();
+    let dimensions = label.iter().map(String::as_str);
+    let columns: Vec<String> = fixed.chain(dimensions).map(quote_ident).collect();
+    let (list, source) = (columns.join(", "), definition.source);
+    let statement = format!("SELECT {list} FROM (\n{source}\n) AS source LIMIT 0");
+    let types = Spi::connect(|client| {
+        let rows = client.select(&statement, None, &[])?;
+        let types = (1..=columns.len()).map(|column| Ok(rows.column_type_oid(column)?.value()));
+        types.collect::<pgrx::spi::Result<Vec<pg_sys::Oid>>>()
+    })
+    .unwrap_or_else(|failure| error::spi(failure));
+    let source = format!("the source of benchmark {}", name.view());
+    require_id(&source, "subject", types[0], id_type);
+    if ![pg_sys::TIMESTAMPOID, pg_sys::DATEOID].contains(&types[1]) {
+        require_type(&source, "observed_at", types[1], pg_sys::TIMESTAMPTZOID);
+    }
+    let is_number = "SELECT typcategory = 'N' FROM pg_type WHERE oid = $1";
+    if catalog::values::<bool>(is_number, &[types[2].into()]) != [true] {
+        require_type(&source, "value", types[2], pg_sys::NUMERICOID);
+    }
+    types
+}
+
+/// Drops a benchmark: its views, triggers and tables.
+pub fn drop(name: &str) {
+    let name = BenchmarkName::find(name);
+    name.require_owner();
+    name.tables().for_each(side_table::release);
+    name.as_owner(|| {
+        triggers::drop_all(&name, |_| true);
+        run(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
+        run(&name.sql(&format!("DROP TABLE IF EXISTS <{}>", TABLES.join(">, <"))));
+    });
+}

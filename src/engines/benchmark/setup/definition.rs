@@ -1,0 +1,116 @@
+//! The definition of a benchmark. It is the one row of `<name>_benchmark`, and also that table's column defaults, which
+//! outlast TRUNCATE and a schema-only dump.
+
+use crate::engines::benchmark::changes::rest;
+use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::reading::figures;
+use crate::engines::benchmark::series;
+use crate::engines::benchmark::subject::IdType;
+use crate::error;
+use crate::pg::catalog::{self, run};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::prelude::*;
+use std::collections::BTreeMap;
+
+/// The arguments of `create_benchmark`.
+#[derive(Clone)]
+pub struct Definition<'a> {
+    pub name: &'a str,
+    pub source: &'a str,
+    pub dimensions: Vec<String>,
+    pub category: &'a str,
+    pub k: i32,
+    pub consent: Option<pg_sys::Oid>,
+    /// The column with the person's id, by table.
+    pub watch: Option<BTreeMap<String, String>>,
+    pub minimum: Option<f64>,
+    pub maximum: Option<f64>,
+    pub band: i32,
+    /// The source has the column `series`.
+    pub has_series: bool,
+}
+
+/// Waits for a running refresh, and checks whether the existing blocks contradict the new definition.
+const IS_OTHER: &str = "
+SELECT (dimensions, category, step) IS DISTINCT FROM ($1, $2, $4) OR k < $3 FROM <benchmark> WHERE one FOR UPDATE";
+
+/// Writes the row, and returns the clauses that make it the default.
+const WRITE: &str = "
+INSERT INTO <benchmark> (dimensions, category, k, step, band, is_watched) VALUES ($1, $2, $3, $4, $5, $6)
+ON CONFLICT (one) DO UPDATE SET (dimensions, category, k, step, band, is_watched) = ($1, $2, $3, $4, $5, $6)
+RETURNING format('ALTER dimensions SET DEFAULT %L, ALTER category SET DEFAULT %L, ALTER k SET DEFAULT %L,
+                  ALTER step SET DEFAULT %L, ALTER band SET DEFAULT %L, ALTER is_watched SET DEFAULT %L', $1, $2, $3, $4, $5, $6)";
+
+const DEFAULTS: &str = "
+SELECT string_agg(format('%s AS %I', coalesce(pg_get_expr(adbin, adrelid), 'NULL::' || atttypid::regtype), attname), ', ')
+FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
+WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped HAVING bool_or(attname = 'k' AND atthasdef)";
+
+/// The memory has hashes of the ids' texts, so it stays valid.
+const CONVERT_IDS: &str = "
+ALTER TABLE <people> ALTER subject TYPE <id> USING subject::text::<id>;
+ALTER TABLE <blocks> ALTER members TYPE <id>[] USING members::text[]::<id>[];
+ALTER TABLE <queue> ALTER subject TYPE <id> USING subject::text::<id>;
+ALTER TABLE <withdrawn> ALTER subject TYPE <id> USING subject::text::<id>";
+
+impl Definition<'_> {
+    /// Returns to what the values of a bounded measure are rounded.
+    pub fn step(&self) -> Option<f64> {
+        Some(figures::step(self.minimum?, self.maximum?))
+    }
+
+    /// Returns the source's columns that make up a label: the series, then the dimensions.
+    pub fn label_columns(&self) -> Vec<String> {
+        let series = self.has_series.then(|| series::COLUMN.to_owned());
+        series.into_iter().chain(self.dimensions.clone()).collect()
+    }
+
+    /// Stores the definition. Blocks that were formed under another one retire.
+    pub fn store(&self, name: &BenchmarkName, id_type: IdType) {
+        let arguments = [
+            self.dimensions.clone().into(),
+            self.category.into(),
+            self.k.into(),
+            self.step().into(),
+            self.band.into(),
+            self.watch.is_some().into(),
+        ];
+        // Takes the strongest lock first: a later upgrade of the lock could deadlock.
+        run(&name.sql("LOCK TABLE <benchmark>"));
+        let is_other = name.rows(IS_OTHER, &arguments, |row| row.value::<bool>(1));
+        let switches_series = self.has_series != name.has_series();
+        if is_other == [true] || (switches_series && !is_other.is_empty()) {
+            rest::start_over(name);
+            let name = name.view();
+            notice!("benchmark {name} has a new definition: its published people rest for 30 days");
+        }
+        if switches_series {
+            series::switch(name);
+        }
+        for clauses in name.rows(WRITE, &arguments, |row| row.value::<String>(1)) {
+            run(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));
+        }
+        let convert = || run(&name.sql(&CONVERT_IDS.replace("<id>", &id_type.name())));
+        if name.id_type() != id_type && attempt_unless_locked(convert).is_err() {
+            error::raise(error::benchmark::other_ids(&name.view(), &id_type.name()));
+        }
+    }
+}
+
+/// Returns a select list of the definition's defaults. Tables of release 0.2.0 have none.
+pub fn defaults(name: &BenchmarkName) -> Option<String> {
+    catalog::values(DEFAULTS, &[name.oid("benchmark").into()]).pop()
+}
+
+/// Inserts the definition's row if it is missing.
+pub fn restore(name: &BenchmarkName) {
+    if name
+        .rows("SELECT one FROM <benchmark>", &[], |_| ())
+        .is_empty()
+    {
+        if defaults(name).is_none() {
+            error::raise(error::benchmark::no_definition(&name.view()));
+        }
+        run(&name.sql("INSERT INTO <benchmark> DEFAULT VALUES ON CONFLICT DO NOTHING"));
+    }
+}

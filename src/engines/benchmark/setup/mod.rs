@@ -1,0 +1,10 @@
+//! Checks the definition of a benchmark, and creates its tables, views and triggers.
+
+pub mod anonymous;
+pub mod checks;
+pub mod create;
+pub mod definition;
+pub mod tenant;
+pub mod triggers;
+pub mod unwatched;
+pub mod views;

@@ -1,0 +1,33 @@
+//! Finds out whether a source can change without a trigger's report. Such a source is read in full once a day,
+//! and before each monthly deal.
+
+use super::triggers;
+use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
+use crate::pg::rows::record::Record;
+use crate::pg::trees::clock;
+use pgrx::pg_sys::Oid;
+
+/// Lists the view $1 and what it reads, also through other views. The second column is true for a view, false for a table,
+/// and NULL for a function that is not immutable.
+const INPUTS: &str = "
+WITH RECURSIVE used (class, object) AS (
+    SELECT 'pg_class'::regclass::oid, $1
+    UNION
+    SELECT d.refclassid, d.refobjid FROM used
+    JOIN pg_class c ON (c.tableoid, c.oid, c.relkind) = (class, object, 'v') JOIN pg_rewrite r ON r.ev_class = c.oid
+    JOIN pg_depend d ON (d.classid, d.objid) = (r.tableoid, r.oid))
+SELECT object, relkind = 'v' FROM used JOIN pg_class c ON (c.tableoid, c.oid) = (class, object)
+UNION ALL
+SELECT object, NULL FROM used JOIN pg_proc f ON (f.tableoid, f.oid) = (class, object) WHERE provolatile <> 'i'";
+
+/// Checks whether the source reads a table without the benchmark's triggers, a function that may read one, or the clock.
+/// The clock as `observed_at` changes no figure.
+pub fn is_in_source(name: &BenchmarkName) -> bool {
+    let read = |row: &Record| (row.get::<Oid>(1), row.get::<bool>(2));
+    let inputs = name.rows(INPUTS, &[name.oid(SOURCE).into()], read);
+    inputs.into_iter().any(|input| match input {
+        (Some(view), Some(true)) => clock::is_read_by(view, c"observed_at"),
+        (Some(table), Some(false)) => !triggers::benchmarks_of(table).contains(name),
+        _ => true,
+    })
+}

@@ -1,0 +1,57 @@
+//! Tells the owners of an earlier release which columns the present defaults treat differently.
+
+use super::defaults::INDIRECT;
+use super::foreign_keys::OnDelete;
+use super::link::{Link, Takes};
+use super::map;
+use super::spec::Holds;
+use crate::engines::audit::log_copies::Recorded;
+use crate::error::person as errors;
+use crate::pg::catalog::quote_literal;
+use pgrx::PgLogLevel;
+
+pub fn warn_of_new_defaults() {
+    let recorded = Recorded::tables();
+    for link in map::links() {
+        if let Some((change, call)) = change(
+            &link,
+            !link.people.is_empty() || recorded.contains(&link.table.oid),
+        ) {
+            errors::new_default(&link.table.name.to_string(), &link.place.1, change, &call)
+                .report(PgLogLevel::WARNING);
+        }
+    }
+}
+
+/// Returns what has changed for the link's rows, and the call that restores it.
+fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
+    const MORE: &str = "an erasure now takes the entries of its deleted rows";
+    if !link.is_default {
+        let is_new = link.action.is_none()
+            && link.entry.holds == Holds::Person
+            && link.takes() == Takes::Deleted;
+        return (is_new && can_be_erased).then(|| (MORE, link.call_that_keeps()));
+    }
+    let refuses = link.action == Some(OnDelete::Refuses);
+    match (link.only_acts, link.has_company) {
+        (true, false) => Some((
+            "the export leaves out its rows, and an erasure takes no live row",
+            link.call(true),
+        )),
+        (true, true) if link.is_nullable && refuses => {
+            Some(("an erasure leaves its rows", link.call(false)))
+        }
+        _ if link.takes() == Takes::Named && link.is_nullable => Some((
+            "an erasure leaves live rows that no longer name the person",
+            link.call(true),
+        )),
+        _ if link.withheld == Some(INDIRECT) && refuses => {
+            let (table, key) = (link.table.literal(), quote_literal(&link.place.1));
+            Some((
+                MORE,
+                format!("declare_personal_data({table}, {key}, holds => 'nobody')"),
+            ))
+        }
+        _ => None,
+    }
+}

@@ -1,0 +1,321 @@
+//! The counter engine: a rollup, such as a count, sum or maximum stored in a parent, equals what a recount of its children
+//! would give, after every commit.
+//!
+//! The argument of the child's triggers lists its rollups ([`spec`]); nothing else records them. [`rollups`] has the SQL
+//! functions for all aggregates, and this file those for counts, sums and averages.
+//!
+//! # The phases of one write
+//!
+//! Take `INSERT INTO likes`, where posts count their likes and people sum the likes of their posts.
+//!
+//! 1. **Start.** A BEFORE STATEMENT trigger notes that a statement on the child is open. An upsert, a cascade and a
+//!    trigger can open several.
+//! 2. **Plan.** [`plan`] caches the child's rollups in each backend. [`resolve`] sorts them into groups with the same
+//!    parent, key and timing, and chooses each figure's method: add, divide, count distinct values, or look.
+//! 3. **Collect.** The AFTER STATEMENT trigger passes the transition tables to [`write::child_triggers`]. It drops an UPDATE that
+//!    changes no column of a rollup. It holds the other rows until the query's last statement ends, or for `at_commit`.
+//! 4. **Order.** [`write::levels`] visits the tables of parents, lower levels first: posts, then people.
+//! 5. **Apply.** [`write::target`] locks the changed parents, then runs one UPDATE for each group, as the tables' owner.
+//!    [`queries::changes`] and [`queries::figure`] write that SQL, and [`queries::child_query`] the part that looks at the children.
+//!    [`write::single`] has cheaper statements for one inserted or deleted child, and [`write::extreme`] often spares them the look.
+//! 6. **Climb.** That UPDATE is a write to posts, which are children too. Its rows are held until the visit to people.
+//!
+//! The parent's row triggers are in [`write::new_parent`]. One protects the figures from all writes but those of phase 5 and of
+//! foreign keys. The other has a parent recounted that is new or has a new key.
+//!
+//! # States
+//!
+//! - Written rows are **held** until they are applied. A rollback to a savepoint takes back its own. A deferred trigger
+//!   applies the rest at the commit. DDL, TRUNCATE, a verification and a recount apply them early.
+//! - A child is **counted** once a recount has seen rows that are not applied yet. Adding those would count them twice,
+//!   so its writes recount their parents for a while ([`repair::recount`]).
+//! - A rollup is **pending** until [`repair::validate`] has counted its existing rows. Each write recounts its parents meanwhile.
+//!
+//! # Locks
+//!
+//! - A visit locks its parents `FOR NO KEY UPDATE`, in the order of their keys. `FOR UPDATE` would deadlock with the
+//!   child's foreign key. A figure is read from the children only after that lock.
+//! - A single added child first waits in the parent's [`write::queue`], unless its transaction has locked that parent.
+//! - Without a foreign key, a child can come before its parent. So [`write::orphans`] locks the keys of missing and new parents.
+//! - Under REPEATABLE READ, a look is repeated with the latest snapshot, and a difference raises 40001.
+//! - Creating or dropping a rollup locks both tables against writers ([`setup::attach`]).
+
+mod kind;
+mod plan;
+pub mod queries;
+mod registry;
+pub mod repair;
+mod resolve;
+mod rollups;
+pub mod setup;
+pub mod spec;
+pub mod write;
+
+use self::spec::{Rollup, RollupKind};
+use crate::error::{self, required, rollup as errors};
+use crate::pg::arguments::{Regclass, Texts};
+use crate::pg::catalog;
+use crate::pg::rows::moved_rows;
+use crate::pg::trees::expression::Expression;
+use pgrx::prelude::*;
+use repair::{inspect, sample};
+use setup::{attach, request};
+use write::{child_triggers, new_parent};
+
+type TriggerResult<'a> = Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError>;
+
+#[pg_trigger]
+fn maintain_counter<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
+    if !moved_rows::watch(trigger) {
+        child_triggers::child_changed(trigger);
+    }
+    Ok(None)
+}
+
+#[pg_trigger]
+fn maintain_new_parent<'a>(trigger: &'a PgTrigger<'a>) -> TriggerResult<'a> {
+    Ok(new_parent::parent_changed(trigger))
+}
+
+/// An ordinary or partitioned table.
+fn table(argument: Option<Regclass>, name: &str) -> pg_sys::Oid {
+    let table = required(argument, name).oid();
+    catalog::open(table);
+    table
+}
+
+/// A column of a parent that `create` completes with the key and the parent's name.
+fn figure(
+    kind: RollupKind,
+    column: String,
+    value: Option<String>,
+    filter: Option<String>,
+) -> Rollup {
+    Rollup {
+        column,
+        kind,
+        value,
+        filter,
+        ..Rollup::default()
+    }
+}
+
+fn counts(counter: Option<String>, filter: Option<String>) -> Vec<Rollup> {
+    let counter = required(counter, "counter");
+    vec![figure(RollupKind::Count, counter, None, filter)]
+}
+
+fn sums(value: Option<String>, sum: Option<String>, filter: Option<String>) -> Vec<Rollup> {
+    let (value, sum) = (required(value, "value"), required(sum, "sum"));
+    vec![figure(RollupKind::Sum, sum, Some(value), filter)]
+}
+
+fn averages(
+    value: Option<String>,
+    average: Option<String>,
+    count: Option<String>,
+    filter: Option<String>,
+) -> Vec<Rollup> {
+    let value = Some(required(value, "value"));
+    let average = required(average, "average");
+    let count = count.map(|count| figure(RollupKind::Count, count, value.clone(), filter.clone()));
+    let average = figure(RollupKind::Average, average, value, filter);
+    [average].into_iter().chain(count).collect()
+}
+
+fn create(
+    child: Option<Regclass>,
+    child_key: Option<Texts>,
+    parent: Option<Regclass>,
+    parent_key: Option<Texts>,
+    mut counters: Vec<Rollup>,
+) {
+    let (child, parent) = (table(child, "child"), table(parent, "parent"));
+    let Texts(child_key) = required(child_key, "child_key");
+    let Texts(parent_key) = required(parent_key, "parent_key");
+    let (key, parent_name) = (
+        request::pairs(child_key, parent_key),
+        attach::name_of(parent),
+    );
+    for table in [child, parent] {
+        catalog::require_owner(&catalog::open(table));
+    }
+    for counter in &mut counters {
+        counter.parent.clone_from(&parent_name);
+        counter.key.clone_from(&key);
+        if let Some(filter) = &mut counter.filter {
+            *filter = Expression::resolve(filter, &catalog::open(child)).sql;
+        }
+    }
+    attach::create(child, parent, counters, attach::Call::Counter);
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+fn create_counter(
+    child: Option<Regclass>,
+    child_keys: Option<Texts>,
+    parent: Option<Regclass>,
+    counter: Option<String>,
+    parent_keys: Option<Texts>,
+    filter: default!(Option<String>, "NULL"),
+) {
+    create(
+        child,
+        child_keys,
+        parent,
+        parent_keys,
+        counts(counter, filter),
+    );
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+fn create_sum(
+    child: Option<Regclass>,
+    child_keys: Option<Texts>,
+    value: Option<String>,
+    parent: Option<Regclass>,
+    sum: Option<String>,
+    parent_keys: Option<Texts>,
+    filter: default!(Option<String>, "NULL"),
+) {
+    let counters = sums(value, sum, filter);
+    create(child, child_keys, parent, parent_keys, counters);
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+#[allow(clippy::too_many_arguments)]
+fn create_average(
+    child: Option<Regclass>,
+    child_keys: Option<Texts>,
+    value: Option<String>,
+    parent: Option<Regclass>,
+    average: Option<String>,
+    parent_keys: Option<Texts>,
+    count: default!(Option<String>, "NULL"),
+    filter: default!(Option<String>, "NULL"),
+) {
+    let counters = averages(value, average, count, filter);
+    create(child, child_keys, parent, parent_keys, counters);
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+fn drop_counter(child: Regclass, child_keys: Texts, parent: Regclass, counter: String) {
+    attach::drop(child.oid(), Some(&child_keys.0), parent.oid(), &counter);
+}
+
+#[pg_extern(stable, parallel_unsafe)]
+#[allow(clippy::type_complexity)]
+fn counters(
+    parent: default!(Option<Regclass>, "NULL"),
+) -> TableIterator<
+    'static,
+    (
+        name!(child, String),
+        name!(child_key, String),
+        name!(parent, String),
+        name!(parent_key, String),
+        name!(counter, String),
+        name!(kind, String),
+        name!(value, Option<String>),
+        name!(filter, Option<String>),
+        name!(problem, Option<String>),
+    ),
+> {
+    let attached = inspect::attached(parent.map(Regclass::oid)).into_iter();
+    TableIterator::new(attached.map(|one| {
+        let (child_key, parent_key): (Vec<_>, Vec<_>) = one.counter.key.into_iter().unzip();
+        (
+            one.child,
+            child_key.join(", "),
+            one.counter.parent,
+            parent_key.join(", "),
+            one.counter.column,
+            one.counter.kind.name().to_owned(),
+            one.counter.value.or(one.counter.expression),
+            one.counter.filter,
+            one.problem,
+        )
+    }))
+}
+
+#[pg_extern(stable, parallel_unsafe)]
+#[allow(clippy::type_complexity)]
+fn verify_counters(
+    parent: default!(Option<Regclass>, "NULL"),
+) -> TableIterator<
+    'static,
+    (
+        name!(parent, String),
+        name!(key, String),
+        name!(counter, String),
+        name!(stored, Option<AnyNumeric>),
+        name!(actual, Option<AnyNumeric>),
+    ),
+> {
+    let mut all = Vec::new();
+    inspect::each_counted(parent.map(Regclass::oid), |group| {
+        let differences = group.differences(&group.all_parents());
+        all.extend(catalog::rows(&differences, &[], |row| {
+            let key = row.get::<String>(1)?.unwrap_or_default();
+            let counter = row.get::<String>(2)?.unwrap_or_default();
+            Ok((group.parent.clone(), key, counter, row.get(3)?, row.get(4)?))
+        }));
+    });
+    TableIterator::new(all)
+}
+
+/// Counts the rows that `verify_counters` returns for the parents `p` that meet a condition. `maintain` checks slices with it.
+pub fn count_differences(parent: pg_sys::Oid, condition: &str) -> usize {
+    let mut count = 0;
+    inspect::each_counted(Some(parent), |group| {
+        let parents = format!("{} WHERE {condition}", group.all_parents());
+        count += catalog::rows(&group.differences(&parents), &[], |_| Ok(())).len();
+    });
+    count
+}
+
+#[pg_extern(stable, parallel_unsafe)]
+#[allow(clippy::type_complexity)]
+fn counter_drift(
+    parents: default!(Option<i32>, "100"),
+) -> TableIterator<
+    'static,
+    (
+        name!(parent, String),
+        name!(counter, String),
+        name!(looked_at, i64),
+        name!(wrong, i64),
+    ),
+> {
+    let parents = required(parents, "parents");
+    if parents < 1 {
+        error::raise(errors::bad_sample(parents));
+    }
+    TableIterator::new(sample::all(parents))
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+fn recount_counters(
+    parent: default!(Option<Regclass>, "NULL"),
+    at_most: default!(Option<i64>, "NULL"),
+) -> i64 {
+    inspect::recount(parent.map(Regclass::oid), at_most)
+}
+
+// The same functions for keys of one column, and what `\df+` says of each function.
+extension_sql_file!(
+    "../../../sql/extension/counters.sql",
+    name = "counters",
+    requires = [
+        maintain_counter,
+        maintain_new_parent,
+        create_counter,
+        create_sum,
+        create_average,
+        drop_counter,
+        counters,
+        verify_counters,
+        counter_drift,
+        recount_counters
+    ]
+);

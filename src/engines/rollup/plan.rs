@@ -1,0 +1,104 @@
+//! Per-backend cache of the rollups of each child, with their prepared statements.
+
+use super::registry::{counters_of, is_tracked};
+use super::resolve::{find_table, groups, is_partition};
+use super::spec::Rollups;
+use super::write::target::Target;
+use crate::attachment::argument;
+use crate::error;
+use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
+use crate::pg::catalog::{self, qualified_name};
+use crate::pg::context::as_role_safely;
+use crate::pg::transaction::open_statements;
+use pgrx::PgRelation;
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use std::rc::Rc;
+
+thread_local! {
+    static BY_TRIGGER: &'static Registry<Plan> = Registry::leak();
+    static BY_CHILD: &'static Registry<Plan> = Registry::leak();
+}
+
+/// The rollups of one child.
+pub struct Plan {
+    pub child: Oid,
+    pub owner: Oid,
+    pub is_tracked: bool,
+    pub targets: Vec<Target>,
+    tables: Vec<Oid>,
+}
+
+impl Remembered for Plan {
+    fn depends_on(&self, table: Oid) -> bool {
+        self.tables.contains(&table)
+    }
+}
+
+/// Returns the plan for the transition tables of a trigger.
+pub fn of_trigger(trigger: &PgTrigger) -> Rc<Known<Plan>> {
+    let identity = catalog::trigger_identity(trigger);
+    let new = || Plan::of_trigger(trigger, &identity.relation);
+    BY_TRIGGER.with(|plans| plans.get(identity.oid, new))
+}
+
+/// Returns the plan for held rows. They have the columns of the child itself, also if they were written to a partition.
+pub fn of_child(child: Oid) -> Rc<Known<Plan>> {
+    let new = || Plan::of(&counters_of(child), &catalog::open(child));
+    BY_CHILD.with(|plans| plans.get(child, new))
+}
+
+/// Raises 39P01 unless `create_counter` could have made the trigger.
+fn require_own(trigger: &PgTrigger, table: &str) {
+    let old = matches!(trigger.old_transition_table_name(), Ok(Some("old_rows")));
+    let new = matches!(trigger.new_transition_table_name(), Ok(Some("new_rows")));
+    match (trigger.op(), old, new) {
+        _ if open_statements::is_start(trigger) => (),
+        (Ok(PgTriggerOperation::Insert), false, true)
+        | (Ok(PgTriggerOperation::Update), true, true)
+        | (Ok(PgTriggerOperation::Delete), true, false)
+        | (Ok(PgTriggerOperation::Truncate), false, false) => (),
+        _ => error::raise(crate::pg::library::explain(error::misplaced_trigger(table))),
+    }
+}
+
+impl Plan {
+    fn of_trigger(trigger: &PgTrigger, table: &PgRelation) -> Plan {
+        let spec: Rollups = argument::of(trigger);
+        require_own(trigger, &qualified_name(table));
+        let mut plan = match spec.partition_of.as_deref().map(find_table) {
+            None => Plan::of(&spec, table),
+            Some(Some(root)) if is_partition(table.oid(), root) => {
+                Plan::as_owner(catalog::owner(table), &spec, &catalog::open(root))
+            }
+            // A detached partition has no rows of the partitioned table.
+            Some(_) => Plan::of(&Rollups::default(), table),
+        };
+        plan.tables.push(table.oid());
+        plan
+    }
+
+    fn of(spec: &Rollups, child: &PgRelation) -> Plan {
+        Plan::as_owner(catalog::owner(child), spec, child)
+    }
+
+    fn as_owner(owner: Oid, spec: &Rollups, child: &PgRelation) -> Plan {
+        let mut plan = Plan {
+            child: child.oid(),
+            owner,
+            is_tracked: is_tracked(child.oid()),
+            targets: Vec::new(),
+            tables: vec![child.oid()],
+        };
+        for group in as_role_safely(owner, || groups(spec, child)) {
+            plan.tables.push(group.parent_oid);
+            match plan.targets.last_mut() {
+                Some(last) if last.place() == (group.parent_oid, group.at_commit) => {
+                    last.add(group)
+                }
+                _ => plan.targets.push(Target::new(group)),
+            }
+        }
+        plan
+    }
+}

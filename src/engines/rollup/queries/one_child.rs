@@ -1,0 +1,195 @@
+//! The SQL that applies one inserted or deleted child `t` to its parent `p`. The child's columns are the parameters, which
+//! saves the grouping and the joins of [`super::changes`].
+
+use super::figure::{Figure, Method};
+use super::group::{Group, each};
+use crate::engines::rollup::resolve::collate;
+use crate::engines::rollup::spec::RollupKind;
+use crate::engines::rollup::write::extreme::Extreme;
+use crate::pg::catalog::{Column, quote_ident};
+use pgrx::pg_sys;
+
+pub struct OneChild<'a> {
+    group: &'a Group,
+    is_new: bool,
+    /// Defines `t`.
+    row: String,
+}
+
+impl<'a> OneChild<'a> {
+    /// `columns` are those of `$1`, …. Returns `None` unless all figures add, or the others pick a child by an index.
+    pub fn of(group: &'a Group, columns: &[Column], is_new: bool) -> Option<OneChild<'a>> {
+        let fits =
+            |one: &Figure| one.kind.picks() || one.method == Method::Add { is_numeric: false };
+        // A look takes the child's key in the place of the parent's.
+        let is_alike = group
+            .keys
+            .iter()
+            .all(|key| key.equals == key.children_equal);
+        if !(group.only_adds() || group.is_indexed && is_alike && group.figures.iter().all(fits)) {
+            return None;
+        }
+        let values = each(columns, ", ", |i, column| {
+            let collation = match (column.type_oid, column.collation) {
+                (pg_sys::TEXTOID | pg_sys::VARCHAROID, pg_sys::DEFAULT_COLLATION_OID) => {
+                    String::new()
+                }
+                (_, collation) => collate(collation),
+            };
+            format!("${}{collation} AS {}", i + 1, quote_ident(&column.name))
+        });
+        let row = format!("(SELECT {values}) AS t");
+        Some(OneChild { group, is_new, row })
+    }
+
+    fn is_parent(&self) -> String {
+        self.group.refers(|_, key| format!("t.{}", key.child))
+    }
+
+    /// Returns a count or a sum after the change.
+    fn added(&self, figure: &Figure) -> String {
+        let sign = if self.is_new { '+' } else { '-' };
+        format!("COALESCE(p.{}, 0) {sign} {}", figure.column, amount(figure))
+    }
+
+    /// Checks whether the child counts for one of the figures that `is_wanted` accepts.
+    fn counts(&self, is_wanted: impl Fn(&Figure) -> bool) -> String {
+        let wanted = self.group.figures.iter().filter(|one| is_wanted(one));
+        let all = Vec::from_iter(wanted.map(|one| match &one.condition {
+            None if one.kind.picks() || one.value == "*" => "true".to_owned(),
+            Some(condition) if one.kind.picks() => condition.clone(),
+            _ => format!("{} <> 0", amount(one)),
+        }));
+        match all.iter().any(|one| one == "true") {
+            false if !all.is_empty() => format!("({})", all.join(" OR ")),
+            always => always.to_string(),
+        }
+    }
+
+    fn adds(&self) -> String {
+        self.counts(|one| !one.kind.picks())
+    }
+
+    fn keeps(&self, extreme: &Extreme) -> String {
+        if self.is_new {
+            &extreme.loses
+        } else {
+            &extreme.had_lost
+        }
+        .clone()
+    }
+
+    /// Returns a row if the child counts, unless every child does.
+    pub fn any_change(&self) -> Option<String> {
+        let counts = self.counts(|_| true);
+        (counts != "true").then(|| format!("SELECT FROM {} WHERE {counts}", self.row))
+    }
+
+    /// Locks the parent if the child counts, and returns whether its figures are known to stay.
+    pub fn lock(&self) -> String {
+        let (group, row) = (self.group, &self.row);
+        let stays = match &group.extremes[..] {
+            [] => "false".to_owned(),
+            all => format!(
+                "{} AND NOT {}",
+                each(all, " AND ", |_, one| self.keeps(one)),
+                self.adds()
+            ),
+        };
+        let (all, is_it, counts) = (group.all_parents(), self.is_parent(), self.counts(|_| true));
+        format!("SELECT {stays} {all}, {row} WHERE {is_it} AND {counts} FOR NO KEY UPDATE OF p")
+    }
+
+    /// Returns the table and the place of the parent's row.
+    pub fn find(&self) -> String {
+        let (all, row, is_it) = (self.group.all_parents(), &self.row, self.is_parent());
+        format!("SELECT p.tableoid, p.ctid {all}, {row} WHERE {is_it}")
+    }
+
+    /// Updates a parent that is not locked, if its figures change and the child alone says how. Returns `None` if it never does.
+    pub fn settle(&self) -> Option<String> {
+        let (group, mut changes) = (self.group, vec![self.adds()]);
+        let adds = group.figures.iter().filter(|one| !one.kind.picks());
+        let (mut set, mut conditions) = (Vec::new(), vec![self.is_parent()]);
+        for figure in adds {
+            set.push(format!("{} = {}", figure.column, self.added(figure)));
+            if figure.method == (Method::Add { is_numeric: true }) {
+                conditions.push(format!("{0} - ({0}) = 0", self.added(figure)));
+            }
+        }
+        let must_win = set.is_empty() && group.extremes.len() == 1;
+        for extreme in &group.extremes {
+            let wins = if self.is_new { &extreme.wins } else { "false" };
+            changes.push(wins.to_owned());
+            conditions.extend((!must_win).then(|| format!("({wins} OR {})", self.keeps(extreme))));
+            for figure in extreme.figures.iter().map(|i| &group.figures[*i]) {
+                // A custom plan computes the value in advance, unless the filter stands before it.
+                let wins = if must_win && figure.filter.is_none() {
+                    "true"
+                } else {
+                    wins
+                };
+                let (column, value, stored) =
+                    (&figure.column, figure.cast(&figure.value), figure.stored());
+                set.push(format!(
+                    "{column} = CASE WHEN {wins} THEN {value} ELSE {stored} END"
+                ));
+            }
+        }
+        changes.retain(|one| one != "false");
+        (set.len() == group.figures.len() && !changes.is_empty()).then(|| {
+            let (set, conditions, any) = (
+                set.join(", "),
+                conditions.join(" AND "),
+                changes.join(" OR "),
+            );
+            format!(
+                "UPDATE {} AS p SET {set} FROM {} WHERE {conditions} AND ({any})",
+                group.parent, self.row
+            )
+        })
+    }
+
+    /// Updates a locked parent from its children. `w` has the values that were picked.
+    pub fn look(&self) -> String {
+        let (group, row) = (self.group, &self.row);
+        let (mut found, mut set, mut changes) = (Vec::new(), Vec::new(), vec![self.adds()]);
+        for (i, figure) in group.figures.iter().enumerate() {
+            let (column, stored) = (&figure.column, figure.stored());
+            if !figure.kind.picks() {
+                set.push(format!("{column} = {}", self.added(figure)));
+                continue;
+            }
+            let filter = figure.filter.as_deref().unwrap_or("true");
+            let next = format!("CASE WHEN {filter} THEN w.a{i} ELSE {stored} END");
+            found.push(format!(
+                "CASE WHEN {filter} THEN {} END AS a{i}",
+                figure.look()
+            ));
+            set.push(format!("{column} = {next}"));
+            changes.push(figure.differs(&stored, &next));
+        }
+        format!(
+            "UPDATE {} AS p SET {} FROM {row}, (SELECT {} FROM {row}, (SELECT {} FROM {row}) AS p OFFSET 0) AS w WHERE {} AND ({})",
+            group.parent,
+            set.join(", "),
+            found.join(", "),
+            group.keys(|_, key| format!("t.{} AS {}", key.child, key.parent)),
+            self.is_parent(),
+            changes.join(" OR ")
+        )
+    }
+}
+
+/// Returns the child's share of a count or a sum.
+fn amount(figure: &Figure) -> String {
+    let amount = match (figure.kind, figure.value.as_str()) {
+        (_, "*") => "1".to_owned(),
+        (RollupKind::Count, value) => format!("num_nonnulls({value})"),
+        (_, value) => format!("COALESCE({value}, 0)"),
+    };
+    match &figure.condition {
+        Some(condition) => format!("CASE WHEN {condition} THEN {amount} ELSE 0 END"),
+        None => amount,
+    }
+}

@@ -1,0 +1,190 @@
+//! Compares stored figures with a recount, and reports what keeps a counter from working.
+
+use super::recount::{self, require_latest};
+use crate::attachment::check;
+use crate::attachment::kind::Kind;
+use crate::attachment::store::{self, Attachment};
+use crate::attachment::table::Table;
+use crate::engines::rollup::queries::group::Group;
+use crate::engines::rollup::registry::{self, counters_of};
+use crate::engines::rollup::resolve::{find_table, groups};
+use crate::engines::rollup::spec::{Rollup, Rollups, recount_step};
+use crate::engines::rollup::write::child_triggers;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{self, open};
+use crate::pg::owner_rights::as_owner;
+use crate::pg::rollup_write::as_rollup_write;
+use crate::pg::transaction::rewrite;
+use crate::pg::transaction::table_lock::lock_all;
+use pgrx::prelude::*;
+
+/// The tables that have counters, partitions not included.
+fn children() -> Vec<pg_sys::Oid> {
+    let all = store::all::<Rollups>().into_iter();
+    all.map(|one| one.table.oid).collect()
+}
+
+/// Returns the children of `parent`, or of each parent that the caller owns, with their counters for it. Takes no lock.
+pub fn of_caller(parent: Option<pg_sys::Oid>) -> Vec<(Table, Rollups)> {
+    let of_parent = parent.map(|parent| {
+        catalog::require_owner(&open(parent));
+        registry::children_of(parent)
+    });
+    let mut all = Vec::new();
+    for child in of_parent
+        .unwrap_or_else(children)
+        .into_iter()
+        .filter_map(Table::of)
+    {
+        let mut spec = counters_of(child.oid);
+        spec.counters.retain(|counter| {
+            // A trigger that was created by hand gives no right to the parent.
+            Table::parse(&counter.parent).is_some_and(|table| {
+                parent.is_none_or(|parent| parent == table.oid) && table.owner == child.owner
+            })
+        });
+        let is_callers = catalog::has_privileges_of(catalog::current_user(), child.owner);
+        if is_callers && spec.partition_of.is_none() && !spec.counters.is_empty() {
+            all.push((child, spec));
+        }
+    }
+    all
+}
+
+/// Returns the caller's tables that have counters. Takes no lock.
+pub fn parents_of_caller() -> Vec<pg_sys::Oid> {
+    let counters = of_caller(None)
+        .into_iter()
+        .flat_map(|(_, spec)| spec.counters);
+    let mut parents = Vec::from_iter(counters.filter_map(|counter| find_table(&counter.parent)));
+    parents.sort_unstable_by_key(|parent| parent.to_u32());
+    parents.dedup();
+    parents
+}
+
+/// Locks the tables of some counters for reading. Returns false if another session has dropped one of them.
+pub fn lock(child: &Table, spec: &Rollups) -> bool {
+    let parents = spec
+        .counters
+        .iter()
+        .map(|counter| find_table(&counter.parent));
+    let Some(tables) = [Some(child.oid)]
+        .into_iter()
+        .chain(parents)
+        .collect::<Option<Vec<_>>>()
+    else {
+        return false;
+    };
+    let mode = pg_sys::AccessShareLock as pg_sys::LOCKMODE;
+    lock_all(&Vec::from_iter(tables.iter().map(|table| (*table, mode))));
+    tables.into_iter().all(lookup::is_table)
+}
+
+/// Calls `work` as their owner for the counters of [`of_caller`] that `is_wanted` accepts. Both run under the locks.
+pub fn each(
+    parent: Option<pg_sys::Oid>,
+    mut is_wanted: impl FnMut(&Table, &Rollup) -> bool,
+    mut work: impl FnMut(&Group),
+) {
+    for (child, mut spec) in of_caller(parent) {
+        if !lock(&child, &spec) {
+            continue;
+        }
+        spec.counters.retain(|counter| is_wanted(&child, counter));
+        if !spec.counters.is_empty() {
+            child_triggers::flush(child.oid);
+            as_owner(child.owner, || {
+                groups(&spec, &open(child.oid)).iter().for_each(&mut work)
+            });
+        }
+    }
+}
+
+/// As [`each`], without the rollups that wait for `validate_rollups` or for the recount of an upgrade.
+pub fn each_counted(parent: Option<pg_sys::Oid>, work: impl FnMut(&Group)) {
+    each_counted_if(parent, |_, _| true, work);
+}
+
+/// As [`each_counted`]. `is_wanted` also sees the rollups that wait.
+pub fn each_counted_if(
+    parent: Option<pg_sys::Oid>,
+    mut is_wanted: impl FnMut(&Table, &Rollup) -> bool,
+    mut work: impl FnMut(&Group),
+) {
+    each(
+        parent,
+        |child, counter| is_wanted(child, counter) && !counter.pending,
+        |group| {
+            if !awaits_recount(&group.parent) {
+                let tables = [Some(group.child_oid), find_table(&group.parent)];
+                rewrite::reading(&Vec::from_iter(tables.into_iter().flatten()), || {
+                    work(group)
+                });
+            }
+        },
+    );
+}
+
+/// Only modules have such steps, and their owner can read them. Releases before 0.4.0 lack the table.
+fn awaits_recount(parent: &str) -> bool {
+    let is_readable = |table| {
+        lookup::owner(table)
+            .is_some_and(|owner| catalog::has_privileges_of(catalog::current_user(), owner))
+    };
+    let step =
+        "SELECT true FROM community_state.catch_up JOIN community_state.module USING (schema)
+                WHERE step = $1 AND removed_at IS NULL";
+    catalog::find_named(c"community_state", c"catch_up").is_some_and(is_readable)
+        && !catalog::values::<bool>(step, &[recount_step(parent).into()]).is_empty()
+}
+
+/// Sets wrong figures right, and returns the number of parents.
+pub fn recount(parent: Option<pg_sys::Oid>, at_most: Option<i64>) -> i64 {
+    let mut corrected = 0;
+    each(
+        parent,
+        |_, _| true,
+        |group| {
+            let (left, parents) = (
+                at_most.map(|at_most| (at_most - corrected).max(0)),
+                group.all_parents(),
+            );
+            child_triggers::before_recount(group.child_oid);
+            Spi::connect_mut(|client| {
+                corrected += as_rollup_write(|| recount::correct(client, group, "true", left));
+                if at_most.is_none_or(|at_most| corrected < at_most) {
+                    require_latest(client, group, || group.wrong(&parents));
+                }
+            });
+        },
+    );
+    corrected
+}
+
+/// A counter as `counters()` shows it.
+pub struct Attached {
+    pub child: String,
+    pub counter: Rollup,
+    pub problem: Option<String>,
+}
+
+pub fn attached(parent: Option<pg_sys::Oid>) -> Vec<Attached> {
+    let parent_name = parent.map(|parent| Name::of(parent).unwrap_or_default().to_string());
+    let children = parent.map_or_else(children, registry::children_of);
+    let all = store::on(&[Rollups::engine()], &children);
+    let describe = |part: Attachment| {
+        let counter = part.typed::<Rollups>()?.counters.first()?.clone();
+        let is_wanted = parent_name
+            .as_ref()
+            .is_none_or(|parent| *parent == counter.parent);
+        is_wanted.then(|| Attached {
+            child: part.table.name.to_string(),
+            problem: check::report(&part),
+            counter,
+        })
+    };
+    all.iter()
+        .flat_map(Attachment::parts)
+        .filter_map(describe)
+        .collect()
+}

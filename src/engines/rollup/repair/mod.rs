@@ -1,0 +1,7 @@
+//! Compares stored figures with a recount, and corrects them.
+
+pub mod inspect;
+pub mod partition_rows;
+pub mod recount;
+pub mod sample;
+pub mod validate;

@@ -1,0 +1,117 @@
+//! Corrects the figures after a partition was attached or detached, by reading only its rows and their parents.
+
+use super::{inspect, recount};
+use crate::attachment::table::Table;
+use crate::attachment::{check, store};
+use crate::engines::rollup::queries::changes::{self, Delta, Sets, row_names};
+use crate::engines::rollup::queries::group::{ALL_DIGITS, Group, each};
+use crate::engines::rollup::resolve::groups;
+use crate::engines::rollup::spec::Rollups;
+use crate::engines::rollup::write::{child_triggers, target};
+use crate::pg::catalog::{self, lookup, open};
+use crate::pg::context::with_settings;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::rollup_write::as_rollup_write;
+use crate::pg::statement::Statement;
+use crate::pg::transaction::latest_snapshot;
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+
+/// Returns a query of the rows that one statement has attached or detached, with their number as a hint to the planner.
+/// Returns `None` if the owner cannot read them all: the table was dropped, is another role's, or the snapshot is old.
+fn rows(table: &Table, moved: &[Oid]) -> Option<String> {
+    let is_top = |one: &&Oid| !lookup::ancestors(**one).iter().any(|up| moved.contains(up));
+    let [top] = Vec::from_iter(moved.iter().filter(is_top))[..] else {
+        return None;
+    };
+    let top = Table::of(*top).filter(|top| top.owner == table.owner)?;
+    if latest_snapshot::is_needed() {
+        return None;
+    }
+    let count = format!("SELECT count(*) FROM {}", top.name);
+    let count = as_owner(table.owner, || catalog::written::<i64>(&count, &[])).pop()?;
+    Some(format!("SELECT * FROM {} LIMIT {count}", top.name))
+}
+
+/// Applies the rows of a child's partition as inserted or deleted ones. Returns false if all parents need a recount.
+pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) -> bool {
+    // In a tree, the same rows are parents too. An earlier statement of the migration may have left a name vacant.
+    let name = child.name.to_string();
+    if spec.counters.iter().any(|one| one.parent == name) || !check::is_resolved(child.oid, spec) {
+        return false;
+    }
+    let Some(rows) = rows(child, moved) else {
+        return false;
+    };
+    let name = &row_names(child.oid)[usize::from(is_added)];
+    let sets = Sets {
+        has_old: !is_added,
+        has_new: is_added,
+        has_new_parents: false,
+    };
+    let statement = |sql: String| {
+        let sql = format!("WITH {name} AS NOT MATERIALIZED ({rows}) {sql}");
+        Statement::new(sql, &[])
+    };
+    child_triggers::flush(child.oid);
+    as_owner(child.owner, || {
+        let all = groups(spec, &open(child.oid));
+        for same in all.chunk_by(|a, b| a.parent_oid == b.parent_oid) {
+            let deltas = Vec::from_iter(same.iter().map(|group| Delta(group, sets)));
+            let lock = statement(changes::lock(&deltas));
+            Spi::connect_mut(|client| target::lock_all(client, &lock, 0, &same[0].parent));
+            for delta in deltas {
+                let sql = match delta.0.is_indexed {
+                    true => delta.apply(),
+                    false => delta.0.correct(&delta.parents()),
+                };
+                let update = statement(sql).planned_under(delta.0.planner_settings());
+                with_settings(&[ALL_DIGITS], || {
+                    Spi::connect_mut(|client| as_rollup_write(|| update.execute(client, &[])))
+                });
+            }
+        }
+    });
+    true
+}
+
+/// Recounts the parents in an attached partition. Returns false if all parents need a recount.
+pub fn of_parent(parent: &Table, added: &[Oid]) -> bool {
+    // If the rows are children too, they must be added to their own parents before a recount changes them.
+    if store::has::<Rollups>(parent.oid) {
+        return false;
+    }
+    let all = as_owner(parent.owner, || inspect::of_caller(Some(parent.oid)));
+    if !all
+        .iter()
+        .all(|(child, spec)| check::is_resolved(child.oid, spec))
+    {
+        return false;
+    }
+    let Some(rows) = rows(parent, added) else {
+        return false;
+    };
+    for (child, spec) in all {
+        child_triggers::before_recount(child.oid);
+        as_owner(child.owner, || {
+            for group in groups(&spec, &open(child.oid)) {
+                recount_parents(&group, &rows);
+            }
+        });
+    }
+    true
+}
+
+fn recount_parents(group: &Group, rows: &str) {
+    let is_it = each(&group.keys, " AND ", |_, key| {
+        format!("p.{0} {1} n.{0}", key.parent, key.parents_equal)
+    });
+    let is_new = format!("EXISTS (SELECT FROM ({rows}) AS n WHERE {is_it})");
+    let can_lack_key = group.keys.iter().any(|key| !key.parent_column.not_null);
+    let without_key = can_lack_key.then(|| group.lacks_key());
+    for condition in [is_new].into_iter().chain(without_key) {
+        Spi::connect_mut(|client| {
+            as_rollup_write(|| recount::correct(client, group, &condition, None))
+        });
+    }
+}

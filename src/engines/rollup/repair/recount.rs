@@ -1,0 +1,81 @@
+//! Recounts figures.
+//!
+//! A recount includes the rows whose changes have yet to be applied, and adding those would count them twice. So a recount
+//! normally waits until no change is left. Where it cannot, the child's triggers recount too for a while.
+
+use crate::engines::rollup::queries::group::Group;
+use crate::error::{self, rollup as errors};
+use crate::pg::context::{message_start, with_settings};
+use crate::pg::statement::Statement;
+use crate::pg::transaction::{self, latest_snapshot};
+use pgrx::prelude::*;
+use pgrx::spi::SpiClient;
+use std::cell::RefCell;
+
+/// A child and a timing, with the start of the period in which they were recounted.
+type Mark = (pg_sys::Oid, bool, pg_sys::TimestampTz);
+
+thread_local! {
+    static COUNTED: RefCell<Vec<Mark>> = RefCell::default();
+}
+
+/// Changes are applied within the client's message, or else within the transaction.
+fn period(at_commit: bool) -> pg_sys::TimestampTz {
+    match at_commit {
+        true => transaction::start(),
+        false => message_start(),
+    }
+}
+
+/// Notes a recount that can include changes that have yet to be applied.
+pub fn counted(child: pg_sys::Oid, at_commit: bool) {
+    if !was_counted(child, at_commit) {
+        COUNTED.with_borrow_mut(|marks| {
+            marks.retain(|(_, at_commit, start)| *start == period(*at_commit));
+            marks.push((child, at_commit, period(at_commit)));
+        });
+    }
+}
+
+pub fn was_counted(child: pg_sys::Oid, at_commit: bool) -> bool {
+    COUNTED.with_borrow(|marks| marks.contains(&(child, at_commit, period(at_commit))))
+}
+
+/// Sets the figures of at most so many parents `p` right that meet the condition, and returns of how many.
+pub fn correct(
+    client: &mut SpiClient,
+    group: &Group,
+    condition: &str,
+    at_most: Option<i64>,
+) -> i64 {
+    let lock = Statement::new(group.lock_wrong(condition), &[pg_sys::INT8OID]);
+    let mut places: Option<Vec<String>> = None;
+    lock.each(client, &[at_most.into()], |row| places = row.get(1));
+    let Some(places) = places else {
+        return 0;
+    };
+    let (correct, places) = (group.correct_at(condition), [places.into()]);
+    // Planning for the actual places tells the planner how many there are.
+    Statement::once(&correct, &places).execute(client, &places) as i64
+}
+
+/// As [`require_latest`], for the parents of one write.
+pub fn look_again(client: &mut SpiClient, group: &Group, wrong: impl FnOnce() -> String) {
+    if latest_snapshot::is_needed() {
+        with_settings(&group.planner_settings(), || {
+            require_latest(client, group, wrong)
+        });
+    }
+}
+
+/// Raises 40001 if children were committed that this transaction does not see. `wrong` returns the wrong parents. In a
+/// tree, some of those only wait for the change of the level below, and the transaction's own snapshot shows them too.
+pub fn require_latest(client: &mut SpiClient, group: &Group, wrong: impl FnOnce() -> String) {
+    if latest_snapshot::is_needed() {
+        let wrong = wrong();
+        let latest = latest_snapshot::execute(&wrong, &[]);
+        if latest > 0 && latest != Statement::new(wrong, &[]).execute(client, &[]) {
+            error::raise(errors::children_are_newer(&group.child));
+        }
+    }
+}

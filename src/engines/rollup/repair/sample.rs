@@ -1,0 +1,136 @@
+//! Compares the figures of a few parents with a recount, for `counter_drift` and `status`.
+
+use super::inspect;
+use crate::attachment::check;
+use crate::attachment::table::Table;
+use crate::engines::rollup::queries::group::Group;
+use crate::engines::rollup::setup::indexes::Indexes;
+use crate::engines::rollup::spec::{Rollup, Rollups};
+use crate::pg::catalog::{self, open};
+use crate::pg::transaction::subtransaction::rehearse;
+use crate::pg::trees::unindexed::affordable_percent;
+use pgrx::pg_sys::{AccessShareLock, LOCKMODE, Oid};
+
+/// The parent, the column, the number of sampled parents, and the number of wrong ones.
+pub type Drift = (String, String, i64, i64);
+
+/// A rollup whose child is large and has no index on its key. Checking even one parent reads that child whole.
+pub struct Unindexed {
+    pub title: String,
+    pub child: String,
+    /// The statement that creates the index.
+    pub statement: String,
+}
+
+/// Samples about `parents` parents of each of the caller's rollups.
+pub fn all(parents: i32) -> Vec<Drift> {
+    let mut drifts = Vec::new();
+    inspect::each_counted(None, |group| {
+        drifts.extend(Sample::of(group, parents).drift(group))
+    });
+    drifts
+}
+
+/// As [`all`], but lists the rollups that lack an index and does not sample them. It leaves out those whose parents
+/// are too large for a sample, which only `maintain` verifies.
+pub fn indexed(parents: i32) -> (Vec<Drift>, Vec<Unindexed>) {
+    let (mut drifts, mut skipped) = (Vec::new(), Vec::new());
+    let mut has_index = |child: &Table, counter: &Rollup| {
+        let found = unindexed(child, counter);
+        found.map(|one| skipped.push(one)).is_none()
+    };
+    // The rollback gives the locks back, so many parents need no more of them than one.
+    for parent in inspect::parents_of_caller() {
+        rehearse(|| {
+            if let Some(_kept) = catalog::try_open(parent, AccessShareLock as LOCKMODE) {
+                inspect::each_counted_if(Some(parent), &mut has_index, |group| {
+                    let sample = Sample::of(group, parents);
+                    if sample.most != Some(0) {
+                        drifts.extend(sample.drift(group));
+                    }
+                });
+            }
+        });
+    }
+    (drifts, skipped)
+}
+
+fn unindexed(child: &Table, counter: &Rollup) -> Option<Unindexed> {
+    let key = Vec::from_iter(counter.key.iter().map(|(column, _)| column.clone()));
+    let lacks_index = affordable_percent(child.oid, key).is_some()
+        && check::is_resolved(child.oid, &Rollups::of(counter.clone()))
+        && !Indexes::of(counter, &open(child.oid)).has_key();
+    if !lacks_index {
+        return None;
+    }
+    Some(Unindexed {
+        title: counter.title(),
+        child: child.name.to_string(),
+        statement: Indexes::of(counter, &open(child.oid)).missing()?,
+    })
+}
+
+/// Returns the estimated rows of table $1 with its partitions.
+const ROWS: &str = "
+SELECT greatest(sum(greatest(reltuples, 0)) FILTER (WHERE relkind = 'r'), max(reltuples), 1)::float8
+FROM pg_class WHERE oid = ANY ($1 || ARRAY(SELECT relid::oid FROM pg_partition_tree($1)))";
+
+/// A sample reads about this many children for each parent that the caller asked for.
+const CHILDREN_EACH: f64 = 100.0;
+/// To have one parent at all, it reads up to this many times as much.
+const MOST_EXCESS: f64 = 100.0;
+
+struct Sample {
+    /// The share of the parent's pages.
+    percent: f64,
+    /// The number of parents to take from these pages, unless it is all.
+    most: Option<i64>,
+}
+
+impl Sample {
+    fn of(group: &Group, parents: i32) -> Sample {
+        let rows = |table: Oid| catalog::values(ROWS, &[table.into()]).pop().unwrap_or(1.0);
+        let (wanted, all): (f64, f64) = (parents.into(), rows(group.parent_oid));
+        let affordable = wanted * CHILDREN_EACH * all / rows(group.child_oid);
+        Sample {
+            percent: 100.0 * wanted / all.max(wanted),
+            most: (affordable < wanted).then(|| match affordable * MOST_EXCESS < 1.0 {
+                true => 0,
+                false => affordable.ceil() as i64,
+            }),
+        }
+    }
+
+    /// One page can hold more parents than are wanted, so a sample is often empty. Each further try doubles the share.
+    fn drift(mut self, group: &Group) -> Vec<Drift> {
+        loop {
+            let all = self.take(group);
+            if self.percent >= 100.0 || all.iter().any(|(_, _, looked_at, _)| *looked_at > 0) {
+                return all;
+            }
+            self.percent = (2.0 * self.percent).min(100.0);
+        }
+    }
+
+    /// As constants, the percentage and the limit tell the planner how small the sample is.
+    fn take(&self, group: &Group) -> Vec<Drift> {
+        let mut parents = format!(
+            "{} TABLESAMPLE SYSTEM ({})",
+            group.all_parents(),
+            self.percent
+        );
+        if let Some(most) = self.most {
+            parents = format!("FROM (SELECT * {parents} ORDER BY random() LIMIT {most}) AS p");
+        }
+        let mut all = Vec::new();
+        catalog::rows(&group.drift(&parents), &[], |row| {
+            let looked_at = row.get::<i64>(1)?.unwrap_or_default();
+            for (i, figure) in group.figures.iter().enumerate() {
+                let wrong = row.get::<i64>(i + 2)?.unwrap_or_default();
+                all.push((group.parent.clone(), figure.name.clone(), looked_at, wrong));
+            }
+            Ok(())
+        });
+        all
+    }
+}

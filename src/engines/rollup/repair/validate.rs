@@ -1,0 +1,224 @@
+//! Counts the existing rows of rollups that were created with `validate => false`, one range of parents at a time.
+//!
+//! Until then each write recounts its parents, so a parent that is right stays right. The same batches recount
+//! the rollups that an upgrade has changed.
+
+use super::{inspect, recount};
+use crate::attachment::kind::Argument;
+use crate::attachment::table::Table;
+use crate::attachment::{partitions, store};
+use crate::engines::rollup::queries::group::{Group, each};
+use crate::engines::rollup::registry::counters_of;
+use crate::engines::rollup::resolve::{find_table, groups};
+use crate::engines::rollup::spec::{Rollup, Rollups};
+use crate::engines::rollup::write::child_triggers;
+use crate::pg::catalog::operators;
+use crate::pg::catalog::{self, open, quote_literal};
+use crate::pg::owner_rights::as_owner;
+use crate::pg::rollup_write::as_rollup_write;
+use crate::pg::transaction::batch::keep_writers_out;
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use serde_json::json;
+
+/// The number of parents in a batch. Their writers wait while it is corrected.
+const BATCH: i64 = 1000;
+
+#[derive(Default)]
+pub struct ValidationStep {
+    /// The rollups that the step worked on.
+    pub title: String,
+    pub checked: i64,
+    pub corrected: i64,
+    /// The place to go on from: the rollups' description, then the last key. After the last batch it has no key, and the
+    /// next step marks the rollups as validated and returns `None` here.
+    pub next: Option<Vec<String>>,
+}
+
+/// Rollups that wait for their validation and have the same child, parent, key and timing.
+pub struct Pending {
+    child: Table,
+    /// Never empty.
+    spec: Rollups,
+}
+
+impl Pending {
+    /// Finds the first ones of `parent`, or of any parent of the caller's, and locks their tables for reading.
+    pub fn next(parent: Option<Oid>) -> Option<Pending> {
+        let mut children = inspect::of_caller(parent).into_iter();
+        children.find_map(|(child, mut spec)| {
+            let first = spec.counters.iter().find(|one| one.pending)?.clone();
+            spec.counters.retain(|one| {
+                one.pending
+                    && (&one.parent, &one.key, one.at_commit)
+                        == (&first.parent, &first.key, first.at_commit)
+            });
+            inspect::lock(&child, &spec).then_some(Pending { child, spec })
+        })
+    }
+
+    pub fn parent(&self) -> &str {
+        &self.spec.counters[0].parent
+    }
+
+    /// Takes the step after a place. A place that belongs to other rollups means the beginning.
+    pub fn step(&self, after: &[String]) -> ValidationStep {
+        let Pending { child, spec } = self;
+        let mut step = ValidationStep {
+            title: Vec::from_iter(spec.counters.iter().map(Rollup::title)).join(" and "),
+            ..ValidationStep::default()
+        };
+        let description = describe(child, spec);
+        let last = after
+            .split_first()
+            .filter(|(first, _)| **first == description);
+        if let Some((_, [])) = last {
+            mark(child, spec);
+            return step;
+        }
+        child_triggers::before_recount(child.oid);
+        as_owner(child.owner, || {
+            for group in groups(spec, &open(child.oid)) {
+                let end = batch(&group, last.map(|(_, key)| key), &mut step);
+                step.next = Some([description.clone()].into_iter().chain(end).collect());
+            }
+        });
+        // A wait at the commit would hold the batch's locks, and could not be tried again.
+        flush_above(self.parent(), &mut Vec::new());
+        step
+    }
+}
+
+/// Corrects one batch of a parent whose rollups an upgrade has changed. Returns the position to go on from, or `None` at
+/// the end. A position is JSON: the number of a group of rollups, and the last key.
+pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
+    let position = position.and_then(|text| serde_json::from_str(text).ok());
+    let (wanted, after): (usize, Vec<String>) = position.unwrap_or_default();
+    let (mut number, mut end) = (0, None);
+    inspect::each(
+        Some(find_table(parent)?),
+        |_, _| true,
+        |group| {
+            if number == wanted {
+                child_triggers::before_recount(group.child_oid);
+                end = Some(batch(group, Some(&after), &mut ValidationStep::default()));
+            }
+            number += 1;
+        },
+    );
+    flush_above(parent, &mut Vec::new());
+    end.map(|key| json!((wanted + usize::from(key.is_empty()), key)).to_string())
+}
+
+/// Applies the changes that `at_commit` holds back for the levels above a table.
+fn flush_above(table: &str, seen: &mut Vec<Oid>) {
+    if let Some(table) = find_table(table).filter(|table| !seen.contains(table)) {
+        seen.push(table);
+        child_triggers::flush(table);
+        for counter in counters_of(table).counters {
+            flush_above(&counter.parent, seen);
+        }
+    }
+}
+
+/// Identifies the rollups until their triggers are replaced or disabled. After that, the checked parents may be wrong again.
+fn describe(child: &Table, spec: &Rollups) -> String {
+    let triggers = store::attachments::<Rollups>(child.oid)
+        .into_iter()
+        .flat_map(|one| one.triggers);
+    let versions = String::from_iter(triggers.map(|trigger| trigger.version));
+    format!("{} {versions} {}", child.oid.to_u32(), spec.text())
+}
+
+/// Corrects the parents after a key. Returns the last key, or none at the end of the table.
+fn batch(group: &Group, after: Option<&[String]>, step: &mut ValidationStep) -> Vec<String> {
+    let mut range = format!("NOT {}", group.lacks_key());
+    if let Some(key) = after.filter(|key| key.len() == group.keys.len()) {
+        range += &format!(" AND {}", compare(group, key, true));
+    }
+    let order = group.keys(|_, key| format!("p.{}", key.parent));
+    let texts = group.keys(|_, key| format!("p.{}::text", key.parent));
+    let end = format!(
+        "SELECT ARRAY[{texts}] {} ORDER BY {order} OFFSET {} LIMIT 1",
+        group.parents_where(&range),
+        BATCH - 1
+    );
+    let end = catalog::values::<Vec<String>>(&end, &[]).pop();
+    let ranges = match &end {
+        Some(key) => vec![format!("{range} AND {}", compare(group, key, false))],
+        None => vec![range, group.lacks_key()],
+    };
+    for range in ranges {
+        let parents = group.parents_where(&range);
+        step.checked += catalog::values::<i64>(&format!("SELECT count(*) {parents}"), &[])
+            .iter()
+            .sum::<i64>();
+        Spi::connect_mut(|client| {
+            step.corrected += as_rollup_write(|| recount::correct(client, group, &range, None));
+            recount::require_latest(client, group, || group.wrong(&parents));
+        });
+    }
+    end.unwrap_or_default()
+}
+
+/// Checks whether the key of `p` comes after `key`, or else whether it does not. An index can evaluate either.
+fn compare(group: &Group, key: &[String], is_after: bool) -> String {
+    let parts = group.keys.iter().zip(key).map(|(own, text)| {
+        let column = &own.parent_column;
+        let type_name = catalog::type_name(catalog::base_type(column.type_oid), -1);
+        let less = operators::less(column.type_oid, column.type_oid).unwrap_or_default();
+        (
+            format!("{}::{type_name}", quote_literal(text)),
+            less,
+            format!("p.{}", own.parent),
+        )
+    });
+    let parts = Vec::from_iter(parts);
+    if parts.iter().all(|(_, less, _)| less == "<") {
+        let values = each(&parts, ", ", |_, part| part.0.clone());
+        let columns = each(&parts, ", ", |_, part| part.2.clone());
+        return format!(
+            "({values}) {} ({columns})",
+            if is_after { "<" } else { ">=" }
+        );
+    }
+    // A comparison of rows would not find the operators of an extension's type.
+    let follows = parts
+        .iter()
+        .rev()
+        .fold("false".to_owned(), |rest, (value, less, column)| {
+            format!("({value} {less} {column} OR NOT {column} {less} {value} AND {rest})")
+        });
+    if is_after {
+        follows
+    } else {
+        format!("NOT {follows}")
+    }
+}
+
+/// Marks rollups as validated, while no transaction is writing the child.
+fn mark(child: &Table, validated: &Rollups) {
+    keep_writers_out(child.oid);
+    let mut spec = counters_of(child.oid);
+    for counter in spec
+        .counters
+        .iter_mut()
+        .filter(|one| validated.counters.contains(one))
+    {
+        counter.pending = false;
+    }
+    for mut attachment in store::attachments::<Rollups>(child.oid) {
+        attachment.spec = spec.boxed();
+        partitions::write(&attachment);
+    }
+}
+
+/// Returns the caller's parents that have a rollup to validate. Takes no lock.
+pub fn parents() -> Vec<Table> {
+    let counters = inspect::of_caller(None)
+        .into_iter()
+        .flat_map(|(_, spec)| spec.counters);
+    let names = counters.filter(|one| one.pending).map(|one| one.parent);
+    let names = std::collections::BTreeSet::from_iter(names);
+    Vec::from_iter(names.iter().filter_map(|name| Table::parse(name)))
+}

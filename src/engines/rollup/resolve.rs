@@ -1,0 +1,391 @@
+//! Looks up the tables, columns and operators that the counters in a trigger's argument name, and chooses how each figure
+//! is maintained. It runs as the tables' owner, because parsing an expression can run the owner's code.
+
+use super::queries::child_query::{Comparison, Siblings};
+use super::queries::figure::{Figure, Method};
+use super::queries::group::{Group, Identity, KeyColumns};
+use super::setup::indexes::{self, Indexes};
+use super::spec::{Rollup, RollupKind, Rollups, Sort};
+use super::write::extreme;
+use crate::error::{self, rollup as errors};
+use crate::pg::catalog::column_value::base_type;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
+use crate::pg::catalog::{constraints, operators};
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::trees::expression::Expression;
+use pgrx::PgRelation;
+use pgrx::pg_sys::{self, Oid};
+use std::cell::OnceCell;
+
+const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
+const FRACTIONS: [Oid; 3] = [pg_sys::NUMERICOID, pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
+
+/// The counters of a child, grouped by parent, timing and key, in the order in which parents are locked.
+pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
+    fn place<'a>(counter: &&'a Rollup) -> (&'a String, bool, &'a [(String, String)]) {
+        (&counter.parent, counter.at_commit, &counter.key)
+    }
+    let mut sorted = Vec::from_iter(&spec.counters);
+    sorted.sort_by_key(place);
+    let same = sorted.chunk_by(|a, b| place(a) == place(b));
+    same.map(|counters| group(counters, child)).collect()
+}
+
+fn group(counters: &[&Rollup], child: &PgRelation) -> Group {
+    let (first, child_name) = (counters[0], qualified_name(child));
+    let Some(parent) = find_table(&first.parent) else {
+        error::raise(errors::parent_missing(&first.parent, &child_name))
+    };
+    let parent = catalog::open(parent);
+    let keys = first.key.iter();
+    let keys =
+        Vec::from_iter(keys.map(|(reference, key)| self::key(child, reference, &parent, key)));
+    let mut reads = Vec::from_iter(first.key.iter().map(|(reference, _)| reference.clone()));
+    let figures = counters
+        .iter()
+        .map(|counter| figure(counter, child, &parent, &keys, &mut reads));
+    let mut figures = Vec::from_iter(figures);
+    for i in 0..figures.len() {
+        if let Some(method) = quotient(counters[i], counters, &figures, child) {
+            figures[i].method = method;
+        }
+    }
+    let is_served = |figure: &Figure| {
+        !matches!(figure.method, Method::Look | Method::Distinct(_)) || figure.children.is_indexed
+    };
+    let (table, own) = (
+        child.oid(),
+        Vec::from_iter(counters.iter().copied().cloned()),
+    );
+    let compares_alike = keys.iter().all(|key| comparison(key).types.is_some());
+    let has_key_index = move || {
+        let has = |one| Indexes::of(one, &catalog::open(table)).has_whole_key();
+        compares_alike && latest_snapshot::reading(|| own.iter().all(has))
+    };
+    Group {
+        find_key_index: Box::new(has_key_index),
+        key_index: OnceCell::new(),
+        parent_oid: parent.oid(),
+        child_oid: child.oid(),
+        parent: qualified_name(&parent),
+        child: child_name,
+        at_commit: first.at_commit,
+        child_first: referenced_index(child.oid(), parent.oid(), &first.key).is_none(),
+        is_indexed: figures.iter().all(is_served),
+        identity: identity(&parent, &keys),
+        extremes: extreme::all(counters, &figures, child, &parent),
+        keys,
+        figures,
+        reads,
+    }
+}
+
+pub fn primary_key(table: Oid) -> Vec<String> {
+    let numbers = constraints::primary_key(table).into_iter();
+    Vec::from_iter(numbers.filter_map(|number| lookup::column_name(table, number)))
+}
+
+/// The columns of the parent's primary key, or else those of the counter's key.
+fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<Identity> {
+    let mut columns = primary_key(parent.oid());
+    if columns.is_empty() {
+        let own = keys.iter().map(|key| key.parent_column.name.clone());
+        columns = own.collect();
+    }
+    let identity = columns.iter().filter_map(|name| {
+        let column = catalog::column(parent, name);
+        Some(Identity {
+            column: quote_ident(name),
+            equals: operators::equal(column.type_oid, column.type_oid)?,
+            not_null: column.not_null,
+        })
+    });
+    identity.collect()
+}
+
+fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> KeyColumns {
+    let (key, reference) = (column(parent, key, child), column(child, reference, child));
+    let equal = |a: &Column, b: &Column| {
+        operators::equal(a.type_oid, b.type_oid).unwrap_or_else(|| {
+            error::raise(errors::keys_do_not_compare(
+                &reference.name,
+                &qualified_name(child),
+                &plain_type_name(reference.type_oid, reference.type_mod),
+                &qualified_name(parent),
+                &plain_type_name(key.type_oid, key.type_mod),
+            ))
+        })
+    };
+    // Equal keys are one group of children only if they compare as the parent's do.
+    let collation = match key.collation == reference.collation {
+        true => String::new(),
+        false => collate(key.collation),
+    };
+    let hash = |column: &Column| match catalog::base_type(column.type_oid) {
+        base if INTEGERS.contains(&base) => pg_sys::INT8OID,
+        pg_sys::VARCHAROID => pg_sys::TEXTOID,
+        base => base,
+    };
+    KeyColumns {
+        parent: quote_ident(&key.name),
+        child: quote_ident(&reference.name) + &collation,
+        equals: equal(&key, &reference),
+        parents_equal: equal(&key, &key),
+        children_equal: equal(&reference, &reference),
+        hash: Some(hash(&key))
+            .filter(|own| *own == hash(&reference) && operators::is_hashable(*own)),
+        parent_column: key,
+        child_column: reference,
+    }
+}
+
+/// Returns the COLLATE clause, unless the type has no collation.
+pub fn collate(collation: Oid) -> String {
+    if collation == pg_sys::InvalidOid {
+        return String::new();
+    }
+    let name = catalog::values::<String>("SELECT $1::regcollation::text", &[collation.into()]);
+    format!(" COLLATE {}", name.concat())
+}
+
+/// Adds the columns of the child that the figure reads to `reads`.
+fn figure(
+    counter: &Rollup,
+    child: &PgRelation,
+    parent: &PgRelation,
+    keys: &[KeyColumns],
+    reads: &mut Vec<String>,
+) -> Figure {
+    let (kind, found) = (counter.kind, column(parent, &counter.column, child));
+    let (base, modifier) = base_type(found.type_oid, found.type_mod);
+    counter
+        .value
+        .iter()
+        .for_each(|name| drop(column(child, name, child)));
+    let mut resolve = |sql: &String| {
+        let expression = Expression::resolve(sql, child);
+        let numbers = expression.columns.iter();
+        reads.extend(numbers.filter_map(|number| lookup::column_name(child.oid(), *number)));
+        base_type(expression.type_oid, expression.type_mod)
+    };
+    let argument = counter.argument();
+    let value_type = argument
+        .as_ref()
+        .map(&mut resolve)
+        .unwrap_or((pg_sys::INT8OID, -1));
+    let value = argument.map_or("*".to_owned(), |sql| format!("({sql})"));
+    let order = order(counter, &value, child);
+    let order_inputs = order.iter().map(|key| &key.expression);
+    for sql in order_inputs.clone().chain(&counter.filter) {
+        resolve(sql);
+    }
+    let skips_null = matches!(
+        kind,
+        RollupKind::Distinct | RollupKind::Min | RollupKind::Max
+    );
+    let conditions = counter.filter.iter().map(|filter| format!("({filter})"));
+    let conditions = conditions.chain(skips_null.then(|| format!("{value} IS DISTINCT FROM NULL")));
+    let is_reversed = matches!(kind, RollupKind::Max | RollupKind::Last);
+    let condition = conditions.reduce(|all, one| format!("{all} AND {one}"));
+    let adds = !counter.pending
+        && (kind == RollupKind::Count
+            || kind == RollupKind::Sum && scale((base, modifier)) >= scale(value_type));
+    let indexes = (!adds).then(|| Indexes::of(counter, child));
+    let fit = |order: &[Sort]| indexes.as_ref()?.fit(order);
+    let siblings = Siblings {
+        table: &qualified_name(child),
+        key: &Vec::from_iter(keys.iter().map(comparison)),
+        condition: condition.as_deref(),
+        is_indexed: indexes.as_ref().is_some_and(Indexes::has_key),
+    };
+    let scan = order.iter().map(|key| key.reversed_if(is_reversed));
+    let scan = indexes::varying(scan, counter, child);
+    let distinct = |equals: String| {
+        let same = Comparison {
+            known: "x.v".to_owned(),
+            child: value.clone(),
+            equals,
+            types: Some((value_type.0, value_type.0)),
+        };
+        // With few parents and few values, an equality would let the planner search the table for the first match.
+        let order = indexes::varying([Sort::ascending(value.clone())], counter, child);
+        let is_indexed = !order.is_empty() && fit(&order).is_some_and(|fit| fit.allows_range);
+        Method::Distinct(match same.range().filter(|_| is_indexed) {
+            Some(range) => format!("{range} ORDER BY {value}"),
+            None => same.equality(),
+        })
+    };
+    Figure {
+        name: counter.column.clone(),
+        column: quote_ident(&counter.column),
+        type_name: catalog::type_name(base, modifier),
+        is_number: INTEGERS.contains(&base) || FRACTIONS.contains(&base),
+        // The value of one certain child is copied as it is spelled.
+        equals: operators::equal(base, base).filter(|_| counter.order.is_empty()),
+        kind,
+        method: match kind {
+            _ if adds => Method::Add {
+                is_numeric: kind == RollupKind::Sum && value_type.0 == pg_sys::NUMERICOID,
+            },
+            RollupKind::Distinct if !counter.pending => {
+                operators::equal(value_type.0, value_type.0).map_or(Method::Look, distinct)
+            }
+            _ => Method::Look,
+        },
+        children: match kind.picks() {
+            true => siblings.first(&scan, fit(&scan)),
+            false => siblings.all(),
+        },
+        filter: counter.filter.clone(),
+        condition,
+        order: match scan.is_empty() {
+            // All children of a parent have the same value.
+            true => format!("t.{}", keys[0].child),
+            false => Vec::from_iter(scan.iter().map(|key| key.sql(false))).join(", "),
+        },
+        inputs: [&value].into_iter().chain(order_inputs).cloned().collect(),
+        start: start_of(counter, parent),
+        value,
+    }
+}
+
+/// Compares a column of the key of `p` with that of a child.
+fn comparison(key: &KeyColumns) -> Comparison {
+    let (parent, child) = (&key.parent_column, &key.child_column);
+    Comparison {
+        known: format!("p.{}", key.parent),
+        child: format!("t.{}", key.child),
+        equals: key.equals.clone(),
+        types: (parent.collation == child.collation).then_some((parent.type_oid, child.type_oid)),
+    }
+}
+
+/// Returns the order in which a figure picks its child. The child's primary key breaks ties, or else the value's text.
+fn order(counter: &Rollup, value: &str, child: &PgRelation) -> Vec<Sort> {
+    match counter.kind {
+        RollupKind::Min | RollupKind::Max => vec![Sort::ascending(value.to_owned())],
+        RollupKind::First | RollupKind::Last => {
+            let key = primary_key(child.oid());
+            let mut ties =
+                Vec::from_iter(key.iter().map(|name| format!("t.{}", quote_ident(name))));
+            if ties.is_empty() {
+                ties.push(format!("{value}::text COLLATE \"C\""));
+            }
+            counter
+                .order
+                .iter()
+                .cloned()
+                .chain(ties.into_iter().map(Sort::ascending))
+                .collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Finds the sum and the count that an average is the quotient of.
+fn quotient(
+    average: &Rollup,
+    all: &[&Rollup],
+    figures: &[Figure],
+    child: &PgRelation,
+) -> Option<Method> {
+    if average.kind != RollupKind::Average || average.pending {
+        return None;
+    }
+    let is_never_null = average
+        .value
+        .as_ref()
+        .is_some_and(|name| catalog::column(child, name).not_null);
+    let find = |kind: RollupKind| {
+        all.iter().zip(figures).position(|(other, figure)| {
+            let argument = other.argument();
+            other.kind == kind
+                && matches!(figure.method, Method::Add { .. })
+                && other.filter == average.filter
+                && (argument == average.argument() || argument.is_none() && is_never_null)
+        })
+    };
+    Some(Method::Divide {
+        sum: find(RollupKind::Sum)?,
+        count: find(RollupKind::Count)?,
+    })
+}
+
+/// Returns the number of digits that values of a type have after the point.
+fn scale(of: (Oid, i32)) -> i32 {
+    match of {
+        // The last 11 bits of the modifier, a signed number.
+        (pg_sys::NUMERICOID, modifier @ 0..) => {
+            (((modifier - pg_sys::VARHDRSZ as i32) & 0x7ff) ^ 1024) - 1024
+        }
+        (pg_sys::NUMERICOID, _) => i32::MAX,
+        _ => 0,
+    }
+}
+
+/// The column, or 42703 that names the child whose counters need it.
+fn column(table: &PgRelation, name: &str, child: &PgRelation) -> Column {
+    if !catalog::has_column(table, name) {
+        error::raise(errors::column_missing(
+            name,
+            &qualified_name(table),
+            &qualified_name(child),
+        ));
+    }
+    catalog::column(table, name)
+}
+
+pub fn plain_type_name(type_oid: Oid, type_mod: i32) -> String {
+    catalog::type_name(type_oid, type_mod).replace("pg_catalog.", "")
+}
+
+/// Returns the default of a column, or else that of its domain, as SQL.
+pub fn default_of(table: Oid, column: i16) -> Option<String> {
+    let default = "SELECT coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0))
+        FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
+        WHERE attrelid = $1 AND attnum = $2 AND attgenerated = ''";
+    catalog::latest(default, &[table.into(), column.into()]).pop()
+}
+
+/// Returns the column's default if it is a constant.
+pub fn constant_default(parent: &PgRelation, column: &str) -> Option<String> {
+    let default = default_of(parent.oid(), catalog::column(parent, column).number)?;
+    Expression::resolve(&default, parent)
+        .is_immutable
+        .then_some(default)
+}
+
+/// Returns the figure of a parent without children, unless it is NULL.
+pub fn start_of(counter: &Rollup, parent: &PgRelation) -> Option<String> {
+    match counter.kind.starts_at_zero() {
+        true => Some("0".to_owned()),
+        false => constant_default(parent, &counter.column),
+    }
+}
+
+/// The table with a qualified, quoted name.
+pub fn find_table(name: &str) -> Option<Oid> {
+    Name::parse(name)?.find()
+}
+
+/// Returns the parent's index of a foreign key that lets no child be without its parent at the end of a statement. With a
+/// partitioned parent, a child can refer to a row that its REPEATABLE READ transaction does not see.
+pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Option<Oid> {
+    let pairs = key.iter().map(|(reference, key)| {
+        lookup::column_number(child, reference).zip(lookup::column_number(parent, key))
+    });
+    let pairs = Option::<Vec<_>>::from_iter(pairs).filter(|_| !lookup::is_partitioned(parent))?;
+    let found = constraints::foreign_keys(child).into_iter().find(|one| {
+        let mut own = one.columns.iter().zip(&one.referenced_columns);
+        one.always_holds
+            && one.referenced == parent
+            && own.len() == pairs.len()
+            && own.all(|(reference, key)| pairs.contains(&(*reference, *key)))
+    });
+    Some(found?.index)
+}
+
+pub fn is_partition(table: Oid, root: Oid) -> bool {
+    lookup::ancestors(table).contains(&root)
+}

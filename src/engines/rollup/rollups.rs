@@ -1,0 +1,227 @@
+//! The SQL functions for rollups of any aggregate.
+
+use super::registry;
+use super::repair::inspect;
+use super::resolve::groups;
+use super::setup::attach::{self, Call};
+use super::setup::request::Request;
+use super::spec::{Rollup, Rollups};
+use crate::attachment::check;
+use crate::attachment::table::Table;
+use crate::error::attachment::owners_differ;
+use crate::error::{self, required, rollup as errors};
+use crate::pg::arguments::{Regclass, Texts};
+use crate::pg::catalog::lookup;
+use crate::pg::catalog::{self, open, quote_literal};
+use crate::pg::owner_rights::as_owner;
+use pgrx::prelude::*;
+
+fn request(
+    parent: Option<Regclass>,
+    column: Option<String>,
+    aggregate: Option<String>,
+    child: Option<Regclass>,
+    child_key: Option<Texts>,
+    parent_key: Option<Texts>,
+    filter: Option<String>,
+) -> Request {
+    Request {
+        parent: required(parent, "parent").oid(),
+        column: required(column, "column"),
+        aggregate: required(aggregate, "aggregate"),
+        child: required(child, "child").oid(),
+        child_key: child_key.map(|Texts(key)| key),
+        parent_key: parent_key.map(|Texts(key)| key),
+        filter,
+    }
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+#[allow(clippy::too_many_arguments)]
+fn create_rollup(
+    parent: Option<Regclass>,
+    column: Option<String>,
+    aggregate: Option<String>,
+    child: Option<Regclass>,
+    child_key: default!(Option<Texts>, "NULL"),
+    parent_key: default!(Option<Texts>, "NULL"),
+    filter: default!(Option<String>, "NULL"),
+    protect: default!(Option<bool>, "true"),
+    at_commit: default!(Option<bool>, "false"),
+    validate: default!(Option<bool>, "true"),
+) {
+    let request = request(
+        parent, column, aggregate, child, child_key, parent_key, filter,
+    );
+    refuse_partial_child(&Table::existing(request.child));
+    let counter = Rollup {
+        protect: required(protect, "protect"),
+        at_commit: required(at_commit, "at_commit"),
+        pending: !required(validate, "validate"),
+        ..request.counter()
+    };
+    attach::create(request.child, request.parent, vec![counter], Call::Rollup);
+}
+
+/// Refuses a child that some statements could not write correctly. The released create calls only warn of it.
+fn refuse_partial_child(child: &Table) {
+    let name = child.name.to_string();
+    if child.is_part() && !child.inherits() {
+        error::raise(errors::child_is_partition(&name));
+    }
+    let partitions = lookup::partitions(child.oid).into_iter();
+    let mut partitions = partitions.filter_map(Table::of);
+    if let Some(partition) = partitions.find(|one| one.owner != child.owner) {
+        error::raise(owners_differ(&name, &partition.name.to_string()));
+    }
+}
+
+#[pg_extern(stable, parallel_unsafe)]
+#[allow(clippy::type_complexity)]
+fn compare_rollup(
+    parent: Option<Regclass>,
+    column: Option<String>,
+    aggregate: Option<String>,
+    child: Option<Regclass>,
+    child_key: default!(Option<Texts>, "NULL"),
+    parent_key: default!(Option<Texts>, "NULL"),
+    filter: default!(Option<String>, "NULL"),
+) -> TableIterator<
+    'static,
+    (
+        name!(key, Option<String>),
+        name!(stored, Option<String>),
+        name!(actual, Option<String>),
+    ),
+> {
+    let request = request(
+        parent, column, aggregate, child, child_key, parent_key, filter,
+    );
+    let spec = Rollups::of(request.counter());
+    check::require(request.child, &spec);
+    let child = open(request.child);
+    let rows = as_owner(catalog::owner(&child), || {
+        let differences = groups(&spec, &child)
+            .pop()
+            .map(|group| group.differences(&group.all_parents()));
+        differences
+            .map(|sql| catalog::rows(&sql, &[], |row| Ok((row.get(1)?, row.get(5)?, row.get(6)?))))
+    });
+    TableIterator::new(rows.unwrap_or_default())
+}
+
+#[pg_extern(volatile, parallel_unsafe)]
+fn drop_rollup(parent: Option<Regclass>, column: Option<String>) {
+    let (parent, column) = (required(parent, "parent").oid(), required(column, "column"));
+    catalog::require_owner(&open(parent));
+    let mut all = registry::of_parent(parent).into_iter();
+    let Some((child, _)) = all.find(|(_, counter)| counter.column == column) else {
+        error::raise(errors::no_such_rollup(&column, &attach::name_of(parent)))
+    };
+    attach::drop(child, None, parent, &column);
+}
+
+#[pg_extern(stable, parallel_unsafe)]
+#[allow(clippy::type_complexity)]
+fn rollups(
+    parent: default!(Option<Regclass>, "NULL"),
+) -> TableIterator<
+    'static,
+    (
+        name!(parent, String),
+        name!(column_name, String),
+        name!(aggregate, String),
+        name!(child, String),
+        name!(child_key, Vec<String>),
+        name!(parent_key, Vec<String>),
+        name!(filter, Option<String>),
+        name!(protect, bool),
+        name!(at_commit, bool),
+        name!(validated, bool),
+        name!(problem, Option<String>),
+        name!(definition, String),
+    ),
+> {
+    let attached = inspect::attached(parent.map(Regclass::oid)).into_iter();
+    TableIterator::new(attached.map(|one| {
+        let (aggregate, definition) = (
+            one.counter.aggregate(),
+            definition(&one.counter, &one.child),
+        );
+        let Rollup {
+            parent,
+            column,
+            key,
+            filter,
+            protect,
+            at_commit,
+            pending,
+            ..
+        } = one.counter;
+        let (child_key, parent_key) = key.into_iter().unzip();
+        (
+            parent,
+            column,
+            aggregate,
+            one.child,
+            child_key,
+            parent_key,
+            filter,
+            protect,
+            at_commit,
+            !pending,
+            one.problem,
+            definition,
+        )
+    }))
+}
+
+/// Returns the statement that creates a rollup as it is.
+fn definition(counter: &Rollup, child: &str) -> String {
+    let names = [
+        &counter.parent,
+        &counter.column,
+        &counter.aggregate(),
+        child,
+    ]
+    .map(quote_literal);
+    let keys = counter
+        .key
+        .iter()
+        .map(|(child, parent)| (quote_literal(child), quote_literal(parent)));
+    let (child_key, parent_key): (Vec<_>, Vec<_>) = keys.unzip();
+    let filter = counter
+        .filter
+        .as_ref()
+        .map(|sql| format!(", filter => {}", quote_literal(sql)));
+    let options = [
+        (!counter.protect, ", protect => false"),
+        (counter.at_commit, ", at_commit => true"),
+        (counter.pending, ", validate => false"),
+    ];
+    let options = options
+        .iter()
+        .filter(|(is_set, _)| *is_set)
+        .map(|(_, text)| *text);
+    format!(
+        "SELECT community_core.create_rollup({}, ARRAY[{}], ARRAY[{}]{}{})",
+        names.join(", "),
+        child_key.join(", "),
+        parent_key.join(", "),
+        filter.unwrap_or_default(),
+        String::from_iter(options)
+    )
+}
+
+extension_sql_file!(
+    "../../../sql/extension/rollups.sql",
+    name = "rollup_comments",
+    requires = [
+        create_rollup,
+        compare_rollup,
+        drop_rollup,
+        rollups,
+        validate_rollups_step,
+        require_commits
+    ]
+);

@@ -1,0 +1,123 @@
+//! The notices and warnings of a create call.
+
+use super::indexes::Indexes;
+use crate::engines::rollup::queries::figure::Method;
+use crate::engines::rollup::queries::group::Group;
+use crate::engines::rollup::registry::{self, counters_of};
+use crate::engines::rollup::resolve::find_table;
+use crate::engines::rollup::spec::{Rollup, RollupKind};
+use crate::error::rollup as errors;
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::{self, Required, open, qualified_name};
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+
+/// Finds the application's triggers on child $1 or parent $2 whose code seems to assign to the parent's column $3.
+const WRITERS: &str = r#"
+SELECT quote_ident(t.trigger_name), t.table_id::regclass::text
+FROM @triggers@ t JOIN pg_proc f ON f.oid = t.function_id, pg_class p,
+     LATERAL (SELECT '"?' || regexp_replace($3, '\W', '\\\&', 'g') || '"?\s*') AS c (pattern),
+     LATERAL (SELECT regexp_replace(f.prosrc, '--[^\n]*', '', 'g')) AS s (code)
+WHERE t.table_id IN ($1, $2) AND p.oid = $2 AND NOT t.is_internal AND t.is_enabled
+  AND t.own_function IS NULL
+  AND (s.code ~* ('(\mset\s|,)\s*' || c.pattern || '=') AND position(lower(p.relname) IN lower(s.code)) > 0
+       OR t.table_id = $2 AND s.code ~* ('(;|\mbegin|\mthen|\melse)\s*new\.' || c.pattern || ':?=')
+       OR t.table_id = $1 AND s.code ~* '\mexecute\M'
+          AND position('\x00'::bytea || convert_to($3, 'UTF8') || '\x00'::bytea IN '\x00'::bytea || t.arguments) > 0)
+ORDER BY 2, 1"#;
+
+pub fn warn_of_writers(counter: &Rollup, child: Oid, parent: Oid) {
+    let arguments = [child.into(), parent.into(), counter.column.as_str().into()];
+    let found = catalog::rows(WRITERS, &arguments, |row| {
+        Ok((row.required::<String>(1)?, row.required::<String>(2)?))
+    });
+    for (trigger, table) in found {
+        errors::second_writer(&trigger, &table, &counter.title()).report(PgLogLevel::WARNING);
+    }
+}
+
+pub fn warn_of_missing_index(counter: &Rollup, child: Oid) {
+    let child = open(child);
+    if let Some(statement) = Indexes::of(counter, &child).missing() {
+        errors::missing_index(&counter.title(), &qualified_name(&child), &statement)
+            .report(PgLogLevel::WARNING);
+    }
+}
+
+/// Finds the foreign keys on column $2 of parent $1 that do not give way when the row that they refer to is deleted.
+const FOREIGN_KEYS: &str = "
+SELECT quote_ident(conname), confrelid::regclass::text
+FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
+WHERE conrelid = $1 AND attname = $2::name AND contype = 'f' AND conparentid = 0 AND confdeltype NOT IN ('n', 'd') ORDER BY 1";
+
+const UNIQUE_INDEXES: &str = "
+SELECT indexrelid::regclass::text
+FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY ((indkey::int2[])[:indnkeyatts - 1])
+WHERE indrelid = $1 AND attname = $2::name AND indisunique ORDER BY 1";
+
+/// Warns of the constraints on a rollup's column that make writes fail.
+pub fn warn_of_constraints(counter: &Rollup, parent: Oid) {
+    let (title, arguments) = (
+        counter.title(),
+        [parent.into(), counter.column.as_str().into()],
+    );
+    let keys = catalog::rows(FOREIGN_KEYS, &arguments, |row| {
+        Ok((row.required::<String>(1)?, row.required::<String>(2)?))
+    });
+    for (constraint, table) in keys {
+        errors::blocking_foreign_key(&constraint, &title, &table).report(PgLogLevel::WARNING);
+    }
+    for index in catalog::values::<String>(UNIQUE_INDEXES, &arguments) {
+        errors::unique_figure(&index, &title).report(PgLogLevel::WARNING);
+    }
+}
+
+/// Warns if a new rollup leaves no one order in which all sessions lock the parents.
+pub fn warn_of_lock_order(counter: &Rollup, child: Oid, parent: Oid) {
+    let title = counter.title();
+    let mut others = registry::of_parent(parent).into_iter();
+    if let Some((_, other)) = others.find(|(_, other)| other.at_commit != counter.at_commit) {
+        errors::mixed_timings(&title, &other.title()).report(PgLogLevel::WARNING);
+    }
+    // A tree is a circle that its owner cannot avoid.
+    if child != parent
+        && let Some(path) = path(parent, child, &mut Vec::new())
+    {
+        let tables = [child].into_iter().chain(path).filter_map(Name::of);
+        let tables = Vec::from_iter(tables.map(|name| name.to_string()));
+        errors::circle(&title, &tables.join(" -> ")).report(PgLogLevel::WARNING);
+    }
+}
+
+/// Returns the tables through which rollups carry a change of `from` to `to`, both included.
+fn path(from: Oid, to: Oid, seen: &mut Vec<Oid>) -> Option<Vec<Oid>> {
+    if from == to {
+        return Some(vec![to]);
+    }
+    if seen.contains(&from) {
+        return None;
+    }
+    seen.push(from);
+    let counters = counters_of(from).counters;
+    let mut parents = counters.iter().filter_map(|one| find_table(&one.parent));
+    let rest = parents.find_map(|parent| path(parent, to, seen))?;
+    Some([vec![from], rest].concat())
+}
+
+/// Says if a new sum or average cannot be kept by adding. `groups` are all of the child, as they are once validated.
+pub fn tell_of_recounts(counter: &Rollup, groups: &[Group]) {
+    let figures = groups.iter().filter(|group| group.parent == counter.parent);
+    let mut figures = figures.flat_map(|group| &group.figures);
+    if !figures.any(|figure| figure.name == counter.column && figure.method == Method::Look) {
+        return;
+    }
+    let remedy = match counter.kind {
+        RollupKind::Average => "keep a sum and a count of the same value beside it",
+        RollupKind::Sum => "give it a type that holds the sum without rounding",
+        _ => return,
+    };
+    pgrx::notice!(
+        "each write recounts {} from all children of its parent; to avoid that, {remedy}",
+        counter.title()
+    );
+}

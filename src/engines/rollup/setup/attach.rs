@@ -1,0 +1,223 @@
+//! Creates and drops counters.
+
+use super::advice;
+use super::exact::ExactCalls;
+use crate::attachment::{check, store};
+use crate::engines::rollup::registry::{self, counters_of};
+use crate::engines::rollup::repair::recount::{self, require_latest};
+use crate::engines::rollup::resolve::{constant_default, find_table, groups};
+use crate::engines::rollup::spec::{COUNTER_COMMENT, Children, Rollup, Rollups};
+use crate::engines::rollup::write::child_triggers;
+use crate::error::{self, rollup as errors};
+use crate::pg::catalog::{self, open, qualified_name, quote_ident, run};
+use crate::pg::owner_rights::as_owner;
+use crate::pg::rollup_write::as_rollup_write;
+use pgrx::pg_sys;
+use pgrx::prelude::*;
+
+/// PostgreSQL refuses to alter a table that is open, so tables are opened only while they are read.
+pub fn name_of(table: pg_sys::Oid) -> String {
+    qualified_name(&open(table))
+}
+
+/// Keeps other sessions from writing until the transaction ends. They lock a child before its parent, too.
+fn lock(child: pg_sys::Oid, parent: pg_sys::Oid) {
+    run(&format!(
+        "LOCK TABLE {}, {} IN SHARE ROW EXCLUSIVE MODE",
+        name_of(child),
+        name_of(parent)
+    ));
+}
+
+/// The function that a user called.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Call {
+    /// `create_counter`, `create_sum` or `create_average`.
+    Counter,
+    Rollup,
+}
+
+/// Attaches counters to a child, in the place of those of the same columns, and counts those that are not pending. The
+/// counters have one parent, and the caller owns both tables.
+pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, call: Call) {
+    let owner = catalog::owner(&open(child));
+    let mut new = Rollups {
+        counters,
+        partition_of: None,
+    };
+    check::require(child, &new);
+    as_owner(owner, || {
+        for counter in &new.counters {
+            require_zero_default(counter, child, parent, call);
+            advice::warn_of_writers(counter, child, parent);
+            advice::warn_of_constraints(counter, parent);
+            if call == Call::Rollup {
+                advice::warn_of_missing_index(counter, child);
+            }
+        }
+    });
+    child_triggers::flush(child);
+    lock(child, parent);
+    let mut spec = counters_of(child);
+    for new in &mut new.counters {
+        refuse_second_counter(new, child, parent);
+        // A parent that does not exist was renamed.
+        let is_replaced = |old: &mut Rollup| {
+            old.column == new.column
+                && (old.parent == new.parent || find_table(&old.parent).is_none())
+        };
+        let replaced = spec.counters.extract_if(.., is_replaced).last();
+        // The released calls have no argument for these choices.
+        if let Some(old) = replaced.filter(|_| call == Call::Counter && !ExactCalls::are_on()) {
+            (new.protect, new.at_commit) = (old.protect, old.at_commit);
+        }
+    }
+    let counters = &new.counters;
+    spec.counters.extend(counters.iter().cloned());
+    // Attaching a counter again must not look like a change.
+    spec.counters
+        .sort_by(|a, b| (&a.parent, &a.column).cmp(&(&b.parent, &b.column)));
+    write_triggers(child, parent, &spec);
+    for counter in counters {
+        replace_comment(parent, &counter.column, None, Some(COUNTER_COMMENT));
+    }
+    as_owner(owner, || {
+        for counter in counters {
+            advice::warn_of_lock_order(counter, child, parent);
+        }
+        count(child, &new);
+        tell_of_recounts(child, counters, spec);
+    });
+}
+
+/// Corrects the figures of new counters, and says how many parents had others.
+fn count(child: pg_sys::Oid, new: &Rollups) {
+    let titles = Vec::from_iter(new.counters.iter().map(Rollup::title)).join(" and ");
+    if let Some(pending) = new.counters.iter().find(|counter| counter.pending) {
+        let parent = catalog::quote_literal(&pending.parent);
+        return notice!(
+            "replaced 0 stored figures of {titles} so far; CALL community_core.validate_rollups({parent}) counts the rows"
+        );
+    }
+    let (groups, mut replaced) = (groups(new, &open(child)), 0);
+    for group in groups {
+        child_triggers::before_recount(child);
+        Spi::connect_mut(|client| {
+            replaced += as_rollup_write(|| recount::correct(client, &group, "true", None));
+            require_latest(client, &group, || group.wrong(&group.all_parents()));
+        });
+    }
+    let figures = if replaced == 1 { "figure" } else { "figures" };
+    notice!("replaced {replaced} stored {figures} of {titles}");
+}
+
+fn tell_of_recounts(child: pg_sys::Oid, new: &[Rollup], mut all: Rollups) {
+    // A counter that a migration has broken must not keep another one from being created.
+    all.counters.retain(|one| {
+        let is_beside = |new: &Rollup| {
+            (&new.parent, &new.key, &new.filter) == (&one.parent, &one.key, &one.filter)
+        };
+        new.iter().any(is_beside) && check::is_resolved(child, &Rollups::of(one.clone()))
+    });
+    all.counters
+        .iter_mut()
+        .for_each(|counter| counter.pending = false);
+    let groups = groups(&all, &open(child));
+    new.iter()
+        .for_each(|counter| advice::tell_of_recounts(counter, &groups));
+}
+
+/// Takes away the counter of a column. `key` are the child's columns, if the caller names them.
+pub fn drop(child: pg_sys::Oid, key: Option<&[String]>, parent: pg_sys::Oid, column: &str) {
+    for table in [child, parent] {
+        catalog::require_owner(&open(table));
+    }
+    child_triggers::flush(child);
+    lock(child, parent);
+    let (child_name, parent_name) = (name_of(child), name_of(parent));
+    let mut spec = counters_of(child);
+    let before = spec.counters.len();
+    spec.counters.retain(|counter| {
+        counter.parent != parent_name
+            || counter.column != column
+            || key.is_some_and(|key| !counter.key.iter().map(|(child, _)| child).eq(key))
+    });
+    if spec.counters.len() == before {
+        error::raise(errors::no_such_counter(column, &parent_name, &child_name));
+    }
+    write_triggers(child, parent, &spec);
+    remove_comment(parent, column);
+}
+
+pub fn remove_comment(parent: pg_sys::Oid, column: &str) {
+    replace_comment(parent, column, Some(COUNTER_COMMENT), None);
+}
+
+/// Changes the comment on a column from `old` to `new`. Another comment stays.
+fn replace_comment(table: pg_sys::Oid, column: &str, old: Option<&str>, new: Option<&str>) {
+    let change = "SELECT format('COMMENT ON COLUMN %s.%I IS %L', attrelid::regclass, attname, $4) FROM pg_attribute
+                  WHERE attrelid = $1 AND attname = $2 AND col_description(attrelid, attnum) IS NOT DISTINCT FROM $3";
+    let arguments = [table.into(), column.into(), old.into(), new.into()];
+    catalog::values::<String>(change, &arguments)
+        .iter()
+        .for_each(|change| run(change));
+}
+
+/// Creates or drops the triggers of a child, its partitions and one of its parents.
+fn write_triggers(child: pg_sys::Oid, parent: pg_sys::Oid, spec: &Rollups) {
+    let (child_name, parent_name) = (name_of(child), name_of(parent));
+    let is_counted = spec.counters.iter().any(|one| one.parent == parent_name);
+    store::write(child, spec);
+    let mut children = registry::named_children(parent);
+    children.retain(|name| *name != child_name && find_table(name).is_some());
+    if is_counted {
+        children.push(child_name);
+        children.sort_unstable();
+    }
+    let protects = |child: &String| {
+        let counters = find_table(child)
+            .map(counters_of)
+            .unwrap_or_default()
+            .counters;
+        counters
+            .iter()
+            .any(|one| one.parent == parent_name && one.protect)
+    };
+    let protect = children.iter().any(protects);
+    store::write(parent, &Children { children, protect });
+}
+
+/// Two counters of one column would undo each other.
+fn refuse_second_counter(new: &Rollup, child: pg_sys::Oid, parent: pg_sys::Oid) {
+    for (other, old) in registry::of_parent(parent) {
+        if old.column == new.column && (other != child || old.key != new.key) {
+            let key = Vec::from_iter(old.key.iter().map(|(child, _)| child.as_str())).join(", ");
+            error::raise(errors::counted_already(
+                &new.column,
+                &new.parent,
+                &name_of(other),
+                &key,
+            ));
+        }
+    }
+}
+
+/// Refuses a new count or sum whose column does not start at 0. A running one corrects each new parent, so it works
+/// with any default. `create_rollup` also accepts a column without one, as Django leaves it.
+fn require_zero_default(counter: &Rollup, child: pg_sys::Oid, parent: pg_sys::Oid, call: Call) {
+    let is_same = |old: &Rollup| old.parent == counter.parent && old.column == counter.column;
+    if !counter.kind.starts_at_zero() || counters_of(child).counters.iter().any(is_same) {
+        return;
+    }
+    let name = &counter.column;
+    let is_zero = constant_default(&open(parent), name).and_then(|default| {
+        catalog::values(&format!("SELECT ({default})::numeric = 0"), &[]).pop()
+    });
+    if !is_zero.unwrap_or(call == Call::Rollup) {
+        error::raise(errors::counter_default(
+            name,
+            &counter.parent,
+            &quote_ident(name),
+        ));
+    }
+}

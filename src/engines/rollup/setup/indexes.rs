@@ -1,0 +1,260 @@
+//! Finds out whether the child has the index that a rollup reads it by.
+
+use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
+use crate::pg::catalog::lookup;
+use crate::pg::catalog::{self, Required, qualified_name, quote_ident};
+use crate::pg::trees::expression::Expression;
+use pgrx::PgRelation;
+
+/// Returns the columns of each index, their options, its predicate, and whether it sorts as a plain ORDER BY does.
+const INDEXES: &str = "
+SELECT ARRAY(SELECT pg_get_indexdef(indexrelid, place, false) FROM generate_series(1, indnkeyatts) AS place),
+       indoption::int2[], pg_get_expr(indpred, indrelid),
+       NOT EXISTS (SELECT FROM generate_series(0, indnkeyatts - 1) AS place
+                   WHERE NOT (SELECT opcdefault AND opcmethod = 403 FROM pg_opclass WHERE oid = indclass[place])
+                      OR indcollation[place] <> (SELECT attcollation FROM pg_attribute WHERE attrelid = $1 AND attnum = indkey[place]))
+FROM pg_index WHERE indrelid = $1 AND indisvalid";
+
+/// Finds out whether one of the tables $1 is partitioned by column $2.
+const IS_PARTITION_KEY: &str = "
+SELECT true FROM pg_partitioned_table JOIN pg_attribute ON attrelid = partrelid AND attnum = ANY (partattrs::int2[])
+WHERE partrelid = ANY ($1) AND attname = $2::name";
+
+struct Index {
+    /// The columns, without those that the filter fixes.
+    columns: Vec<Sort>,
+    /// The planner can take the order of these columns from the index. Otherwise it only might.
+    is_certain: bool,
+}
+
+/// The indexes of a child that can serve a rollup.
+pub struct Indexes<'a> {
+    counter: &'a Rollup,
+    child: &'a PgRelation,
+    usable: Vec<Index>,
+}
+
+/// The way in which an index finds the first child of a parent.
+pub struct Fit {
+    /// The position in the rollup's key of the column that comes last in the index.
+    pub last_key: usize,
+    /// The direction in which the scan passes that column.
+    pub key_order: Sort,
+    /// The number of sort keys that follow the key in the index.
+    pub sorted: usize,
+    /// A range on the last column is as fast as an equality.
+    pub allows_range: bool,
+}
+
+impl<'a> Indexes<'a> {
+    pub fn of(counter: &'a Rollup, child: &'a PgRelation) -> Indexes<'a> {
+        let filter = counter.filter.as_ref();
+        let filter = filter.map(|sql| Expression::resolve(sql, child));
+        let text = filter.as_ref().map(|one| one.without_alias(child.oid()));
+        let (text, key) = (text.unwrap_or_default(), key(counter));
+        let read = filter.iter().flat_map(|filter| &filter.columns);
+        let read = read.filter_map(|number| lookup::column_name(child.oid(), *number));
+        let mut read = Vec::from_iter(read.map(|name| quote_ident(&name)));
+        read.retain(|name| !key.contains(name));
+        let mut known = conjuncts(&text);
+        known.extend(key.iter().map(|name| format!("({name} IS NOT NULL)")));
+        let is_fixed = |column: &Sort| {
+            read.contains(&column.expression)
+                && known.iter().any(|one| fixes(one, &column.expression))
+        };
+        let indexes = catalog::rows(INDEXES, &[child.oid().into()], |row| {
+            let (names, options) = (
+                row.required::<Vec<String>>(1)?,
+                row.required::<Vec<i16>>(2)?,
+            );
+            let predicate = row.get::<String>(3)?.unwrap_or_default();
+            // A partial index helps only if the rollup's rows are all in it.
+            let is_implied = conjuncts(&predicate).iter().all(|one| known.contains(one));
+            let columns = names.into_iter().zip(options).map(|(name, option)| Sort {
+                expression: name,
+                descending: option & 1 != 0,
+                nulls_first: option & 2 != 0,
+            });
+            let mut columns = Vec::from_iter(columns.filter(|column| !is_fixed(column)));
+            let is_read = |column: &&Sort| read.contains(&column.expression);
+            let skipped = columns.iter().take_while(is_read).count();
+            let index = Index {
+                columns: columns.split_off(skipped),
+                is_certain: is_implied && skipped == 0 && row.required(4)?,
+            };
+            Ok((is_implied || text.contains(&predicate)).then_some(index))
+        });
+        Indexes {
+            counter,
+            child,
+            usable: indexes.into_iter().flatten().collect(),
+        }
+    }
+
+    /// Checks whether an index finds the children of one parent.
+    pub fn has_key(&self) -> bool {
+        let key = key(self.counter);
+        let mut first = self.usable.iter().filter_map(|index| index.columns.first());
+        first.any(|column| key.contains(&column.expression))
+    }
+
+    /// Checks whether an index is certain to find the children of one parent, and no others.
+    pub fn has_whole_key(&self) -> bool {
+        let key = key(self.counter);
+        self.usable
+            .iter()
+            .any(|one| one.is_certain && one.fit(&key, &[]).is_some())
+    }
+
+    /// Returns the best index that has the key and then the first keys of `order`.
+    pub fn fit(&self, order: &[Sort]) -> Option<Fit> {
+        let (key, order) = (key(self.counter), self.as_in_an_index(order));
+        let fits = self.usable.iter().filter_map(|one| one.fit(&key, &order));
+        let mut best = fits.max_by_key(|fit| (fit.allows_range, fit.sorted))?;
+        // Only an equality finds one partition of a hash.
+        if self.child.is_partitioned_table() {
+            let tables = [vec![self.child.oid()], lookup::partitions(self.child.oid())].concat();
+            let arguments = [
+                tables.into(),
+                self.counter.key[best.last_key].0.as_str().into(),
+            ];
+            best.allows_range &= catalog::values::<bool>(IS_PARTITION_KEY, &arguments).is_empty();
+        }
+        Some(best)
+    }
+
+    /// Returns the statement that creates the best index, unless the child has one as good.
+    pub fn missing(&self) -> Option<String> {
+        use RollupKind::{Distinct, Max, Min};
+        let (counter, child) = (self.counter, self.child);
+        let is_sorted_by_value = matches!(counter.kind, Distinct | Min | Max);
+        let value = counter.argument().filter(|_| is_sorted_by_value);
+        let order = value.map(Sort::ascending).into_iter();
+        let order = varying(order.chain(counter.order.clone()), counter, child);
+        if self.fit(&order).is_some() {
+            return None;
+        }
+        let sorted = self.as_in_an_index(&order);
+        let sorted = sorted.iter().map(|sort| sort.sql(false));
+        let columns = Vec::from_iter(key(counter).into_iter().chain(sorted));
+        let filter = counter.filter.as_ref().filter(|_| !order.is_empty());
+        let filter = filter.map_or(String::new(), |sql| format!(" WHERE {}", self.written(sql)));
+        // PostgreSQL cannot index a partitioned table concurrently.
+        let mode = if child.is_partitioned_table() {
+            ""
+        } else {
+            " CONCURRENTLY"
+        };
+        Some(format!(
+            "CREATE INDEX{mode} ON {} ({}){filter}",
+            qualified_name(child),
+            columns.join(", ")
+        ))
+    }
+
+    fn as_in_an_index(&self, order: &[Sort]) -> Vec<Sort> {
+        Vec::from_iter(order.iter().map(|sort| Sort {
+            expression: self.written(&sort.expression),
+            ..sort.clone()
+        }))
+    }
+
+    fn written(&self, sql: &str) -> String {
+        if let Some(name) = plain_column(sql) {
+            return name.to_owned();
+        }
+        let expression = Expression::resolve(sql, self.child).without_alias(self.child.oid());
+        let is_column = expression.starts_with('"') && expression.ends_with('"')
+            || !expression.contains(['(', ' ']);
+        if is_column {
+            expression
+        } else {
+            format!("({expression})")
+        }
+    }
+}
+
+impl Index {
+    fn fit(&self, key: &[String], order: &[Sort]) -> Option<Fit> {
+        let (own_key, rest) = self.columns.split_at_checked(key.len())?;
+        let has = |name: &String| own_key.iter().any(|own| own.expression == *name);
+        let last = own_key.last().filter(|_| key.iter().all(has))?;
+        let first = order.first().zip(rest.first());
+        let is_backward = first.is_some_and(|(wanted, own)| wanted.descending != own.descending);
+        let bare = |sort: &Sort| sort.sql(false).replace(['(', ')'], "");
+        let pairs = order.iter().zip(rest);
+        let sorted = pairs
+            .take_while(|(wanted, own)| bare(wanted) == bare(&own.reversed_if(is_backward)))
+            .count();
+        (sorted > 0 || order.is_empty()).then_some(Fit {
+            last_key: key.iter().position(|name| *name == last.expression)?,
+            key_order: last.reversed_if(is_backward),
+            sorted,
+            allows_range: self.is_certain,
+        })
+    }
+}
+
+fn key(counter: &Rollup) -> Vec<String> {
+    Vec::from_iter(counter.key.iter().map(|(child, _)| quote_ident(child)))
+}
+
+/// Returns the name in `t.name` or `(t.name)`, if it needs no quotes.
+fn plain_column(sql: &str) -> Option<&str> {
+    let name = sql.trim_matches(['(', ')']).strip_prefix("t.")?;
+    let is_plain = name.chars().all(|one| one.is_alphanumeric() || one == '_');
+    is_plain.then_some(name)
+}
+
+/// Returns the sort keys that can tell the children of one parent apart: no constant, no column of the key, and none twice.
+pub fn varying(
+    order: impl IntoIterator<Item = Sort>,
+    counter: &Rollup,
+    child: &PgRelation,
+) -> Vec<Sort> {
+    let mut seen = Vec::from_iter(key(counter).iter().map(|name| format!("t.{name}")));
+    let mut order = Vec::from_iter(order);
+    order.retain(|Sort { expression, .. }| {
+        let varies = !seen.contains(expression)
+            && (plain_column(expression).is_some()
+                || !Expression::resolve(expression, child).columns.is_empty());
+        seen.push(expression.clone());
+        varies
+    });
+    order
+}
+
+/// Splits a condition, as PostgreSQL prints it, at its outer ANDs.
+fn conjuncts(condition: &str) -> Vec<String> {
+    let (mut parts, mut start, mut depth, mut quote) = (Vec::new(), 1, 0, None);
+    for (place, character) in condition.char_indices() {
+        match (quote, character) {
+            (Some(open), _) => quote = (open != character).then_some(open),
+            (None, '\'' | '"') => quote = Some(character),
+            (None, '(') => depth += 1,
+            (None, ')') => depth -= 1,
+            (None, ' ') if depth == 1 && condition[place..].starts_with(" AND ") => {
+                parts.extend(condition.get(start..place));
+                start = place + " AND ".len();
+            }
+            _ => (),
+        }
+    }
+    if parts.is_empty() {
+        return Vec::from_iter((!condition.is_empty()).then(|| condition.to_owned()));
+    }
+    parts.extend(condition.get(start..condition.len() - 1));
+    parts.into_iter().flat_map(conjuncts).collect()
+}
+
+/// Checks whether a condition leaves a column one value.
+fn fixes(condition: &str, column: &str) -> bool {
+    let compared = [format!("({column} = "), format!("(({column})::text = ")];
+    let is_constant = |value: &str| value.starts_with(|one: char| one == '\'' || one.is_numeric());
+    let mut values = compared
+        .iter()
+        .filter_map(|one| condition.strip_prefix(one));
+    condition == column
+        || condition == format!("(NOT {column})")
+        || values.any(|value| is_constant(value) || ["true)", "false)"].contains(&value))
+}

@@ -1,0 +1,124 @@
+//! Turns the arguments of `create_rollup` and `compare_rollup` into a counter.
+
+use crate::engines::rollup::resolve::primary_key;
+use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
+use crate::error::{self, rollup as errors};
+use crate::pg::catalog::{self, Required, open, qualified_name, quote_ident};
+use crate::pg::trees::aggregate_call::{self, AggregateCall};
+use crate::pg::trees::expression::Expression;
+use pgrx::pg_sys::Oid;
+
+pub struct Request {
+    pub parent: Oid,
+    pub column: String,
+    pub aggregate: String,
+    pub child: Oid,
+    pub child_key: Option<Vec<String>>,
+    pub parent_key: Option<Vec<String>>,
+    pub filter: Option<String>,
+}
+
+/// Finds the columns of each foreign key from table $1 to table $2.
+const FOREIGN_KEYS: &str = "
+SELECT DISTINCT array_agg(c.attname::text ORDER BY k.place), array_agg(p.attname::text ORDER BY k.place)
+FROM pg_constraint AS f, ROWS FROM (unnest(f.conkey), unnest(f.confkey)) WITH ORDINALITY AS k (child, parent, place),
+     pg_attribute AS c, pg_attribute AS p
+WHERE f.contype = 'f' AND f.conrelid = $1 AND f.confrelid = $2
+  AND (c.attrelid, c.attnum, p.attrelid, p.attnum) = ($1, k.child, $2, k.parent)
+GROUP BY f.oid";
+
+impl Request {
+    /// Resolves the expressions under the caller's search path.
+    pub fn counter(&self) -> Rollup {
+        let (child, parent) = (open(self.child), open(self.parent));
+        catalog::require_owner(&child);
+        catalog::require_owner(&parent);
+        let call = aggregate_call::parse(&self.aggregate, &child);
+        let Some((kind, call)) = call.and_then(|call| Some((kind_of(&call)?, call))) else {
+            error::raise(errors::unknown_aggregate(&self.aggregate))
+        };
+        let columns = child.tuple_desc();
+        let mut names = columns.iter().map(|column| column.name());
+        let value = names.find(|name| call.argument == Some(format!("t.{}", quote_ident(name))));
+        let order = call.order.into_iter().map(|key| Sort {
+            expression: key.expression,
+            descending: key.is_descending,
+            nulls_first: key.has_nulls_first,
+        });
+        Rollup {
+            parent: qualified_name(&parent),
+            column: self.column.clone(),
+            kind,
+            key: self.key(),
+            value: value.map(str::to_owned),
+            expression: call.argument.filter(|_| value.is_none()),
+            order: order.collect(),
+            filter: self
+                .filter
+                .as_ref()
+                .map(|sql| Expression::resolve(sql, &child).sql),
+            ..Rollup::default()
+        }
+    }
+
+    /// Completes the key from the one foreign key that fits, or else from the parent's primary key.
+    fn key(&self) -> Vec<(String, String)> {
+        if let (Some(child), Some(parent)) = (&self.child_key, &self.parent_key) {
+            return pairs(child.clone(), parent.clone());
+        }
+        let mut found = catalog::rows(
+            FOREIGN_KEYS,
+            &[self.child.into(), self.parent.into()],
+            |row| {
+                Ok((
+                    row.required::<Vec<String>>(1)?,
+                    row.required::<Vec<String>>(2)?,
+                ))
+            },
+        );
+        let fits = |given: &Option<Vec<String>>, columns: &Vec<String>| {
+            let given = given.as_ref();
+            given.is_none_or(|given| {
+                given.len() == columns.len() && columns.iter().all(|one| given.contains(one))
+            })
+        };
+        found.retain(|(child, parent)| {
+            fits(&self.child_key, child) && fits(&self.parent_key, parent)
+        });
+        match (&found[..], &self.child_key, primary_key(self.parent)) {
+            ([(child, parent)], _, _) => pairs(child.clone(), parent.clone()),
+            ([], Some(child), parent) if !parent.is_empty() => pairs(child.clone(), parent),
+            _ => {
+                let [child, parent] =
+                    [self.child, self.parent].map(|table| qualified_name(&open(table)));
+                error::raise(errors::no_single_key(found.len(), &child, &parent))
+            }
+        }
+    }
+}
+
+/// Pairs the columns of the child with those of the parent.
+pub fn pairs(child: Vec<String>, parent: Vec<String>) -> Vec<(String, String)> {
+    if child.len() != parent.len() || child.is_empty() {
+        error::raise(errors::key_lengths(child.len(), parent.len()));
+    }
+    child.into_iter().zip(parent).collect()
+}
+
+fn kind_of(call: &AggregateCall) -> Option<RollupKind> {
+    let is_ordered = !call.order.is_empty();
+    Some(
+        match (call.function.as_str(), call.is_distinct, is_ordered) {
+            ("count", false, false) => RollupKind::Count,
+            _ if call.argument.is_none() => return None,
+            ("count", true, false) => RollupKind::Distinct,
+            ("sum", false, false) => RollupKind::Sum,
+            ("avg", false, false) => RollupKind::Average,
+            ("min", false, false) => RollupKind::Min,
+            ("max", false, false) => RollupKind::Max,
+            ("first", false, true) => RollupKind::First,
+            ("last", false, true) => RollupKind::Last,
+            _ => return None,
+        },
+    )
+}

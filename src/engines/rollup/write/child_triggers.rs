@@ -1,0 +1,118 @@
+//! The work of the child's triggers: they decide when the written rows are applied to the parents.
+//!
+//! Rows are applied when the last open statement on the child ends, together with those of its cascades, or at the commit.
+//! Until then [`crate::pg::transaction::held_rows`] keeps them, together with the parents that need a recount.
+
+use super::levels::{self, AT_COMMIT, AT_ONCE, ChildRows, ENGINE, HeldExtent, purpose};
+use super::target::Target;
+use crate::engines::rollup::plan::{self, Plan};
+use crate::engines::rollup::queries::group::Group;
+use crate::engines::rollup::registry::is_tracked;
+use crate::engines::rollup::repair::recount::{self, counted, require_latest};
+use crate::pg::context::as_role_safely;
+use crate::pg::rollup_write::as_rollup_write;
+use crate::pg::rows::row_set::Changes;
+use crate::pg::transaction::held_rows;
+use crate::pg::transaction::{deferred, open_statements};
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+
+pub fn child_changed(trigger: &PgTrigger) {
+    let plan = plan::of_trigger(trigger);
+    match (trigger.op(), open_statements::is_start(trigger)) {
+        _ if plan.targets.is_empty() => (),
+        (Ok(PgTriggerOperation::Truncate), true) => flush(plan.child),
+        (Ok(PgTriggerOperation::Truncate), false) => recount_all(&plan),
+        (_, true) => open_statements::start(ENGINE, plan.child, trigger),
+        (_, false) => {
+            open_statements::end(ENGINE, plan.child, trigger);
+            after_statement(&plan, trigger);
+        }
+    }
+}
+
+fn after_statement(plan: &Plan, trigger: &PgTrigger) {
+    let changes = &Changes::of(trigger);
+    let targets = plan
+        .targets
+        .iter()
+        .filter(|target| target.is_affected(changes));
+    let mut steps = Vec::from_iter(targets.map(|target| ChildRows {
+        plan,
+        target,
+        changes,
+    }));
+    if steps.is_empty() && held_rows::is_unused() && !levels::is_running() {
+        return;
+    }
+    if levels::adopts(plan.child) {
+        return steps.iter().for_each(ChildRows::hold);
+    }
+    // The last statement of the query applies the rows of all, so that each table of parents is visited once. But the
+    // application's own statement trigger may read the figures.
+    if open_statements::query_goes_on(ENGINE)
+        && !levels::is_running()
+        && deferred::is_possible()
+        && !open_statements::is_followed(trigger)
+    {
+        steps.iter().for_each(ChildRows::hold);
+        return levels::wait_for_commit();
+    }
+    let waits =
+        open_statements::is_open(ENGINE, plan.child) && !applies_within_a_parents_trigger(plan);
+    let later = steps.extract_if(.., |step| waits || step.target.first().at_commit);
+    later.for_each(|step| step.hold());
+    levels::apply(HeldExtent::Due(plan.child), steps);
+}
+
+/// Checks whether a parent's trigger has written the child, and can read the new figure at once. That is so where
+/// changes add up in any order. A tree waits instead, so that its depth does not use up the stack.
+fn applies_within_a_parents_trigger(plan: &Plan) -> bool {
+    let adds = |target: &Target| {
+        target.first().parent_oid != plan.child && target.groups.iter().all(Group::only_adds)
+    };
+    let mut at_once = plan.targets.iter().filter(|one| !one.first().at_commit);
+    open_statements::is_only_applying(ENGINE, plan.child) && at_once.all(adds)
+}
+
+/// Checks whether children may have left a parent, and that change has yet to be applied.
+pub fn may_subtract(child: Oid, at_commit: bool) -> bool {
+    open_statements::may_remove_rows(ENGINE, child) || purpose(at_commit).holds_old_rows(child)
+}
+
+/// Applies all held rows of a child now.
+pub fn flush(child: Oid) {
+    if AT_ONCE.holds(child) || AT_COMMIT.holds(child) {
+        note_open_statements(child);
+        levels::apply(HeldExtent::Child(child), Vec::new());
+    }
+}
+
+/// Makes sure that no change to the child is added to a figure that a recount is about to compute.
+pub fn before_recount(child: Oid) {
+    flush(child);
+    note_open_statements(child);
+    if !is_tracked(child) {
+        counted(child, false);
+    }
+}
+
+fn note_open_statements(child: Oid) {
+    if open_statements::is_open(ENGINE, child) {
+        counted(child, false);
+        counted(child, true);
+    }
+}
+
+/// Recounts all parents after TRUNCATE, which also removes rows that the transaction does not see.
+fn recount_all(plan: &Plan) {
+    for group in plan.targets.iter().flat_map(|target| &target.groups) {
+        before_recount(plan.child);
+        as_role_safely(plan.owner, || {
+            Spi::connect_mut(|client| {
+                as_rollup_write(|| recount::correct(client, group, "true", None));
+                require_latest(client, group, || group.wrong(&group.all_parents()));
+            });
+        });
+    }
+}

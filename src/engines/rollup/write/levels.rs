@@ -1,0 +1,270 @@
+//! Applies written children to their parents, and the changes of those parents to the levels above.
+//!
+//! All sessions visit the tables of parents in one order: a table that feeds more tables comes first, and the name decides
+//! among equals. So each table comes after those that feed it. The changes that a visit causes are held until their own
+//! parents' turn, and each visit locks its rows in one order.
+
+use super::target::Target;
+use crate::engines::rollup::plan::{self, Plan};
+use crate::engines::rollup::queries::changes::{new_parents_name, row_names};
+use crate::engines::rollup::registry::counters_of;
+use crate::engines::rollup::repair::recount::{counted, was_counted};
+use crate::engines::rollup::resolve::find_table;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::context::as_role_safely;
+use crate::pg::rollup_write::{as_rollup_write, is_rollup_write};
+use crate::pg::rows::row_set::Changes;
+use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
+use crate::pg::transaction::{self, deferred, open_statements};
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+use std::cell::RefCell;
+use std::cmp::Reverse;
+
+pub const ENGINE: &str = "counter";
+
+pub static AT_ONCE: Purpose = Purpose {
+    engine: ENGINE,
+    drain: || apply(HeldExtent::Everything, Vec::new()),
+};
+
+pub static AT_COMMIT: Purpose = Purpose {
+    engine: ENGINE,
+    drain: || apply(HeldExtent::Everything, Vec::new()),
+};
+
+/// Says which held rows are applied.
+#[derive(Clone, Copy, PartialEq)]
+pub enum HeldExtent {
+    /// Those that are due after a statement on this child.
+    Due(Oid),
+    /// All rows of this child and those that they cause, even if they would wait.
+    Child(Oid),
+    Everything,
+}
+
+/// The rows of one child for one table of parents.
+#[derive(Clone, Copy)]
+pub struct ChildRows<'a> {
+    pub plan: &'a Plan,
+    pub target: &'a Target,
+    pub changes: &'a Changes,
+}
+
+/// A table's place in the order of visits.
+struct TableLevel {
+    name: String,
+    /// The table itself, and all that it feeds directly or indirectly.
+    tables: Vec<Oid>,
+}
+
+thread_local! {
+    static LEVELS: &'static Registry<TableLevel> = Registry::leak();
+    /// The children that the innermost call of [`apply`] is responsible for.
+    static CHILDREN: RefCell<Option<Vec<Oid>>> = const { RefCell::new(None) };
+}
+
+pub fn purpose(at_commit: bool) -> &'static Purpose {
+    if at_commit { &AT_COMMIT } else { &AT_ONCE }
+}
+
+/// Checks whether a visit's own UPDATE fired the running trigger. That call of [`apply`] then takes care of the child.
+pub fn adopts(child: Oid) -> bool {
+    is_rollup_write() && add_child(child)
+}
+
+/// Checks whether a call of [`apply`] is running, as in a trigger of a parent.
+pub fn is_running() -> bool {
+    CHILDREN.with_borrow(Option::is_some)
+}
+
+fn add_child(child: Oid) -> bool {
+    CHILDREN.with_borrow_mut(|children| {
+        let lacking = children.as_mut().filter(|all| !all.contains(&child));
+        lacking.into_iter().for_each(|all| all.push(child));
+        children.is_some()
+    })
+}
+
+/// Applies some steps, whose rows are not held, together with held rows.
+pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
+    struct Restore(Option<Vec<Oid>>);
+    impl Drop for Restore {
+        fn drop(&mut self) {
+            CHILDREN.set(self.0.take());
+        }
+    }
+    let outer = Restore(CHILDREN.replace(Some(Vec::new())));
+    if let HeldExtent::Due(child) | HeldExtent::Child(child) = extent {
+        add_child(child);
+    }
+    for round in 0.. {
+        // Rows of one child and parent are applied together.
+        let joining = Vec::from_iter(steps.extract_if(.., |step| step.is_held()));
+        joining.iter().for_each(ChildRows::hold);
+        let mut held = due(extent, outer.0.is_some());
+        let parents = held.iter().map(|(_, key)| key.target);
+        let Some(parent) = first(parents.chain(steps.iter().map(ChildRows::parent))) else {
+            break;
+        };
+        held_rows::require_progress(round, parent);
+        let own = Vec::from_iter(steps.extract_if(.., |step| step.parent() == parent));
+        // The rows of a child have one name in SQL, so its second timing gets a visit of its own.
+        held.retain(|(_, key)| key.target == parent && own.iter().all(|step| step.key() != *key));
+        held.sort_by_key(|(_, key)| key.table.to_u32());
+        held.dedup_by_key(|(_, key)| key.table);
+        let children = own.iter().chain(&steps).map(|step| step.plan.child);
+        let children = Vec::from_iter(children.chain(held.iter().map(|(_, key)| key.table)));
+        for child in &children {
+            add_child(*child);
+        }
+        open_statements::during(ENGINE, &children, || visit_with_held(own, &held));
+    }
+    drop(outer);
+    wait_for_commit();
+}
+
+/// Has the rows that are still held applied at the commit.
+pub fn wait_for_commit() {
+    AT_ONCE.wait_for_commit();
+    AT_COMMIT.wait_for_commit();
+}
+
+/// Returns the held rows that can be applied, each with whether it would wait for the commit. A call from a trigger of the
+/// application leaves the rows of the call around it alone.
+fn due(extent: HeldExtent, is_nested: bool) -> Vec<(bool, HeldKey)> {
+    if held_rows::is_unused() {
+        return Vec::new();
+    }
+    let is_own = |child| CHILDREN.with_borrow(|all| all.iter().flatten().any(|one| *one == child));
+    let is_due = |(at_commit, HeldKey { table, .. }): &(bool, HeldKey)| match extent {
+        HeldExtent::Everything => true,
+        HeldExtent::Child(child) if child == *table => true,
+        _ if open_statements::is_open(ENGINE, *table) => false,
+        HeldExtent::Child(_) => is_own(*table),
+        HeldExtent::Due(_) if *at_commit => is_own(*table) && !deferred::is_possible(),
+        HeldExtent::Due(_) => is_own(*table) || !is_nested,
+    };
+    let waiting = |at_commit| {
+        purpose(at_commit)
+            .waiting()
+            .into_iter()
+            .map(move |key| (at_commit, key))
+    };
+    waiting(false).chain(waiting(true)).filter(is_due).collect()
+}
+
+/// Returns the table that is visited first.
+fn first(tables: impl Iterator<Item = Oid>) -> Option<Oid> {
+    let level = |table| LEVELS.with(|levels| levels.get(table, || TableLevel::of(table)));
+    tables.reduce(|a, b| match a != b && level(b).rank() < level(a).rank() {
+        true => b,
+        false => a,
+    })
+}
+
+fn visit_with_held(own: Vec<ChildRows>, held: &[(bool, HeldKey)]) {
+    let mut taken = Vec::new();
+    for (at_commit, key) in held {
+        let changes = purpose(*at_commit).take(*key);
+        if lookup::is_table(key.table) {
+            taken.push((plan::of_child(key.table), changes, (key.target, *at_commit)));
+        }
+    }
+    let taken = taken.iter().filter_map(|(plan, changes, place)| {
+        let target = plan.targets.iter().find(|one| one.place() == *place)?;
+        Some(ChildRows {
+            plan,
+            target,
+            changes,
+        })
+    });
+    visit(&Vec::from_iter(own.into_iter().chain(taken)));
+}
+
+/// Applies the steps of one table of parents.
+fn visit(steps: &[ChildRows]) {
+    transaction::current();
+    Spi::connect_mut(|client| {
+        for ChildRows { plan, changes, .. } in steps {
+            for (name, rows) in row_names(plan.child)
+                .iter()
+                .zip([&changes.old, &changes.new])
+            {
+                rows.iter().for_each(|rows| rows.register(client, name));
+            }
+            for rows in &changes.others {
+                rows.register(client, &new_parents_name(plan.child, rows.table.oid()));
+            }
+        }
+        for same in steps.chunk_by(|a, b| a.plan.owner == b.plan.owner) {
+            as_role_safely(same[0].plan.owner, || {
+                Target::lock_together(client, same.iter().map(|step| (step.target, step.changes)));
+                for step @ ChildRows {
+                    plan,
+                    target,
+                    changes,
+                } in same
+                {
+                    let at_commit = target.first().at_commit;
+                    let can_add = !was_counted(plan.child, at_commit)
+                        && (plan.is_tracked || !target.needs_order());
+                    as_rollup_write(|| target.apply(client, changes, can_add));
+                    // The parent's triggers may have written children, which a recount has seen.
+                    if target.recounts(changes) && (!plan.is_tracked || step.is_held()) {
+                        counted(plan.child, at_commit);
+                    }
+                }
+            });
+        }
+    });
+}
+
+impl ChildRows<'_> {
+    fn parent(&self) -> Oid {
+        self.target.first().parent_oid
+    }
+
+    fn key(&self) -> HeldKey {
+        HeldKey {
+            table: self.plan.child,
+            target: self.parent(),
+        }
+    }
+
+    fn is_held(&self) -> bool {
+        purpose(self.target.first().at_commit)
+            .waiting()
+            .contains(&self.key())
+    }
+
+    pub fn hold(&self) {
+        purpose(self.target.first().at_commit).hold(self.key(), self.changes, &self.target.reads);
+    }
+}
+
+impl TableLevel {
+    fn of(table: Oid) -> TableLevel {
+        let (mut tables, mut done) = (vec![table], 0);
+        while let Some(child) = tables.get(done).copied() {
+            for counter in counters_of(child).counters {
+                let parent = find_table(&counter.parent).filter(|one| !tables.contains(one));
+                tables.extend(parent);
+            }
+            done += 1;
+        }
+        let name = Name::of(table).unwrap_or_default().to_string();
+        TableLevel { name, tables }
+    }
+
+    fn rank(&self) -> (Reverse<usize>, &str) {
+        (Reverse(self.tables.len()), &self.name)
+    }
+}
+
+impl Remembered for TableLevel {
+    fn depends_on(&self, table: Oid) -> bool {
+        self.tables.contains(&table)
+    }
+}

@@ -1,0 +1,229 @@
+//! The work of the parent's triggers. One protects the figures from clients. The other has a parent recounted that is new
+//! or has a new key. Neither locks a child unless it needs that recount.
+
+use super::child_triggers;
+use super::levels::{self, HeldExtent};
+use crate::engines::rollup::registry::{children_of, counters_of};
+use crate::engines::rollup::resolve::{find_table, is_partition, referenced_index, start_of};
+use crate::engines::rollup::spec::Rollup;
+use crate::pg::catalog::column_value;
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::{self, stored};
+use crate::pg::context::as_role_safely;
+use crate::pg::rollup_write::is_rollup_write;
+use crate::pg::rows::column_default::OwnMemory;
+use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::rows::{referential_action, reused_key};
+use crate::pg::transaction::held_rows::HeldKey;
+use pgrx::pg_sys::{Datum, Oid};
+use pgrx::prelude::*;
+use pgrx::{AllocatedByPostgres, PgRelation};
+use std::collections::BTreeSet;
+
+thread_local! {
+    static PLANS: &'static Registry<ParentRollups> = Registry::leak();
+}
+
+/// The rollups of the trigger's table. Columns are those of that table, which may be a partition.
+struct ParentRollups {
+    tables: Vec<Oid>,
+    links: Vec<ChildRollups>,
+    /// Holds the values; declared last, so that it is freed last.
+    _memory: OwnMemory,
+}
+
+/// The rollups that have the same child and timing.
+struct ChildRollups {
+    child: Oid,
+    parent: Oid,
+    at_commit: bool,
+    /// The parent's indexes that the foreign keys use. It is `None` if a child can come before its parent.
+    indexes: Option<Vec<Oid>>,
+    /// The columns of all keys.
+    key: Vec<Stored>,
+    key_names: Vec<String>,
+    figures: Vec<InitialFigure>,
+}
+
+struct InitialFigure {
+    column: Stored,
+    /// The figure of a parent without children.
+    start: Option<Datum>,
+    is_protected: bool,
+}
+
+impl Remembered for ParentRollups {
+    fn depends_on(&self, table: Oid) -> bool {
+        self.tables.contains(&table)
+    }
+}
+
+pub fn parent_changed<'a>(
+    trigger: &'a PgTrigger<'a>,
+) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
+    let identity = catalog::trigger_identity(trigger);
+    let table = &identity.relation;
+    let new_plan = || as_role_safely(catalog::owner(table), || ParentRollups::of(table));
+    let plan = PLANS.with(|plans| plans.get(identity.oid, new_plan));
+    let (old, new) = Row::old_and_new(trigger);
+    let mut new = new?;
+    if identity.is_before {
+        if !is_rollup_write() {
+            plan.protect(table, old.as_ref(), &mut new);
+            let cleared = plan
+                .links
+                .iter()
+                .filter(|link| link.is_cleared_early(old.as_ref(), &new));
+            cleared.for_each(|link| link.hold_for_recount(trigger));
+        }
+        return Some(new.into_result());
+    }
+    for link in plan
+        .links
+        .iter()
+        .filter(|link| link.needs_recount(trigger, old.as_ref(), &new))
+    {
+        link.hold_for_recount(trigger);
+        levels::apply(HeldExtent::Due(link.child), Vec::new());
+    }
+    None
+}
+
+impl ParentRollups {
+    fn of(table: &PgRelation) -> ParentRollups {
+        let (mut tables, mut links, memory) = (vec![table.oid()], Vec::new(), OwnMemory::new());
+        for child in children_of(table.oid()) {
+            tables.push(child);
+            let mut spec = counters_of(child);
+            if spec.partition_of.is_some() {
+                continue;
+            }
+            let place = |counter: &Rollup| (counter.parent.clone(), counter.at_commit);
+            spec.counters.sort_by_key(place);
+            for same in spec.counters.chunk_by(|a, b| place(a) == place(b)) {
+                let is_own =
+                    |parent: &Oid| *parent == table.oid() || is_partition(table.oid(), *parent);
+                if let Some(parent) = find_table(&same[0].parent).filter(is_own) {
+                    tables.push(parent);
+                    // A default can call the owner's code, and a partition can belong to a superuser.
+                    let parent = catalog::open(parent);
+                    let link = || ChildRollups::of(child, &parent, same, table, &memory);
+                    links.push(as_role_safely(catalog::owner(&parent), link));
+                }
+            }
+        }
+        ParentRollups {
+            tables,
+            links,
+            _memory: memory,
+        }
+    }
+
+    /// Gives a new parent the figures of one without children, and an updated one those that it had. The action
+    /// of a foreign key passes, because the old figure refers to a row that is gone.
+    fn protect(&self, table: &PgRelation, old: Option<&Row>, new: &mut Row) {
+        let figures = self.links.iter().flat_map(|link| &link.figures);
+        let kept = figures.filter(|figure| figure.is_protected).map(|figure| {
+            (
+                figure.column,
+                old.map_or(figure.start, |old| old.value(figure.column)),
+            )
+        });
+        let changed = kept.filter(|(column, value)| !is_same(*column, new.value(*column), *value));
+        let changed = changed.filter(|(column, _)| {
+            !old.is_some_and(|old| referential_action::must_change(table, old, column.number))
+        });
+        new.replace(&Vec::from_iter(changed));
+    }
+}
+
+impl ChildRollups {
+    fn of(
+        child: Oid,
+        parent: &PgRelation,
+        counters: &[Rollup],
+        table: &PgRelation,
+        memory: &OwnMemory,
+    ) -> ChildRollups {
+        let keys = BTreeSet::from_iter(counters.iter().map(|counter| &counter.key));
+        let mut key_names =
+            Vec::from_iter(keys.iter().copied().flatten().map(|(_, key)| key.clone()));
+        key_names.sort_unstable();
+        key_names.dedup();
+        let figure = |counter: &Rollup| {
+            let column = catalog::column(table, &counter.column);
+            let (base, modifier) = column_value::base_type(column.type_oid, column.type_mod);
+            let start = start_of(counter, parent).and_then(|start| {
+                if counter.kind.starts_at_zero() {
+                    return Some(start);
+                }
+                let text = format!(
+                    "SELECT ({start})::{}::text",
+                    catalog::type_name(base, modifier)
+                );
+                catalog::values::<String>(&text, &[]).pop()
+            });
+            InitialFigure {
+                column: stored(&column),
+                start: start.map(|text| column_value::parse(&text, &column, memory)),
+                is_protected: counter.protect,
+            }
+        };
+        ChildRollups {
+            child,
+            parent: parent.oid(),
+            at_commit: counters[0].at_commit,
+            indexes: keys
+                .into_iter()
+                .map(|key| referenced_index(child, parent.oid(), key))
+                .collect(),
+            key: key_names
+                .iter()
+                .map(|name| stored(&catalog::column(table, name)))
+                .collect(),
+            key_names,
+            figures: counters.iter().map(figure).collect(),
+        }
+    }
+
+    /// Has the trigger's new row recounted, as soon as all changes to the child are known.
+    fn hold_for_recount(&self, trigger: &PgTrigger) {
+        let key = HeldKey {
+            table: self.child,
+            target: self.parent,
+        };
+        levels::purpose(self.at_commit).hold_target(key, trigger, &self.key_names);
+    }
+
+    /// Checks whether a foreign key's action has changed a figure while the child's deletion waits for the commit. If the
+    /// child comes back, the two changes cancel out.
+    fn is_cleared_early(&self, old: Option<&Row>, new: &Row) -> bool {
+        let has_passed = |figure: &InitialFigure| {
+            let (column, value) = (figure.column, new.value(figure.column));
+            figure.is_protected && old.is_some_and(|old| !is_same(column, value, old.value(column)))
+        };
+        self.at_commit
+            && self.figures.iter().any(has_passed)
+            && child_triggers::may_subtract(self.child, true)
+    }
+
+    /// Checks whether a parent can have wrong figures. A new one that children cannot have come before is right if it
+    /// starts without any, unless a former parent of its key has left children, or changes that have yet to be applied.
+    fn needs_recount(&self, trigger: &PgTrigger, old: Option<&Row>, new: &Row) -> bool {
+        let differs = |column: Stored, value| !is_same(column, new.value(column), value);
+        match old {
+            Some(old) => self.key.iter().any(|key| differs(*key, old.value(*key))),
+            None => {
+                let is_reused = |index: &Oid| reused_key::is_reused(trigger, *index);
+                self.indexes
+                    .as_ref()
+                    .is_none_or(|all| all.iter().any(is_reused))
+                    || self
+                        .figures
+                        .iter()
+                        .any(|figure| differs(figure.column, figure.start))
+                    || child_triggers::may_subtract(self.child, self.at_commit)
+            }
+        }
+    }
+}

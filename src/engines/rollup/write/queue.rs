@@ -1,0 +1,78 @@
+//! Lets the sessions that add children to one parent update it in the order of their arrival.
+//!
+//! Sessions that wait for the row itself all wake at each commit. They also pin its page, so PostgreSQL cannot prune the
+//! dead versions that each writer has to read. Sessions that wait for an advisory lock do neither.
+
+use crate::engines::rollup::queries::group::Group;
+use crate::pg::catalog::{Column, operators};
+use crate::pg::transaction::advisory_lock::{self, Of};
+use crate::pg::transaction::{self, latest_snapshot, table_lock};
+use pgrx::datum::DatumWithOid;
+use pgrx::pg_sys::{ExclusiveLock, INT8OID, TransactionId};
+use std::cell::Cell;
+
+thread_local! {
+    /// The last transaction that has kept a turn. Each keeps at most one, since the lock table is small.
+    static LAST_TO_KEEP: Cell<Option<TransactionId>> = const { Cell::new(None) };
+}
+
+/// Checks whether a write should queue. A DELETE takes no lock for the foreign key, so PostgreSQL queues it on the row.
+/// Under REPEATABLE READ, a writer that has waited nearly always fails.
+pub fn serves(is_insert: bool) -> bool {
+    is_insert && !latest_snapshot::is_needed()
+}
+
+/// PostgreSQL's hash of a bigint folds its halves, so the keys `tenant << 32 | number` would share queues.
+fn hash((value, column): (&DatumWithOid, &Column)) -> u32 {
+    let bigint = value.datum().filter(|_| value.oid() == INT8OID);
+    let upper_half = bigint.map_or(0, |datum| datum.sans_lifetime().value() >> 32);
+    operators::hash(value, column.collation) ^ upper_half as u32
+}
+
+pub struct ParentQueue<'a> {
+    lock: Of,
+    key: &'a [Column],
+}
+
+impl<'a> ParentQueue<'a> {
+    /// `values` begins with those of the child's columns `key`.
+    pub fn of(group: &Group, key: &'a [Column], values: &[DatumWithOid]) -> ParentQueue<'a> {
+        // The first of a queue must not wait for a table that a later one has locked.
+        table_lock::lock_for_writing(group.parent_oid);
+        // Equal values in two keys of the table are different parents.
+        let columns = group.keys.iter().map(|key| key.parent_column.number as u32);
+        let values = values.iter().zip(key).map(hash);
+        let hash = columns
+            .chain(values)
+            .fold(0_u32, |all, one| all.rotate_left(5) ^ one);
+        ParentQueue {
+            lock: Of::Row(group.parent_oid, hash),
+            key,
+        }
+    }
+
+    /// Runs `update` if the queue is empty. It returns whether it has updated the parent.
+    pub fn if_empty(&self, update: impl FnOnce() -> bool) -> Option<bool> {
+        let is_updated = advisory_lock::try_take(self.lock, ExclusiveLock).then(update)?;
+        advisory_lock::release(self.lock, ExclusiveLock);
+        Some(is_updated)
+    }
+
+    /// Runs `update` after the earlier writers. The turn then lasts as long as the row's lock.
+    pub fn in_turn(&self, update: impl FnOnce() -> bool) -> bool {
+        advisory_lock::take(self.lock, ExclusiveLock);
+        let is_updated = update();
+        if !is_updated || LAST_TO_KEEP.replace(transaction::id()) == transaction::id() {
+            advisory_lock::release(self.lock, ExclusiveLock);
+        }
+        is_updated
+    }
+
+    /// Checks whether other parents have the same queue, because the key's type has no hash.
+    pub fn is_shared(&self) -> bool {
+        !self
+            .key
+            .iter()
+            .all(|column| operators::is_hashable(column.type_oid))
+    }
+}

@@ -1,0 +1,124 @@
+//! Applies one inserted or deleted child, by the statements of [`crate::engines::rollup::queries::one_child`]. Those for any number of children take
+//! over where the parent is missing, or a sum is not finite.
+
+use super::queue::{self, ParentQueue};
+use crate::engines::rollup::queries::changes::Delta;
+use crate::engines::rollup::queries::group::Group;
+use crate::engines::rollup::queries::one_child::OneChild;
+use crate::engines::rollup::repair::recount::look_again;
+use crate::pg::catalog::{self, Column};
+use crate::pg::rows::row_set::RowSet;
+use crate::pg::statement::Statement;
+use crate::pg::transaction::row_lock;
+use pgrx::datum::DatumWithOid;
+use pgrx::spi::SpiClient;
+
+pub struct Single {
+    /// The columns that the group reads, those of the key first. A partition may have its own order of columns.
+    columns: Vec<Column>,
+    key_length: usize,
+    settle: Option<Statement>,
+    find: Statement,
+    lock: Statement,
+    /// Is `None` if all figures add.
+    look: Option<Statement>,
+    any_change: Option<Statement>,
+}
+
+impl Single {
+    pub fn of(Delta(group, sets): Delta, rows: &RowSet) -> Option<Single> {
+        let place = |name: &str| {
+            group
+                .keys
+                .iter()
+                .position(|key| key.child_column.name == name)
+        };
+        let mut names = Vec::from_iter(&group.reads);
+        names.sort_unstable_by_key(|name| (place(name).unwrap_or(usize::MAX), *name));
+        names.dedup();
+        let columns = Vec::from_iter(names.iter().map(|name| catalog::column(&rows.table, name)));
+        let types = Vec::from_iter(columns.iter().map(|column| column.type_oid));
+        let child = OneChild::of(group, &columns, sets.has_new)?;
+        let statement = |sql| Statement::new(sql, &types);
+        let look = (!group.only_adds()).then(|| group.statement(child.look(), &types));
+        Some(Single {
+            columns,
+            key_length: names.partition_point(|name| place(name).is_some()),
+            settle: child.settle().map(statement),
+            find: statement(child.find()),
+            lock: statement(child.lock()),
+            look,
+            any_change: child.any_change().map(statement),
+        })
+    }
+
+    /// Returns whether the work is done.
+    pub fn apply(&self, client: &mut SpiClient, delta: Delta, rows: &RowSet) -> bool {
+        rows.with_first_row(&self.columns, |child| {
+            if child[..self.key_length]
+                .iter()
+                .any(|one| one.datum().is_none())
+            {
+                return true;
+            }
+            let is_applied = match &self.look {
+                None if queue::serves(delta.1.has_new) => self.add(client, delta.0, child),
+                None => self.settle(client, child),
+                Some(look) => {
+                    self.settle(client, child) || self.lock_and_look(client, delta, look, child)
+                }
+            };
+            is_applied || self.changes_nothing(client, child)
+        })
+    }
+
+    fn settle(&self, client: &mut SpiClient, child: &[DatumWithOid]) -> bool {
+        self.settle
+            .as_ref()
+            .is_some_and(|settle| settle.execute(client, child) > 0)
+    }
+
+    fn changes_nothing(&self, client: &mut SpiClient, child: &[DatumWithOid]) -> bool {
+        self.any_change
+            .as_ref()
+            .is_some_and(|any| any.execute(client, child) == 0)
+    }
+
+    fn lock_and_look(
+        &self,
+        client: &mut SpiClient,
+        delta: Delta,
+        look: &Statement,
+        child: &[DatumWithOid],
+    ) -> bool {
+        let mut stays = false;
+        let is_locked = self.lock.each(client, child, |row| stays = row.value(1)) > 0;
+        if is_locked && !stays {
+            look.execute(client, child);
+            look_again(client, delta.0, || delta.wrong());
+        }
+        is_locked
+    }
+
+    fn add(&self, client: &mut SpiClient, group: &Group, child: &[DatumWithOid]) -> bool {
+        let queue = ParentQueue::of(group, &self.columns[..self.key_length], child);
+        if let Some(is_added) = queue.if_empty(|| self.settle(client, child)) {
+            is_added
+        } else if self.changes_nothing(client, child) {
+            true
+        } else if queue.is_shared() || self.must_pass_queue(client, child) {
+            self.settle(client, child)
+        } else {
+            queue.in_turn(|| self.settle(client, child))
+        }
+    }
+
+    /// Checks whether the parent is missing, or locked by this transaction. The sessions in its queue then wait for this one.
+    fn must_pass_queue(&self, client: &mut SpiClient, child: &[DatumWithOid]) -> bool {
+        let mut must_pass = true;
+        self.find.each(client, child, |parent| {
+            must_pass = row_lock::may_be_held(parent.required(1), parent.required(2));
+        });
+        must_pass
+    }
+}

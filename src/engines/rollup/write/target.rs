@@ -1,0 +1,338 @@
+//! Applies the written rows of one child to one table of parents. It locks the parents in order, and updates each group.
+
+use super::orphans;
+use super::single::Single;
+use crate::engines::rollup::queries::changes::{self, Delta, Sets, new_parents_name};
+use crate::engines::rollup::queries::figure::Method;
+use crate::engines::rollup::queries::group::{ALL_DIGITS, Group, each};
+use crate::engines::rollup::repair::recount::look_again;
+use crate::error::{self, rollup as errors};
+use crate::pg::catalog;
+use crate::pg::context::with_settings;
+use crate::pg::rows::row::Stored;
+use crate::pg::rows::row_set::{Changes, RowSet};
+use crate::pg::statement::Statement;
+use crate::pg::transaction::latest_snapshot;
+use pgrx::pg_sys::Oid;
+use pgrx::spi::SpiClient;
+use rustc_hash::FxHashMap;
+use std::cell::{Cell, OnceCell, RefCell};
+use std::rc::Rc;
+
+/// The groups of one child that have the same parent and timing.
+pub struct Target {
+    pub groups: Vec<Group>,
+    /// The columns of the child that the groups read.
+    pub reads: Vec<String>,
+    /// The same columns in the table of the plan's trigger, which may be a partition.
+    stored: OnceCell<Vec<Stored>>,
+    /// No other target of this backend has this number.
+    id: u64,
+    /// For one deleted child, and for one inserted child.
+    singles: [OnceCell<Option<Single>>; 2],
+    work: RefCell<FxHashMap<Sets, Rc<SetStatements>>>,
+    /// The statements that lock the parents of this target and of others.
+    joint_locks: RefCell<FxHashMap<Combination, Rc<Statement>>>,
+    renewals: OnceCell<Vec<Renewal>>,
+}
+
+/// The numbers of some targets, each with the sets that it has.
+type Combination = Vec<(u64, Sets)>;
+
+const MOST_JOINT_LOCKS: usize = 32;
+/// Locking parents fails after other sessions have replaced one so many times in a row.
+const MOST_LOCK_ATTEMPTS: usize = 100;
+
+thread_local! {
+    static LAST_ID: Cell<u64> = const { Cell::new(0) };
+}
+
+/// The statements for one combination of sets.
+struct SetStatements {
+    lock: Statement,
+    /// One for each group.
+    updates: Vec<Update>,
+}
+
+struct Update {
+    apply: Statement,
+    correct: Statement,
+    orphans: Statement,
+    any_not_finite: Option<Statement>,
+}
+
+/// The statements that recount one group for new parents.
+struct Renewal {
+    parents: String,
+    hashes: Statement,
+    correct: Statement,
+    correct_without_key: Option<Statement>,
+}
+
+fn statement(sql: String) -> Statement {
+    Statement::new(sql, &[])
+}
+
+/// Runs a statement of [`changes::lock`] until it has locked each parent that it found. Returns their number.
+pub fn lock_all(client: &mut SpiClient, lock: &Statement, rows: i64, parent: &str) -> i64 {
+    for _ in 0..MOST_LOCK_ATTEMPTS {
+        let (mut locked, mut found) = (0_i64, 0_i64);
+        lock.each_sized(client, rows, &[], |row| {
+            (locked, found) = (row.value(1), row.value(2))
+        });
+        if locked >= found {
+            return locked;
+        }
+    }
+    error::raise(errors::parent_is_newer(parent))
+}
+
+impl Target {
+    pub fn new(group: Group) -> Target {
+        LAST_ID.set(LAST_ID.get() + 1);
+        let mut target = Target {
+            groups: Vec::new(),
+            reads: Vec::new(),
+            stored: OnceCell::new(),
+            id: LAST_ID.get(),
+            singles: Default::default(),
+            work: RefCell::default(),
+            joint_locks: RefCell::default(),
+            renewals: OnceCell::new(),
+        };
+        target.add(group);
+        target
+    }
+
+    pub fn add(&mut self, group: Group) {
+        self.reads.extend(group.reads.iter().cloned());
+        self.reads.sort_unstable();
+        self.reads.dedup();
+        self.groups.push(group);
+    }
+
+    /// Returns the parent, and whether the changes wait for the commit.
+    pub fn place(&self) -> (Oid, bool) {
+        (self.first().parent_oid, self.first().at_commit)
+    }
+
+    /// Checks whether the rows of a trigger can change a figure. Most edits of a child change no column that a rollup reads.
+    pub fn is_affected(&self, changes: &Changes) -> bool {
+        let (Some(rows), Some(_)) = (&changes.old, &changes.new) else {
+            return changes.count() > 0;
+        };
+        let column = |name: &String| catalog::stored(&catalog::column(&rows.table, name));
+        !changes.keeps(
+            self.stored
+                .get_or_init(|| self.reads.iter().map(column).collect()),
+        )
+    }
+
+    /// Locks the parents of several children, all of one table, in one order.
+    pub fn lock_together<'a>(
+        client: &mut SpiClient,
+        all: impl Iterator<Item = (&'a Target, &'a Changes)>,
+    ) {
+        let all = Vec::from_iter(all.filter(|(_, changes)| changes.count() > 0));
+        let [(first, _), _, ..] = all[..] else {
+            return;
+        };
+        let combination = all.iter().map(|(one, changes)| (one.id, one.sets(changes)));
+        let new = || {
+            let deltas = all.iter().flat_map(|(one, changes)| one.deltas(changes));
+            Rc::new(statement(changes::lock(&Vec::from_iter(deltas))))
+        };
+        let mut locks = first.joint_locks.take();
+        if locks.len() > MOST_JOINT_LOCKS {
+            locks.clear();
+        }
+        let lock = Rc::clone(locks.entry(combination.collect()).or_insert_with(new));
+        first.joint_locks.replace(locks);
+        let rows = all.iter().map(|(_, changes)| changes.count()).sum();
+        lock_all(client, &lock, rows, &first.first().parent);
+    }
+
+    /// Returns a group, for the names and the timing that all of them have.
+    pub fn first(&self) -> &Group {
+        &self.groups[0]
+    }
+
+    fn new_parents<'a>(&self, changes: &'a Changes) -> Option<&'a RowSet> {
+        let mut others = changes.others.iter();
+        others.find(|rows| rows.table.oid() == self.first().parent_oid)
+    }
+
+    fn sets(&self, changes: &Changes) -> Sets {
+        Sets {
+            has_old: changes.old.is_some(),
+            has_new: changes.new.is_some(),
+            has_new_parents: self.new_parents(changes).is_some(),
+        }
+    }
+
+    fn deltas(&self, changes: &Changes) -> Vec<Delta<'_>> {
+        let groups = self.groups.iter().filter(|_| changes.count() > 0);
+        groups
+            .map(|group| Delta(group, self.sets(changes)))
+            .collect()
+    }
+
+    /// Checks whether applying the changes can compute a figure from the children that later changes add to.
+    pub fn recounts(&self, changes: &Changes) -> bool {
+        self.new_parents(changes).is_some() || self.counts_distinct()
+    }
+
+    /// Checks whether a figure goes wrong if the deletion of a child is applied before its insertion.
+    pub fn needs_order(&self) -> bool {
+        self.counts_distinct() || self.groups.iter().any(|group| !group.extremes.is_empty())
+    }
+
+    fn counts_distinct(&self) -> bool {
+        let is_distinct = |method: &Method| matches!(method, Method::Distinct(_));
+        self.groups.iter().any(|group| group.has(is_distinct))
+    }
+
+    /// The changes are registered with `client`. Without `can_add`, the changed parents are recounted.
+    pub fn apply(&self, client: &mut SpiClient, changes: &Changes, can_add: bool) {
+        if let Some(rows) = changes.new.as_ref().or(changes.old.as_ref()) {
+            let mut apply = || self.apply_children(client, changes, rows, can_add);
+            match self.groups.iter().all(Group::only_adds) {
+                true => apply(),
+                false => with_settings(&[ALL_DIGITS], apply),
+            }
+        }
+        if let Some(parents) = self.new_parents(changes) {
+            let renewals = self
+                .renewals
+                .get_or_init(|| self.groups.iter().map(Renewal::of).collect());
+            for (renewal, group) in renewals.iter().zip(&self.groups) {
+                renewal.run(client, group, parents.count());
+            }
+        }
+    }
+
+    fn apply_children(
+        &self,
+        client: &mut SpiClient,
+        changes: &Changes,
+        some: &RowSet,
+        can_add: bool,
+    ) {
+        let (sets, rows) = (self.sets(changes), changes.count());
+        if let (true, 1, false, [group]) = (can_add, rows, sets.has_new_parents, &self.groups[..]) {
+            let delta = Delta(group, sets);
+            let single =
+                self.singles[usize::from(sets.has_new)].get_or_init(|| Single::of(delta, some));
+            if single
+                .as_ref()
+                .is_some_and(|one| one.apply(client, delta, some))
+            {
+                return;
+            }
+        }
+        let new = || Rc::new(SetStatements::of(&self.deltas(changes)));
+        let work = Rc::clone(self.work.borrow_mut().entry(sets).or_insert_with(new));
+        if self.lock(client, &work, rows) == 0 {
+            return;
+        }
+        for (update, group) in work.updates.iter().zip(&self.groups) {
+            let delta = Delta(group, sets);
+            if !can_add || group.reads_children() && !group.is_indexed {
+                update.correct.execute_sized(client, rows);
+                look_again(client, group, || group.wrong_each(&delta.parents()));
+                continue;
+            }
+            update.apply.execute_sized(client, rows);
+            if group.reads_children() {
+                // Another session may have written a child that left the parent as it was.
+                look_again(client, group, || delta.wrong());
+            }
+            let not_finite = update
+                .any_not_finite
+                .as_ref()
+                .filter(|_| latest_snapshot::is_needed());
+            if not_finite.is_some_and(|any| any.execute_sized(client, rows) > 0) {
+                look_again(client, group, || group.wrong_each(&delta.parents()));
+            }
+        }
+    }
+
+    /// Locks the changed parents, and returns their number. It waits for transactions that insert missing ones.
+    fn lock(&self, client: &mut SpiClient, work: &SetStatements, rows: i64) -> i64 {
+        let lock =
+            |client: &mut SpiClient| lock_all(client, &work.lock, rows, &self.first().parent);
+        let locked = lock(client);
+        let is_complete = locked == rows * self.groups.len() as i64;
+        if is_complete || !self.groups.iter().any(|group| group.child_first) {
+            return locked;
+        }
+        let all = work.updates.iter().zip(&self.groups);
+        let all = Vec::from_iter(
+            all.filter_map(|(one, group)| group.child_first.then_some(&one.orphans)),
+        );
+        let missing = orphans::lock(client, self.first().parent_oid, &all, rows);
+        for (orphans, missing) in all.iter().zip(missing) {
+            if missing > 0
+                && latest_snapshot::is_needed()
+                && latest_snapshot::execute(orphans.sql(), &[]) < missing
+            {
+                error::raise(errors::parent_is_newer(&self.first().parent));
+            }
+        }
+        lock(client)
+    }
+}
+
+impl SetStatements {
+    fn of(deltas: &[Delta]) -> SetStatements {
+        let update = |delta: &Delta| Update {
+            apply: delta.0.statement(delta.apply(), &[]),
+            correct: delta.0.statement(delta.0.correct(&delta.parents()), &[]),
+            orphans: statement(delta.orphans()),
+            any_not_finite: delta.any_not_finite().map(statement),
+        };
+        SetStatements {
+            lock: statement(changes::lock(deltas)),
+            updates: deltas.iter().map(update).collect(),
+        }
+    }
+}
+
+impl Renewal {
+    fn of(group: &Group) -> Renewal {
+        let (all, new) = (
+            group.all_parents(),
+            new_parents_name(group.child_oid, group.parent_oid),
+        );
+        let is_it = each(&group.keys, " AND ", |_, key| {
+            format!("p.{0} {1} n.{0}", key.parent, key.parents_equal)
+        });
+        let parents = format!("{all} WHERE EXISTS (SELECT FROM {new} AS n WHERE {is_it})");
+        let hash = changes::hash(group, |i| format!("p.{}", group.keys[i].parent));
+        let lacks_key = group.lacks_key();
+        let without_key = format!(
+            "{all} WHERE {lacks_key} AND EXISTS (SELECT FROM {new} AS p WHERE {lacks_key})"
+        );
+        let can_lack_key = group.keys.iter().any(|key| !key.parent_column.not_null);
+        Renewal {
+            hashes: statement(format!(
+                "SELECT {hash} FROM {new} AS p WHERE NOT {lacks_key}"
+            )),
+            correct: group.statement(group.correct(&parents), &[]),
+            correct_without_key: can_lack_key
+                .then(|| group.statement(group.correct(&without_key), &[])),
+            parents,
+        }
+    }
+
+    /// The transaction has written the parents, so they are locked.
+    fn run(&self, client: &mut SpiClient, group: &Group, rows: i64) {
+        if group.child_first {
+            orphans::lock(client, group.parent_oid, &[&self.hashes], rows);
+        }
+        for correct in [&self.correct].into_iter().chain(&self.correct_without_key) {
+            correct.execute_sized(client, rows);
+        }
+        look_again(client, group, || group.wrong_each(&self.parents));
+    }
+}

@@ -1,0 +1,263 @@
+//! Adopts tables that existed before a module, with their rows. Roles keep their access to them, and removing the
+//! module takes its rules off them. Added columns go only together with the module's data.
+
+use super::dangers::Adoption;
+use super::finding::Finding;
+use super::{clashes, obstacles};
+use crate::error;
+use crate::installer::apply::statements;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::difference::compare;
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry::{Origin, objects, run};
+use crate::installer::topics::definition::Module;
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, message};
+use pgrx::prelude::*;
+use std::collections::HashSet;
+
+/// The tables of the module in `schema` that were there before it, as they were.
+pub struct Former {
+    pub facts: Description,
+    /// Tables that this installation adopts.
+    pub adopted: Vec<String>,
+    /// The objects that the registry knew before.
+    known: HashSet<FactKey>,
+}
+
+impl Former {
+    /// Returns the tables that were adopted so far.
+    pub fn recorded(schema: &str) -> Former {
+        Former {
+            facts: objects(schema, Origin::Before),
+            adopted: Vec::new(),
+            known: HashSet::new(),
+        }
+    }
+
+    /// Finds the tables to adopt.
+    pub fn of(schema: &str, expected: &Description, found: &Description) -> Former {
+        let (made, kept) = (
+            objects(schema, Origin::Module),
+            objects(schema, Origin::Kept),
+        );
+        let mut facts = objects(schema, Origin::Before);
+        let ours: HashSet<FactKey> = [&made, &kept, &facts]
+            .into_iter()
+            .flat_map(|known| known.facts.iter().map(|(key, _)| key.clone()))
+            .collect();
+        let wanted = expected.index();
+        let tables = found
+            .of_kind(ObjectKind::Table)
+            .filter(|(key, _)| wanted.contains_key(key) && !ours.contains(key));
+        let adopted: Vec<String> = tables.map(|(key, _)| key.relation.clone()).collect();
+        let theirs = found
+            .facts
+            .iter()
+            .filter(|(key, _)| adopted.contains(&key.relation));
+        facts.facts.extend(theirs.cloned());
+        Former {
+            facts,
+            adopted,
+            known: ours,
+        }
+    }
+
+    /// Returns the obstacles to an installation, and then its dangers.
+    pub fn survey(
+        &self,
+        module: &Module,
+        schema: &str,
+        parts: usize,
+        expected: &Description,
+        found: &Description,
+    ) -> Vec<Finding> {
+        let mut findings = obstacles::among_objects(expected, found, &self.known);
+        findings.extend(obstacles::in_auth(module, parts));
+        if self.known.is_empty() {
+            findings.extend(clashes::all(schema, expected, found));
+        }
+        if self.adopted.is_empty() {
+            return findings;
+        }
+        let ours = self.without_theirs(expected.clone());
+        // With its columns in place, a comparison lists their rules, too.
+        let mut with_columns = found.clone();
+        with_columns
+            .facts
+            .extend(ours.of_kind(ObjectKind::Column).cloned());
+        let mut new = compare(&ours, &with_columns);
+        new.retain(|difference| self.adopted.contains(&difference.key.relation));
+        findings.extend(obstacles::in_rows(schema, &ours, found, &new));
+        let adoption = Adoption {
+            schema,
+            tables: &self.adopted,
+            expected,
+            found,
+        };
+        findings.extend(adoption.unfit_shapes(&new));
+        findings.extend(adoption.keys_that_write_logs(&module.topics(parts).concat()));
+        findings.extend(adoption.dangers(&new));
+        findings
+    }
+
+    /// Returns `expected` without an adopted table's own triggers and the objects that it defines differently.
+    pub fn without_theirs(&self, expected: Description) -> Description {
+        let theirs = self.facts.index();
+        let is_theirs = |key: &FactKey, definition: &str| match key.kind {
+            ObjectKind::Table
+            | ObjectKind::Default
+            | ObjectKind::Constraint
+            | ObjectKind::Index => theirs.get(key).is_some_and(|found| *found != definition),
+            ObjectKind::Trigger => theirs.contains_key(key),
+            _ => false,
+        };
+        let facts = expected.facts.into_iter();
+        Description {
+            facts: facts
+                .filter(|(key, definition)| !is_theirs(key, definition))
+                .collect(),
+        }
+    }
+}
+
+/// Drops the objects that `superseded.sql` lists. Returns the statements that create them again.
+pub fn supersede(module: &str, schema: &str) -> Description {
+    let query = include_str!("superseded.sql");
+    let facts = catalog::rows(query, &[module.into(), schema.into()], FactKey::read);
+    for (key, _) in &facts {
+        notice!("module {module} replaces {} until it is removed", key.name);
+        run(&format!("DROP {}", key.name), &[]);
+    }
+    Description { facts }
+}
+
+/// Creates again what [`supersede`] dropped. The application may have dropped what an object needs.
+pub fn restore_superseded(schema: &str) {
+    for (key, definition) in objects(schema, Origin::Before).of_kind(ObjectKind::Superseded) {
+        if let Err(failure) = attempt(|| run(definition, &[])) {
+            warning!("{} is not restored: {}", key.name, message(&failure));
+        }
+    }
+}
+
+/// Raises an error if the current role cannot create objects in `schema`, or if another ordinary role can.
+/// Otherwise another role's functions and operators could run with its rights.
+pub fn require_own_schema(schema: &str) {
+    let refused = catalog::values::<String>(
+        "SELECT format(CASE WHEN can_create THEN 'role %2$I can create objects in schema %1$I'
+                            ELSE 'role %3$I cannot create objects in schema %1$I' END, n.nspname, r.rolname, current_user)
+         FROM pg_namespace n
+         CROSS JOIN LATERAL (SELECT has_schema_privilege(n.oid, 'CREATE') AND has_schema_privilege(n.oid, 'USAGE')) AS own (can_create)
+         LEFT JOIN LATERAL (SELECT n.nspowner UNION SELECT grantee FROM aclexplode(n.nspacl) WHERE privilege_type = 'CREATE') AS other (role) ON true
+         LEFT JOIN (SELECT oid, rolname, rolsuper FROM pg_roles UNION ALL SELECT 0, 'public', false) AS r ON r.oid = other.role
+         WHERE n.nspname IN ($1, $1 || '_private')
+           AND (NOT can_create OR NOT rolsuper AND r.oid <> current_user::regrole AND r.rolname <> 'pg_database_owner')
+         ORDER BY can_create, r.rolname LIMIT 1",
+        &[schema.into()],
+    );
+    if let Some(reason) = refused.first() {
+        error::raise(error::module::shared_schema(schema, reason));
+    }
+}
+
+/// Gives an adopted table the columns, defaults and keys that later statements need.
+pub fn complete(table: &str, expected: &Description, repairs: &[FactKey]) {
+    let missing = repairs.iter().filter(|key| key.relation == table);
+    for key in missing.clone().filter(|key| key.kind == ObjectKind::Column) {
+        let fact = |kind: ObjectKind| expected.get(&key.as_kind(kind)).unwrap_or_default();
+        let default = match fact(ObjectKind::Default) {
+            "" => String::new(),
+            text if text.starts_with("identity ") => " GENERATED ALWAYS AS IDENTITY".to_owned(),
+            text => match text.strip_prefix("stored ") {
+                Some(expression) => format!(" GENERATED ALWAYS AS ({expression}) STORED"),
+                None => format!(" DEFAULT {text}"),
+            },
+        };
+        // With a constant default, NOT NULL needs no scan. Otherwise it comes last, when a topic file has filled the column.
+        let is_constant = default.starts_with(" DEFAULT") && !default.contains('(');
+        let is_required = is_constant && expected.get(&key.as_kind(ObjectKind::NotNull)).is_some();
+        let default = default + if is_required { " NOT NULL" } else { "" };
+        // A topic file may have added the column already.
+        run(
+            &format!(
+                "ALTER TABLE {} ADD COLUMN IF NOT EXISTS {} {}{default}",
+                quote_ident(table),
+                quote_ident(&key.name),
+                fact(ObjectKind::Column)
+            ),
+            &[],
+        );
+    }
+    // An ORM may keep its defaults out of the database, and counters and logs need them. A default that calls a function of
+    // a later topic file fails here, and is set with the other repairs.
+    for key in missing
+        .clone()
+        .filter(|key| key.kind == ObjectKind::Default)
+    {
+        if let Some(statement) = statements::set_default(key, expected.get(key).unwrap_or_default())
+        {
+            attempt_unless_locked(|| run(&statement, &[])).ok();
+        }
+    }
+    let constraints = missing.filter(|key| key.kind == ObjectKind::Constraint);
+    for key in constraints.clone() {
+        let definition = expected.get(key).unwrap_or_default();
+        if definition.starts_with("UNIQUE") || definition.starts_with("PRIMARY KEY") {
+            let (table, name) = (quote_ident(table), quote_ident(&key.name));
+            run(
+                &format!(
+                    "ALTER TABLE {table} DROP CONSTRAINT IF EXISTS {name}, ADD CONSTRAINT {name} {definition}"
+                ),
+                &[],
+            );
+        }
+    }
+    for key in constraints {
+        let definition = expected.get(key).unwrap_or_default();
+        if leads_to_parent(table, definition, expected) {
+            let (table, name) = (quote_ident(table), quote_ident(&key.name));
+            let statement = format!("ALTER TABLE {table} ADD CONSTRAINT {name} {definition}");
+            attempt_unless_locked(|| run(&statement, &[])).ok();
+        }
+    }
+}
+
+/// Checks whether a `parent` entry of the map of personal data needs the constraint.
+fn leads_to_parent(table: &str, constraint: &str, expected: &Description) -> bool {
+    let rest = constraint.strip_prefix("FOREIGN KEY (");
+    let Some((column, _)) = rest.and_then(|rest| rest.split_once(')')) else {
+        return false;
+    };
+    let entry = FactKey::of(
+        ObjectKind::Trigger,
+        table,
+        &format!("personal_data_{column}"),
+    );
+    let entry = expected.get(&entry);
+    entry.is_some_and(|trigger| trigger.contains(r#""holds":"parent""#))
+}
+
+/// Lets the roles that can use the adopted tables go on using all of their rows when row security comes, and tells so.
+pub fn keep_access(schema: &str, tables: &[String]) {
+    let access = catalog::rows(
+        include_str!("kept_access.sql"),
+        &[schema.into(), tables.to_vec().into()],
+        |row| Ok((row.get::<Vec<String>>(1)?, row.get::<String>(2)?)),
+    );
+    for (policies, effect) in access {
+        policies
+            .unwrap_or_default()
+            .iter()
+            .for_each(|policy| run(policy, &[]));
+        notice!("{}", effect.unwrap_or_default());
+    }
+}
+
+/// The policies that [`keep_access`] makes.
+pub const KEPT_ACCESS: [&str; 4] = [
+    "select_as_before",
+    "insert_as_before",
+    "update_as_before",
+    "delete_as_before",
+];

@@ -1,0 +1,151 @@
+//! Finds the application's relations and types that bear a name which the module needs for something else.
+
+use super::finding::{Effect, Finding};
+use crate::engines;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::difference::holds;
+use crate::installer::compare::kind::ObjectKind;
+use crate::pg::catalog::{self, Required};
+use pgrx::PgSqlErrorCode::{ERRCODE_DUPLICATE_OBJECT, ERRCODE_DUPLICATE_TABLE};
+
+/// The types of tables and arrays are left out: the table is listed, and PostgreSQL renames an array type that is in the way.
+const NAMED: &str = "
+SELECT o.name::text, n.nspname <> $1, o.what, coalesce(o.relation::text, '')
+FROM pg_namespace n JOIN pg_depend d ON (d.refclassid, d.refobjid) = ('pg_namespace'::regclass, n.oid)
+CROSS JOIN LATERAL (
+    SELECT relname, (pg_identify_object(tableoid, oid, 0)).type, NULL::name
+    FROM pg_class WHERE (d.classid, d.objid) = ('pg_class'::regclass, oid)
+    UNION ALL
+    SELECT c.relname, 'index', t.relname FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_class t ON t.oid = i.indrelid
+    WHERE (d.classid, d.objid) = ('pg_class'::regclass, i.indrelid)
+    UNION ALL
+    SELECT typname, CASE typtype WHEN 'e' THEN 'enum type' WHEN 'c' THEN 'composite type' ELSE 'type' END, NULL
+    FROM pg_type WHERE (d.classid, d.objid) = ('pg_type'::regclass, oid)
+) AS o (name, what, relation)
+WHERE n.nspname IN ($1, $1 || '_private')";
+
+/// A relation or type in one of the module's two schemas.
+struct SchemaObject {
+    name: String,
+    is_private: bool,
+    /// Such as `sequence` or `enum type`.
+    what: String,
+    /// The table of an index.
+    table: String,
+}
+
+impl SchemaObject {
+    /// Checks whether it prevents the creation of an object of the module. Two objects of one kind are compared elsewhere.
+    fn is_in_place_of(&self, key: &FactKey, definition: &str, found: &Description) -> bool {
+        let what = self.what.as_str();
+        let keys = ["PRIMARY KEY", "UNIQUE", "EXCLUDE"];
+        let is_key = keys.iter().any(|start| definition.starts_with(start));
+        let (name, may_stay) = match key.kind {
+            ObjectKind::Table | ObjectKind::View => (
+                &key.relation,
+                matches!(what, "table" | "view" | "materialized view"),
+            ),
+            ObjectKind::EnumType => (
+                &key.name,
+                matches!(what, "enum type" | "index" | "sequence"),
+            ),
+            ObjectKind::Constraint if !is_key => return false,
+            ObjectKind::Constraint | ObjectKind::Index => (
+                &key.name,
+                self.table == key.relation || matches!(what, "enum type" | "type"),
+            ),
+            _ => return false,
+        };
+        if (name, key.is_private) != (&self.name, self.is_private) {
+            return false;
+        }
+        // An index cannot become the constraint of its name.
+        let is_of_other_kind = || {
+            let there = found.index();
+            let is_index = what == "index" && key.kind == ObjectKind::Constraint;
+            is_index && !there.contains_key(key) && !holds(key, definition, &there, found)
+        };
+        !may_stay || is_of_other_kind()
+    }
+}
+
+fn named(schema: &str) -> Vec<SchemaObject> {
+    catalog::rows(NAMED, &[schema.into()], |row| {
+        Ok(SchemaObject {
+            name: row.required(1)?,
+            is_private: row.required(2)?,
+            what: row.required(3)?,
+            table: row.required(4)?,
+        })
+    })
+}
+
+/// Checks whether the schema has neither relations nor types.
+pub fn is_vacant(schema: &str) -> bool {
+    named(schema).is_empty()
+}
+
+/// Returns the obstacles to a first installation.
+pub fn all(schema: &str, expected: &Description, found: &Description) -> Vec<Finding> {
+    let named = named(schema);
+    let obstacle = |(key, definition): &(FactKey, String)| {
+        if let Some(SchemaObject { what, name, .. }) = named
+            .iter()
+            .find(|one| one.is_in_place_of(key, definition, found))
+        {
+            let detail = format!("{what} {name} has the name of the module's {}", key.kind);
+            return Some(Effect::Stop(ERRCODE_DUPLICATE_TABLE).of(key, detail));
+        }
+        let detail = match key.kind {
+            ObjectKind::Table => unfit_for_engine(key, expected, found),
+            ObjectKind::EnumType => lacking_labels(key, expected, found),
+            _ => None,
+        };
+        Some(Effect::Stop(ERRCODE_DUPLICATE_OBJECT).of(key, detail?))
+    };
+    expected.facts.iter().filter_map(obstacle).collect()
+}
+
+/// An engine takes over a table that it has left behind, but completes no other.
+fn unfit_for_engine(
+    table: &FactKey,
+    expected: &Description,
+    found: &Description,
+) -> Option<String> {
+    found.get(table)?;
+    let name = &table.relation;
+    let is_of_engine = |description: &Description| {
+        let columns = description
+            .of_kind(ObjectKind::Column)
+            .filter(|(key, _)| key.relation == *name);
+        engines::create(
+            name,
+            &Vec::from_iter(columns.map(|(key, _)| key.name.clone())),
+        )
+    };
+    let has_key = |description: &Description| {
+        let mut constraints = description.of_kind(ObjectKind::Constraint);
+        constraints.any(|(key, text)| key.relation == *name && text.starts_with("PRIMARY KEY"))
+    };
+    let is_fit = is_of_engine(found) && (has_key(found) || !has_key(expected));
+    (is_of_engine(expected) && !is_fit).then(|| {
+        format!("table {name} has the name of a table that an engine creates, and another shape")
+    })
+}
+
+/// The installation adds missing labels, but PostgreSQL lets no definition use them before the commit.
+fn lacking_labels(
+    of_type: &FactKey,
+    expected: &Description,
+    found: &Description,
+) -> Option<String> {
+    let (present, name) = (found.get(of_type)?, &of_type.name);
+    let is_used = |label: &str| {
+        let constant = format!("{label}::{name}");
+        let mut facts = expected.facts.iter();
+        facts.any(|(key, text)| key.kind != ObjectKind::Function && text.contains(&constant))
+    };
+    let labels = expected.get(of_type)?.split(", ");
+    let lacking = Vec::from_iter(labels.filter(|label| !present.contains(label) && is_used(label)));
+    (!lacking.is_empty()).then(|| format!("enum type {name} lacks {}", lacking.join(", ")))
+}

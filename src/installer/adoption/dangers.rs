@@ -1,0 +1,187 @@
+//! Finds what goes wrong in silence when a module adopts tables: writes that begin to fail, lost values, open rows.
+
+use super::finding::{Effect, Finding};
+use super::obstacles::count;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::difference::Difference;
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::rollup_list;
+use crate::installer::compare::wording::mentions;
+use crate::pg::catalog::quote_ident;
+
+/// Tables whose secret column a module keeps in a second table: the table, the column, the second table, and the
+/// statement that brings the values back.
+pub const MOVED_COLUMNS: [(&str, &str, &str, &str); 2] = [
+    (
+        "community_resources",
+        "file_url",
+        "resource_files",
+        "UPDATE community_resources r SET file_url = f.file_url FROM resource_files f WHERE f.resource_id = r.id",
+    ),
+    (
+        "linkup_invites",
+        "explainability",
+        "linkup_invite_explanations",
+        "UPDATE linkup_invites i SET explainability = e.explainability FROM linkup_invite_explanations e WHERE e.invite_id = i.id",
+    ),
+];
+
+/// Tables that a module adopts.
+pub struct Adoption<'a> {
+    pub schema: &'a str,
+    pub tables: &'a [String],
+    pub expected: &'a Description,
+    pub found: &'a Description,
+}
+
+impl Adoption<'_> {
+    /// `new` is what the module adds to the tables.
+    pub fn dangers(&self, new: &[Difference]) -> Vec<Finding> {
+        let theirs = self
+            .found
+            .facts
+            .iter()
+            .filter(|(key, _)| self.tables.contains(&key.relation));
+        let theirs = theirs.filter_map(|(key, definition)| {
+            let detail = match key.kind {
+                ObjectKind::NotNull => self.required_column(key),
+                ObjectKind::Policy => self.open_policy(key, definition),
+                ObjectKind::Table => self.open_table(key),
+                _ => None,
+            };
+            Some(Effect::Warn.of(key, detail?))
+        });
+        let rules = new
+            .iter()
+            .filter_map(|rule| Some(Effect::Warn.of(&rule.key, self.new_rule(rule)?)));
+        theirs
+            .chain(rules)
+            .chain(self.recounted())
+            .chain(self.moved())
+            .collect()
+    }
+
+    fn required_column(&self, key: &FactKey) -> Option<String> {
+        let is_unknown = self
+            .expected
+            .get(&key.as_kind(ObjectKind::Column))
+            .is_none();
+        let is_filled = self.found.get(&key.as_kind(ObjectKind::Default)).is_some();
+        (is_unknown && !is_filled).then(|| {
+            format!(
+                "column {} of table {} is NOT NULL without a default, so the module's triggers and functions cannot insert rows",
+                key.name, key.relation
+            )
+        })
+    }
+
+    /// Checks whether the module decides which rows of the table app roles reach.
+    fn has_policies(&self, table: &str) -> bool {
+        let mut policies = self.expected.of_kind(ObjectKind::Policy);
+        policies.any(|(key, _)| key.relation == table && !key.name.ends_with("_all_service_role"))
+    }
+
+    fn open_policy(&self, key: &FactKey, definition: &str) -> Option<String> {
+        let roles = definition.strip_prefix("permissive ")?.split('(').next()?;
+        (names_app_role(roles) && self.has_policies(&key.relation) && self.expected.get(key).is_none()).then(|| {
+            format!(
+                "policy {} of table {} stays, and opens rows that the module's policies would hide or protect",
+                key.name, key.relation
+            )
+        })
+    }
+
+    fn open_table(&self, key: &FactKey) -> Option<String> {
+        let mut grants = self.found.of_kind(ObjectKind::Grant);
+        let is_open = self
+            .found
+            .get(&key.as_kind(ObjectKind::RowSecurity))
+            .is_none()
+            && grants
+                .any(|(grant, _)| grant.relation == key.relation && names_app_role(&grant.name));
+        (is_open && self.has_policies(&key.relation)).then(|| {
+            format!(
+                "app roles keep all rows of table {} through policies such as select_as_before, also those that the module would hide",
+                key.relation
+            )
+        })
+    }
+
+    /// Describes a rule for columns that the application writes already, or a column that it must write from now on.
+    fn new_rule(&self, rule: &Difference) -> Option<String> {
+        let (key, definition) = (&rule.key, rule.expected.as_deref()?);
+        let (name, table) = (&key.name, &key.relation);
+        let is_about_theirs = |text: &str| {
+            let mut columns = self.found.of_kind(ObjectKind::Column);
+            columns.any(|(column, _)| column.relation == *table && mentions(text, &column.name))
+        };
+        let own_columns = definition.split(" REFERENCES ").next()?;
+        match key.kind {
+            ObjectKind::Constraint if is_about_theirs(own_columns) => {}
+            ObjectKind::Index
+                if definition.starts_with("CREATE UNIQUE") && is_about_theirs(definition) => {}
+            ObjectKind::NotNull
+                if self
+                    .expected
+                    .get(&key.as_kind(ObjectKind::Default))
+                    .is_none() =>
+            {
+                return Some(format!(
+                    "column {name} of table {table} becomes NOT NULL, so your writes must fill it"
+                ));
+            }
+            _ => return None,
+        }
+        Some(format!(
+            "table {table} gets {} {name}, and your writes that break it will fail: {definition}",
+            key.kind
+        ))
+    }
+
+    fn recounted(&self) -> Vec<Finding> {
+        let recount = |key: FactKey| {
+            let rows = self.rows_with(&key, "<> 0")?;
+            let detail = format!(
+                "column {} of table {} becomes a counter, so its values in {rows} rows give way to a recount",
+                key.name, key.relation
+            );
+            Some(Effect::Overwrite.of(&key, detail))
+        };
+        rollup_list::columns(self.expected)
+            .into_iter()
+            .filter_map(recount)
+            .collect()
+    }
+
+    fn moved(&self) -> Vec<Finding> {
+        let moved = |(table, column, secrets, _): (&str, &str, &str, &str)| {
+            self.expected
+                .get(&FactKey::of(ObjectKind::Table, secrets, ""))?;
+            let key = FactKey::of(ObjectKind::Column, table, column);
+            let rows = self.rows_with(&key, "::text <> '{}'")?;
+            let detail = format!(
+                "the values of column {column} in {rows} rows of table {table} move to table {secrets}"
+            );
+            Some(Effect::Overwrite.of(&key, detail))
+        };
+        MOVED_COLUMNS.into_iter().filter_map(moved).collect()
+    }
+
+    /// Counts the rows of an adopted table whose column passes `test`.
+    fn rows_with(&self, column: &FactKey, test: &str) -> Option<i64> {
+        self.found
+            .get(column)
+            .filter(|_| self.tables.contains(&column.relation))?;
+        let (table, column) = (quote_ident(&column.relation), quote_ident(&column.name));
+        count(
+            self.schema,
+            &format!("SELECT FROM {table} WHERE {column} {test}"),
+        )
+    }
+}
+
+fn names_app_role(text: &str) -> bool {
+    ["PUBLIC", "anon", "authenticated"]
+        .iter()
+        .any(|role| mentions(text, role))
+}

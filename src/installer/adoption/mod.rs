@@ -1,0 +1,9 @@
+//! Judges the application's existing objects before an installation, and adopts its tables.
+
+pub mod adopt;
+pub mod clashes;
+pub mod dangers;
+pub mod finding;
+pub mod obstacles;
+pub mod plan;
+pub mod shapes;

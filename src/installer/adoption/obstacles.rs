@@ -1,0 +1,245 @@
+//! Finds what prevents an installation: objects in the module's place, a lacking `auth`, and rows that break its rules.
+
+use super::finding::{Effect, Finding};
+use crate::attachment::trigger_text::TriggerText;
+use crate::error;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::difference::Difference;
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::rollup_list;
+use crate::installer::compare::wording::mentions;
+use crate::installer::topics::definition::Module;
+use crate::installer::topics::placeholders::in_schema;
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::PgSqlErrorCode::*;
+use pgrx::prelude::*;
+use std::collections::HashSet;
+
+/// A trigger that maintains `updated_at`. The application's own trigger of this name takes its place.
+const UPDATED_AT: &str = "_set_updated_at";
+
+/// Columns that a topic file writes in an adopted table before the rules apply.
+const FILLED: [(&str, &str); 6] = [
+    ("profiles", "email"),
+    ("comments", "path"),
+    ("comments", "thread_root_id"),
+    ("comments", "space_id"),
+    ("community_resources", "file_url"),
+    ("linkup_invites", "explainability"),
+];
+
+/// Returns the functions that the module needs and the application's own schema `auth` lacks.
+pub fn in_auth(module: &Module, parts: usize) -> Vec<Finding> {
+    let topics = module.topics(parts).concat();
+    let mut functions = vec!["uid", "jwt", "role", "email"];
+    functions.retain(|name| topics.contains(&format!("auth.{name}()")));
+    let missing = catalog::values::<String>(
+        "SELECT f.name FROM unnest($1) AS f (name), pg_namespace n
+         WHERE n.nspname = 'auth' AND NOT EXISTS (
+             SELECT FROM pg_proc p WHERE (p.pronamespace, p.proname) = (n.oid, f.name::name) AND p.pronargs = p.pronargdefaults)",
+        &[functions.into()],
+    );
+    let missing = missing
+        .iter()
+        .map(|name| FactKey::of(ObjectKind::Function, "", &format!("auth.{name}()")));
+    let stop = Effect::Stop(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE);
+    let lack = |key: FactKey| {
+        stop.of(
+            &key,
+            format!("schema auth lacks {key}, which the module needs"),
+        )
+    };
+    missing.map(lack).collect()
+}
+
+/// Returns the objects that stand in the place of the module's. `ours` are those that the registry knows.
+pub fn among_objects(
+    expected: &Description,
+    found: &Description,
+    ours: &HashSet<FactKey>,
+) -> Vec<Finding> {
+    let there = found.index();
+    let obstacle = |(key, wanted): &(FactKey, String)| {
+        let name = if key.name.is_empty() {
+            &key.relation
+        } else {
+            &key.name
+        };
+        let (code, detail) = match (key.kind, there.get(key)) {
+            (ObjectKind::Table, _) if there.contains_key(&key.as_kind(ObjectKind::View)) => (
+                ERRCODE_WRONG_OBJECT_TYPE,
+                format!("{name} is a view, not a table"),
+            ),
+            (ObjectKind::Table, Some(found)) if found.contains("owned by another") => (
+                ERRCODE_INSUFFICIENT_PRIVILEGE,
+                format!("table {name} belongs to another role"),
+            ),
+            (ObjectKind::Column, Some(found)) if found != wanted => (
+                ERRCODE_DATATYPE_MISMATCH,
+                format!(
+                    "column {name} of table {} has type {found}, not {wanted}",
+                    key.relation
+                ),
+            ),
+            (ObjectKind::View, _) if there.contains_key(&key.as_kind(ObjectKind::Table)) => (
+                ERRCODE_WRONG_OBJECT_TYPE,
+                format!("{name} is a table, not a view"),
+            ),
+            (ObjectKind::Trigger, Some(_)) if name.ends_with(UPDATED_AT) => return None,
+            (
+                kind @ (ObjectKind::Function
+                | ObjectKind::View
+                | ObjectKind::Policy
+                | ObjectKind::Trigger),
+                Some(_),
+            ) if !ours.contains(key) => {
+                (ERRCODE_DUPLICATE_OBJECT, format!("a {kind} {name} exists"))
+            }
+            _ => return None,
+        };
+        Some(Effect::Stop(code).of(key, detail))
+    };
+    expected.facts.iter().filter_map(obstacle).collect()
+}
+
+/// Returns the new rules that stored rows break. It only reads, and leaves out a rule that needs a function of the module.
+pub fn in_rows(
+    schema: &str,
+    expected: &Description,
+    found: &Description,
+    new: &[Difference],
+) -> Vec<Finding> {
+    let counted = rollup_list::columns(expected);
+    let is_rewritten = |table: &str, rule: &str| {
+        let counted = counted
+            .iter()
+            .map(|key| (key.relation.as_str(), key.name.as_str()));
+        FILLED
+            .into_iter()
+            .chain(counted)
+            .any(|(other, column)| other == table && mentions(rule, column))
+            || orders_pairs(expected, table) && rule.starts_with("CHECK")
+    };
+    let obstacle = |difference: &Difference| {
+        let (key, table) = (&difference.key, difference.key.relation.as_str());
+        let rule = match key.kind {
+            ObjectKind::NotNull => &key.name,
+            _ => difference.expected.as_ref()?,
+        };
+        if is_rewritten(table, rule) || rule.ends_with(" NOT VALID") {
+            return None;
+        }
+        let (code, breaking) = breaking_rows(key, rule, expected, found)?;
+        let rows = completed(table, rule, expected, found)?;
+        let count = count(schema, &format!("SELECT FROM {rows} {breaking}"))?;
+        let detail = match key.kind {
+            ObjectKind::NotNull => format!(
+                "column {} of table {table} must not be NULL, and would be in {count} rows",
+                key.name
+            ),
+            kind => format!(
+                "rows of table {table} break {kind} {} in {count} cases: {rule}",
+                key.name
+            ),
+        };
+        Some(Effect::Stop(code).of(key, detail))
+    };
+    new.iter().filter_map(obstacle).collect()
+}
+
+/// Counts the rows of a query. Returns None if it has none, or cannot run yet.
+pub fn count(schema: &str, query: &str) -> Option<i64> {
+    let query = format!("SELECT pg_catalog.count(*) FROM ({query}) AS counted");
+    let count = || Spi::get_one::<i64>(&query).unwrap_or_else(|failure| error::spi(failure));
+    let count = in_schema(schema, || attempt_unless_locked(count)).ok()?;
+    count.filter(|count| *count > 0)
+}
+
+fn orders_pairs(expected: &Description, table: &str) -> bool {
+    expected
+        .of_kind(ObjectKind::Trigger)
+        .any(|(key, definition)| {
+            key.relation == table
+                && TriggerText::parse(definition)
+                    .is_some_and(|call| call.function == "canonicalize_pair")
+        })
+}
+
+/// Returns the end of a query for the rows that break a rule, with the rule's SQLSTATE.
+fn breaking_rows(
+    key: &FactKey,
+    rule: &str,
+    expected: &Description,
+    found: &Description,
+) -> Option<(PgSqlErrorCode, String)> {
+    let repeated = |columns: &str, condition: &str| {
+        let rows = format!(
+            "WHERE ROW({columns}) IS NOT NULL AND ({condition}) GROUP BY {columns} HAVING count(*) > 1"
+        );
+        Some((ERRCODE_UNIQUE_VIOLATION, rows))
+    };
+    match key.kind {
+        ObjectKind::NotNull => Some((
+            ERRCODE_NOT_NULL_VIOLATION,
+            format!("WHERE {} IS NULL", quote_ident(rule)),
+        )),
+        ObjectKind::Index if rule.starts_with("CREATE UNIQUE") => {
+            let (index, condition) = rule.split_once(" WHERE ").unwrap_or((rule, "true"));
+            repeated(index.split_once('(')?.1.strip_suffix(')')?, condition)
+        }
+        ObjectKind::Constraint if rule.starts_with("CHECK") => Some((
+            ERRCODE_CHECK_VIOLATION,
+            format!("WHERE NOT {}", rule.strip_prefix("CHECK")?),
+        )),
+        ObjectKind::Constraint if rule.starts_with("FOREIGN KEY") => {
+            let (columns, rest) = rule.split_once('(')?.1.split_once(") REFERENCES ")?;
+            let (parent, keys) = rest.split_once(')')?.0.split_once('(')?;
+            let table = FactKey::of(ObjectKind::Table, parent, "");
+            let mut rows = format!("WHERE ROW({columns}) IS NOT NULL");
+            if found.get(&table).is_some() || expected.get(&table).is_none() {
+                let aliases = Vec::from_iter(
+                    (0..keys.split(',').count()).map(|place| format!("\"key {place}\"")),
+                )
+                .join(", ");
+                rows += &format!(
+                    " AND NOT EXISTS (SELECT FROM (SELECT {keys} FROM {parent}) AS parent ({aliases}) WHERE ({aliases}) = ({columns}))"
+                );
+            }
+            Some((ERRCODE_FOREIGN_KEY_VIOLATION, rows))
+        }
+        ObjectKind::Constraint if rule.starts_with("UNIQUE") || rule.starts_with("PRIMARY KEY") => {
+            repeated(rule.split_once('(')?.1.split_once(')')?.0, "true")
+        }
+        _ => None,
+    }
+}
+
+/// Returns the table as a subquery, with the defaults of those missing columns that the rule names.
+fn completed(
+    table: &str,
+    rule: &str,
+    expected: &Description,
+    found: &Description,
+) -> Option<String> {
+    let mut columns = vec!["*".to_owned()];
+    for (key, of_type) in expected.of_kind(ObjectKind::Column) {
+        if key.relation == table && mentions(rule, &key.name) && found.get(key).is_none() {
+            let default = expected
+                .get(&key.as_kind(ObjectKind::Default))
+                .unwrap_or("NULL");
+            if default.starts_with("stored ") || default.starts_with("identity ") {
+                return None;
+            }
+            columns.push(format!(
+                "({default})::{of_type} AS {}",
+                quote_ident(&key.name)
+            ));
+        }
+    }
+    let table = quote_ident(table);
+    Some(format!(
+        "(SELECT {} FROM {table} OFFSET 0) AS {table}",
+        columns.join(", ")
+    ))
+}

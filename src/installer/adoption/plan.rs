@@ -1,0 +1,93 @@
+//! Lists what an installation would do, and changes nothing.
+
+use super::adopt::{self, Former};
+use super::finding::{Effect, Finding};
+use super::obstacles;
+use crate::installer::apply::install::{
+    check_schema_name, defined, prepare, schema_exists, wanted_parts,
+};
+use crate::installer::compare::describe::{FactKey, describe};
+use crate::installer::compare::difference::compare;
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry;
+use crate::installer::topics::definition::{IDENTITY_SCHEMA, Module};
+use crate::pg::context::with_settings;
+use crate::pg::owner_rights::as_state_owner;
+use crate::pg::transaction::subtransaction::{attempt, message, rehearse, sql_error_code};
+use pgrx::PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE;
+
+/// Returns the obstacles first, then the dangers, then the changes.
+pub fn plan(module: &'static Module, schema: &str, part: Option<&str>) -> Vec<Finding> {
+    let wanted = part.map(|part| module.parts_through(part));
+    let silently = [(c"client_min_messages", "warning")];
+    as_state_owner(|| {
+        check_schema_name(module, schema);
+        with_settings(&silently, || rehearse(|| findings(module, schema, wanted)))
+    })
+}
+
+fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec<Finding> {
+    let new_schemas = [IDENTITY_SCHEMA, schema]
+        .into_iter()
+        .filter(|name| !schema_exists(name));
+    let add = |name| Effect::Add.of(&FactKey::of(ObjectKind::Schema, "", name), String::new());
+    let new_schemas = Vec::from_iter(new_schemas.map(add));
+    // Until a subtransaction has an id, its queries do not see its earlier changes.
+    registry::run("SELECT", &[]);
+    let installed = match attempt(|| prepare(module, schema)) {
+        Ok(installed) => installed,
+        Err(failure) if sql_error_code(&failure) == ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
+        Err(failure) => {
+            let key = FactKey::of(ObjectKind::Schema, "", schema);
+            return vec![Effect::Stop(sql_error_code(&failure)).of(&key, message(&failure))];
+        }
+    };
+    let parts = wanted_parts(module, installed, wanted);
+    let expected = defined(module, schema, parts);
+    // The inner rollback gives the locks back before rows are read.
+    let (superseded, found) = rehearse(|| {
+        let superseded = installed
+            .is_none()
+            .then(|| adopt::supersede(module.name, schema));
+        (superseded.unwrap_or_default(), describe(schema))
+    });
+    let former = Former::of(schema, &expected, &found);
+    let mut findings = former.survey(module, schema, parts, &expected, &found);
+    let mut differences = compare(&former.without_theirs(expected.clone()), &found);
+    differences.retain(|one| {
+        one.expected.is_some()
+            && !findings
+                .iter()
+                .any(|other| other.key == one.key && matches!(other.effect, Effect::Stop(_)))
+    });
+    if installed.is_some() {
+        let new_rules = Vec::from_iter(
+            differences
+                .iter()
+                .filter(|one| !former.adopted.contains(&one.key.relation))
+                .cloned(),
+        );
+        findings.splice(
+            ..0,
+            obstacles::in_rows(schema, &expected, &found, &new_rules),
+        );
+    }
+    let until_removal = |(key, _): &(FactKey, String)| {
+        Effect::Replace.of(key, "until the module is removed".to_owned())
+    };
+    findings.extend(superseded.facts.iter().map(until_removal));
+    findings.extend(new_schemas);
+    findings.extend(differences.into_iter().map(|difference| {
+        let effect = if difference.actual.is_some() {
+            Effect::Replace
+        } else {
+            Effect::Add
+        };
+        // The body of a function or view would drown the list.
+        let definition = difference
+            .expected
+            .filter(|_| !matches!(difference.key.kind, ObjectKind::Function | ObjectKind::View));
+        effect.of(&difference.key, definition.unwrap_or_default())
+    }));
+    findings
+}

@@ -1,0 +1,293 @@
+//! The changes that bring a schema with objects to its module's definition. [`ModuleChange::plan`] only reads, and fixes the
+//! statements. So an upgrade can lock exactly their tables, and has little left to do under these locks.
+
+use super::statements;
+use crate::error;
+use crate::installer::adoption::adopt::{self, Former};
+use crate::installer::adoption::finding::{self, Finding, refuse_obstacles};
+use crate::installer::compare::comments::Comments;
+use crate::installer::compare::describe::{Description, FactKey, Touched};
+use crate::installer::compare::difference::Difference;
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry::{self, Origin, objects, record_objects, run};
+use crate::installer::topics::defaults;
+use crate::installer::topics::definition::Module;
+use crate::installer::topics::existing::Existing;
+use crate::installer::topics::placeholders::in_schema;
+use crate::installer::topics::run_scripts::Run;
+use crate::installer::topics::script::Script;
+use crate::installer::upgrading::scope::Scope;
+use crate::installer::upgrading::{migration, recount};
+use crate::pg::catalog::quote_ident;
+use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
+use pgrx::prelude::*;
+
+/// Obsolete objects of these kinds go before the statements run.
+const DROPPED_FIRST: [ObjectKind; 5] = [
+    ObjectKind::Trigger,
+    ObjectKind::Policy,
+    ObjectKind::Constraint,
+    ObjectKind::Index,
+    ObjectKind::Grant,
+];
+/// These go afterwards, when nothing uses them. Tables and columns hold data and stay, except generated columns.
+const DROPPED_LAST: [ObjectKind; 4] = [
+    ObjectKind::Default,
+    ObjectKind::NotNull,
+    ObjectKind::View,
+    ObjectKind::Function,
+];
+
+/// The first `parts` parts of a module in a schema, as far as `scope` allows.
+#[derive(Clone, Copy)]
+pub struct Goal<'a> {
+    pub module: &'static Module,
+    pub schema: &'a str,
+    pub parts: usize,
+    pub expected: &'a Description,
+    pub scope: &'a Scope,
+}
+
+pub struct ModuleChange {
+    /// The schema as the plan saw it.
+    pub found: Description,
+    pub former: Former,
+    findings: Vec<Finding>,
+    /// The definition, without the objects that adopted tables keep.
+    pub ours: Description,
+    /// The objects to drop.
+    pub obsolete: Vec<(FactKey, String)>,
+    /// The objects to create or replace.
+    pub repairs: Vec<FactKey>,
+    /// The statements that have work to do.
+    pub script: Script,
+    comments: Comments,
+    /// The definition as the registry is to store it, unless it has it already.
+    record: Option<Description>,
+}
+
+impl ModuleChange {
+    pub fn plan(goal: Goal, found: Description) -> ModuleChange {
+        let Goal {
+            module,
+            schema,
+            parts,
+            expected,
+            scope,
+        } = goal;
+        let former = Former::of(schema, expected, &found);
+        let mut findings = former.survey(module, schema, parts, expected, &found);
+        findings.retain(|finding| scope.is_concerned_by(&finding.key));
+        let ours = former.without_theirs(expected.clone());
+        let obsolete = obsolete(goal, &ours, &found, &former);
+        let differences = scope.differences(&ours, &after_first_drops(&found, &obsolete));
+        let repairs = Vec::from_iter(differences.into_iter().map(|difference| difference.key));
+        let (mut script, comments) = (Script::of(module, parts, schema), Comments::of(schema));
+        let existing = Existing {
+            expected: &ours,
+            repairs: &repairs,
+            scope,
+        };
+        let unchanged = comments.unchanged(&repairs);
+        script
+            .statements
+            .retain(|one| !existing.has(one) && !unchanged.contains(one));
+        if scope.is_upgrade
+            && repairs.is_empty()
+            && registry::is_of_this_release(module, schema, parts)
+        {
+            script.statements.clear();
+        }
+        let record = Some(scope.recorded(ours.clone()));
+        let record = record.filter(|new| new.facts != objects(schema, Origin::Module).facts);
+        ModuleChange {
+            found,
+            former,
+            findings,
+            ours,
+            obsolete,
+            repairs,
+            script,
+            comments,
+            record,
+        }
+    }
+
+    /// Makes the changes, or raises an error that names all obstacles. `touched` are the objects that they can reach.
+    pub fn apply(self, goal: Goal, touched: &Touched) {
+        let Goal {
+            module,
+            schema,
+            parts,
+            scope,
+            ..
+        } = goal;
+        refuse_obstacles(schema, &self.findings);
+        finding::warn(&self.findings);
+        let is_new = registry::installed(schema).is_none();
+        migration::queue_catch_up(schema);
+        registry::record(module, schema, parts, &self.former.adopted);
+        record_objects(schema, Origin::Before, &self.former.facts);
+        adopt::keep_access(schema, &self.former.adopted);
+        let look = || self.found.refreshed(schema, touched);
+        let has_work =
+            !scope.is_upgrade || !self.repairs.is_empty() || !self.script.statements.is_empty();
+        self.drop_obsolete(schema, &DROPPED_FIRST, || self.found.clone());
+        if has_work {
+            let existing = Some(Existing {
+                expected: &self.ours,
+                repairs: &self.repairs,
+                scope,
+            });
+            Run {
+                schema,
+                existing,
+                is_rehearsal: false,
+            }
+            .run(&self.script);
+            if scope.is_brief
+                && self
+                    .repairs
+                    .iter()
+                    .any(|key| key.kind == ObjectKind::Trigger)
+            {
+                recount::replace_triggers(schema, &self.ours, &look(), scope);
+            }
+            scope.own.put_back(schema, &self.ours, look);
+        }
+        self.drop_obsolete(schema, &DROPPED_LAST, look);
+        if has_work {
+            self.comments.keep(schema);
+        }
+        if is_new {
+            grant_usage(schema);
+        }
+        if has_work {
+            repair(schema, &self.ours, scope, look);
+        }
+        scope.queue_validations(schema);
+        scope.own.warn(module.name, schema);
+        if let Some(record) = &self.record {
+            record_objects(schema, Origin::Module, record);
+        }
+        defaults::apply(module, schema, &self.found);
+        record_objects(schema, Origin::Kept, &Description::default());
+    }
+
+    fn drop_obsolete(&self, schema: &str, kinds: &[ObjectKind], look: impl Fn() -> Description) {
+        let obsolete = Vec::from_iter(
+            self.obsolete
+                .iter()
+                .filter(|(key, _)| kinds.contains(&key.kind)),
+        );
+        if obsolete.is_empty() {
+            return;
+        }
+        let found = look();
+        let found = found.index();
+        in_schema(schema, || {
+            for (key, definition) in obsolete.iter().filter(|(key, _)| found.contains_key(key)) {
+                if key.kind == ObjectKind::Function {
+                    migration::pass_on_grants(schema, key, &self.ours);
+                }
+                if let Some(statement) = statements::removal(key, definition) {
+                    run(&statement, &[]);
+                }
+            }
+        });
+    }
+}
+
+/// Returns the objects that the version before defined and this one does not. The application's objects on adopted tables stay.
+fn obsolete(
+    goal: Goal,
+    ours: &Description,
+    found: &Description,
+    former: &Former,
+) -> Vec<(FactKey, String)> {
+    let (wanted, there, theirs) = (ours.index(), found.index(), former.facts.index());
+    let has_column = |key: &FactKey| wanted.contains_key(&key.as_kind(ObjectKind::Column));
+    let mut obsolete = goal.scope.obsolete(goal.schema, ours);
+    obsolete.retain(|(key, definition)| {
+        there.contains_key(key)
+            && !theirs.contains_key(key)
+            && match key.kind {
+                ObjectKind::Default => definition.starts_with("stored ") && !has_column(key),
+                ObjectKind::NotNull => has_column(key),
+                kind => DROPPED_FIRST.contains(&kind) || DROPPED_LAST.contains(&kind),
+            }
+    });
+    obsolete
+}
+
+/// Predicts the schema without the objects that go first. A trigger outside the schema takes its function along.
+fn after_first_drops(found: &Description, obsolete: &[(FactKey, String)]) -> Description {
+    let mut facts = found.facts.clone();
+    for (gone, definition) in obsolete
+        .iter()
+        .filter(|(key, _)| DROPPED_FIRST.contains(&key.kind))
+    {
+        let function = statements::function_of_outer_trigger(gone, definition);
+        facts.retain(|(key, text)| {
+            let goes_along = |function: &str| match key.kind {
+                ObjectKind::Function => key.bare_name() == function,
+                ObjectKind::Trigger => text.contains(&format!("EXECUTE FUNCTION {function}(")),
+                _ => false,
+            };
+            key != gone && !function.is_some_and(goes_along)
+        });
+    }
+    Description { facts }
+}
+
+pub fn grant_usage(schema: &str) {
+    run(
+        &format!(
+            "GRANT USAGE ON SCHEMA {} TO anon, authenticated, service_role",
+            quote_ident(schema)
+        ),
+        &[],
+    );
+}
+
+/// Ends the differences that running the files leaves: on tables that were there, disabled triggers, lost grants.
+/// Raises an error that names every rule that existing rows break.
+fn repair(schema: &str, expected: &Description, scope: &Scope, look: impl Fn() -> Description) {
+    let differences = scope.differences(expected, &look());
+    let failures = Vec::from_iter(
+        differences
+            .iter()
+            .filter_map(|one| mend(schema, one, scope)),
+    );
+    if let Some((code, _)) = failures.first() {
+        let all: Vec<_> = failures.iter().map(|(_, text)| text.as_str()).collect();
+        error::raise(error::module::obstacles(*code, schema, &all));
+    }
+    if !differences.is_empty() {
+        let left = scope.differences(expected, &look()).into_iter();
+        let left = left.filter(|difference| !scope.is_unvalidated(&difference.key));
+        let names: Vec<_> = left.map(|difference| difference.key.to_string()).collect();
+        if !names.is_empty() {
+            warning!(
+                "schema {} still differs from its module: {}",
+                quote_ident(schema),
+                names.join(", ")
+            );
+        }
+    }
+}
+
+/// Runs the statement that ends a difference. Returns the error if PostgreSQL refuses it.
+fn mend(schema: &str, difference: &Difference, scope: &Scope) -> Option<(PgSqlErrorCode, String)> {
+    let mut statement = statements::mend(difference)?;
+    if scope.is_unvalidated(&difference.key) {
+        statement += " NOT VALID";
+    }
+    let failure = in_schema(schema, || attempt(|| run(&statement, &[]))).err()?;
+    let code = sql_error_code(&failure);
+    // The caller's lock_timeout is about the whole call.
+    if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
+        failure.rethrow();
+    }
+    Some((code, message(&failure)))
+}

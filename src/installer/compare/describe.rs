@@ -1,0 +1,208 @@
+//! Describes the objects of a schema as facts, so that two schemas can be compared.
+
+use super::kind::ObjectKind;
+use crate::error;
+use crate::installer::topics::placeholders::{SchemaNames, search_path};
+use crate::pg::catalog;
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use pgrx::prelude::*;
+use rustc_hash::FxHashSet;
+use std::collections::HashMap;
+
+/// `relation` is empty for what belongs to no relation; `name` for what a relation has but once.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct FactKey {
+    pub kind: ObjectKind,
+    /// True if the object lies in the module's private schema.
+    pub is_private: bool,
+    pub relation: String,
+    pub name: String,
+}
+
+impl std::fmt::Display for FactKey {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter) -> std::fmt::Result {
+        let kind = self.kind.to_string();
+        let words = [&kind, &self.relation, &self.name].map(String::as_str);
+        let words: Vec<_> = words.into_iter().filter(|word| !word.is_empty()).collect();
+        formatter.write_str(&words.join(" "))
+    }
+}
+
+impl FactKey {
+    /// Stands for a schema that was there before its module.
+    pub fn schema() -> FactKey {
+        FactKey::of(ObjectKind::Schema, "", "")
+    }
+
+    /// Returns the key of an object that is not private.
+    pub fn of(kind: ObjectKind, relation: &str, name: &str) -> FactKey {
+        FactKey {
+            kind,
+            is_private: false,
+            relation: relation.to_owned(),
+            name: name.to_owned(),
+        }
+    }
+
+    /// Returns the key of another fact about the same object.
+    pub fn as_kind(&self, kind: ObjectKind) -> FactKey {
+        FactKey {
+            kind,
+            ..self.clone()
+        }
+    }
+
+    /// Returns the name of the relation or function that the fact is about, without arguments.
+    pub fn bare_name(&self) -> &str {
+        let name = if self.relation.is_empty() {
+            &self.name
+        } else {
+            &self.relation
+        };
+        name.split('(').next().unwrap_or_default()
+    }
+
+    /// Reads a fact from a row of kind, relation, name, definition and is_private.
+    pub fn read(row: spi::SpiHeapTupleData) -> spi::Result<(FactKey, String)> {
+        let text = |column: usize| row.get::<String>(column).map(Option::unwrap_or_default);
+        let kind = text(1)?;
+        let key = FactKey {
+            kind: ObjectKind::named(&kind)
+                .unwrap_or_else(|| error::raise(error::module::unknown_kind(&kind))),
+            is_private: row.get(5)?.unwrap_or_default(),
+            relation: text(2)?,
+            name: text(3)?,
+        };
+        Ok((key, text(4)?))
+    }
+}
+
+/// Facts in the order a person reads them, which is also the order in which they can be repaired.
+#[derive(Clone, Debug, Default)]
+pub struct Description {
+    pub facts: Vec<(FactKey, String)>,
+}
+
+/// The relations and functions that a change can reach.
+pub enum Touched {
+    All,
+    Named(Vec<String>),
+}
+
+impl Description {
+    /// Describes the touched objects again, and keeps the other facts. That is faster than to describe the whole schema.
+    pub fn refreshed(&self, schema: &str, touched: &Touched) -> Description {
+        let names = match touched {
+            Touched::All => return describe(schema),
+            Touched::Named(names) if names.is_empty() => return self.clone(),
+            Touched::Named(names) => names,
+        };
+        let wanted = FxHashSet::from_iter(names.iter().map(String::as_str));
+        let is_touched = |key: &FactKey| wanted.contains(key.bare_name());
+        let kept = self
+            .facts
+            .iter()
+            .filter(|(key, _)| !is_touched(key))
+            .cloned();
+        let new = facts(schema, Some(names.clone())).facts.into_iter();
+        Description {
+            facts: kept.chain(new.filter(|(key, _)| is_touched(key))).collect(),
+        }
+    }
+
+    pub fn index(&self) -> HashMap<&FactKey, &str> {
+        self.facts
+            .iter()
+            .map(|(key, definition)| (key, definition.as_str()))
+            .collect()
+    }
+
+    pub fn get(&self, key: &FactKey) -> Option<&str> {
+        let fact = self.facts.iter().find(|(other, _)| other == key);
+        fact.map(|(_, definition)| definition.as_str())
+    }
+
+    pub fn of_kind(&self, kind: ObjectKind) -> impl Iterator<Item = &(FactKey, String)> {
+        self.facts.iter().filter(move |(key, _)| key.kind == kind)
+    }
+
+    /// The facts about what `other` says nothing of.
+    pub fn without(self, other: &Description) -> Description {
+        let others = other.index();
+        let facts = self.facts.into_iter();
+        Description {
+            facts: facts.filter(|(key, _)| !others.contains_key(key)).collect(),
+        }
+    }
+
+    /// The same facts about a schema of another name. `from` must be a name that needs quotes, so
+    /// that the identifier and the bare text, in a trigger's arguments say, can be told apart.
+    pub fn renamed(self, from: &SchemaNames, to: &SchemaNames) -> Description {
+        let in_json = |identifier: &str| identifier.replace('"', "\\\"");
+        let identifiers = |text: String| {
+            text.replace(&from.private, &to.private)
+                .replace(&from.identifier, &to.identifier)
+                .replace(&in_json(&from.private), &in_json(&to.private))
+                .replace(&in_json(&from.identifier), &in_json(&to.identifier))
+        };
+        let replace = |text: String, name: &str| match text.contains(&from.raw) {
+            true => identifiers(text).replace(&from.raw, name),
+            false => text,
+        };
+        let bare = |text| replace(text, &to.raw);
+        let literal = to.raw.replace('\'', "''");
+        let definition = |text| replace(text, &literal);
+        let facts = self
+            .facts
+            .into_iter()
+            .map(|(key, text)| {
+                let key = FactKey {
+                    kind: key.kind,
+                    is_private: key.is_private,
+                    relation: bare(key.relation),
+                    name: bare(key.name),
+                };
+                (key, definition(text))
+            })
+            .collect();
+        Description { facts }
+    }
+}
+
+/// Describes a schema and its private schema; absent ones hold nothing. Takes no lock and no transaction id.
+///
+/// PostgreSQL leaves a name's schema out where search_path finds it. The query is planned before search_path
+/// names the schema, so that no operator in the schema can take the place of PostgreSQL's own.
+pub fn describe(schema: &str) -> Description {
+    facts(schema, None)
+}
+
+/// With `names`, it may leave out other relations and functions.
+fn facts(schema: &str, names: Option<Vec<String>>) -> Description {
+    let namespaces = catalog::values::<pg_sys::Oid>(
+        "SELECT oid FROM pg_namespace WHERE nspname IN ($1, $1 || '_private') ORDER BY nspname <> $1",
+        &[schema.into()],
+    );
+    let path = search_path(schema);
+    let by_name = [
+        (c"search_path", path.as_str()),
+        (c"quote_all_identifiers", "off"),
+    ];
+    let facts = Spi::connect(|client| -> spi::Result<Vec<(FactKey, String)>> {
+        let mut cursor = with_settings(&[SAFE_SEARCH_PATH], || {
+            client.open_cursor(
+                &catalog::with_triggers(include_str!("describe.sql")),
+                &[namespaces.into(), names.into()],
+            )
+        });
+        with_settings(&by_name, || {
+            cursor
+                .fetch(std::ffi::c_long::MAX)?
+                .map(FactKey::read)
+                .collect()
+        })
+    });
+    Description {
+        facts: facts.unwrap_or_else(|failure| error::spi(failure)),
+    }
+}

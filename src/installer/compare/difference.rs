@@ -1,0 +1,221 @@
+//! Finds the differences between a module's definition and its schema. Objects that the application added do not
+//! count.
+
+use super::describe::{Description, FactKey};
+use super::kind::ObjectKind;
+use super::{rollup_list, value_list};
+use std::collections::{HashMap, HashSet};
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Difference {
+    pub key: FactKey,
+    pub what: &'static str,
+    pub expected: Option<String>,
+    pub actual: Option<String>,
+}
+
+/// Facts of these kinds are about a relation's parts, and go without saying when it is missing.
+const PARTS: &[ObjectKind] = &[
+    ObjectKind::Column,
+    ObjectKind::Default,
+    ObjectKind::NotNull,
+    ObjectKind::Constraint,
+    ObjectKind::Index,
+    ObjectKind::Trigger,
+    ObjectKind::TriggerState,
+    ObjectKind::RowSecurity,
+    ObjectKind::Policy,
+    ObjectKind::ReplicaIdentity,
+    ObjectKind::Grant,
+];
+
+pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> {
+    let there = actual.index();
+    let mut missing: HashSet<(ObjectKind, &str, &str)> = HashSet::new();
+    let mut differences = Vec::new();
+    for (key, definition) in &expected.facts {
+        let relation_missing = PARTS.contains(&key.kind)
+            && (missing.contains(&(ObjectKind::Table, &key.relation, ""))
+                || missing.contains(&(ObjectKind::View, &key.relation, "")));
+        let implied = match key.kind {
+            ObjectKind::Default | ObjectKind::NotNull => {
+                missing.contains(&(ObjectKind::Column, &key.relation, &key.name))
+            }
+            ObjectKind::TriggerState => {
+                missing.contains(&(ObjectKind::Trigger, &key.relation, &key.name))
+            }
+            ObjectKind::FunctionGrant => {
+                missing.contains(&(ObjectKind::Function, "", &key.relation))
+            }
+            // The owner of a schema decides who may look into it.
+            ObjectKind::SchemaGrant => true,
+            // `status()` recommends it.
+            ObjectKind::UsefulIndex => true,
+            _ => false,
+        };
+        if relation_missing || implied || holds(key, definition, &there, actual) {
+            continue;
+        }
+        let what = match there.get(key) {
+            Some(_) if key.kind == ObjectKind::TriggerState => "not enabled as defined",
+            Some(_) => "changed",
+            None => {
+                missing.insert((key.kind, &key.relation, &key.name));
+                "missing"
+            }
+        };
+        differences.push(Difference {
+            key: key.clone(),
+            what,
+            expected: Some(definition.clone()),
+            actual: there.get(key).map(|found| (*found).to_owned()),
+        });
+    }
+    differences.extend(extras(expected, actual));
+    differences
+}
+
+/// Checks whether `actual`, whose index is `there`, has the object as `definition` describes it.
+pub fn holds(
+    key: &FactKey,
+    definition: &str,
+    there: &HashMap<&FactKey, &str>,
+    actual: &Description,
+) -> bool {
+    match there.get(key) {
+        Some(found) => is_satisfied(key, definition, found),
+        None => is_there_by_another_name(key, definition, actual),
+    }
+}
+
+fn is_satisfied(key: &FactKey, wanted: &str, found: &str) -> bool {
+    // A module's relaxed CHECK is NOT VALID to spare the upgrade a scan. The application may have validated it.
+    found == wanted
+        || wanted.strip_suffix(" NOT VALID") == Some(found)
+        || match key.kind {
+            ObjectKind::Constraint | ObjectKind::EnumType => value_list::extends(found, wanted),
+            ObjectKind::Trigger => rollup_list::extends(found, wanted),
+            _ => false,
+        }
+}
+
+/// A user's own `users_pk` does what `users_pkey` would; an adopted table keeps its names.
+fn is_there_by_another_name(key: &FactKey, definition: &str, actual: &Description) -> bool {
+    if key.kind != ObjectKind::Constraint && key.kind != ObjectKind::Index {
+        return false;
+    }
+    let nameless = |name: &str, definition: &str| match definition.split_once(" ON ") {
+        Some((head, tail)) if key.kind == ObjectKind::Index => {
+            format!("{} ON {tail}", head.replace(name, ""))
+        }
+        _ => definition.to_owned(),
+    };
+    let wanted = nameless(&key.name, definition);
+    actual.of_kind(key.kind).any(|(other, found)| {
+        other.relation == key.relation && is_satisfied(key, &wanted, &nameless(&other.name, found))
+    })
+}
+
+/// Additions that can defeat a rule: a rewrite rule, which redirects what is written, and a grant on the private
+/// schema.
+fn extras(expected: &Description, actual: &Description) -> Vec<Difference> {
+    let wanted = expected.index();
+    let tables: HashSet<&str> = expected
+        .of_kind(ObjectKind::Table)
+        .map(|(key, _)| key.relation.as_str())
+        .collect();
+    let facts = actual.facts.iter().filter(|(key, _)| match key.kind {
+        ObjectKind::Rule => tables.contains(key.relation.as_str()),
+        ObjectKind::SchemaGrant => key.is_private,
+        _ => false,
+    });
+    facts
+        .filter(|(key, _)| !wanted.contains_key(key))
+        .map(|(key, definition)| Difference {
+            key: key.clone(),
+            what: "extra",
+            expected: None,
+            actual: Some(definition.clone()),
+        })
+        .collect()
+}
+
+#[cfg(test)]
+mod comparing {
+    use super::*;
+
+    fn description(facts: &[(ObjectKind, &str, &str, &str)]) -> Description {
+        let facts = facts
+            .iter()
+            .map(|(kind, relation, name, definition)| {
+                let key = FactKey {
+                    kind: *kind,
+                    is_private: false,
+                    relation: (*relation).into(),
+                    name: (*name).into(),
+                };
+                (key, (*definition).to_owned())
+            })
+            .collect();
+        Description { facts }
+    }
+
+    #[test]
+    fn a_missing_table_is_named_once_and_not_its_columns() {
+        let expected = description(&[
+            (ObjectKind::Table, "t", "", "ordinary"),
+            (ObjectKind::Column, "t", "a", "text"),
+        ]);
+        let found = compare(&expected, &description(&[]));
+        assert_eq!(found.len(), 1);
+        assert_eq!(
+            (found[0].key.kind, found[0].what),
+            (ObjectKind::Table, "missing")
+        );
+    }
+
+    #[test]
+    fn objects_that_the_application_added_are_no_difference_but_a_rewrite_rule_is() {
+        let expected = description(&[
+            (ObjectKind::Table, "t", "", "ordinary"),
+            (ObjectKind::Column, "t", "a", "text"),
+        ]);
+        let actual = description(&[
+            (ObjectKind::Table, "t", "", "ordinary"),
+            (ObjectKind::Table, "mine", "", "ordinary"),
+            (ObjectKind::Column, "t", "a", "text"),
+            (ObjectKind::Column, "t", "extra", "text"),
+            (ObjectKind::Policy, "t", "mine", "permissive"),
+            (ObjectKind::Grant, "t", "INSERT to anon", ""),
+            (ObjectKind::Rule, "t", "swallow", "DO INSTEAD NOTHING"),
+        ]);
+        let found: Vec<_> = compare(&expected, &actual)
+            .into_iter()
+            .map(|found| found.key.name)
+            .collect();
+        assert_eq!(found, ["swallow"]);
+    }
+
+    #[test]
+    fn an_equal_constraint_or_index_under_another_name_counts() {
+        let expected = description(&[
+            (ObjectKind::Constraint, "t", "t_pkey", "PRIMARY KEY (id)"),
+            (
+                ObjectKind::Index,
+                "t",
+                "t_a_idx",
+                "CREATE INDEX t_a_idx ON t USING btree (a)",
+            ),
+        ]);
+        let actual = description(&[
+            (ObjectKind::Constraint, "t", "t_pk", "PRIMARY KEY (id)"),
+            (
+                ObjectKind::Index,
+                "t",
+                "other",
+                "CREATE INDEX other ON t USING btree (a)",
+            ),
+        ]);
+        assert_eq!(compare(&expected, &actual), []);
+    }
+}

@@ -1,0 +1,69 @@
+//! Frees the tables that outlive their module of everything that needs the module or the extension.
+
+use crate::attachment::table::Table;
+use crate::attachment::trigger;
+use crate::installer::apply::statements;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::wording::called_in;
+use crate::installer::registry::{self, run};
+use crate::installer::topics::definition::IDENTITY_SCHEMA;
+use crate::pg::catalog::{self, quote_ident};
+use rustc_hash::FxHashSet;
+
+/// Drops the defaults, CHECKs and indexes of `ours` that call such a function. Ids get PostgreSQL's own default.
+/// An installation brings everything back.
+pub fn drop_calls(own: &Description, ours: &[&(FactKey, String)]) {
+    let functions = FxHashSet::from_iter(
+        own.of_kind(ObjectKind::Function)
+            .map(|(key, _)| key.bare_name()),
+    );
+    let is_our_auth = registry::installed(IDENTITY_SCHEMA).is_some();
+    let calls = |definition: &str| {
+        definition.contains("community_core.")
+            || is_our_auth && definition.contains("auth.uid()")
+            || called_in(definition).any(|name| functions.contains(name))
+    };
+    for (key, definition) in ours {
+        let is_expression = match key.kind {
+            ObjectKind::Default => !definition.starts_with("stored "),
+            ObjectKind::Constraint => definition.starts_with("CHECK"),
+            kind => kind == ObjectKind::Index,
+        };
+        if key.kind == ObjectKind::Default && definition.ends_with("uuid_v7()") {
+            let (table, column) = (quote_ident(&key.relation), quote_ident(&key.name));
+            run(
+                &format!(
+                    "ALTER TABLE {table} ALTER {column} SET DEFAULT pg_catalog.gen_random_uuid()"
+                ),
+                &[],
+            );
+        } else if is_expression
+            && calls(definition)
+            && let Some(statement) = statements::removal(key, definition)
+        {
+            run(&statement, &[]);
+        }
+    }
+}
+
+/// Drops the options of those tables of `own` that have no engine left.
+pub fn drop_options(schema: &str, own: &Description) {
+    let private = format!("{schema}_private");
+    let find = |(key, _): &(FactKey, String)| {
+        catalog::find(
+            if key.is_private { &private } else { schema },
+            &key.relation,
+        )
+    };
+    let triggers = trigger::on(&Vec::from_iter(
+        own.of_kind(ObjectKind::Table).filter_map(find),
+    ));
+    for triggers in triggers.chunk_by(|one, other| one.table == other.table) {
+        if let [only] = triggers
+            && only.function == "stored_options"
+        {
+            trigger::drop(&Table::existing(only.table).name, &only.name);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+//! Removes a module, with or without its data.
+
+pub mod leave;
+pub mod remove;

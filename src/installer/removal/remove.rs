@@ -1,0 +1,291 @@
+//! Removes a module or its last parts, with or without the data. It drops only objects that the module made, and never
+//! with CASCADE. So PostgreSQL names everything that the application built on them.
+
+use super::leave;
+use crate::error;
+use crate::installer::adoption::{adopt, dangers};
+use crate::installer::apply::install::{bring_about, rehearsed, schema_exists};
+use crate::installer::apply::statements;
+use crate::installer::compare::describe::{Description, FactKey, describe};
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry::{self, Origin, objects, record_objects, run};
+use crate::installer::topics::defaults;
+use crate::installer::topics::definition::IDENTITY;
+use crate::installer::topics::placeholders::in_schema;
+use crate::installer::upgrading::migration;
+use crate::pg::catalog::side_table;
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::owner_rights::as_state_owner;
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use pgrx::prelude::*;
+
+/// Removes the module in `schema`, or the parts from `part` on.
+pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
+    as_state_owner(|| {
+        let installed = match registry::installed(schema) {
+            Some(installed) if !installed.is_removed || drop_data => installed,
+            _ => error::raise(error::module::not_installed(schema, &registry::schemas())),
+        };
+        crate::state::create();
+        let module = installed.module;
+        let others: Vec<_> = registry::schemas()
+            .into_iter()
+            .filter(|other| other != schema)
+            .collect();
+        if module.name == IDENTITY.name && !others.is_empty() {
+            error::raise(error::module::still_referenced(schema, &others));
+        }
+        // The number of parts that stay.
+        let staying = part.map_or(0, |part| module.parts_through(part) - 1);
+        if installed.parts > staying + 1 && part.is_some() {
+            let later = &module.part_names()[staying + 1..installed.parts];
+            error::raise(error::module::part_needed(
+                part.unwrap_or_default(),
+                schema,
+                later,
+            ));
+        }
+        let (made, kept) = (
+            objects(schema, Origin::Module),
+            objects(schema, Origin::Kept),
+        );
+        let mut own = made.clone();
+        own.facts.extend(kept.clone().facts);
+        if staying > 0 {
+            migration::require_updated_extension();
+            own = own.without(&rehearsed(module, schema, staying));
+            if !kept.facts.is_empty() {
+                // Tables of a later part that was removed without its data are not this part's.
+                let through = rehearsed(module, schema, staying + 1);
+                let through = through.index();
+                own.facts.retain(|(key, _)| through.contains_key(key));
+            }
+            if own.facts.is_empty() {
+                error::raise(error::module::part_not_installed(
+                    part.unwrap_or_default(),
+                    schema,
+                ));
+            }
+        }
+        let set_aside = defaults::in_force(module, schema, &own);
+        own.facts.extend(set_aside.clone());
+        drop_objects(schema, &own, drop_data);
+        let left = describe(schema);
+        adopt::restore_superseded(schema);
+        if staying == 0 && drop_data {
+            drop_schema(schema);
+            registry::forget(schema);
+            return;
+        }
+        let left = left.index();
+        let adopted = &installed.adopted;
+        let mut stands = own.clone();
+        stands
+            .facts
+            .retain(|(key, _)| !adopted.contains(&key.relation) && left.contains_key(key));
+        let mut kept = kept.without(&own);
+        kept.facts.extend(stands.facts);
+        if !drop_data {
+            kept.facts.extend(set_aside);
+        }
+        record_objects(schema, Origin::Module, &made.without(&own));
+        if staying == 0 {
+            registry::set_removed(schema);
+            record_objects(schema, Origin::Before, &Description::default());
+        } else if !installed.is_removed {
+            // Functions get the definition again that they had without the part.
+            bring_about(module, schema, staying);
+        }
+        record_objects(schema, Origin::Kept, &kept);
+    });
+}
+
+/// Drops what `own` describes and is there. An adopted table loses what the module added to it.
+fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
+    let (found, before) = (describe(schema), objects(schema, Origin::Before));
+    let (there, former) = (found.index(), before.index());
+    let adopted: Vec<&str> = before
+        .of_kind(ObjectKind::Table)
+        .map(|(key, _)| key.relation.as_str())
+        .collect();
+    let is_adopted = |key: &FactKey| adopted.contains(&key.relation.as_str());
+    let ours: Vec<_> = own
+        .facts
+        .iter()
+        .filter(|(key, _)| there.contains_key(key) && !former.contains_key(key))
+        .collect();
+    let of_kinds = |kinds: &[ObjectKind]| -> Vec<String> {
+        let facts = kinds
+            .iter()
+            .flat_map(|kind| ours.iter().filter(move |(key, _)| key.kind == *kind));
+        facts
+            .filter_map(|(key, definition)| statements::removal(key, definition))
+            .collect()
+    };
+    let tables: Vec<_> = ours
+        .iter()
+        .filter(|(key, _)| key.kind == ObjectKind::Table && !is_adopted(key))
+        .copied()
+        .collect();
+    announce(schema, &ours, &tables, drop_data);
+    in_schema(schema, || {
+        of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy])
+            .iter()
+            .for_each(|statement| run(statement, &[]));
+        for (table, _, secrets, statement) in dangers::MOVED_COLUMNS {
+            if adopted.contains(&table) && tables.iter().any(|(key, _)| key.relation == secrets) {
+                run(statement, &[]);
+            }
+        }
+        leave::drop_options(schema, own);
+        leave::drop_calls(own, &ours);
+        // A function may return rows of a view or a table, and be called by a view or a default.
+        let mut functions = of_kinds(&[ObjectKind::Function]);
+        functions.retain(|statement| !drop_unless_needed(statement));
+        drop_together(
+            "VIEW",
+            ours.iter().filter(|(key, _)| key.kind == ObjectKind::View),
+        );
+        functions.retain(|statement| !drop_unless_needed(statement));
+        if drop_data {
+            // An adopted table may refer to one that goes.
+            give_back(
+                &ours,
+                &|key| is_adopted(key) && key.kind == ObjectKind::Constraint,
+                false,
+            );
+            // PostgreSQL drops a side table with its table alone, and an adopted table stays.
+            let names = tables.iter().map(|(key, _)| &key.relation);
+            names
+                .filter_map(|name| catalog::find(schema, name))
+                .for_each(side_table::release);
+            drop_together("TABLE", tables.iter());
+        }
+        give_back(&ours, &|key| is_adopted(key), drop_data);
+        functions.retain(|statement| !drop_unless_needed(statement));
+        if drop_data {
+            for statement in of_kinds(&[ObjectKind::EnumType]) {
+                drop_unless_needed(&statement);
+            }
+        }
+        for statement in catalog::values::<String>(UNUSED_TRIGGER, &[]) {
+            drop_unless_needed(&statement);
+        }
+        for (policy, table) in adopt::KEPT_ACCESS
+            .iter()
+            .flat_map(|policy| adopted.iter().map(move |table| (policy, table)))
+        {
+            run(
+                &format!("DROP POLICY IF EXISTS {policy} ON {}", quote_ident(table)),
+                &[],
+            );
+        }
+    });
+}
+
+/// One trigger on auth.users serves every audit log. It goes with the last one.
+const UNUSED_TRIGGER: &str =
+    "SELECT 'DROP TRIGGER audit_erase_person ON auth.users' FROM @triggers@ u
+    WHERE u.table_id = to_regclass('auth.users') AND u.trigger_name = 'audit_erase_person'
+      AND NOT EXISTS (SELECT FROM @triggers@ t WHERE t.own_function = 'audit_append')";
+
+/// Drops relations in one statement, so that they may need each other.
+fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (FactKey, String)>) {
+    let names: Vec<_> = relations
+        .map(|(key, _)| quote_ident(&key.relation))
+        .collect();
+    if !names.is_empty() {
+        run(&format!("DROP {kind} {}", names.join(", ")), &[]);
+    }
+}
+
+/// Takes from adopted tables what the module added to them. Columns hold data, and go only with it.
+fn give_back(ours: &[&(FactKey, String)], is_adopted: &dyn Fn(&FactKey) -> bool, drop_data: bool) {
+    let mut kinds = vec![
+        ObjectKind::Grant,
+        ObjectKind::RowSecurity,
+        ObjectKind::ReplicaIdentity,
+        ObjectKind::Constraint,
+        ObjectKind::Index,
+        ObjectKind::NotNull,
+        ObjectKind::Default,
+    ];
+    if drop_data {
+        kinds.push(ObjectKind::Column);
+    }
+    for kind in kinds {
+        let facts = ours
+            .iter()
+            .filter(|(key, _)| key.kind == kind && is_adopted(key));
+        for statement in facts.filter_map(|(key, definition)| statements::removal(key, definition))
+        {
+            drop_unless_needed(&statement);
+        }
+    }
+}
+
+/// Returns whether the object is gone. One that a table or another object needs stays with it.
+fn drop_unless_needed(statement: &str) -> bool {
+    let Err(failure) = attempt(|| run(statement, &[])) else {
+        return true;
+    };
+    match sql_error_code(&failure) {
+        PgSqlErrorCode::ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST
+        // a trigger on a table of another role's
+        | PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE
+        // NOT NULL of a primary key
+        | PgSqlErrorCode::ERRCODE_INVALID_TABLE_DEFINITION => false,
+        _ => failure.rethrow(),
+    }
+}
+
+fn announce(
+    schema: &str,
+    ours: &[&(FactKey, String)],
+    tables: &[&(FactKey, String)],
+    drop_data: bool,
+) {
+    let schema_name = quote_ident(schema);
+    if drop_data {
+        let names: Vec<String> = tables.iter().map(|(key, _)| key.relation.clone()).collect();
+        let rows = "SELECT coalesce(sum(greatest(c.reltuples, 0)), 0)::bigint
+                    FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+                    WHERE n.nspname IN ($1, $1 || '_private') AND c.relkind = 'r' AND c.relname = ANY ($2)";
+        let rows = catalog::values::<i64>(rows, &[schema.into(), names.into()])
+            .pop()
+            .unwrap_or_default();
+        notice!(
+            "dropping {} tables with about {rows} rows in schema {schema_name}",
+            tables.len()
+        );
+    } else {
+        let count = |kind: ObjectKind| ours.iter().filter(|(key, _)| key.kind == kind).count();
+        notice!(
+            "dropping {} triggers, {} policies, {} views and {} functions in schema {schema_name}; tables and rows stay",
+            count(ObjectKind::Trigger),
+            count(ObjectKind::Policy),
+            count(ObjectKind::View),
+            count(ObjectKind::Function)
+        );
+    }
+}
+
+/// Drops the schema if the module made it and nothing is left in it.
+fn drop_schema(schema: &str) {
+    let was_there = objects(schema, Origin::Before)
+        .index()
+        .contains_key(&FactKey::schema());
+    let private = format!("{schema}_private");
+    let schemas = [private.as_str(), schema]
+        .into_iter()
+        .filter(|name| *name != schema || !was_there);
+    for name in schemas.filter(|name| schema_exists(name)) {
+        let name = quote_ident(name);
+        if let Err(failure) = attempt(|| run(&format!("DROP SCHEMA {name}"), &[])) {
+            if sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST {
+                failure.rethrow();
+            }
+            notice!("schema {name} stays: it holds objects that the module did not make");
+        }
+    }
+}

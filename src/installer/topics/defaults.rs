@@ -1,0 +1,75 @@
+//! Gives a table that a module creates its defaults, such as a retention policy. An existing table gets none.
+//!
+//! A default is a file of `sql/<module>/defaults/` that creates one trigger, named in a line
+//! `-- Trigger: <name> ON <table>`. It is no part of the module's definition, so the owner may change or drop it, and
+//! no repair or upgrade brings it back. It leaves with `remove_module`, and returns as it was with `install_module`.
+
+use super::definition::Module;
+use super::placeholders::in_schema;
+use crate::installer::compare::describe::{Description, FactKey, Touched};
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry::{Origin, objects, run};
+use crate::pg::catalog::{self, quote_ident};
+use crate::sql_files;
+
+/// Applies the defaults of the tables that `before` lacks, and restores those that a removal has set aside.
+pub fn apply(module: &Module, schema: &str, before: &Description) {
+    let kept = objects(schema, Origin::Kept);
+    for (trigger, script) in defaults(module) {
+        if catalog::find(schema, &trigger.relation).is_none() {
+            continue;
+        }
+        if !has_table(before, &trigger) {
+            in_schema(schema, || run(&script, &[]));
+        } else if let Some(definition) = kept.index().get(&trigger)
+            && has_table(&objects(schema, Origin::Module), &trigger)
+        {
+            let create = format!(
+                "CREATE OR REPLACE TRIGGER {}{definition}",
+                quote_ident(&trigger.name)
+            );
+            in_schema(schema, || run(&create, &[]));
+        }
+    }
+}
+
+/// Returns the triggers of the defaults that are in force on the tables of `own`. Adopted tables have none.
+pub fn in_force(module: &Module, schema: &str, own: &Description) -> Vec<(FactKey, String)> {
+    let (defaults, adopted) = (defaults(module), objects(schema, Origin::Before));
+    let tables = defaults.iter().map(|(trigger, _)| trigger.relation.clone());
+    let mut facts = Description::default()
+        .refreshed(schema, &Touched::Named(tables.collect()))
+        .facts;
+    facts.retain(|(key, _)| {
+        defaults.iter().any(|(trigger, _)| trigger == key)
+            && has_table(own, key)
+            && !has_table(&adopted, key)
+    });
+    facts
+}
+
+fn has_table(description: &Description, trigger: &FactKey) -> bool {
+    description
+        .of_kind(ObjectKind::Table)
+        .any(|(table, _)| table.relation == trigger.relation)
+}
+
+fn defaults(module: &Module) -> Vec<(FactKey, String)> {
+    let read = |script: String| {
+        let line = script
+            .lines()
+            .find_map(|line| line.strip_prefix("-- Trigger: "))?;
+        let (name, table) = line.split_once(" ON ")?;
+        let trigger = FactKey {
+            kind: ObjectKind::Trigger,
+            is_private: false,
+            relation: table.to_owned(),
+            name: name.to_owned(),
+        };
+        Some((trigger, script))
+    };
+    sql_files::below(&format!("{}/defaults", module.name))
+        .into_iter()
+        .filter_map(read)
+        .collect()
+}

@@ -1,0 +1,187 @@
+//! Decides which statements of the topic files have work to do in a schema that held something before.
+
+use crate::attachment::trigger_text::TriggerText;
+use crate::engines;
+use crate::installer::apply::statements::qualified;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::wording::{mentions, names_in, stems};
+use crate::installer::upgrading::scope::Scope;
+use crate::pg::catalog::quote_ident;
+use crate::pg::trees::parser::{Statement, StatementKind};
+use rustc_hash::FxHashSet;
+
+/// Starts of the names of the functions that attach an engine. They lock the tables that they name.
+const ATTACHING: &[&str] = &[
+    "create_",
+    "audit_changes(",
+    "protect_columns(",
+    "declare_personal_data(",
+];
+
+/// The calls that read all rows of their tables, each with the engine whose triggers it makes.
+const READING: &[(&str, &str)] = &[
+    ("create_counter(", "counter"),
+    ("create_sum(", "counter"),
+    ("create_average(", "counter"),
+    ("create_rollup(", "counter"),
+    ("create_audit_log(", "audit log"),
+    ("create_benchmark(", "benchmark"),
+    ("create_canonical_pair(", "canonical pair"),
+    ("create_mutual_choice(", "mutual choice"),
+];
+
+/// Kinds of facts that a table has beside its structure.
+pub const RULES: &[ObjectKind] = &[
+    ObjectKind::Policy,
+    ObjectKind::RowSecurity,
+    ObjectKind::Grant,
+    ObjectKind::Trigger,
+    ObjectKind::TriggerState,
+];
+
+pub struct Existing<'a> {
+    pub expected: &'a Description,
+    /// Facts of `expected` that are missing or changed, and within the scope.
+    pub repairs: &'a [FactKey],
+    pub scope: &'a Scope,
+}
+
+impl Existing<'_> {
+    /// Checks whether a repair concerns the table, named as SQL names it: the whole of it, or `part` of it.
+    pub fn concerns(&self, table: &str, part: impl Fn(&FactKey) -> bool) -> bool {
+        let mut repairs = self.repairs.iter();
+        repairs.any(|key| {
+            (key.kind == ObjectKind::Table || part(key)) && qualified(&key.relation) == table
+        })
+    }
+
+    /// Checks whether the owner's version of some object stays.
+    pub fn keeps(&self, is_meant: impl Fn(&FactKey) -> bool) -> bool {
+        self.scope.own.kept.iter().any(is_meant)
+    }
+
+    /// Checks whether a statement has nothing to do.
+    pub fn has(&self, statement: &Statement) -> bool {
+        let code = code(statement);
+        match &statement.kind {
+            StatementKind::CreateTable { table, .. } => {
+                self.keeps(|key| key.kind == ObjectKind::Table && key.relation == *table)
+                    && !self.concerns(&quote_ident(table), |_| true)
+            }
+            StatementKind::CreateView(view) => !self.concerns(&quote_ident(view), |key| {
+                key.kind == ObjectKind::View || !self.scope.is_upgrade
+            }),
+            StatementKind::CreateFunction { function, .. } => {
+                let mut repairs = self.repairs.iter();
+                !repairs.any(|key| key.kind == ObjectKind::Function && key.bare_name() == function)
+            }
+            StatementKind::ChangeTable(table) => {
+                // Skipping the statement loses nothing: the later comparison repairs each missing change.
+                let is_structure = |key: &FactKey| !RULES.contains(&key.kind);
+                let is_safe = !self.scope.is_brief
+                    && !self.keeps(|key| key.relation == *table && is_structure(key));
+                !self.concerns(&quote_ident(table), |key| is_safe && is_structure(key))
+            }
+            StatementKind::CreatePolicy { policy, table } => !self
+                .concerns(&quote_ident(table), |key| {
+                    key.kind == ObjectKind::Policy && key.name == *policy
+                }),
+            StatementKind::CreateTrigger { trigger, table } => !self.concerns(table, |key| {
+                matches!(key.kind, ObjectKind::Trigger | ObjectKind::TriggerState)
+                    && key.name == *trigger
+            }),
+            StatementKind::Call
+                if self.scope.is_brief && engine_read_by(code) == Some("counter") =>
+            {
+                !self.creates_table_of(code)
+            }
+            StatementKind::Call if ATTACHING.iter().any(|function| calls(code, function)) => {
+                let names = FxHashSet::from_iter(names_in(code));
+                !self
+                    .repairs
+                    .iter()
+                    .any(|key| self.may_repair(code, &names, key))
+            }
+            StatementKind::Call if calls(code, "") && !calls(code, "publish_realtime(") => false,
+            StatementKind::Other if code.starts_with("GRANT ") => {
+                let is_named = |key: &FactKey| mentions(code, key.bare_name());
+                self.keeps(|key| {
+                    matches!(key.kind, ObjectKind::Grant | ObjectKind::FunctionGrant)
+                        && is_named(key)
+                }) || self.scope.is_upgrade && !self.repairs.iter().any(is_named)
+            }
+            StatementKind::Other if code.starts_with("CREATE TYPE ") => !self
+                .repairs
+                .iter()
+                .any(|key| key.kind == ObjectKind::EnumType),
+            StatementKind::Other if !code.starts_with("UPDATE ") => false,
+            // These fill and publish tables that the module adopts or creates.
+            StatementKind::Call | StatementKind::Other => {
+                self.scope.is_brief && !self.creates_table_of(code)
+            }
+        }
+    }
+
+    fn creates_table_of(&self, code: &str) -> bool {
+        let mut repairs = self.repairs.iter();
+        repairs.any(|key| key.kind == ObjectKind::Table && mentions(code, &key.relation))
+    }
+
+    /// Checks whether attaching an engine again may repair the object. An engine makes triggers, views and side tables, and
+    /// fills columns that the call names. A description does not contain `k` and `band` of a benchmark: if they alone change,
+    /// the benchmark needs another name.
+    fn may_repair(&self, call: &str, names: &FxHashSet<&str>, key: &FactKey) -> bool {
+        let is_named = || stems(&key.relation).any(|stem| names.contains(stem));
+        match key.kind {
+            ObjectKind::Trigger | ObjectKind::TriggerState => {
+                is_named() && !self.is_of_other_engine(call, key)
+            }
+            ObjectKind::Table | ObjectKind::View | ObjectKind::RowSecurity => is_named(),
+            ObjectKind::Column => names.contains(key.name.as_str()) && call.contains(&key.relation),
+            _ => false,
+        }
+    }
+
+    /// Checks whether the call would read its tables for a trigger that it does not make.
+    fn is_of_other_engine(&self, call: &str, trigger: &FactKey) -> bool {
+        let Some(engine) = engine_read_by(call) else {
+            return false;
+        };
+        let definition = self.expected.get(&trigger.as_kind(ObjectKind::Trigger));
+        match definition
+            .and_then(TriggerText::parse)
+            .map(|call| call.function)
+        {
+            None | Some("update_updated_at_column") => true,
+            Some(function) => {
+                let mut others = engines::all()
+                    .into_iter()
+                    .filter(|other| other.name != engine);
+                others.any(|other| other.functions.contains(&function))
+            }
+        }
+    }
+}
+
+pub fn engine_read_by(call: &str) -> Option<&'static str> {
+    READING
+        .iter()
+        .find(|(function, _)| calls(call, function))
+        .map(|(_, engine)| *engine)
+}
+
+fn calls(code: &str, function: &str) -> bool {
+    code.contains(&format!("community_core.{function}"))
+}
+
+/// Returns the statement without the comment lines before it.
+pub fn code(statement: &Statement) -> &str {
+    let mut code = statement.text.as_str();
+    while code.starts_with("--") {
+        code = code
+            .split_once('\n')
+            .map_or("", |(_, rest)| rest.trim_start());
+    }
+    code
+}

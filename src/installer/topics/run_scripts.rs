@@ -1,0 +1,228 @@
+//! Runs the topic files of a module in a schema, statement by statement. Gives each table the grants, policies and
+//! triggers that all tables of modules have. Existing objects stay, unless they differ from the definition.
+
+use super::existing::{Existing, RULES, code};
+use super::placeholders::{self, SchemaNames, search_path};
+use super::script::Script;
+use crate::engines::rollup::setup::exact::ExactCalls;
+use crate::installer::adoption::adopt;
+use crate::installer::compare::describe::FactKey;
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry::run;
+use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::context::with_settings;
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use crate::pg::trees::parser::{Statement, StatementKind};
+use pgrx::prelude::*;
+use std::collections::HashSet;
+
+const APP_ROLES: &str = "anon, authenticated, service_role";
+
+/// A run of the files in one schema.
+pub struct Run<'a> {
+    pub schema: &'a str,
+    /// None where the schema is new.
+    pub existing: Option<Existing<'a>>,
+    pub is_rehearsal: bool,
+}
+
+impl Run<'_> {
+    /// Runs the statements, and then adds the rules of the tables.
+    pub fn run(&self, script: &Script) {
+        let names = SchemaNames::of(self.schema);
+        let path = search_path(self.schema);
+        let settings = [
+            (c"search_path", path.as_str()),
+            (c"client_min_messages", "warning"),
+            // PL/pgSQL keeps each function that it checks for as long as the connection lives. A test checks the bodies.
+            (c"check_function_bodies", "off"),
+            (c"standard_conforming_strings", "on"),
+            (c"default_tablespace", ""),
+            (c"default_table_access_method", "heap"),
+            (c"row_security", "on"),
+        ];
+        let _exact = ExactCalls::begin();
+        let mut routines = self.routine_names();
+        let _running = crate::attachment::module_script::RunningScript::start();
+        with_settings(&settings, || {
+            if script.has_private_schema {
+                run(
+                    &format!("CREATE SCHEMA IF NOT EXISTS {}", names.private),
+                    &[],
+                );
+                close("SCHEMA", &names.private);
+            }
+            for statement in &script.statements {
+                self.run_statement(statement, &mut routines);
+            }
+            let is_open = |table: &&String| {
+                let existing = self.existing.as_ref();
+                existing.is_none_or(|existing| {
+                    existing.concerns(&quote_ident(table), |key| {
+                        key.kind == ObjectKind::RowSecurity
+                    })
+                })
+            };
+            for table in script.private_tables.iter().filter(is_open) {
+                run(
+                    &format!(
+                        "ALTER TABLE {} ENABLE ROW LEVEL SECURITY",
+                        quote_ident(table)
+                    ),
+                    &[],
+                );
+            }
+            for table in &script.tables {
+                self.add_table_rules(table);
+            }
+        });
+    }
+
+    /// Gives a table the rules that all tables have, but for those that the owner has changed.
+    fn add_table_rules(&self, table: &str) {
+        let (existing, name) = (self.existing.as_ref(), quote_ident(table));
+        let is_rule = |key: &FactKey| RULES.contains(&key.kind) || key.kind == ObjectKind::Column;
+        if existing.is_some_and(|existing| !existing.concerns(&name, is_rule)) {
+            return;
+        }
+        let policies = existing.map(|existing| {
+            let policies = existing.expected.of_kind(ObjectKind::Policy);
+            let policies = policies.filter(|(key, _)| key.relation == table);
+            Vec::from_iter(policies.map(|(key, _)| key.name.clone()))
+        });
+        let qualified = format!("{}.{name}", quote_ident(self.schema));
+        let rules: Vec<(String, Option<String>, String)> = catalog::rows(
+            include_str!("table_rules.sql"),
+            &[qualified.into(), policies.into()],
+            |row| Ok((row.required(1)?, row.get(2)?, row.required(3)?)),
+        );
+        for (kind, name, statement) in rules {
+            let is_changed = |key: &FactKey| {
+                key.relation == table
+                    && Some(key.kind) == ObjectKind::named(&kind)
+                    && name.as_ref().is_none_or(|name| *name == key.name)
+            };
+            if !existing.is_some_and(|existing| existing.keeps(is_changed)) {
+                run(&statement, &[]);
+            }
+        }
+    }
+
+    fn run_statement(&self, statement: &Statement, routines: &mut HashSet<String>) {
+        match &statement.kind {
+            StatementKind::CreateTable { table, .. } => match &self.existing {
+                Some(existing) if is_there(self.schema, table) => {
+                    adopt::complete(table, existing.expected, existing.repairs)
+                }
+                _ => {
+                    run(&statement.text, &[]);
+                    close("TABLE", &quote_ident(table));
+                }
+            },
+            StatementKind::CreateView(view) => {
+                let is_new = !is_there(self.schema, view);
+                run(&statement.text, &[]);
+                if is_new {
+                    close("TABLE", &quote_ident(view));
+                }
+            }
+            StatementKind::CreateFunction { schema, function } => {
+                // The only function of its name needs no arguments to be told from others.
+                let is_only = routines.insert(function.clone());
+                let before = if is_only {
+                    Vec::new()
+                } else {
+                    self.signatures(function)
+                };
+                run(&placeholders::with_directive(&statement.text), &[]);
+                let schema = if schema.is_empty() {
+                    self.schema
+                } else {
+                    schema
+                };
+                let after = if is_only {
+                    vec![format!("{}.{}", quote_ident(schema), quote_ident(function))]
+                } else {
+                    self.signatures(function)
+                };
+                for signature in after.iter().filter(|signature| !before.contains(signature)) {
+                    close("ROUTINE", signature);
+                }
+            }
+            StatementKind::CreatePolicy { policy, table } => {
+                if self.existing.is_some() {
+                    let (policy, table) = (quote_ident(policy), quote_ident(table));
+                    run(&format!("DROP POLICY IF EXISTS {policy} ON {table}"), &[]);
+                }
+                run(&statement.text, &[]);
+            }
+            _ if self.is_rehearsal && code(statement).starts_with("COMMENT ON ") => {}
+            _ if self.existing.is_none() => run(&statement.text, &[]),
+            _ => {
+                let is_upgrade = self
+                    .existing
+                    .as_ref()
+                    .is_some_and(|existing| existing.scope.is_upgrade);
+                run_if_possible(
+                    &statement.text,
+                    is_upgrade && code(statement).starts_with("COMMENT ON "),
+                );
+            }
+        }
+    }
+
+    /// The names of the schema's routines, found by what depends on the schema: each of many schemas that hold
+    /// a module has routines of the same names, and to look for a name reads them all.
+    fn routine_names(&self) -> HashSet<String> {
+        let names = catalog::values::<String>(
+            "SELECT DISTINCT p.proname::text
+             FROM pg_namespace n
+             JOIN pg_depend d ON d.refclassid = 'pg_namespace'::regclass AND d.refobjid = n.oid
+             JOIN pg_proc p ON d.classid = 'pg_proc'::regclass AND p.oid = d.objid
+             WHERE n.nspname IN ($1, $1 || '_private')",
+            &[self.schema.into()],
+        );
+        names.into_iter().collect()
+    }
+
+    /// The routines called `name`, as GRANT and REVOKE write them. Not as regprocedure does, which reads all
+    /// routines of that name in the database.
+    fn signatures(&self, name: &str) -> Vec<String> {
+        catalog::values(
+            "SELECT format('%I.%I(%s)', n.nspname, p.proname, pg_get_function_identity_arguments(p.oid))
+             FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace
+             WHERE n.nspname IN ($1, $1 || '_private') AND p.proname = $2::name",
+            &[self.schema.into(), name.into()],
+        )
+    }
+}
+
+/// Takes back what default privileges of the database have granted on a new object.
+fn close(kind: &str, object: &str) {
+    run(
+        &format!("REVOKE ALL ON {kind} {object} FROM PUBLIC, {APP_ROLES}"),
+        &[],
+    );
+}
+
+fn is_there(schema: &str, relation: &str) -> bool {
+    let private = || catalog::find(&format!("{schema}_private"), relation);
+    catalog::find(schema, relation).or_else(private).is_some()
+}
+
+/// Runs a statement, unless its object exists already. An upgrade does not create every object, so it `may_miss` one.
+fn run_if_possible(statement: &str, may_miss: bool) {
+    if let Err(failure) = attempt(|| run(statement, &[])) {
+        match sql_error_code(&failure) {
+            PgSqlErrorCode::ERRCODE_DUPLICATE_TABLE
+            | PgSqlErrorCode::ERRCODE_DUPLICATE_OBJECT
+            | PgSqlErrorCode::ERRCODE_DUPLICATE_COLUMN
+            | PgSqlErrorCode::ERRCODE_DUPLICATE_FUNCTION => {}
+            PgSqlErrorCode::ERRCODE_UNDEFINED_TABLE
+            | PgSqlErrorCode::ERRCODE_UNDEFINED_OBJECT
+            | PgSqlErrorCode::ERRCODE_UNDEFINED_FUNCTION
+                if may_miss => {}
+            _ => failure.rethrow(),
+        }
+    }
+}

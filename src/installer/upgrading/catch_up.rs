@@ -1,0 +1,106 @@
+//! Does the work of an upgrade that grows with the data, after its commit and in batches.
+//!
+//! A module's steps are the files of `sql/<module>/catch_up/<release>/`. An upgrade from an earlier release queues them.
+//! The first line is a comment that `status()` shows. A line `-- Table: <name>` skips the step if that table is missing.
+//! The rest is one query that does one batch. It gets a position as the text `$1`, which is NULL at first. It returns
+//! the next position as text, and NULL or no row at the end. A statement without `$1` runs once.
+//!
+//! Each batch commits together with its position. Other sessions write meanwhile, so a batch locks what it corrects.
+
+use crate::engines::rollup::repair::validate::recount_batch;
+use crate::engines::rollup::spec::recount_step;
+use crate::error;
+use crate::installer::registry::run;
+use crate::installer::topics::placeholders::in_schema;
+use crate::pg::catalog::{self, Required};
+use crate::pg::transaction::batch::giving_way;
+use pgrx::prelude::*;
+
+/// Begins the statement of a step that recounts a table. That statement is not SQL.
+const RECOUNT: &str = "RECOUNT ";
+
+/// Locks the step, so that two sessions take turns.
+const NEXT: &str = "
+SELECT c.schema, c.ordinal, c.statement, c.position
+FROM community_state.catch_up c JOIN community_state.module m ON m.schema = c.schema AND m.removed_at IS NULL
+ORDER BY c.schema, c.ordinal LIMIT 1 FOR UPDATE OF c";
+
+/// Adds a step after the others of `schema`.
+pub fn queue(schema: &str, step: &str, statement: &str) {
+    run(
+        "INSERT INTO community_state.catch_up (schema, ordinal, step, statement)
+         SELECT $1, coalesce(max(ordinal), 0) + 1, $2, $3 FROM community_state.catch_up WHERE schema = $1",
+        &[schema.into(), step.into(), statement.into()],
+    );
+}
+
+/// Adds a step that corrects the rollups of `parent`, in the batches of a validation.
+pub fn queue_recount(schema: &str, parent: &str) {
+    queue(schema, &recount_step(parent), &format!("{RECOUNT}{parent}"));
+}
+
+/// Returns the names of the steps that `schema` waits for.
+pub fn pending(schema: &str) -> Vec<String> {
+    if !is_possible() {
+        return Vec::new();
+    }
+    let steps = "SELECT step FROM community_state.catch_up WHERE schema = $1";
+    catalog::values(steps, &[schema.into()])
+}
+
+/// Checks whether the registry has the table of steps, which releases before 0.4.0 lack.
+pub fn is_possible() -> bool {
+    catalog::find_named(c"community_state", c"catch_up").is_some()
+}
+
+/// Does one batch of the first step, unless it meets a lock. Returns false if there is no step.
+pub fn run_batch() -> bool {
+    giving_way("catch_up", first_batch).unwrap_or(true)
+}
+
+fn first_batch() -> bool {
+    let Some((schema, ordinal, statement, position)) = is_possible().then(next).flatten() else {
+        return false;
+    };
+    let position = in_schema(&schema, || batch(&statement, position));
+    let record = match position {
+        Some(_) => {
+            "UPDATE community_state.catch_up SET position = $3 WHERE (schema, ordinal) = ($1, $2)"
+        }
+        None => "DELETE FROM community_state.catch_up WHERE (schema, ordinal) = ($1, $2)",
+    };
+    run(record, &[schema.into(), ordinal.into(), position.into()]);
+    true
+}
+
+fn next() -> Option<(String, i32, String, Option<String>)> {
+    Spi::connect_mut(|client| {
+        let step = client.update(NEXT, None, &[])?.next();
+        step.map(|row| {
+            Ok((
+                row.required(1)?,
+                row.required(2)?,
+                row.required(3)?,
+                row.get(4)?,
+            ))
+        })
+        .transpose()
+    })
+    .unwrap_or_else(|failure| error::spi(failure))
+}
+
+/// Runs a step's statement, and returns the next position.
+fn batch(statement: &str, position: Option<String>) -> Option<String> {
+    if let Some(parent) = statement.strip_prefix(RECOUNT) {
+        return recount_batch(parent, position.as_deref());
+    }
+    if !statement.contains("$1") {
+        run(statement, &[]);
+        return None;
+    }
+    Spi::connect_mut(|client| {
+        let result = client.update(statement, None, &[position.into()])?.next();
+        result.map_or(Ok(None), |row| row.get(1))
+    })
+    .unwrap_or_else(|failure| error::spi(failure))
+}

@@ -1,0 +1,180 @@
+//! Derives the locks of an upgrade from its planned statements. A lock that came later could deadlock with a request.
+
+use super::migration;
+use crate::attachment::trigger_text::TriggerText;
+use crate::engines::retention::spec::Retention;
+use crate::error;
+use crate::installer::apply::change::ModuleChange;
+use crate::installer::apply::statements::qualified;
+use crate::installer::compare::comments;
+use crate::installer::compare::describe::{FactKey, Touched};
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::wording::{is_or_serves, mentions, names_in};
+use crate::installer::topics::existing::{code, engine_read_by};
+use crate::installer::topics::placeholders::in_schema;
+use crate::pg::trees::parser::{Statement, StatementKind};
+use pgrx::pg_sys::{self, LOCKMODE, Oid};
+use pgrx::prelude::*;
+use std::collections::{BTreeMap, BTreeSet};
+
+const COMMENT: u32 = pg_sys::ShareUpdateExclusiveLock;
+/// Creates a trigger, or a foreign key to the table. Readers go on.
+const ATTACH: u32 = pg_sys::ShareRowExclusiveLock;
+const ALTER: u32 = pg_sys::AccessExclusiveLock;
+
+/// The strongest lock that each relation needs, by the name that a description gives it.
+#[derive(Default)]
+pub struct Locks(BTreeMap<String, u32>);
+
+impl Locks {
+    pub fn of(schema: &str, change: &ModuleChange) -> Locks {
+        let mut locks = Locks::default();
+        let (wanted, there) = (change.ours.index(), change.found.index());
+        for key in &change.repairs {
+            locks.add_object(
+                key,
+                if key.relation.contains('.') {
+                    ATTACH
+                } else {
+                    ALTER
+                },
+            );
+            if key.kind == ObjectKind::Constraint {
+                locks.add_referenced(wanted.get(key).unwrap_or(&""), ATTACH);
+                locks.add_referenced(there.get(key).unwrap_or(&""), ALTER);
+            }
+        }
+        for (key, definition) in &change.obsolete {
+            locks.add_object(key, ALTER);
+            if key.kind == ObjectKind::Constraint {
+                locks.add_referenced(definition, ALTER);
+            }
+        }
+        for statement in &change.script.statements {
+            locks.add_statement(statement, change);
+        }
+        for table in migration::tables(schema) {
+            locks.add(&table, ALTER);
+        }
+        locks
+    }
+
+    /// Returns the relations that exist already.
+    pub fn resolve(&self, schema: &str) -> Vec<(Oid, LOCKMODE)> {
+        let find = |(name, mode): (&String, &u32)| {
+            let sql = "SELECT pg_catalog.to_regclass($1)::pg_catalog.oid";
+            let found = Spi::get_one_with_args(sql, &[qualified(name).into()]);
+            Some((
+                found.unwrap_or_else(|failure| error::spi(failure))?,
+                *mode as LOCKMODE,
+            ))
+        };
+        in_schema(schema, || self.0.iter().filter_map(find).collect())
+    }
+
+    /// Returns the locked relations, and the objects that change without a lock.
+    pub fn touched(&self, change: &ModuleChange) -> Touched {
+        let keys = change
+            .repairs
+            .iter()
+            .chain(change.obsolete.iter().map(|(key, _)| key));
+        let mut names = BTreeSet::from_iter(keys.map(|key| key.bare_name().to_owned()));
+        let changed = self.0.iter().filter(|(_, mode)| **mode != COMMENT);
+        names.extend(changed.map(|(name, _)| name.clone()));
+        Touched::Named(Vec::from_iter(names))
+    }
+
+    fn add(&mut self, relation: &str, mode: u32) {
+        let known = self.0.entry(relation.to_owned()).or_default();
+        *known = mode.max(*known);
+    }
+
+    fn add_object(&mut self, key: &FactKey, mode: u32) {
+        use ObjectKind::{FunctionGrant, Grant, SchemaGrant};
+        if !key.relation.is_empty() && !matches!(key.kind, Grant | FunctionGrant | SchemaGrant) {
+            self.add(&key.relation, mode);
+        }
+    }
+
+    /// Adds the tables to which the foreign keys in `sql` refer.
+    fn add_referenced(&mut self, sql: &str, mode: u32) {
+        for rest in sql.split("REFERENCES ").skip(1) {
+            let name = rest
+                .split(['(', ' ', ',', ')', '\n'])
+                .next()
+                .unwrap_or_default();
+            let is_outside = name.starts_with("auth.");
+            if let Some(table) = is_outside.then_some(name).or(names_in(name).next()) {
+                self.add(table, mode);
+            }
+        }
+    }
+
+    fn add_statement(&mut self, statement: &Statement, change: &ModuleChange) {
+        let code = code(statement);
+        match &statement.kind {
+            StatementKind::CreateTable { table, .. } => {
+                if change
+                    .repairs
+                    .iter()
+                    .any(|key| key.kind == ObjectKind::Table && key.relation == *table)
+                {
+                    self.add_referenced(code, ATTACH);
+                }
+            }
+            StatementKind::ChangeTable(table) => {
+                self.add(table, ALTER);
+                self.add_referenced(code, ATTACH);
+            }
+            StatementKind::CreateView(name) | StatementKind::CreatePolicy { table: name, .. } => {
+                self.add(name, ALTER)
+            }
+            // The statement runs only for a repair of its trigger.
+            StatementKind::CreateTrigger { .. } | StatementKind::CreateFunction { .. } => (),
+            StatementKind::Other if code.starts_with("COMMENT ON ") => {
+                let object = comments::object_of(code).unwrap_or_default();
+                if !code.starts_with("COMMENT ON FUNCTION ") {
+                    self.add(object.split('.').next().unwrap_or_default(), COMMENT);
+                }
+            }
+            StatementKind::Other if code.starts_with("GRANT ") => (),
+            StatementKind::Call | StatementKind::Other => self.add_named(code, change),
+        }
+    }
+
+    /// Adds the relations that a call names. Some engines also change their side tables, and triggers that name them.
+    fn add_named(&mut self, code: &str, change: &ModuleChange) {
+        let facts = &change.ours.facts;
+        let relations = facts
+            .iter()
+            .filter(|(key, _)| matches!(key.kind, ObjectKind::Table | ObjectKind::View));
+        let relations = Vec::from_iter(relations.map(|(key, _)| key.relation.as_str()));
+        let named = BTreeSet::from_iter(names_in(code).filter(|name| relations.contains(name)));
+        named.iter().for_each(|name| self.add(name, ALTER));
+        // The call of a retention policy repairs its log, which it need not name.
+        if code.contains("community_core.create_retention_policy(") {
+            let triggers = change.ours.of_kind(ObjectKind::Trigger);
+            let own = triggers.filter(|(key, _)| named.contains(key.relation.as_str()));
+            let policies =
+                own.filter_map(|(_, text)| TriggerText::parse(text)?.spec::<Retention>());
+            for policy in policies {
+                let beside = relations
+                    .iter()
+                    .filter(|one| is_or_serves(one, &policy.log));
+                beside.for_each(|one| self.add(one, ALTER));
+            }
+        }
+        if engine_read_by(code).is_none() {
+            return;
+        }
+        for name in named {
+            let beside = relations.iter().filter(|one| is_or_serves(one, name));
+            beside.for_each(|one| self.add(one, ALTER));
+            for (key, trigger) in change.ours.of_kind(ObjectKind::Trigger) {
+                if TriggerText::parse(trigger).is_some_and(|call| mentions(call.literal, name)) {
+                    self.add(&key.relation, ALTER);
+                }
+            }
+        }
+    }
+}

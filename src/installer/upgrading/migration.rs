@@ -1,0 +1,269 @@
+//! Makes the changes of a release that a comparison cannot find: renames, other types, filled columns.
+//!
+//! A module's steps are the files of `sql/<module>/migrations/<release>/`. They run once, before the comparison, in a
+//! schema of an earlier release. A step names each table that it changes in a line `-- Table: <name>`. These tables
+//! are locked beforehand. The step is skipped if one is missing, because its part is not installed.
+//!
+//! A step must not read or rewrite a whole table. `catch_up.rs` is for such work.
+//!
+//! The engines' steps are the files below `sql/extension/migrations/`. They run before the modules' steps, as each
+//! owner of tables with an engine. A table can arrive with any restore, so each step itself selects the tables of
+//! `current_user` that still have the earlier format.
+
+use super::catch_up;
+use crate::installer::apply::statements::callable;
+use crate::installer::compare::describe::{Description, FactKey, describe};
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry::{self, Origin, objects, record_objects, run};
+use crate::installer::topics::definition::VERSION;
+use crate::installer::topics::placeholders::{SchemaNames, in_schema};
+use crate::pg::catalog::{self, Required, lookup, quote_ident};
+use crate::pg::context::with_settings;
+use crate::pg::owner_rights::{as_owner, engine_owners};
+use crate::pg::transaction::subtransaction::{attempt, rehearse};
+use crate::pg::trees::parser::split;
+use crate::{error, sql_files};
+use pgrx::pg_sys::{LOCKMODE, Oid};
+
+/// Runs the engines' steps on all tables whose owner's privileges the caller has.
+pub fn migrate_engines() {
+    // This is no step, because an owner of logs may lack EXECUTE on a function of a later release.
+    let may_seal = "SELECT has_function_privilege(to_regprocedure('community_core.seal_audit_shape(regclass)'), 'EXECUTE')";
+    if catalog::values::<bool>(may_seal, &[]) == [true] {
+        catalog::run("SELECT community_core.seal_audit_shape()");
+    }
+    run_steps_of_engines();
+}
+
+/// Returns the strong locks of this session on relations that other sessions can see.
+const HELD_LOCKS: &str = "
+SELECT l.relation, array_position('{ShareUpdateExclusiveLock, ShareLock, ShareRowExclusiveLock, ExclusiveLock, AccessExclusiveLock}', l.mode) + 3
+FROM pg_locks l WHERE l.pid = pg_backend_pid() AND l.locktype = 'relation' AND l.mode !~ '^(AccessShare|Row)'";
+
+/// Finds the locks of the engines' steps by rehearsing them, because each step selects its own tables. The rehearsal gives
+/// way long before a deadlock is detected. If a table stays busy, the steps will wait for it themselves.
+pub fn locks_of_engines() -> Vec<(Oid, LOCKMODE)> {
+    let briefly = [(c"lock_timeout", "50ms"), (c"client_min_messages", "error")];
+    let find = || {
+        run("SELECT", &[]);
+        with_settings(&briefly, run_steps_of_engines);
+        catalog::rows(HELD_LOCKS, &[], |row| {
+            Ok((row.required(1)?, row.required(2)?))
+        })
+    };
+    let found = (0..10).find_map(|_| attempt(|| rehearse(find)).ok());
+    let mut locks: Vec<(Oid, LOCKMODE)> = found.unwrap_or_default();
+    locks.retain(|(relation, _)| lookup::owner(*relation).is_some());
+    locks
+}
+
+fn run_steps_of_engines() {
+    for step in steps("extension/migrations", "0") {
+        for owner in engine_owners() {
+            as_owner(owner, || run_step(&step));
+        }
+    }
+}
+
+/// Returns the version of the extension if it is older than this library.
+pub fn outdated_extension() -> Option<String> {
+    let installed =
+        "SELECT extversion FROM pg_catalog.pg_extension WHERE extname = 'community_core'";
+    let version = catalog::values::<String>(installed, &[]).pop()?;
+    let release = numbers(&version);
+    (!release.is_empty() && release < numbers(VERSION)).then_some(version)
+}
+
+/// Raises an error before ALTER EXTENSION UPDATE, because this library's modules need the extension's new functions.
+pub fn require_updated_extension() {
+    if let Some(version) = outdated_extension() {
+        error::raise(error::module::update_first(&version));
+    }
+}
+
+/// Checks whether `schema` holds a module of another release.
+pub fn is_due(schema: &str) -> bool {
+    registry::installed(schema).is_some_and(|installed| installed.version != VERSION)
+}
+
+/// Checks whether all due steps keep to the rule that an upgrade does not grow with the data.
+pub fn can_be_brief(schema: &str) -> bool {
+    registry::installed(schema)
+        .is_some_and(|installed| numbers(&installed.version) >= numbers("0.3.0"))
+}
+
+/// Queues the work that the due releases do after the commit.
+pub fn queue_catch_up(schema: &str) {
+    let steps = due_files(schema, "catch_up");
+    for step in steps.iter().filter(|step| has_its_tables(schema, step)) {
+        let name = step
+            .lines()
+            .next()
+            .unwrap_or_default()
+            .trim_start_matches("-- ");
+        catch_up::queue(schema, name, &SchemaNames::of(schema).fill(step));
+    }
+}
+
+/// Returns the tables that the due steps change.
+pub fn tables(schema: &str) -> Vec<String> {
+    let steps = due_steps(schema);
+    steps
+        .iter()
+        .flat_map(|step| named_tables(step))
+        .map(str::to_owned)
+        .collect()
+}
+
+/// Checks whether [`migrate`] will change the schema.
+pub fn has_work(schema: &str, expected: &Description, found: &Description) -> bool {
+    let recorded = objects(schema, Origin::Module);
+    !due_steps(schema).is_empty()
+        || !moves(&SchemaNames::of(schema), expected, &recorded, found).is_empty()
+}
+
+/// Runs the due steps, and moves objects that lie in the wrong one of the module's two schemas. `found` describes the
+/// schema before; the result describes it afterwards.
+pub fn migrate(schema: &str, expected: &Description, found: Description) -> Description {
+    let mut recorded = objects(schema, Origin::Module);
+    let names = SchemaNames::of(schema);
+    let (moves, steps) = (
+        moves(&names, expected, &recorded, &found),
+        due_steps(schema),
+    );
+    if moves.is_empty() && steps.is_empty() {
+        return found;
+    }
+    in_schema(schema, || {
+        if expected.facts.iter().any(|(key, _)| key.is_private) {
+            run(
+                &format!("CREATE SCHEMA IF NOT EXISTS {}", names.private),
+                &[],
+            );
+        }
+        moves.iter().for_each(|statements| run_step(statements));
+        for step in steps.iter().filter(|step| has_its_tables(schema, step)) {
+            run_step(&names.fill(step));
+        }
+    });
+    // Objects that got their present name just now are the module's, and no obstacles.
+    let (now, wanted) = (describe(schema), expected.index());
+    let new = now.clone().without(&found).without(&recorded).facts;
+    recorded
+        .facts
+        .extend(new.into_iter().filter(|(key, _)| wanted.contains_key(key)));
+    record_objects(schema, Origin::Module, &recorded);
+    now
+}
+
+fn moves(
+    names: &SchemaNames,
+    expected: &Description,
+    recorded: &Description,
+    found: &Description,
+) -> Vec<String> {
+    let (wanted, ours, there) = (expected.index(), recorded.index(), found.index());
+    let schema = |key: &FactKey| {
+        if key.is_private {
+            &names.private
+        } else {
+            &names.identifier
+        }
+    };
+    let statements = |key: &FactKey| {
+        let (kind, name) = match key.kind {
+            ObjectKind::Table | ObjectKind::View => ("TABLE", quote_ident(&key.relation)),
+            ObjectKind::Function => ("ROUTINE", callable(&key.name)),
+            ObjectKind::EnumType => ("TYPE", quote_ident(&key.name)),
+            _ => return None,
+        };
+        let twin = FactKey {
+            is_private: !key.is_private,
+            ..key.clone()
+        };
+        let is_misplaced = there.contains_key(&twin)
+            && !wanted.contains_key(&twin)
+            && (ours.contains_key(key) || ours.contains_key(&twin));
+        let (from, to) = (schema(&twin), schema(key));
+        is_misplaced.then(|| format!("ALTER {kind} {from}.{name} SET SCHEMA {to}"))
+    };
+    let keys = expected.facts.iter().map(|(key, _)| key);
+    keys.filter(|key| !there.contains_key(key))
+        .filter_map(statements)
+        .collect()
+}
+
+fn due_steps(schema: &str) -> Vec<String> {
+    due_files(schema, "migrations")
+}
+
+/// Returns the module's files in `folder` that belong to releases after the recorded one.
+fn due_files(schema: &str, folder: &str) -> Vec<String> {
+    let Some(installed) = registry::installed(schema) else {
+        return Vec::new();
+    };
+    if numbers(&installed.version) > numbers(VERSION) {
+        error::raise(error::module::later_release(schema, &installed.version));
+    }
+    steps(
+        &format!("{}/{folder}", installed.module.name),
+        &installed.version,
+    )
+}
+
+/// Returns the steps of the releases after `version`, in order.
+fn steps(folder: &str, version: &str) -> Vec<String> {
+    let mut releases = Vec::from_iter(sql_files::subfolders(folder));
+    releases.retain(|release| numbers(release) > numbers(version));
+    releases.sort_by_key(|release| numbers(release));
+    let files = |release: &String| sql_files::below(&format!("{folder}/{release}"));
+    releases.iter().flat_map(files).collect()
+}
+
+fn numbers(version: &str) -> Vec<u32> {
+    version
+        .split('.')
+        .map_while(|number| number.parse().ok())
+        .collect()
+}
+
+fn named_tables(step: &str) -> impl Iterator<Item = &str> {
+    step.lines()
+        .filter_map(|line| line.strip_prefix("-- Table: "))
+}
+
+fn has_its_tables(schema: &str, step: &str) -> bool {
+    let private = format!("{schema}_private");
+    named_tables(step).all(|table| {
+        catalog::find(schema, table)
+            .or(catalog::find(&private, table))
+            .is_some()
+    })
+}
+
+fn run_step(step: &str) {
+    split(step)
+        .iter()
+        .for_each(|statement| run(&statement.text, &[]));
+}
+
+/// Copies the grants of a module's obsolete function to the function of that name with further arguments.
+pub fn pass_on_grants(schema: &str, obsolete: &FactKey, expected: &Description) {
+    let start = obsolete.name.trim_end_matches(')');
+    let mut functions = expected.of_kind(ObjectKind::Function);
+    if !obsolete.is_private && functions.any(|(key, _)| key.name.starts_with(start)) {
+        grant_to_successors(schema, start.split('(').next());
+    }
+}
+
+/// Copies the grants of each function that the upgrade script has renamed to `"<name> replaced"`.
+pub fn pass_on_extension_grants() {
+    grant_to_successors("community_core", None);
+}
+
+fn grant_to_successors(schema: &str, function: Option<&str>) {
+    let grants = include_str!("successor_grants.sql");
+    for grant in catalog::values::<String>(grants, &[schema.into(), function.into()]) {
+        run(&grant, &[]);
+    }
+}

@@ -1,0 +1,11 @@
+//! Brings installed modules to this release, under short locks and without touching the owner's changes.
+
+pub mod catch_up;
+pub mod lock_budget;
+pub mod locks;
+pub mod migration;
+pub mod old_sessions;
+pub mod own_changes;
+pub mod recount;
+pub mod scope;
+pub mod upgrade;

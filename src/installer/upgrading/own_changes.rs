@@ -1,0 +1,205 @@
+//! Tells the owner's changes from those of a release, so that an upgrade makes only the latter.
+//!
+//! The registry has the definition that the earlier release recorded. An object that differs from it was changed by the
+//! owner, and stays. If the release changes the same object, a warning names it. The release then replaces only code and
+//! structure, which its other code needs. Rights, policies, defaults and engine calls are always the owner's choice.
+
+use crate::attachment::trigger_text::TriggerText;
+use crate::error;
+use crate::installer::apply::statements;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::difference::{Difference, holds};
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::wording::mentions;
+use crate::installer::registry::{Origin, objects, run};
+use crate::installer::topics::placeholders::{in_schema, without_directive};
+use crate::pg::catalog::quote_ident;
+use pgrx::prelude::*;
+use std::collections::HashSet;
+
+/// The differences between the recorded definition and this library's.
+#[derive(Clone, Copy)]
+pub struct Gap {
+    /// The version or the topic files differ.
+    pub is_other_release: bool,
+    /// Another major version of PostgreSQL may write the same definition differently.
+    pub is_other_server: bool,
+}
+
+#[derive(Default)]
+pub struct OwnChanges {
+    /// The objects that stay as they are, or missing.
+    pub kept: HashSet<FactKey>,
+    /// The objects that both the owner and the release have changed, and that are worth a warning.
+    contested: Vec<FactKey>,
+    found: Description,
+}
+
+impl OwnChanges {
+    pub fn find(schema: &str, expected: &Description, found: Description, gap: Gap) -> OwnChanges {
+        let recorded = objects(schema, Origin::Module);
+        let (before, there) = (recorded.index(), found.index());
+        let is_changed = |key: &FactKey, wanted: &str| {
+            let is_same = |old: &&str| without_directive(old) == without_directive(wanted);
+            gap.is_other_release && !before.get(key).is_some_and(is_same)
+        };
+        let release = Vec::from_iter(
+            expected
+                .facts
+                .iter()
+                .filter(|(key, wanted)| is_changed(key, wanted)),
+        );
+        let is_needed = |key: &FactKey| match key.kind {
+            ObjectKind::Table | ObjectKind::Column | ObjectKind::EnumType => gap.is_other_release,
+            ObjectKind::Function | ObjectKind::View => release
+                .iter()
+                .any(|(other, text)| other != key && mentions(text, key.bare_name())),
+            _ => false,
+        };
+        let (mut changes, mut restored) = (OwnChanges::default(), Vec::<&FactKey>::new());
+        for (key, wanted) in &expected.facts {
+            let is_part = |whole: &&FactKey| is_part_of(whole, key, wanted);
+            if holds(key, wanted, &there, &found) || restored.iter().any(is_part) {
+                continue;
+            }
+            let is_own = match before.get(key) {
+                Some(old) => !holds(key, old, &there, &found),
+                None => there
+                    .get(key)
+                    .is_some_and(|own| TriggerText::parse(own).is_some()),
+            };
+            if !is_own || key.kind == ObjectKind::SchemaGrant {
+                continue;
+            }
+            let (is_there, is_changed) = (there.contains_key(key), is_changed(key, wanted));
+            let is_replaced = match key.kind {
+                ObjectKind::EnumType | ObjectKind::Column => is_changed,
+                ObjectKind::Function | ObjectKind::View | ObjectKind::Constraint => {
+                    is_changed && is_there
+                }
+                _ => {
+                    is_changed
+                        && is_there
+                        && gap.is_other_server
+                        && before.contains_key(key)
+                        && key.kind == ObjectKind::Policy
+                }
+            };
+            let is_restored = !is_there && is_needed(key);
+            if is_restored {
+                restored.push(key);
+            } else if !is_replaced {
+                changes.kept.insert(key.clone());
+            }
+            if is_changed || is_restored {
+                changes.contested.push(key.clone());
+            }
+        }
+        changes.keep_whole_attachments(expected);
+        OwnChanges { found, ..changes }
+    }
+
+    /// The triggers of one attachment share their argument. A release adds none to an attachment that the owner changed.
+    fn keep_whole_attachments(&mut self, expected: &Description) {
+        let calls = expected
+            .of_kind(ObjectKind::Trigger)
+            .filter_map(|(key, definition)| {
+                Some((
+                    key,
+                    (&key.relation, TriggerText::parse(definition)?.literal),
+                ))
+            });
+        let calls = Vec::from_iter(calls.filter(|(_, (_, argument))| argument.contains('{')));
+        let changed = calls.iter().filter(|(key, _)| self.kept.contains(key));
+        let changed = Vec::from_iter(changed.map(|(_, attachment)| *attachment));
+        for (key, attachment) in calls {
+            if changed.contains(&attachment) {
+                self.kept
+                    .extend([key.clone(), key.as_kind(ObjectKind::TriggerState)]);
+            }
+        }
+    }
+
+    /// Undoes what engine calls and replaced triggers have done to the kept objects.
+    pub fn put_back(&self, schema: &str, expected: &Description, look: impl Fn() -> Description) {
+        let is_at_risk = |key: &&FactKey| {
+            matches!(
+                key.kind,
+                ObjectKind::Trigger | ObjectKind::TriggerState | ObjectKind::Grant
+            )
+        };
+        let mut keys = Vec::from_iter(self.kept.iter().filter(is_at_risk));
+        if keys.is_empty() {
+            return;
+        }
+        // An own engine call may have made more triggers than the module's call.
+        let (wanted, recorded) = (expected.index(), objects(schema, Origin::Module));
+        let tables = Vec::from_iter(
+            keys.iter()
+                .filter(|key| key.kind == ObjectKind::Trigger)
+                .map(|key| &key.relation),
+        );
+        let recorded = recorded.index();
+        let triggers = self.found.of_kind(ObjectKind::Trigger).map(|(key, _)| key);
+        keys.extend(triggers.filter(|key| {
+            tables.contains(&&key.relation)
+                && !wanted.contains_key(key)
+                && !recorded.contains_key(key)
+        }));
+        let before = self.found.index();
+        // Replacing a trigger enables it, so the states come last.
+        for is_state in [false, true] {
+            let now = look();
+            let now = now.index();
+            for key in keys
+                .iter()
+                .filter(|key| (key.kind == ObjectKind::TriggerState) == is_state)
+            {
+                if let Some(statement) =
+                    reversal(key, before.get(key).copied(), now.get(key).copied())
+                {
+                    in_schema(schema, || run(&statement, &[]));
+                }
+            }
+        }
+    }
+
+    /// Names the objects that both the owner and the release have changed.
+    pub fn warn(&self, module: &str, schema: &str) {
+        for key in &self.contested {
+            let warning = match self.kept.contains(key) {
+                true => error::module::own_change_kept(&key.to_string(), module, schema),
+                false => error::module::own_change_replaced(&key.to_string(), schema),
+            };
+            warning.report(PgLogLevel::WARNING);
+        }
+    }
+}
+
+/// Checks whether the object was dropped together with a table or column.
+fn is_part_of(whole: &FactKey, key: &FactKey, definition: &str) -> bool {
+    whole.relation == key.relation
+        && match whole.kind {
+            ObjectKind::Table => true,
+            ObjectKind::Column => key.name == whole.name || mentions(definition, &whole.name),
+            _ => false,
+        }
+}
+
+/// Returns the statement that makes an object what it was.
+fn reversal(key: &FactKey, before: Option<&str>, now: Option<&str>) -> Option<String> {
+    match (before, now) {
+        _ if before == now => None,
+        (None, now) => statements::removal(key, now?),
+        (Some(definition), _) if key.kind == ObjectKind::Trigger => Some(format!(
+            "CREATE OR REPLACE TRIGGER {}{definition}",
+            quote_ident(&key.name)
+        )),
+        (Some(definition), now) => statements::mend(&Difference {
+            key: key.clone(),
+            what: "changed",
+            expected: Some(definition.to_owned()),
+            actual: Some(now?.to_owned()),
+        }),
+    }
+}

@@ -1,0 +1,61 @@
+//! Changes counters in an upgrade. Their create calls would recount under the upgrade's locks, so this writes the triggers
+//! itself, and leaves the recount to `catch_up`.
+
+use super::catch_up;
+use super::scope::Scope;
+use crate::attachment::trigger_text::TriggerText;
+use crate::engines::rollup::spec::{CHILD, PARENT};
+use crate::installer::compare::describe::Description;
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::rollup_list;
+use crate::installer::registry::{Origin, objects, run};
+use crate::installer::topics::placeholders::in_schema;
+use crate::pg::catalog::quote_ident;
+use std::collections::BTreeSet;
+
+/// Gives the counters' triggers their present definition. The application's own counters stay in their lists.
+pub fn replace_triggers(schema: &str, expected: &Description, found: &Description, scope: &Scope) {
+    let recorded = std::cell::LazyCell::new(|| objects(schema, Origin::Module));
+    let mut parents = BTreeSet::new();
+    for difference in scope.differences(expected, found) {
+        let (key, wanted) = (&difference.key, difference.expected.unwrap_or_default());
+        let Some(wanted) = TriggerText::parse(&wanted).filter(|call| {
+            key.kind == ObjectKind::Trigger && [CHILD, PARENT].contains(&call.function)
+        }) else {
+            continue;
+        };
+        let [former, present] =
+            [&*recorded, found].map(|all| twin(all, &key.relation, wanted.function));
+        let Some(definition) = rollup_list::merged(wanted, former, present) else {
+            continue;
+        };
+        let (known, ours) = (
+            rollup_list::counters(former),
+            rollup_list::counters(Some(wanted)),
+        );
+        parents.extend(
+            ours.into_iter()
+                .filter(|one| !known.contains(one))
+                .map(|new| new.parent),
+        );
+        let name = quote_ident(&key.name);
+        in_schema(schema, || {
+            run(
+                &format!("CREATE OR REPLACE TRIGGER {name}{definition}"),
+                &[],
+            )
+        });
+    }
+    for parent in parents {
+        catch_up::queue_recount(schema, &parent);
+    }
+}
+
+/// Returns one of the table's triggers that call the function. They all have the same argument.
+fn twin<'a>(description: &'a Description, table: &str, function: &str) -> Option<TriggerText<'a>> {
+    let own = description
+        .of_kind(ObjectKind::Trigger)
+        .filter(|(key, _)| key.relation == table);
+    own.filter_map(|(_, text)| TriggerText::parse(text))
+        .find(|call| call.function == function)
+}
