@@ -1,35 +1,21 @@
-//! Runs code with another role's rights or other settings, and restores both afterwards, even after an error.
+//! Runs code with other settings, and restores them afterwards, even after an error.
 
 use crate::pg::unguarded;
 use pgrx::pg_sys;
 use std::ffi::{CStr, CString};
 
-/// Runs `work` with the rights of `role`, as PostgreSQL's own foreign key triggers run. Row policies that are forced on
-/// the owner do not apply. The caller's identity comes back also when `work` raises an ERROR.
-pub fn as_role<T>(role: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
-    as_role_with(role, 0, work)
-}
-
-/// As [`as_role`], in a restricted context: `work` cannot leave a deferred trigger behind, which would run with the caller's
-/// rights at the end of the transaction. Nor can it leave a setting behind, such as a search path for the caller's next query.
-pub fn as_role_restricted<T>(role: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
-    // SAFETY: GetUserId only reads backend state.
-    if unsafe { unguarded::GetUserId() } == role {
-        return as_role(role, work);
-    }
-    let _level = SettingsLevel::open(false);
-    as_role_with(role, pg_sys::SECURITY_RESTRICTED_OPERATION, work)
-}
+/// The name of a setting, and a value for it.
+pub type Setting<'a> = (&'a CStr, &'a str);
 
 /// A nest level of the settings, which ends when this is dropped.
-struct SettingsLevel {
+pub(super) struct SettingsLevel {
     number: i32,
     /// A SET within the level outlasts it.
     keeps_changes: bool,
 }
 
 impl SettingsLevel {
-    fn open(keeps_changes: bool) -> SettingsLevel {
+    pub fn open(keeps_changes: bool) -> SettingsLevel {
         // SAFETY: `drop` closes the level on every way out.
         let number = unsafe { pg_sys::NewGUCNestLevel() };
         SettingsLevel {
@@ -40,43 +26,17 @@ impl SettingsLevel {
 }
 
 impl Drop for SettingsLevel {
+    #[inline(never)]
     fn drop(&mut self) {
         // SAFETY: `open` opened the level. After an ERROR the transaction's abort closes it again, which is harmless.
         unsafe { pg_sys::AtEOXact_GUC(self.keeps_changes, self.number) }
     }
 }
 
-/// As [`as_role`], with a search path that finds PostgreSQL's own objects only.
-pub fn as_role_safely<T>(role: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
-    as_role(role, || with_settings(&[SAFE_SEARCH_PATH], work))
-}
-
 /// Returns when the client's message began whose statements are running.
 pub fn message_start() -> pg_sys::TimestampTz {
     // SAFETY: reads backend state.
     unsafe { pg_sys::GetCurrentStatementStartTimestamp() }
-}
-
-fn as_role_with<T>(role: pg_sys::Oid, more_flags: u32, work: impl FnOnce() -> T) -> T {
-    struct Restore(pg_sys::Oid, i32);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            // SAFETY: the values were read by GetUserIdAndSecContext in this backend.
-            unsafe { unguarded::SetUserIdAndSecContext(self.0, self.1) }
-        }
-    }
-    let mut restore = Restore(pg_sys::InvalidOid, 0);
-    // SAFETY: both calls only touch this backend's user id and security flags; `restore` puts
-    // them back on every way out, an unwinding ERROR included.
-    unsafe {
-        unguarded::GetUserIdAndSecContext(&mut restore.0, &mut restore.1);
-        let flags =
-            pg_sys::SECURITY_LOCAL_USERID_CHANGE | pg_sys::SECURITY_NOFORCE_RLS | more_flags;
-        unguarded::SetUserIdAndSecContext(role, restore.1 | flags as i32);
-    }
-    let result = work();
-    drop(restore);
-    result
 }
 
 /// The settings that change how PostgreSQL reads and prints SQL, with their defaults.
@@ -99,7 +59,14 @@ fn is_standard_sql() -> bool {
 
 /// Runs `work` with some settings, as a function with SET clauses does. Stored and built-in SQL is always read and printed
 /// in the standard way, whatever the session has chosen.
-pub fn with_settings<T>(settings: &[(&CStr, &str)], work: impl FnOnce() -> T) -> T {
+pub fn with_settings<T>(settings: &[Setting], work: impl FnOnce() -> T) -> T {
+    let _level = apply(settings);
+    work()
+}
+
+/// Applies the settings of [`with_settings`] until the result is dropped.
+#[inline(never)]
+pub(super) fn apply(settings: &[Setting]) -> Option<SettingsLevel> {
     // Closing a level visits every setting on PostgreSQL 15, so one is opened only for a change.
     let mut level = None;
     let standard = if is_standard_sql() {
@@ -130,7 +97,7 @@ pub fn with_settings<T>(settings: &[(&CStr, &str)], work: impl FnOnce() -> T) ->
             );
         }
     }
-    work()
+    level
 }
 
 /// Checks the settings of each recorded write by their variables, which costs less than to look them up. Debian and Docker
@@ -187,15 +154,10 @@ pub(in crate::pg) unsafe fn with_variable<V: Copy, T>(
     value: V,
     work: impl FnOnce() -> T,
 ) -> T {
-    struct Restore<V: Copy>(*mut V, V);
-    impl<V: Copy> Drop for Restore<V> {
-        fn drop(&mut self) {
-            // SAFETY: the variable gets back the value that it had.
-            unsafe { *self.0 = self.1 }
-        }
-    }
     // SAFETY: as the caller says.
-    let _restore = Restore(variable, unsafe { variable.replace(value) });
+    let before = unsafe { variable.replace(value) };
+    // SAFETY: the variable gets back the value that it had.
+    scopeguard::defer!(unsafe { *variable = before });
     work()
 }
 
@@ -205,22 +167,8 @@ pub const SAFE_SEARCH_PATH: (&CStr, &str) = (c"search_path", "pg_catalog, pg_tem
 /// Runs `work` so that CREATE makes ordinary objects and not members of the extension, also in a script of the
 /// extension.
 pub fn with_ordinary_objects<T>(work: impl FnOnce() -> T) -> T {
-    struct Restore(bool);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            // SAFETY: a plain flag of this backend, which gets back the value that it had.
-            unsafe { pg_sys::creating_extension = self.0 }
-        }
-    }
-    // SAFETY: as above; `restore` puts the flag back on every way out.
-    let restore = unsafe {
-        let restore = Restore(pg_sys::creating_extension);
-        pg_sys::creating_extension = false;
-        restore
-    };
-    let result = work();
-    drop(restore);
-    result
+    // SAFETY: a plain flag of this backend.
+    unsafe { with_variable(&raw mut pg_sys::creating_extension, false, work) }
 }
 
 /// Checks whether a script of CREATE EXTENSION or ALTER EXTENSION UPDATE is running.

@@ -22,6 +22,7 @@ mod plan;
 pub mod random;
 pub mod refusal;
 pub mod removal;
+pub mod role_switch;
 pub mod rollup_write;
 pub mod rows;
 #[cfg(not(target_os = "macos"))]

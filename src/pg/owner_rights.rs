@@ -3,7 +3,8 @@
 
 use crate::error;
 use crate::pg::catalog;
-use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
+use crate::pg::context::with_settings;
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use pgrx::pg_sys;
 
 /// The owner of the database is the state's owner while `community_state` is missing, and inherits an open one unless it is a
@@ -46,7 +47,7 @@ pub fn as_state_owner<T>(work: impl FnOnce() -> T) -> T {
 /// Runs `work` as `owner` of objects that it reads or changes. Names resolve in PostgreSQL's own schema only, and
 /// nothing that `work` sets off outlasts it.
 pub fn as_owner<T>(owner: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
-    as_role_restricted(owner, || with_settings(&[SAFE_SEARCH_PATH], work))
+    RoleSwitch::restricted(owner).under(SAFE_PATH).run(work)
 }
 
 /// Returns the roles whose tables have an engine, if the caller has their privileges and they may call the engines.

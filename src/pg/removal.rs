@@ -9,13 +9,7 @@ thread_local! {
 
 /// Runs `work`, which removes values from `table`.
 pub fn removing<T>(table: Oid, work: impl FnOnce() -> T) -> T {
-    struct Restore(Option<Oid>);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            TABLE.set(self.0);
-        }
-    }
-    let _restore = Restore(TABLE.replace(Some(table)));
+    let _restore = scopeguard::guard(TABLE.replace(Some(table)), |before| TABLE.set(before));
     work()
 }
 

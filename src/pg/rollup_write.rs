@@ -10,13 +10,9 @@ thread_local! {
 
 /// Runs `work`, whose updates are those of a rollup.
 pub fn as_rollup_write<T>(work: impl FnOnce() -> T) -> T {
-    struct Restore(Option<i32>);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            DEPTH.set(self.0);
-        }
-    }
-    let _restore = Restore(DEPTH.replace(Some(trigger_depth())));
+    let _restore = scopeguard::guard(DEPTH.replace(Some(trigger_depth())), |before| {
+        DEPTH.set(before)
+    });
     work()
 }
 

@@ -41,7 +41,8 @@ pub fn drop_log(table: Oid) {
     let any_seal = log.sql(statements::ANY_SEAL);
     let has_seals = || {
         latest_snapshot::reading(|| {
-            log.as_owner(|| !catalog::values::<bool>(&any_seal, &[]).is_empty())
+            log.owner_switch()
+                .run(|| !catalog::values::<bool>(&any_seal, &[]).is_empty())
         })
     };
     let is_whole = sides.len() == 2;

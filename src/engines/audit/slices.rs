@@ -22,7 +22,8 @@ pub fn own_logs() -> Vec<(Oid, String)> {
 pub fn lock_and_measure(table: Oid) -> BTreeMap<String, i64> {
     let log = Log::open(table);
     let lock = log.sql("SELECT true FROM <log> l, <seal> s WHERE false");
-    log.as_owner(|| catalog::values::<bool>(&lock, &[]));
+    log.owner_switch()
+        .run(|| catalog::values::<bool>(&lock, &[]));
     let ends = Scope::Whole.ends(&log).into_iter();
     ends.map(|(chain, (size, _))| (chain, size)).collect()
 }
@@ -44,6 +45,8 @@ pub fn count_faults_outside_ranges(table: Oid) -> usize {
         log.sql(statements::UNSEALED)
     );
     let all_chains = [None::<Vec<String>>.into()];
-    let count = log.as_owner(|| catalog::values::<i64>(&count, &all_chains));
+    let count = log
+        .owner_switch()
+        .run(|| catalog::values::<i64>(&count, &all_chains));
     count.into_iter().sum::<i64>() as usize
 }

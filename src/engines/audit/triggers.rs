@@ -9,8 +9,8 @@ use super::recording::capture;
 use super::recording::operation::Operation;
 use crate::error;
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::context::as_role;
 use crate::pg::context::with_settings;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::moved_rows;
 use crate::pg::rows::record::Record;
 use crate::pg::rows::row;
@@ -34,7 +34,7 @@ fn audit_append<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
         }),
         None => with_transition_tables(trigger, |client| {
             let read = |row: &Record| add(Row::read(&log, row, 1));
-            log.as_owner(|| {
+            log.owner_switch().run(|| {
                 log.inserted
                     .each_sized(client, count_rows(trigger), &[], read)
             });
@@ -93,7 +93,7 @@ fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
 fn erase_rows_of(account: Uuid) {
     let may_call = "SELECT has_function_privilege($1, to_regproc('community_core.account_deleted'), 'EXECUTE')";
     let role = catalog::role(c"pg_database_owner").unwrap_or_default();
-    as_role(role, || {
+    RoleSwitch::unrestricted(role).run(|| {
         if catalog::values::<bool>(may_call, &[role.into()]) == [true] {
             // The snapshot of the DELETE still shows the rows that its cascades removed.
             let call = "SELECT community_core.account_deleted($1)";

@@ -5,6 +5,7 @@ use super::subject::IdType;
 use crate::engines::benchmark::compat::{Layout, OF_RELEASE};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident};
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use crate::{error, pg, settings};
@@ -228,10 +229,10 @@ impl BenchmarkName {
         }
     }
 
-    /// Runs `work` as the owner, in a restricted context.
-    pub fn as_owner<T>(&self, work: impl FnOnce() -> T) -> T {
+    /// Returns the switch to the benchmark's owner, with the settings of [`with_settings`].
+    pub fn owner_switch(&self) -> RoleSwitch<'static> {
         let owner = self.owner().unwrap_or_else(|| self.missing());
-        pg::context::as_role_restricted(owner, || with_settings(work))
+        RoleSwitch::restricted(owner).under(&SETTINGS)
     }
 }
 

@@ -60,7 +60,7 @@ fn apply_unanimous(view: Oid, former: Option<&str>) {
     if is_shown == (former == Some(SHOW)) {
         return;
     }
-    name.as_owner(|| {
+    name.owner_switch().run(|| {
         run(&name.sql(sql::WAIT_FOR_REFRESH));
         if is_shown && name.layout() >= Layout::V0_4 {
             run(&name

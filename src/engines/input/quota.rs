@@ -6,9 +6,10 @@ use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::transition_tables;
 use crate::pg::statement::Statement;
-use crate::pg::{catalog, claims, context, owner_rights, writer};
+use crate::pg::{catalog, claims, owner_rights, writer};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -44,7 +45,7 @@ pub fn count(trigger: &PgTrigger) {
     if rows > i64::from(limit) {
         error::raise(error::input::above_quota(&quota.name, limit, rows));
     }
-    context::as_role_safely(owner, || {
+    RoleSwitch::unrestricted(owner).under(SAFE_PATH).run(|| {
         let arguments = [
             person.into(),
             quota.name.as_str().into(),

@@ -1,7 +1,7 @@
 //! Keeps pairs in canonical order: creates the trigger and the constraint, and runs the trigger.
 
 use super::existing_rows;
-use super::setup::{add_order_check, as_owner, has_own_check, less, open};
+use super::setup::{add_order_check, altering_tables, has_own_check, less, open};
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
@@ -23,7 +23,7 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     let name = &table.name;
     let [low, high] = [&pair.low, &pair.high].map(|name| quote_ident(name));
     let less = less(&table, &pair.low, &pair.high).unwrap_or("<".into());
-    as_owner(table.owner, &[table.oid], || {
+    altering_tables(table.owner, &[table.oid], || {
         existing_rows::inspect(&table, pair, &less);
         store::write(table.oid, pair);
         latest_snapshot::run(&format!(

@@ -10,7 +10,8 @@ use crate::error::{self, pair as errors};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::catalog::{lookup, operators};
-use crate::pg::context::{SAFE_SEARCH_PATH, as_role_safely, with_settings};
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::row_set::Changes;
 use crate::pg::statement::Statement;
 use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
@@ -238,26 +239,28 @@ impl Maintenance {
             (Some(_), None) => &[&self.delete, &self.forget],
             (Some(_), Some(_)) => &[&self.update, &self.forget],
         };
-        as_role_safely(self.owner, || {
-            Spi::connect_mut(|client| {
-                changes
-                    .old
-                    .iter()
-                    .for_each(|rows| rows.register(client, "old_rows"));
-                changes
-                    .new
-                    .iter()
-                    .for_each(|rows| rows.register(client, "new_rows"));
-                if let (Some(find), Some(_)) = (&self.self_choices, &changes.new)
-                    && find.execute_sized(client, rows) > 0
-                {
-                    error::raise(errors::same_person(&self.name));
-                }
-                for statement in statements {
-                    statement.execute_sized(client, rows);
-                }
+        RoleSwitch::unrestricted(self.owner)
+            .under(SAFE_PATH)
+            .run(|| {
+                Spi::connect_mut(|client| {
+                    changes
+                        .old
+                        .iter()
+                        .for_each(|rows| rows.register(client, "old_rows"));
+                    changes
+                        .new
+                        .iter()
+                        .for_each(|rows| rows.register(client, "new_rows"));
+                    if let (Some(find), Some(_)) = (&self.self_choices, &changes.new)
+                        && find.execute_sized(client, rows) > 0
+                    {
+                        error::raise(errors::same_person(&self.name));
+                    }
+                    for statement in statements {
+                        statement.execute_sized(client, rows);
+                    }
+                });
             });
-        });
     }
 }
 
@@ -299,9 +302,9 @@ pub fn maintain(trigger: &PgTrigger) {
     let maintenance = BY_TRIGGER.with(|cache| cache.get(identity.oid, new));
     if is_truncate {
         // TRUNCATE also removes the choices that the transaction's snapshot does not show.
-        return as_role_safely(maintenance.owner, || {
-            latest_snapshot::run(&maintenance.truncate)
-        });
+        return RoleSwitch::unrestricted(maintenance.owner)
+            .under(SAFE_PATH)
+            .run(|| latest_snapshot::run(&maintenance.truncate));
     }
     let table = choices.oid();
     let (key, is_last) = (

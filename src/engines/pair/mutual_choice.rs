@@ -2,7 +2,7 @@
 
 use super::checks;
 use super::choice_rows::{ChoiceNames, set_flags, source, upsert};
-use super::setup::{add_order_check, as_owner, is_ordered, open};
+use super::setup::{add_order_check, altering_tables, is_ordered, open};
 use super::spec::MutualChoice;
 use crate::attachment::problem::are_comparable;
 use crate::attachment::table::Table;
@@ -75,7 +75,7 @@ pub fn create(wanted: &Wanted) {
     let names = ChoiceNames::new(&choice, &choices, state);
     // PostgreSQL refuses to alter a table that is open.
     drop((choices, matches));
-    as_owner(owner, &[wanted.choices, wanted.matches], || {
+    altering_tables(owner, &[wanted.choices, wanted.matches], || {
         if lacks_check {
             add_order_check(&Table::existing(wanted.matches), &choice.low, &choice.high);
         }

@@ -4,7 +4,8 @@ use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
 use crate::pg::catalog::{lookup, operators};
-use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::role_switch::RoleSwitch;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 
@@ -18,7 +19,11 @@ pub fn open(table: pg_sys::Oid) -> PgRelation {
 
 /// Runs `work` as the owner of the tables. PostgreSQL refuses to alter a table with deferred triggers that have yet to
 /// fire, so they fire before and during `work`.
-pub fn as_owner<T>(owner: pg_sys::Oid, tables: &[pg_sys::Oid], work: impl FnOnce() -> T) -> T {
+pub fn altering_tables<T>(
+    owner: pg_sys::Oid,
+    tables: &[pg_sys::Oid],
+    work: impl FnOnce() -> T,
+) -> T {
     let deferrable = |is_deferred: bool| {
         catalog::values::<String>(
             "SELECT string_agg(format('%I.%I', n.nspname, c.conname), ', ')
@@ -27,7 +32,7 @@ pub fn as_owner<T>(owner: pg_sys::Oid, tables: &[pg_sys::Oid], work: impl FnOnce
             &[tables.to_vec().into(), is_deferred.into()],
         )
     };
-    as_role_restricted(owner, || {
+    RoleSwitch::restricted(owner).run(|| {
         for names in deferrable(false) {
             run(&format!("SET CONSTRAINTS {names} IMMEDIATE"));
         }

@@ -6,8 +6,8 @@ use super::idle;
 use super::policy::{self, Policy};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run, written};
-use crate::pg::context::as_role_restricted;
 use crate::pg::removal::removing;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{Stage, finishing};
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use crate::pg::trees::expression::Expression;
@@ -251,7 +251,7 @@ pub fn apply(
     let Some(policy) = policies.iter().find(|policy| policy.spec.name == name) else {
         error::raise(errors::no_such_policy(&qualified_name(&table), name))
     };
-    as_role_restricted(catalog::owner(&table), || {
+    RoleSwitch::restricted(catalog::owner(&table)).run(|| {
         // Deferred triggers of the owner fire now and as the owner, not at the end with the rights of the caller.
         run("SET CONSTRAINTS ALL IMMEDIATE");
         let cutoff = policy.cutoff(now);

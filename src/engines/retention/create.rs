@@ -9,7 +9,7 @@ use crate::attachment::{check, module_script, side_tables, store};
 use crate::error::{self, retention as errors};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
-use crate::pg::context::as_role_restricted;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -65,7 +65,7 @@ pub fn create(
             store::remove(table, &old.spec);
         }
     };
-    safely(|| as_role_restricted(owner, work));
+    safely(|| RoleSwitch::restricted(owner).run(work));
     policy.spec.name
 }
 

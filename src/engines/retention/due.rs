@@ -3,7 +3,7 @@
 use super::batch::Batch;
 use super::policy::{self, Policy, safely};
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::context::as_role_restricted;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::unindexed::affordable_percent;
 use pgrx::prelude::*;
@@ -36,7 +36,7 @@ pub fn all(now: TimestampWithTimeZone, at_most: Option<i64>, reading: Reading) -
             Reading::Brief => affordable_percent(policy.table, vec![column.clone()]),
         };
         let count = || Batch::of(&table, &policy, cutoff).due(at_most, percent);
-        let (rows, oldest) = as_role_restricted(catalog::owner(&table), count);
+        let (rows, oldest) = RoleSwitch::restricted(catalog::owner(&table)).run(count);
         // PostgreSQL cannot index a partitioned table concurrently.
         let mode = if table.is_partitioned_table() {
             ""

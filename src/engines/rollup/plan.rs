@@ -8,7 +8,7 @@ use crate::attachment::argument;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::context::as_role_safely;
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::transaction::open_statements;
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
@@ -69,7 +69,7 @@ impl Plan {
         let mut plan = match spec.partition_of.as_deref().map(find_table) {
             None => Plan::of(&spec, table),
             Some(Some(root)) if is_partition(table.oid(), root) => {
-                Plan::as_owner(catalog::owner(table), &spec, &catalog::open(root))
+                Plan::resolve(catalog::owner(table), &spec, &catalog::open(root))
             }
             // A detached partition has no rows of the partitioned table.
             Some(_) => Plan::of(&Rollups::default(), table),
@@ -79,10 +79,10 @@ impl Plan {
     }
 
     fn of(spec: &Rollups, child: &PgRelation) -> Plan {
-        Plan::as_owner(catalog::owner(child), spec, child)
+        Plan::resolve(catalog::owner(child), spec, child)
     }
 
-    fn as_owner(owner: Oid, spec: &Rollups, child: &PgRelation) -> Plan {
+    fn resolve(owner: Oid, spec: &Rollups, child: &PgRelation) -> Plan {
         let mut plan = Plan {
             child: child.oid(),
             owner,
@@ -90,7 +90,10 @@ impl Plan {
             targets: Vec::new(),
             tables: vec![child.oid()],
         };
-        for group in as_role_safely(owner, || groups(spec, child)) {
+        for group in RoleSwitch::unrestricted(owner)
+            .under(SAFE_PATH)
+            .run(|| groups(spec, child))
+        {
             plan.tables.push(group.parent_oid);
             match plan.targets.last_mut() {
                 Some(last) if last.place() == (group.parent_oid, group.at_commit) => {

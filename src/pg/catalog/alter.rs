@@ -2,7 +2,7 @@
 //! table. The user needs no privilege on the extension, and no event trigger fires.
 
 use crate::pg::catalog;
-use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::table_lock::lock_all;
 use pgrx::datum::DatumWithOid;
@@ -14,7 +14,7 @@ use std::ptr::null_mut;
 /// `work` must touch PostgreSQL's catalog only.
 fn as_superuser<T>(work: impl FnOnce() -> T) -> T {
     let superuser = Oid::from(pg_sys::BOOTSTRAP_SUPERUSERID);
-    as_role_restricted(superuser, || with_settings(&[SAFE_SEARCH_PATH], work))
+    RoleSwitch::restricted(superuser).under(SAFE_PATH).run(work)
 }
 
 /// Replaces the one argument of a trigger. CREATE OR REPLACE TRIGGER would also enable a disabled trigger.

@@ -9,7 +9,7 @@
 //!   No other event can be queued then, so the work sees the result of every deferred trigger and cascade.
 
 use crate::pg::catalog;
-use crate::pg::context::as_role;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction;
 use crate::pg::transaction::rollback::{self, Forget};
 use pgrx::pg_sys::{self, CommandId, Oid, SubTransactionId};
@@ -105,16 +105,12 @@ pub fn is_over() -> bool {
 
 /// Runs `statements`. In a restricted context, it then runs the work of one stage that they requested.
 pub fn finishing<T>(stage: Stage, statements: impl FnOnce() -> T) -> T {
-    struct Restore(Finishing);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            FINISHING.set(self.0);
-        }
-    }
     if !is_restricted() {
         return statements();
     }
-    let _restore = Restore(FINISHING.replace(Some((stage, None))));
+    let _restore = scopeguard::guard(FINISHING.replace(Some((stage, None))), |before| {
+        FINISHING.set(before)
+    });
     let result = statements();
     while let Some((_, Some(work))) = FINISHING.replace(Some((stage, None))) {
         run(work);
@@ -237,7 +233,7 @@ fn queue_deferred(table: Oid) -> bool {
 /// Runs SET CONSTRAINTS for the extension's trigger alone. Naming it takes USAGE on its schema, which a writer may lack.
 fn set_deferred(deferred: bool) {
     // SAFETY: AfterTriggerSetState only reads the statement and its names.
-    as_role(pg_sys::BOOTSTRAP_SUPERUSERID.into(), || unsafe {
+    RoleSwitch::unrestricted(pg_sys::BOOTSTRAP_SUPERUSERID.into()).run(|| unsafe {
         let mut names = PgList::<pg_sys::RangeVar>::new();
         let [schema, name] = [SCHEMA, NAME].map(|name| name.as_ptr().cast_mut());
         names.push(pg_sys::makeRangeVar(schema, name, -1));

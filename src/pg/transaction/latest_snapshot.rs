@@ -31,13 +31,7 @@ pub fn reading<T>(work: impl FnOnce() -> T) -> T {
 
 /// Runs `work`, which only reads, under the active snapshot. In a trigger, that shows the rows before its statement.
 pub fn keeping_active<T>(work: impl FnOnce() -> T) -> T {
-    struct Restore(bool);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            IS_ACTIVE.set(self.0);
-        }
-    }
-    let _restore = Restore(IS_ACTIVE.replace(true));
+    let _restore = scopeguard::guard(IS_ACTIVE.replace(true), |before| IS_ACTIVE.set(before));
     work()
 }
 

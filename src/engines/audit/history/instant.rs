@@ -22,7 +22,7 @@ impl Instant {
         let mut open = BTreeSet::new();
         if reader.has_exact_times() {
             let sql = reader.sql(statements::OPEN, None);
-            reader.log.as_owner(|| {
+            reader.log.owner_switch().run(|| {
                 each_row(&sql, &[time.into()], |row| {
                     let start = row.required::<TimestampWithTimeZone>(1);
                     open.insert((start.into_inner(), row.text(2)));
@@ -127,7 +127,10 @@ fn wrote_after(
         };
         // After a large transaction, the planner expects a scan to find such an entry at once. Mostly there is none.
         let settings = [(c"jit", "off"), (c"enable_seqscan", "off")];
-        reader.log.as_owner(|| with_settings(&settings, read));
+        reader
+            .log
+            .owner_switch()
+            .run(|| with_settings(&settings, read));
     }
     is_found
 }

@@ -1,7 +1,7 @@
 //! Reads the key of a row from the caller's text, and spells it as entries do.
 
+use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::Identity;
-use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS};
 use crate::engines::audit::recording::entry_sql::{HASH_LENGTH, hashed_if};
 use crate::error;
 use crate::pg::catalog::{self, Column, Required};
@@ -92,9 +92,8 @@ impl KeyReader {
                 ))
             })
         };
-        let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
         let (id, hashed, array) =
-            owner_rights::as_owner(self.owner, || with_settings(&settings, read)).remove(0);
+            owner_rights::as_owner(self.owner, || with_settings(&ENTRY_SETTINGS, read)).remove(0);
         let mut ids = vec![id, hashed];
         ids.dedup();
         let values =

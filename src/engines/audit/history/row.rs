@@ -12,6 +12,7 @@ use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
 use crate::pg::catalog;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::{latest_snapshot, rewrite};
 use pgrx::prelude::*;
 
@@ -120,6 +121,9 @@ fn live_row(record: &Record) -> Option<Image> {
         images::of_table(&table_name(reader.table), &columns),
         spelling::has_key(record)
     );
-    let found = table::as_owner(reader.owner, || catalog::values::<String>(&sql, &[])).pop();
+    let found = RoleSwitch::restricted(reader.owner)
+        .under(&table::READING)
+        .run(|| catalog::values::<String>(&sql, &[]))
+        .pop();
     image::parse(&found?)
 }

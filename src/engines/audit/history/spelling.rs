@@ -1,7 +1,7 @@
 //! Finds the spelling that entries have for a key. Equal keys can differ as text, as `Ada` and `ada` do in `citext`.
 
 use super::record::Record;
-use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS, table_name};
+use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
 use crate::engines::audit::source::Source;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
@@ -47,7 +47,9 @@ pub fn as_in_log(record: Record) -> Vec<Record> {
         log.name(),
         is_equal(&value, base, text)
     );
-    let keys = log.as_owner(|| catalog::values::<String>(&sql, &[]));
+    let keys = log
+        .owner_switch()
+        .run(|| catalog::values::<String>(&sql, &[]));
     keys.iter().map(|key| respelled(&record, key)).collect()
 }
 
@@ -69,8 +71,11 @@ fn key_in_table(record: &Record) -> Option<String> {
         table_name(record.reader.table),
         has_key(record)
     );
-    let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
-    let read = || with_settings(&settings, || catalog::values::<String>(&sql, &[]).pop());
+    let read = || {
+        with_settings(&ENTRY_SETTINGS, || {
+            catalog::values::<String>(&sql, &[]).pop()
+        })
+    };
     match attempt(|| owner_rights::as_owner(record.reader.owner, read)) {
         Ok(key) => key,
         // The history stays readable if the owner may not read the table.

@@ -11,21 +11,22 @@ use super::replay::Replay;
 use super::timeline::ChangeKind;
 use super::{order, statements};
 use crate::engines::audit::log::sealing::lane;
-use crate::engines::audit::log::{self, DATE_SETTINGS, TEXT_SETTINGS, table_name};
+use crate::engines::audit::log::{self, ENTRY_SETTINGS, table_name};
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
 use crate::pg::catalog;
-use crate::pg::context::with_settings;
+use crate::pg::context::Setting;
 use crate::pg::cursor::Cursor;
-use crate::pg::owner_rights;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::{self, latest_snapshot, rewrite};
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 use std::collections::VecDeque;
 use std::rc::Rc;
+use std::sync::LazyLock;
 
 const PORTION: u32 = 200;
 
@@ -75,12 +76,12 @@ impl Merge {
         let live = reader.sql(statements::LIVE, Some(&images::of_table(&name, &columns)));
         let changes = reader.sql(statements::BY_KEY, None);
         Merge {
-            live_cursor: as_owner(reader.owner, || {
-                Cursor::open(&live, &[after.is_none().into()])
-            }),
-            changes_cursor: as_owner(reader.log.owner, || {
-                Cursor::open(&changes, &[after.into(), starts.into()])
-            }),
+            live_cursor: RoleSwitch::restricted(reader.owner)
+                .under(&READING)
+                .run(|| Cursor::open(&live, &[after.is_none().into()])),
+            changes_cursor: RoleSwitch::restricted(reader.log.owner)
+                .under(&READING)
+                .run(|| Cursor::open(&changes, &[after.into(), starts.into()])),
             live: VecDeque::new(),
             changes: VecDeque::new(),
             lacks_start: after.is_some(),
@@ -96,23 +97,27 @@ impl Merge {
             ..
         } = self;
         if live.is_empty() && !self.live_cursor.is_over() {
-            as_owner(reader.owner, || {
-                self.live_cursor.fetch(PORTION, |row| {
-                    let image = |column| row.text(column).as_deref().and_then(image::parse);
-                    let hashes = image(3).unwrap_or_default();
-                    live.push_back((
-                        row.get(1),
-                        image(2).map(|values| LiveRow { values, hashes }),
-                    ))
-                })
-            });
+            RoleSwitch::restricted(reader.owner)
+                .under(&READING)
+                .run(|| {
+                    self.live_cursor.fetch(PORTION, |row| {
+                        let image = |column| row.text(column).as_deref().and_then(image::parse);
+                        let hashes = image(3).unwrap_or_default();
+                        live.push_back((
+                            row.get(1),
+                            image(2).map(|values| LiveRow { values, hashes }),
+                        ))
+                    })
+                });
         }
         while changes.is_empty() && !self.changes_cursor.is_over() {
-            as_owner(reader.log.owner, || {
-                self.changes_cursor.fetch(PORTION, |row| {
-                    changes.extend(reader.change(row).map(|change| (row.get(15), change)))
-                })
-            });
+            RoleSwitch::restricted(reader.log.owner)
+                .under(&READING)
+                .run(|| {
+                    self.changes_cursor.fetch(PORTION, |row| {
+                        changes.extend(reader.change(row).map(|change| (row.get(15), change)))
+                    })
+                });
         }
     }
 }
@@ -144,11 +149,9 @@ impl Iterator for Merge {
     }
 }
 
-/// Runs `work` as an owner, with the settings under which entries are written.
-pub fn as_owner<T>(owner: Oid, work: impl FnOnce() -> T) -> T {
-    let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[(c"jit", "off")]].concat();
-    owner_rights::as_owner(owner, || with_settings(&settings, work))
-}
+/// The settings of entries. Compiling a reader's query would take longer than running it.
+pub static READING: LazyLock<Vec<Setting>> =
+    LazyLock::new(|| [&ENTRY_SETTINGS[..], &[(c"jit", "off")]].concat());
 
 const ACCESS: &str = "
 SELECT has_table_privilege(oid, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE'), row_security_active(oid)
@@ -284,7 +287,7 @@ fn has_earlier_chain(reader: &Reader, at: TimestampWithTimeZone) -> bool {
     let sql = reader.log.sql(log::statements::HAS_BEGUN);
     let found = || catalog::values::<bool>(&sql, &[chains.into(), at.into()]);
     column.is_some_and(|column| reader.log.spec.chain_by == [column.as_str()])
-        && !reader.log.as_owner(found).is_empty()
+        && !reader.log.owner_switch().run(found).is_empty()
 }
 
 /// Returns key, latest entry and differing columns of each row that is not as this entry left it.

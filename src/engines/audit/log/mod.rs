@@ -23,7 +23,8 @@ use crate::error;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::catalog::{self, Required, quote_ident, quote_qualified};
-use crate::pg::context::{SAFE_SEARCH_PATH, as_role_restricted, with_settings};
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;
 use crate::pg::rows::row::Stored;
 use crate::pg::rows::sent_rows::Sending;
@@ -42,6 +43,7 @@ use std::collections::BTreeMap;
 use std::ffi::CStr;
 use std::ops::Deref;
 use std::rc::Rc;
+use std::sync::LazyLock;
 
 pub struct Log {
     pub table: Oid,
@@ -163,6 +165,10 @@ pub const TEXT_SETTINGS: [(&CStr, &str); 5] = [
     (c"lc_monetary", "C"),
     (c"xmlbinary", "base64"),
 ];
+
+/// The settings under which a value prints as it does in an entry, with the safe search path.
+pub static ENTRY_SETTINGS: LazyLock<Vec<(&CStr, &str)>> =
+    LazyLock::new(|| [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[SAFE_SEARCH_PATH]].concat());
 
 impl Remembered for Found {
     fn depends_on(&self, table: Oid) -> bool {
@@ -326,7 +332,7 @@ impl Log {
     /// Returns the stored hash of a seal.
     pub fn hash_at(&self, chain: &str, sequence: i64) -> Option<hash::Hash> {
         let (sql, mut found) = (self.sql(statements::SEAL_AT), None);
-        self.as_owner(|| {
+        self.owner_switch().run(|| {
             each_row(&sql, &[chain.into(), sequence.into()], |row| {
                 found = pack::unpack(chain, row).find(|seal| seal.sequence == sequence)
             })
@@ -369,13 +375,15 @@ impl Log {
     pub fn has_entries(&self) -> bool {
         let sql = self.sql(statements::ANY_ENTRY);
         latest_snapshot::reading(|| {
-            self.as_owner(|| !catalog::values::<bool>(&sql, &[]).is_empty())
+            self.owner_switch()
+                .run(|| !catalog::values::<bool>(&sql, &[]).is_empty())
         })
     }
 
     /// As [`Log::as_owner`], with settings under which the same value always has the same text.
     pub fn with_text_settings<T>(&self, work: impl FnOnce() -> T) -> T {
-        self.as_owner(|| with_settings(&[&DATE_SETTINGS[..], &TEXT_SETTINGS].concat(), work))
+        self.owner_switch()
+            .run(|| with_settings(&ENTRY_SETTINGS, work))
     }
 
     /// SQL for the key of row `l`.
@@ -437,10 +445,10 @@ impl Log {
         }
     }
 
-    /// Runs `work` with the rights of the log's owner, and with settings under which the same value always has the same
+    /// Returns the switch to the log's owner, with settings under which the same value always has the same
     /// bytes.
-    pub fn as_owner<T>(&self, work: impl FnOnce() -> T) -> T {
-        as_role_restricted(self.owner, || with_settings(&self.settings, work))
+    pub fn owner_switch(&self) -> RoleSwitch<'_> {
+        RoleSwitch::restricted(self.owner).under(&self.settings)
     }
 }
 

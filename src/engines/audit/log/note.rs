@@ -218,7 +218,7 @@ pub fn role() -> String {
 
 /// Returns the notes of a log, the oldest first.
 pub fn all(log: &Log) -> Vec<Note> {
-    log.as_owner(|| in_table(&log.seal))
+    log.owner_switch().run(|| in_table(&log.seal))
 }
 
 /// Returns the terms of the last note on them. Reads the latest notes, whatever the transaction's snapshot shows.
@@ -239,7 +239,8 @@ pub fn is_held(log: &Log) -> bool {
 /// Returns the number of the log's last note, or 0.
 pub fn last(log: &Log) -> i64 {
     let mut last = 0;
-    log.as_owner(|| log.last_note.read(&[], |row| last = row.value(1)));
+    log.owner_switch()
+        .run(|| log.last_note.read(&[], |row| last = row.value(1)));
     last
 }
 

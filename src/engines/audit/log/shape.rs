@@ -49,7 +49,7 @@ impl Shape {
         let notes = note::all(log);
         shape.cuts = Cuts::of(&notes);
         shape.read_notes(log, notes);
-        log.as_owner(|| shape.read_oldest_entries(log));
+        log.owner_switch().run(|| shape.read_oldest_entries(log));
         shape
     }
 

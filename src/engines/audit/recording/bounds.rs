@@ -3,8 +3,8 @@
 use super::gap;
 use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::Event;
-use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS};
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::context::with_settings;
@@ -21,10 +21,9 @@ SELECT true FROM pg_partition_ancestors($1) JOIN pg_partitioned_table ON partdef
 
 /// Returns the condition that the rows of a partition meet. In it, `$2` stands for the OID of the recorded table.
 pub fn of(partition: Oid, table: Oid) -> String {
-    let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
     let read = || catalog::latest::<String>(BOUNDS, &[partition.into(), table.into()]);
     // The rollback releases the locks, which a DROP would otherwise have to upgrade.
-    rehearse(|| with_settings(&settings, read)).concat()
+    rehearse(|| with_settings(&ENTRY_SETTINGS, read)).concat()
 }
 
 /// Seals the bounds of a truncated table, if it is a default partition or lies in one.

@@ -11,13 +11,14 @@ use crate::engines::audit::log::personal::{Erasable, ValueFormat};
 use crate::engines::audit::log::sealing::append::DirectEntry;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::setup::key_sequence;
-use crate::engines::audit::log::{DATE_SETTINGS, Log, TEXT_SETTINGS};
+use crate::engines::audit::log::{DATE_SETTINGS, ENTRY_SETTINGS, Log};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, Required};
-use crate::pg::context::{SAFE_SEARCH_PATH, as_role, with_settings};
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::argument_rows::with_argument_rows;
 use crate::pg::rows::transition_tables::count_rows;
 use crate::pg::statement::Statement;
@@ -92,19 +93,11 @@ pub fn record(trigger: &PgTrigger, table: &PgRelation, operation: Operation) {
         error::audit::malformed_claims(&catalog::qualified_name(table)).report(PgLogLevel::WARNING);
     }
     let before = WRITING.replace(Some((recorder.log, recorder.erasable.clone())));
-    struct Restore(Option<(Oid, Rc<Erasable>)>);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            WRITING.set(self.0.take());
-        }
-    }
-    let _restore = Restore(before);
+    let _restore = scopeguard::guard(before, |before| WRITING.set(before));
     let write = || {
-        as_role(recorder.owner, || {
-            with_settings(&recorder.settings, || {
-                recorder.write(trigger, operation, rows, user)
-            })
-        })
+        RoleSwitch::unrestricted(recorder.owner)
+            .under(&recorder.settings)
+            .run(|| recorder.write(trigger, operation, rows, user))
     };
     if operation != Operation::Truncate {
         return write();
@@ -240,7 +233,7 @@ fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
         '{bool, int2, int4, int8, numeric, text, text[], varchar, uuid, uuid[], jsonb, date, timestamptz}'::regtype[])";
     match catalog::values::<bool>(uncommon, &[table.oid().into()])[..] {
         [] => DATE_SETTINGS.to_vec(),
-        _ => [&DATE_SETTINGS[..], &TEXT_SETTINGS, &[SAFE_SEARCH_PATH]].concat(),
+        _ => ENTRY_SETTINGS.clone(),
     }
 }
 

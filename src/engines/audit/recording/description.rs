@@ -3,8 +3,8 @@
 use super::gap;
 use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::{Cause, ColumnChange, Event};
-use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::pg::catalog::{self, Column, Required, lookup};
@@ -197,8 +197,7 @@ impl Description {
         };
         let added = self.columns.iter();
         let added = added.filter(|column| !before.numbers.contains(&column.number));
-        let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
-        with_settings(&settings, || added.filter_map(fill).collect())
+        with_settings(&ENTRY_SETTINGS, || added.filter_map(fill).collect())
     }
 }
 

@@ -22,13 +22,7 @@ thread_local! {
 
 /// Runs `work`, whose changes are no gaps.
 pub fn quietly(work: impl FnOnce()) {
-    struct Restore(bool);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            IS_QUIET.set(self.0);
-        }
-    }
-    let _restore = Restore(IS_QUIET.replace(true));
+    let _restore = scopeguard::guard(IS_QUIET.replace(true), |before| IS_QUIET.set(before));
     work()
 }
 
@@ -148,6 +142,7 @@ fn has_entry(log: &Log, name: &Identity, recording: &Recording) -> bool {
     let arguments = [name.name.as_str().into(), name.schema.as_str().into()];
     !tests.is_empty()
         && !log
-            .as_owner(|| catalog::values::<bool>(&sql, &arguments))
+            .owner_switch()
+            .run(|| catalog::values::<bool>(&sql, &arguments))
             .is_empty()
 }

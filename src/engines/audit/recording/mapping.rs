@@ -353,7 +353,11 @@ fn check_constant(log: &Log, field: &Field, value: &str) {
             "SELECT {check} FROM (SELECT {value}::{} AS {name}) l",
             field.type_name
         );
-        if log.as_owner(|| catalog::values::<bool>(&sql, &[])) == [false] {
+        if log
+            .owner_switch()
+            .run(|| catalog::values::<bool>(&sql, &[]))
+            == [false]
+        {
             invalid(&format!("a constraint of column {name} refuses {value}"));
         }
     }

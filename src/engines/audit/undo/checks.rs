@@ -5,12 +5,14 @@
 use super::constraints::{KeyAction, UndoForeignKey};
 use super::plan::UndoWrite;
 use super::statements::{self, UndoCommand};
-use super::target::{UndoTarget, as_owner, equal, image_of};
+use super::target::{UndoTarget, equal, image_of};
 use crate::attachment::table::Table;
 use crate::engines::audit::history::image::{self, Image};
+use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{lookup, quote_ident};
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::statement::each_row;
 use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -182,18 +184,20 @@ pub fn require_no_new_children(key: &UndoForeignKey, targets: &[UndoTarget], wri
             .map(|write| parent.encode(&write.live, &key.parent_columns)),
     );
     let mut referred = None;
-    as_owner(child.owner, || {
-        each_row(&sql, &[values.into()], |row| {
-            if !row
-                .text(2)
-                .as_deref()
-                .and_then(image::parse)
-                .is_some_and(|key| moved.contains(&key))
-            {
-                referred = Some(parents[row.value::<i64>(1) as usize - 1]);
-            }
-        })
-    });
+    RoleSwitch::restricted(child.owner)
+        .under(&ENTRY_SETTINGS)
+        .run(|| {
+            each_row(&sql, &[values.into()], |row| {
+                if !row
+                    .text(2)
+                    .as_deref()
+                    .and_then(image::parse)
+                    .is_some_and(|key| moved.contains(&key))
+                {
+                    referred = Some(parents[row.value::<i64>(1) as usize - 1]);
+                }
+            })
+        });
     if let Some(write) = referred {
         parent.refuse(
             &write.expected,

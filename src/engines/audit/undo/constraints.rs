@@ -2,10 +2,12 @@
 
 use super::plan::UndoWrite;
 use super::schedule::{Bond, Edge};
-use super::target::{UndoTarget, as_owner};
+use super::target::UndoTarget;
 use crate::engines::audit::history::image::Image;
+use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::{self, Required};
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
 use std::collections::HashMap;
@@ -214,12 +216,14 @@ impl UniqueIndex {
             Bond::Unique
         };
         let arguments = [Vec::from_iter(before).into(), Vec::from_iter(after).into()];
-        as_owner(target.table.owner, || {
-            each_row(&sql, &arguments, |row| {
-                let [first, then] = [(&freeing, 1), (&taking, 2)]
-                    .map(|(all, column)| all[row.value::<i64>(column) as usize - 1]);
-                edges.extend((first != then).then_some(Edge { first, then, bond }));
-            })
-        });
+        RoleSwitch::restricted(target.table.owner)
+            .under(&ENTRY_SETTINGS)
+            .run(|| {
+                each_row(&sql, &arguments, |row| {
+                    let [first, then] = [(&freeing, 1), (&taking, 2)]
+                        .map(|(all, column)| all[row.value::<i64>(column) as usize - 1]);
+                    edges.extend((first != then).then_some(Edge { first, then, bond }));
+                })
+            });
     }
 }

@@ -124,7 +124,8 @@ impl Layout<'_> {
             each_row(&count, &arguments, |row| visible = row.value(1));
             if self
                 .log
-                .as_owner(|| catalog::values::<i64>(&count, &arguments))
+                .owner_switch()
+                .run(|| catalog::values::<i64>(&count, &arguments))
                 != [visible]
             {
                 error::raise(errors::hidden_entries(&self.log.name()));
@@ -155,7 +156,7 @@ impl Layout<'_> {
     /// Returns each TRUNCATE from a time on, with the time at which it was written.
     pub fn truncations(&self, since: i64) -> Vec<(NamedEntry, i64)> {
         let (since, mut found) = (TimestampWithTimeZone::try_from(since).ok(), Vec::new());
-        self.log.as_owner(|| {
+        self.log.owner_switch().run(|| {
             each_row(&self.sql(TRUNCATIONS), &[since.into()], |row| {
                 let named = NamedEntry {
                     schema: row.text(1),

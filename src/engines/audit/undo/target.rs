@@ -4,11 +4,11 @@ use super::net::part;
 use crate::attachment::kind::Derived;
 use crate::attachment::table::Table;
 use crate::engines::audit::history::image::{self, Image};
-use crate::engines::audit::log::{DATE_SETTINGS, TEXT_SETTINGS};
+use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, Required, column_value, lookup, operators, quote_ident};
-use crate::pg::context::with_settings;
 use crate::pg::owner_rights;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::Statement;
 use pgrx::pg_sys::{self, Oid};
@@ -187,11 +187,13 @@ impl UndoTarget {
             _ => format!("ORDER BY {} {lock} OF t", list("t", &self.key)),
         };
         let mut rows = vec![None; keys.len()];
-        as_owner(self.table.owner, || {
-            self.select(keys, &image_of("t", columns), &order, |place, row| {
-                rows[place] = row.text(2).as_deref().and_then(image::parse)
-            })
-        });
+        RoleSwitch::restricted(self.table.owner)
+            .under(&ENTRY_SETTINGS)
+            .run(|| {
+                self.select(keys, &image_of("t", columns), &order, |place, row| {
+                    rows[place] = row.text(2).as_deref().and_then(image::parse)
+                })
+            });
         rows
     }
 
@@ -222,12 +224,6 @@ impl UndoTarget {
         catalog::values::<bool>("SELECT row_security_active($1)", &[self.table.oid.into()])
             == [true]
     }
-}
-
-/// Runs `work` as an owner, with the settings under which entries are written.
-pub fn as_owner<T>(owner: Oid, work: impl FnOnce() -> T) -> T {
-    let settings = [&DATE_SETTINGS[..], &TEXT_SETTINGS].concat();
-    owner_rights::as_owner(owner, || with_settings(&settings, work))
 }
 
 /// Returns SQL for some columns of a row as an image.

@@ -10,7 +10,7 @@ use crate::engines::benchmark::subject::{IdType, Subject};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
-use crate::pg::context::as_role_restricted;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::row::{Row, Stored, is_same};
 use crate::pg::statement::Statement;
 use crate::pg::transaction;
@@ -103,9 +103,8 @@ pub fn report(trigger: &PgTrigger) {
     match &**attachment {
         CachedTrigger::Complete(reporter) => report_row(reporter, trigger),
         CachedTrigger::Broken(benchmark) if benchmark.oid("withdrawn").is_some() => {
-            as_role_restricted(catalog::owner(&identity.relation), || {
-                catalog::run(&benchmark.sql(SUSPEND))
-            });
+            RoleSwitch::restricted(catalog::owner(&identity.relation))
+                .run(|| catalog::run(&benchmark.sql(SUSPEND)));
         }
         CachedTrigger::Broken(_) => (),
     }
@@ -125,7 +124,7 @@ fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
         }
     }
     let people = old.into_iter().chain(new.filter(|_| new != old));
-    as_role_restricted(reporter.owner, || match (trigger.op(), reporter.holds) {
+    RoleSwitch::restricted(reporter.owner).run(|| match (trigger.op(), reporter.holds) {
         (Ok(PgTriggerOperation::Truncate), _) => reporter.hide(None),
         _ if !is_changed => (),
         (Ok(PgTriggerOperation::Insert), _) if !reporter.checks_inserts => {
@@ -154,7 +153,8 @@ pub fn enqueue_noted() {
         if benchmark.oid("queue").is_some() && benchmark.id_type() == id_type {
             let people = id_type.array(Some(&people));
             let statement = benchmark.sql("INSERT INTO <queue> SELECT pg_catalog.unnest($1)");
-            as_role_restricted(owner, || Spi::run_with_args(&statement, &[people]))
+            RoleSwitch::restricted(owner)
+                .run(|| Spi::run_with_args(&statement, &[people]))
                 .unwrap_or_else(|failure| error::spi(failure));
         }
     }

@@ -44,7 +44,7 @@ pub fn rest_benchmarks() -> i64 {
         name.oid("benchmark").is_some() && name.is_owned_by(catalog::current_user())
     });
     for name in &names {
-        name.as_owner(|| {
+        name.owner_switch().run(|| {
             run(&name.sql(sql::WAIT_FOR_REFRESH));
             start_over(name);
             rest_everybody(name);

@@ -50,7 +50,7 @@ pub fn refresh(name: &str, full: bool) -> bool {
         error::benchmark::no_source(&name.view()).report(PgLogLevel::WARNING);
         return false;
     }
-    name.as_owner(|| {
+    name.owner_switch().run(|| {
         let refresh = Refresh::begin(&name);
         if refresh.is_none() {
             let name = name.view();

@@ -92,7 +92,7 @@ impl Benchmark {
         if !name.is_complete() {
             return Vec::new();
         }
-        name.as_owner(|| {
+        name.owner_switch().run(|| {
             let definition = "SELECT dimensions, <k>, band::bigint, step FROM <benchmark>";
             let (has_series, shows_unanimous) = (name.has_series(), options::shows_unanimous(name));
             let min_coverage = options::min_coverage(name);
@@ -275,7 +275,8 @@ pub fn benchmarks() -> Vec<Listed> {
                 definition::defaults(name)?
             ))
         };
-        name.as_owner(|| from("<benchmark>").or_else(defaults))
+        name.owner_switch()
+            .run(|| from("<benchmark>").or_else(defaults))
     });
     listed.collect()
 }

@@ -13,7 +13,7 @@ use crate::engines::benchmark::spec::Holds;
 use crate::engines::benchmark::subject::IdType;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, quote_ident, run};
-use crate::pg::context::as_role_restricted;
+use crate::pg::role_switch::RoleSwitch;
 use crate::{error, settings};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -41,7 +41,7 @@ pub fn create(definition: &Definition) {
     if name.oid("").is_some() && name.owner().is_none() {
         error::raise(error::benchmark::relation_exists(&name.view()));
     }
-    as_role_restricted(tables[0].owner, || {
+    RoleSwitch::restricted(tables[0].owner).run(|| {
         columns.require_category(&consent, definition.category);
         let definition = &Definition {
             has_series: series::is_in_source(definition.source, &definition.dimensions),
@@ -235,7 +235,7 @@ pub fn drop(name: &str) {
     let name = BenchmarkName::find(name);
     name.require_owner();
     name.tables().for_each(side_table::release);
-    name.as_owner(|| {
+    name.owner_switch().run(|| {
         triggers::drop_all(&name, |_| true);
         run(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
         run(&name.sql(&format!("DROP TABLE IF EXISTS <{}>", TABLES.join(">, <"))));

@@ -9,7 +9,7 @@ use crate::engines::rollup::plan::{self, Plan};
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::registry::is_tracked;
 use crate::engines::rollup::repair::recount::{self, counted, require_latest};
-use crate::pg::context::as_role_safely;
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::as_rollup_write;
 use crate::pg::rows::row_set::Changes;
 use crate::pg::transaction::held_rows;
@@ -108,11 +108,13 @@ fn note_open_statements(child: Oid) {
 fn recount_all(plan: &Plan) {
     for group in plan.targets.iter().flat_map(|target| &target.groups) {
         before_recount(plan.child);
-        as_role_safely(plan.owner, || {
-            Spi::connect_mut(|client| {
-                as_rollup_write(|| recount::correct(client, group, "true", None));
-                require_latest(client, group, || group.wrong(&group.all_parents()));
+        RoleSwitch::unrestricted(plan.owner)
+            .under(SAFE_PATH)
+            .run(|| {
+                Spi::connect_mut(|client| {
+                    as_rollup_write(|| recount::correct(client, group, "true", None));
+                    require_latest(client, group, || group.wrong(&group.all_parents()));
+                });
             });
-        });
     }
 }

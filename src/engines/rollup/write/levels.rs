@@ -12,7 +12,7 @@ use crate::engines::rollup::repair::recount::{counted, was_counted};
 use crate::engines::rollup::resolve::find_table;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
-use crate::pg::context::as_role_safely;
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::{as_rollup_write, is_rollup_write};
 use crate::pg::rows::row_set::Changes;
 use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
@@ -89,13 +89,9 @@ fn add_child(child: Oid) -> bool {
 
 /// Applies some steps, whose rows are not held, together with held rows.
 pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
-    struct Restore(Option<Vec<Oid>>);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            CHILDREN.set(self.0.take());
-        }
-    }
-    let outer = Restore(CHILDREN.replace(Some(Vec::new())));
+    let outer = scopeguard::guard(CHILDREN.replace(Some(Vec::new())), |before| {
+        CHILDREN.set(before)
+    });
     if let HeldExtent::Due(child) | HeldExtent::Child(child) = extent {
         add_child(child);
     }
@@ -103,7 +99,7 @@ pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
         // Rows of one child and parent are applied together.
         let joining = Vec::from_iter(steps.extract_if(.., |step| step.is_held()));
         joining.iter().for_each(ChildRows::hold);
-        let mut held = due(extent, outer.0.is_some());
+        let mut held = due(extent, outer.is_some());
         let parents = held.iter().map(|(_, key)| key.target);
         let Some(parent) = first(parents.chain(steps.iter().map(ChildRows::parent))) else {
             break;
@@ -199,24 +195,29 @@ fn visit(steps: &[ChildRows]) {
             }
         }
         for same in steps.chunk_by(|a, b| a.plan.owner == b.plan.owner) {
-            as_role_safely(same[0].plan.owner, || {
-                Target::lock_together(client, same.iter().map(|step| (step.target, step.changes)));
-                for step @ ChildRows {
-                    plan,
-                    target,
-                    changes,
-                } in same
-                {
-                    let at_commit = target.first().at_commit;
-                    let can_add = !was_counted(plan.child, at_commit)
-                        && (plan.is_tracked || !target.needs_order());
-                    as_rollup_write(|| target.apply(client, changes, can_add));
-                    // The parent's triggers may have written children, which a recount has seen.
-                    if target.recounts(changes) && (!plan.is_tracked || step.is_held()) {
-                        counted(plan.child, at_commit);
+            RoleSwitch::unrestricted(same[0].plan.owner)
+                .under(SAFE_PATH)
+                .run(|| {
+                    Target::lock_together(
+                        client,
+                        same.iter().map(|step| (step.target, step.changes)),
+                    );
+                    for step @ ChildRows {
+                        plan,
+                        target,
+                        changes,
+                    } in same
+                    {
+                        let at_commit = target.first().at_commit;
+                        let can_add = !was_counted(plan.child, at_commit)
+                            && (plan.is_tracked || !target.needs_order());
+                        as_rollup_write(|| target.apply(client, changes, can_add));
+                        // The parent's triggers may have written children, which a recount has seen.
+                        if target.recounts(changes) && (!plan.is_tracked || step.is_held()) {
+                            counted(plan.child, at_commit);
+                        }
                     }
-                }
-            });
+                });
         }
     });
 }

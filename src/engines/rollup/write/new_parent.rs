@@ -9,7 +9,7 @@ use crate::engines::rollup::spec::Rollup;
 use crate::pg::catalog::column_value;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, stored};
-use crate::pg::context::as_role_safely;
+use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::is_rollup_write;
 use crate::pg::rows::column_default::OwnMemory;
 use crate::pg::rows::row::{Row, Stored, is_same};
@@ -63,7 +63,11 @@ pub fn parent_changed<'a>(
 ) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
     let identity = catalog::trigger_identity(trigger);
     let table = &identity.relation;
-    let new_plan = || as_role_safely(catalog::owner(table), || ParentRollups::of(table));
+    let new_plan = || {
+        RoleSwitch::unrestricted(catalog::owner(table))
+            .under(SAFE_PATH)
+            .run(|| ParentRollups::of(table))
+    };
     let plan = PLANS.with(|plans| plans.get(identity.oid, new_plan));
     let (old, new) = Row::old_and_new(trigger);
     let mut new = new?;
@@ -108,7 +112,11 @@ impl ParentRollups {
                     // A default can call the owner's code, and a partition can belong to a superuser.
                     let parent = catalog::open(parent);
                     let link = || ChildRollups::of(child, &parent, same, table, &memory);
-                    links.push(as_role_safely(catalog::owner(&parent), link));
+                    links.push(
+                        RoleSwitch::unrestricted(catalog::owner(&parent))
+                            .under(SAFE_PATH)
+                            .run(link),
+                    );
                 }
             }
         }

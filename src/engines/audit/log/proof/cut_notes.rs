@@ -80,7 +80,7 @@ fn latest_times(log: &Log, ranges: &[Range]) -> Vec<Option<i64>> {
         scope::arguments(ranges),
     );
     let (mut so_far, mut times) = (vec![None; ranges.len()], vec![None; ranges.len()]);
-    log.as_owner(|| {
+    log.owner_switch().run(|| {
         each_row(&sql, &arguments, |row| {
             let place = row.required::<i64>(5) as usize - 1;
             let range = &ranges[place];

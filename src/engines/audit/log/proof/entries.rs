@@ -108,7 +108,8 @@ pub fn compare(log: &Log, shape: &Shape, scope: &Scope) -> Compared {
             }
         }
     };
-    log.as_owner(|| in_parallel(|| each_row(&sql, &arguments, read)));
+    log.owner_switch()
+        .run(|| in_parallel(|| each_row(&sql, &arguments, read)));
     for ((place, chain), mut hashes) in varying {
         hashes.sort_unstable();
         let hash = hex::encode(Sha256::digest(hashes.as_flattened()));

@@ -58,7 +58,7 @@ impl Export {
             Since::Sizes(sizes) => sizes.get(chain).copied().unwrap_or(0),
         };
         let mut lines = VecDeque::from([header(&log, only)]);
-        let mut sealed = log.as_owner(|| {
+        let mut sealed = log.owner_switch().run(|| {
             for (chain, (size, hash)) in &ends {
                 let after = after(chain).min(*size);
                 let previous = (after > 0).then(|| log.hash_at(chain, after)).flatten();
@@ -87,7 +87,7 @@ impl Export {
     fn read(&mut self, chain: String, after: i64) {
         let log = Log::open(self.table);
         let mut last = after;
-        log.as_owner(|| {
+        log.owner_switch().run(|| {
             each_row(
                 &log.sql(statements::EXPORT),
                 &[chain.as_str().into(), after.into()],

@@ -67,7 +67,7 @@ impl Scope {
     /// Reads the heads of the chains.
     pub fn ends(&self, log: &Log) -> Ends {
         let mut ends = Ends::new();
-        log.as_owner(|| {
+        log.owner_switch().run(|| {
             each_row(&log.sql(statements::HEADS), &[self.names().into()], |row| {
                 ends.insert(row.required(1), (row.required(2), from_bytes(row.bytes(3))));
             })

@@ -96,7 +96,9 @@ pub fn verify_ranges(
             .map(|(chain, (size, _))| (chain, size));
         // A chain whose head is gone still has its seals.
         let sealed = log.sql(statements::SEALED_CHAINS);
-        let sealed = log.as_owner(|| catalog::values::<String>(&sealed, &[]));
+        let sealed = log
+            .owner_switch()
+            .run(|| catalog::values::<String>(&sealed, &[]));
         let sealed = sealed.into_iter().map(|chain| (chain, 0));
         Scope::Ranges(choose(sealed.chain(sizes).collect()))
     })
@@ -104,7 +106,8 @@ pub fn verify_ranges(
 
 fn has_chain(log: &Log, chain: &str) -> bool {
     let sql = log.sql(statements::HAS_CHAIN);
-    !log.as_owner(|| catalog::values::<bool>(&sql, &[lane::with_lanes(chain).into()]))
+    !log.owner_switch()
+        .run(|| catalog::values::<bool>(&sql, &[lane::with_lanes(chain).into()]))
         .is_empty()
         || unsealed::portions(log.table, None)
             .flatten()
@@ -156,7 +159,10 @@ pub fn faults(log: &Log, shape: &Shape, scope: &Scope) -> Vec<Fault> {
     let mut compared = entries::compare(log, shape, scope);
     faults.extend(compared.faults);
     let ranges = ranges_by_chain(scope);
-    faults.extend(log.as_owner(|| links(log, scope, &shape.cuts, &mut compared.matched)));
+    faults.extend(
+        log.owner_switch()
+            .run(|| links(log, scope, &shape.cuts, &mut compared.matched)),
+    );
     let mut cuts = shape.cuts.all.clone();
     cuts.retain(|cut| match ranges.get(cut.range.chain.as_str()) {
         Some(range) => range.after < cut.range.until && cut.range.after < range.until,

@@ -39,7 +39,7 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     seal::lock_notes(&log);
     let shape = Shape::of(&log);
     let before = allowed(&log, &shape, before);
-    let ranges = log.as_owner(|| due_ranges(&log, &shape, before));
+    let ranges = log.owner_switch().run(|| due_ranges(&log, &shape, before));
     if ranges.is_empty() {
         return (0, false);
     }

@@ -12,9 +12,9 @@ use crate::engines::audit::log::personal::{Erasable, secrets};
 use crate::engines::audit::log::proof::chain::order_digest;
 use crate::engines::audit::log::{Log, Row, statements};
 use crate::pg::catalog::{self, invalidation};
-use crate::pg::context::as_role;
 use crate::pg::direct::direct_table;
 use crate::pg::owner_rights::as_owner;
+use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction::deferred::{self, Stage};
 use crate::pg::transaction::{self, latest_snapshot, rewrite};
 use pgrx::pg_sys::{Oid, TimestampTz};
@@ -32,20 +32,14 @@ pub fn is_changing(table: &str) -> bool {
 
 /// Runs `work` with the rights of the log's owner. It may change what the triggers of the log protect.
 pub fn changing<T>(log: &Log, work: impl FnOnce() -> T) -> T {
-    struct Restore(Vec<String>);
-    impl Drop for Restore {
-        fn drop(&mut self) {
-            CHANGING.set(std::mem::take(&mut self.0));
-        }
-    }
     // Under READ COMMITTED, each statement that writes takes its snapshot after its locks.
     if latest_snapshot::is_needed() {
         rewrite::refuse(&log.tables());
     }
     attach(log);
     let tables = vec![log.name(), log.seal.clone(), log.head.clone()];
-    let _restore = Restore(CHANGING.replace(tables));
-    log.as_owner(work)
+    let _restore = scopeguard::guard(CHANGING.replace(tables), |before| CHANGING.set(before));
+    log.owner_switch().run(work)
 }
 
 fn attach(log: &Log) {
@@ -91,7 +85,10 @@ pub fn is_replica(log: &Log) -> bool {
 /// Checks whether the log has seals. One without any can still take a dump's data, unless it gets a note.
 pub fn is_in_use(log: &Log) -> bool {
     let sql = log.sql(statements::IS_IN_USE);
-    latest_snapshot::reading(|| log.as_owner(|| catalog::values::<bool>(&sql, &[]))) == [true]
+    latest_snapshot::reading(|| {
+        log.owner_switch()
+            .run(|| catalog::values::<bool>(&sql, &[]))
+    }) == [true]
 }
 
 /// Seals a note now, unless the log is a replica.
@@ -195,7 +192,7 @@ fn sealing(log: &Log, wanted: Wanted, work: impl FnOnce(&mut Heads)) {
         heads.store();
     };
     if is_plain {
-        as_role(log.owner, write)
+        RoleSwitch::unrestricted(log.owner).run(write)
     } else {
         as_owner(log.owner, write)
     }

@@ -77,7 +77,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     drop(relation);
     let is_new = before.is_none() && !exists(&log.seal);
     log.attach_side_tables();
-    log.as_owner(|| create_side_tables(&log));
+    log.owner_switch().run(|| create_side_tables(&log));
     log.attach_side_tables();
     protection::install(&log);
     if !log.spec.erasable.is_empty() {
@@ -358,7 +358,7 @@ pub fn seal_all(log: &Log) -> i64 {
     let waiting = unsealed::entries(log.table);
     let mut items = Vec::new();
     let mut count = 0;
-    log.as_owner(|| {
+    log.owner_switch().run(|| {
         Spi::connect_mut(|client| {
             Statement::new(unsealed, &[]).each(client, &[], |row| {
                 let row = Row::read(log, row, 1);
@@ -381,7 +381,7 @@ fn count_unsealed(log: &Log) -> i64 {
         "SELECT count(*) FROM ({}) AS unsealed",
         log.sql(statements::UNSEALED)
     );
-    log.as_owner(|| {
+    log.owner_switch().run(|| {
         catalog::values::<i64>(&count, &[None::<Vec<String>>.into()])
             .iter()
             .sum()

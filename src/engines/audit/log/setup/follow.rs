@@ -88,7 +88,7 @@ fn describe(log: &Log) -> LogDescription {
             .map(|field| field.name.clone())
             .collect()
     };
-    let mut defaults = log.as_owner(|| constant_defaults(log));
+    let mut defaults = log.owner_switch().run(|| constant_defaults(log));
     for field in &fields {
         if let Some(call) = field.default.as_ref().filter(|text| field.evaluates(text)) {
             defaults.insert(field.name.clone(), catalog::quote_literal(call));
@@ -201,7 +201,7 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
         }
         added.insert(
             place,
-            latest_snapshot::reading(|| log.as_owner(|| fill(log, place, may_differ))),
+            latest_snapshot::reading(|| log.owner_switch().run(|| fill(log, place, may_differ))),
         );
     }
     let shape = seal_shape::seal(log, added);

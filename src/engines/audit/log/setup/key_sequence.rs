@@ -39,7 +39,7 @@ fn advance_if(log: &Log, is_unused: bool) {
         log.spec.key.as_str().into(),
         is_unused.into(),
     ];
-    log.as_owner(|| {
+    log.owner_switch().run(|| {
         for sequence in catalog::values::<Oid>(SEQUENCE, &arguments) {
             // Without the lock, a second session could set the sequence back after the first has used it.
             let turn = Of::Row(sequence, 0);

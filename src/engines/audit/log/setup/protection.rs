@@ -76,7 +76,7 @@ fn guards(log: &Log) -> Vec<Guard> {
 
 /// Returns what weakens the protection of the log, in words.
 pub fn faults(log: &Log) -> Vec<String> {
-    log.as_owner(|| find_faults(log))
+    log.owner_switch().run(|| find_faults(log))
 }
 
 fn find_faults(log: &Log) -> Vec<String> {

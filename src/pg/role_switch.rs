@@ -1,0 +1,92 @@
+//! Runs code with another role's rights, as PostgreSQL's own foreign key triggers run. Row policies that are forced on the
+//! owner do not apply. The caller's role and settings come back also after an ERROR.
+
+use crate::pg::context::{self, SAFE_SEARCH_PATH, Setting, SettingsLevel};
+use crate::pg::unguarded;
+use pgrx::pg_sys::{self, Oid};
+
+/// Settings under which names resolve in PostgreSQL's own schema only.
+pub const SAFE_PATH: &[Setting] = &[SAFE_SEARCH_PATH];
+
+#[derive(Clone, Copy)]
+#[must_use]
+pub struct RoleSwitch<'a> {
+    role: Oid,
+    is_restricted: bool,
+    /// `None` keeps all settings of the caller.
+    settings: Option<&'a [Setting<'a>]>,
+}
+
+impl<'a> RoleSwitch<'a> {
+    /// The work can leave neither a setting nor a deferred trigger behind, which would run with the caller's rights at the end
+    /// of the transaction. A caller that is `role` already needs no such protection, and gets no restriction.
+    pub fn restricted(role: Oid) -> Self {
+        RoleSwitch {
+            role,
+            is_restricted: true,
+            settings: None,
+        }
+    }
+
+    /// The work may defer triggers. This serves triggers, whose caller has chosen to write the role's table.
+    pub fn unrestricted(role: Oid) -> Self {
+        RoleSwitch {
+            role,
+            is_restricted: false,
+            settings: None,
+        }
+    }
+
+    /// Applies the settings as [`context::with_settings`] does.
+    pub fn under(self, settings: &'a [Setting<'a>]) -> Self {
+        RoleSwitch {
+            settings: Some(settings),
+            ..self
+        }
+    }
+
+    pub fn run<T>(self, work: impl FnOnce() -> T) -> T {
+        let _switched = self.enter();
+        work()
+    }
+
+    #[inline(never)]
+    fn enter(self) -> Switched {
+        let (mut caller, mut caller_flags) = (pg_sys::InvalidOid, 0);
+        // SAFETY: only copies two variables of this backend.
+        unsafe { unguarded::GetUserIdAndSecContext(&mut caller, &mut caller_flags) };
+        let restricts = self.is_restricted && caller != self.role;
+        let mut switched = Switched {
+            caller,
+            caller_flags,
+            settings: None,
+            _restriction: restricts.then(|| SettingsLevel::open(false)),
+        };
+        let mut flags = pg_sys::SECURITY_LOCAL_USERID_CHANGE | pg_sys::SECURITY_NOFORCE_RLS;
+        if restricts {
+            flags |= pg_sys::SECURITY_RESTRICTED_OPERATION;
+        }
+        // SAFETY: only sets these two variables. `switched` puts them back on every way out.
+        unsafe { unguarded::SetUserIdAndSecContext(self.role, caller_flags | flags as i32) };
+        switched.settings = self.settings.and_then(context::apply);
+        switched
+    }
+}
+
+/// A switch in force, which ends when this is dropped.
+struct Switched {
+    caller: Oid,
+    caller_flags: i32,
+    settings: Option<SettingsLevel>,
+    /// Takes back each SET of restricted work.
+    _restriction: Option<SettingsLevel>,
+}
+
+impl Drop for Switched {
+    #[inline(never)]
+    fn drop(&mut self) {
+        self.settings = None;
+        // SAFETY: the values were read by GetUserIdAndSecContext in this backend.
+        unsafe { unguarded::SetUserIdAndSecContext(self.caller, self.caller_flags) }
+    }
+}
