@@ -2,9 +2,8 @@
 
 use crate::error;
 use crate::pg::catalog::lookup::{self, Name};
-use crate::pg::catalog::{self, Required, latest};
-use crate::pg::transaction::latest_snapshot;
-use pgrx::pg_sys::{self, Oid};
+use crate::pg::catalog::{self, Column, columns, constraints, latest, scan};
+use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
 #[derive(Clone)]
@@ -31,20 +30,10 @@ pub struct TableColumn {
     pub is_virtual: bool,
 }
 
-const COLUMN: &str = "
-SELECT attnum, atttypid, format_type(atttypid, atttypmod), attcollation, attnotnull OR typnotnull, atthasdef, attgenerated <> '', attgenerated = 'v'
-FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = $1 AND attname = $2::name";
-
-const VIRTUAL: &str = "SELECT attname::text FROM pg_attribute WHERE attrelid = $1 AND attgenerated = 'v' AND NOT attisdropped";
-
 const UNIQUE_KEYS: &str = "
 SELECT ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = $1 AND attnum = ANY ((indkey::int2[])[:indnkeyatts - 1]))
 FROM pg_index WHERE indrelid = $1 AND indexrelid IS DISTINCT FROM $2
  AND indisunique AND indisvalid AND indimmediate AND indpred IS NULL AND indexprs IS NULL ORDER BY indexrelid";
-
-const PRIMARY_KEY: &str = "
-SELECT a.attname::text FROM pg_constraint c JOIN pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = ANY (c.conkey)
-WHERE c.conrelid = $1 AND c.contype = 'p' ORDER BY array_position(c.conkey, a.attnum)";
 
 /// A BEFORE INSERT trigger of the application or of a protected rollup may fill any column.
 const REQUIRED: &str = "
@@ -53,8 +42,6 @@ WHERE attrelid = $1 AND attnum > 0 AND attnotnull AND NOT atthasdef AND attident
   AND (SELECT typdefault FROM pg_type WHERE oid = atttypid) IS NULL
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.is_on_insert
                   AND (t.own_function IS NULL OR t.own_function = 'maintain_new_parent'))";
-
-const IS_PART: &str = "SELECT true FROM pg_inherits WHERE inhrelid = $1";
 
 const INHERITS: &str = "
 SELECT true FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhparent WHERE c.relkind = 'r' AND $1 IN (i.inhrelid, i.inhparent)";
@@ -99,30 +86,24 @@ impl Table {
     }
 
     pub fn column(&self, name: &str) -> Option<TableColumn> {
-        let read = || {
-            catalog::rows(COLUMN, &[self.oid.into(), name.into()], |row| {
-                Ok(TableColumn {
-                    name: name.to_owned(),
-                    table: self.name.to_string(),
-                    number: row.required(1)?,
-                    base_type: catalog::base_type(row.required(2)?),
-                    type_name: row.required(3)?,
-                    collation: row.required(4)?,
-                    not_null: row.required(5)?,
-                    has_default: row.required(6)?,
-                    is_generated: row.required(7)?,
-                    is_virtual: row.required(8)?,
-                })
-            })
-        };
-        latest_snapshot::reading(read).pop()
+        let column = columns::named(self.oid, name)?;
+        Some(TableColumn {
+            table: self.name.to_string(),
+            number: column.number,
+            base_type: catalog::base_type(column.type_oid),
+            type_name: catalog::short_type_name(column.type_oid, column.type_mod),
+            collation: column.collation,
+            not_null: column.refuses_null(),
+            has_default: column.has_default,
+            is_generated: column.generated.is_some(),
+            is_virtual: column.is_virtual(),
+            name: column.name,
+        })
     }
 
     pub fn virtual_columns(&self) -> Vec<String> {
-        match pg_sys::PG_MAJORVERSION_NUM {
-            ..18 => Vec::new(),
-            _ => latest(VIRTUAL, &[self.oid.into()]),
-        }
+        let all = columns::all(self.oid).into_iter();
+        Vec::from_iter(all.filter(Column::is_virtual).map(|column| column.name))
     }
 
     /// Returns the columns of each key that ON CONFLICT can name.
@@ -132,7 +113,7 @@ impl Table {
     }
 
     pub fn primary_key(&self) -> Vec<String> {
-        latest(PRIMARY_KEY, &[self.oid.into()])
+        constraints::key_columns(self.oid)
     }
 
     /// Returns the columns that an INSERT must name.
@@ -142,7 +123,7 @@ impl Table {
 
     /// Checks whether the table is a partition or an heir of another one.
     pub fn is_part(&self) -> bool {
-        self.has(IS_PART)
+        !scan::parents(self.oid).is_empty()
     }
 
     /// Checks whether the table takes part in inheritance other than partitioning.

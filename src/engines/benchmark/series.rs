@@ -6,14 +6,12 @@
 use super::changes::rest;
 use super::name::BenchmarkName;
 use crate::error;
+use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self, run};
 use pgrx::prelude::*;
 
 /// The name of the column in the source and in the view.
 pub const COLUMN: &str = "series";
-
-const KEY: &str =
-    "SELECT quote_ident(conname) FROM pg_constraint WHERE conrelid = $1 AND contype = 'p'";
 
 const ADD: &str = "
 ALTER TABLE <people> ADD series text COLLATE \"C\", DROP CONSTRAINT <former_key>, ADD PRIMARY KEY (subject, series);
@@ -40,7 +38,9 @@ pub fn switch(name: &BenchmarkName) {
     if !name.rows("TABLE <memory> LIMIT 1", &[], |_| ()).is_empty() {
         rest::rest_everybody(name);
     }
-    let key = catalog::values::<String>(KEY, &[name.oid("people").into()]).concat();
+    let key = constraints::primary_key(name.required("people"))
+        .map(|key| catalog::quote_ident(&key.name))
+        .unwrap_or_default();
     let statements = if name.has_series() { REMOVE } else { ADD };
     run(&name.sql(statements).replace("<former_key>", &key));
 }

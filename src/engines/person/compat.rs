@@ -1,7 +1,8 @@
 //! Tells the owners of an earlier release which columns the present defaults treat differently.
 
 use super::defaults::INDIRECT;
-use super::foreign_keys::OnDelete;
+use crate::pg::catalog::constraints::KeyAction;
+
 use super::link::{Link, Takes};
 use super::map;
 use super::spec::Holds;
@@ -32,7 +33,7 @@ fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
             && link.takes() == Takes::Deleted;
         return (is_new && can_be_erased).then(|| (MORE, link.call_that_keeps()));
     }
-    let refuses = link.action == Some(OnDelete::Refuses);
+    let refuses = link.action == Some(KeyAction::Refuse);
     match (link.only_acts, link.has_company) {
         (true, false) => Some((
             "the export leaves out its rows, and an erasure takes no live row",

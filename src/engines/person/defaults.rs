@@ -1,12 +1,13 @@
 //! Works out the entries that a declared table of people implies. They are never stored, so they follow each migration.
 
 use super::column_names::only_acts;
-use super::foreign_keys::{ForeignKeys, OnDelete, Place};
+use super::foreign_keys::{self, ForeignKeys, Place};
 use super::link::{Link, Takes};
 use super::spec::{Holds, Id, People};
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::pg::catalog;
+use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -59,7 +60,9 @@ pub fn assign(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
         link.people = referring.map(|(people, _)| people.table.oid).collect();
         link.is_of_accounts = link.people.is_empty() || accounts.contains(&link.place);
         if let Some(action) = link.action.filter(|_| !link.people.is_empty()) {
-            link.entry.erasure.get_or_insert(action.sentence());
+            link.entry
+                .erasure
+                .get_or_insert(foreign_keys::sentence(action));
         }
         if link.people.is_empty() && link.action.is_none() {
             link.people = by_type(link, all);
@@ -199,7 +202,7 @@ impl Defaults<'_> {
             .keys
             .0
             .iter()
-            .filter(|key| key.action != OnDelete::Clears)
+            .filter(|key| key.action != KeyAction::Reset)
         {
             // The rows of a table that names people itself are those people's.
             let is_named = |link: &Link| {
@@ -239,8 +242,11 @@ impl Defaults<'_> {
             .or(withheld);
         let mut link = Link::of_default(table, &place.1, holds, self.keys);
         let is_key = *place == (people.oid, self.people.key.clone());
-        let action = link.action.filter(|_| !is_key).unwrap_or(OnDelete::Deletes);
-        let outlives = action != OnDelete::Deletes && withheld != Some(INDIRECT);
+        let action = link
+            .action
+            .filter(|_| !is_key)
+            .unwrap_or(KeyAction::Cascade);
+        let outlives = action != KeyAction::Cascade && withheld != Some(INDIRECT);
         link.only_acts = outlives && only_acts(&place.1);
         link.has_company = withheld.is_some();
         link.withheld = match withheld {
@@ -255,7 +261,7 @@ impl Defaults<'_> {
             _ => None,
         };
         link.entry.exported = link.withheld.is_none();
-        link.entry.erasure = Some(action.sentence());
+        link.entry.erasure = Some(foreign_keys::sentence(action));
         link.people = vec![people.oid];
         self.links.push(link);
         true

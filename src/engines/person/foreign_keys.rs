@@ -1,7 +1,7 @@
 //! Follows the database's foreign keys from a table of people to the columns that hold its ids.
 
-use crate::pg::catalog::{self, Required};
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::catalog::constraints;
+use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -15,7 +15,7 @@ pub struct Reference {
     pub to: Place,
     /// The key has no other column.
     pub is_alone: bool,
-    pub action: OnDelete,
+    pub action: KeyAction,
 }
 
 /// A whole foreign key. Both lists begin with the column of the map's entry.
@@ -26,65 +26,41 @@ pub struct Parent {
     pub referenced: Vec<String>,
 }
 
-/// The effect of a foreign key when the referenced row is deleted.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum OnDelete {
-    Refuses,
-    Deletes,
-    Clears,
-}
-
-impl OnDelete {
-    /// Reads a value of `pg_constraint.confdeltype`.
-    pub fn of(letter: &str) -> OnDelete {
-        match letter {
-            "c" => OnDelete::Deletes,
-            "n" | "d" => OnDelete::Clears,
-            _ => OnDelete::Refuses,
-        }
+/// Says what a foreign key does when the referenced row is deleted.
+pub fn sentence(on_delete: KeyAction) -> String {
+    match on_delete {
+        KeyAction::Refuse => "The foreign key refuses the deletion.",
+        KeyAction::Cascade => "The row is deleted.",
+        KeyAction::Reset => "The row stays without the id.",
     }
-
-    pub fn sentence(self) -> String {
-        match self {
-            OnDelete::Refuses => "The foreign key refuses the deletion.",
-            OnDelete::Deletes => "The row is deleted.",
-            OnDelete::Clears => "The row stays without the id.",
-        }
-        .to_owned()
-    }
+    .to_owned()
 }
-
-const ALL: &str = "
-SELECT k.conrelid, a.attname::text, k.confrelid, b.attname::text, cardinality(k.conkey) = 1, k.confdeltype::text, k.oid
-FROM pg_constraint k CROSS JOIN LATERAL unnest(k.conkey, k.confkey) WITH ORDINALITY AS c (here, there, place),
-     LATERAL (SELECT attname FROM pg_attribute WHERE attrelid = k.conrelid AND attnum = c.here OFFSET 0) a,
-     LATERAL (SELECT attname FROM pg_attribute WHERE attrelid = k.confrelid AND attnum = c.there OFFSET 0) b
-WHERE k.contype = 'f' AND k.conparentid = 0 AND k.conrelid BETWEEN $1 AND $2 ORDER BY k.oid, c.place";
 
 #[derive(Default)]
 pub struct ForeignKeys(pub Vec<Reference>);
 
 impl ForeignKeys {
     pub fn read() -> ForeignKeys {
-        ForeignKeys::of_tables(Oid::from(1), Oid::from(u32::MAX))
+        ForeignKeys::of_tables(None)
     }
 
     pub fn of_table(table: Oid) -> ForeignKeys {
-        ForeignKeys::of_tables(table, table)
+        ForeignKeys::of_tables(Some(table))
     }
 
-    fn of_tables(first: Oid, last: Oid) -> ForeignKeys {
-        ForeignKeys(latest_snapshot::reading(|| {
-            catalog::rows(ALL, &[first.into(), last.into()], |row| {
-                Ok(Reference {
-                    constraint: row.required(7)?,
-                    from: (row.required(1)?, row.required(2)?),
-                    to: (row.required(3)?, row.required(4)?),
-                    is_alone: row.required(5)?,
-                    action: OnDelete::of(&row.required::<String>(6)?),
-                })
-            })
-        }))
+    fn of_tables(table: Option<Oid>) -> ForeignKeys {
+        let mut references = Vec::new();
+        for key in constraints::declared_foreign_keys(table) {
+            let pairs = key.column_names().into_iter().zip(key.referenced_names());
+            references.extend(pairs.map(|(from, to)| Reference {
+                constraint: key.oid,
+                from: (key.table, from),
+                to: (key.referenced, to),
+                is_alone: key.columns.len() == 1,
+                action: key.on_delete,
+            }));
+        }
+        ForeignKeys(references)
     }
 
     /// Returns `key` and each column that a path of foreign keys gives its values.
@@ -100,7 +76,7 @@ impl ForeignKeys {
     }
 
     /// Returns `None` if the column is in no foreign key.
-    pub fn action(&self, column: &Place) -> Option<OnDelete> {
+    pub fn action(&self, column: &Place) -> Option<KeyAction> {
         let references = self.0.iter().filter(|one| one.from == *column);
         references.map(|one| one.action).min()
     }

@@ -2,13 +2,14 @@
 
 use super::column_names::{is_named_after, only_acts, refers_plainly_to, refers_to};
 use super::defaults::{self, Declared};
-use super::foreign_keys::{OnDelete, Place};
+use super::foreign_keys::Place;
 use super::job;
 use super::link::{Link, Takes};
 use super::map::{self, as_modules_owner};
 use super::spec::{Holds, Id};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::Recorded;
+use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self, Required, quote_literal};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
@@ -205,7 +206,7 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
 
 /// Returns a call that decides a column. It gives an erasure no rows that the person may only have acted on.
 fn suggestion(link: &Link, is_own: bool) -> String {
-    let is_cleared = link.action == Some(OnDelete::Clears);
+    let is_cleared = link.action == Some(KeyAction::Reset);
     let acts = link.only_acts || link.action.is_none() && only_acts(&link.place.1);
     match !is_own && acts && link.is_nullable && !is_cleared {
         true => link.call_that_keeps(),

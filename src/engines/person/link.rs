@@ -1,10 +1,11 @@
 //! An entry of the map together with its table, and with the people to whom it leads.
 
 use super::column_names::only_acts;
-use super::foreign_keys::{ForeignKeys, OnDelete, Parent, Place};
+use super::foreign_keys::{ForeignKeys, Parent, Place};
 use super::spec::{Entry, Holds, Role};
 use crate::attachment::secrets;
 use crate::attachment::table::Table;
+use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::quote_literal;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeMap;
@@ -27,7 +28,7 @@ pub struct Link {
     /// The key column of the entry.
     pub place: Place,
     /// The effect of the key column's foreign key, if it has one.
-    pub action: Option<OnDelete>,
+    pub action: Option<KeyAction>,
     /// The foreign key of a `parent` entry.
     pub parent: Option<Parent>,
     /// The declared tables of people to which the entry leads.
@@ -127,7 +128,7 @@ impl Link {
     }
 
     pub fn takes(&self) -> Takes {
-        let clears = self.action == Some(OnDelete::Clears);
+        let clears = self.action == Some(KeyAction::Reset);
         match self.entry.exported {
             _ if self.entry.stays || self.entry.holds == Holds::Nobody => Takes::Nothing,
             true if clears || !self.is_default => Takes::All,
@@ -161,6 +162,6 @@ impl Link {
 
     /// Checks whether the foreign key keeps a row from outliving the row that it refers to.
     pub fn is_dependent(&self) -> bool {
-        self.action.is_some_and(|action| action != OnDelete::Clears)
+        self.action.is_some_and(|action| action != KeyAction::Reset)
     }
 }

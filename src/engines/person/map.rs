@@ -1,11 +1,13 @@
 //! Reads and changes the map of personal data.
 
 use super::defaults;
-use super::foreign_keys::{ForeignKeys, OnDelete};
+use super::foreign_keys;
+use super::foreign_keys::ForeignKeys;
 use super::link::Link;
 use super::spec::Entry;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store, trigger};
+use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self, Required};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::as_owner;
@@ -30,8 +32,11 @@ pub fn links() -> Vec<Link> {
         catalog::rows(include_str!("map.sql"), &[], |row| {
             let mut entry: Entry =
                 argument::read(TRIGGER, "a table of the map", &[row.required(2)?]);
-            let action = row.get::<String>(3)?.map(|letter| OnDelete::of(&letter));
-            entry.erasure = entry.erasure.or(action.map(OnDelete::sentence));
+            let action = row
+                .get::<String>(3)?
+                .and_then(|letter| letter.bytes().next())
+                .map(KeyAction::of);
+            entry.erasure = entry.erasure.or(action.map(foreign_keys::sentence));
             Ok(Table::of(row.required(1)?).zip(Some(entry)))
         })
     };

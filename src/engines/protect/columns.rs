@@ -3,6 +3,7 @@
 use super::spec::Protection;
 use crate::attachment::argument;
 use crate::error::{self, protect as errors};
+use crate::pg::catalog::constraints;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::rows::column_default::{ColumnDefault, Evaluator, OwnMemory};
@@ -98,7 +99,7 @@ impl Protected {
                     Some((ProtectedColumn::of(&tables, name, &memory)?, function))
                 })
                 .collect(),
-            key: catalog::single_primary_key(relation)
+            key: constraints::single_key_column(relation.oid())
                 .and_then(|name| ProtectedColumn::of(&tables, name, &memory)),
             name,
             _memory: memory,
@@ -184,7 +185,7 @@ impl ProtectedColumn {
     fn of(tables: &[PgRelation], name: String, memory: &OwnMemory) -> Option<ProtectedColumn> {
         let column = catalog::column(&tables[0], &name);
         let base_type = catalog::base_type(column.type_oid);
-        (column.generated == 0).then(|| ProtectedColumn {
+        column.generated.is_none().then(|| ProtectedColumn {
             is_timestamp: [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&base_type),
             default: memory.within(|| ColumnDefault::of(tables, &name)),
             stored: catalog::stored(&column),

@@ -82,8 +82,8 @@ fn group(counters: &[&Rollup], child: &PgRelation) -> Group {
 }
 
 pub fn primary_key(table: Oid) -> Vec<String> {
-    let numbers = constraints::primary_key(table).into_iter();
-    Vec::from_iter(numbers.filter_map(|number| lookup::column_name(table, number)))
+    let key = constraints::primary_key(table).filter(|key| !key.is_deferrable);
+    key.map_or_else(Vec::new, |key| lookup::column_names(table, &key.columns))
 }
 
 /// The columns of the parent's primary key, or else those of the counter's key.
@@ -296,7 +296,7 @@ fn quotient(
     let is_never_null = average
         .value
         .as_ref()
-        .is_some_and(|name| catalog::column(child, name).not_null);
+        .is_some_and(|name| constraints::has_no_nulls(child.oid(), &catalog::column(child, name)));
     let find = |kind: RollupKind| {
         all.iter().zip(figures).position(|(other, figure)| {
             let argument = other.argument();

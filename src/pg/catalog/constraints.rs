@@ -1,17 +1,28 @@
 //! Reads primary and foreign keys from the latest catalog, and takes no lock on their tables. A connection's first write
 //! needs them, and planning one query of the catalog would take longer than that write.
 
-use crate::pg::catalog;
 use crate::pg::catalog::scan::CatalogIndex;
+use crate::pg::catalog::{self, lookup};
+use pgrx::FromDatum;
 use pgrx::pg_sys::{self, Oid};
-use pgrx::{FromDatum, PgRelation};
+use rustc_hash::FxHashMap;
 
 /// `pg_constraint`, its index that begins with the table, and that column.
 const CONSTRAINTS: (u32, u32, &str) = (2606, 2665, "conrelid");
 /// The same for `pg_trigger`.
 const TRIGGERS: (u32, u32, &str) = (2620, 2701, "tgrelid");
 
+pub struct PrimaryKey {
+    pub name: String,
+    pub columns: Vec<i16>,
+    pub is_deferrable: bool,
+}
+
 pub struct ForeignKey {
+    pub oid: Oid,
+    /// The key of a partitioned table, on either side, of which this one is a partition's copy.
+    copy_of: Oid,
+    pub table: Oid,
     pub columns: Vec<i16>,
     pub referenced: Oid,
     pub referenced_columns: Vec<i16>,
@@ -21,73 +32,166 @@ pub struct ForeignKey {
     pub operators: Vec<Oid>,
     /// All rows satisfy the key at the end of each statement.
     pub always_holds: bool,
-    /// One of its actions updates the referencing row.
-    pub updates: bool,
+    /// The last column is a PERIOD, which the referenced rows cover and need not equal.
+    pub is_temporal: bool,
+    pub on_delete: KeyAction,
+    pub on_update: KeyAction,
 }
 
-/// Returns the columns of the primary key, unless it is deferrable.
-pub fn primary_key(table: Oid) -> Vec<i16> {
-    // SAFETY: these columns of pg_constraint have the types "char", boolean and smallint[].
-    let mut keys = rows(CONSTRAINTS, table, |row| unsafe {
-        let is_it = row.get::<i8>("contype")? as u8 == b'p' && !row.get::<bool>("condeferrable")?;
-        is_it.then(|| row.get::<Vec<i16>>("conkey"))?
+/// The effect on a referencing row when the referenced row goes or changes its key.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum KeyAction {
+    /// NO ACTION or RESTRICT.
+    Refuse,
+    Cascade,
+    /// SET NULL or SET DEFAULT.
+    Reset,
+}
+
+impl KeyAction {
+    /// Reads a value of `pg_constraint.confdeltype` or `confupdtype`.
+    pub fn of(letter: u8) -> KeyAction {
+        match letter {
+            b'c' => KeyAction::Cascade,
+            b'n' | b'd' => KeyAction::Reset,
+            _ => KeyAction::Refuse,
+        }
+    }
+}
+
+impl ForeignKey {
+    fn read(row: CatalogRow) -> Option<ForeignKey> {
+        // SAFETY: each column of pg_constraint is read as its type.
+        unsafe {
+            let letter = |name| row.get::<i8>(name).map(|letter| letter as u8);
+            letter("contype").filter(|kind| *kind == b'f')?;
+            Some(ForeignKey {
+                oid: row.get("oid")?,
+                copy_of: row.get("conparentid").unwrap_or_default(),
+                table: row.get("conrelid")?,
+                columns: row.get("conkey")?,
+                referenced: row.get("confrelid")?,
+                referenced_columns: row.get("confkey")?,
+                index: row.get("conindid")?,
+                operators: row.get("conpfeqop")?,
+                always_holds: row.get::<bool>("convalidated")?
+                    && !row.get::<bool>("condeferrable")?,
+                is_temporal: row.get("conperiod").unwrap_or(false),
+                on_delete: KeyAction::of(letter("confdeltype")?),
+                on_update: KeyAction::of(letter("confupdtype")?),
+            })
+        }
+    }
+
+    /// Checks whether one of its actions updates the referencing row.
+    pub fn updates(&self) -> bool {
+        self.on_update != KeyAction::Refuse || self.on_delete == KeyAction::Reset
+    }
+
+    pub fn is_copy(&self) -> bool {
+        self.copy_of != pg_sys::InvalidOid
+    }
+
+    pub fn column_names(&self) -> Vec<String> {
+        lookup::column_names(self.table, &self.columns)
+    }
+
+    pub fn referenced_names(&self) -> Vec<String> {
+        lookup::column_names(self.referenced, &self.referenced_columns)
+    }
+}
+
+pub fn primary_key(table: Oid) -> Option<PrimaryKey> {
+    // SAFETY: each column of pg_constraint is read as its type.
+    let mut keys = rows(CONSTRAINTS, Some(table), |row| unsafe {
+        row.get::<i8>("contype")
+            .filter(|kind| *kind as u8 == b'p')?;
+        Some(PrimaryKey {
+            name: lookup::text(pg_sys::get_constraint_name(row.get("oid")?))?,
+            columns: row.get("conkey")?,
+            is_deferrable: row.get("condeferrable")?,
+        })
     });
-    keys.pop().unwrap_or_default()
+    keys.pop()
+}
+
+/// Returns the names of the primary key's columns in its order, or none for a table without one.
+pub fn key_columns(table: Oid) -> Vec<String> {
+    primary_key(table).map_or_else(Vec::new, |key| lookup::column_names(table, &key.columns))
+}
+
+/// Returns the primary key's column if it has one column.
+pub fn single_key_column(table: Oid) -> Option<String> {
+    let [name] = key_columns(table).try_into().ok()?;
+    Some(name)
 }
 
 /// Returns the foreign keys of a table, without the copies for the partitions of a referenced table.
 pub fn foreign_keys(table: Oid) -> Vec<ForeignKey> {
+    let mut all = rows(CONSTRAINTS, Some(table), ForeignKey::read);
+    let own = Vec::from_iter(all.iter().map(|key| key.oid));
+    all.retain(|key| !own.contains(&key.copy_of));
+    all
+}
+
+/// Returns the foreign keys of one table or of the whole database, the oldest first and without any partition's copies.
+pub fn declared_foreign_keys(table: Option<Oid>) -> Vec<ForeignKey> {
+    let mut all = rows(CONSTRAINTS, table, ForeignKey::read);
+    all.retain(|key| !key.is_copy());
+    all.sort_unstable_by_key(|key| key.oid.to_u32());
+    all
+}
+
+/// Checks whether a constraint proves that no row has NULL in the column. From PostgreSQL 18 on, NOT NULL can be NOT VALID.
+pub fn has_no_nulls(table: Oid, column: &catalog::Column) -> bool {
     // SAFETY: each column of pg_constraint is read as its type.
-    let all = rows(CONSTRAINTS, table, |row| unsafe {
-        let letter = |name| row.get::<i8>(name).map(|letter| letter as u8);
-        letter("contype").filter(|kind| *kind == b'f')?;
-        let key = ForeignKey {
-            columns: row.get("conkey")?,
-            referenced: row.get("confrelid")?,
-            referenced_columns: row.get("confkey")?,
-            index: row.get("conindid")?,
-            operators: row.get("conpfeqop")?,
-            always_holds: row.get::<bool>("convalidated")? && !row.get::<bool>("condeferrable")?,
-            updates: b"cnd".contains(&letter("confupdtype")?)
-                || b"nd".contains(&letter("confdeltype")?),
-        };
-        Some((row.get::<Oid>("oid")?, row.get::<Oid>("conparentid"), key))
-    });
-    let own = Vec::from_iter(all.iter().map(|(oid, ..)| Some(*oid)));
-    let originals = all.into_iter().filter(|(_, above, _)| !own.contains(above));
-    originals.map(|(.., key)| key).collect()
+    let unproven = |row: CatalogRow| unsafe {
+        let is_it = row.get::<i8>("contype")? as u8 == b'n' && !row.get::<bool>("convalidated")?;
+        is_it.then(|| row.get::<Vec<i16>>("conkey"))?
+    };
+    column.not_null
+        && (pg_sys::PG_MAJORVERSION_NUM < 18
+            || !rows(CONSTRAINTS, Some(table), unproven)
+                .concat()
+                .contains(&column.number))
 }
 
 /// Returns the tables at the other end of the foreign keys from and to a table, possibly more than once.
 pub fn linked_tables(table: Oid) -> Vec<Oid> {
     // SAFETY: this column of pg_trigger has the type oid.
-    let mut all = rows(TRIGGERS, table, |row| unsafe {
+    let mut all = rows(TRIGGERS, Some(table), |row| unsafe {
         row.get::<Oid>("tgconstrrelid")
     });
     all.retain(|other| *other != pg_sys::InvalidOid);
     all
 }
 
-struct CatalogRow<'a>(&'a PgRelation, pg_sys::HeapTuple);
+struct CatalogRow<'a> {
+    numbers: &'a FxHashMap<&'a str, i16>,
+    tuple: pg_sys::HeapTuple,
+    columns: pg_sys::TupleDesc,
+}
 
 impl CatalogRow<'_> {
-    /// Finds a column by its name, because its number differs between versions of PostgreSQL.
+    /// Finds a column by its name, because its number differs between versions of PostgreSQL. One that this version lacks is NULL.
     ///
     /// # Safety
     /// The column has the type that `T` reads.
     unsafe fn get<T: FromDatum>(&self, name: &str) -> Option<T> {
-        let (number, mut is_null) = (catalog::column(self.0, name).number, false);
+        let number = *self.numbers.get(name)?;
+        let mut is_null = false;
         // SAFETY: the tuple is a row of the open catalog.
         unsafe {
-            let value = pg_sys::heap_getattr(self.1, number.into(), self.0.rd_att, &mut is_null);
+            let value = pg_sys::heap_getattr(self.tuple, number.into(), self.columns, &mut is_null);
             T::from_datum(value, is_null)
         }
     }
 }
 
+/// Reads the rows about one table, or all rows.
 fn rows<T>(
     (source, index, column): (u32, u32, &str),
-    table: Oid,
+    table: Option<Oid>,
     read: impl Fn(CatalogRow) -> Option<T>,
 ) -> Vec<T> {
     let (relation, mut all) = (catalog::open(source.into()), Vec::new());
@@ -96,8 +200,18 @@ fn rows<T>(
         index,
         column: catalog::column(&relation, column).number,
     };
-    index.scan(&[table], |row, _| {
-        all.extend(read(CatalogRow(&relation, row)))
-    });
+    let attributes = relation.tuple_desc();
+    let numbers = &FxHashMap::from_iter(attributes.iter().map(|one| (one.name(), one.attnum)));
+    let add = |tuple, columns| {
+        all.extend(read(CatalogRow {
+            numbers,
+            tuple,
+            columns,
+        }))
+    };
+    match table {
+        Some(table) => index.scan(&[table], add),
+        None => index.scan_all(add),
+    }
     all
 }

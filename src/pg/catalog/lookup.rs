@@ -129,6 +129,15 @@ pub fn column_name(relation: Oid, number: i16) -> Option<String> {
     name.filter(|name| column_number(relation, name).is_some())
 }
 
+/// Returns the names of those columns that still exist.
+pub fn column_names(relation: Oid, numbers: &[i16]) -> Vec<String> {
+    Vec::from_iter(
+        numbers
+            .iter()
+            .filter_map(|number| column_name(relation, *number)),
+    )
+}
+
 /// # Safety
 /// `text` is NULL or NUL-terminated.
 pub(in crate::pg) unsafe fn text(text: *const c_char) -> Option<String> {

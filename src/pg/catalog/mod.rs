@@ -2,6 +2,7 @@
 
 pub mod alter;
 pub mod column_value;
+pub mod columns;
 pub mod constraints;
 pub mod emptied_tables;
 pub mod invalidation;
@@ -12,6 +13,8 @@ pub mod side_table;
 pub mod trigger_cache;
 pub mod triggers;
 pub mod unpinned;
+
+pub use columns::Column;
 
 use crate::error;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
@@ -112,32 +115,13 @@ pub fn require_owner(relation: &PgRelation) {
     }
 }
 
-pub struct Column {
-    pub name: String,
-    pub number: i16,
-    pub type_oid: pg_sys::Oid,
-    pub type_mod: i32,
-    pub collation: pg_sys::Oid,
-    pub not_null: bool,
-    /// 0, or `s` and `v` for stored and virtual generated columns.
-    pub generated: u8,
-}
-
 /// Returns a column, or raises 42703 with its name and the table's.
 pub fn column(relation: &PgRelation, name: &str) -> Column {
     relation
         .tuple_desc()
         .iter()
         .find(|attribute| !attribute.is_dropped() && attribute.name() == name)
-        .map(|attribute| Column {
-            name: name.to_owned(),
-            number: attribute.attnum,
-            type_oid: attribute.atttypid,
-            type_mod: attribute.atttypmod,
-            collation: attribute.attcollation,
-            not_null: attribute.attnotnull,
-            generated: attribute.attgenerated as u8,
-        })
+        .map(Column::of)
         .unwrap_or_else(|| error::raise(error::undefined_column(&qualified_name(relation), name)))
 }
 
@@ -248,6 +232,12 @@ pub fn type_name(type_oid: pg_sys::Oid, type_mod: i32) -> String {
     }
 }
 
+/// As [`type_name`], with the schema only for a type that is not PostgreSQL's own.
+pub fn short_type_name(type_oid: pg_sys::Oid, type_mod: i32) -> String {
+    let name = type_name(type_oid, type_mod);
+    name.strip_prefix("pg_catalog.").unwrap_or(&name).to_owned()
+}
+
 /// Returns how the column's values are stored.
 pub fn stored(column: &Column) -> Stored {
     let (mut length, mut by_value) = (0, false);
@@ -259,17 +249,6 @@ pub fn stored(column: &Column) -> Stored {
         by_value,
         length,
     }
-}
-
-/// Returns the primary key's column if it has one column.
-pub fn single_primary_key(relation: &PgRelation) -> Option<String> {
-    values::<String>(
-        "SELECT a.attname::text FROM pg_catalog.pg_constraint AS c
-             JOIN pg_catalog.pg_attribute AS a ON a.attrelid = c.conrelid AND c.conkey = ARRAY[a.attnum]
-         WHERE c.conrelid = $1 AND c.contype = 'p'",
-        &[relation.oid().into()],
-    )
-    .pop()
 }
 
 pub fn current_user() -> pg_sys::Oid {

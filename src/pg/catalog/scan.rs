@@ -13,22 +13,27 @@ pub(super) struct CatalogIndex {
 
 impl CatalogIndex {
     /// Passes each row with one of the keys to `read`, as the latest snapshot shows it. The row is valid during that call.
-    pub fn scan(&self, keys: &[Oid], read: impl FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc)) {
-        self.scan_columns(keys.iter().map(|key| [*key]), read);
+    pub fn scan(&self, keys: &[Oid], mut read: impl FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc)) {
+        self.scan_columns(keys.as_chunks::<1>().0, &mut read);
+    }
+
+    /// As [`CatalogIndex::scan`], for all rows.
+    pub fn scan_all(&self, mut read: impl FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc)) {
+        self.scan_columns(&[[]], &mut read);
     }
 
     /// As [`CatalogIndex::scan`], for an index whose first `N` columns are OIDs that follow each other in the catalog.
     fn scan_columns<const N: usize>(
         &self,
-        keys: impl Iterator<Item = [Oid; N]>,
-        mut read: impl FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc),
+        keys: &[[Oid; N]],
+        read: &mut dyn FnMut(pg_sys::HeapTuple, pg_sys::TupleDesc),
     ) {
         let lock = pg_sys::AccessShareLock as LOCKMODE;
         // SAFETY: the catalog is open and the snapshot is active while the scans run. Each scan gets a key of its own,
         // because systable_beginscan may overwrite the column's number. After an ERROR the abort closes scan and catalog.
         latest_snapshot::reading(|| unsafe {
             let catalog = pg_sys::table_open(self.catalog.into(), lock);
-            for values in keys {
+            for &values in keys {
                 pgrx::check_for_interrupts!();
                 let mut key = [pg_sys::ScanKeyData::default(); N];
                 let (strategy, equals) =
@@ -40,7 +45,7 @@ impl CatalogIndex {
                 let scan = pg_sys::systable_beginscan(
                     catalog,
                     index,
-                    true,
+                    N > 0,
                     snapshot,
                     N as i32,
                     key.as_mut_ptr(),
@@ -122,7 +127,7 @@ pub fn whole_of(part: Oid) -> Option<Oid> {
 
 fn bindings(index: &CatalogIndex, relation: Oid) -> Vec<[Oid; 2]> {
     let (class, mut pairs) = (pg_sys::RelationRelationId, Vec::new());
-    index.scan_columns([[class, relation]].into_iter(), |row, _| {
+    index.scan_columns(&[[class, relation]], &mut |row, _| {
         // SAFETY: a row of pg_depend consists of two object addresses and the letter of its kind. None is NULL.
         let ([part, whole], kind) = unsafe {
             let ends = pg_sys::heap_tuple_get_struct::<[pg_sys::ObjectAddress; 2]>(row);

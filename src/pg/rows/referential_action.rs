@@ -56,7 +56,7 @@ impl Actions {
     fn of(table: Oid) -> Actions {
         let keys = constraints::foreign_keys(table)
             .into_iter()
-            .filter(|key| key.updates);
+            .filter(|key| key.updates());
         Actions {
             table,
             keys: keys.map(|key| (key, OnceCell::new())).collect(),

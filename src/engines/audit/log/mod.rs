@@ -19,7 +19,10 @@ pub mod statements;
 use super::spec::AuditLog;
 use crate::attachment::argument;
 use crate::attachment::options as stored_options;
+use crate::attachment::table::Table;
 use crate::error;
+use crate::pg::catalog::constraints;
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
 use crate::pg::catalog::{self, Required, quote_ident, quote_qualified};
@@ -144,13 +147,6 @@ pub const LANES: &str = "lanes";
 /// The column with the time at which an entry was written, where other times are the start of its transaction.
 pub const HAPPENED_AT: &str = "happened_at";
 
-/// Reads the catalog's description of a table.
-const DESCRIPTION: &str = "
-SELECT n.nspname::text, c.relname::text, c.relowner,
-       (SELECT a.attname::text FROM pg_index i JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = i.indkey[0]
-        WHERE i.indrelid = c.oid AND i.indisprimary AND i.indnkeyatts = 1)
-FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = $1";
-
 /// Send functions write text in the encoding of the client.
 pub const UTF8_CLIENT: (&CStr, &str) = (c"client_encoding", "UTF8");
 
@@ -204,15 +200,12 @@ impl Log {
     }
 
     fn read(table: Oid) -> Result<Log, String> {
-        let found = catalog::rows(DESCRIPTION, &[table.into()], |row| {
-            Ok((
-                row.required::<String>(1)?,
-                row.required::<String>(2)?,
-                row.required(3)?,
-                row.get::<String>(4)?,
-            ))
-        });
-        let Some((schema, relation, owner, key)) = found.into_iter().next() else {
+        let Some(Table {
+            name: Name { schema, relation },
+            owner,
+            ..
+        }) = Table::of(table)
+        else {
             return Err(table.to_u32().to_string());
         };
         let name = quote_qualified(&schema, &relation);
@@ -220,7 +213,7 @@ impl Log {
             return Err(name);
         };
         let mut spec: AuditLog = argument::read("audit_append", &name, &[text]);
-        spec.key = key.unwrap_or(spec.key);
+        spec.key = constraints::single_key_column(table).unwrap_or(spec.key);
         Ok(Log::new(table, owner, schema, relation, spec))
     }
 

@@ -4,6 +4,7 @@ use super::Log;
 use crate::attachment::options;
 use crate::engines::audit::spec::{AuditLog, Mapping};
 use crate::pg::catalog;
+use crate::pg::catalog::constraints;
 use crate::pg::statement::each_row;
 use crate::pg::transaction::latest_snapshot;
 use pgrx::PgRelation;
@@ -178,14 +179,10 @@ impl Identity {
         Identity {
             schema: table.namespace().to_owned(),
             name: table.name().to_owned(),
-            key: catalog::values(KEY, &[table.oid().into()]),
+            key: constraints::key_columns(table.oid()),
         }
     }
 }
-
-const KEY: &str = "
-SELECT a.attname::text FROM pg_constraint c JOIN pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = ANY (c.conkey)
-WHERE c.conrelid = $1 AND c.contype = 'p' ORDER BY array_position(c.conkey, a.attnum)";
 
 /// The values of a column in the entries that are older than the column, unless all are NULL.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]

@@ -7,6 +7,7 @@ use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::{Cause, ColumnChange, Event};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
+use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self, Column, Required, lookup};
 use crate::pg::context::with_settings;
 use crate::pg::transaction::latest_snapshot;
@@ -44,8 +45,6 @@ SELECT number, fact FROM used, unnest(
                  SELECT (attnum, attname) FROM pg_attribute
                  WHERE attrelid = t.typrelid AND attnum > 0 AND NOT attisdropped ORDER BY attnum))
              FROM pg_type t WHERE t.oid = type AND t.typrelid <> 0)) fact";
-
-const KEY: &str = "SELECT unnest(conkey) FROM pg_constraint WHERE conrelid = $1 AND contype = 'p'";
 
 const RELATIVES: &str = "
 SELECT CASE inhrelid WHEN $1 THEN inhparent ELSE inhrelid END FROM pg_inherits
@@ -94,7 +93,7 @@ impl Description {
                 .collect(),
             nested: BTreeSet::from_iter(catalog::rows(NESTED, &arguments, fact)),
             numbers: all().map(|column| column.attnum).collect(),
-            key: catalog::values(KEY, &arguments),
+            key: constraints::primary_key(table).map_or_else(Vec::new, |key| key.columns),
             mapping: recording.mapping.iter().filter_map(numbered).collect(),
             changes_only: recording.changes_only,
             relatives: catalog::values(RELATIVES, &arguments),

@@ -2,7 +2,7 @@
 //!
 //! These queries run as the owner of each table, so that row security hides no row that the undo would harm.
 
-use super::constraints::{KeyAction, UndoForeignKey};
+use super::constraints::TargetLink;
 use super::plan::UndoWrite;
 use super::statements::{self, UndoCommand};
 use super::target::{UndoTarget, equal, image_of};
@@ -11,6 +11,7 @@ use crate::engines::audit::history::image::{self, Image};
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
+use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{lookup, quote_ident};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::statement::each_row;
@@ -123,13 +124,13 @@ fn probe_times(target: &UndoTarget, writes: &[UndoWrite]) {
 }
 
 /// Refuses to remove a row, or to reset its children, while a row refers to it that the undo does not move away.
-pub fn require_no_new_children(key: &UndoForeignKey, targets: &[UndoTarget], writes: &[UndoWrite]) {
-    let (Some(place), Some(child)) = (key.parent_target, Table::of(key.child)) else {
+pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes: &[UndoWrite]) {
+    let (Some(place), Some(child)) = (key.parent_target, Table::of(key.constraint.table)) else {
         return;
     };
     let leaves = |write: &&UndoWrite| match write.operation {
         Operation::Update => {
-            key.on_update == KeyAction::Reset && write.changes(&key.parent_columns)
+            key.constraint.on_update == KeyAction::Reset && write.changes(&key.parent_columns)
         }
         other => other == Operation::Delete,
     };

@@ -6,66 +6,37 @@ use super::target::UndoTarget;
 use crate::engines::audit::history::image::Image;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
+use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
 use crate::pg::catalog::{self, Required};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::statement::each_row;
-use pgrx::pg_sys::Oid;
 use std::collections::HashMap;
 
-pub struct UndoForeignKey {
-    pub child: Oid,
-    pub parent: Oid,
+/// A foreign key, as it links the tables of an undo.
+pub struct TargetLink {
+    pub constraint: ForeignKey,
     /// The places of both tables among the targets.
     pub child_target: Option<usize>,
     pub parent_target: Option<usize>,
     pub child_columns: Vec<String>,
     pub parent_columns: Vec<String>,
-    pub on_delete: KeyAction,
-    pub on_update: KeyAction,
 }
-
-/// The effect on the child when its parent goes or changes its key.
-#[derive(Clone, Copy, PartialEq)]
-pub enum KeyAction {
-    Refuse,
-    Cascade,
-    /// SET NULL or SET DEFAULT.
-    Reset,
-}
-
-const FOREIGN_KEYS: &str = "
-SELECT conrelid, confrelid, confdeltype::text, confupdtype::text,
-       ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = conrelid AND attnum = ANY (conkey)
-             ORDER BY array_position(conkey, attnum)),
-       ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = confrelid AND attnum = ANY (confkey)
-             ORDER BY array_position(confkey, attnum))
-FROM pg_constraint WHERE contype = 'f' AND conparentid = 0 ORDER BY oid";
 
 /// Returns all foreign keys of the database.
-pub fn foreign_keys(targets: &[UndoTarget]) -> Vec<UndoForeignKey> {
+pub fn foreign_keys(targets: &[UndoTarget]) -> Vec<TargetLink> {
     let place = |table| {
         targets
             .iter()
             .position(|target| target.relatives.contains(&table))
     };
-    let action = |letter: String| match letter.as_str() {
-        "c" => KeyAction::Cascade,
-        "n" | "d" => KeyAction::Reset,
-        _ => KeyAction::Refuse,
-    };
-    catalog::rows(FOREIGN_KEYS, &[], |row| {
-        let (child, parent) = (row.required(1)?, row.required(2)?);
-        Ok(UndoForeignKey {
-            child,
-            parent,
-            child_target: place(child),
-            parent_target: place(parent),
-            on_delete: action(row.required(3)?),
-            on_update: action(row.required(4)?),
-            child_columns: row.required(5)?,
-            parent_columns: row.required(6)?,
-        })
-    })
+    let keys = constraints::declared_foreign_keys(None).into_iter();
+    Vec::from_iter(keys.map(|key| TargetLink {
+        child_target: place(key.table),
+        parent_target: place(key.referenced),
+        child_columns: key.column_names(),
+        parent_columns: key.referenced_names(),
+        constraint: key,
+    }))
 }
 
 /// Returns the values of the columns before and after a write that changes them. A list with a NULL counts as none.
@@ -85,7 +56,7 @@ fn values<'a>(write: &'a UndoWrite, columns: &[String]) -> [Option<Vec<&'a Strin
     ]
 }
 
-impl UndoForeignKey {
+impl TargetLink {
     /// Puts a parent's arrival before that of its children, and its leaving after theirs. Marks the columns that its cascade writes.
     pub fn order(&self, writes: &mut [UndoWrite], edges: &mut Vec<Edge>) {
         let of = |table| {
@@ -105,7 +76,7 @@ impl UndoForeignKey {
             let [before, after] = values(write, &self.child_columns);
             let left = before.and_then(|values| leaving.get(&values).copied());
             let joined = after.and_then(|values| arriving.get(&values).copied());
-            let follows = self.on_update == KeyAction::Cascade && left == joined;
+            let follows = self.constraint.on_update == KeyAction::Cascade && left == joined;
             let mut add = |first, then, bond| {
                 edges.extend((first != then).then_some(Edge { first, then, bond }))
             };

@@ -24,12 +24,12 @@ use super::spec::Recording;
 use crate::attachment::kind::{Derived, Engine};
 use crate::attachment::{store, trigger};
 use crate::error::{self, undo as errors};
+use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights;
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::{self, latest_snapshot, table_lock};
-use constraints::KeyAction;
 use entries::{Layout, NamedEntry, UndoEntry};
 use log_tables::RecordedTable;
 use pgrx::pg_sys::{self, Oid};
@@ -281,11 +281,12 @@ impl Undo {
         let mut edges = Vec::new();
         for key in keys.iter().filter(|key| key.parent_target.is_some()) {
             // A rollup such as `max(id)` finds another row by itself.
-            let is_derived =
-                |name: &String| derived.contains(&Derived::Column(key.child, name.clone()));
-            let is_rollup =
-                key.on_delete != KeyAction::Cascade && key.child_columns.iter().all(is_derived);
-            if !is_rollup && !derived_tables.contains(&key.child) {
+            let is_derived = |name: &String| {
+                derived.contains(&Derived::Column(key.constraint.table, name.clone()))
+            };
+            let is_rollup = key.constraint.on_delete != KeyAction::Cascade
+                && key.child_columns.iter().all(is_derived);
+            if !is_rollup && !derived_tables.contains(&key.constraint.table) {
                 checks::require_no_new_children(key, &targets, &writes);
             }
             key.order(&mut writes, &mut edges);

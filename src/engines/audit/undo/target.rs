@@ -6,6 +6,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::history::image::{self, Image};
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::error::{self, undo as errors};
+use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self, Required, column_value, lookup, operators, quote_ident};
 use crate::pg::owner_rights;
 use crate::pg::role_switch::RoleSwitch;
@@ -95,8 +96,7 @@ impl UndoTarget {
     }
 
     pub fn has_deferrable_key(&self) -> bool {
-        let sql = "SELECT NOT indimmediate FROM pg_index WHERE indrelid = $1 AND indisprimary";
-        catalog::latest::<bool>(sql, &[self.table.oid.into()]) == [true]
+        constraints::primary_key(self.table.oid).is_some_and(|key| key.is_deferrable)
     }
 
     pub fn key_of(&self, image: &Image) -> Image {

@@ -1,12 +1,13 @@
 //! Warns of what an undo could not bring back.
 
-use super::constraints::{KeyAction, UndoForeignKey};
+use super::constraints::TargetLink;
 use super::log_tables::RecordedTable;
 use super::plan::UndoWrite;
 use super::target::UndoTarget;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::undo as errors;
+use crate::pg::catalog::constraints::KeyAction;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
@@ -29,7 +30,7 @@ pub fn of_defaults(target: &UndoTarget, table: &RecordedTable, writes: &[UndoWri
 
 /// Names each table that a cascade of the restored rows can reach, unless the log shows what happened to it.
 pub fn of_cascades(
-    keys: &[UndoForeignKey],
+    keys: &[TargetLink],
     targets: &[UndoTarget],
     writes: &[UndoWrite],
     is_shown: impl Fn(Oid) -> bool,
@@ -49,13 +50,15 @@ pub fn of_cascades(
     let (mut names, mut next) = (BTreeSet::new(), 0);
     while let Some(&parent) = parents.get(next) {
         next += 1;
-        let reached = keys
-            .iter()
-            .filter(|key| key.parent == parent && key.on_delete != KeyAction::Refuse);
-        for key in reached.filter(|key| !is_shown(key.child)) {
-            names.insert(table_name(key.child));
-            if key.on_delete == KeyAction::Cascade && !parents.contains(&key.child) {
-                parents.push(key.child);
+        let reached = keys.iter().filter(|key| {
+            key.constraint.referenced == parent && key.constraint.on_delete != KeyAction::Refuse
+        });
+        for key in reached.filter(|key| !is_shown(key.constraint.table)) {
+            names.insert(table_name(key.constraint.table));
+            if key.constraint.on_delete == KeyAction::Cascade
+                && !parents.contains(&key.constraint.table)
+            {
+                parents.push(key.constraint.table);
             }
         }
     }

@@ -13,6 +13,7 @@ use crate::engines::audit::log::{Log, Row};
 use crate::engines::audit::log::{options, statements};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
+use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self, Required, quote_ident};
 
 use crate::pg::catalog::side_table;
@@ -218,9 +219,8 @@ ORDER BY n LIMIT 1";
 
 /// Returns the column that is the primary key.
 fn key(relation: &PgRelation, name: &str) -> String {
-    let keys = catalog::values::<String>(KEY, &[relation.oid().into()]);
-    keys.into_iter()
-        .next()
+    constraints::single_key_column(relation.oid())
+        .filter(|key| NAMING.contains(&catalog::column(relation, key).type_oid))
         .unwrap_or_else(|| error::raise(error::audit::wrong_table(name, "has no such primary key")))
 }
 
@@ -282,11 +282,6 @@ const NAMING: [Oid; 6] = [
     pg_sys::TEXTOID,
     pg_sys::VARCHAROID,
 ];
-
-const KEY: &str = "
-SELECT a.attname::text FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
-WHERE i.indrelid = $1 AND i.indisprimary AND i.indnkeyatts = 1
-  AND a.atttypid IN ('uuid'::regtype, 'int2'::regtype, 'int4'::regtype, 'int8'::regtype, 'text'::regtype, 'varchar'::regtype)";
 
 const UNFIT: &str = "
 SELECT CASE WHEN relkind = 'p' OR relispartition THEN 'is partitioned'

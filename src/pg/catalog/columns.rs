@@ -1,0 +1,92 @@
+//! Reads the columns of a relation from the latest catalog, without a query and without a lock on the relation.
+
+use super::scan::CatalogIndex;
+use pgrx::pg_sys::{self, Oid};
+
+/// `pg_attribute_relid_attnum_index`.
+const BY_NUMBER: CatalogIndex = CatalogIndex {
+    catalog: 1249,
+    index: 2659,
+    column: 1,
+};
+
+#[derive(Clone)]
+pub struct Column {
+    pub name: String,
+    pub number: i16,
+    pub type_oid: Oid,
+    pub type_mod: i32,
+    pub collation: Oid,
+    /// The column refuses a new NULL. Old rows can still have one: ask [`super::constraints::has_no_nulls`].
+    pub not_null: bool,
+    /// The column has a default or a generation expression.
+    pub has_default: bool,
+    pub generated: Option<Generated>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Generated {
+    Stored,
+    /// The value is computed when it is read, so triggers see NULL.
+    Virtual,
+}
+
+impl Column {
+    pub(super) fn of(attribute: &pg_sys::FormData_pg_attribute) -> Column {
+        Column {
+            name: attribute.name().to_owned(),
+            number: attribute.attnum,
+            type_oid: attribute.atttypid,
+            type_mod: attribute.atttypmod,
+            collation: attribute.attcollation,
+            not_null: attribute.attnotnull,
+            has_default: attribute.atthasdef,
+            generated: match attribute.attgenerated as u8 {
+                0 => None,
+                b'v' => Some(Generated::Virtual),
+                _ => Some(Generated::Stored),
+            },
+        }
+    }
+
+    pub fn is_virtual(&self) -> bool {
+        self.generated == Some(Generated::Virtual)
+    }
+
+    /// Checks whether the column or its domain is NOT NULL.
+    pub fn refuses_null(&self) -> bool {
+        // SAFETY: the cache returns a row of pg_type or NULL. The row is read before it is released.
+        self.not_null
+            || unsafe {
+                let row = pg_sys::SearchSysCache1(
+                    pg_sys::SysCacheIdentifier::TYPEOID as i32,
+                    self.type_oid.into(),
+                );
+                if row.is_null() {
+                    return false;
+                }
+                let not_null =
+                    (*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_type>(row)).typnotnull;
+                pg_sys::ReleaseSysCache(row);
+                not_null
+            }
+    }
+}
+
+/// Returns the columns in the order of their numbers, without dropped and system columns.
+pub fn all(relation: Oid) -> Vec<Column> {
+    let mut all = Vec::new();
+    BY_NUMBER.scan(&[relation], |row, _| {
+        // SAFETY: a row of pg_attribute begins with the fields of this struct, which are never NULL.
+        let attribute =
+            unsafe { &*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_attribute>(row) };
+        if attribute.attnum > 0 && !attribute.attisdropped {
+            all.push(Column::of(attribute));
+        }
+    });
+    all
+}
+
+pub fn named(relation: Oid, name: &str) -> Option<Column> {
+    all(relation).into_iter().find(|column| column.name == name)
+}
