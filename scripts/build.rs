@@ -11,11 +11,13 @@ fn main() {
         println!("cargo::rerun-if-changed=sql");
     }
     if std::env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system != "macos") {
-        // The linker would drop the section in which pgrx describes the functions.
-        println!("cargo::rustc-link-arg-cdylib=-Wl,--no-gc-sections");
         for function in WRAPPED.split_whitespace() {
             println!("cargo::rustc-link-arg-cdylib=-Wl,--wrap={function}");
         }
+    } else {
+        println!(
+            "cargo::warning=community_core supports only Linux: on macOS, errors lose their fields and can restart the server"
+        );
     }
     if std::env::var_os("CARGO_FEATURE_PG_TEST").is_some() {
         declare_optional_things();

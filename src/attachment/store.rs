@@ -114,14 +114,18 @@ pub fn all<K: Kind>() -> Vec<Attachment> {
 /// Gives a table and its partitions the triggers of `spec`, in place of those that it had for the same purpose. Runs
 /// with the current user's rights.
 pub fn write<K: Kind>(table: Oid, spec: &K) {
+    write_triggers(K::engine(), table, spec);
+}
+
+fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn Kind) {
     let (table, definitions) = (Table::existing(table), spec.triggers());
-    drop_triggers(&table, spec, |trigger| {
+    drop_triggers(engine, &table, spec, &|trigger| {
         !definitions.iter().any(|wanted| wanted.name == trigger.name)
     });
     for definition in &definitions {
         definition.create(&table.name, &spec.text());
     }
-    for partition in copies::<K>(&table) {
+    for partition in copies(engine, &table) {
         let mut copy = spec.boxed();
         copy.adapt_to_partition(&table, &partition.name);
         for definition in definitions.iter().filter(|one| !one.is_per_row) {
@@ -134,7 +138,7 @@ pub fn write<K: Kind>(table: Oid, spec: &K) {
 /// attachment.
 pub fn remove<K: Kind>(table: Oid, spec: &K) {
     catalog::require_owner(&catalog::open(table));
-    drop_triggers(&Table::existing(table), spec, |_| true);
+    drop_triggers(K::engine(), &Table::existing(table), spec, &|_| true);
     if !K::engine().options.is_empty() && !has::<K>(table) {
         options::forget(table, K::engine().options);
     }
@@ -147,8 +151,8 @@ pub fn take<K: Kind + Clone + Default>(table: Oid) -> Option<K> {
     found
 }
 
-fn copies<K: Kind>(table: &Table) -> Vec<Table> {
-    match K::engine().is_copied {
+fn copies(engine: &'static Engine, table: &Table) -> Vec<Table> {
+    match engine.is_copied {
         true => Vec::from_iter(
             lookup::partitions(table.oid)
                 .into_iter()
@@ -158,15 +162,20 @@ fn copies<K: Kind>(table: &Table) -> Vec<Table> {
     }
 }
 
-fn drop_triggers<K: Kind>(table: &Table, spec: &K, is_obsolete: impl Fn(&Trigger) -> bool) {
+fn drop_triggers(
+    engine: &'static Engine,
+    table: &Table,
+    spec: &dyn Kind,
+    is_obsolete: &dyn Fn(&Trigger) -> bool,
+) {
     let (label, names) = (spec.label(table), spec.triggers());
-    for place in [table].into_iter().chain(&copies::<K>(table)) {
-        let (mut found, unreadable) = group(&[K::engine()], trigger::on(&[place.oid]));
-        found.retain(|one| !K::engine().is_labelled || one.label() == label);
+    for place in [table].into_iter().chain(&copies(engine, table)) {
+        let (mut found, unreadable) = group(&[engine], trigger::on(&[place.oid]));
+        found.retain(|one| !engine.is_labelled || one.label() == label);
         let is_named = |one: &Unreadable| names.iter().any(|own| own.name == one.trigger.name);
         let unreadable = unreadable
             .into_iter()
-            .filter(|one| !K::engine().is_labelled || is_named(one));
+            .filter(|one| !engine.is_labelled || is_named(one));
         let triggers = found.into_iter().flat_map(|one| one.triggers);
         for trigger in triggers.chain(unreadable.map(|one| one.trigger)) {
             // A partition's inherited triggers go with those of its table.

@@ -8,6 +8,7 @@ use pgrx::prelude::*;
 macro_rules! errors {
     ($($(#[$doc:meta])* $name:ident($($argument:ident: $type:ty),*) $code:ident, $message:literal, $hint:literal;)*) => {$(
         $(#[$doc])*
+        #[cold]
         pub fn $name($($argument: $type),*) -> pgrx::pg_sys::panic::ErrorReport {
             crate::error::report(pgrx::PgSqlErrorCode::$code, format!($message), format!($hint))
         }
@@ -32,11 +33,13 @@ pub mod undo;
 
 /// Raises the report as an ERROR. A trigger must use this: the `Err` of a `#[pg_trigger]` loses
 /// its SQLSTATE and hint.
+#[cold]
 pub fn raise(report: ErrorReport) -> ! {
     report.report(PgLogLevel::ERROR);
     unreachable!("an ERROR does not return")
 }
 
+#[inline(never)]
 pub fn report(
     code: PgSqlErrorCode,
     message: impl Into<String>,
@@ -121,6 +124,7 @@ errors! {
 }
 
 /// Raises an error of SPI itself, which only a fault of this extension can cause (XX000).
+#[cold]
 pub fn spi(failure: pgrx::spi::Error) -> ! {
     raise(report(
         PgSqlErrorCode::ERRCODE_INTERNAL_ERROR,

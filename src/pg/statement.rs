@@ -92,7 +92,12 @@ impl Statement {
 
     /// Runs a query and passes each row to `read`. Takes no transaction id.
     pub fn read(&self, arguments: &[DatumWithOid], mut read: impl FnMut(&Record)) {
-        Spi::connect(|client| self.run(client, 0, arguments, Some(&mut Receiver::new(&mut read))));
+        self.each_record(arguments, &mut read);
+    }
+
+    #[inline(never)]
+    fn each_record(&self, arguments: &[DatumWithOid], read: &mut dyn FnMut(&Record)) {
+        Spi::connect(|client| self.run(client, 0, arguments, Some(&mut Receiver::new(read))));
     }
 
     /// Runs a query and returns what `read` makes of each row. Takes no transaction id.
@@ -101,14 +106,25 @@ impl Statement {
         arguments: &[DatumWithOid],
         mut read: impl FnMut(SpiHeapTupleData) -> spi::Result<T>,
     ) -> Vec<T> {
-        Spi::connect(|client| -> spi::Result<Vec<T>> {
+        let mut all = Vec::new();
+        self.each_tuple(arguments, &mut |row| read(row).map(|value| all.push(value)));
+        all
+    }
+
+    #[inline(never)]
+    fn each_tuple(
+        &self,
+        arguments: &[DatumWithOid],
+        read: &mut dyn FnMut(SpiHeapTupleData) -> spi::Result<()>,
+    ) {
+        Spi::connect(|client| {
             let rows = self.run(client, 0, arguments, None);
             // SAFETY: the query has just left `rows` tuples in this table, which lives as long as the connection.
             let table = unsafe { pg_sys::SPI_tuptable.as_ref() }.ok_or(spi::Error::NoTupleTable)?;
             // SAFETY: as above.
             let row = |i| unsafe { SpiHeapTupleData::new(table.tupdesc, *table.vals.add(i)) };
-            let rows = (0..rows).filter_map(|i| row(i).transpose());
-            rows.map(|row| read(row?)).collect()
+            let mut rows = (0..rows).filter_map(|i| row(i).transpose());
+            rows.try_for_each(|row| read(row?))
         })
         .unwrap_or_else(|failure| error::spi(failure))
     }

@@ -21,11 +21,19 @@ thread_local! {
 
 /// Runs `work`, which only reads, under the latest snapshot. PostgreSQL reads its own catalog in this way.
 pub fn reading<T>(work: impl FnOnce() -> T) -> T {
-    // SAFETY: a transaction is running. After an ERROR its abort pops the snapshot.
-    unsafe { pg_sys::PushActiveSnapshot(pg_sys::GetLatestSnapshot()) };
+    #[inline(never)]
+    fn push() {
+        // SAFETY: a transaction is running. After an ERROR its abort pops the snapshot.
+        unsafe { pg_sys::PushActiveSnapshot(pg_sys::GetLatestSnapshot()) }
+    }
+    #[inline(never)]
+    fn pop() {
+        // SAFETY: `work` has popped every snapshot that it pushed.
+        unsafe { pg_sys::PopActiveSnapshot() }
+    }
+    push();
     let result = keeping_active(work);
-    // SAFETY: `work` has popped every snapshot that it pushed.
-    unsafe { pg_sys::PopActiveSnapshot() };
+    pop();
     result
 }
 

@@ -64,10 +64,21 @@ pub fn rehearse<T>(work: impl FnOnce() -> T) -> T {
 }
 
 pub(in crate::pg) fn run<T>(keep: bool, work: impl FnOnce() -> T) -> Result<T, CaughtError> {
+    let mut value = None;
+    run_boxed(keep, Box::new(|| value = Some(work())))?;
+    Ok(value.expect("work that raises no ERROR returns"))
+}
+
+/// Is not generic, so that the handling of errors is compiled once.
+#[inline(never)]
+fn run_boxed(keep: bool, work: Box<dyn FnOnce() + '_>) -> Result<(), CaughtError> {
     let surroundings = Surroundings::enter();
-    let result = PgTryBuilder::new(AssertUnwindSafe(|| Ok(work())))
-        .catch_others(Err)
-        .execute();
+    let result = PgTryBuilder::new(AssertUnwindSafe(|| {
+        work();
+        Ok(())
+    }))
+    .catch_others(Err)
+    .execute();
     surroundings.leave(keep && result.is_ok());
     result
 }
