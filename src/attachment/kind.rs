@@ -135,6 +135,12 @@ pub trait Hooks: Argument {
         Vec::new()
     }
 
+    /// Returns the consents that hold now, of the people whom some rows of the table name. An undo asks before and after
+    /// its writes, and refuses if it has added one. The engine reads as the table's owner.
+    fn consents(&self, _table: &Table, _rows: ColumnTexts) -> Vec<Consent> {
+        Vec::new()
+    }
+
     /// Returns a view through which the engine reads. A view keeps its column when another one takes the name.
     fn source_view(&self, _table: &Table) -> Option<Oid> {
         None
@@ -182,6 +188,18 @@ pub trait Hooks: Argument {
     fn adopt_columns(&self, _table: &Table, _former: &[(Oid, i16)]) -> Result<(), String> {
         Ok(())
     }
+}
+
+/// Returns the texts of a column's values in some rows, given its name. `None` stands for all rows of the table.
+pub type ColumnTexts<'a> = &'a dyn Fn(&str) -> Option<Vec<String>>;
+
+/// One person's consent to a benchmark, or one yes in a mutual choice.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub struct Consent {
+    /// Completes "a person would …", such as `consent to benchmark public.pay`.
+    pub action: String,
+    /// The person's id, or the key of the choice. The caller of an undo may have no right to read it.
+    pub key: String,
 }
 
 /// Data that an engine computes from other data.
