@@ -9,7 +9,7 @@ use super::{partitions, store, trigger};
 use crate::pg::catalog::{self, Required, latest, lookup};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::latest_snapshot;
-use crate::text::secret::{looks_like_copy, looks_secret};
+use crate::text::secret::{is_name_of_secret_table, looks_like_copy, looks_secret};
 use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
 
 /// Lists each column with those from which it is generated. A flag or a time is no secret, whatever its name.
@@ -42,6 +42,15 @@ pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
     };
     let names = columns.into_iter().filter(is_suspect).map(|(name, _)| name);
     names.filter(|name| !excluded.contains(name)).collect()
+}
+
+/// Checks whether the table's name or its primary key suggests that its rows are secrets as a whole.
+pub fn table_looks_secret(table: &Table) -> bool {
+    is_name_of_secret_table(&table.name.relation)
+        || table
+            .primary_key()
+            .iter()
+            .any(|column| looks_secret(column))
 }
 
 /// Returns those of the suspects that an argument has to accept. The arguments on a module's table are the module's.

@@ -63,6 +63,16 @@ pub fn looks_secret(column: &str) -> bool {
         && (words.iter().any(|word| SECRETS.contains(word)) || words.windows(2).any(is_secret_pair))
 }
 
+/// Endings of the names of tables whose rows sign a person in.
+const SECRET_TABLES: &str = "session token credential authenticator confirmation";
+
+/// Checks whether a table's name suggests secrets. Django joins the words of a model, as in `account_emailconfirmation`.
+pub fn is_name_of_secret_table(table: &str) -> bool {
+    let last = words(table).pop().unwrap_or_default();
+    let noun = last.strip_suffix('s').unwrap_or(&last);
+    !noun.ends_with("possession") && SECRET_TABLES.split(' ').any(|end| noun.ends_with(end))
+}
+
 /// Words that a migration adds to the name of a column that it copies.
 const COPIES: &str = "copy new old backup bak tmp temp v previous prev former orig original legacy plain raw normalized lower";
 
@@ -92,7 +102,17 @@ pub fn words(name: &str) -> Vec<String> {
 
 #[cfg(test)]
 mod secret_names {
-    use super::looks_secret;
+    use super::{is_name_of_secret_table, looks_secret};
+
+    #[test]
+    fn only_the_end_of_a_name_makes_a_table_secret() {
+        for name in ["sessions", "AccessToken", "account_emailconfirmation"] {
+            assert!(is_name_of_secret_table(name), "{name}");
+        }
+        for name in ["session_notes", "possessions", "users"] {
+            assert!(!is_name_of_secret_table(name), "{name}");
+        }
+    }
 
     #[test]
     fn passwords_tokens_and_keys_are_secrets_in_any_spelling() {

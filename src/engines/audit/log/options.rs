@@ -16,7 +16,17 @@ use pgrx::pg_sys::Oid;
 const KEEP: &str = "keep";
 const HOLD: &str = "hold";
 
-pub const OPTIONS: [Known; 4] = [
+pub const ON_HOLD: Known = Known {
+    name: "on_hold",
+    accepts: "erase or wait",
+    default: Some("erase"),
+    description: "Decides whether erasures go on while an audit log is on hold, or wait until the hold ends.",
+    applies: is_log,
+    parse: |text| Some(text.trim().to_lowercase()).filter(|word| word == "erase" || word == "wait"),
+    changed: |_, _| (),
+};
+
+pub const OPTIONS: [Known; 5] = [
     Known {
         name: LANES,
         accepts: "a whole number from 1 to 64",
@@ -52,6 +62,7 @@ pub const OPTIONS: [Known; 4] = [
         parse: |text| (!text.trim().is_empty() && text.len() <= 1000).then(|| text.to_owned()),
         changed: change_terms,
     },
+    ON_HOLD,
     Known {
         name: auditor::OPTION,
         accepts: "the name of a role",
