@@ -15,21 +15,10 @@ pub const CHECKS: [(&str, Find); 5] = [
 ];
 
 pub fn rows(check: &str, lapses: Vec<Lapse>) -> Vec<Row> {
-    let row = |Lapse {
-                   object,
-                   detail,
-                   hint,
-               }| {
-        let (level, unit) = ("warn".to_owned(), "objects".to_owned());
-        (
-            check.to_owned(),
-            Some(object),
-            level,
-            Some(1.into()),
-            Some(unit),
-            Some(detail),
-            Some(hint),
-        )
+    let row = |lapse: Lapse| {
+        Row::warning(check, lapse.object, lapse.detail)
+            .with_value(1, "objects")
+            .with_hint(lapse.hint)
     };
     lapses.into_iter().map(row).collect()
 }

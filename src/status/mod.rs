@@ -23,7 +23,7 @@ use crate::pg::transaction::subtransaction;
 use crate::pg::trees::parser;
 use pgrx::AnyNumeric;
 use pgrx::prelude::*;
-use row::Row;
+use row::{Row, Severity};
 use std::collections::HashSet;
 
 /// A check that would wait for another session gives up after this time, and its row says so.
@@ -107,9 +107,14 @@ fn status() -> TableIterator<
     });
     // Members of an owner's role see its objects, too.
     let mut seen = HashSet::new();
-    rows.retain(|row| seen.insert((row.0.clone(), row.1.clone())));
+    rows.retain(|row| seen.insert((row.check.clone(), row.object.clone())));
     remedy::unify(&mut rows);
-    TableIterator::new(rows)
+    TableIterator::new(rows.into_iter().map(|row| {
+        let level = row.level.name().to_owned();
+        (
+            row.check, row.object, level, row.value, row.unit, row.detail, row.hint,
+        )
+    }))
 }
 
 /// A function of a later release is missing before ALTER EXTENSION UPDATE, and an owner may have no grant for it afterwards.
@@ -125,15 +130,9 @@ const MAY_LIST: &str =
 fn benchmark_warnings() -> Vec<Row> {
     let warnings = crate::engines::benchmark::setup::checks::warnings().into_iter();
     let rows = warnings.map(|one| {
-        (
-            one.check.to_owned(),
-            Some(one.benchmark),
-            "warn".to_owned(),
-            Some(one.count.into()),
-            Some(one.unit.to_owned()),
-            Some(one.report.message().to_owned()),
-            one.report.hint().map(str::to_owned),
-        )
+        Row::warning(one.check, one.benchmark, one.report.message().to_owned())
+            .with_value(one.count, one.unit)
+            .with_hint(one.report.hint().map(str::to_owned))
     });
     rows.collect()
 }
@@ -167,28 +166,18 @@ fn guarded(name: &str, check: impl FnOnce() -> Vec<Row>) -> Vec<Row> {
     });
     rows.unwrap_or_else(|failure| {
         let code = subtransaction::sql_error_code(&failure);
-        let (level, detail, hint) = if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
-            (
-                "ok",
-                "not checked: another session has locked a table".to_owned(),
-                None,
-            )
-        } else {
-            (
-                "error",
-                subtransaction::message(&failure),
-                Some("SELECT * FROM community_core.verify_module()".to_owned()),
-            )
-        };
-        vec![(
-            name.to_owned(),
-            Some("not checked".to_owned()),
-            level.to_owned(),
-            None,
-            None,
-            Some(detail),
-            hint,
-        )]
+        let object = "not checked".to_owned();
+        if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
+            let detail = "not checked: another session has locked a table".to_owned();
+            return vec![Row::new(Severity::Ok, name, object, detail)];
+        }
+        let row = Row::new(
+            Severity::Error,
+            name,
+            object,
+            subtransaction::message(&failure),
+        );
+        vec![row.with_hint("SELECT * FROM community_core.verify_module()".to_owned())]
     })
 }
 

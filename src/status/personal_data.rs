@@ -63,13 +63,7 @@ fn warning(
     detail: String,
     statements: Vec<String>,
 ) -> Row {
-    (
-        check.to_owned(),
-        Some(object),
-        "warn".to_owned(),
-        Some((statements.len() as i64).into()),
-        Some(unit.to_owned()),
-        Some(detail),
-        Some(statements.join("; ")),
-    )
+    Row::warning(check, object, detail)
+        .with_value(statements.len() as i64, unit)
+        .with_hint(statements.join("; "))
 }

@@ -1,6 +1,6 @@
 //! Gives all rows about one fault the same hint. Several checks can see a fault, and the one that knows most names the remedy.
 
-use super::row::Row;
+use super::row::{Row, Severity};
 use crate::pg::catalog::lookup::Name;
 
 /// The checks whose detail lists an attachment's problems, the one with the best hint first.
@@ -16,11 +16,11 @@ struct ReportedFault {
 
 impl ReportedFault {
     fn of(row: &Row) -> Option<ReportedFault> {
-        (row.2 != "ok").then(|| ReportedFault {
-            check: row.0.clone(),
-            object: row.1.clone().unwrap_or_default(),
-            detail: row.5.clone().unwrap_or_default(),
-            hint: row.6.clone(),
+        (row.level != Severity::Ok).then(|| ReportedFault {
+            check: row.check.clone(),
+            object: row.object.clone().unwrap_or_default(),
+            detail: row.detail.clone().unwrap_or_default(),
+            hint: row.hint.clone(),
         })
     }
 
@@ -55,11 +55,12 @@ impl ReportedFault {
 pub fn unify(rows: &mut [Row]) {
     let faults = Vec::from_iter(rows.iter().filter_map(ReportedFault::of));
     for row in rows {
-        let is_concerned = row.0 == "trigger_off" || ABOUT_ATTACHMENTS.contains(&row.0.as_str());
+        let is_concerned =
+            row.check == "trigger_off" || ABOUT_ATTACHMENTS.contains(&row.check.as_str());
         if let Some(own) = ReportedFault::of(row).filter(|_| is_concerned)
             && let Some(best) = best(&own, &faults)
         {
-            row.6 = best.hint.clone();
+            row.hint = best.hint.clone();
         }
     }
 }
