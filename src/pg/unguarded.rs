@@ -18,6 +18,7 @@ unsafe extern "C" {
     pub fn GetTopTransactionIdIfAny() -> TransactionId;
     pub fn GetUserId() -> Oid;
     pub fn GetUserIdAndSecContext(user: *mut Oid, flags: *mut c_int);
+    pub fn InNoForceRLSOperation() -> bool;
     pub fn MemoryContextSetParent(memory: MemoryContext, parent: MemoryContext);
     pub fn SetUserIdAndSecContext(user: Oid, flags: c_int);
     pub fn pg_get_client_encoding() -> c_int;

@@ -151,8 +151,8 @@ pub(in crate::pg) unsafe fn text(text: *const c_char) -> Option<String> {
 
 /// Returns the tables of which a table is a partition, the nearest first.
 pub fn ancestors(table: Oid) -> Vec<Oid> {
-    let above = "SELECT relid::oid FROM pg_partition_ancestors($1) WHERE relid <> $1";
-    crate::pg::catalog::values(above, &[table.into()])
+    let above = |table: &Oid| is_partition(*table).then(|| super::scan::parents(*table).pop())?;
+    std::iter::successors(above(&table), above).collect()
 }
 
 /// Returns the partitions of all levels, ordered by OID. `pg_partition_tree` would lock each of them. Foreign tables are

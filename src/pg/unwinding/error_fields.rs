@@ -4,7 +4,9 @@
 //! pgrx keeps the name of the C function that raised the error. So the fields travel packed into that name, and stay with
 //! their error when a subtransaction catches it and raises it later.
 
+use super::row_detail;
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode, percent_encode};
+use pgrx::pg_sys::panic::pgrx_extern_c_guard;
 use pgrx::pg_sys::{self, ErrorData};
 use std::ffi::{CStr, CString, c_char, c_int};
 use std::fmt::Write;
@@ -28,7 +30,12 @@ const SEPARATOR: u8 = b'|';
 /// pgrx would replace bytes that are not UTF-8. Percent-encoding leaves none.
 const ESCAPED: &AsciiSet = &CONTROLS.add(b'%').add(SEPARATOR);
 
-fn pack(error: &ErrorData) -> CString {
+fn pack(error: &mut ErrorData) -> CString {
+    // pgrx would send a detail that stays in the error.
+    let row = match row_detail::is_printed_as_owner(error) {
+        true => std::mem::take(&mut error.detail),
+        false => null_mut(),
+    };
     let fields = [
         ('R', error.funcname),
         ('M', error.message),
@@ -42,6 +49,8 @@ fn pack(error: &ErrorData) -> CString {
         ('c', error.column_name),
         ('d', error.datatype_name),
         ('n', error.constraint_name),
+        // A detail with a row has no letter either. It follows the names of its table.
+        ('r', row),
     ];
     let separator = char::from(SEPARATOR);
     let mut packed = format!("{separator}C{}", error.sqlerrcode);
@@ -59,17 +68,23 @@ fn pack(error: &ErrorData) -> CString {
 /// `errstart` has begun an error.
 unsafe fn unpack(packed: &[u8]) -> *const c_char {
     let (format, mut function) = (c"%s".as_ptr(), null_mut());
+    let mut schema = CString::default();
+    let mut table = CString::default();
     let fields = packed.split(|byte| *byte == SEPARATOR);
     for (letter, text) in fields.filter_map(<[u8]>::split_first) {
         let value = CString::new(Vec::from_iter(percent_decode(text))).unwrap_or_default();
         let text = value.as_ptr();
-        // SAFETY: each function copies the text. `err_generic_string` knows the five letters that are left.
+        // SAFETY: each function copies the text. `err_generic_string` knows the five letters that are left. The catalog can
+        // be read: a constraint fails with no buffer locked, since PostgreSQL reads the catalog itself to print the row.
         unsafe {
             match letter {
                 b'C' => errcode(value.to_string_lossy().parse().unwrap_or_default()),
                 b'M' => errmsg_internal(format, text),
                 b'D' => errdetail_internal(format, text),
-                b'l' => errdetail_log(format, text),
+                b'r' if pgrx_extern_c_guard(|| row_detail::may_client_read(&schema, &table)) => {
+                    errdetail_internal(format, text)
+                }
+                b'r' | b'l' => errdetail_log(format, text),
                 b'H' => errhint(format, text),
                 b'W' => errcontext_msg(format, text),
                 b'R' => {
@@ -78,6 +93,11 @@ unsafe fn unpack(packed: &[u8]) -> *const c_char {
                 }
                 name => err_generic_string(c_int::from(*name), text),
             };
+        }
+        match letter {
+            b's' => schema = value,
+            b't' => table = value,
+            _ => (),
         }
     }
     function
@@ -89,7 +109,7 @@ unsafe extern "C-unwind" fn copy_error_data() -> *mut ErrorData {
     // SAFETY: the copy is the caller's own. `FreeErrorData` leaves the name to its memory context.
     unsafe {
         let error = __real_CopyErrorData();
-        let packed = pack(&*error);
+        let packed = pack(&mut *error);
         (*error).funcname = MemoryContextStrdup(pg_sys::CurrentMemoryContext, packed.as_ptr());
         error
     }

@@ -14,3 +14,5 @@ mod destructors;
 #[cfg(not(target_os = "macos"))]
 mod error_fields;
 pub(in crate::pg) mod garbage;
+#[cfg(not(target_os = "macos"))]
+mod row_detail;

@@ -1,0 +1,57 @@
+//! Keeps a row in the detail of an error from a client that may not read it.
+//!
+//! PostgreSQL prints the failing row or key of a violated constraint by the rights of the current role. In an engine's
+//! statement, that role is the table's owner.
+
+use crate::pg::catalog::{self, lookup};
+use crate::pg::unguarded;
+use pgrx::PgSqlErrorCode::{
+    ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION, ERRCODE_WITH_CHECK_OPTION_VIOLATION,
+};
+use pgrx::pg_sys::{self, ErrorData, Oid};
+use std::ffi::CStr;
+
+/// The bits of an error code that hold its class.
+const CLASS: i32 = 0xfff;
+
+/// Checks whether PostgreSQL has printed a row into an error under [`crate::pg::role_switch`]. The error was just caught, so
+/// the role is still that of its statement. The detail of a RAISE is the application's own choice.
+pub fn is_printed_as_owner(error: &ErrorData) -> bool {
+    let is_violation = error.sqlerrcode & CLASS == ERRCODE_INTEGRITY_CONSTRAINT_VIOLATION as i32
+        && !error.table_name.is_null()
+        || error.sqlerrcode == ERRCODE_WITH_CHECK_OPTION_VIOLATION as i32;
+    // SAFETY: the name is NULL or NUL-terminated. The other call reads a flag of this backend.
+    is_violation
+        && unsafe {
+            unguarded::InNoForceRLSOperation()
+                && lookup::text(error.funcname).as_deref() != Some("exec_stmt_raise")
+        }
+}
+
+/// Checks whether the session's role may read all rows of a table. Only a superuser passes if the table is unknown.
+pub fn may_client_read(schema: &CStr, table: &CStr) -> bool {
+    // SAFETY: reads a variable that is set before the session's first statement.
+    let client = unsafe { unguarded::GetOuterUserId() };
+    let Some(table) = catalog::find_named(schema, table) else {
+        // SAFETY: any OID is acceptable.
+        return unsafe { pg_sys::superuser_arg(client) };
+    };
+    // The error names the partition, and the grants are usually those of the partitioned table.
+    let mut tables = [table].into_iter().chain(lookup::ancestors(table));
+    tables.any(|table| reads_all_rows(client, table))
+}
+
+fn reads_all_rows(role: Oid, table: Oid) -> bool {
+    let (mut user, mut flags) = (pg_sys::InvalidOid, 0);
+    // SAFETY: both checks only read the catalog. check_enable_rls would ignore forced policies under the flag, which a foreign
+    // key's action around the engine can have set. After an ERROR the abort restores the flags.
+    unsafe {
+        unguarded::GetUserIdAndSecContext(&mut user, &mut flags);
+        unguarded::SetUserIdAndSecContext(user, flags & !(pg_sys::SECURITY_NOFORCE_RLS as i32));
+        let policies = pg_sys::check_enable_rls(table, role, true);
+        unguarded::SetUserIdAndSecContext(user, flags);
+        policies != pg_sys::CheckEnableRlsResult::RLS_ENABLED as i32
+            && pg_sys::pg_class_aclcheck(table, role, pg_sys::ACL_SELECT as pg_sys::AclMode)
+                == pg_sys::AclResult::ACLCHECK_OK
+    }
+}
