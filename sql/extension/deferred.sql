@@ -4,6 +4,8 @@
 
 CREATE UNLOGGED TABLE IF NOT EXISTS @extschema@.deferred_work (relation oid, key bigint, PRIMARY KEY (relation, key));
 DO $$
+DECLARE
+    grantee text;
 BEGIN
     -- An update runs this file again.
     IF NOT EXISTS (SELECT FROM pg_catalog.pg_trigger
@@ -11,9 +13,13 @@ BEGIN
         CREATE CONSTRAINT TRIGGER deferred_work AFTER INSERT ON @extschema@.deferred_work
             DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION @extschema@.run_deferred_work();
         ALTER TABLE @extschema@.deferred_work ENABLE ALWAYS TRIGGER deferred_work;
-        -- Default privileges must not open the table: a stored row would block its key.
-        REVOKE ALL ON @extschema@.deferred_work FROM PUBLIC, anon, authenticated, service_role;
     END IF;
+    -- Default privileges must not open the table: a stored row would block its key, and a dump would name their roles.
+    FOR grantee IN SELECT DISTINCT CASE a.grantee WHEN 0 THEN 'PUBLIC' ELSE a.grantee::regrole::text END
+                   FROM pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a
+                   WHERE c.oid = '@extschema@.deferred_work'::regclass AND a.grantee <> c.relowner LOOP
+        EXECUTE 'REVOKE ALL ON @extschema@.deferred_work FROM ' || grantee || ' CASCADE';
+    END LOOP;
 END
 $$;
 
