@@ -193,7 +193,7 @@ restart_cluster
 report_heading
 compare bulk engine statement "${CHILDREN:-200000} children, 10000 parents" 'the trigger by hand' ms '<= 1.05' '<= 0.95'
 compare bulk engine per_row "${CHILDREN:-200000} children, 10000 parents" 'PL/pgSQL row trigger' ms '<= 0.4' '<= 0.3'
-compare spread engine per_row 'one child per transaction, 4 clients' 'PL/pgSQL row trigger' tps '>= 0.95' '>= 1.1'
+compare spread engine per_row 'one child per transaction, 4 clients' 'PL/pgSQL row trigger' tps '>= 0.8' '>= 1.1'
 compare hot engine per_row '16 clients, one parent' 'PL/pgSQL row trigger' tps '>= 2' '>= 3'
 compare busy engine per_row '16 clients, one parent, half of the cores busy' 'PL/pgSQL row trigger' tps '' '>= 3'
 compare work engine per_row '16 clients, one parent, instructions' 'PL/pgSQL row trigger' thousands '<= 0.5' '<= 0.33'

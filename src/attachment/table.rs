@@ -33,7 +33,7 @@ pub struct TableColumn {
 const UNIQUE_KEYS: &str = "
 SELECT ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = $1 AND attnum = ANY ((indkey::int2[])[:indnkeyatts - 1]))
 FROM pg_index WHERE indrelid = $1 AND indexrelid IS DISTINCT FROM $2
- AND indisunique AND indisvalid AND indimmediate AND indpred IS NULL AND indexprs IS NULL ORDER BY indexrelid";
+ AND indisunique AND NOT indisexclusion AND indisvalid AND indimmediate AND indpred IS NULL AND indexprs IS NULL ORDER BY indexrelid";
 
 /// A BEFORE INSERT trigger of the application or of a protected rollup may fill any column.
 const REQUIRED: &str = "
@@ -49,7 +49,8 @@ SELECT true FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhparent WHERE c.re
 const IS_LOGGED: &str = "SELECT true FROM pg_class WHERE oid = $1 AND relpersistence = 'p'";
 
 const HAS_CHECK: &str =
-    "SELECT true FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND conkey @> $2";
+    "SELECT true FROM pg_constraint k WHERE conrelid = $1 AND contype = 'c' AND conkey @> $2
+     AND to_jsonb(k) -> 'conenforced' IS DISTINCT FROM 'false'";
 
 impl Table {
     /// Returns `None` if the relation was dropped.

@@ -22,6 +22,7 @@ use crate::pg::arguments::Regclass;
 use crate::pg::catalog::invalidation;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::trees::ddl_command::Event;
+use crate::settings;
 use pgrx::prelude::*;
 use scope::Scope;
 
@@ -29,9 +30,14 @@ use scope::Scope;
     sql = "CREATE FUNCTION before_ddl() RETURNS event_trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
 fn before_ddl(call: pg_sys::FunctionCallInfo) {
-    Event::of(&call)
-        .inspect(migration::start)
-        .inspect(switches::start);
+    let Some(event) = Event::of(&call) else {
+        return;
+    };
+    if event.may_change_writes() && settings::follows_ddl() {
+        engines::apply_waiting_writes();
+    }
+    migration::start(&event);
+    switches::start(&event);
 }
 
 #[pg_extern(

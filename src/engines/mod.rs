@@ -35,6 +35,11 @@ pub fn all() -> Vec<&'static Engine> {
     ]
 }
 
+/// Makes the writes that wait for the commit, before a statement changes what they would do.
+pub fn apply_waiting_writes() {
+    rollup::write::levels::flush_all();
+}
+
 /// Checks whether an engine creates relations with such a name and such columns.
 pub fn create(name: &str, columns: &[String]) -> bool {
     let mut shapes = all().into_iter().flat_map(|engine| engine.creates);

@@ -67,6 +67,12 @@ errors! {
     unique_figure(index: &str, rollup: &str) ERRCODE_WARNING,
         "unique index {index} has the rollup {rollup}, so each change locks the parent FOR UPDATE and can deadlock with a new child",
         "Replace it by an index that is not unique.";
+    whole_row_save(parent: &str, index: &str, child: &str, constraint: &str) ERRCODE_WARNING,
+        "a request that inserts into {child} and saves a whole row of {parent} can deadlock, because of unique index {index}",
+        "ALTER TABLE {child} ALTER CONSTRAINT {constraint} DEFERRABLE INITIALLY DEFERRED;";
+    temporal_key(constraint: &str, parent: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "foreign key \"{constraint}\" has a PERIOD, so a child can belong to several rows of {parent}",
+        "Name columns that are equal in child and parent, as child_key and parent_key.";
     emptied_at_commit(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "table {table} has ON COMMIT DELETE ROWS, which removes its rows without firing a trigger",
         "Create the table without ON COMMIT DELETE ROWS.";

@@ -83,21 +83,46 @@ pub(super) fn apply(settings: &[Setting]) -> Option<SettingsLevel> {
             continue;
         }
         level.get_or_insert_with(|| SettingsLevel::open(true));
-        // SAFETY: name and value are NUL-terminated and copied by set_config_option.
-        unsafe {
-            pg_sys::set_config_option(
-                name.as_ptr(),
-                value.as_ptr(),
-                pg_sys::GucContext::PGC_USERSET,
-                pg_sys::GucSource::PGC_S_SESSION,
-                pg_sys::GucAction::GUC_ACTION_SAVE,
-                true,
-                0,
-                false,
-            );
-        }
+        set(name, &value, pg_sys::GucContext::PGC_USERSET);
     }
     level
+}
+
+/// Changes a setting until the innermost level ends.
+fn set(name: &CStr, value: &CStr, rights: pg_sys::GucContext::Type) {
+    let (source, action) = (
+        pg_sys::GucSource::PGC_S_SESSION,
+        pg_sys::GucAction::GUC_ACTION_SAVE,
+    );
+    // SAFETY: name and value are NUL-terminated and copied by set_config_option.
+    unsafe {
+        pg_sys::set_config_option(
+            name.as_ptr(),
+            value.as_ptr(),
+            rights,
+            source,
+            action,
+            true,
+            0,
+            false,
+        )
+    };
+}
+
+/// Runs work that has waited, so that it fires triggers although the session has become a replica since its cause.
+pub fn as_origin(work: impl FnOnce()) {
+    // SAFETY: reads the variable of a setting.
+    let is_replica = unsafe { pg_sys::SessionReplicationRole }
+        == pg_sys::SESSION_REPLICATION_ROLE_REPLICA as i32;
+    let _level = is_replica.then(|| SettingsLevel::open(true));
+    if is_replica {
+        set(
+            c"session_replication_role",
+            c"origin",
+            pg_sys::GucContext::PGC_SUSET,
+        );
+    }
+    work();
 }
 
 /// Checks the settings of each recorded write by their variables, which costs less than to look them up. Debian and Docker

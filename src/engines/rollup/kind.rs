@@ -5,12 +5,12 @@ use super::repair::{inspect, partition_rows};
 use super::resolve::find_table;
 use super::setup::{attach, checks};
 use super::spec::{CHILD, Children, PARENT, PROTECT, Rollup, RollupKind, Rollups};
-use super::write::child_triggers;
 use crate::attachment::kind::{Derived, Engine, Hooks, Kind, Step, Unseen};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
+use crate::engines::rollup::write::levels;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::quote_literal;
 use crate::pg::owner_rights::as_owner;
@@ -119,7 +119,7 @@ impl Hooks for Rollups {
     }
 
     fn before_ddl(&self, table: &Table) {
-        child_triggers::flush(table.oid);
+        levels::flush(table.oid);
     }
 
     /// In a filter, a vacant label may have passed to another value, and a cast to text sees the new label.
@@ -224,7 +224,7 @@ impl Hooks for Children {
     fn before_ddl(&self, table: &Table) {
         registry::children_of(table.oid)
             .into_iter()
-            .for_each(child_triggers::flush);
+            .for_each(levels::flush);
     }
 
     /// The figures of the parents that stay do not depend on those that leave.

@@ -26,7 +26,7 @@
 //! # States
 //!
 //! - Written rows are **held** until they are applied. A rollback to a savepoint takes back its own. A deferred trigger
-//!   applies the rest at the commit. DDL, TRUNCATE, a verification and a recount apply them early.
+//!   applies the rest at the commit. DDL, a verification and a recount apply them early.
 //! - A child is **counted** once a recount has seen rows that are not applied yet. Adding those would count them twice,
 //!   so its writes recount their parents for a while ([`repair::recount`]).
 //! - A rollup is **pending** until [`repair::validate`] has counted its existing rows. Each write recounts its parents meanwhile.

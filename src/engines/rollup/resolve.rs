@@ -11,7 +11,7 @@ use crate::error::{self, rollup as errors};
 use crate::pg::catalog::column_value::base_type;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
-use crate::pg::catalog::{constraints, operators};
+use crate::pg::catalog::{columns, constraints, operators};
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
@@ -98,7 +98,7 @@ fn identity(parent: &PgRelation, keys: &[KeyColumns]) -> Vec<Identity> {
         Some(Identity {
             column: quote_ident(name),
             equals: operators::equal(column.type_oid, column.type_oid)?,
-            not_null: column.not_null,
+            not_null: constraints::has_no_nulls(parent.oid(), &column),
         })
     });
     identity.collect()
@@ -111,9 +111,9 @@ fn key(child: &PgRelation, reference: &str, parent: &PgRelation, key: &str) -> K
             error::raise(errors::keys_do_not_compare(
                 &reference.name,
                 &qualified_name(child),
-                &plain_type_name(reference.type_oid, reference.type_mod),
+                &catalog::short_type_name(reference.type_oid, reference.type_mod),
                 &qualified_name(parent),
-                &plain_type_name(key.type_oid, key.type_mod),
+                &catalog::short_type_name(key.type_oid, key.type_mod),
             ))
         })
     };
@@ -336,10 +336,6 @@ fn column(table: &PgRelation, name: &str, child: &PgRelation) -> Column {
     catalog::column(table, name)
 }
 
-pub fn plain_type_name(type_oid: Oid, type_mod: i32) -> String {
-    catalog::type_name(type_oid, type_mod).replace("pg_catalog.", "")
-}
-
 /// Returns the default of a column, or else that of its domain, as SQL.
 pub fn default_of(table: Oid, column: i16) -> Option<String> {
     let default = "SELECT coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0))
@@ -369,21 +365,34 @@ pub fn find_table(name: &str) -> Option<Oid> {
     Name::parse(name)?.find()
 }
 
-/// Returns the parent's index of a foreign key that lets no child be without its parent at the end of a statement. With a
-/// partitioned parent, a child can refer to a row that its REPEATABLE READ transaction does not see.
+/// Returns the parent's index on the key, if a foreign key lets no child be without its parent at the end of a statement.
+/// With a partitioned parent, a child can refer to a row that its REPEATABLE READ transaction does not see.
 pub fn referenced_index(child: Oid, parent: Oid, key: &[(String, String)]) -> Option<Oid> {
     let pairs = key.iter().map(|(reference, key)| {
         lookup::column_number(child, reference).zip(lookup::column_number(parent, key))
     });
     let pairs = Option::<Vec<_>>::from_iter(pairs).filter(|_| !lookup::is_partitioned(parent))?;
-    let found = constraints::foreign_keys(child).into_iter().find(|one| {
-        let mut own = one.columns.iter().zip(&one.referenced_columns);
-        one.always_holds
-            && one.referenced == parent
-            && own.len() == pairs.len()
-            && own.all(|(reference, key)| pairs.contains(&(*reference, *key)))
-    });
-    Some(found?.index)
+    let mut keys = constraints::foreign_keys(child);
+    keys.retain(|one| one.always_holds && !one.is_temporal && one.referenced == parent);
+    keys.into_iter().find_map(|one| {
+        let own = Vec::from_iter(one.columns.into_iter().zip(one.referenced_columns));
+        if !pairs.iter().all(|pair| own.contains(pair)) {
+            return None;
+        }
+        if own.len() == pairs.len() {
+            return Some(one.index);
+        }
+        // A wider foreign key does not judge a child with NULL in one of its further columns.
+        let is_further = |column: &Column| {
+            own.iter()
+                .any(|pair| pair.0 == column.number && !pairs.contains(pair))
+        };
+        let mut further = columns::all(child).into_iter().filter(is_further);
+        further
+            .all(|column| constraints::has_no_nulls(child, &column))
+            .then_some(())?;
+        constraints::unique_index(parent, &Vec::from_iter(pairs.iter().map(|pair| pair.1)))
+    })
 }
 
 pub fn is_partition(table: Oid, root: Oid) -> bool {

@@ -32,6 +32,8 @@ pub struct ForeignKey {
     pub operators: Vec<Oid>,
     /// All rows satisfy the key at the end of each statement.
     pub always_holds: bool,
+    /// The key is INITIALLY DEFERRED, or is not enforced at all.
+    pub is_deferred: bool,
     /// The last column is a PERIOD, which the referenced rows cover and need not equal.
     pub is_temporal: bool,
     pub on_delete: KeyAction,
@@ -65,6 +67,13 @@ impl ForeignKey {
         unsafe {
             let letter = |name| row.get::<i8>(name).map(|letter| letter as u8);
             letter("contype").filter(|kind| *kind == b'f')?;
+            // A key that is NOT ENFORCED has no triggers, so its actions never happen.
+            let is_enforced = row.get("conenforced").unwrap_or(true);
+            let action = |name| {
+                letter(name)
+                    .filter(|_| is_enforced)
+                    .map_or(KeyAction::Refuse, KeyAction::of)
+            };
             Some(ForeignKey {
                 oid: row.get("oid")?,
                 copy_of: row.get("conparentid").unwrap_or_default(),
@@ -76,9 +85,10 @@ impl ForeignKey {
                 operators: row.get("conpfeqop")?,
                 always_holds: row.get::<bool>("convalidated")?
                     && !row.get::<bool>("condeferrable")?,
+                is_deferred: row.get::<bool>("condeferred")? || !is_enforced,
                 is_temporal: row.get("conperiod").unwrap_or(false),
-                on_delete: KeyAction::of(letter("confdeltype")?),
-                on_update: KeyAction::of(letter("confupdtype")?),
+                on_delete: action("confdeltype"),
+                on_update: action("confupdtype"),
             })
         }
     }
@@ -86,6 +96,10 @@ impl ForeignKey {
     /// Checks whether one of its actions updates the referencing row.
     pub fn updates(&self) -> bool {
         self.on_update != KeyAction::Refuse || self.on_delete == KeyAction::Reset
+    }
+
+    pub fn name(&self) -> String {
+        name_of(self.oid)
     }
 
     pub fn is_copy(&self) -> bool {
@@ -101,13 +115,31 @@ impl ForeignKey {
     }
 }
 
+fn name_of(constraint: Oid) -> String {
+    // SAFETY: returns a NUL-terminated string, or NULL for an unknown OID.
+    unsafe { lookup::text(pg_sys::get_constraint_name(constraint)) }.unwrap_or_default()
+}
+
+/// Returns the index of a primary key or unique constraint on exactly these columns.
+pub fn unique_index(table: Oid, columns: &[i16]) -> Option<Oid> {
+    // SAFETY: each column of pg_constraint is read as its type.
+    let mut indexes = rows(CONSTRAINTS, Some(table), |row| unsafe {
+        row.get::<i8>("contype")
+            .filter(|kind| b"pu".contains(&(*kind as u8)))?;
+        let own = row.get::<Vec<i16>>("conkey")?;
+        (own.len() == columns.len() && own.iter().all(|one| columns.contains(one)))
+            .then(|| row.get("conindid"))?
+    });
+    indexes.pop()
+}
+
 pub fn primary_key(table: Oid) -> Option<PrimaryKey> {
     // SAFETY: each column of pg_constraint is read as its type.
     let mut keys = rows(CONSTRAINTS, Some(table), |row| unsafe {
         row.get::<i8>("contype")
             .filter(|kind| *kind as u8 == b'p')?;
         Some(PrimaryKey {
-            name: lookup::text(pg_sys::get_constraint_name(row.get("oid")?))?,
+            name: name_of(row.get("oid")?),
             columns: row.get("conkey")?,
             is_deferrable: row.get("condeferrable")?,
         })

@@ -9,11 +9,12 @@
 //!   No other event can be queued then, so the work sees the result of every deferred trigger and cascade.
 
 use crate::pg::catalog;
+use crate::pg::context::as_origin;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::transaction;
 use crate::pg::transaction::rollback::{self, Forget};
 use pgrx::pg_sys::{self, CommandId, Oid, SubTransactionId};
-use pgrx::{PgList, PgMemoryContexts, extension_sql_file, pg_extern};
+use pgrx::{PgList, PgMemoryContexts, PgTrigger, extension_sql_file, pg_extern};
 use std::cell::{Cell, RefCell};
 use std::ffi::CStr;
 use std::ptr::null_mut;
@@ -52,6 +53,7 @@ thread_local! {
     static LAST_FIRING: Cell<Option<CommandId>> = const { Cell::new(None) };
     /// Is set while an event is being queued, and becomes true if that event fires at once.
     static FIRED_AT_ONCE: Cell<Option<bool>> = const { Cell::new(None) };
+    static AFTER_QUERY: Cell<Option<fn()>> = const { Cell::new(None) };
     static FINISHING: Cell<Finishing> = const { Cell::new(None) };
 }
 
@@ -91,6 +93,35 @@ pub fn at_commit(stage: Stage, work: fn()) {
             table,
         })
     });
+}
+
+/// Has `work` run when all AFTER triggers of the running trigger's query have fired, as the triggers of a cascade do. Returns
+/// false if that is impossible. One function serves all requests, and it may run more often than requested.
+pub fn after_query(trigger: &PgTrigger, work: fn()) -> bool {
+    // A deferrable trigger can fire outside any query.
+    let Some(table) = table().filter(|_| !trigger.trigger().tgdeferrable) else {
+        return false;
+    };
+    AFTER_QUERY.set(Some(work));
+    // SAFETY: the trigger is a copy. AfterTriggerSaveEvent takes the event's kind and timing from it, and appends the event to
+    // those of the running query. AfterTriggerEndQuery goes on until none is left.
+    with_own_trigger(table, &|state, target| unsafe {
+        let triggers = &mut *target.ri_TrigDesc;
+        let own = &mut *triggers.triggers;
+        own.tgtype &= !(pg_sys::TRIGGER_TYPE_ROW as i16);
+        (own.tgdeferrable, own.tginitdeferred) = (false, false);
+        triggers.trig_insert_after_statement = true;
+        pg_sys::ExecASInsertTriggers(state, target, null_mut());
+    })
+}
+
+fn is_statement_event(call: pg_sys::FunctionCallInfo) -> bool {
+    // SAFETY: PostgreSQL passes a valid call, whose context is NULL or a node. The tag of a node tells its struct.
+    unsafe {
+        let context = (*call).context;
+        pgrx::is_a(context, pg_sys::NodeTag::T_TriggerData)
+            && (*context.cast::<pg_sys::TriggerData>()).tg_event & pg_sys::TRIGGER_EVENT_ROW == 0
+    }
 }
 
 /// Checks whether work can wait for the commit. Work of a restricted context cannot: it would run with the caller's rights.
@@ -143,8 +174,10 @@ pub(super) fn table() -> Option<Oid> {
 #[pg_extern(
     sql = "CREATE FUNCTION run_deferred_work() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
 )]
-fn run_deferred_work() {
-    if FIRED_AT_ONCE.get().is_some() {
+fn run_deferred_work(call: pg_sys::FunctionCallInfo) {
+    if is_statement_event(call) {
+        AFTER_QUERY.get().into_iter().for_each(|work| work());
+    } else if FIRED_AT_ONCE.get().is_some() {
         FIRED_AT_ONCE.set(Some(true));
     } else if let Some(table) = table().filter(|_| is_requested()) {
         pgrx::check_for_interrupts!();
@@ -212,7 +245,7 @@ fn run(work: fn()) {
     // abort pops the snapshot.
     unsafe {
         pg_sys::PushActiveSnapshot(pg_sys::GetTransactionSnapshot());
-        PgMemoryContexts::CurTransactionContext.switch_to(|_| work());
+        PgMemoryContexts::CurTransactionContext.switch_to(|_| as_origin(work));
         pg_sys::PopActiveSnapshot();
     }
 }
@@ -245,13 +278,33 @@ fn set_deferred(deferred: bool) {
     });
 }
 
-/// Queues an INSERT event in a query of its own, as logical replication does. Only the extension's trigger gets it, even if
-/// a tool has disabled that trigger or added others. It runs no other code, so a restricted context may queue it too.
+/// Queues an INSERT event in a query of its own, as logical replication does. It runs no code of the application, so a
+/// restricted context may queue it too.
 fn queue(table: Oid) {
+    // SAFETY: AfterTriggerSaveEvent reads only the slot's place. That is invalid, so AfterTriggerExecute fetches no row, and
+    // `run_deferred_work` reads none. After an ERROR the abort restores the security context and the query depth.
+    with_own_trigger(table, &|state, target| unsafe {
+        let (mut user, mut flags) = (pg_sys::InvalidOid, 0);
+        pg_sys::GetUserIdAndSecContext(&mut user, &mut flags);
+        let restricted = pg_sys::SECURITY_RESTRICTED_OPERATION as i32;
+        pg_sys::SetUserIdAndSecContext(user, flags & !restricted);
+        let mut no_row = pg_sys::TupleTableSlot::default();
+        pg_sys::AfterTriggerBeginQuery();
+        pg_sys::ExecARInsertTriggers(state, target, &mut no_row, null_mut(), null_mut());
+        pg_sys::AfterTriggerEndQuery(state);
+        pg_sys::SetUserIdAndSecContext(user, flags);
+    });
+}
+
+/// Passes the table to `queue` with the extension's trigger alone, even if a tool has disabled that trigger or added others.
+/// Returns false if the trigger is gone.
+fn with_own_trigger(
+    table: Oid,
+    queue: &dyn Fn(*mut pg_sys::EState, &mut pg_sys::ResultRelInfo),
+) -> bool {
+    let mut is_found = false;
     // SAFETY: the lock lasts as long as the event, as ExecGetTriggerResultRel expects. InitResultRelInfo copies the triggers,
-    // so the relation's own stay as they are. AfterTriggerSaveEvent reads only the slot's place. That is invalid, so
-    // AfterTriggerExecute fetches no row, and `run_deferred_work` reads none. After an ERROR the abort restores the
-    // security context and the query depth, and releases the relation.
+    // so the relation's own stay as they are. After an ERROR the abort releases the relation.
     unsafe {
         let relation = pg_sys::table_open(table, pg_sys::AccessShareLock as pg_sys::LOCKMODE);
         let state = pg_sys::CreateExecutorState();
@@ -265,21 +318,8 @@ fn queue(table: Oid) {
             if let Some(own) = own.next() {
                 (*own).tgenabled = pg_sys::TRIGGER_FIRES_ALWAYS as _;
                 (triggers.triggers, triggers.numtriggers) = (own, 1);
-                let (mut user, mut flags) = (pg_sys::InvalidOid, 0);
-                pg_sys::GetUserIdAndSecContext(&mut user, &mut flags);
-                let restricted = pg_sys::SECURITY_RESTRICTED_OPERATION as i32;
-                pg_sys::SetUserIdAndSecContext(user, flags & !restricted);
-                let mut no_row = pg_sys::TupleTableSlot::default();
-                pg_sys::AfterTriggerBeginQuery();
-                pg_sys::ExecARInsertTriggers(
-                    state,
-                    &mut target,
-                    &mut no_row,
-                    null_mut(),
-                    null_mut(),
-                );
-                pg_sys::AfterTriggerEndQuery(state);
-                pg_sys::SetUserIdAndSecContext(user, flags);
+                queue(state, &mut target);
+                is_found = true;
             }
         }
         pg_sys::ExecCloseResultRelations(state);
@@ -287,6 +327,7 @@ fn queue(table: Oid) {
         pg_sys::FreeExecutorState(state);
         pg_sys::table_close(relation, pg_sys::NoLock as pg_sys::LOCKMODE);
     }
+    is_found
 }
 
 extension_sql_file!(

@@ -148,6 +148,22 @@ impl Purpose {
         self.has(|queue| queue.key.table == table && queue.part == Part::Old)
     }
 
+    /// Checks whether rows of the target are held.
+    pub fn holds_target(&self, key: HeldKey) -> bool {
+        self.has(|queue| queue.key == key && queue.part == Part::Target)
+    }
+
+    /// Counts the held rows of a table as applied. Those of its targets stay.
+    pub fn discard(&self, table: Oid) {
+        HELD.with_borrow_mut(|held| {
+            for queue in &mut held.queues {
+                if queue.waits_for(self) && queue.key.table == table && queue.part != Part::Target {
+                    queue.mark_applied();
+                }
+            }
+        });
+    }
+
     fn has(&self, is_it: impl Fn(&HeldQueue) -> bool) -> bool {
         HELD.with_borrow(|held| {
             held.queues
@@ -293,10 +309,9 @@ impl HeldQueue {
             Part::Target => self.key.target,
             _ => self.key.table,
         };
-        let (current, applied) = (rollback::subtransaction(), self.applied());
         let rows = lookup::is_table(table).then(|| {
             let mut rows = RowSet::new(catalog::open(table));
-            for chunk in &self.chunks[applied..] {
+            for chunk in &self.chunks[self.applied()..] {
                 chunk.require_same_types(&rows);
                 match (&chunk.rows, spool) {
                     (Bytes::Memory(bytes), _) => rows.add(bytes),
@@ -306,6 +321,12 @@ impl HeldQueue {
             }
             rows
         });
+        self.mark_applied();
+        rows
+    }
+
+    fn mark_applied(&mut self) {
+        let (current, applied) = (rollback::subtransaction(), self.applied());
         // No rollback can bring back the rows of this subtransaction.
         while self.chunks.len() > applied
             && self.chunks.pop_if(|chunk| chunk.by >= current).is_some()
@@ -315,7 +336,6 @@ impl HeldQueue {
         } else if self.chunks.is_empty() {
             self.bytes_in_memory = 0;
         }
-        rows
     }
 }
 

@@ -44,7 +44,7 @@ fn push(engine: &'static str, table: Oid, statement: Option<(Oid, u32)>) {
 }
 
 /// Returns the command of the query whose trigger is running. The queries that it starts have later ones.
-fn command() -> CommandId {
+pub fn command() -> CommandId {
     // SAFETY: the active snapshot is read only if there is one.
     unsafe {
         match pg_sys::ActiveSnapshotSet() {
@@ -111,10 +111,13 @@ pub fn start(engine: &'static str, table: Oid, trigger: &PgTrigger) {
     }
 }
 
-/// Checks whether a statement trigger of the application fires after this AFTER trigger.
+/// Checks whether a statement trigger of the application fires after this AFTER trigger. Each fires after a row trigger.
 pub fn is_followed(trigger: &PgTrigger) -> bool {
     let own = trigger.trigger().tgfoid;
-    let later = Vec::from_iter(after_triggers(trigger).skip_while(|function| *function != own));
+    let is_per_row = trigger.trigger_data().tg_event & pg_sys::TRIGGER_EVENT_ROW != 0;
+    let later = Vec::from_iter(
+        after_triggers(trigger).skip_while(|function| !is_per_row && *function != own),
+    );
     later
         .into_iter()
         .any(|function| own_function(function).is_none())

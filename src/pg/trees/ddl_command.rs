@@ -75,6 +75,16 @@ impl Event {
         )
     }
 
+    /// Checks whether the statement can change what a later write to a table does: any ALTER TABLE, and DROP TRIGGER.
+    pub fn may_change_writes(&self) -> bool {
+        // SAFETY: the tag of a node tells its struct, and the tree lives as long as the statement.
+        unsafe {
+            is_a(self.0, NodeTag::T_AlterTableStmt)
+                || is_a(self.0, NodeTag::T_DropStmt)
+                    && (*self.0.cast::<pg_sys::DropStmt>()).removeType == Object::OBJECT_TRIGGER
+        }
+    }
+
     pub(in crate::pg) fn tree(&self) -> *mut Node {
         self.0
     }

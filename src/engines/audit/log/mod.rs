@@ -25,7 +25,7 @@ use crate::pg::catalog::constraints;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::trigger_cache::{Known, Registry, Remembered};
-use crate::pg::catalog::{self, Required, quote_ident, quote_qualified};
+use crate::pg::catalog::{self, quote_ident, quote_qualified};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;

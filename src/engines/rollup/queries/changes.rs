@@ -63,7 +63,7 @@ impl Delta<'_> {
     fn written(self, rows: &str) -> String {
         let group = self.0;
         let mut counts = each(&group.keys, " AND ", |_, key| {
-            format!("t.{} IS NOT NULL", key.child)
+            format!("t.{} IS DISTINCT FROM NULL", key.child)
         });
         if self.1.has_new_parents {
             let parents = new_parents_name(group.child_oid, group.parent_oid);

@@ -6,6 +6,7 @@
 
 use super::figure::{Figure, Method};
 use crate::engines::rollup::write::extreme::Extreme;
+use crate::pg::catalog::constraints;
 use crate::pg::catalog::{Column, quote_literal};
 use crate::pg::statement::Statement;
 use pgrx::pg_sys;
@@ -137,10 +138,17 @@ impl Group {
         format!("{} WHERE {condition}", self.all_parents())
     }
 
-    /// Checks whether no child can refer to `p`.
+    pub fn can_lack_key(&self) -> bool {
+        !self
+            .keys
+            .iter()
+            .all(|key| constraints::has_no_nulls(self.parent_oid, &key.parent_column))
+    }
+
+    /// Checks whether no child can refer to `p`. For a composite value, IS NULL would ask about its fields.
     pub fn lacks_key(&self) -> String {
         let is_null = each(&self.keys, " OR ", |_, key| {
-            format!("p.{} IS NULL", key.parent)
+            format!("p.{} IS NOT DISTINCT FROM NULL", key.parent)
         });
         format!("({is_null})")
     }
@@ -183,7 +191,7 @@ impl Group {
             } else {
                 aggregates += &format!(", {} AS v{i}", figure.aggregate());
             }
-            let is_found = format!("{alias}.k0 IS NOT NULL");
+            let is_found = format!("{alias}.k0 IS DISTINCT FROM NULL");
             actual += &format!(
                 ", {} AS a{i}",
                 figure.or_start(&format!("{alias}.v{i}"), &is_found)

@@ -10,6 +10,7 @@ use crate::engines::rollup::registry::{self, counters_of};
 use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups, recount_step};
 use crate::engines::rollup::write::child_triggers;
+use crate::engines::rollup::write::levels;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, open};
 use crate::pg::owner_rights::as_owner;
@@ -92,7 +93,7 @@ pub fn each(
         }
         spec.counters.retain(|counter| is_wanted(&child, counter));
         if !spec.counters.is_empty() {
-            child_triggers::flush(child.oid);
+            levels::flush(child.oid);
             as_owner(child.owner, || {
                 groups(&spec, &open(child.oid)).iter().for_each(&mut work)
             });

@@ -7,6 +7,7 @@ use crate::engines::rollup::queries::changes::{self, Delta, Sets, row_names};
 use crate::engines::rollup::queries::group::{ALL_DIGITS, Group, each};
 use crate::engines::rollup::resolve::groups;
 use crate::engines::rollup::spec::Rollups;
+use crate::engines::rollup::write::levels;
 use crate::engines::rollup::write::{child_triggers, target};
 use crate::pg::catalog::{self, lookup, open};
 use crate::pg::context::with_settings;
@@ -53,7 +54,7 @@ pub fn of_child(child: &Table, spec: &Rollups, moved: &[Oid], is_added: bool) ->
         let sql = format!("WITH {name} AS NOT MATERIALIZED ({rows}) {sql}");
         Statement::new(sql, &[])
     };
-    child_triggers::flush(child.oid);
+    levels::flush(child.oid);
     as_owner(child.owner, || {
         let all = groups(spec, &open(child.oid));
         for same in all.chunk_by(|a, b| a.parent_oid == b.parent_oid) {
@@ -107,7 +108,7 @@ fn recount_parents(group: &Group, rows: &str) {
         format!("p.{0} {1} n.{0}", key.parent, key.parents_equal)
     });
     let is_new = format!("EXISTS (SELECT FROM ({rows}) AS n WHERE {is_it})");
-    let can_lack_key = group.keys.iter().any(|key| !key.parent_column.not_null);
+    let can_lack_key = group.can_lack_key();
     let without_key = can_lack_key.then(|| group.lacks_key());
     for condition in [is_new].into_iter().chain(without_key) {
         Spi::connect_mut(|client| {

@@ -12,6 +12,7 @@ use crate::engines::rollup::registry::counters_of;
 use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
+use crate::engines::rollup::write::levels;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, open, quote_literal};
 use crate::pg::owner_rights::as_owner;
@@ -114,7 +115,7 @@ pub fn recount_batch(parent: &str, position: Option<&str>) -> Option<String> {
 fn flush_above(table: &str, seen: &mut Vec<Oid>) {
     if let Some(table) = find_table(table).filter(|table| !seen.contains(table)) {
         seen.push(table);
-        child_triggers::flush(table);
+        levels::flush(table);
         for counter in counters_of(table).counters {
             flush_above(&counter.parent, seen);
         }

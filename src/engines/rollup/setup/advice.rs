@@ -7,8 +7,9 @@ use crate::engines::rollup::registry::{self, counters_of};
 use crate::engines::rollup::resolve::find_table;
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::error::rollup as errors;
+use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, Required, open, qualified_name};
+use crate::pg::catalog::{self, Required, open, qualified_name, quote_ident};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
@@ -44,12 +45,6 @@ pub fn warn_of_missing_index(counter: &Rollup, child: Oid) {
     }
 }
 
-/// Finds the foreign keys on column $2 of parent $1 that do not give way when the row that they refer to is deleted.
-const FOREIGN_KEYS: &str = "
-SELECT quote_ident(conname), confrelid::regclass::text
-FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey)
-WHERE conrelid = $1 AND attname = $2::name AND contype = 'f' AND conparentid = 0 AND confdeltype NOT IN ('n', 'd') ORDER BY 1";
-
 const UNIQUE_INDEXES: &str = "
 SELECT indexrelid::regclass::text
 FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY ((indkey::int2[])[:indnkeyatts - 1])
@@ -61,14 +56,42 @@ pub fn warn_of_constraints(counter: &Rollup, parent: Oid) {
         counter.title(),
         [parent.into(), counter.column.as_str().into()],
     );
-    let keys = catalog::rows(FOREIGN_KEYS, &arguments, |row| {
-        Ok((row.required::<String>(1)?, row.required::<String>(2)?))
-    });
-    for (constraint, table) in keys {
-        errors::blocking_foreign_key(&constraint, &title, &table).report(PgLogLevel::WARNING);
+    for key in constraints::declared_foreign_keys(Some(parent)) {
+        if key.on_delete != KeyAction::Reset && key.column_names().contains(&counter.column) {
+            let table = Name::of(key.referenced).unwrap_or_default().to_string();
+            errors::blocking_foreign_key(&quote_ident(&key.name()), &title, &table)
+                .report(PgLogLevel::WARNING);
+        }
     }
     for index in catalog::values::<String>(UNIQUE_INDEXES, &arguments) {
         errors::unique_figure(&index, &title).report(PgLogLevel::WARNING);
+    }
+}
+
+/// Finds a unique index of table $1 that a foreign key could use, on other columns than $2.
+const SECOND_KEY: &str = "
+SELECT indexrelid::regclass::text FROM pg_index
+WHERE indrelid = $1 AND indisunique AND indpred IS NULL AND indexprs IS NULL AND NOT (indkey::int2[])[:indnkeyatts - 1] <@ $2
+ORDER BY 1 LIMIT 1";
+
+/// Warns if saving a whole parent can deadlock with a new child. Before a BEFORE UPDATE trigger, such as the protection,
+/// PostgreSQL locks the row FOR UPDATE if SET names a column of a unique key. That waits for the lock of the child's foreign key.
+pub fn warn_of_whole_row_saves(rollup: &Rollup, child: Oid, parent: Oid) {
+    for key in constraints::foreign_keys(child) {
+        let names = key.column_names();
+        let is_own =
+            key.referenced == parent && rollup.key.iter().all(|(column, _)| names.contains(column));
+        if !rollup.protect || !is_own || key.is_deferred {
+            continue;
+        }
+        // An ORM names the row by its primary key, and sets all other columns.
+        let unsaved = constraints::primary_key(parent)
+            .map_or(key.referenced_columns.clone(), |own| own.columns);
+        for index in catalog::values::<String>(SECOND_KEY, &[parent.into(), unsaved.into()]) {
+            let child = qualified_name(&open(child));
+            errors::whole_row_save(&rollup.parent, &index, &child, &quote_ident(&key.name()))
+                .report(PgLogLevel::WARNING);
+        }
     }
 }
 

@@ -8,6 +8,7 @@ use crate::engines::rollup::repair::recount::{self, require_latest};
 use crate::engines::rollup::resolve::{constant_default, find_table, groups};
 use crate::engines::rollup::spec::{COUNTER_COMMENT, Children, Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
+use crate::engines::rollup::write::levels;
 use crate::error::{self, rollup as errors};
 use crate::pg::catalog::{self, open, qualified_name, quote_ident, run};
 use crate::pg::owner_rights::as_owner;
@@ -53,10 +54,11 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
             advice::warn_of_constraints(counter, parent);
             if call == Call::Rollup {
                 advice::warn_of_missing_index(counter, child);
+                advice::warn_of_whole_row_saves(counter, child, parent);
             }
         }
     });
-    child_triggers::flush(child);
+    levels::flush(child);
     lock(child, parent);
     let mut spec = counters_of(child);
     for new in &mut new.counters {
@@ -94,6 +96,13 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
 fn count(child: pg_sys::Oid, new: &Rollups) {
     let titles = Vec::from_iter(new.counters.iter().map(Rollup::title)).join(" and ");
     if let Some(pending) = new.counters.iter().find(|counter| counter.pending) {
+        for group in groups(new, &open(child)) {
+            // Two arrays or enums share an operator class, and may still have no `=`.
+            catalog::values::<i32>(
+                &format!("{} LIMIT 0", group.wrong(&group.all_parents())),
+                &[],
+            );
+        }
         let parent = catalog::quote_literal(&pending.parent);
         return notice!(
             "replaced 0 stored figures of {titles} so far; CALL community_core.validate_rollups({parent}) counts the rows"
@@ -132,7 +141,7 @@ pub fn drop(child: pg_sys::Oid, key: Option<&[String]>, parent: pg_sys::Oid, col
     for table in [child, parent] {
         catalog::require_owner(&open(table));
     }
-    child_triggers::flush(child);
+    levels::flush(child);
     lock(child, parent);
     let (child_name, parent_name) = (name_of(child), name_of(parent));
     let mut spec = counters_of(child);

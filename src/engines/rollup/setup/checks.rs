@@ -3,9 +3,10 @@
 use crate::attachment::names::parse;
 use crate::attachment::problem::{Check, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
-use crate::engines::rollup::resolve::{default_of, plain_type_name};
+use crate::engines::rollup::resolve::default_of;
 use crate::engines::rollup::spec::{PARENT, PROTECT, Rollup, RollupKind};
 use crate::error::rollup as errors;
+use crate::pg::catalog::constraints;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, emptied_tables, lookup, operators};
 use crate::pg::trees::expression::Expression;
@@ -104,7 +105,11 @@ fn argument(check: &mut Check, counter: &Rollup, column: &TableColumn) -> Option
         }
         None => {
             let base = catalog::base_type(expression(check, &sql)?.type_oid);
-            (format!("\"{sql}\""), base, plain_type_name(base, -1))
+            (
+                format!("\"{sql}\""),
+                base,
+                catalog::short_type_name(base, -1),
+            )
         }
     };
     match counter.kind {
@@ -146,7 +151,14 @@ fn expression(check: &mut Check, sql: &str) -> Option<Expression> {
 /// Checks that the parent's key is unique at the end of each row.
 fn key(check: &mut Check, counter: &Rollup, parent: &Table) -> Option<()> {
     let key = Vec::from_iter(counter.key.iter().map(|(_, key)| key.clone()));
-    if !check.is_unique(parent, &key) {
+    let mut foreign_keys = constraints::foreign_keys(check.table.oid).into_iter();
+    if let Some(temporal) = foreign_keys.find(|one| {
+        one.is_temporal
+            && one.referenced == parent.oid
+            && one.referenced_names().iter().all(|name| key.contains(name))
+    }) {
+        check.refuse(errors::temporal_key(&temporal.name(), &counter.parent));
+    } else if !check.is_unique(parent, &key) {
         check.refuse(errors::key_not_unique(&key.join(", "), &counter.parent));
     }
     for (reference, key) in &counter.key {

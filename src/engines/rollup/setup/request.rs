@@ -3,7 +3,8 @@
 use crate::engines::rollup::resolve::primary_key;
 use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
 use crate::error::{self, rollup as errors};
-use crate::pg::catalog::{self, Required, open, qualified_name, quote_ident};
+use crate::pg::catalog::constraints;
+use crate::pg::catalog::{self, open, qualified_name, quote_ident};
 use crate::pg::trees::aggregate_call::{self, AggregateCall};
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
@@ -17,15 +18,6 @@ pub struct Request {
     pub parent_key: Option<Vec<String>>,
     pub filter: Option<String>,
 }
-
-/// Finds the columns of each foreign key from table $1 to table $2.
-const FOREIGN_KEYS: &str = "
-SELECT DISTINCT array_agg(c.attname::text ORDER BY k.place), array_agg(p.attname::text ORDER BY k.place)
-FROM pg_constraint AS f, ROWS FROM (unnest(f.conkey), unnest(f.confkey)) WITH ORDINALITY AS k (child, parent, place),
-     pg_attribute AS c, pg_attribute AS p
-WHERE f.contype = 'f' AND f.conrelid = $1 AND f.confrelid = $2
-  AND (c.attrelid, c.attnum, p.attrelid, p.attnum) = ($1, k.child, $2, k.parent)
-GROUP BY f.oid";
 
 impl Request {
     /// Resolves the expressions under the caller's search path.
@@ -66,16 +58,13 @@ impl Request {
         if let (Some(child), Some(parent)) = (&self.child_key, &self.parent_key) {
             return pairs(child.clone(), parent.clone());
         }
-        let mut found = catalog::rows(
-            FOREIGN_KEYS,
-            &[self.child.into(), self.parent.into()],
-            |row| {
-                Ok((
-                    row.required::<Vec<String>>(1)?,
-                    row.required::<Vec<String>>(2)?,
-                ))
-            },
-        );
+        let mut found = Vec::new();
+        for key in constraints::foreign_keys(self.child) {
+            let names = (key.column_names(), key.referenced_names());
+            if key.referenced == self.parent && !found.contains(&names) {
+                found.push(names);
+            }
+        }
         let fits = |given: &Option<Vec<String>>, columns: &Vec<String>| {
             let given = given.as_ref();
             given.is_none_or(|given| {

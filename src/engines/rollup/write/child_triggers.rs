@@ -21,7 +21,11 @@ pub fn child_changed(trigger: &PgTrigger) {
     let plan = plan::of_trigger(trigger);
     match (trigger.op(), open_statements::is_start(trigger)) {
         _ if plan.targets.is_empty() => (),
-        (Ok(PgTriggerOperation::Truncate), true) => flush(plan.child),
+        (Ok(PgTriggerOperation::Truncate), true) => {
+            // A recount follows. An UPDATE now could defer a trigger for a parent that the same TRUNCATE removes.
+            AT_ONCE.discard(plan.child);
+            AT_COMMIT.discard(plan.child);
+        }
         (Ok(PgTriggerOperation::Truncate), false) => recount_all(&plan),
         (_, true) => open_statements::start(ENGINE, plan.child, trigger),
         (_, false) => {
@@ -80,27 +84,12 @@ pub fn may_subtract(child: Oid, at_commit: bool) -> bool {
     open_statements::may_remove_rows(ENGINE, child) || purpose(at_commit).holds_old_rows(child)
 }
 
-/// Applies all held rows of a child now.
-pub fn flush(child: Oid) {
-    if AT_ONCE.holds(child) || AT_COMMIT.holds(child) {
-        note_open_statements(child);
-        levels::apply(HeldExtent::Child(child), Vec::new());
-    }
-}
-
 /// Makes sure that no change to the child is added to a figure that a recount is about to compute.
 pub fn before_recount(child: Oid) {
-    flush(child);
-    note_open_statements(child);
+    levels::flush(child);
+    levels::note_open_statements(child);
     if !is_tracked(child) {
         counted(child, false);
-    }
-}
-
-fn note_open_statements(child: Oid) {
-    if open_statements::is_open(ENGINE, child) {
-        counted(child, false);
-        counted(child, true);
     }
 }
 

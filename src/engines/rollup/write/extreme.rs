@@ -6,6 +6,7 @@
 use crate::engines::rollup::queries::figure::Figure;
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::pg::catalog::column_value::base_type;
+use crate::pg::catalog::constraints;
 use crate::pg::catalog::{self, operators};
 use crate::pg::trees::expression::Expression;
 use pgrx::{PgRelation, pg_sys};
@@ -66,7 +67,8 @@ fn exact_order(counter: &Rollup, child: &PgRelation, parent: &PgRelation) -> Opt
 
 /// Checks whether `first` or `last` picks a child that has the extreme value.
 fn follows(counter: &Rollup, extreme: &Rollup, child: &PgRelation) -> bool {
-    let is_never_null = |name: &String| catalog::column(child, name).not_null;
+    let is_never_null =
+        |name: &String| constraints::has_no_nulls(child.oid(), &catalog::column(child, name));
     counter.order.first().is_some_and(|key| {
         let key = key.reversed_if(counter.kind == RollupKind::Last);
         counter.filter == extreme.filter

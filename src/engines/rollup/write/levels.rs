@@ -12,6 +12,7 @@ use crate::engines::rollup::repair::recount::{counted, was_counted};
 use crate::engines::rollup::resolve::find_table;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::context::as_origin;
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rollup_write::{as_rollup_write, is_rollup_write};
 use crate::pg::rows::row_set::Changes;
@@ -119,6 +120,37 @@ pub fn apply(extent: HeldExtent, mut steps: Vec<ChildRows>) {
     }
     drop(outer);
     wait_for_commit();
+}
+
+/// Applies the held rows that wait neither for an open statement nor for the commit.
+pub fn apply_due() {
+    if let Some(key) = AT_ONCE.waiting().first() {
+        apply(HeldExtent::Due(key.table), Vec::new());
+    }
+}
+
+/// Applies all rows that wait for the commit now. Those of one child can reach any table through triggers.
+pub fn flush_all() {
+    // A restricted context would refuse the deferred triggers of unrelated tables.
+    if deferred::is_possible() {
+        AT_COMMIT.waiting().iter().for_each(|key| flush(key.table));
+    }
+}
+
+/// Applies all held rows of a child now.
+pub fn flush(child: Oid) {
+    if AT_ONCE.holds(child) || AT_COMMIT.holds(child) {
+        note_open_statements(child);
+        as_origin(|| apply(HeldExtent::Child(child), Vec::new()));
+    }
+}
+
+/// Has a child recounted whose open statements have written rows that are not held yet.
+pub fn note_open_statements(child: Oid) {
+    if open_statements::is_open(ENGINE, child) {
+        counted(child, false);
+        counted(child, true);
+    }
 }
 
 /// Has the rows that are still held applied at the commit.

@@ -15,9 +15,11 @@ use crate::pg::rows::column_default::OwnMemory;
 use crate::pg::rows::row::{Row, Stored, is_same};
 use crate::pg::rows::{referential_action, reused_key};
 use crate::pg::transaction::held_rows::HeldKey;
+use crate::pg::transaction::{self, deferred, open_statements};
 use pgrx::pg_sys::{Datum, Oid};
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
+use std::cell::Cell;
 use std::collections::BTreeSet;
 
 thread_local! {
@@ -43,6 +45,8 @@ struct ChildRollups {
     key: Vec<Stored>,
     key_names: Vec<String>,
     figures: Vec<InitialFigure>,
+    /// The query that last brought a parent to recount.
+    last_query: Cell<Option<(pg_sys::TransactionId, pg_sys::CommandId)>>,
 }
 
 struct InitialFigure {
@@ -87,8 +91,11 @@ pub fn parent_changed<'a>(
         .iter()
         .filter(|link| link.needs_recount(trigger, old.as_ref(), &new))
     {
+        let waits = link.waits_for_other_rows(trigger);
         link.hold_for_recount(trigger);
-        levels::apply(HeldExtent::Due(link.child), Vec::new());
+        if !waits {
+            levels::apply(HeldExtent::Due(link.child), Vec::new());
+        }
     }
     None
 }
@@ -190,17 +197,34 @@ impl ChildRollups {
                 .map(|name| stored(&catalog::column(table, name)))
                 .collect(),
             key_names,
+            last_query: Cell::default(),
             figures: counters.iter().map(figure).collect(),
         }
     }
 
     /// Has the trigger's new row recounted, as soon as all changes to the child are known.
     fn hold_for_recount(&self, trigger: &PgTrigger) {
-        let key = HeldKey {
+        levels::purpose(self.at_commit).hold_target(self.held_key(), trigger, &self.key_names);
+    }
+
+    fn held_key(&self) -> HeldKey {
+        HeldKey {
             table: self.child,
             target: self.parent,
-        };
-        levels::purpose(self.at_commit).hold_target(key, trigger, &self.key_names);
+        }
+    }
+
+    /// Lets the parents of one query be recounted together, unless the application's statement trigger may read their
+    /// figures. The first is recounted at once, because most queries have no second.
+    fn waits_for_other_rows(&self, trigger: &PgTrigger) -> bool {
+        let query = Some((transaction::current(), open_statements::command()));
+        if self.last_query.replace(query) != query || levels::is_running() {
+            return false;
+        }
+        let can_wait = || !self.at_commit && !open_statements::is_followed(trigger);
+        // A parent that is held already has arranged for the recount.
+        levels::purpose(self.at_commit).holds_target(self.held_key())
+            || can_wait() && deferred::after_query(trigger, levels::apply_due)
     }
 
     /// Checks whether a foreign key's action has changed a figure while the child's deletion waits for the commit. If the

@@ -313,7 +313,7 @@ impl Renewal {
         let without_key = format!(
             "{all} WHERE {lacks_key} AND EXISTS (SELECT FROM {new} AS p WHERE {lacks_key})"
         );
-        let can_lack_key = group.keys.iter().any(|key| !key.parent_column.not_null);
+        let can_lack_key = group.can_lack_key();
         Renewal {
             hashes: statement(format!(
                 "SELECT {hash} FROM {new} AS p WHERE NOT {lacks_key}"
