@@ -9,10 +9,18 @@ DECLARE
     lacks_public_grants CONSTANT boolean := NOT EXISTS (
         SELECT FROM pg_catalog.pg_proc p, pg_catalog.aclexplode(p.proacl) g
         WHERE p.oid = '@extschema@.benchmark_shares(text)'::regprocedure AND g.grantee = 'pg_database_owner'::regrole);
+    -- Release 0.6.0 brought this function, together with the grants of log_functions.
+    lacks_log_grants CONSTANT boolean := NOT EXISTS (
+        SELECT FROM pg_catalog.pg_proc p, pg_catalog.aclexplode(p.proacl) g
+        WHERE p.oid = '@extschema@.audit_feed'::regproc AND g.grantee = 'pg_database_owner'::regrole);
+    -- Every role may call these. They act with the caller's rights on the log and the table.
+    log_functions CONSTANT text[] := ARRAY[
+        'audit_history', 'audit_feed', 'audit_row_at', 'audit_table_at', 'verify_recording', 'undo_transaction', 'restore_row'
+    ];
+    opened record;
     app_functions CONSTANT text[] := ARRAY[
         'request_claims', 'request_user', 'is_service', 'consent_gated', 'benchmark', 'benchmark_coverage', 'benchmark_position',
         'clean_value', 'email_spellings', 'search_vector', 'search_query', 'search_excerpt',
-        'audit_history', 'audit_row_at', 'audit_table_at', 'verify_recording', 'undo_transaction',
         'k_anonymous_count', 'k_anonymous_avg', 'k_anonymous_percentile',
         'linkup_setting', 'linkup_document_fault', 'forum_setting', 'spaces_setting', 'uuid_v7',
         'export_person', 'export_person_as_text',
@@ -33,7 +41,7 @@ BEGIN
             'REVOKE EXECUTE ON ROUTINE %s FROM PUBLIC, anon, authenticated, service_role',
             routine);
         EXECUTE pg_catalog.format('GRANT EXECUTE ON ROUTINE %s TO pg_database_owner', routine);
-        IF (SELECT proname FROM pg_catalog.pg_proc WHERE oid = routine) = ANY (app_functions) THEN
+        IF (SELECT proname FROM pg_catalog.pg_proc WHERE oid = routine) = ANY (app_functions || log_functions) THEN
             EXECUTE pg_catalog.format(
                 'GRANT EXECUTE ON ROUTINE %s TO anon, authenticated, service_role', routine);
         END IF;
@@ -49,6 +57,26 @@ BEGIN
         GRANT EXECUTE ON FUNCTION @extschema@.benchmark(text), @extschema@.benchmark_coverage(text),
             @extschema@.benchmark_shares(text) TO PUBLIC;
     END IF;
+    FOR opened IN
+        SELECT o.*, i.initprivs
+        FROM (SELECT tableoid, oid, proowner, 'EXECUTE', 'FUNCTION ' || oid::regprocedure, pg_catalog.has_function_privilege('anon', oid, 'EXECUTE')
+              FROM pg_catalog.pg_proc WHERE pronamespace = '@extschema@'::regnamespace AND proname = ANY (log_functions)
+              UNION ALL
+              SELECT tableoid, oid, nspowner, 'USAGE', 'SCHEMA @extschema@', pg_catalog.has_schema_privilege('anon', oid, 'USAGE')
+              FROM pg_catalog.pg_namespace WHERE nspname = '@extschema@') AS o (classoid, objoid, owner, privilege, object, anon_has_it)
+        LEFT JOIN pg_catalog.pg_init_privs i USING (classoid, objoid)
+        WHERE lacks_log_grants
+    LOOP
+        IF opened.anon_has_it THEN
+            EXECUTE pg_catalog.format('GRANT %s ON %s TO PUBLIC', opened.privilege, opened.object);
+        END IF;
+        -- GRANT in this script copies the application's own grants to pg_init_privs, and dumps would then leave them out.
+        -- A skipped grant is listed too, so that a dump revokes it from the new installation.
+        UPDATE pg_catalog.pg_init_privs i
+        SET initprivs = pg_catalog.array_remove(opened.initprivs, item) || item
+        FROM pg_catalog.makeaclitem(0, opened.owner, opened.privilege, false) AS item
+        WHERE (i.classoid, i.objoid) = (opened.classoid, opened.objoid);
+    END LOOP;
 END
 $$;
 

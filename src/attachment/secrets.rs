@@ -55,16 +55,20 @@ pub fn table_looks_secret(table: &Table) -> bool {
 
 /// Returns those of the suspects that an argument has to accept. The arguments on a module's table are the module's.
 pub fn to_accept(table: &Table, mut suspects: Vec<String>) -> Vec<String> {
+    if !suspects.is_empty() && is_of_module(table) {
+        suspects.clear();
+    }
+    suspects
+}
+
+pub fn is_of_module(table: &Table) -> bool {
     let registry = catalog::find("community_state", "module_object").and_then(lookup::owner);
     let name = [
         table.name.schema.as_str().into(),
         table.name.relation.as_str().into(),
     ];
-    let is_of_module = |owner| !as_owner(owner, || latest::<bool>(IS_OF_MODULE, &name)).is_empty();
-    if !suspects.is_empty() && registry.is_some_and(is_of_module) {
-        suspects.clear();
-    }
-    suspects
+    registry
+        .is_some_and(|owner| !as_owner(owner, || latest::<bool>(IS_OF_MODULE, &name)).is_empty())
 }
 
 /// Has the caller's attachments accept the columns that exist. It is for the upgrade from a release that stored none.

@@ -2,6 +2,7 @@
 
 use crate::attachment::options::{Known, adopt, stored};
 use crate::engines;
+use crate::engines::audit::log;
 use crate::error::{self, attachment as errors, required};
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::{self, qualified_name};
@@ -28,7 +29,18 @@ fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str
     lock_all(&[(relation.oid(), ShareRowExclusiveLock as LOCKMODE)]);
     let options = options_of(relation.oid());
     let Some(option) = options.iter().find(|option| option.name == name) else {
+        let is_of_logs = log::options::OPTIONS
+            .iter()
+            .any(|option| option.name == name);
+        let log = log::find::of_recorded(relation.oid()).filter(|_| is_of_logs);
         let relation = qualified_name(&relation.open());
+        if let Some(log) = log {
+            error::raise(error::audit::option_of_log(
+                &relation,
+                name,
+                &catalog::quote_literal(&log),
+            ));
+        }
         let known = Vec::from_iter(options.iter().map(|option| option.name));
         error::raise(match known.is_empty() {
             true => errors::no_options(&relation),

@@ -10,9 +10,12 @@ pub mod retention;
 pub mod rollup;
 
 use crate::attachment::kind::{Engine, Kind};
+use crate::attachment::table::Table;
 use crate::error::required;
-use crate::pg::arguments::Regclass;
+use crate::pg::arguments::{Appended, Document, Regclass, Texts};
 use crate::pg::limited::Short;
+use audit::recording::setup::{self, RecordingRequest};
+use audit::tables::selection::TablesRequest;
 use pgrx::prelude::*;
 
 /// Returns every kind of attachment.
@@ -46,7 +49,63 @@ pub fn create(name: &str, columns: &[String]) -> bool {
     shapes.any(|shape| shape.fits(name, columns))
 }
 
-// This function of the audit engine lies here, because it asks every engine what that derives.
+// These functions of the audit engine lie here, because they ask other engines about the tables.
+
+#[pg_extern]
+fn audit_changes(
+    target: Option<Regclass>,
+    log: default!(Option<Regclass>, "NULL"),
+    mapping: default!(Option<Document>, "NULL"),
+    exclude: default!(Option<Texts>, "'{}'"),
+    erasable: default!(Appended<bool, 4>, "NULL"),
+) {
+    let target = Table::existing(required(target, "target").oid());
+    let request = RecordingRequest {
+        log: log.map(Regclass::oid),
+        mapping: mapping.map(|mapping| mapping.0),
+        exclude: required(exclude, "exclude").0,
+        erasable: erasable.0,
+    };
+    setup::attach(target.oid, request);
+    setup::warn_of_choices(&target);
+}
+
+#[pg_extern]
+fn audit_tables(
+    tables: default!(Option<Texts>, "NULL"),
+    schema: default!(Option<String>, "NULL"),
+    skip: default!(Option<Texts>, "'{}'"),
+    exclude: default!(Option<Texts>, "'{}'"),
+    log: default!(Option<Regclass>, "NULL"),
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(recorded, bool),
+        name!(log, Option<String>),
+        name!(excluded, Vec<String>),
+        name!(note, Option<String>),
+    ),
+> {
+    let request = TablesRequest {
+        tables: tables.map(|names| names.0),
+        schema,
+        skip: required(skip, "skip").0,
+        exclude: required(exclude, "exclude").0,
+        log: log.map(Regclass::oid),
+    };
+    let reports = audit::tables::record(&request, &all());
+    TableIterator::new(reports.into_iter().map(|one| {
+        (
+            one.table,
+            one.log.is_some(),
+            one.log,
+            one.excluded,
+            one.note,
+        )
+    }))
+}
+
 #[pg_extern]
 fn undo_transaction(
     target: Option<Regclass>,

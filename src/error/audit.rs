@@ -9,7 +9,64 @@ errors! {
         "The audit engine maintains this table, which proves that the log is unchanged.";
     not_a_log(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "table {table} is not an audit log",
-        "Make it one with community_core.create_audit_log('{table}').";
+        "Name one that community_core.audit_logs() lists. A table that only ever gets new rows can become one by create_audit_log.";
+    table_for_log(table: &str, log_literal: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "table {table} is not an audit log",
+        "Pass {log_literal}, the log in which the table is recorded.";
+    option_of_log(table: &str, name: &str, log_literal: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "{table} has no option \"{name}\", which belongs to its audit log",
+        "Pass {log_literal}, the log in which the table is recorded.";
+    recorded_log(table: &str, table_literal: &str, log: &str) ERRCODE_WARNING,
+        "table {table} is recorded in {log}, and is now an audit log itself, which refuses UPDATE and DELETE",
+        "If you meant {log}, call community_core.drop_audit_log({table_literal}).";
+    recorded_without_key(table: &str) ERRCODE_WARNING,
+        "table {table} has no primary key, so audit_history and an erasure cannot find the entries of a row",
+        "Add a primary key.";
+    unknown_schema(schema: &str) ERRCODE_INVALID_SCHEMA_NAME,
+        "schema \"{schema}\" does not exist",
+        "Give argument \"schema\" the name as it is stored, without quotes.";
+    no_current_schema() ERRCODE_INVALID_SCHEMA_NAME,
+        "the search path has no schema whose tables could be recorded",
+        "Name one, as in schema => 'public'.";
+    unknown_table(argument: &str, table: &str, schema: &str) ERRCODE_UNDEFINED_TABLE,
+        "argument \"{argument}\" names \"{table}\", which is not a table of schema \"{schema}\"",
+        "Give the name as it is stored, without quotes and without its schema, which argument \"schema\" takes.";
+    named_and_skipped(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the arguments \"tables\" and \"skip\" both name \"{table}\"",
+        "Remove it from one of them.";
+    wrong_exclusion(item: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"exclude\" has \"{item}\", which does not begin with a table of this call",
+        "Write table.column, with the names as they are stored, without quotes and without a schema.";
+    choice_for_partition(partition: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "partition {partition} is recorded with its table, so \"skip\" and \"exclude\" cannot name it",
+        "Name the partitioned table.";
+    several_logs(schema: &str, logs: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "the tables of schema \"{schema}\" are recorded in several logs: {logs}",
+        "Choose the log for new recordings with argument \"log\".";
+    long_log_schema(schema: &str) ERRCODE_NAME_TOO_LONG,
+        "the log's schema \"{schema}\" would have a name of more than 63 bytes",
+        "Set community_core.side_schema to a shorter name.";
+    unordered_log(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "audit log {log} cannot be paged, because its entries have neither a number nor a time",
+        "Add a column created_at timestamptz DEFAULT now(), with an index.";
+    unindexed_feed(log: &str, time: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "audit log {log} cannot be paged, because its key is no number and no index begins with {time}",
+        "CREATE INDEX CONCURRENTLY ON {log} ({time})";
+    unrecorded_filter(log: &str, argument: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "audit log {log} has no column by which argument \"{argument}\" could choose entries",
+        "Leave out \"{argument}\".";
+    key_without_table(log: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"key\" needs a recorded table, and {log} is a log",
+        "Pass the row's table as \"target\".";
+    wrong_cursor(log: &str, entry: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"before\" is not an entry of audit log {log}: \"{entry:.100}\"",
+        "Pass the last entry of the previous page.";
+    wrong_page_size(size: i32) ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"page_size\" must be at least 1, not {size}",
+        "Pass a positive number, or NULL for all entries.";
+    unknown_operation(word: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"operation\" is not an operation: \"{word:.100}\"",
+        "Pass INSERT, UPDATE, DELETE or TRUNCATE.";
     wrong_table(table: &str, reason: &str) ERRCODE_INVALID_TABLE_DEFINITION,
         "table {table} cannot be an audit log because it {reason}",
         "Use an ordinary table with a primary key of one uuid, integer or text column, without partitions and children.";
@@ -141,7 +198,7 @@ errors! {
         "Call community_core.stop_audit_changes('{table}') first.";
     not_recorded(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the changes of table {table} are not recorded",
-        "Start a recording with community_core.audit_changes('{table}').";
+        "Start a recording by naming the table in community_core.audit_tables.";
     missing_excluded(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
         "the recording of {table} excludes column \"{column}\", which no longer exists",
         "Call community_core.audit_changes again with the present names in exclude.";

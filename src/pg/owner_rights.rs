@@ -51,11 +51,17 @@ pub fn as_owner<T>(owner: pg_sys::Oid, work: impl FnOnce() -> T) -> T {
 }
 
 /// Returns the roles whose tables have an engine, if the caller has their privileges and they may call the engines.
+/// The grants to PUBLIC are not enough for that.
 pub fn engine_owners() -> Vec<pg_sys::Oid> {
     let owners = "SELECT DISTINCT c.relowner
     FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id
     WHERE t.own_function IS NOT NULL AND pg_has_role(c.relowner, 'USAGE')
-      AND has_schema_privilege(c.relowner, 'community_core', 'USAGE')";
+      AND has_schema_privilege(c.relowner, 'community_core', 'USAGE')
+      AND EXISTS (SELECT FROM pg_proc p WHERE p.pronamespace = to_regnamespace('community_core') AND p.proname = 'audit_logs'
+                     AND has_function_privilege(c.relowner, p.oid, 'EXECUTE')
+                  UNION ALL
+                  SELECT FROM pg_namespace n, aclexplode(n.nspacl) g
+                  WHERE n.nspname = 'community_core' AND pg_has_role(c.relowner, nullif(g.grantee, 0), 'USAGE'))";
     catalog::values(owners, &[])
 }
 

@@ -50,7 +50,9 @@ pub fn warn_of_erasure(log: Oid) {
 /// Returns the log, whose owner or auditor the caller must be, or every such log. Warns that the others are left out of `work`.
 pub fn audited(log: Option<Regclass>, work: &str) -> Vec<Oid> {
     match log {
-        Some(named) if may_audit(named.oid()) => vec![Log::open(named.oid()).table],
+        Some(named) if may_audit(named.oid()) || is_only_recorded(named.oid()) => {
+            vec![Log::open(named.oid()).table]
+        }
         Some(_) => owned(log),
         None => {
             let (audited, others): (Vec<_>, Vec<_>) =
@@ -62,6 +64,11 @@ pub fn audited(log: Option<Regclass>, work: &str) -> Vec<Oid> {
             audited
         }
     }
+}
+
+/// An auditor owns no recorded table, and still gets the error that names its log.
+fn is_only_recorded(table: Oid) -> bool {
+    Log::look_up(table).is_err() && find::of_recorded(table).is_some()
 }
 
 fn owner_name(log: Oid) -> String {

@@ -1,36 +1,39 @@
 //! Finds recordings that have lost all their triggers, and auditors whose role is gone.
 
 use super::access;
-use super::log::note::{self, Cause, Event, Identity, Privacy};
+use super::history::names;
+use super::log::note::{self, Event, Note, Privacy};
 use super::log::setup::auditor;
-use super::log::{Log, table_name};
+use super::log::{Log, OpenLog, table_name};
 use super::spec::Recording;
 use crate::attachment::lapse::Lapse;
 use crate::attachment::store;
-use crate::attachment::table::Table;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_literal};
+use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::rehearse;
-use std::collections::HashMap;
+
+/// Reads the notes of each of the caller's logs that has its seals. Keeps no lock.
+pub(super) fn notes_of_own_logs() -> impl Iterator<Item = (OpenLog, Vec<Note>)> {
+    access::owned(None).into_iter().filter_map(|log| {
+        let log = Log::look_up(log).ok()?;
+        Name::parse(&log.seal)?.find()?;
+        let notes = rehearse(|| latest_snapshot::reading(|| note::all(&log)));
+        Some((log, notes))
+    })
+}
 
 /// Returns the tables without a recording that the notes of the caller's logs still know as recorded.
 pub fn recordings() -> Vec<Lapse> {
     let mut lapses = Vec::new();
-    for log in access::owned(None)
-        .into_iter()
-        .filter_map(|log| Log::look_up(log).ok())
-    {
-        let has_seals = Name::parse(&log.seal)
-            .and_then(|seals| seals.find())
-            .is_some();
-        let names = has_seals.then(|| rehearse(|| recorded_names(&log)));
-        let tables = names
-            .into_iter()
-            .flatten()
-            .filter_map(|(name, privacy)| Some((Table::of(name.find_table()?)?, privacy)));
-        for (table, privacy) in
-            tables.filter(|(one, _)| !store::has::<Recording>(one.oid) && !one.is_part())
-        {
+    for (log, notes) in notes_of_own_logs() {
+        let tables = names::noted_tables(&notes).into_iter();
+        for table in tables.filter(|one| !store::has::<Recording>(one.oid) && !one.is_part()) {
+            let privacy = match names::last_switch(&notes, &table).map(|note| &note.event) {
+                Some(Event::RecordingStarted { .. }) => None,
+                Some(Event::Gap { privacy, .. }) => privacy.as_ref(),
+                _ => continue,
+            };
             lapses.push(Lapse {
                 object: table.name.to_string(),
                 detail: format!("its recording in {} has lost all triggers, and with them its mapping", log.name()),
@@ -38,7 +41,7 @@ pub fn recordings() -> Vec<Lapse> {
                     "SELECT community_core.audit_changes({}, {}{}) -- with the other arguments that it had",
                     table.literal(),
                     quote_literal(&log.name()),
-                    arguments(&privacy)
+                    privacy.map(arguments).unwrap_or_default()
                 ),
             });
         }
@@ -51,36 +54,6 @@ fn arguments(Privacy { exclude, erasable }: &Privacy) -> String {
     let names = Vec::from_iter(exclude.iter().map(|name| quote_literal(name))).join(", ");
     let exclude = (!names.is_empty()).then(|| format!(", exclude => ARRAY[{names}]"));
     exclude.unwrap_or_default() + if *erasable { ", erasable => true" } else { "" }
-}
-
-fn recorded_names(log: &Log) -> HashMap<Name, Privacy> {
-    let name = |table: Identity| Name::new(&table.schema, &table.name);
-    let mut names = HashMap::new();
-    for note in note::all(log) {
-        match note.event {
-            Event::RecordingStopped { table, .. }
-            | Event::PartitionLeft {
-                partition: table, ..
-            }
-            | Event::Gap {
-                table,
-                cause: Cause::TableDropped,
-                ..
-            } => names.remove(&name(table)),
-            Event::RecordingStarted { table, .. } => names.insert(name(table), Privacy::default()),
-            Event::Gap {
-                table,
-                cause: Cause::TriggersOff,
-                privacy,
-                ..
-            } => names.insert(name(table), privacy.unwrap_or_default()),
-            Event::TableRenamed { former, table, .. } => names
-                .remove(&name(former))
-                .and_then(|privacy| names.insert(name(table), privacy)),
-            _ => None,
-        };
-    }
-    names
 }
 
 /// Finds the roles that have an auditor's grant, but own no table, create no logs, and are none of the auditors $1.

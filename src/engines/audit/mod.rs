@@ -17,6 +17,7 @@
 //!
 //! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
 //! reads the past of a row from them, and `undo` takes a transaction back. `log_copies` serves the engines that remove data.
+//! `tables` sets up the recordings of a whole schema.
 //!
 //! # How one write goes through
 //!
@@ -41,15 +42,16 @@ mod history;
 pub mod lapses;
 pub mod log;
 pub mod log_copies;
-mod recording;
+pub mod recording;
 pub mod slices;
 mod source;
 pub mod spec;
+pub mod tables;
 mod triggers;
 pub mod undo;
 
 use crate::error::{self, required};
-use crate::pg::arguments::{Appended, Document, Regclass, Texts};
+use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::{attempt, message};
 use access::{audited, owned};
@@ -75,24 +77,6 @@ fn create_audit_log(
         log,
         chain_by.map(|names| names.0),
         erasable.map(|names| names.0),
-    );
-}
-
-#[pg_extern]
-fn audit_changes(
-    target: Option<Regclass>,
-    log: default!(Option<Regclass>, "NULL"),
-    mapping: default!(Option<Document>, "NULL"),
-    exclude: default!(Option<Texts>, "'{}'"),
-    erasable: default!(Appended<bool, 4>, "NULL"),
-) {
-    let (target, exclude) = (required(target, "target"), required(exclude, "exclude"));
-    recording::setup::attach(
-        target.oid(),
-        log.map(Regclass::oid),
-        mapping.map(|mapping| mapping.0),
-        exclude.0,
-        erasable.0,
     );
 }
 
@@ -356,4 +340,9 @@ extension_sql_file!(
     "../../../sql/extension/audit_since.sql",
     name = "audit_since",
     requires = ["audit_comments"]
+);
+extension_sql_file!(
+    "../../../sql/extension/audit_tables.sql",
+    name = "audit_tables_comments",
+    requires = [audit_tables, history::audit_feed]
 );

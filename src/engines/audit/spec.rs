@@ -1,6 +1,8 @@
 //! The arguments of the triggers of logs and recordings.
 
 use super::source::Source;
+use crate::pg::catalog::{Column, columns};
+use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -35,12 +37,15 @@ pub struct Recording {
     /// Excluded names whose columns were dropped or renamed. A new column of such a name is excluded.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub absent: Vec<String>,
-    /// The recorded columns that looked like secrets at the last create call.
+    /// The recorded columns that looked like secrets at the last create call, or whose exclusion a call has ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<String>,
     /// `erase_audit_record` can erase the entries of one row.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub erasable: bool,
+    /// A call said `erasable => false`, so nothing warns that people's entries stay.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_permanent: bool,
     /// The option `record` is `changes`: the images of an UPDATE that keeps the key hold the key and the changed columns.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changes_only: bool,
@@ -59,6 +64,13 @@ impl Recording {
             source.column() == Some(column) || source.is_image() && !self.excludes(column)
         };
         self.mapping.values().any(has_it)
+    }
+
+    /// Returns the columns that a whole image has. A virtual column has no value in the rows that a trigger gets.
+    pub fn image_columns(&self, table: Oid) -> Vec<Column> {
+        let mut all = columns::all(table);
+        all.retain(|column| !column.is_virtual() && !self.excludes(&column.name));
+        all
     }
 
     pub fn excludes(&self, column: &str) -> bool {

@@ -2,11 +2,14 @@
 
 mod column_trail;
 pub(super) mod columns;
+mod entry_columns;
 pub(super) mod erase;
+mod feed;
 mod former_logs;
 pub(super) mod image;
 mod instant;
 mod key;
+pub(super) mod names;
 pub(super) mod order;
 pub(super) mod reader;
 pub(super) mod record;
@@ -24,6 +27,8 @@ use crate::pg::arguments::Regclass;
 use crate::pg::limited::Short;
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
+use crate::pg::utf8::Utf8;
+use feed::{Feed, FeedRequest};
 use image::Image;
 use pgrx::prelude::*;
 use reader::Reader;
@@ -62,6 +67,60 @@ fn audit_history(
             new,
             change.transaction,
             change.context,
+        )
+    }))
+}
+
+#[pg_extern(stable)]
+fn audit_feed(
+    target: Option<Regclass>,
+    key: default!(Option<Short>, "NULL"),
+    actor: default!(Option<Short>, "NULL"),
+    context: default!(Option<Short>, "NULL"),
+    operation: default!(Option<Short>, "NULL"),
+    since: default!(Option<TimestampWithTimeZone>, "NULL"),
+    transaction_id: default!(Option<Short>, "NULL"),
+    before: default!(Option<Short>, "NULL"),
+    page_size: default!(Option<i32>, "50"),
+) -> TableIterator<
+    'static,
+    (
+        name!(entry, String),
+        name!(changed_at, Option<TimestampWithTimeZone>),
+        name!(version_at, Option<TimestampWithTimeZone>),
+        name!(actor, Option<Utf8>),
+        name!(context, Option<Utf8>),
+        name!(transaction_id, Option<String>),
+        name!(table_name, Option<String>),
+        name!(key, Option<Utf8>),
+        name!(operation, String),
+        name!(changes, Option<JsonbText>),
+    ),
+> {
+    let request = FeedRequest {
+        key: key.as_deref(),
+        actor: actor.as_deref(),
+        context: context.as_deref(),
+        operation: operation.as_deref(),
+        since,
+        transaction: transaction_id.as_deref(),
+        before: before.as_deref(),
+        page_size,
+    };
+    let feed = Feed::open(required(target, "target").oid(), request);
+    TableIterator::new(feed.map(|line| {
+        let entry = &line.entry;
+        (
+            entry.id.clone(),
+            entry.start,
+            entry.version_at,
+            entry.actor.clone().map(Utf8),
+            entry.context.clone().map(Utf8),
+            entry.transaction.clone(),
+            line.table,
+            line.key.map(Utf8),
+            line.operation,
+            line.changes.map(JsonbText),
         )
     }))
 }

@@ -1,14 +1,17 @@
 //! Per-backend cache of what reading a table's entries needs: its names, the columns of its log, and prepared statements.
 
+use super::entry_columns::{EntryColumns, IS, of_log};
 use super::image::{self, Image};
 use super::key::KeyReader;
+use super::names::{Alias, EntryName};
 use super::statements;
-use super::timeline::{Alias, Timeline};
+use super::timeline::Timeline;
 use crate::attachment::store;
-use crate::engines::audit::log::note::{self, Identity};
+use crate::attachment::table::Table;
+use crate::engines::audit::log::note;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::sealing::seal;
-use crate::engines::audit::log::{HAPPENED_AT, Log, OpenLog, table_name};
+use crate::engines::audit::log::{Log, OpenLog, table_name};
 use crate::engines::audit::recording::entry_sql::BULK_IDS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::recording::{self, mapping};
@@ -16,7 +19,7 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
-use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::catalog::{self, quote_literal};
 use crate::pg::rows::record::Record;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::statement::Statement;
@@ -89,8 +92,6 @@ thread_local! {
     static READERS: &'static Registry<RefCell<Rc<Reader>>> = Registry::leak();
 }
 
-const IS: &str = "OPERATOR(pg_catalog.=)";
-
 impl Reader {
     /// `log` is needed where the table is no longer recorded in it.
     pub fn of(table: Oid, log: Option<Oid>) -> Rc<Reader> {
@@ -136,18 +137,7 @@ impl Reader {
                     ..Recording::default()
                 }
             });
-        if recording.column_of(&[Source::Table]).is_none()
-            && recording::tables_of(log.table)
-                .iter()
-                .any(|(other, _)| !tables.contains(other))
-        {
-            let what = "to which of its tables an entry belongs";
-            error::raise(error::audit::no_history(
-                &log.name(),
-                what,
-                "table_name text",
-            ));
-        }
+        recording::require_own_entries(&log, &recording, &tables);
         let key = KeyReader::of(&relation);
         let names = timeline
             .aliases
@@ -158,11 +148,9 @@ impl Reader {
         let mut key_names = Vec::from_iter(key_names);
         key_names.sort_by_key(|names| names.iter().ne(key.columns.iter().map(|one| &one.name)));
         let unprepared = || Statement::new(String::new(), &[]);
-        let descriptor = relation.tuple_desc();
-        let recorded = descriptor.iter();
-        let recorded = recorded.filter(|one| !one.is_dropped() && !recording.excludes(one.name()));
+        let recorded = recording.image_columns(table);
         let mut reader = Reader {
-            columns: recorded.map(|column| column.name().to_owned()).collect(),
+            columns: recorded.into_iter().map(|column| column.name).collect(),
             last_note,
             may_be_copy: seal::is_replica(&log) || !seal::is_in_use(&log),
             is_open: unprepared(),
@@ -222,7 +210,7 @@ impl Reader {
 
     /// Checks whether entries have the time at which they were written, beside the start of their transaction.
     pub fn has_exact_times(&self) -> bool {
-        self.log.has_exact_times() && self.is_clock(HAPPENED_AT)
+        self.entry_columns().has_exact_times()
     }
 
     pub fn require_time(&self) {
@@ -250,29 +238,20 @@ impl Reader {
 
     /// Returns the log's column with the time of an entry.
     pub fn time_column(&self) -> Option<&String> {
-        let times = self
-            .log
-            .columns
-            .iter()
-            .filter(|column| column.is_time() && self.is_clock(&column.name));
-        let first =
-            times.min_by_key(|column| (!self.log.spec.times.contains(&column.name), column.number));
-        first.map(|column| &column.name)
+        self.entry_columns().time_column()
     }
 
-    /// Checks whether a column of the log gets nothing of the row.
-    fn is_clock(&self, column: &str) -> bool {
-        let is_call = |source: &Source| matches!(source, Source::Default(text) if mapping::CALLS.contains(&text.as_str()));
-        self.recording.mapping.get(column).is_none_or(is_call)
+    fn entry_columns(&self) -> EntryColumns<'_> {
+        EntryColumns {
+            log: &self.log,
+            recordings: std::slice::from_ref(&self.recording),
+        }
     }
 
     /// Fills the holes of one of the [`statements`].
     pub fn sql(&self, statement: &str, images: Option<&str>) -> String {
-        let [old, new] = [
-            [Source::Old, Source::OldChanged],
-            [Source::New, Source::NewChanged],
-        ]
-        .map(|sources| format!("{}::pg_catalog.jsonb", self.column(&sources)));
+        let columns = self.entry_columns();
+        let [old, new] = columns.images();
         let is_array = |image| format!("pg_catalog.jsonb_typeof({image}) {IS} 'array'");
         let id = |source| {
             self.id(source)
@@ -281,15 +260,16 @@ impl Reader {
         holes::fill(statement, |hole| {
             Some(match hole {
                 "log" => self.log.name(),
-                "facts" => self.facts(),
-                "time" => self.time(),
-                "happened_at" => self.happened_at(),
-                "transaction" => self.column(&[Source::Transaction]),
-                "operation" => self.column(&[Source::Operation]),
+                "facts" => columns.facts(),
+                "time" => columns.time(),
+                "happened_at" => columns.happened_at(),
+                "transaction" => columns.column(&[Source::Transaction]),
+                "operation" => columns.column(&[Source::Operation]),
                 "id" => id(Source::Key),
                 "old_id" => id(Source::OldKey),
                 "bulk_ids"
-                    if self.log.type_of(BULK_IDS) == Some("text[]") && self.is_clock(BULK_IDS) =>
+                    if self.log.type_of(BULK_IDS) == Some("text[]")
+                        && columns.is_clock(BULK_IDS) =>
                 {
                     format!("l.{BULK_IDS}::pg_catalog.text[]")
                 }
@@ -315,46 +295,6 @@ impl Reader {
         })
     }
 
-    fn column(&self, sources: &[Source]) -> String {
-        self.recording
-            .column_of(sources)
-            .map_or("NULL".to_owned(), |name| of_log(name))
-    }
-
-    fn time(&self) -> String {
-        format!(
-            "{}::pg_catalog.timestamptz",
-            self.time_column()
-                .map_or("NULL".to_owned(), |name| of_log(name))
-        )
-    }
-
-    fn happened_at(&self) -> String {
-        match self.has_exact_times() {
-            true => of_log(HAPPENED_AT),
-            false => self.time(),
-        }
-    }
-
-    /// Returns SQL for the first columns that [`Reader::change`] reads.
-    fn facts(&self) -> String {
-        let sources = [
-            Source::User,
-            Source::Operation,
-            Source::Transaction,
-            Source::Context,
-            Source::Table,
-            Source::Schema,
-        ];
-        let others = sources.map(|source| self.column(&[source])).join(", ");
-        format!(
-            "{}, {}, {}, {others}",
-            self.log.key(),
-            self.time(),
-            self.happened_at()
-        )
-    }
-
     /// Returns the log's column for a key, if it can be compared with one, and a type that holds every such key.
     fn id(&self, source: Source) -> Option<(String, &'static str)> {
         let name = self.recording.column_of(&[source])?;
@@ -378,18 +318,7 @@ impl Reader {
     }
 
     pub fn is_of_table(&self) -> String {
-        let column = self.recording.column_of(&[Source::Table]);
-        let Some(column) = column.filter(|name| self.log.kind(name) == Some(ValueFormat::Text))
-        else {
-            return "true".to_owned();
-        };
-        let names = Vec::from_iter(
-            self.timeline
-                .aliases
-                .iter()
-                .map(|alias| quote_literal(&alias.identity.name)),
-        );
-        format!("{} {IS} ANY (ARRAY[{}])", of_log(column), names.join(", "))
+        self.entry_columns().is_named(&self.timeline.aliases)
     }
 
     /// Returns SQL that checks whether an image has the key under its present or former names. `wrap` is applied to the key.
@@ -423,21 +352,17 @@ impl Reader {
         let time = row.get::<TimestampWithTimeZone>(2);
         let start = time.map(TimestampWithTimeZone::into_inner);
         let (name, schema) = (row.text(8), row.text(9));
-        let alias = self.timeline.aliases.iter().find(|alias| {
-            name.as_ref()
-                .is_none_or(|name| *name == alias.identity.name)
-                && schema
-                    .as_ref()
-                    .is_none_or(|schema| *schema == alias.identity.schema)
-                && start.is_none_or(|start| start <= alias.until)
-        })?;
+        let name = EntryName {
+            schema: schema.as_ref(),
+            table: name.as_ref(),
+            start,
+        };
+        let alias = name.among(&self.timeline.aliases)?;
         let [old, new] = [10, 11].map(|place| image::parse(&row.text(place)?));
         let is_about_row = row.get(12) == Some(true);
-        let inferred = match (&old, &new) {
-            _ if !is_about_row => Operation::Truncate,
-            (None, Some(_)) => Operation::Insert,
-            (Some(_), None) => Operation::Delete,
-            _ => Operation::Update,
+        let inferred = match is_about_row {
+            true => Operation::between(old.as_ref(), new.as_ref()),
+            false => Operation::Truncate,
         };
         let word = row.text(5).map_or(inferred.name().to_owned(), |text| {
             text.trim_end().to_owned()
@@ -467,17 +392,9 @@ impl Reader {
     }
 }
 
-fn of_log(column: &str) -> String {
-    format!("l.{}", quote_ident(column))
-}
-
 /// Reads the timeline of a table and its partitions. `former` are names that they had when they were in another log.
 pub fn timeline(log: &Log, tables: &[Oid], former: &[Alias]) -> Timeline {
-    let present = |&table: &Oid| Alias {
-        table,
-        identity: Identity::of(&catalog::open(table)),
-        until: i64::MAX,
-    };
+    let present = |&table: &Oid| Alias::present(&Table::existing(catalog::open(table).oid()));
     let former = former
         .iter()
         .filter(|alias| alias.until < i64::MAX)

@@ -33,30 +33,45 @@ impl Record {
         }
     }
 
-    fn read(&self) -> Vec<Change> {
-        let reader = &self.reader;
+    /// Checks whether an entry without a key can concern the row, as a bulk entry or a TRUNCATE does.
+    pub fn has_unkeyed(&self) -> bool {
+        let mut has_unkeyed = false;
+        preferring_indexes(|| {
+            self.reader.any_unkeyed.read(&[], |_| has_unkeyed = true);
+            if has_unkeyed {
+                self.reader
+                    .has_unkeyed
+                    .read(&self.arguments(), |row| has_unkeyed = row.required(1));
+            }
+        });
+        has_unkeyed
+    }
+
+    fn arguments(&self) -> Vec<DatumWithOid<'static>> {
         let part = |names: &Vec<String>| {
             let key = Map::from_iter(names.iter().cloned().zip(self.key.values.clone()));
             DatumWithOid::from(JsonbText(Value::Object(key).to_string()))
         };
         let ids = DatumWithOid::from(self.key.ids.clone());
-        let arguments = Vec::from_iter([ids].into_iter().chain(reader.key_names.iter().map(part)));
-        let (mut changes, mut has_unkeyed) = (Vec::new(), false);
+        Vec::from_iter(
+            [ids]
+                .into_iter()
+                .chain(self.reader.key_names.iter().map(part)),
+        )
+    }
+
+    fn read(&self) -> Vec<Change> {
+        let reader = &self.reader;
+        let arguments = self.arguments();
+        let mut changes = Vec::new();
         let mut add = |row: &Row| changes.extend(reader.change(row));
-        let read = || {
+        // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
+        preferring_indexes(|| {
             reader.keyed.read(&arguments, &mut add);
-            reader.any_unkeyed.read(&[], |_| has_unkeyed = true);
-            if has_unkeyed {
-                reader
-                    .has_unkeyed
-                    .read(&arguments, |row| has_unkeyed = row.required(1));
-            }
-            if has_unkeyed {
+            if self.has_unkeyed() {
                 reader.unkeyed.read(&arguments, &mut add);
             }
-        };
-        // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
-        preferring_indexes(read);
+        });
         changes
     }
 }

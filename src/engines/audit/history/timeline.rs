@@ -1,20 +1,11 @@
 //! Reads from a log's notes which names a table had, and when its entries stopped showing all that happened to it.
 
 use super::columns::{ColumnHistory, Migration};
+use super::names::{Alias, NameTrail};
 use crate::engines::audit::log::note::{self, Cause, Event, Identity, Note};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Mapping;
 use pgrx::pg_sys::Oid;
-
-/// A name that entries have for the table or one of its partitions.
-#[derive(Clone)]
-pub struct Alias {
-    /// Invalid for a former partition, whose bounds are unknown.
-    pub table: Oid,
-    pub identity: Identity,
-    /// The time of the migration that ended it.
-    pub until: i64,
-}
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum ChangeKind {
@@ -80,13 +71,12 @@ impl Timeline {
 
     /// Follows the notes back from the names that the table and its partitions are `known` by.
     pub fn of(notes: Vec<Note>, known: Vec<Alias>) -> Timeline {
-        let (mut earliest, mut timeline) = (known, Timeline::default());
+        let mut trail = NameTrail::new(known);
+        let mut timeline = Timeline::default();
         for note in notes.into_iter().rev() {
-            let is_own = |table: &Identity| {
-                earliest
-                    .iter()
-                    .any(|alias| alias.identity.has_name_of(table))
-            };
+            let changes_own_names = trail.pass(&note);
+            let earliest = &trail.earliest;
+            let is_own = |table: &Identity| trail.has(table);
             timeline.notes.push((note.at, note.began));
             let mut remove = |table: &Identity, bounds: Option<String>| {
                 let place = earliest
@@ -110,21 +100,10 @@ impl Timeline {
                 });
             };
             let (at, kind, what) = match note.event {
-                Event::TableRenamed { former, table } => {
+                Event::TableRenamed { former, .. } => {
                     // Another table had this name, and took its rows along.
-                    if !is_own(&table) {
+                    if !changes_own_names {
                         remove(&former, None);
-                    }
-                    for alias in earliest
-                        .iter_mut()
-                        .filter(|alias| alias.identity.has_name_of(&table))
-                    {
-                        let earlier = Alias {
-                            table: alias.table,
-                            identity: former.clone(),
-                            until: note.at,
-                        };
-                        timeline.aliases.push(std::mem::replace(alias, earlier));
                     }
                     continue;
                 }
@@ -139,11 +118,6 @@ impl Timeline {
                 } if is_own(&table) => {
                     remove(&table, bounds);
                     let what = format!("partition {} left the table", partition.name);
-                    earliest.push(Alias {
-                        table: Oid::INVALID,
-                        identity: partition,
-                        until: note.at,
-                    });
                     (note.at, ChangeKind::Gap, what)
                 }
                 Event::RecordingStarted { table } if is_own(&table) => (
@@ -221,8 +195,7 @@ impl Timeline {
             timeline.breaks.push(Break { at, kind, what });
         }
         timeline.columns.0.reverse();
-        timeline.aliases.extend(earliest);
-        timeline.aliases.sort_by_key(|alias| alias.until);
+        timeline.aliases = trail.into_aliases();
         timeline
     }
 }

@@ -1,6 +1,8 @@
 //! Finds the logs by their triggers.
 
-use crate::attachment::trigger;
+use crate::attachment::table::Table;
+use crate::attachment::{store, trigger};
+use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, scan, side_table};
 use pgrx::pg_sys::Oid;
@@ -49,4 +51,14 @@ pub fn all() -> Vec<Oid> {
     logs.sort_unstable_by_key(|log| log.to_u32());
     logs.dedup();
     logs
+}
+
+/// Returns the name of the log in which a table is recorded.
+pub fn of_recorded(table: Oid) -> Option<String> {
+    let recording = store::read::<Recording>(table)?;
+    Some(
+        Table::of(table)?
+            .beside(&recording.schema, &recording.log)
+            .to_string(),
+    )
 }

@@ -183,7 +183,12 @@ thread_local! {
 impl Log {
     /// Returns the log that the table is, or raises 55000.
     pub fn open(table: Oid) -> OpenLog {
-        Log::look_up(table).unwrap_or_else(|name| error::raise(error::audit::not_a_log(&name)))
+        Log::look_up(table).unwrap_or_else(|name| {
+            error::raise(match find::of_recorded(table) {
+                Some(log) => error::audit::table_for_log(&name, &catalog::quote_literal(&log)),
+                None => error::audit::not_a_log(&name),
+            })
+        })
     }
 
     /// Returns the log that the table is, or else the name of the table.

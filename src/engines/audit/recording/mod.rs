@@ -12,16 +12,19 @@ pub mod images;
 mod kind;
 pub mod mapping;
 pub mod operation;
-mod options;
+pub mod options;
 mod row_inputs;
-mod secrets;
+pub mod secrets;
 pub mod setup;
 pub mod unfit_json;
 
+use super::log::Log;
+use super::source::Source;
 use super::spec::Recording;
 use crate::attachment::kind::Kind;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, store, trigger};
+use crate::error;
 use crate::pg::catalog;
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
@@ -53,6 +56,23 @@ pub fn tables_of(log: Oid) -> Vec<(Oid, Recording)> {
             (named == log).then(|| (found.table.oid, recording.clone()))
         });
     recorded.collect()
+}
+
+/// Raises 22023 if the log cannot tell the entries of a table and its partitions from those of other tables.
+pub fn require_own_entries(log: &Log, recording: &Recording, family: &[Oid]) {
+    let is_shared = || {
+        tables_of(log.table)
+            .iter()
+            .any(|(other, _)| !family.contains(other))
+    };
+    if recording.column_of(&[Source::Table]).is_none() && is_shared() {
+        let what = "to which of its tables an entry belongs";
+        error::raise(error::audit::no_history(
+            &log.name(),
+            what,
+            "table_name text",
+        ));
+    }
 }
 
 /// Gives the triggers of one table or partition another argument.

@@ -27,6 +27,11 @@ pub fn changes_only(table: Oid) -> bool {
     options::stored(table, RECORD).as_deref() == Some("changes")
 }
 
+/// Sets the option for a recording that is about to start, which spares it the note of a switch.
+pub fn preset_changes_only(table: Oid) {
+    options::adopt(table, RECORD, Some("changes".to_owned()));
+}
+
 fn switch(table: Oid) {
     let changes_only = changes_only(table);
     let Some(before) =

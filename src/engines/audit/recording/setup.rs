@@ -4,7 +4,7 @@ use super::entry_sql::{Entries, Variant, arguments};
 use super::operation::Operation;
 use super::{description, gap, mapping};
 use crate::attachment::table::Table;
-use crate::attachment::{side_tables, store};
+use crate::attachment::{module_script, side_tables, store};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{Cause, Event, Identity};
 use crate::engines::audit::log::sealing::seal;
@@ -22,19 +22,31 @@ use crate::pg::transaction::subtransaction::{
 };
 use crate::pg::transaction::{latest_snapshot, table_lock};
 use crate::settings;
+use crate::text::holes;
 use crate::text::secret::looks_secret;
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use pgrx::prelude::*;
 use serde_json::Value;
 
-pub fn attach(
-    table: Oid,
-    log: Option<Oid>,
-    mapping: Option<Value>,
-    mut exclude: Vec<String>,
-    erasable: Option<bool>,
-) {
+/// The name of the log that a call creates when it names none.
+pub const READY_MADE: &str = "audit_log";
+
+/// The optional arguments of `audit_changes`.
+pub struct RecordingRequest {
+    pub log: Option<Oid>,
+    pub mapping: Option<Value>,
+    pub exclude: Vec<String>,
+    pub erasable: Option<bool>,
+}
+
+pub fn attach(table: Oid, request: RecordingRequest) {
+    let RecordingRequest {
+        log,
+        mapping,
+        mut exclude,
+        erasable,
+    } = request;
     catalog::require_owner(&catalog::open(table));
     table_lock::lock_all(&[(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE)]);
     let relation = catalog::open(table);
@@ -79,6 +91,10 @@ pub fn attach(
         absent: Vec::new(),
         accepted: Vec::new(),
         erasable: erasable.unwrap_or(before.as_ref().is_some_and(|before| before.erasable)),
+        is_permanent: erasable.map_or(
+            before.as_ref().is_some_and(|before| before.is_permanent),
+            |erasable| !erasable,
+        ),
         changes_only: super::options::changes_only(table),
     };
     let kept = before
@@ -103,9 +119,8 @@ pub fn attach(
     mapping::check_lengths(&relation, &log, &recording, &kept.unwrap_or_default());
     plan_inserts(&relation, &log, &recording).unwrap_or_else(|reason| mapping::invalid(&reason));
     unpinned::warn(log.table, Write::Insert);
-    let suspects = super::secrets::suspects(table, &recording);
-    warn_of_secrets(&relation, &recording, &suspects);
-    recording.accepted = crate::attachment::secrets::to_accept(&Table::existing(table), suspects);
+    recording.accepted =
+        super::secrets::to_accept(&Table::existing(table), &recording, before.as_ref());
     let is_continued = log_before == Some(log.table);
     if !is_continued {
         before.inspect(|before| note_stop(&relation, before));
@@ -131,16 +146,11 @@ pub fn attach(
     }
 }
 
-fn warn_of_secrets(table: &PgRelation, recording: &Recording, suspects: &[String]) {
-    let descriptor = table.tuple_desc();
-    for name in descriptor
-        .iter()
-        .filter(|column| !column.is_dropped())
-        .map(|column| column.name())
-    {
-        if looks_secret(name) && recording.records(name) || suspects.iter().any(|one| one == name) {
-            error::audit::recorded_secret(&qualified_name(table), name).report(PgLogLevel::WARNING);
-        }
+/// Warns of what `audit_changes` has accepted, and `audit_tables` would have left out.
+pub fn warn_of_choices(table: &Table) {
+    super::secrets::warn(table, looks_secret);
+    if table.primary_key().is_empty() && !module_script::is_running() {
+        error::audit::recorded_without_key(&table.name.to_string()).report(PgLogLevel::WARNING);
     }
 }
 
@@ -201,30 +211,33 @@ pub fn plan_inserts(table: &PgRelation, log: &Log, recording: &Recording) -> Res
     Ok(())
 }
 
-/// Returns the log `audit_log` in the table's schema, or else in the side schema if one is set. A new one belongs to the
-/// table's owner, who alone may read it.
+/// Returns the log `audit_log` in the table's schema, or else in the side schema if one is set.
 fn ready_made_log(table: &PgRelation) -> Oid {
-    const NAME: &str = "audit_log";
     let is_wanted = |log: &Oid| settings::side_schema().is_none() || Log::look_up(*log).is_ok();
-    if let Some(log) = catalog::find(table.namespace(), NAME).filter(is_wanted) {
+    if let Some(log) = catalog::find(table.namespace(), READY_MADE).filter(is_wanted) {
         return log;
     }
-    let schema = side_tables::schema_for_log::<Recording>(&Table::existing(table.oid()), NAME);
-    if let Some(log) = catalog::find(&schema, NAME) {
-        return log;
-    }
-    let name = quote_qualified(&schema, NAME);
-    catalog::run(&include_str!("ready_made_log.sql").replace("@log@", &name));
+    let schema =
+        side_tables::schema_for_log::<Recording>(&Table::existing(table.oid()), READY_MADE);
+    catalog::find(&schema, READY_MADE)
+        .unwrap_or_else(|| create_ready_made(&schema, catalog::owner(table)))
+}
+
+/// Creates the ready-made log. Only its owner may read it.
+pub fn create_ready_made(schema: &str, owner: Oid) -> Oid {
+    let name = quote_qualified(schema, READY_MADE);
+    catalog::run(&holes::fill(include_str!("ready_made_log.sql"), |hole| {
+        (hole == "log").then(|| name.clone())
+    }));
     create::revoke_all(&name);
-    let log = catalog::find(&schema, NAME).unwrap_or(Oid::INVALID);
+    let log = catalog::find(schema, READY_MADE).unwrap_or(Oid::INVALID);
     let erasable = ["actor_id", "context", "old_data", "new_data"].map(str::to_owned);
     create::create(
         log,
         Some(vec!["table_name".to_owned()]),
         Some(erasable.to_vec()),
     );
-    let owner =
-        catalog::values::<String>("SELECT $1::regrole::text", &[catalog::owner(table).into()]);
+    let owner = catalog::values::<String>("SELECT $1::regrole::text", &[owner.into()]);
     catalog::run(&format!("ALTER TABLE {name} OWNER TO {}", owner.concat()));
     Log::open(log).attach_side_tables();
     log

@@ -10,7 +10,7 @@ use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::sealing::seal_shape;
 use crate::engines::audit::log::sealing::unsealed;
 use crate::engines::audit::log::{Log, Row};
-use crate::engines::audit::log::{options, statements};
+use crate::engines::audit::log::{find, options, statements};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
 use crate::pg::catalog::constraints;
@@ -30,6 +30,10 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
     let name = catalog::qualified_name(&relation);
     catalog::require_owner(&relation);
     let before = Log::look_up(table).ok();
+    if let Some(log) = find::of_recorded(table).filter(|_| before.is_none()) {
+        error::audit::recorded_log(&name, &catalog::quote_literal(&name), &log)
+            .report(PgLogLevel::WARNING);
+    }
     side_table::follow_owner(table);
     let dropped = before
         .is_none()

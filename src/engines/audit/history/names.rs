@@ -1,0 +1,174 @@
+//! Follows a table's names back through the notes of a log. Entries and notes have the name that the table had at their time.
+
+use crate::attachment::table::Table;
+use crate::engines::audit::log::note::{Cause, Event, Identity, Note};
+use crate::pg::catalog::lookup::Name;
+use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
+
+/// A name that entries have for the table or one of its partitions.
+#[derive(Clone)]
+pub struct Alias {
+    /// Invalid for a former partition, whose bounds are unknown.
+    pub table: Oid,
+    pub identity: Identity,
+    /// The time of the migration that ended it.
+    pub until: i64,
+}
+
+impl Alias {
+    pub fn present(table: &Table) -> Alias {
+        Alias {
+            table: table.oid,
+            identity: Identity {
+                schema: table.name.schema.clone(),
+                name: table.name.relation.clone(),
+                key: table.primary_key(),
+            },
+            until: i64::MAX,
+        }
+    }
+}
+
+/// The table of an entry, and the start of its transaction, as far as the log records them.
+#[derive(Clone, Copy)]
+pub struct EntryName<'a> {
+    pub schema: Option<&'a String>,
+    pub table: Option<&'a String>,
+    pub start: Option<i64>,
+}
+
+impl EntryName<'_> {
+    /// Returns the first of a table's aliases that has the name, and that ended after the entry.
+    pub fn among(self, aliases: &[Alias]) -> Option<&Alias> {
+        aliases.iter().find(
+            |Alias {
+                 identity, until, ..
+             }| {
+                self.table.is_none_or(|name| *name == identity.name)
+                    && self.schema.is_none_or(|schema| *schema == identity.schema)
+                    && self.start.is_none_or(|start| start <= *until)
+            },
+        )
+    }
+
+    /// Returns the place of the table that had the name at the entry's time, given the aliases of each table.
+    pub fn bearer<'t>(self, tables: impl Iterator<Item = &'t [Alias]>) -> Option<usize> {
+        let ends = tables
+            .enumerate()
+            .filter_map(|(place, aliases)| Some((self.among(aliases)?.until, place)));
+        ends.min().map(|(_, place)| place)
+    }
+}
+
+/// The names of a table and its partitions, during a walk from the latest note to the first.
+pub struct NameTrail {
+    /// The names at the time of the next note. The first is the table's own.
+    pub earliest: Vec<Alias>,
+    later: Vec<Alias>,
+}
+
+impl NameTrail {
+    pub fn new(known: Vec<Alias>) -> NameTrail {
+        NameTrail {
+            earliest: known,
+            later: Vec::new(),
+        }
+    }
+
+    /// Checks whether the next note means the table or one of its partitions by this name.
+    pub fn has(&self, name: &Identity) -> bool {
+        self.earliest
+            .iter()
+            .any(|alias| alias.identity.has_name_of(name))
+    }
+
+    /// Steps back to the time before a note. Returns whether the note is about a name of the table.
+    pub fn pass(&mut self, note: &Note) -> bool {
+        let ended = |table, name: &Identity| Alias {
+            table,
+            identity: name.clone(),
+            until: note.at,
+        };
+        match &note.event {
+            Event::TableRenamed { former, table } if self.has(table) => {
+                for alias in self
+                    .earliest
+                    .iter_mut()
+                    .filter(|alias| alias.identity.has_name_of(table))
+                {
+                    let earlier = ended(alias.table, former);
+                    self.later.push(std::mem::replace(alias, earlier));
+                }
+            }
+            Event::PartitionLeft {
+                partition, table, ..
+            } if self.has(table) => self.earliest.push(ended(Oid::INVALID, partition)),
+            _ => return false,
+        }
+        true
+    }
+
+    /// Returns all names, in the order of their ends.
+    pub fn into_aliases(mut self) -> Vec<Alias> {
+        self.later.extend(self.earliest);
+        self.later.sort_by_key(|alias| alias.until);
+        self.later
+    }
+}
+
+/// Returns the present and former names of a table and its partitions, in the order of their ends.
+pub fn aliases(notes: &[Note], known: Vec<Alias>) -> Vec<Alias> {
+    let mut trail = NameTrail::new(known);
+    for note in notes.iter().rev() {
+        trail.pass(note);
+    }
+    trail.into_aliases()
+}
+
+/// Returns the latest note that starts, interrupts or stops the recording of a table. Notes about an earlier table of its
+/// name do not count.
+pub fn last_switch<'n>(notes: &'n [Note], table: &Table) -> Option<&'n Note> {
+    let mut trail = NameTrail::new(vec![Alias::present(table)]);
+    for note in notes.iter().rev() {
+        if trail.pass(note) {
+            continue;
+        }
+        let is_own = |name| trail.earliest[0].identity.has_name_of(name);
+        match &note.event {
+            Event::RecordingStarted { table, .. }
+            | Event::RecordingStopped { table, .. }
+            | Event::Gap {
+                table,
+                cause: Cause::TriggersOff,
+                ..
+            } if is_own(table) => return Some(note),
+            Event::TableRenamed { former: table, .. }
+            | Event::PartitionLeft {
+                partition: table, ..
+            }
+            | Event::Gap {
+                table,
+                cause: Cause::TableDropped,
+                ..
+            } if is_own(table) => return None,
+            _ => (),
+        }
+    }
+    None
+}
+
+/// Returns the existing tables whose present names occur in notes on recordings.
+pub fn noted_tables(notes: &[Note]) -> Vec<Table> {
+    let names = notes.iter().filter_map(|note| match &note.event {
+        Event::RecordingStarted { table, .. }
+        | Event::RecordingStopped { table, .. }
+        | Event::TableRenamed { table, .. }
+        | Event::Gap { table, .. } => Some((&table.schema, &table.name)),
+        _ => None,
+    });
+    let names = BTreeSet::from_iter(names).into_iter();
+    names
+        .filter_map(|(schema, name)| Table::of(Name::new(schema, name).find_table()?))
+        .collect()
+}

@@ -1,0 +1,161 @@
+//! `audit_tables`: records the tables of a schema with the defaults that suit an application.
+//!
+//! [`selection`] resolves the call's names, and [`plan`] gives each table a step. This file locks the tables that change,
+//! all at once, so that no writer deadlocks with the call. It then plans again, because another call may have come first,
+//! and carries the steps out as `audit_changes` and `stop_audit_changes` do.
+
+mod plan;
+pub mod selection;
+mod shared_log;
+mod skip;
+
+use super::detach;
+use super::log::Log;
+use super::recording::setup::{self, RecordingRequest};
+use super::recording::{self, mapping};
+use super::spec::Recording;
+use crate::attachment::kind::Engine;
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::pg::catalog::{self, lookup};
+use crate::pg::transaction::table_lock;
+use pgrx::pg_sys::Oid;
+use plan::{Planner, TableStep};
+use selection::{Selection, TablesRequest};
+use skip::SkipReason;
+
+/// A row of the result.
+#[derive(Default)]
+pub struct TableReport {
+    pub table: String,
+    /// `None` unless the table is recorded.
+    pub log: Option<String>,
+    pub excluded: Vec<String>,
+    pub note: Option<String>,
+}
+
+pub fn record(request: &TablesRequest, engines: &[&'static Engine]) -> Vec<TableReport> {
+    let given = request.log.map(|log| Log::open(log).table);
+    let selection = Selection::of(request);
+    let mut planner = Planner::new(&selection, engines, given);
+    let mut steps = planner.steps();
+    let locks = Vec::from_iter(steps.iter().flat_map(|(table, step)| {
+        let family = [table.oid].into_iter().chain(lookup::partitions(table.oid));
+        family.filter_map(|member| Some((member, step.lock()?)))
+    }));
+    if !locks.is_empty() {
+        table_lock::lock_all(&locks);
+        planner = Planner::new(&selection, engines, given);
+        steps = planner.steps();
+    }
+    let homeless = Vec::from_iter(
+        steps
+            .iter()
+            .filter(|(table, step)| step.needs_log(table))
+            .map(|(table, _)| *table),
+    );
+    if !homeless.is_empty() && planner.log().is_none() {
+        // The owner of the new log decides which tables it can take.
+        planner = Planner::new(&selection, engines, shared_log::create(&homeless));
+        steps = planner.steps();
+    }
+    for (table, step) in &steps {
+        carry_out(
+            table,
+            step,
+            step.needs_log(table).then(|| planner.log()).flatten(),
+        );
+    }
+    steps
+        .iter()
+        .map(|(table, step)| report(table, step, &planner, given))
+        .collect()
+}
+
+/// `log` is `None` for a table that keeps its log.
+fn carry_out(table: &Table, step: &TableStep, log: Option<Oid>) {
+    let attach = |exclude: &[String], erasable| {
+        let request = RecordingRequest {
+            log,
+            mapping: None,
+            exclude: exclude.to_vec(),
+            erasable,
+        };
+        setup::attach(table.oid, request);
+    };
+    match (step, log) {
+        (TableStep::Start(exclude), _) => {
+            recording::options::preset_changes_only(table.oid);
+            attach(exclude, table.primary_key().first().map(|_| true));
+            recording::secrets::warn(table, |_| false);
+        }
+        (TableStep::Renew(exclude), _) => attach(exclude, None),
+        (TableStep::Stop, _) => detach::stop_recording(table.oid),
+        (TableStep::NoteStop, Some(log)) => {
+            let relation = catalog::open(table.oid);
+            let log = Log::open(log);
+            let unstarted = Recording {
+                schema: Some(log.schema.clone()),
+                log: log.relation.clone(),
+                mapping: mapping::usual(&relation, &log, &[]),
+                ..Recording::default()
+            };
+            setup::note_stop(&relation, &unstarted);
+        }
+        (TableStep::NoteStop | TableStep::Leave(_), _) => (),
+    }
+}
+
+fn report(
+    table: &Table,
+    step: &TableStep,
+    planner: &Planner,
+    wanted_log: Option<Oid>,
+) -> TableReport {
+    let reason = match step {
+        TableStep::Leave(reason) => *reason,
+        TableStep::Stop | TableStep::NoteStop => Some(SkipReason::Stopped),
+        TableStep::Start(_) | TableStep::Renew(_) => None,
+    };
+    let mut notes = Vec::from_iter(reason.map(|reason| reason.note().to_owned()));
+    let mut report = TableReport {
+        table: table.name.to_string(),
+        ..TableReport::default()
+    };
+    if let Some(recording) =
+        store::read::<Recording>(table.oid).filter(|_| reason.is_none_or(SkipReason::is_foreign))
+    {
+        let log = table.beside(&recording.schema, &recording.log);
+        if wanted_log.is_some() && wanted_log != log.find() {
+            notes.push("keeps the log that it had".to_owned());
+        }
+        if reason.is_none() {
+            notes.extend(limits(table, &recording, planner));
+        }
+        report.log = Some(log.to_string());
+        report.excluded = recording.exclude;
+    }
+    report.note = (!notes.is_empty()).then(|| notes.join("; "));
+    report
+}
+
+/// Describes what an erasure or an undo cannot do for a recorded table.
+fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String> {
+    let mut limits = Vec::new();
+    if table.primary_key().is_empty() {
+        limits.push("has no primary key, so its entries are not erasable".to_owned());
+    } else if !recording.erasable {
+        limits.push("its entries are not erasable".to_owned());
+    }
+    let mut lost = recording.exclude.clone();
+    lost.retain(|name| {
+        !planner.is_rollup(table, name)
+            && table
+                .column(name)
+                .is_some_and(|column| !column.is_generated)
+    });
+    if !lost.is_empty() {
+        limits.push(format!("an undo cannot restore {}", lost.join(", ")));
+    }
+    limits
+}

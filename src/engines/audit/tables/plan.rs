@@ -1,0 +1,219 @@
+//! Decides what `audit_tables` does with each table. Reads only, and takes no lock that blocks a writer.
+
+use super::selection::{NamedIn, Selected, Selection};
+use super::shared_log;
+use super::skip::SkipReason;
+use crate::attachment::kind::{Derived, Engine};
+use crate::attachment::table::Table;
+use crate::attachment::{secrets, store, trigger};
+use crate::engines::audit::history::names;
+use crate::engines::audit::lapses;
+use crate::engines::audit::log::note::{Event, Note};
+use crate::engines::audit::recording;
+use crate::engines::audit::spec::Recording;
+use crate::error::{self, audit as errors};
+use crate::pg::catalog::{self, lookup};
+use pgrx::pg_sys::{self, LOCKMODE, Oid};
+use std::cell::OnceCell;
+
+pub enum TableStep {
+    /// The table stays as it is. Without a reason, it is recorded already.
+    Leave(Option<SkipReason>),
+    /// Starts a recording that excludes these columns.
+    Start(Vec<String>),
+    /// Writes the triggers of a recording again, which then excludes these columns.
+    Renew(Vec<String>),
+    Stop,
+    /// Seals the note of a stop for a table without a recording, so that later calls skip it too.
+    NoteStop,
+}
+
+impl TableStep {
+    pub fn lock(&self) -> Option<LOCKMODE> {
+        match self {
+            TableStep::Leave(_) | TableStep::NoteStop => None,
+            TableStep::Start(_) | TableStep::Renew(_) => {
+                Some(pg_sys::ShareRowExclusiveLock as LOCKMODE)
+            }
+            TableStep::Stop => Some(pg_sys::AccessExclusiveLock as LOCKMODE),
+        }
+    }
+
+    /// Checks whether the table has no log yet. A schema tool may have dropped that of a recording.
+    pub fn needs_log(&self, table: &Table) -> bool {
+        match self {
+            TableStep::Start(_) | TableStep::NoteStop => true,
+            TableStep::Renew(_) => recording::present_log(table.oid).is_none(),
+            TableStep::Leave(_) | TableStep::Stop => false,
+        }
+    }
+}
+
+pub struct Planner<'a> {
+    selection: &'a Selection,
+    engines: &'a [&'static Engine],
+    derived: Vec<Derived>,
+    log: OnceCell<Option<Oid>>,
+    /// The notes of each of the caller's logs.
+    notes: OnceCell<Vec<Vec<Note>>>,
+}
+
+impl<'a> Planner<'a> {
+    pub fn new(
+        selection: &'a Selection,
+        engines: &'a [&'static Engine],
+        log: Option<Oid>,
+    ) -> Planner<'a> {
+        let attachments = store::on(engines, &trigger::tables());
+        Planner {
+            selection,
+            engines,
+            derived: attachments
+                .iter()
+                .flat_map(|one| one.spec.derives(&one.table))
+                .collect(),
+            log: log.map_or_else(OnceCell::new, |log| Some(log).into()),
+            notes: OnceCell::new(),
+        }
+    }
+
+    /// Returns the log for new recordings, if it exists.
+    pub fn log(&self) -> Option<Oid> {
+        *self
+            .log
+            .get_or_init(|| shared_log::existing(self.selection))
+    }
+
+    pub fn is_rollup(&self, table: &Table, column: &str) -> bool {
+        self.derived
+            .contains(&Derived::Column(table.oid, column.to_owned()))
+    }
+
+    pub fn steps(&self) -> Vec<(&'a Table, TableStep)> {
+        Vec::from_iter(
+            self.selection
+                .tables
+                .iter()
+                .map(|one| (&one.table, self.step(one))),
+        )
+    }
+
+    fn step(&self, one: &Selected) -> TableStep {
+        let table = &one.table;
+        let reason = SkipReason::of(table, self.engines);
+        if one.named_in == Some(NamedIn::Tables) {
+            catalog::require_owner(&catalog::open(table.oid));
+        } else if reason.is_some_and(SkipReason::is_foreign) {
+            return TableStep::Leave(reason);
+        }
+        if reason == Some(SkipReason::Partition) && self.follows_its_table(table) {
+            if one.named_in == Some(NamedIn::Skip) || !one.exclude.is_empty() {
+                error::raise(errors::choice_for_partition(&table.name.to_string()));
+            }
+            return TableStep::Leave(reason);
+        }
+        match store::read::<Recording>(table.oid) {
+            Some(recording) => self.for_recorded(one, &recording),
+            None if one.named_in.is_none() && reason.is_some() => TableStep::Leave(reason),
+            None => self.for_unrecorded(one),
+        }
+    }
+
+    /// Checks whether a table above a partition is recorded, or will be.
+    fn follows_its_table(&self, partition: &Table) -> bool {
+        lookup::ancestors(partition.oid).into_iter().any(|above| {
+            let selected = self
+                .selection
+                .tables
+                .iter()
+                .find(|one| one.table.oid == above);
+            store::has::<Recording>(above)
+                || selected.is_some_and(|one| matches!(self.step(one), TableStep::Start(_)))
+        })
+    }
+
+    fn for_recorded(&self, one: &Selected, recording: &Recording) -> TableStep {
+        let is_on = recording::is_on(one.table.oid);
+        let excluded = self.exclusions(one, recording);
+        match one.named_in {
+            Some(NamedIn::Skip) => TableStep::Stop,
+            // A bulk load may have disabled the triggers.
+            None if !is_on => TableStep::Leave(Some(SkipReason::TriggersOff)),
+            _ if is_on && excluded == recording.exclude => TableStep::Leave(None),
+            _ => TableStep::Renew(excluded),
+        }
+    }
+
+    fn for_unrecorded(&self, one: &Selected) -> TableStep {
+        let table = &one.table;
+        let logs = self.notes.get_or_init(|| {
+            lapses::notes_of_own_logs()
+                .map(|(_, notes)| notes)
+                .collect()
+        });
+        let last = logs
+            .iter()
+            .filter_map(|notes| names::last_switch(notes, table))
+            .max_by_key(|note| note.at);
+        let is_named = one.named_in == Some(NamedIn::Tables);
+        let mut former = Recording::default();
+        match last.map(|note| &note.event) {
+            Some(Event::RecordingStopped { .. }) if !is_named => {
+                return TableStep::Leave(Some(SkipReason::Stopped));
+            }
+            // The recording has lost its triggers, and the note has kept its exclusions.
+            Some(Event::Gap {
+                privacy: Some(privacy),
+                ..
+            }) => former.exclude.clone_from(&privacy.exclude),
+            _ => (),
+        }
+        match one.named_in {
+            _ if !is_named && self.log().is_some_and(|log| !shared_log::takes(log, table)) => {
+                TableStep::Leave(Some(SkipReason::OtherOwner))
+            }
+            Some(NamedIn::Skip) => TableStep::NoteStop,
+            _ => TableStep::Start(self.exclusions(one, &former)),
+        }
+    }
+
+    /// Returns the columns that a recording excludes, followed by those of the call, new rollups and new secrets.
+    fn exclusions(&self, one: &Selected, recording: &Recording) -> Vec<String> {
+        let table = &one.table;
+        let key = table.primary_key();
+        let may_go = |name: &String| {
+            let is_mapped = recording
+                .mapping
+                .values()
+                .any(|source| source.column() == Some(name));
+            !is_mapped && !key.contains(name) && !recording.accepted.contains(name)
+        };
+        let columns = Vec::from_iter(
+            catalog::columns::all(table.oid)
+                .into_iter()
+                .map(|column| column.name),
+        );
+        let mut excluded = recording.exclude.clone();
+        excluded.retain(|name| columns.contains(name));
+        // Each excluded column makes suspects of its copies.
+        loop {
+            let suspects =
+                secrets::suspects(table.oid, &[&excluded[..], &recording.absent].concat());
+            let is_unwanted = |name: &&String| {
+                one.exclude.contains(name)
+                    || may_go(name) && (suspects.contains(name) || self.is_rollup(table, name))
+            };
+            let added = Vec::from_iter(
+                columns
+                    .iter()
+                    .filter(is_unwanted)
+                    .filter(|name| !excluded.contains(name))
+                    .cloned(),
+            );
+            if added.is_empty() {
+                return excluded;
+            }
+            excluded.extend(added);
+        }
+    }
+}

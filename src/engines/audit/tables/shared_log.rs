@@ -1,0 +1,77 @@
+//! Chooses or creates the log for the new recordings of `audit_tables`.
+
+use super::selection::Selection;
+use crate::attachment::kind::Kind;
+use crate::attachment::table::Table;
+use crate::attachment::{secrets, side_tables, store};
+use crate::engines::audit::log::options::{ON_HOLD, OPTIONS};
+use crate::engines::audit::log::{LANES, Log, table_name};
+use crate::engines::audit::recording::setup::{self, READY_MADE};
+use crate::engines::audit::spec::Recording;
+use crate::error::{self, audit as errors};
+use crate::pg::catalog;
+use crate::pg::context::with_settings;
+use crate::settings;
+use pgrx::pg_sys::{NAMEDATALEN, Oid};
+
+const MAY_WRITE: &str = "
+SELECT true FROM pg_class WHERE oid = $1 AND has_any_column_privilege($2, oid, 'INSERT') AND has_schema_privilege($2, relnamespace, 'USAGE')";
+
+/// Checks whether the table's owner may write entries.
+pub fn takes(log: Oid, table: &Table) -> bool {
+    !catalog::latest::<bool>(MAY_WRITE, &[log.into(), table.owner.into()]).is_empty()
+}
+
+fn home(schema: &str) -> String {
+    settings::side_schema().unwrap_or(format!("{schema}_audit"))
+}
+
+/// Returns the log that the caller's tables in the schema use. A module's log has readers of its own, and does not count.
+pub fn existing(selection: &Selection) -> Option<Oid> {
+    let mut recordings = store::on(&[Recording::engine()], &selection.neighbours);
+    recordings.retain(|one| {
+        catalog::has_privileges_of(catalog::current_user(), one.table.owner)
+            && !secrets::is_of_module(&one.table)
+    });
+    let mut logs = Vec::from_iter(recordings.iter().filter_map(|one| {
+        let recording = one.typed::<Recording>()?;
+        one.table.beside(&recording.schema, &recording.log).find()
+    }));
+    logs.sort_unstable_by_key(|log| log.to_u32());
+    logs.dedup();
+    let default = catalog::find(&home(&selection.schema), READY_MADE);
+    match logs[..] {
+        [] => default.map(|log| Log::open(log).table),
+        [log] => Some(log),
+        _ if default.is_some_and(|log| logs.contains(&log)) => default,
+        _ => {
+            let names = Vec::from_iter(logs.into_iter().map(table_name));
+            error::raise(errors::several_logs(&selection.schema, &names.join(", ")))
+        }
+    }
+}
+
+/// Creates a log for the owner of most of the tables. Only a superuser or a member of several owners has a choice.
+pub fn create(tables: &[&Table]) -> Option<Oid> {
+    let share = |table: &&&Table| {
+        let owned = tables
+            .iter()
+            .filter(|other| other.owner == table.owner)
+            .count();
+        (owned, table.owner == catalog::current_user())
+    };
+    let table = tables.iter().max_by_key(share)?;
+    let home = home(&table.name.schema);
+    if home.len() >= NAMEDATALEN as usize {
+        error::raise(errors::long_log_schema(&home));
+    }
+    let schema = with_settings(&[(c"community_core.side_schema", &home)], || {
+        side_tables::schema_for(table)
+    });
+    let log = setup::create_ready_made(&schema, table.owner);
+    for lanes in OPTIONS.iter().filter(|option| option.name == LANES) {
+        lanes.set(log, Some("16"));
+    }
+    ON_HOLD.set(log, Some("wait"));
+    Some(log)
+}

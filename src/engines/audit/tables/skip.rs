@@ -1,0 +1,117 @@
+//! The reasons why `audit_tables` does not record a table.
+
+use crate::attachment::kind::Engine;
+use crate::attachment::table::Table;
+use crate::attachment::{secrets, store};
+use crate::engines::audit::spec::AuditLog;
+use crate::pg::catalog::{self, columns, lookup};
+
+/// The tables in which migration tools list the migrations that have run.
+const BOOKKEEPING: [&str; 26] = [
+    "__diesel_schema_migrations",
+    "__drizzle_migrations",
+    "__EFMigrationsHistory",
+    "_prisma_migrations",
+    "_sqlx_migrations",
+    "alembic_version",
+    "ar_internal_metadata",
+    "atlas_schema_revisions",
+    "databasechangelog",
+    "databasechangeloglock",
+    "django_migrations",
+    "doctrine_migration_versions",
+    "flyway_schema_history",
+    "goose_db_version",
+    "gorp_migrations",
+    "knex_migrations",
+    "knex_migrations_lock",
+    "kysely_migration",
+    "kysely_migration_lock",
+    "migrations",
+    "mikro_orm_migrations",
+    "pgmigrations",
+    "schema_migrations",
+    "seaql_migrations",
+    "SequelizeMeta",
+    "typeorm_metadata",
+];
+
+const IS_OF_EXTENSION: &str =
+    "SELECT true FROM pg_depend WHERE (classid, objid, deptype) = ('pg_class'::regclass, $1, 'e')";
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum SkipReason {
+    Extension,
+    Module,
+    Engine,
+    Partition,
+    Heir,
+    OtherOwner,
+    Unlogged,
+    Bookkeeping,
+    NoKey,
+    Secret,
+    Stopped,
+    TriggersOff,
+}
+
+impl SkipReason {
+    /// Returns the reason that the catalog gives, if any.
+    pub fn of(table: &Table, engines: &[&Engine]) -> Option<SkipReason> {
+        let name = table.name.relation.as_str();
+        let columns = Vec::from_iter(
+            columns::all(table.oid)
+                .into_iter()
+                .map(|column| column.name),
+        );
+        let mut shapes = engines.iter().flat_map(|engine| engine.creates);
+        let reason = if lookup::is_partition(table.oid) {
+            SkipReason::Partition
+        } else if !catalog::latest::<bool>(IS_OF_EXTENSION, &[table.oid.into()]).is_empty()
+            || table.name.schema == "community_state"
+        {
+            SkipReason::Extension
+        } else if secrets::is_of_module(table) {
+            SkipReason::Module
+        } else if store::has::<AuditLog>(table.oid)
+            || shapes.any(|shape| shape.fits(name, &columns))
+        {
+            SkipReason::Engine
+        } else if !catalog::has_privileges_of(catalog::current_user(), table.owner) {
+            SkipReason::OtherOwner
+        } else if table.is_part() {
+            SkipReason::Heir
+        } else if !table.survives_a_crash() {
+            SkipReason::Unlogged
+        } else if BOOKKEEPING.contains(&name) {
+            SkipReason::Bookkeeping
+        } else if table.primary_key().is_empty() {
+            SkipReason::NoKey
+        } else {
+            return secrets::table_looks_secret(table).then_some(SkipReason::Secret);
+        };
+        Some(reason)
+    }
+
+    /// Checks whether a recording that such a table has is not the call's to change.
+    pub fn is_foreign(self) -> bool {
+        matches!(self, SkipReason::Module | SkipReason::OtherOwner)
+    }
+
+    pub fn note(self) -> &'static str {
+        match self {
+            SkipReason::Extension => "belongs to an extension",
+            SkipReason::Module => "belongs to a module",
+            SkipReason::Engine => "belongs to an engine",
+            SkipReason::Partition => "is a partition, and follows its table",
+            SkipReason::Heir => "inherits from another table",
+            SkipReason::OtherOwner => "has another owner",
+            SkipReason::Unlogged => "is unlogged",
+            SkipReason::Bookkeeping => "belongs to a migration tool",
+            SkipReason::NoKey => "has no primary key",
+            SkipReason::Secret => "looks secret",
+            SkipReason::Stopped => "was skipped or stopped; name it to record it",
+            SkipReason::TriggersOff => "has missing or disabled triggers; name it to restore them",
+        }
+    }
+}
