@@ -30,12 +30,12 @@ mod tests {
         let region = region();
         let ada = member(&region);
         let create = format!(
-            "SELECT linkup.create_linkup('{}', '{region}', '{{\"activity_key\": \"coffee\"}}', 'shapeless')",
+            "SELECT linkup.create_linkup('{}', '{region}', '{{\"time_window\": \"SAT\"}}', 'shapeless')",
             ada.id
         );
         let (state, message) = failure(ada.signed_in(), &create);
         assert_eq!(state, "23514");
-        assert!(message.contains("`time_window`"), "{message}");
+        assert!(message.contains("`activity_key`"), "{message}");
     }
 
     #[pg_test]

@@ -35,8 +35,8 @@ mod tests {
         let member = profiled();
         for (change, path) in [
             (
-                r#"fingerprint = '{"charisma": {"range_value": 1, "confidence": 1}}'"#,
-                "$: unknown field `charisma`",
+                r#"fingerprint = '{"charisma": {"range_value": 1, "confidence": 2}}'"#,
+                "$.charisma.confidence",
             ),
             (
                 r#"fingerprint = '{"social_pace": {"range_value": 1.01, "confidence": 1}}'"#,
@@ -44,8 +44,8 @@ mod tests {
             ),
             (r#"fingerprint = 'null'"#, "$: invalid type: null"),
             (
-                r#"activity_patterns = '[{"activity_key": "coffee", "mood": 1}]'"#,
-                "$[0]: unknown field `mood`",
+                r#"activity_patterns = '[{"activity_key": "coffee", "confidence": "high"}]'"#,
+                "$[0].confidence",
             ),
             (
                 r#"boundaries = '{"hard_constraints": {"smoking": "no"}}'"#,

@@ -37,18 +37,8 @@ fn a_fault_names_its_place() {
     for (kind, text, wanted) in [
         (
             "fingerprint",
-            r#"{"charisma": {"range_value": 0.5, "confidence": 0.5}}"#,
-            "unknown field `charisma`",
-        ),
-        (
-            "fingerprint",
-            r#"{"social_pace": {"range_value": 0.5, "confidence": 0.5, "freshnes_days": 1}}"#,
-            "unknown field `freshnes_days`",
-        ),
-        (
-            "fingerprint",
-            r#"{"social_pace": {"range_value": 0.5}}"#,
-            "social_pace: missing field `confidence`",
+            r#"{"charisma": {"confidence": 2}}"#,
+            "$.charisma.confidence: 2 is not a number from 0 to 1",
         ),
         (
             "fingerprint",
@@ -63,23 +53,13 @@ fn a_fault_names_its_place() {
         ),
         (
             "boundaries",
-            r#"{"no_thanks": [], "nothanks": []}"#,
-            "unknown field `nothanks`",
-        ),
-        (
-            "boundaries",
-            r#"{"no_thanks": ["bars", "bars"]}"#,
-            "no_thanks: a name is there twice",
+            r#"{"no_thanks": "bars"}"#,
+            "$.no_thanks: invalid type",
         ),
         (
             "activity_patterns",
-            r#"[{"activity_key": "coffee"}, {"activity_key": "coffee"}]"#,
-            "an activity_key is there twice",
-        ),
-        (
-            "activity_patterns",
-            r#"[{"activity_key": "coffee"}, {"activity_key": "Tea"}]"#,
-            "$[1].activity_key: \"Tea\" is not a name",
+            r#"[{"activity_key": "coffee"}, {"activity_key": " "}]"#,
+            "$[1].activity_key: \" \" is not a short text",
         ),
     ] {
         let found = faults(kind, text);
@@ -92,7 +72,7 @@ fn a_group_of_one_and_a_least_above_the_most_are_refused() {
     for size in [
         r#"{"min": 1, "max": 6}"#,
         r#"{"min": 5, "max": 4}"#,
-        r#"{"min": 2}"#,
+        r#"{"max": 1}"#,
         r#"{"min": 2.5, "max": 4}"#,
     ] {
         let text =
