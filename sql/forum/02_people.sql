@@ -119,6 +119,8 @@ BEGIN
     VALUES (person, change_name.display_name, change_name.avatar_url)
     ON CONFLICT (id) DO UPDATE SET display_name = excluded.display_name, avatar_url = excluded.avatar_url;
     RETURN QUERY SELECT n.* FROM @schema@.member_names n WHERE n.user_id = person;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION change_name(text, text) IS

@@ -17,10 +17,10 @@ CREATE TABLE community_posts (
     CONSTRAINT community_posts_pkey PRIMARY KEY (id),
     CONSTRAINT community_posts_author_id_fkey
         FOREIGN KEY (author_id) REFERENCES auth.users (id) ON DELETE CASCADE,
-    CONSTRAINT community_posts_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 300),
-    CONSTRAINT community_posts_category_check CHECK (category ~ '@visible@' AND char_length(category) <= 100),
+    CONSTRAINT community_posts_title_check CHECK (@private@.is_visible_text(title, 300)),
+    CONSTRAINT community_posts_category_check CHECK (@private@.is_visible_text(category, 100)),
     CONSTRAINT community_posts_content_check
-        CHECK (content ~ '@visible@' AND char_length(content) <= 100000)
+        CHECK (@private@.is_visible_text(content, 100000))
 );
 COMMENT ON TABLE community_posts IS 'Posts of the forum. Read by members.';
 COMMENT ON COLUMN community_posts.content IS 'Not blank, at most 100,000 characters.';
@@ -95,6 +95,8 @@ BEGIN
     UPDATE @schema@.community_posts p SET is_pinned = pin_post.pinned
     WHERE p.id = pin_post.post_id AND p.is_pinned <> pin_post.pinned;
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION pin_post(uuid, boolean) IS

@@ -48,7 +48,7 @@ CREATE TABLE community_post_replies (
     CONSTRAINT community_post_replies_author_id_fkey
         FOREIGN KEY (author_id) REFERENCES auth.users (id) ON DELETE CASCADE,
     CONSTRAINT community_post_replies_content_check
-        CHECK (content ~ '@visible@' AND char_length(content) <= 10000)
+        CHECK (@private@.is_visible_text(content, 10000))
 );
 COMMENT ON TABLE community_post_replies IS 'Replies to posts. Seen by those who see the post.';
 COMMENT ON COLUMN community_post_replies.content IS 'Not blank, at most 10,000 characters.';
@@ -119,6 +119,8 @@ BEGIN
     SET deleted_at = coalesce(deleted, now()), deleted_by_author = p.author_id IS NOT DISTINCT FROM auth.uid()
     WHERE p.id = delete_post.post_id AND (deleted IS NULL OR (p.deleted_by_author AND p.author_id IS DISTINCT FROM auth.uid()));
     RETURN deleted IS NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION delete_post(uuid) IS
@@ -147,6 +149,8 @@ BEGIN
     SET deleted_at = coalesce(deleted, now()), deleted_by_author = r.author_id IS NOT DISTINCT FROM auth.uid()
     WHERE r.id = reply_id AND (deleted IS NULL OR (r.deleted_by_author AND r.author_id IS DISTINCT FROM auth.uid()));
     RETURN deleted IS NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION delete_reply(uuid) IS
@@ -190,6 +194,8 @@ BEGIN
             USING ERRCODE = 'insufficient_privilege', HINT = 'Authors restore what they deleted within a day, staff anything.';
     END IF;
     RETURN restored IS NOT NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION restore_content(text, uuid) IS

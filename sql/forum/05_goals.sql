@@ -173,6 +173,8 @@ BEGIN
         PERFORM @schema@.refuse_goal_step(complete_goal.goal_id, 'active');
     END IF;
     RETURN entry;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION complete_goal(uuid) IS
@@ -225,6 +227,8 @@ BEGIN
         WHERE p.id = OLD.user_id AND p.current_goal_id = OLD.goal_id;
     END IF;
     RETURN NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION keep_current_goal() IS

@@ -22,9 +22,9 @@ CREATE TABLE community_resources (
     published_at   timestamptz,
     deleted_at     timestamptz,
     CONSTRAINT community_resources_pkey PRIMARY KEY (id),
-    CONSTRAINT community_resources_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 300),
+    CONSTRAINT community_resources_title_check CHECK (@private@.is_visible_text(title, 300)),
     CONSTRAINT community_resources_description_check
-        CHECK (description ~ '@visible@' AND char_length(description) <= 100000),
+        CHECK (@private@.is_visible_text(description, 100000)),
     CONSTRAINT community_resources_type_check
         CHECK (type IN ('template', 'guide', 'checklist', 'video', 'course', 'tool')),
     CONSTRAINT community_resources_category_check
@@ -148,6 +148,8 @@ BEGIN
     UPDATE @schema@.community_resources r SET deleted_at = now(), is_popular = false, is_new = false
     WHERE r.id = delete_resource.resource_id AND r.deleted_at IS NULL;
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION delete_resource(uuid) IS

@@ -18,7 +18,7 @@ CREATE TABLE community_profiles (
     CONSTRAINT community_profiles_user_id_fkey
         FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE,
     CONSTRAINT community_profiles_display_name_check
-        CHECK (display_name = '' OR (display_name ~ '@visible@' AND char_length(display_name) <= 100)),
+        CHECK (display_name = '' OR @private@.is_visible_text(display_name, 100)),
     CONSTRAINT community_profiles_bio_check CHECK (char_length(bio) <= 5000),
     CONSTRAINT community_profiles_visibility_settings_check
         CHECK (jsonb_typeof(visibility_settings) = 'object')

@@ -23,7 +23,7 @@ CREATE TABLE social_feed_posts (
         CHECK (post_type IN ('milestone', 'achievement', 'update', 'shoutout')),
     CONSTRAINT social_feed_posts_title_check CHECK (char_length(title) <= 300),
     CONSTRAINT social_feed_posts_content_check
-        CHECK (content ~ '@visible@' AND char_length(content) <= 100000),
+        CHECK (@private@.is_visible_text(content, 100000)),
     CONSTRAINT social_feed_posts_view_count_check CHECK (view_count >= 0)
 );
 COMMENT ON TABLE social_feed_posts IS
@@ -155,7 +155,7 @@ CREATE TABLE social_feed_comments (
         FOREIGN KEY (parent_comment_id, post_id) REFERENCES social_feed_comments (id, post_id)
         ON DELETE CASCADE,
     CONSTRAINT social_feed_comments_content_check
-        CHECK (content ~ '@visible@' AND char_length(content) <= 10000)
+        CHECK (@private@.is_visible_text(content, 10000))
 );
 COMMENT ON TABLE social_feed_comments IS
     'Comments on posts and answers to comments. Seen by those who see the post.';

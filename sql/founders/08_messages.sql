@@ -16,7 +16,7 @@ CREATE TABLE founder_messages (
         FOREIGN KEY (recipient_id) REFERENCES auth.users (id) ON DELETE CASCADE,
     CONSTRAINT founder_messages_another_check CHECK (sender_id <> recipient_id),
     CONSTRAINT founder_messages_content_check
-        CHECK (content ~ '@visible@' AND char_length(content) <= 10000)
+        CHECK (@private@.is_visible_text(content, 10000))
 );
 COMMENT ON TABLE founder_messages IS
     'Direct messages. Immutable but for is_read; read by the two people they are between.';

@@ -14,9 +14,9 @@ CREATE TABLE expert_listings (
         FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE,
     CONSTRAINT expert_listings_expertise_type_check CHECK (expertise_type IN
         ('design_review', 'tech_architecture', 'gtm_strategy', 'fundraising', 'legal', 'other')),
-    CONSTRAINT expert_listings_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 200),
+    CONSTRAINT expert_listings_title_check CHECK (@private@.is_visible_text(title, 200)),
     CONSTRAINT expert_listings_description_check
-        CHECK (description ~ '@visible@' AND char_length(description) <= 10000)
+        CHECK (@private@.is_visible_text(description, 10000))
 );
 COMMENT ON TABLE expert_listings IS 'Expertise that founders offer. Any signed-in user can read it.';
 COMMENT ON COLUMN expert_listings.title IS 'Not blank, at most 200 characters.';

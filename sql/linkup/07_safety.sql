@@ -132,6 +132,8 @@ BEGIN
     -- lock this row FOR SHARE. They wait and see the block, or fail with 40001 if their snapshot is older.
     UPDATE @schema@.users u SET suspended_at = u.suspended_at WHERE u.id = NEW.blocker_user_id;
     RETURN NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION announce_block() IS

@@ -257,6 +257,8 @@ BEGIN
     RETURN pg_catalog.jsonb_populate_record(NULL::@schema@.linkup_invites, pg_catalog.jsonb_build_object(
         'id', invite.id, 'linkup_id', invite.linkup_id, 'invited_user_id', invite.invited_user_id, 'state', 'pending',
         'offered_options', invite.offered_options, 'idempotency_key', invite.idempotency_key, 'created_at', invite.created_at));
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION invite_user(uuid, uuid, text, jsonb, jsonb, timestamptz) IS

@@ -79,6 +79,8 @@ BEGIN
         PERFORM @schema@.fill_places(linkup.id);
     END IF;
     RETURN answer;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION accept_invite(uuid, text, text) IS
@@ -118,6 +120,8 @@ BEGIN
     WHERE p.linkup_id = invite.linkup_id AND p.user_id = invite.invited_user_id AND p.status = 'confirmed';
     PERFORM @schema@.fill_places(invite.linkup_id);
     RETURN 'declined';
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION decline_invite(uuid, text) IS
@@ -163,6 +167,8 @@ BEGIN
     END IF;
     RAISE EXCEPTION 'you do not take part in LinkUp %', linkup_id
         USING ERRCODE = 'insufficient_privilege', HINT = 'Pass the id of a LinkUp that you have accepted.';
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION leave(uuid) IS

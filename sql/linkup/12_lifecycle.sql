@@ -110,6 +110,8 @@ BEGIN
         RETURN (SELECT pg_catalog.count(*) FROM @schema@.linkup_invites i WHERE i.linkup_id = linkup.id);
     END IF;
     RETURN sent;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION broadcast(uuid, timestamptz) IS
@@ -194,6 +196,8 @@ BEGIN
     SET state = 'locked', locked_at = now(), lock_version = l.lock_version + 1
     WHERE l.id = linkup.id RETURNING l.* INTO linkup;
     RETURN linkup;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION lock_linkup(uuid, int) IS
@@ -247,6 +251,8 @@ BEGIN
         END IF;
     END IF;
     RETURN linkup;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION cancel(uuid, text) IS

@@ -24,6 +24,8 @@ BEGIN
     INSERT INTO @schema@.profiles (id)
     SELECT person WHERE NOT EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = person)
     ON CONFLICT (id) DO NOTHING;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION ensure_profile(uuid) IS 'Creates the profile of a person who has none. Volatile. For other functions.';
@@ -116,6 +118,8 @@ BEGIN
           AND (p.organization_id, p.role) IS DISTINCT FROM (NEW.organization_id, NEW.role);
     END IF;
     RETURN NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END
 $$;
 COMMENT ON FUNCTION follow_membership() IS
@@ -140,6 +144,8 @@ BEGIN
     UPDATE @schema@.profiles p SET organization_id = chosen.id
     WHERE p.id = auth.uid() AND p.organization_id IS DISTINCT FROM chosen.id;
     RETURN chosen;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END
 $$;
 COMMENT ON FUNCTION switch_organization(uuid) IS
@@ -205,6 +211,8 @@ BEGIN
         RAISE EXCEPTION 'you are not working as an admin of organization "%"', close_organization.slug
             USING ERRCODE = 'insufficient_privilege', HINT = 'Switch to the organization, or ask one of its admins.';
     END IF;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END
 $$;
 COMMENT ON FUNCTION close_organization(text) IS

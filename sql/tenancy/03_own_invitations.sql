@@ -36,6 +36,8 @@ BEGIN
     UPDATE @schema@.organization_invitations i SET accepted_at = now(), accepted_by = person.id
     WHERE i.id = invitation.id;
     RETURN invitation.organization_id;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END
 $$;
 COMMENT ON FUNCTION accept_invitation(uuid) IS

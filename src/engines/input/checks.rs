@@ -6,24 +6,14 @@ use super::spec::Sentences;
 use crate::attachment::argument;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
-use crate::pg::catalog::{self, Required};
+use crate::pg::catalog::{self, columns};
 use crate::pg::refusal::{Refusal, Verdict};
 use crate::pg::rows::check::Check;
 use crate::pg::rows::row::Row;
 use crate::pg::rows::value::Field;
-use crate::pg::trees::tree::Term;
-use crate::pg::utf8::Utf8;
+use crate::pg::trees::tree::{Term, stored_columns};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
-
-/// Only PostgreSQL 18 has `conenforced`. Constraints on one column come first: an unknown currency also fails the constraint on amount and currency.
-const CONSTRAINTS: &str = "
-SELECT k.conname::text, k.conbin::text, a.names
-FROM pg_constraint k,
-     LATERAL (SELECT array_agg(attname::text), bool_and(attgenerated = '' AND attnum > 0) FROM pg_attribute
-              WHERE attrelid = k.conrelid AND attnum = ANY (k.conkey)) AS a (names, are_plain)
-WHERE k.conrelid = $1 AND k.contype = 'c' AND a.are_plain AND to_jsonb(k) -> 'conenforced' IS DISTINCT FROM 'false'
-ORDER BY cardinality(k.conkey), k.conname";
 
 pub struct Constraint {
     pub name: String,
@@ -48,13 +38,18 @@ thread_local! {
 
 /// Returns the constraints that have a sentence, declared or derived.
 pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
-    let rows = catalog::rows(CONSTRAINTS, &[table.oid().into()], |row| {
-        let (name, tree) = (row.required::<Utf8>(1)?, row.required::<Utf8>(2)?);
-        Ok((name.0, tree.0, row.required(3)?))
-    });
-    let explained = |(name, tree, columns): (String, String, Vec<String>)| {
+    let all = columns::all(table.oid());
+    // A BEFORE trigger sees no generated or system column.
+    let plain_name = |number: i16| {
+        let column = all.iter().find(|column| column.number == number)?;
+        column.generated.is_none().then(|| column.name.clone())
+    };
+    let explained = |check: Check| {
+        let columns = stored_columns(&check.tree).into_iter().map(plain_name);
+        let columns = columns.collect::<Option<Vec<_>>>()?;
+        let name = check.name.clone();
         let first = columns.first()?;
-        let clauses = clause::parse(&Term::stored(&tree)).filter(|_| columns.len() == 1);
+        let clauses = clause::parse(&Term::stored(&check.tree)).filter(|_| columns.len() == 1);
         let declared = |column: &String| {
             Some((
                 column.clone(),
@@ -73,10 +68,13 @@ pub fn constraints(table: &PgRelation, spec: &Sentences) -> Vec<Constraint> {
             requirement,
             fields,
             clauses,
-            check: Check::new(tree),
+            check,
         })
     };
-    rows.into_iter().filter_map(explained).collect()
+    let mut found = Vec::from_iter(Check::all(table).into_iter().filter_map(explained));
+    // Constraints on one column come first: an unknown currency also fails the constraint on amount and currency.
+    found.sort_by_key(|constraint| (constraint.fields.len(), constraint.name.clone()));
+    found
 }
 
 pub fn explain<'a>(trigger: &'a PgTrigger<'a>, old: Option<Row<'a>>, new: Row<'a>) -> Verdict<'a> {

@@ -2,7 +2,9 @@
 
 use crate::pg::trees::tree::Term;
 
-/// The start of the pattern for which module files write `@visible@`.
+/// The modules' function for a text with a visible character and a greatest length.
+const VISIBLE_TEXT: &str = "is_visible_text";
+/// The start of the pattern that constraints have in its place until their module is upgraded to 0.6.0.
 const VISIBLE: &str = r"[^\s\u0001-\u001F\u007F-\u00A0";
 
 pub enum Clause {
@@ -20,6 +22,14 @@ pub fn parse(condition: &Term) -> Option<Vec<Clause>> {
             let clauses = conditions.iter().map(parse).collect::<Option<Vec<_>>>()?;
             Some(clauses.into_iter().flatten().collect())
         }
+        Term::UserCall(function, arguments) if function == VISIBLE_TEXT => match &arguments[..] {
+            [Term::Column] => Some(vec![Clause::Visible]),
+            [Term::Column, Term::Number(most)] => Some(vec![
+                Clause::Visible,
+                Clause::Characters(most.parse().ok()?),
+            ]),
+            _ => None,
+        },
         condition => Some(vec![Clause::parse(condition)?]),
     }
 }

@@ -11,6 +11,18 @@ const VISIBLE: &str = concat!(
     r"\uFFF0-\uFFFB\U000E0000-\U000E0FFF]",
 );
 
+/// `EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;` raises the error again, without the row or key
+/// in its detail. This is no function, because only the handler itself can read the error's fields.
+const RAISE_WITHOUT_ROW: &str = "DECLARE
+        failed_schema text; failed_table text; failed_column text; failed_constraint text; failed_detail text; failed_hint text;
+    BEGIN
+        GET STACKED DIAGNOSTICS failed_schema = SCHEMA_NAME, failed_table = TABLE_NAME, failed_column = COLUMN_NAME,
+            failed_constraint = CONSTRAINT_NAME, failed_detail = PG_EXCEPTION_DETAIL, failed_hint = PG_EXCEPTION_HINT;
+        PERFORM @private@.withhold_row(
+            SQLSTATE, SQLERRM, failed_detail, failed_hint, failed_schema, failed_table, failed_column, failed_constraint);
+        RAISE;
+    END";
+
 /// A schema's name as the topic files use it: `@schema@` is the identifier, quoted where it must be,
 /// `@schema:raw@` its bare text for use inside a quoted identifier. `@private@` is the schema beside it that app roles
 /// cannot name.
@@ -31,7 +43,8 @@ impl SchemaNames {
     }
 
     pub fn fill(&self, text: &str) -> String {
-        text.replace("@schema@", &self.identifier)
+        text.replace("@raise_without_row@", RAISE_WITHOUT_ROW)
+            .replace("@schema@", &self.identifier)
             .replace("@private@", &self.private)
             .replace("@schema:raw@", &self.raw.replace('"', "\"\""))
             .replace("@visible@", VISIBLE)

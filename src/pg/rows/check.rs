@@ -2,21 +2,40 @@
 
 use crate::pg::rows::column_default::OwnMemory;
 use crate::pg::utf8;
+use pgrx::PgRelation;
 use pgrx::prelude::*;
 use std::cell::OnceCell;
+use std::ffi::CStr;
 
 pub struct Check {
+    pub name: String,
     /// The text of `pg_constraint.conbin`.
-    tree: String,
+    pub tree: String,
     planned: OnceCell<(*mut pg_sys::Expr, OwnMemory)>,
 }
 
 impl Check {
-    pub fn new(tree: String) -> Check {
-        Check {
-            tree,
+    /// Returns the constraints that PostgreSQL enforces on a table.
+    pub fn all(table: &PgRelation) -> Vec<Check> {
+        // SAFETY: the relation is open, and `CheckConstraintFetch` has filled `num_check` entries of its descriptor with
+        // NUL-terminated texts. Nothing here reads the catalog, so no invalidation replaces the descriptor meanwhile.
+        let stored = unsafe {
+            let Some(constraints) = (*table.rd_att).constr.as_ref() else {
+                return Vec::new();
+            };
+            let checks =
+                (0..usize::from(constraints.num_check)).map(|place| *constraints.check.add(place));
+            #[cfg(feature = "pg18")]
+            let checks = checks.filter(|check| check.ccenforced);
+            Vec::from_iter(checks.map(|check| {
+                [check.ccname, check.ccbin].map(|text| CStr::from_ptr(text).to_owned())
+            }))
+        };
+        Vec::from_iter(stored.iter().map(|[name, tree]| Check {
+            name: utf8::from_server(name.as_bytes()),
+            tree: utf8::from_server(tree.as_bytes()),
             planned: OnceCell::new(),
-        }
+        }))
     }
 
     /// Checks whether the new row passes. The constraint is one of the trigger's table.

@@ -8,13 +8,15 @@ use pgrx::{FromDatum, PgList, is_a, pg_guard};
 use std::collections::BTreeSet;
 use std::ffi::c_void;
 
-/// An expression without its casts. Functions and operators are PostgreSQL's own.
+/// An expression without its casts.
 pub enum Term {
     Column,
     Text(String),
     Number(String),
-    /// A function or an operator, with its arguments.
+    /// A function or an operator of PostgreSQL, with its arguments.
     Call(String, Vec<Term>),
+    /// Any other function, without its schema.
+    UserCall(String, Vec<Term>),
     /// `term = ANY (ARRAY[…])`.
     OneOf(Box<Term>, Vec<Term>),
     And(Vec<Term>),
@@ -58,7 +60,10 @@ unsafe fn term(node: *mut Node) -> Term {
             NodeTag::T_Const => constant(&*node.cast()),
             NodeTag::T_RelabelType => term((*node.cast::<pg_sys::RelabelType>()).arg.cast()),
             NodeTag::T_FuncExpr => match &*node.cast::<pg_sys::FuncExpr>() {
-                function if !is_builtin(function.funcid) => Term::Other,
+                function if !is_builtin(function.funcid) => Term::UserCall(
+                    text(pg_sys::get_func_name(function.funcid)).unwrap_or_default(),
+                    terms(function.args),
+                ),
                 function if function.funcformat == pg_sys::CoercionForm::COERCE_EXPLICIT_CALL => {
                     call(pg_sys::get_func_name(function.funcid), function.args)
                 }

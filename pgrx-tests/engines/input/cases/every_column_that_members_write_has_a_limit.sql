@@ -24,7 +24,7 @@ WHERE attname ~ '_(url|link)$'
 
 SELECT test.equal(string_agg(k.conname, ' '), NULL, 'constraints with another length than the rule')
 FROM pg_constraint k, community_core.value_rules(nullif(k.conrelid, 0)) r,
-     substring(pg_get_constraintdef(k.oid), 'char_length\(' || r.column_name || '\) <= (\d+)') AS most
+     substring(pg_get_constraintdef(k.oid), '(?:char_length|is_visible_text)\(' || r.column_name || '(?:\) <=|,) (\d+)') AS most
 WHERE k.contype = 'c' AND r.kind IS NOT NULL AND r.requirement <> 'must have at most ' || most || ' characters';
 
 ALTER TABLE forum.community_posts ADD subtitle text;

@@ -1,0 +1,39 @@
+-- Functions for CHECK constraints, and for the errors of constraints.
+
+-- PostgreSQL parses a table's constraints for each statement that writes it, and a function once for each session.
+CREATE OR REPLACE FUNCTION @private@.is_visible_text(value text, most integer DEFAULT 2147483647) RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    -- Most texts pass by their size and their first character, so that a like does not read a long post.
+    IF octet_length(value) <= most AND substr(value, 1, 1) COLLATE "C" BETWEEN '!' AND '~' THEN
+        RETURN true;
+    END IF;
+    RETURN (octet_length(value) <= most OR char_length(value) <= most)
+       AND (substr(value, 1, 8) ~ $pattern$@visible@$pattern$ OR value ~ $pattern$@visible@$pattern$);
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_visible_text(text, integer) IS
+    'Internal. Checks whether a text has a visible character, and at most so many characters. NULL gives NULL. Immutable.';
+-- A constraint calls it as the role that writes the row.
+GRANT EXECUTE ON FUNCTION @private@.is_visible_text(text, integer) TO PUBLIC;
+
+-- PostgreSQL prints the failing row by the rights of the current role, which is the owner in a SECURITY DEFINER function.
+-- client_min_messages is pinned because a client can ask for the messages of level LOG.
+CREATE OR REPLACE FUNCTION @private@.withhold_row(
+    state text, message text, detail text, hint text, schema_name text, table_name text, column_name text, constraint_name text)
+RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET client_min_messages = error AS $$
+BEGIN
+    -- An error without a table, or with a hint, was written by a trigger for the client.
+    IF detail = '' OR table_name = '' OR hint <> '' OR community_core.is_service() THEN
+        RETURN;
+    END IF;
+    RAISE LOG USING ERRCODE = state, MESSAGE = message, DETAIL = detail;
+    IF constraint_name = '' THEN
+        RAISE USING ERRCODE = state, MESSAGE = message, SCHEMA = schema_name, TABLE = table_name, COLUMN = column_name;
+    END IF;
+    RAISE USING ERRCODE = state, MESSAGE = message, SCHEMA = schema_name, TABLE = table_name, CONSTRAINT = constraint_name;
+END;
+$$;
+COMMENT ON FUNCTION @private@.withhold_row(text, text, text, text, text, text, text, text) IS
+    'Internal. Raises the error of a violated constraint without its detail, which goes to the server''s log. Returns if the caller may see the detail. Volatile.';
