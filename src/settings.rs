@@ -55,12 +55,14 @@ const fn c_str(text: &'static str) -> &'static CStr {
     }
 }
 
+// The founders module shares this list, because the settings of both have no prefix.
 settings! { FORUM ""
     "popular_downloads" = 100 from 1, "Downloads from which on a resource is popular.";
     "new_days" = 30 from 0, "Days for which a published resource is new.";
     "downloads_per_email" = 10 from 0, "Downloads in 24 hours for one email address of a guest.";
     "downloads_per_address" = 30 from 0, "Downloads in 24 hours by guests from one network address.";
     "trusted_proxies" = 1 from 0, "Proxies before the API that append to X-Forwarded-For; 0 ignores that header.";
+    "checkin_days_back" = -1 from -1, "Days by which a member of founders may backdate a check-in; -1 means no limit.";
 }
 
 settings! { LINKUP "linkup_"

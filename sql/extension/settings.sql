@@ -1,11 +1,11 @@
 -- The comments of the functions that read settings.
 
 COMMENT ON FUNCTION forum_setting(text) IS
-$$Returns a setting of the forum module.
+$$Returns a setting of the forum or the founders module.
 
 Arguments:
 - name: The name after `community_core.`: `popular_downloads`, `new_days`, `downloads_per_email`,
-  `downloads_per_address` or `trusted_proxies`. NULL gives NULL.
+  `downloads_per_address`, `trusted_proxies` or `checkin_days_back`. NULL gives NULL.
 
 Errors:
 - 22023: The setting is unknown.

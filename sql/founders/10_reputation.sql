@@ -122,8 +122,11 @@ CREATE POLICY engagement_streaks_select_own ON engagement_streaks
 CREATE OR REPLACE FUNCTION record_checkin(day date DEFAULT current_date) RETURNS engagement_streaks
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    member CONSTANT uuid := auth.uid();
-    streak @schema@.engagement_streaks;
+    member    CONSTANT uuid := auth.uid();
+    days_back CONSTANT integer := community_core.forum_setting('checkin_days_back');
+    -- No place on earth is further behind than 12 hours.
+    earliest  CONSTANT date := (now() AT TIME ZONE 'UTC' - interval '12 hours')::date - nullif(days_back, -1);
+    streak    @schema@.engagement_streaks;
 BEGIN
     IF member IS NULL THEN
         RAISE EXCEPTION 'nobody is signed in' USING ERRCODE = 'insufficient_privilege',
@@ -134,6 +137,9 @@ BEGIN
         RAISE EXCEPTION 'cannot check in on %', coalesce(day::text, 'no day')
             USING ERRCODE = 'invalid_parameter_value',
                   HINT = 'Give a day up to today, as it is where the person lives.';
+    ELSIF day < earliest THEN
+        RAISE EXCEPTION 'cannot check in on %: community_core.checkin_days_back is %', day, days_back
+            USING ERRCODE = 'invalid_parameter_value', HINT = format('Give a day from %s on.', earliest);
     END IF;
     INSERT INTO @schema@.engagement_streaks AS s
         (user_id, current_streak, longest_streak, last_checkin_date, streak_started_at, total_checkins)
@@ -163,7 +169,7 @@ The day after the last check-in extends the streak, and a later day restarts it.
 Arguments:
 - day: The date of the check-in, up to today in the caller's time zone.
 Errors:
-- 22023: The day is NULL, infinite, or in the future in every time zone.
+- 22023: The day is NULL or infinite. Or it is in the future, or further back than the setting `checkin_days_back` allows, in every time zone.
 - 42501: The caller is not signed in.
 Example:
 -- As Ada:
