@@ -5,6 +5,7 @@
 mod claims {
     pub mod clients {
         pub mod documents;
+        pub mod mistakes;
         pub mod safeupdate;
         pub mod stackexchange;
     }

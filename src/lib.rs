@@ -36,6 +36,7 @@ pub extern "C-unwind" fn _PG_init() {
     pg::backtrace::disable();
     settings::register();
     engines::input::quota_settings::register();
+    settings::warn_of_misspelled();
 }
 
 #[cfg(any(test, feature = "pg_test"))]

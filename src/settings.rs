@@ -2,10 +2,12 @@
 //! here: a session that never loaded the library could otherwise define a setting of the same name itself.
 
 use crate::error;
-use crate::pg::claims;
 use crate::pg::limited::Short;
+use crate::pg::{claims, placeholders};
 use pgrx::guc::{GucContext, GucFlags, GucRegistry, GucSetting};
 use pgrx::prelude::*;
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::ffi::{CStr, CString};
 
 static MODULES: GucSetting<Option<CString>> = GucSetting::<Option<CString>>::new(Some(c"all"));
@@ -184,7 +186,21 @@ fn words(setting: &GucSetting<Option<CString>>) -> Vec<String> {
         .collect()
 }
 
+/// Warns of each unknown setting with the extension's prefix, once in a session. Reserving the prefix would make
+/// PostgreSQL refuse them, and so break an application that sets one.
+pub fn warn_of_misspelled() {
+    thread_local! {
+        static WARNED: RefCell<BTreeSet<String>> = const { RefCell::new(BTreeSet::new()) };
+    }
+    for setting in placeholders::misspelled("community_core.") {
+        if WARNED.with_borrow_mut(|warned| warned.insert(setting.name.clone())) {
+            error::misspelled_setting(&setting.name, &setting.nearest).report(PgLogLevel::WARNING);
+        }
+    }
+}
+
 pub fn modules() -> Vec<String> {
+    warn_of_misspelled();
     words(&MODULES)
 }
 

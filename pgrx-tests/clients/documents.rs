@@ -1,7 +1,7 @@
 //! Runs README.md and every page of docs/ and docs/details/. `support/pages.rs` has the rules.
 
 use crate::claims::support::cluster::{Cluster, Database};
-use crate::claims::support::pages::{CREATE_EXTENSION, blocks, run_blocks};
+use crate::claims::support::pages::{CREATE_EXTENSION, blocks, run_blocks, run_guide};
 use std::path::{Path, PathBuf};
 
 /// Blocks of these languages are quoted from a file in examples/.
@@ -19,16 +19,47 @@ fn pages() -> Vec<PathBuf> {
     pages
 }
 
+/// Checks whether a page is README.md or in the first part of the manual.
+fn is_guide(page: &str) -> bool {
+    let summary = Path::new(env!("CHECKOUT")).join("docs/SUMMARY.md");
+    let summary = std::fs::read_to_string(summary).expect("the list of pages");
+    let (first_part, _) = summary.split_once("# Part 2").expect("a second part");
+    page == "README.md" || first_part.contains(&format!("]({})", page.trim_start_matches("docs/")))
+}
+
+#[test]
+fn a_guide_fails_if_it_needs_a_superuser_or_leaves_a_complaint() {
+    assert!(is_guide("docs/tutorial.md") && !is_guide("docs/details/pairs.md"));
+    let page = "```sql
+        CREATE TABLE p (id int PRIMARY KEY, n int);
+        CREATE TABLE c (id int REFERENCES p);
+        SELECT community_core.create_rollup('p', 'n', 'max(id + 1)', 'c');
+        ALTER TABLE c DISABLE TRIGGER USER;
+        SET community_core.min_k = 2;
+        ```";
+    let wrong = run_guide("page", page);
+    for fault in [
+        "permission denied",
+        "does not announce",
+        "status() is not quiet",
+    ] {
+        assert!(wrong.contains(fault), "{fault}: {wrong}");
+    }
+}
+
 /// A test for each page, written by `pgrx-tests/build.rs`.
 mod every_page_prints_what_it_says {
-    use super::{Path, blocks, run_blocks};
+    use super::{Path, blocks, is_guide, run_blocks, run_guide};
 
     include!(concat!(env!("OUT_DIR"), "/pages.rs"));
 
     fn run(page: &str) {
         let file = Path::new(env!("CHECKOUT")).join(page);
         let text = std::fs::read_to_string(file).expect(page);
-        let wrong = run_blocks(page, &blocks(&text));
+        let wrong = match is_guide(page) {
+            true => run_guide(page, &text),
+            false => run_blocks(page, &blocks(&text)),
+        };
         assert!(wrong.is_empty(), "\n{wrong}");
     }
 }

@@ -13,6 +13,9 @@ DECLARE
     total   bigint;
     stayed  bigint;
     reason  text;
+    -- The rows that each policy has to treat. Only a call that fills a batch counts them, and only once.
+    due     jsonb;
+    label   text;
 BEGIN
     -- No operator of another role may run with the caller's rights. A COMMIT ends the setting.
     PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
@@ -21,6 +24,7 @@ BEGIN
         IF pg_catalog.has_function_privilege('community_core.require_commits(pg_catalog.text)', 'EXECUTE') THEN
             PERFORM community_core.require_commits('apply_retention');
         END IF;
+        label := policy.table_name || ' ' || policy.policy;
         total := 0;
         stayed := 0;
         reason := NULL;
@@ -42,7 +46,21 @@ BEGIN
             stayed := stayed + refused;
             reason := coalesce(reason, failure);
             EXIT WHEN last IS NULL;
-            RAISE NOTICE 'retention policy % of %: % rows', policy.policy, policy.table_name, total;
+            CONTINUE WHEN total + stayed < batch;
+            IF due IS NULL THEN
+                BEGIN
+                    PERFORM set_config('lock_timeout', '100ms', true);
+                    SELECT jsonb_object_agg(d.key, d.rows + CASE d.key WHEN label THEN total ELSE 0 END) INTO due
+                    FROM (SELECT r.table_name || ' ' || r.policy AS key, r.rows FROM community_core.retention_due(now) r) AS d;
+                EXCEPTION WHEN OTHERS THEN
+                    -- The table of another policy is locked or broken. The work goes on without a total.
+                    due := '{}';
+                END;
+                COMMIT;
+                PERFORM pg_catalog.set_config('search_path', 'pg_catalog, pg_temp', true);
+            END IF;
+            RAISE NOTICE 'retention policy % of %: % rows', policy.policy, policy.table_name,
+                concat_ws(' of about ', total, due ->> label);
         END LOOP;
         IF stayed > 0 THEN
             RAISE WARNING 'retention policy % of %: % rows that are due stayed', policy.policy, policy.table_name, stayed
@@ -52,7 +70,7 @@ BEGIN
             RAISE WARNING 'retention policy % of % failed: %', policy.policy, policy.table_name, reason;
         END IF;
         -- One policy that fails keeps no other from being applied.
-        counts := counts || pg_catalog.jsonb_build_object(policy.table_name || ' ' || policy.policy,
+        counts := counts || pg_catalog.jsonb_build_object(label,
             CASE WHEN failure IS NULL THEN pg_catalog.to_jsonb(total) ELSE pg_catalog.to_jsonb(failure) END);
     END LOOP;
 END;
@@ -61,7 +79,8 @@ $$;
 COMMENT ON PROCEDURE apply_retention(int, timestamptz, jsonb) IS
 $$Applies the retention policies of the caller's tables, with one transaction for each batch of rows.
 
-Each batch raises a notice and adds an entry to the policy's log. Rows that cannot be changed stay, with a warning.
+Each batch adds an entry to the policy's log. A policy that fills a batch reports its progress in notices, with an
+estimated total. Rows that cannot be changed stay, with a warning.
 After a crash, the next call continues the work.
 
 Arguments:

@@ -7,6 +7,7 @@ DECLARE
     place     text[];
     checked   bigint := 0;
     corrected bigint := 0;
+    expected  bigint;
     told      timestamptz := '-infinity';
 BEGIN
     IF pg_catalog.has_function_privilege('community_core.require_commits(pg_catalog.text)', 'EXECUTE') THEN
@@ -27,7 +28,13 @@ BEGIN
             checked := 0;
             corrected := 0;
         ELSIF step.checked > 0 AND cardinality(place) > 1 AND told < clock_timestamp() - interval '1 second' THEN
-            RAISE NOTICE 'validating %: % parents so far', step.rollups, checked;
+            -- The name of a rollup begins with its parent's. A table that was never analyzed has no reltuples.
+            SELECT sum(CASE WHEN leaf.reltuples > 0 THEN leaf.reltuples::bigint ELSE pg_stat_get_live_tuples(leaf.oid) END)
+            INTO expected
+            FROM pg_class p, pg_class leaf
+            WHERE p.relkind IN ('r', 'p') AND starts_with(step.rollups, format('%s.%I.', p.relnamespace::regnamespace, p.relname))
+              AND leaf.oid = ANY (p.oid || ARRAY(SELECT relid::oid FROM pg_partition_tree(p.oid))) AND leaf.relkind = 'r';
+            RAISE NOTICE 'validating %: this call has checked % of about % parents', step.rollups, checked, greatest(expected, checked);
             told := clock_timestamp();
         END IF;
     END LOOP;
@@ -37,12 +44,12 @@ $$;
 COMMENT ON FUNCTION create_rollup(regclass, text, text, regclass, text[], text[], text, boolean, boolean, boolean) IS
 $$Keeps a column of a parent table equal to an aggregate over its child rows.
 
-A NOTICE says how many stored figures it replaced. Calling it again repairs or changes the rollup. Child and parent have
+If it replaces stored figures, a NOTICE says how many. Calling it again repairs or changes the rollup. Child and parent have
 one owner, who makes the call. Clients need no right to the parent.
 
 A WARNING names a missing index, a trigger that writes the column too, and a trigger of the parent without a search path.
 It also names a unique index on the column, a foreign key on it without ON DELETE SET NULL or SET DEFAULT, a circle of
-tables, and a rollup of the same parent with another `at_commit`.
+tables, an average in an integer column, and a rollup of the same parent with another `at_commit`.
 
 Arguments:
 - parent: The table that stores the figure.
@@ -130,7 +137,7 @@ $$;
 COMMENT ON PROCEDURE validate_rollups(regclass) IS
 $$Counts the existing rows of the rollups that were created with `validate => false`, while other sessions go on writing.
 
-It commits after each 1,000 parents and reports its progress in NOTICEs. After an interruption, the next call goes on
+It commits after each 1,000 parents and reports its progress in NOTICEs, with an estimated total. After an interruption, the next call goes on
 where it stopped. A batch that meets a lock gives way and tries again. The last step cancels an autovacuum of the child.
 
 Arguments:

@@ -29,8 +29,10 @@ impl Shape {
 
 /// The facts that hold for all attachments of one kind.
 pub struct Engine {
-    /// The name in messages and in `attachments()`.
+    /// The name in `attachments()` and `options()`, which programs rely on.
     pub name: &'static str,
+    /// The name in messages.
+    pub noun: &'static str,
     /// The trigger functions that take this kind of argument.
     pub functions: &'static [&'static str],
     /// A table can have several attachments, which their labels tell apart.
@@ -60,6 +62,7 @@ impl Engine {
     ) -> Engine {
         Engine {
             name,
+            noun: name,
             functions,
             is_labelled: false,
             is_copied: false,

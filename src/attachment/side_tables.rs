@@ -79,6 +79,7 @@ pub fn all() -> Vec<Named> {
 /// Returns the schema for a new relation of an engine: that of `community_core.side_schema`, or else the table's. Creates a
 /// missing schema for the table's owner, with the current user's rights.
 pub fn schema_for(table: &Table) -> String {
+    settings::warn_of_misspelled();
     let Some(schema) = settings::side_schema() else {
         return table.name.schema.clone();
     };

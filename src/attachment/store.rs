@@ -257,7 +257,7 @@ impl Attachment {
     /// Names a part in a message.
     pub fn title(&self) -> String {
         let label = self.label().map(|label| format!(" ({label})"));
-        let (engine, table) = (self.engine.name, &self.table.name);
+        let (engine, table) = (self.engine.noun, &self.table.name);
         format!("{engine} on {table}{}", label.unwrap_or_default())
     }
 

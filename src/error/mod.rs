@@ -55,9 +55,15 @@ errors! {
     unknown_setting(name: &str, known: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "there is no setting \"{name}\"",
         "The settings are {known}.";
+    misspelled_setting(name: &str, nearest: &str) ERRCODE_WARNING,
+        "there is no setting \"{name}\", so its value has no effect",
+        "Correct the name. The most similar setting is {nearest}.";
+    invalid_condition(argument: &str, reason: &str) ERRCODE_SYNTAX_ERROR,
+        "argument \"{argument}\" is not a condition: {reason}",
+        "Write only what follows WHERE, as in {argument} => 'deleted_at IS NULL'.";
     undefined_column(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
         "column \"{column}\" of table {table} does not exist",
-        "List the columns with \\d {table}.";
+        "Pass the name as \\d {table} lists it, with its capitals and without double quotes.";
     closed_cursor() ERRCODE_INVALID_CURSOR_STATE,
         "the cursor of a function of community_core was closed before its last row",
         "Call the function in FROM, which reads all rows at once.";

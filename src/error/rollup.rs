@@ -1,12 +1,12 @@
-//! Errors of the counter engine.
+//! Errors of the rollup engine.
 
 errors! {
     parent_missing(parent: &str, child: &str) ERRCODE_UNDEFINED_TABLE,
         "table {parent}, which counts rows of {child}, does not exist",
-        "Rename it back, or call community_core.create_counter with its new name.";
+        "Rename it back, or call community_core.create_rollup with its new name.";
     column_missing(column: &str, table: &str, child: &str) ERRCODE_UNDEFINED_COLUMN,
-        "column \"{column}\" of {table}, which a counter of {child} needs, does not exist",
-        "Rename it back, or remove the counter with community_core.drop_counter and create it again.";
+        "column \"{column}\" of {table}, which a rollup of {child} needs, does not exist",
+        "Rename it back, or remove the rollup with community_core.drop_counter and create it again.";
     keys_do_not_compare(reference: &str, child: &str, found: &str, parent: &str, key: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{reference}\" of {child} has type {found}, which does not compare with the key of {parent}, of type {key}",
         "Give both columns the same type.";
@@ -26,8 +26,8 @@ errors! {
         "column \"{column}\" of {parent} does not start at 0",
         "ALTER TABLE {parent} ALTER COLUMN {quoted} SET DEFAULT 0";
     counter_in_key(column: &str, parent: &str) ERRCODE_INVALID_OBJECT_DEFINITION,
-        "column \"{column}\" of {parent} cannot be both its key and a counter",
-        "Give the counter a column of its own.";
+        "column \"{column}\" of {parent} cannot be both its key and a rollup",
+        "Give the rollup a column of its own.";
     average_not_null(column: &str, parent: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "column \"{column}\" of {parent} is NOT NULL and has no default for parents without children",
         "Give it a constant default, or drop NOT NULL.";
@@ -39,9 +39,24 @@ errors! {
         "Change the column's type to {value}.";
     unknown_aggregate(aggregate: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "a rollup cannot keep \"{aggregate}\"",
-        "Use count(*), count(x), count(DISTINCT x), sum(x), avg(x), min(x), max(x), first(x ORDER BY y) or last(x ORDER BY y).";
-    no_single_key(found: usize, child: &str, parent: &str) ERRCODE_INVALID_FOREIGN_KEY,
+        "Use count(*), count(x), count(DISTINCT x), sum(x), avg(x), min(x), max(x), first(x ORDER BY y) or last(x ORDER BY y) as the argument aggregate. A condition belongs in the argument filter.";
+    swapped_tables(child: &str, parent: &str) ERRCODE_INVALID_FOREIGN_KEY,
+        "the child {child} has no foreign key to the parent {parent}, but {parent} has one to {child}",
+        "Swap the arguments parent and child: the parent is the table that stores the figure.";
+    several_keys(found: usize, child: &str, parent: &str, choices: &str) ERRCODE_INVALID_FOREIGN_KEY,
         "{child} has {found} matching foreign keys to {parent}, not one",
+        "Choose one with {choices}.";
+    figure_missing(column: &str, parent: &str, definition: &str) ERRCODE_UNDEFINED_COLUMN,
+        "column \"{column}\" of table {parent} does not exist, and a rollup does not add its column",
+        "ALTER TABLE {parent} ADD COLUMN {definition}";
+    figure_misspelled(column: &str, parent: &str, stored: &str) ERRCODE_UNDEFINED_COLUMN,
+        "column \"{column}\" of table {parent} does not exist",
+        "Pass {stored} as the argument \"column\", with its capitals and without double quotes.";
+    rounded_average(rollup: &str, parent: &str, quoted: &str) ERRCODE_WARNING,
+        "column {rollup} rounds each average to a whole number, so 4.5 becomes 5",
+        "ALTER TABLE {parent} ALTER COLUMN {quoted} TYPE numeric";
+    no_key(child: &str, parent: &str) ERRCODE_INVALID_FOREIGN_KEY,
+        "{child} has no matching foreign key to {parent}",
         "Name the columns with child_key, and with parent_key unless they refer to the primary key.";
     child_is_partition(child: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "{child} is part of another table, whose statements do not fire its triggers",
@@ -81,12 +96,12 @@ errors! {
         "Use a column of type integer, bigint, smallint or numeric.";
     counted_already(column: &str, parent: &str, child: &str, key: &str) ERRCODE_DUPLICATE_OBJECT,
         "column \"{column}\" of {parent} already counts rows of {child} by {key}",
-        "Use another column, or remove that counter with community_core.drop_counter.";
+        "Use another column, or remove that rollup with community_core.drop_rollup.";
     no_such_counter(column: &str, parent: &str, child: &str) ERRCODE_UNDEFINED_OBJECT,
         "column \"{column}\" of {parent} counts no rows of {child} by this key",
         "SELECT * FROM community_core.counters()";
     inheritance(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
-        "table {table} takes part in table inheritance, which counters do not support",
+        "table {table} takes part in table inheritance, which rollups do not support",
         "Use declarative partitioning.";
     filter_not_boolean(filter: &str) ERRCODE_DATATYPE_MISMATCH,
         "\"{filter}\" is not a condition",
@@ -95,7 +110,7 @@ errors! {
         "the value of \"{filter}\" can change while the row stays the same",
         "Use only columns, constants and functions that are IMMUTABLE.";
     filter_by_counter(filter: &str, column: &str) ERRCODE_INVALID_OBJECT_DEFINITION,
-        "the filter \"{filter}\" depends on \"{column}\", the counter itself",
+        "the filter \"{filter}\" depends on \"{column}\", the rollup itself",
         "Leave that column out of the filter.";
     bad_sample(parents: i32) ERRCODE_INVALID_PARAMETER_VALUE,
         "a sample cannot have {parents} parents",

@@ -18,6 +18,7 @@ pub mod library;
 pub mod limited;
 pub mod memoized;
 pub mod owner_rights;
+pub mod placeholders;
 mod plan;
 pub mod random;
 pub mod refusal;

@@ -23,6 +23,7 @@ impl Kind for Rollups {
             is_copied: true,
             acts_as_owner: true,
             writes_at_attach: true,
+            noun: "rollup",
             ..Engine::of::<Rollups>("counter", &[CHILD])
         };
         &ENGINE
@@ -175,6 +176,7 @@ impl Kind for Children {
         static ENGINE: Engine = Engine {
             acts_as_owner: true,
             writes_at_attach: true,
+            noun: "rollup",
             ..Engine::of::<Children>("counter", &[PARENT])
         };
         &ENGINE

@@ -144,7 +144,7 @@ fn create(
         counter.parent.clone_from(&parent_name);
         counter.key.clone_from(&key);
         if let Some(filter) = &mut counter.filter {
-            *filter = Expression::resolve(filter, &catalog::open(child)).sql;
+            *filter = Expression::of_condition("filter", filter, &catalog::open(child)).sql;
         }
     }
     attach::create(child, parent, counters, attach::Call::Counter);

@@ -18,7 +18,7 @@ use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use std::cell::OnceCell;
 
-const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
+pub const INTEGERS: [Oid; 3] = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
 const FRACTIONS: [Oid; 3] = [pg_sys::NUMERICOID, pg_sys::FLOAT4OID, pg_sys::FLOAT8OID];
 
 /// The counters of a child, grouped by parent, timing and key, in the order in which parents are locked.

@@ -3,9 +3,10 @@
 use crate::error;
 use crate::pg::catalog::qualified_name;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use crate::pg::trees::own_name;
 use crate::pg::trees::tree::{self, Labels};
-use pgrx::{PgRelation, pg_sys};
+use pgrx::{PgRelation, PgSqlErrorCode, pg_sys};
 use std::ffi::{CStr, CString};
 
 #[derive(Clone)]
@@ -71,6 +72,16 @@ impl Expression {
                 columns,
             }
         }
+    }
+
+    /// Resolves a condition that a user passed. A syntax error names the argument, and not a place in our own query.
+    pub fn of_condition(argument: &str, sql: &str, table: &PgRelation) -> Expression {
+        attempt(|| Expression::resolve(sql, table)).unwrap_or_else(|failure| {
+            if sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_SYNTAX_ERROR {
+                failure.rethrow();
+            }
+            error::raise(error::invalid_condition(argument, &message(&failure)))
+        })
     }
 
     /// Writes the expression with the names that its objects have now. Raises an error for most dropped objects.

@@ -4,7 +4,7 @@ use super::indexes::Indexes;
 use crate::engines::rollup::queries::figure::Method;
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::registry::{self, counters_of};
-use crate::engines::rollup::resolve::find_table;
+use crate::engines::rollup::resolve::{INTEGERS, find_table};
 use crate::engines::rollup::spec::{Rollup, RollupKind};
 use crate::error::rollup as errors;
 use crate::pg::catalog::constraints::{self, KeyAction};
@@ -41,6 +41,18 @@ pub fn warn_of_missing_index(counter: &Rollup, child: Oid) {
     let child = open(child);
     if let Some(statement) = Indexes::of(counter, &child).missing() {
         errors::missing_index(&counter.title(), &qualified_name(&child), &statement)
+            .report(PgLogLevel::WARNING);
+    }
+}
+
+/// Warns of an average in an integer column. A `numeric` without decimals says that the rounding is meant.
+pub fn warn_of_rounding(counter: &Rollup, parent: Oid) {
+    let column = catalog::column(&open(parent), &counter.column);
+    if counter.kind == RollupKind::Average
+        && INTEGERS.contains(&catalog::base_type(column.type_oid))
+    {
+        let quoted = catalog::quote_ident(&column.name);
+        errors::rounded_average(&counter.title(), &counter.parent, &quoted)
             .report(PgLogLevel::WARNING);
     }
 }

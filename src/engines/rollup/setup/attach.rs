@@ -52,6 +52,7 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
             require_zero_default(counter, child, parent, call);
             advice::warn_of_writers(counter, child, parent);
             advice::warn_of_constraints(counter, parent);
+            advice::warn_of_rounding(counter, parent);
             if call == Call::Rollup {
                 advice::warn_of_missing_index(counter, child);
                 advice::warn_of_whole_row_saves(counter, child, parent);
@@ -92,7 +93,7 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
     });
 }
 
-/// Corrects the figures of new counters, and says how many parents had others.
+/// Corrects the figures of new counters, and says how many parents had others, if any.
 fn count(child: pg_sys::Oid, new: &Rollups) {
     let titles = Vec::from_iter(new.counters.iter().map(Rollup::title)).join(" and ");
     if let Some(pending) = new.counters.iter().find(|counter| counter.pending) {
@@ -105,7 +106,7 @@ fn count(child: pg_sys::Oid, new: &Rollups) {
         }
         let parent = catalog::quote_literal(&pending.parent);
         return notice!(
-            "replaced 0 stored figures of {titles} so far; CALL community_core.validate_rollups({parent}) counts the rows"
+            "the existing rows are not yet counted in {titles}; run CALL community_core.validate_rollups({parent})"
         );
     }
     let (groups, mut replaced) = (groups(new, &open(child)), 0);
@@ -116,8 +117,10 @@ fn count(child: pg_sys::Oid, new: &Rollups) {
             require_latest(client, &group, || group.wrong(&group.all_parents()));
         });
     }
-    let figures = if replaced == 1 { "figure" } else { "figures" };
-    notice!("replaced {replaced} stored {figures} of {titles}");
+    if replaced > 0 {
+        let figures = if replaced == 1 { "figure" } else { "figures" };
+        notice!("replaced {replaced} stored {figures} of {titles}");
+    }
 }
 
 fn tell_of_recounts(child: pg_sys::Oid, new: &[Rollup], mut all: Rollups) {

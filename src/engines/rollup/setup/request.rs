@@ -3,11 +3,13 @@
 use crate::engines::rollup::resolve::primary_key;
 use crate::engines::rollup::spec::{Rollup, RollupKind, Sort};
 use crate::error::{self, rollup as errors};
-use crate::pg::catalog::constraints;
-use crate::pg::catalog::{self, open, qualified_name, quote_ident};
+use crate::pg::catalog::{
+    self, columns, constraints, open, qualified_name, quote_ident, quote_literal,
+};
 use crate::pg::trees::aggregate_call::{self, AggregateCall};
 use crate::pg::trees::expression::Expression;
 use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
 
 pub struct Request {
     pub parent: Oid,
@@ -25,10 +27,12 @@ impl Request {
         let (child, parent) = (open(self.child), open(self.parent));
         catalog::require_owner(&child);
         catalog::require_owner(&parent);
+        self.refuse_swapped_tables();
         let call = aggregate_call::parse(&self.aggregate, &child);
         let Some((kind, call)) = call.and_then(|call| Some((kind_of(&call)?, call))) else {
             error::raise(errors::unknown_aggregate(&self.aggregate))
         };
+        self.require_column(kind, call.argument.as_deref());
         let columns = child.tuple_desc();
         let mut names = columns.iter().map(|column| column.name());
         let value = names.find(|name| call.argument == Some(format!("t.{}", quote_ident(name))));
@@ -48,9 +52,62 @@ impl Request {
             filter: self
                 .filter
                 .as_ref()
-                .map(|sql| Expression::resolve(sql, &child).sql),
+                .map(|sql| Expression::of_condition("filter", sql, &child).sql),
             ..Rollup::default()
         }
+    }
+
+    fn table_names(&self) -> [String; 2] {
+        [self.child, self.parent].map(|table| qualified_name(&open(table)))
+    }
+
+    /// Explains a call that cannot work as it is, but fits the tables the other way round.
+    fn refuse_swapped_tables(&self) {
+        let refers = |from, to| {
+            constraints::foreign_keys(from)
+                .iter()
+                .any(|key| key.referenced == to)
+        };
+        let has_column = |table| columns::named(table, &self.column).is_some();
+        let cannot_work = !has_column(self.parent) || self.child_key.is_none();
+        let fits_swapped =
+            has_column(self.child) || !has_column(self.parent) && self.child_key.is_none();
+        if cannot_work
+            && fits_swapped
+            && refers(self.parent, self.child)
+            && !refers(self.child, self.parent)
+        {
+            let [child, parent] = self.table_names();
+            error::raise(errors::swapped_tables(&child, &parent));
+        }
+    }
+
+    /// Refuses a missing column of the parent. The hint has its spelling, or the statement that adds it.
+    fn require_column(&self, kind: RollupKind, value: Option<&str>) {
+        let all = columns::all(self.parent);
+        if all.iter().any(|column| column.name == self.column) {
+            return;
+        }
+        let [_, parent] = self.table_names();
+        let bare = self.column.trim_matches('"');
+        if let Some(meant) = all.iter().find(|one| one.name.eq_ignore_ascii_case(bare)) {
+            error::raise(errors::figure_misspelled(
+                &self.column,
+                &parent,
+                &quote_literal(&meant.name),
+            ));
+        }
+        let column_type = match (kind, value) {
+            (RollupKind::Sum, _) => "numeric NOT NULL DEFAULT 0".to_owned(),
+            (RollupKind::Average, _) => "numeric".to_owned(),
+            (_, Some(value)) if kind.picks() => {
+                let value = Expression::resolve(value, &open(self.child));
+                catalog::short_type_name(value.type_oid, value.type_mod)
+            }
+            _ => "integer NOT NULL DEFAULT 0".to_owned(),
+        };
+        let definition = format!("{} {column_type}", quote_ident(bare));
+        error::raise(errors::figure_missing(&self.column, &parent, &definition));
     }
 
     /// Completes the key from the one foreign key that fits, or else from the parent's primary key.
@@ -78,12 +135,27 @@ impl Request {
             ([(child, parent)], _, _) => pairs(child.clone(), parent.clone()),
             ([], Some(child), parent) if !parent.is_empty() => pairs(child.clone(), parent),
             _ => {
-                let [child, parent] =
-                    [self.child, self.parent].map(|table| qualified_name(&open(table)));
-                error::raise(errors::no_single_key(found.len(), &child, &parent))
+                let [child, parent] = self.table_names();
+                if found.is_empty() {
+                    error::raise(errors::no_key(&child, &parent));
+                }
+                // Keys with the same columns of the child differ in those of the parent.
+                let choices = found
+                    .iter()
+                    .map(|(child_key, parent_key)| match self.child_key {
+                        None => array_argument("child_key", child_key),
+                        Some(_) => array_argument("parent_key", parent_key),
+                    });
+                let choices = Vec::from_iter(BTreeSet::from_iter(choices)).join(" or ");
+                error::raise(errors::several_keys(found.len(), &child, &parent, &choices))
             }
         }
     }
+}
+
+fn array_argument(name: &str, columns: &[String]) -> String {
+    let columns = Vec::from_iter(columns.iter().map(|column| quote_literal(column)));
+    format!("{name} => ARRAY[{}]", columns.join(", "))
 }
 
 /// Pairs the columns of the child with those of the parent.
