@@ -4,8 +4,8 @@ use crate::claims::support::cluster::{Cluster, Database};
 use crate::claims::support::pages::{CREATE_EXTENSION, blocks, run_blocks, run_guide};
 use std::path::{Path, PathBuf};
 
-/// Blocks of these languages are quoted from a file in examples/.
-const QUOTED: [&str; 5] = ["python", "rust", "ts", "ruby", "yaml"];
+/// Blocks of these languages are quoted from a file in examples/. `pgsql` is SQL that the example's own test runs.
+const QUOTED: [&str; 6] = ["python", "rust", "ts", "ruby", "yaml", "pgsql"];
 
 fn pages() -> Vec<PathBuf> {
     let root = Path::new(env!("CHECKOUT"));

@@ -18,8 +18,8 @@ pub const OWNER: &str = "guide_owner";
 const COMPLAINTS: &str = "SELECT concat_ws(' | ', check_name, object, detail, hint) FROM community_core.status() WHERE level <> 'ok'";
 
 /// The allowed languages of code blocks. Without this list, the test would silently skip a misspelled one.
-const FENCES: [&str; 11] = [
-    "sql", "text", "sh", "json", "mermaid", "ini", "python", "rust", "ts", "ruby", "yaml",
+const FENCES: [&str; 12] = [
+    "sql", "text", "sh", "json", "mermaid", "ini", "python", "rust", "ts", "ruby", "yaml", "pgsql",
 ];
 
 pub struct Block {
