@@ -5,6 +5,7 @@
 #   private_postgres PG_MAJOR [--debug]           copies PostgreSQL, builds the extension into the copy, and sets $config
 #                                                 and $bin; so the server of this machine never gets a test's library.
 #                                                 COMMUNITY_CORE_INSTALLED names the pg_config of such a copy to use instead
+#   require_quiet_status OWNER DATABASE           runs maintain(), and fails if status() then has a row that is not ok
 #   stop_cluster                                  stops the server and removes the cluster and the copies
 # As root the server runs as user postgres, as Postgres demands.
 
@@ -75,4 +76,11 @@ stop_server() {
 stop_cluster() {
     stop_server
     rm -rf ${cluster:+"$cluster"} "${copies[@]}"
+}
+
+require_quiet_status() {
+    local complaints
+    complaints=$("$bin/psql" -qXAt -v ON_ERROR_STOP=1 -U "$1" -d "$2" -c 'CALL community_core.maintain()' \
+        -c "SELECT check_name, object, detail, hint FROM community_core.status() WHERE level <> 'ok'")
+    [ -z "$complaints" ] || { echo "status() is not quiet: $complaints" >&2; return 1; }
 }

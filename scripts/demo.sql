@@ -33,7 +33,7 @@ UPDATE topics SET title = 'Hello, world', replies = 3 RETURNING *;
 \echo '== The history of a row in your own table'
 CREATE TABLE accounts (id bigint PRIMARY KEY, name text, plan text);
 \set ECHO queries
-SELECT community_core.audit_changes('accounts') \g /dev/null
+SELECT community_core.audit_tables(tables => '{accounts}') \g /dev/null
 \set ECHO none
 INSERT INTO accounts VALUES (42, 'Ada', 'free');
 SELECT now() AS before_upgrade \gset

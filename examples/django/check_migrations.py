@@ -43,7 +43,7 @@ def write(step: str, rounds: int) -> None:
         person = create(user, {"name": "Ada", password: "secret"})
         create("Consent", {"user": person, "category": "benchmarks", "enabled": True})
         create("Score", {player: person, "points": points})
-    expect("SELECT count(*) FROM audit_log l WHERE l::text ~ 'Ada' AND l::text !~ 'secret'", [(5 * rounds,)])
+    expect("SELECT count(*) FROM public_audit.audit_log l WHERE l::text ~ 'Ada' AND l::text !~ 'secret'", [(5 * rounds,)])
     expect("SELECT community_core.refresh_benchmark('scores')", [(True,)])
     expect("SELECT contributors, average FROM scores", [(5 * rounds, 30)])
     expect("SELECT * FROM community_core.status() WHERE level = 'error'", [])

@@ -2,8 +2,8 @@
 SET community_core.side_schema = 'side';
 SELECT count(*) FROM community_core.declare_people('members');
 SELECT community_core.declare_personal_data('choices', 'chooser');
-SELECT community_core.audit_changes('members', exclude => '{password}', erasable => true);
 SELECT community_core.create_rollup('members', 'post_count', 'count(*)', 'posts', filter => 'NOT hidden');
+SELECT count(*) FROM community_core.audit_tables(tables => '{members}');
 SELECT community_core.protect_columns('members', maintained => '{post_count}');
 SELECT community_core.create_value_rules('members', '{"name": "name 20"}');
 SELECT community_core.create_retention_policy('posts', 'made_at', '1 year', 'delete', condition => 'hidden');

@@ -2,8 +2,6 @@ default: &default
   adapter: postgresql
   username: forum
   template: community_template
-  variables:
-    community_core.side_schema: engines
 
 development:
   <<: *default

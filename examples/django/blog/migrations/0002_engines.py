@@ -13,7 +13,7 @@ class Migration(migrations.Migration):
             "SELECT community_core.drop_rollup('blog_post', 'comment_count')",
         ),
         migrations.RunSQL(
-            "SELECT community_core.audit_changes('blog_user', exclude => '{password}')",
+            "SELECT community_core.audit_tables(tables => '{blog_user}')",
             "SELECT community_core.stop_audit_changes('blog_user')",
         ),
         migrations.RunSQL(

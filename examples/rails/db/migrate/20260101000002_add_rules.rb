@@ -5,8 +5,7 @@ class AddRules < ActiveRecord::Migration[6.1]
         'topics', 'reply_count', 'count(*)', 'replies');
       SELECT community_core.create_rollup(
         'topics', 'last_reply_at', 'max(created_at)', 'replies');
-      SELECT community_core.audit_changes('topics', erasable => true);
-      SELECT community_core.audit_changes('replies', erasable => true);
+      SELECT community_core.audit_tables();
       SELECT community_core.declare_people('users');
     SQL
   end
@@ -14,8 +13,6 @@ class AddRules < ActiveRecord::Migration[6.1]
   def down
     execute <<~SQL
       SELECT community_core.undeclare_people('users');
-      SELECT community_core.stop_audit_changes('replies');
-      SELECT community_core.stop_audit_changes('topics');
       SELECT community_core.drop_rollup('topics', 'last_reply_at');
       SELECT community_core.drop_rollup('topics', 'reply_count');
     SQL
