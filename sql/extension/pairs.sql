@@ -18,8 +18,10 @@ $$;
 COMMENT ON FUNCTION create_canonical_pair(regclass, text, text) IS
 $$Stores each pair of a table in one order: a trigger turns (b, a) into (a, b), and a CHECK enforces a < b.
 
-It turns the existing rows, and warns that their other columns do not swap. It sets both columns NOT NULL. An error about
-existing rows has a statement that lists them as its hint. Calling it again repairs the pair.
+It turns the existing rows, and warns that they lose their direction. It also warns of columns that are named after one
+side, and of a missing unique key. It sets both columns NOT NULL, but for one whose foreign key is ON DELETE SET NULL or
+SET DEFAULT, or deferrable without an action. An error about existing rows has a statement that lists them as its hint.
+Calling it again repairs the pair.
 
 Arguments:
 - table: An ordinary or partitioned table of the caller.
@@ -44,7 +46,7 @@ $$Inserts a match exactly when two people have said yes to each other in the sam
 
 The match appears in the transaction of the second yes. A yes can be taken back until then, and a match is never undone.
 Existing choices count. Open choices are kept in a side table that only the owner reads. Calling it again repairs the
-engine, also after a rename.
+engine, also after a rename, and brings no deleted match back.
 
 A later choice fails with 23514 if a person chooses themself. Under REPEATABLE READ and SERIALIZABLE, it fails with
 40001 if the other person chose at the same time.
@@ -116,7 +118,7 @@ The event triggers call it after a change of types.
 
 Arguments:
 - choices: A table of the caller.
-- make_matches: Also inserts the missing matches of pairs in which both people say yes.
+- make_matches: Also inserts the missing matches of pairs in which both people say yes, including deleted ones.
 
 Returns: True if there was a side table.
 

@@ -35,8 +35,14 @@ errors! {
     become_equal(table: &str, faults: &str, list: &str) ERRCODE_WARNING,
         "table {table} has {faults}, which become repeated pairs",
         "List them afterwards: {list}";
+    rows_turn(table: &str, found: &str) ERRCODE_WARNING,
+        "pairs of table {table} are put in order ({found}), and lose their direction",
+        "If it matters who follows, blocks or asked whom, roll this transaction back, and use no canonical pair.";
+    columns_of_one_side(table: &str, columns: &str) ERRCODE_WARNING,
+        "table {table} has columns that are named after one side of the pair, and do not swap when a row is put in order: {columns}",
+        "Move such a column to a table with one row for each pair and person.";
     columns_stay(table: &str, found: &str, columns: &str) ERRCODE_WARNING,
-        "pairs of table {table} are put in order ({found}), and its other columns do not swap: {columns}",
+        "pairs of table {table} are put in order ({found}) and lose their direction, and its other columns do not swap: {columns}",
         "If a column depends on the direction, store the person's id in it first.";
     not_one_table(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "table {table} has partitions or children, or is one",

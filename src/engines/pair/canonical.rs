@@ -4,8 +4,9 @@ use super::existing_rows;
 use super::setup::{add_order_check, altering_tables, has_own_check, less, open};
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
-use crate::attachment::{argument, check, store};
+use crate::attachment::{argument, check, module_script, store};
 use crate::error::{self, pair as errors};
+use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, qualified_name, quote_ident, run};
@@ -25,15 +26,36 @@ pub fn create(table: pg_sys::Oid, pair: &CanonicalPair) {
     let less = less(&table, &pair.low, &pair.high).unwrap_or("<".into());
     altering_tables(table.owner, &[table.oid], || {
         existing_rows::inspect(&table, pair, &less);
+        if !store::has::<CanonicalPair>(table.oid) && !module_script::is_running() {
+            existing_rows::warn_of_sides(&table, pair);
+        }
         store::write(table.oid, pair);
         latest_snapshot::run(&format!(
             "UPDATE {name} SET {low} = {high}, {high} = {low} WHERE {high} {less} {low}"
         ));
-        run(&format!(
-            "ALTER TABLE {name} ALTER {low} SET NOT NULL, ALTER {high} SET NOT NULL"
-        ));
+        let required = [&pair.low, &pair.high]
+            .into_iter()
+            .filter(|column| !may_outlive_person(&table, column));
+        let clauses = Vec::from_iter(
+            required.map(|column| format!("ALTER {} SET NOT NULL", quote_ident(column))),
+        );
+        if !clauses.is_empty() {
+            run(&format!("ALTER TABLE {name} {}", clauses.join(", ")));
+        }
         add_order_check(&table, &pair.low, &pair.high);
     });
+}
+
+/// Checks whether deleting a person may empty the column. Django does that itself, under a deferred key without an action.
+fn may_outlive_person(table: &Table, column: &String) -> bool {
+    constraints::foreign_keys(table.oid).iter().any(|key| {
+        key.column_names().contains(column)
+            && match key.on_delete {
+                KeyAction::Reset => true,
+                KeyAction::Refuse => !key.always_holds,
+                KeyAction::Cascade => false,
+            }
+    })
 }
 
 /// Finds the CHECK that `create` added on the columns $2, also after the table was renamed.

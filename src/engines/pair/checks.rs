@@ -4,10 +4,17 @@ use super::spec::{CanonicalPair, MutualChoice};
 use crate::attachment::problem::{Check, Level, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
 use crate::error::{self, pair as errors};
+use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::unpinned::Write;
-use crate::pg::catalog::{has_privileges_of, quote_ident};
+use crate::pg::catalog::{columns, has_privileges_of, latest, quote_ident};
 use pgrx::pg_sys::BOOLOID;
+
+/// Finds a unique or exclusion index on both columns $2, or on one of them alone. It can be partial, deferred or on expressions.
+const HAS_KEY: &str = "
+SELECT true FROM pg_index, LATERAL (SELECT (indkey::int2[])[:indnkeyatts - 1] || ARRAY(
+    SELECT refobjsubid::int2 FROM pg_depend WHERE (classid, objid) = ('pg_class'::regclass, indexrelid) AND indexprs IS NOT NULL)) AS key (columns)
+WHERE indrelid = $1 AND (indisunique OR indisexclusion) AND indisvalid AND (columns @> $2 OR columns <@ $2)";
 
 pub fn pair(check: &mut Check, spec: &CanonicalPair) -> Option<()> {
     let table = check.table;
@@ -16,7 +23,44 @@ pub fn pair(check: &mut Check, spec: &CanonicalPair) -> Option<()> {
     check.is_assignable(&low);
     check.is_assignable(&high);
     has_order_check(check, table, &low, &high);
+    if check.wants_warnings {
+        stores_pairs_once(check, &low, &high);
+        lets_people_go(check, &low);
+        lets_people_go(check, &high);
+    }
     Some(())
+}
+
+fn stores_pairs_once(check: &mut Check, low: &TableColumn, high: &TableColumn) {
+    let table = check.table;
+    if latest::<bool>(
+        HAS_KEY,
+        &[table.oid.into(), vec![low.number, high.number].into()],
+    )
+    .is_empty()
+    {
+        let name = &table.name;
+        let [low, high] = [low, high].map(|column| quote_ident(&column.name));
+        let text = format!(
+            "{name} has no unique key on its pair, and can store one twice: ALTER TABLE {name} ADD UNIQUE ({low}, {high})"
+        );
+        check.note(text, Level::Warns);
+    }
+}
+
+/// Reports a NOT NULL that makes ON DELETE SET NULL fail.
+fn lets_people_go(check: &mut Check, column: &TableColumn) {
+    let mut keys = constraints::foreign_keys(check.table.oid).into_iter();
+    if column.not_null
+        && !column.has_default
+        && keys.any(|key| key.on_delete == KeyAction::Reset && key.columns.contains(&column.number))
+    {
+        let (table, name) = (&column.table, quote_ident(&column.name));
+        let text = format!(
+            "deleting a person fails, because it empties {name}: ALTER TABLE {table} ALTER {name} DROP NOT NULL"
+        );
+        check.note(text, Level::Warns);
+    }
 }
 
 /// Checks all of a mutual choice that does not depend on the columns of the matches.
@@ -47,6 +91,14 @@ pub fn choices(check: &mut Check, spec: &MutualChoice) -> Option<()> {
         let column = choices.column(name)?;
         if !column.not_null {
             check.refuse(errors::nullable(&column.table, name));
+        } else if columns::named(choices.oid, name)
+            .is_some_and(|one| one.not_null && !constraints::has_no_nulls(choices.oid, &one))
+        {
+            let (table, name) = (&column.table, quote_ident(name));
+            let text = format!(
+                "{name} may still be NULL in old choices, which make no match: ALTER TABLE {table} ALTER {name} SET NOT NULL"
+            );
+            check.note(text, Level::Warns);
         }
     }
     check.are_stored(|name, _| name == spec.choice || spec.choice_key().any(|key| key == name));

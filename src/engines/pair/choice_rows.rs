@@ -8,7 +8,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{argument, store};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
-use crate::pg::catalog::{self, qualified_name, quote_ident};
+use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
@@ -91,12 +91,14 @@ pub fn source(names: &ChoiceNames, rows: &str, yes: &str) -> String {
 /// Sets the flags that `source` says, and writes the matches that result. As this is one statement, the first yes fails
 /// as the second would if a match cannot be written: an error never tells what the other person chose.
 pub fn upsert(names: &ChoiceNames, source: &str, is_one: bool) -> String {
-    let (key, match_key) = (names.key.join(", "), names.match_key.join(", "));
+    let pairs = format!(
+        "SELECT {} FROM told WHERE low_yes AND high_yes",
+        names.key.join(", ")
+    );
     format!(
-        "WITH told AS ({} RETURNING *)
-         INSERT INTO {} ({match_key}) SELECT {key} FROM told WHERE low_yes AND high_yes ON CONFLICT ({match_key}) DO NOTHING",
+        "WITH told AS ({} RETURNING *) {}",
         set_flags(names, source, is_one),
-        names.matches,
+        insert_matches(names, &pairs)
     )
 }
 
@@ -125,6 +127,45 @@ pub fn set_flags(names: &ChoiceNames, source: &str, is_one: bool) -> String {
     )
 }
 
+/// Selects the pairs in which both say yes, unless `side` has both flags. It has them for a match that was made and deleted.
+pub fn unseen_pairs(names: &ChoiceNames, side: &str) -> String {
+    let (pair, key) = (names.key_of_choice().join(", "), names.key.join(", "));
+    let same = names.key.iter().zip(&names.equal);
+    let same = String::from_iter(
+        same.map(|(column, equal)| format!(" AND s.{column} {equal} p.{column}")),
+    );
+    format!(
+        "SELECT * FROM (SELECT {pair} FROM ({}) AS c GROUP BY {pair} HAVING count(*) = 2) AS p ({key})
+         WHERE NOT EXISTS (SELECT FROM {side} AS s ({key}) WHERE s.low_yes AND s.high_yes{same})",
+        source(names, &names.choices, "true"),
+    )
+}
+
+/// Inserts the matches of the query `pairs` that do not exist yet.
+pub fn insert_matches(names: &ChoiceNames, pairs: &str) -> String {
+    let key = names.match_key.join(", ");
+    format!(
+        "INSERT INTO {} ({key}) {pairs} ON CONFLICT ({key}) DO NOTHING",
+        names.matches
+    )
+}
+
+/// Returns the statement for one new choice, whose `columns` are its arguments. That spares the scan of a transition table.
+/// An argument has the collation of its type, so a column with another one gets no such statement.
+fn insert_one(names: &ChoiceNames, columns: &[Column]) -> Option<Statement> {
+    let keeps_collation = |column: &Column| {
+        column.collation == pg_sys::InvalidOid
+            || column.collation == pg_sys::DEFAULT_COLLATION_OID
+                && catalog::base_type(column.type_oid) == column.type_oid
+    };
+    let values = columns.iter().zip(1..);
+    let values = values.map(|(column, place)| format!("${place} AS {}", quote_ident(&column.name)));
+    let row = format!("(SELECT {}) AS new_row", Vec::from_iter(values).join(", "));
+    let types = Vec::from_iter(columns.iter().map(|column| column.type_oid));
+    let statement = || Statement::new(upsert(names, &source(names, &row, "true"), true), &types);
+    columns.iter().all(keeps_collation).then(statement)
+}
+
 /// Deletes the rows of pairs in which no one says yes any more.
 fn forget(names: &ChoiceNames) -> String {
     let pair = names.key_of_choice();
@@ -149,7 +190,9 @@ struct Maintenance {
     reads: Vec<String>,
     truncate: String,
     /// Takes the place of `insert` if one row was inserted, as most often.
-    insert_one: Statement,
+    insert_one: Option<Statement>,
+    /// The columns of `reads`, which `insert_one` takes.
+    arguments: Vec<Column>,
     insert: Statement,
     update: Statement,
     delete: Statement,
@@ -212,16 +255,15 @@ impl Maintenance {
         let [a, b] = [&choice.chooser, &choice.target].map(|column| quote_ident(column));
         let self_choices = format!("{said} AND NOT {a} {0} {b} AND NOT {b} {0} {a}", names.less);
         let statement = |sql| Statement::new(sql, &[]);
+        let reads = Vec::from_iter(choice.choice_key().chain([&choice.choice]).cloned());
+        let arguments = Vec::from_iter(reads.iter().map(|name| catalog::column(choices, name)));
         Maintenance {
             tables,
             owner: catalog::owner(choices),
-            reads: choice
-                .choice_key()
-                .chain([&choice.choice])
-                .cloned()
-                .collect(),
+            reads,
             truncate: format!("DELETE FROM {} WHERE true", names.state),
-            insert_one: statement(upsert(&names, &said, true)),
+            insert_one: insert_one(&names, &arguments).filter(|_| !is_unchecked),
+            arguments,
             insert: statement(upsert(&names, &said, false)),
             update: statement(upsert(&names, &changes, false)),
             delete: statement(set_flags(&names, &unsaid, false)),
@@ -234,7 +276,6 @@ impl Maintenance {
     fn apply(&self, changes: &Changes) {
         let rows = changes.count();
         let statements: &[&Statement] = match (&changes.old, &changes.new) {
-            (None, _) if rows == 1 => &[&self.insert_one],
             (None, _) => &[&self.insert],
             (Some(_), None) => &[&self.delete, &self.forget],
             (Some(_), Some(_)) => &[&self.update, &self.forget],
@@ -243,6 +284,12 @@ impl Maintenance {
             .under(SAFE_PATH)
             .run(|| {
                 Spi::connect_mut(|client| {
+                    if let (Some(insert), Some(row), 1) = (&self.insert_one, &changes.new, rows) {
+                        row.with_first_row(&self.arguments, |values| {
+                            insert.execute(client, values)
+                        });
+                        return;
+                    }
                     changes
                         .old
                         .iter()

@@ -1,18 +1,14 @@
 //! Tells the owner what stands in the way of ordering the rows that a table already has.
 
 use super::setup::is_ordered;
+use super::sides::names_a_side;
 use super::spec::CanonicalPair;
 use crate::attachment::table::Table;
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::operators;
-use crate::pg::catalog::{self, latest, quote_ident};
+use crate::pg::catalog::{self, columns, quote_ident};
 use crate::pg::transaction::latest_snapshot;
 use pgrx::PgLogLevel;
-
-/// Finds the columns that may depend on the direction of a pair: all but those of the pair and the primary key.
-const OTHER_COLUMNS: &str = "
-SELECT quote_ident(attname) FROM pg_attribute
-WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attname::text <> ALL ($2) ORDER BY attnum";
 
 /// Refuses pairs that cannot be ordered, and warns of what ordering does to the others. Runs as the table's owner.
 pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
@@ -81,15 +77,35 @@ pub fn inspect(table: &Table, pair: &CanonicalPair, less: &str) {
         }
         (None, None) => (),
     }
-    let known = [
-        table.primary_key(),
-        vec![pair.low.clone(), pair.high.clone()],
-    ]
-    .concat();
-    let others = latest::<String>(OTHER_COLUMNS, &[table.oid.into(), known.into()]).join(", ");
-    if !others.is_empty()
-        && let Some(found) = find(&is_reversed)
-    {
-        errors::columns_stay(&name, &found, &others).report(PgLogLevel::WARNING);
+    if let Some(found) = find(&is_reversed) {
+        let mut others = other_columns(table, pair);
+        let key = table.primary_key();
+        others.retain(|column| !key.contains(column));
+        let warning = match others.is_empty() {
+            true => errors::rows_turn(&name, &found),
+            false => errors::columns_stay(&name, &found, &listed(&others)),
+        };
+        warning.report(PgLogLevel::WARNING);
     }
+}
+
+/// Warns of columns that will describe the wrong person whenever a row is turned.
+pub fn warn_of_sides(table: &Table, pair: &CanonicalPair) {
+    let mut sided = other_columns(table, pair);
+    sided.retain(|column| names_a_side(column, &pair.low, &pair.high));
+    if !sided.is_empty() {
+        errors::columns_of_one_side(&table.name.to_string(), &listed(&sided))
+            .report(PgLogLevel::WARNING);
+    }
+}
+
+/// Returns the columns that keep their value when a pair is turned.
+fn other_columns(table: &Table, pair: &CanonicalPair) -> Vec<String> {
+    let mut all = columns::all(table.oid);
+    all.retain(|one| one.generated.is_none() && one.name != pair.low && one.name != pair.high);
+    all.into_iter().map(|column| column.name).collect()
+}
+
+fn listed(columns: &[String]) -> String {
+    Vec::from_iter(columns.iter().map(|column| quote_ident(column))).join(", ")
 }

@@ -1,8 +1,11 @@
 //! Describes canonical pairs and mutual choices.
 
+use super::mutual_choice::Matching;
 use super::spec::{CanonicalPair, MutualChoice};
 use super::{canonical, checks, mutual_choice};
-use crate::attachment::kind::{Derived, Engine, Hooks, Kind, Loss, Shape, Unseen};
+use crate::attachment::kind::{
+    ColumnTexts, Consent, Derived, Engine, Hooks, Kind, Loss, Shape, Unseen,
+};
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
@@ -144,8 +147,20 @@ impl Hooks for MutualChoice {
     }
 
     fn catch_up(&self, table: &Table, unseen: Unseen, _done: &mut Vec<Name>) {
-        as_owner(table.owner, || {
-            mutual_choice::rebuild(table.oid, unseen == Unseen::Values)
-        });
+        let matching = match unseen {
+            Unseen::Values => Matching::New,
+            _ => Matching::Nothing,
+        };
+        as_owner(table.owner, || mutual_choice::rebuild(table.oid, matching));
+    }
+
+    fn consents(&self, table: &Table, rows: ColumnTexts) -> Vec<Consent> {
+        let action = format!("say yes in {}", table.name);
+        let keys = mutual_choice::yes_keys(table, self, rows).into_iter();
+        keys.map(|key| Consent {
+            action: action.clone(),
+            key,
+        })
+        .collect()
     }
 }

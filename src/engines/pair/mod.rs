@@ -8,6 +8,7 @@ mod existing_rows;
 mod kind;
 mod mutual_choice;
 mod setup;
+mod sides;
 pub mod spec;
 
 use crate::error::required;
@@ -56,10 +57,12 @@ fn rebuild_mutual_choice(
     choices: Option<Regclass>,
     make_matches: default!(Option<bool>, "true"),
 ) -> bool {
-    mutual_choice::rebuild(
-        required(choices, "choices").oid(),
-        required(make_matches, "make_matches"),
-    )
+    let choices = required(choices, "choices").oid();
+    let matching = match required(make_matches, "make_matches") {
+        true => mutual_choice::Matching::All,
+        false => mutual_choice::Matching::Nothing,
+    };
+    mutual_choice::rebuild(choices, matching)
 }
 
 /// Row trigger of `create_canonical_pair`.

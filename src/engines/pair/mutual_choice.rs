@@ -1,16 +1,19 @@
 //! Creates mutual choices. Each call builds the side table anew from the choices, so that a second call repairs it.
 
 use super::checks;
-use super::choice_rows::{ChoiceNames, set_flags, source, upsert};
+use super::choice_rows::{ChoiceNames, insert_matches, set_flags, source, unseen_pairs, upsert};
 use super::setup::{add_order_check, altering_tables, is_ordered, open};
 use super::spec::MutualChoice;
+use crate::attachment::kind::ColumnTexts;
 use crate::attachment::problem::are_comparable;
 use crate::attachment::table::Table;
 use crate::attachment::{check, side_tables, store};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::side_table::{self, SideTable};
-use crate::pg::catalog::{self, qualified_name, run};
+use crate::pg::catalog::{self, columns, operators, qualified_name, quote_ident, run};
+use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::latest_snapshot;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 use std::collections::BTreeSet;
 
@@ -21,6 +24,15 @@ pub struct Wanted<'a> {
     pub target: &'a str,
     pub choice: &'a str,
     pub matches: pg_sys::Oid,
+}
+
+/// The matches that building the side table inserts, among the pairs in which both people say yes.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Matching {
+    Nothing,
+    /// Those that the former side table has not seen, so that an ended match stays ended. All, if that table is unreadable.
+    New,
+    All,
 }
 
 pub fn create(wanted: &Wanted) {
@@ -58,6 +70,13 @@ pub fn create(wanted: &Wanted) {
     let checked_pair = pair_of_matches(wanted, scope_there);
     // A migration may have dropped the CHECK that tells the lower column.
     let is_same_table = |running: &MutualChoice| running.schema == choice.schema;
+    let is_other =
+        store::has::<MutualChoice>(wanted.choices) && !running.as_ref().is_some_and(is_same_table);
+    let matching = if is_other {
+        Matching::All
+    } else {
+        Matching::New
+    };
     let unchecked_pair = running.filter(|running| checked_pair.is_none() && is_same_table(running));
     let unchecked_pair = unchecked_pair.map(|running| (running.low, running.high));
     let lacks_check = unchecked_pair.is_some();
@@ -79,19 +98,19 @@ pub fn create(wanted: &Wanted) {
         if lacks_check {
             add_order_check(&Table::existing(wanted.matches), &choice.low, &choice.high);
         }
+        // A side table outlives the triggers, which go with the extension.
+        let outlived = choice.side(&table);
+        let fill =
+            match_before_rebuild(&names, former_side.as_ref().or(outlived.as_ref()), matching);
         former_side.inspect(SideTable::drop_table);
         create_side_table(wanted.choices, &choice, &names);
         store::write(wanted.choices, &choice);
-        latest_snapshot::run(&upsert(
-            &names,
-            &source(&names, &names.choices, "true"),
-            false,
-        ));
+        latest_snapshot::run(&fill);
     });
 }
 
 /// Builds the side table anew for the present types and values of the choices. Returns false if there is none.
-pub fn rebuild(table: pg_sys::Oid, makes_matches: bool) -> bool {
+pub fn rebuild(table: pg_sys::Oid, matching: Matching) -> bool {
     let choices = open(table);
     let (Some(choice), Some(side)) = (store::read(table), former_side(table)) else {
         return false;
@@ -101,17 +120,67 @@ pub fn rebuild(table: pg_sys::Oid, makes_matches: bool) -> bool {
         catalog::owner(&choices),
     );
     drop(choices);
-    crate::pg::owner_rights::as_owner(owner, || {
+    as_owner(owner, || {
+        let fill = match_before_rebuild(&names, Some(&side), matching);
         side.drop_table();
         create_side_table(table, &choice, &names);
-        let statement = if makes_matches { upsert } else { set_flags };
-        latest_snapshot::run(&statement(
-            &names,
-            &source(&names, &names.choices, "true"),
-            false,
-        ));
+        latest_snapshot::run(&fill);
     });
     true
+}
+
+/// Inserts the matches that only the former side table can tell. Returns the statement that fills the new one.
+fn match_before_rebuild(
+    names: &ChoiceNames,
+    former: Option<&SideTable>,
+    matching: Matching,
+) -> String {
+    let is_readable =
+        |pairs: &String| attempt_unless_locked(|| run(&format!("{pairs} LIMIT 0"))).is_ok();
+    let former = former.filter(|_| matching == Matching::New);
+    let unseen = former
+        .map(|side| unseen_pairs(names, &side.name))
+        .filter(is_readable);
+    if let Some(pairs) = &unseen {
+        latest_snapshot::run(&insert_matches(names, pairs));
+    }
+    let said = source(names, &names.choices, "true");
+    match unseen.is_some() || matching == Matching::Nothing {
+        true => set_flags(names, &said, false),
+        false => upsert(names, &said, false),
+    }
+}
+
+/// Returns the key of each yes whose key columns all have a value of `rows`.
+pub fn yes_keys(table: &Table, choice: &MutualChoice, rows: ColumnTexts) -> Vec<String> {
+    let key = Vec::from_iter(choice.choice_key().map(|column| quote_ident(column))).join(", ");
+    let all = format!(
+        "SELECT ROW({key})::text FROM {} WHERE {}",
+        table.name,
+        quote_ident(&choice.choice)
+    );
+    let known = choice
+        .choice_key()
+        .filter_map(|name| Some((columns::named(table.oid, name)?, rows(name)?)));
+    let known = Vec::from_iter(known);
+    as_owner(table.owner, || {
+        let mut some = all.clone();
+        let mut arguments = Vec::new();
+        for (column, texts) in known {
+            arguments.push(texts.into());
+            let base = catalog::base_type(column.type_oid);
+            some += &format!(
+                " AND {} {} ANY (${}::{}[])",
+                quote_ident(&column.name),
+                operators::equal(base, base).unwrap_or("=".into()),
+                arguments.len(),
+                catalog::type_name(base, -1),
+            );
+        }
+        // The text of an array or a composite value is JSON, which its type cannot read.
+        attempt_unless_locked(|| catalog::written(&some, &arguments))
+            .unwrap_or_else(|_| catalog::written(&all, &[]))
+    })
 }
 
 /// Drops the triggers and the side table, and returns whether there were triggers.

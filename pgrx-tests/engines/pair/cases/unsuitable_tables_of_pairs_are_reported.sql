@@ -1,0 +1,33 @@
+-- modules: none
+CREATE TABLE users (id integer PRIMARY KEY);
+CREATE TABLE chats (id serial PRIMARY KEY, a integer REFERENCES users ON DELETE SET NULL, b integer REFERENCES users DEFERRABLE INITIALLY DEFERRED);
+INSERT INTO users VALUES (1), (2);
+INSERT INTO chats (a, b) VALUES (2, 1), (2, NULL);
+SELECT community_core.create_canonical_pair('chats', 'a', 'b');
+CREATE VIEW remedy AS SELECT substring(problem FROM 'ALTER TABLE.*') AS statement FROM community_core.attachments() WHERE problem IS NOT NULL;
+SELECT test.equal((TABLE remedy), 'ALTER TABLE public.chats ADD UNIQUE (a, b)');
+SELECT 'CREATE UNIQUE INDEX once ON chats ' || key, 'SELECT test.equal(count(*), 0) FROM remedy', 'DROP INDEX once'
+FROM unnest(ARRAY['(b, a) WHERE id > 0', '(LEAST(a, b), GREATEST(a, b))']) AS key \gexec
+TABLE remedy \gexec
+
+ALTER TABLE chats ALTER a SET NOT NULL;
+SELECT test.equal((TABLE remedy), 'ALTER TABLE public.chats ALTER a DROP NOT NULL');
+TABLE remedy \gexec
+SELECT community_core.create_canonical_pair('chats', 'a', 'b');
+UPDATE chats SET b = NULL;
+DELETE FROM users;
+SELECT test.equal(count(*), 2, 'chats outlive their people') FROM chats;
+
+-- From PostgreSQL 18 on, NULLs can remain under a NOT NULL.
+SELECT current_setting('server_version_num')::int >= 180000 AS has_not_valid \gset
+\if :has_not_valid
+CREATE TABLE likes (who integer NOT NULL, whom integer, yes boolean, UNIQUE (who, whom));
+CREATE TABLE matches (a integer, b integer, PRIMARY KEY (a, b), CHECK (a < b));
+INSERT INTO likes VALUES (1, NULL, true), (1, 2, true), (2, 1, true);
+ALTER TABLE likes ADD CONSTRAINT named NOT NULL whom NOT VALID;
+SELECT community_core.create_mutual_choice('likes', '{}', 'who', 'whom', 'yes', 'matches');
+SELECT test.equal(count(*), 1), test.equal((TABLE remedy), 'ALTER TABLE public.likes ALTER whom SET NOT NULL') FROM matches;
+DELETE FROM likes WHERE whom IS NULL;
+TABLE remedy \gexec
+\endif
+SELECT test.equal(count(*), 0) FROM remedy;
