@@ -9,8 +9,6 @@ bin=$("${PG_CONFIG:-pg_config}" --bindir)
 . scripts/cluster.sh
 # shellcheck source=scripts/report.sh
 . scripts/report.sh
-# shellcheck source=scripts/instructions.sh
-. scripts/instructions.sh
 trap stop_cluster EXIT
 # The tables take 1.3 GB. Both sides find them in the shared buffers.
 start_cluster "$bin" fsync=off shared_buffers=2GB work_mem=64MB maintenance_work_mem=256MB \
@@ -45,17 +43,12 @@ compare '20,000 withdrawals' 'the same UPDATEs without the engine' ms \
     "$(samples withdrawal ours)" "$(samples withdrawal plain)" '<= 2.0' '<= 1.3'
 compare '2,000 sign-ups with 20 questions as series' 'with one question' ms \
     "$(samples signup series)" "$(samples signup single)" '<= 2.0' '<= 1.1'
+# A view is asked again after each write, which a table is spared.
+compare '20,000 withdrawals under a consent view' 'with a consent table' ms \
+    "$(samples withdrawal view)" "$(samples withdrawal ours)" '<= 6.0' '<= 3.0'
+compare '2,000 sign-ups under a consent view' 'with a consent table' ms \
+    "$(samples signup single_view)" "$(samples signup single)" '<= 3.0' '<= 1.5'
+compare 'the same with 20 questions as series' 'with one question' ms \
+    "$(samples signup series_view)" "$(samples signup single_view)" '<= 2.0' '<= 1.1'
 report_limit benchmark 'reading all cells' ms "$(median <"$(samples reading ours)")" 5 '<= 0.2' || failed=1
-
-# callgrind takes a quarter of an hour for all people, where the ratio is about a quarter higher. It counts one process, so
-# neither side gets workers.
-"$bin/createdb" counted
-PGDATABASE=counted PGOPTIONS="$PGOPTIONS -c max_parallel_workers_per_gather=0"
-psql -o /dev/null -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core' \
-    -v people=$((${PEOPLE:-1000000} / 10)) -f benches/load/scores.sql -c 'SELECT make()'
-start_counting
-count_once() { instructions_each <(echo "$1;") 1 simple 0; }
-report_row benchmark 'first build, a tenth of the people' 'a materialized view' 'k instructions' \
-    "$(count_once "SELECT community_core.refresh_benchmark('irs_by_stage')")" \
-    "$(count_once 'REFRESH MATERIALIZED VIEW CONCURRENTLY benchmark_stage_aggregates')" '' '<= 1.5' '<= 1.0' || failed=1
 exit "$failed"

@@ -77,6 +77,18 @@ SELECT format('ALTER TABLE consent_preferences %s TRIGGER benchmark_irs_by_stage
        'VACUUM consent_preferences'
 FROM generate_series(1, 2 * :rounds), (VALUES ('DISABLE', 'plain'), ('ENABLE', 'ours')) AS v (change, side) \gexec
 
+-- The same withdrawals under a view of the consents.
+CREATE VIEW agreed WITH (security_invoker) AS SELECT user_id, category, enabled FROM consent_preferences;
+SELECT community_core.create_benchmark('irs_by_stage',
+    'SELECT p.id AS subject, s.overall_score AS value, s.created_at AS observed_at, p.stage
+     FROM profiles p JOIN investor_readiness_scores s ON s.user_id = p.id',
+    dimensions => '{stage}', consent => 'agreed', minimum => 0, maximum => 100,
+    watch => '{"profiles": "id", "investor_readiness_scores": "user_id", "consent_preferences": "user_id"}');
+SELECT $$CALL measure('withdrawal', 'view', 'CALL withdraw()')$$,
+       'UPDATE consent_preferences SET enabled = true WHERE NOT enabled',
+       'VACUUM consent_preferences'
+FROM generate_series(1, 2 * :rounds) \gexec
+
 -- The same people in four skewed dimensions. Most of the 9,600 possible combinations are rare, so people need wider labels.
 SELECT community_core.drop_benchmark('irs_by_stage');
 CREATE TABLE traits AS
@@ -96,8 +108,8 @@ SELECT 'CALL change_scores(1000)',
        $$CALL measure('skewed', 'ours', 'SELECT community_core.refresh_benchmark(''irs_by_traits'')')$$
 FROM generate_series(1, :rounds) \gexec
 
--- Two surveys of 1,000 people, each in a schema of its own: one question, and 20 questions as series.
-CREATE PROCEDURE make_survey(side text, questions integer) LANGUAGE plpgsql AS $$
+-- Surveys of 1,000 people, each in a schema of its own: one question or 20 as series, with a consent table or a view of it.
+CREATE PROCEDURE make_survey(side text, questions integer, consent text DEFAULT 'consents') LANGUAGE plpgsql AS $$
 BEGIN
     EXECUTE format('CREATE SCHEMA %1$I; SET LOCAL search_path = %1$I', side);
     CREATE TABLE members (id integer PRIMARY KEY GENERATED ALWAYS AS IDENTITY, team integer);
@@ -106,16 +118,19 @@ BEGIN
     INSERT INTO members (team) SELECT n % 20 FROM generate_series(1, 1000) AS n;
     INSERT INTO consents SELECT id FROM members;
     INSERT INTO answers SELECT id, question, 1 + floor(5 * random()) FROM members, generate_series(1, questions) AS question;
+    CREATE VIEW agreed WITH (security_invoker) AS TABLE consents;
     ANALYZE members, consents, answers;
     PERFORM community_core.create_benchmark(side || '.survey',
         format('SELECT id AS subject, stars AS value, now() AS observed_at, team %s FROM members JOIN answers ON member_id = id',
                CASE WHEN questions > 1 THEN ', question AS series' END),
-        dimensions => '{team}', consent => (side || '.consents')::regclass, watch => '{"members": "id", "answers": "member_id"}',
+        dimensions => '{team}', consent => consent::regclass, watch => '{"members": "id", "answers": "member_id", "consents": "user_id"}',
         minimum => 1, maximum => 5);
     PERFORM community_core.refresh_benchmark(side || '.survey');
 END $$;
 CALL make_survey('single', 1);
 CALL make_survey('series', 20);
+CALL make_survey('single_view', 1, 'agreed');
+CALL make_survey('series_view', 20, 'agreed');
 
 -- A sign-up is a transaction that adds a member and the consent. Its commit writes the queue, so it is measured too.
 CREATE PROCEDURE sign_up(side text) LANGUAGE plpgsql AS $$
@@ -128,4 +143,4 @@ BEGIN
     INSERT INTO public.sample VALUES ('signup', side, extract(epoch FROM clock_timestamp() - started) * 1000);
 END $$;
 SELECT format('SET search_path = %I', side), format('CALL public.sign_up(%L)', side)
-FROM generate_series(1, 2 * :rounds), unnest('{single,series}'::text[]) AS side \gexec
+FROM generate_series(1, 2 * :rounds), unnest('{single,series,single_view,series_view}'::text[]) AS side \gexec

@@ -17,11 +17,12 @@ Arguments:
   and a column for each dimension. The latest value of each subject counts. With a column `series`, such as a question,
   each series has values and figures of its own, and rows without a series do not count.
 - dimensions: Up to 4 columns of the source to group by.
-- consent_category: The category in the consent table.
+- consent_category: The category in the consent table or view.
 - k: The fewest people in a figure, at least `community_core.min_k`.
-- consent: A table with `user_id`, `category text` and `enabled boolean`. NULL means `consent_preferences` in the
-  benchmark's schema.
-- watch: The tables of the source, as `{"table": "column with the person's id"}`. Without it, every refresh reads the
+- consent: A table or view with `user_id`, `category text` and `enabled boolean`. A person consents who has a true
+  `enabled` in the category, and no false one. Create a view `WITH (security_invoker)`, as the owner of its tables. NULL
+  means `consent_preferences` in the benchmark's schema.
+- watch: The tables of the source and of a consent view, as `{"table": "column with the person's id"}`. Without it, every refresh reads the
   whole source, and only a withdrawn consent takes effect before the next refresh. A change in a table that it leaves
   out takes effect at the first refresh of the next day.
 - minimum, maximum: The range of the value. Figures are rounded to 1 % of it, and values outside it do not count.
@@ -29,9 +30,11 @@ Arguments:
 
 Errors:
 - 22004: A required argument is NULL.
-- 22023: An argument is invalid.
+- 22023: An argument is invalid. Or the consent view reads no watched table, or is open to app roles without
+  `security_invoker`.
 - 2BP01: The dimensions change while a view reads the benchmark.
-- 42501: The caller does not own the tables.
+- 42501: The caller does not own the tables, or they and the consent view have different owners.
+- 42601: The source is no query.
 - 42703: A column does not exist.
 - 42804: A column has the wrong type.
 - 42P01: A table does not exist.
@@ -71,7 +74,7 @@ It says how many people the source has in several groups or with several equally
 Arguments:
 - name: The benchmark, as `name` or `schema.name`.
 - full: Reads the whole source again. The first refresh of each day (UTC) does so by itself if the source reads the clock,
-  a function that is not immutable, or a table that `watch` leaves out. With such a source, so does a refresh that meets a
+  a function that is not immutable, or a table that `watch` leaves out, or if the consent is a view. With such a source, so does a refresh that meets a
   new series, or twice the people.
 
 Returns: False, with a notice, while another session refreshes the benchmark. False, with a warning, if its source is

@@ -6,7 +6,43 @@ errors! {
         "List the benchmarks with SELECT name FROM community_core.benchmarks().";
     no_consent_table(name: &str) ERRCODE_UNDEFINED_TABLE,
         "benchmark {name} has no consent table: its schema has no table consent_preferences",
-        "Name the table: consent => 'schema.table', with columns user_id, category text and enabled boolean.";
+        "Name a table or view: consent => 'schema.table', with columns user_id, category text and enabled boolean.";
+    consent_lacks_columns(relation: &str, missing: &str) ERRCODE_UNDEFINED_COLUMN,
+        "argument \"consent\" needs the columns user_id, category and enabled, and {relation} lacks {missing}",
+        "Pass a view, and name its table in watch: CREATE VIEW benchmark_consents WITH (security_invoker) AS SELECT ... AS user_id, 'benchmarks' AS category, ... AS enabled FROM {relation}";
+    answer_is_no_boolean(relation: &str, found: &str) ERRCODE_DATATYPE_MISMATCH,
+        "column enabled of {relation} in argument \"consent\" has type {found}, not boolean",
+        "Pass a view with the columns user_id, category and enabled, in which enabled is a condition.";
+    unwatched_view(view: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "consent view {view} reads no table of argument \"watch\", so a withdrawal would hide nothing",
+        "Add the view's tables to watch, as {{\"table\": \"column with the person's id\"}}.";
+    view_of_other_owner(view: &str, relation: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "consent view {view} and {relation} have different owners, so row security could hide a withdrawal",
+        "Give the view to the owner of its tables, with ALTER VIEW {view} OWNER TO.";
+    open_view(view: &str, role: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "consent view {view} lacks security_invoker, so role {role} can use its tables with their owner's rights",
+        "ALTER VIEW {view} SET (security_invoker)";
+    unwatched_consent(name: &str, table: &str, column: &str) ERRCODE_WARNING,
+        "the consent view of benchmark {name} reads {table}, which \"watch\" leaves out, so a withdrawal there takes up to a day",
+        "Call create_benchmark again, with {table} and its column {column} in watch.";
+    yes_and_no(name: &str, relation: &str, people: i64, view: &str) ERRCODE_WARNING,
+        "{people} people have both a yes and a no in {relation}, so benchmark {name} leaves them out",
+        "{view} /* If the latest answer should count, pass this view as consent to create_benchmark, and add its table to watch. */";
+    nobody_consents(name: &str, relation: &str, category: &str) ERRCODE_WARNING,
+        "benchmark {name} publishes nothing, because no row of {relation} gives a consent in the category \"{category}\"",
+        "Store each person's consent, so that {relation} has a row with the user_id, that category, and enabled = true.";
+    missed_withdrawals(name: &str, people: i64) ERRCODE_WARNING,
+        "benchmark {name} published {people} people who have withdrawn their consent, and their blocks retire now",
+        "See which groups rest for 30 days, with community_core.benchmark_coverage.";
+    unreadable_source(name: &str, reason: &str) ERRCODE_WARNING,
+        "benchmark {name} publishes nothing until its next refresh, because its consents could not be checked: {reason}",
+        "Correct the source, and call refresh_benchmark.";
+    source_is_no_query(source: &str) ERRCODE_SYNTAX_ERROR,
+        "argument \"source\" must be a query, not the name {source}",
+        "Pass 'SELECT ... AS subject, ... AS value, ... AS observed_at FROM {source}', with a further column for each dimension.";
+    source_lacks_columns(missing: &str, found: &str, label: &str) ERRCODE_UNDEFINED_COLUMN,
+        "the query in argument \"source\" returns the columns ({found}), and lacks {missing}",
+        "Name its columns with AS. It needs subject (the person's id), value (a number), observed_at (a time, or now()){label}.";
     no_such_table(table: &str) ERRCODE_UNDEFINED_TABLE,
         "table {table} in argument \"watch\" does not exist",
         "Pass watch as {{\"table\": \"column with the person's id\"}}.";

@@ -77,6 +77,58 @@ fn a_withdrawal_during_a_refresh_does_not_wait_and_is_never_published() {
     assert_eq!(published(&mut reader), "nothing");
 }
 
+/// Makes a view the consent. `series` is a further column of the source, with its comma.
+fn use_consent_view(client: &mut Client, series: &str) {
+    let statements = format!(
+        "CREATE VIEW agreed AS TABLE consent_preferences;
+         SELECT community_core.create_benchmark('irs_by_stage',
+             'SELECT id AS subject, overall_score AS value, created_at AS observed_at, stage {series} FROM profiles JOIN scores ON user_id = id',
+             '{{stage}}', consent => 'agreed', minimum => 0, maximum => 100,
+             watch => jsonb_object('{{profiles, id, scores, user_id, consent_preferences, user_id}}'))"
+    );
+    client.batch_execute(&statements).expect("the benchmark");
+}
+
+#[test]
+fn a_new_refusal_under_a_view_hides_the_block_that_a_refresh_is_forming() {
+    for series in ["", ", 1 AS series"] {
+        let database = community();
+        let (mut refreshing, mut person) = (session(&database), session(&database));
+        use_consent_view(&mut refreshing, series);
+        refreshing.batch_execute("BEGIN").expect("begin");
+        assert!(refresh(&mut refreshing));
+        assert_eq!(published(&mut refreshing), "seed 5 75");
+        let refusal = "INSERT INTO consent_preferences VALUES (person(0), 'benchmarks', false)";
+        person.batch_execute(refusal).expect("a refusal");
+        refreshing.batch_execute("COMMIT").expect("commit");
+        assert_eq!(published(&mut person), "nothing");
+        refresh(&mut person);
+        assert_eq!(published(&mut person), "nothing");
+    }
+}
+
+#[test]
+fn writes_that_only_together_end_a_consent_under_a_view_count_at_the_next_refresh() {
+    let database = community();
+    let (mut first, mut second) = (session(&database), session(&database));
+    let renewal = "ALTER TABLE consent_preferences ADD version integer DEFAULT 1;
+                   INSERT INTO consent_preferences VALUES (person(0), 'benchmarks', true, 2)";
+    first.batch_execute(renewal).expect("a second consent");
+    use_consent_view(&mut first, "");
+    refresh(&mut first);
+    let delete = "DELETE FROM consent_preferences WHERE user_id = person(0) AND version =";
+    first
+        .batch_execute(&format!("BEGIN; {delete} 1"))
+        .expect("a deletion");
+    second
+        .batch_execute(&format!("{delete} 2"))
+        .expect("a deletion");
+    assert_eq!(published(&mut second), "seed 5 75");
+    first.batch_execute("COMMIT").expect("commit");
+    refresh(&mut second);
+    assert_eq!(published(&mut second), "nothing");
+}
+
 #[test]
 fn a_withdrawal_between_the_queue_and_the_source_is_not_published() {
     let database = community();

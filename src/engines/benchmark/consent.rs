@@ -1,12 +1,98 @@
-//! The consent table of a benchmark.
+//! The consent of a benchmark, which is a table or a view. A person consents who has a yes in the category, and no refusal.
+//!
+//! The view `<name>_source` tests for the yes, and so remembers the relation and its columns through renames and dumps.
+//! Each statement adds the test for a no, unless a key of the table rules out a second answer at that time.
 
 use super::spec;
+use crate::attachment::problem::Check;
+use crate::attachment::table::Table;
 use crate::error;
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::pg::trees::view_inputs::{FilteredView, Inputs};
 use pgrx::PgRelation;
+use pgrx::pg_sys::{self, Oid};
 
-/// The names of the consent table's columns. They differ from the defaults after a rename.
+pub struct ConsentRelation {
+    pub relation: Table,
+    pub columns: Columns,
+    /// The columns from which the relation takes its answers.
+    pub inputs: Inputs,
+    /// The columns that the author's source reads.
+    pub source_inputs: Inputs,
+}
+
+/// Finds an app role that has a right on the view $1, and would use it with the owner's rights.
+const OPEN_TO: &str = "
+SELECT rolname::text FROM pg_class c, pg_roles r WHERE c.oid = $1 AND rolname IN ('anon', 'authenticated')
+  AND (has_any_column_privilege(r.oid, c.oid, 'SELECT, INSERT, UPDATE') OR has_table_privilege(r.oid, c.oid, 'DELETE'))
+  AND (SELECT option_value FROM pg_options_to_table(reloptions) WHERE option_name = 'security_invoker')::boolean IS NOT TRUE
+ORDER BY 1 LIMIT 1";
+
+impl ConsentRelation {
+    /// Reads the view `<name>_source`. Takes no lock.
+    pub fn of_source(source: Oid) -> Option<ConsentRelation> {
+        let view = FilteredView::read(source)?;
+        let names = lookup::column_names(view.filter_relation, &view.filter_columns);
+        let [subject, category, enabled] = names.try_into().ok()?;
+        Some(ConsentRelation {
+            relation: Table::of(view.filter_relation)?,
+            columns: Columns {
+                subject,
+                category,
+                enabled,
+            },
+            inputs: view.filter,
+            source_inputs: view.rows,
+        })
+    }
+
+    pub fn is_view(&self) -> bool {
+        lookup::is_view(self.relation.oid)
+    }
+
+    /// Checks whether a person can have only one row in a category.
+    pub fn is_keyed(&self) -> bool {
+        let is_of_answer =
+            |column| [&self.columns.subject, &self.columns.category].contains(&column);
+        let keys = self.relation.unique_keys(None);
+        keys.iter().any(|key| key.iter().all(is_of_answer)) && !self.relation.inherits()
+    }
+
+    /// Returns a subquery of the columns `person` and `enabled`, for the category that the expression `wanted` gives.
+    pub fn answers(&self, wanted: &str) -> String {
+        let [subject, category, enabled] = self.columns.all().map(quote_ident);
+        format!(
+            "(SELECT c.{subject} AS person, c.{enabled} AS enabled FROM {} AS c WHERE c.{category}::text COLLATE \"C\" = {wanted})",
+            self.relation.name
+        )
+    }
+}
+
+/// Checks that row security hides no refusal from a consent view, and that the view opens no table to app roles.
+pub fn check_view(check: &mut Check, view: &Table) {
+    let name = view.name.to_string();
+    for read in rewrite::under_view(view.oid)
+        .into_iter()
+        .filter_map(Table::of)
+    {
+        if read.owner != view.owner {
+            check.refuse(error::benchmark::view_of_other_owner(
+                &name,
+                &read.name.to_string(),
+            ));
+        }
+    }
+    if check.wants_warnings
+        && let Some(role) = catalog::latest::<String>(OPEN_TO, &[view.oid.into()]).pop()
+    {
+        check.refuse(error::benchmark::open_view(&name, &role));
+    }
+}
+
+/// The names of the consent's columns. They differ from the defaults after a rename.
 pub struct Columns {
     pub subject: String,
     pub category: String,
@@ -37,6 +123,28 @@ impl Columns {
                 spec.and_then(|spec| spec.enabled_column.as_deref()),
                 "enabled",
             ),
+        }
+    }
+
+    pub fn all(&self) -> [&str; 3] {
+        [&self.subject, &self.category, &self.enabled]
+    }
+
+    /// Raises 42703 with all missing columns, or 42804 if the answer is no boolean.
+    pub fn require(&self, relation: &PgRelation) {
+        let name = catalog::qualified_name(relation);
+        let mut missing = self.all().to_vec();
+        missing.retain(|column| !catalog::has_column(relation, column));
+        if !missing.is_empty() {
+            error::raise(error::benchmark::consent_lacks_columns(
+                &name,
+                &missing.join(", "),
+            ));
+        }
+        let found = catalog::column(relation, &self.enabled).type_oid;
+        if catalog::base_type(found) != pg_sys::BOOLOID {
+            let found = catalog::short_type_name(found, -1);
+            error::raise(error::benchmark::answer_is_no_boolean(&name, &found));
         }
     }
 

@@ -1,10 +1,13 @@
 //! Describes the triggers that a benchmark has on one table, and keeps its own relations in step with that table.
 
-use super::name::{SOURCE, TABLES};
+use super::consent;
+use super::name::{BenchmarkName, SOURCE, TABLES, with_part};
 use super::options::OPTIONS;
 use super::publish::refresh;
 use super::spec::{Benchmark, Holds};
-use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape, Step, Unseen};
+use crate::attachment::kind::{
+    ColumnTexts, Consent, Engine, Hooks, Kind, Loss, Shape, Step, Unseen,
+};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
@@ -23,6 +26,14 @@ const HAS_LABEL: &str = "SELECT bool_or(enumlabel = $2) FROM pg_enum WHERE enumt
 /// A renamed series is a new series, in which nobody rests.
 const HAS_DIMENSION_OF_TYPE: &str =
     "SELECT true FROM pg_attribute WHERE attrelid = $1 AND atttypid = $2 AND attname <> 'series'";
+
+/// Lists those of the people $1 who consent. NULL is everybody.
+const CONSENTING: &str = "
+SELECT person::text FROM <answers> AS answer WHERE $1 IS NULL OR person = ANY ($1::<id>[]) GROUP BY person HAVING bool_and(enabled)";
+
+/// The same for those who also meet the conditions of the source.
+const COUNTING: &str = "
+SELECT DISTINCT subject::text FROM <consenting> AS source WHERE $1 IS NULL OR subject = ANY ($1::<id>[])";
 
 const RENAMED_VIEW: &str = "
 SELECT format('CREATE OR REPLACE VIEW %s %s AS %s', oid::regclass, 'WITH (' || array_to_string(reloptions, ', ') || ')',
@@ -100,6 +111,13 @@ impl Kind for Benchmark {
         for relation in parts(&self.view(table)).filter_map(|name| Table::named(&name)) {
             check.same_owner(&relation);
         }
+        // The create call has checked its new view, while the source still names the former one.
+        if self.stands_for_view
+            && !check.is_creating
+            && let Some(consent) = self.benchmark(table).consent()
+        {
+            consent::check_view(check, &consent.relation);
+        }
         check.are_stored(|name, _| name == self.subject);
         if self.holds == Holds::Consent {
             let column = table.column(self.category_column.as_deref().unwrap_or("category"))?;
@@ -129,10 +147,38 @@ impl Hooks for Benchmark {
     }
 
     fn owned_relations(&self, table: &Table) -> Vec<Oid> {
-        match self.holds {
-            Holds::Consent => self.relations_of_owner(table),
-            _ => Vec::new(),
+        match self.is_main() {
+            true => self.relations_of_owner(table),
+            false => Vec::new(),
         }
+    }
+
+    fn consents(&self, table: &Table, rows: ColumnTexts) -> Vec<Consent> {
+        let name = self.benchmark(table);
+        let Some(consent) = name.consent().filter(|consent| {
+            name.is_complete()
+                && name.owner() == Some(table.owner)
+                && (consent.inputs.is_opaque || consent.inputs.columns_of(table.oid).is_some())
+        }) else {
+            return Vec::new();
+        };
+        let people = [rows(&self.subject).into()];
+        let find = |statement, verb| {
+            let action = format!("{verb} benchmark {}", name.view());
+            let statement = with_part(statement, "id", &name.id_type().name());
+            name.owner_switch().run(|| {
+                name.rows(&statement, &people, |row| Consent {
+                    action: action.clone(),
+                    key: row.text(1).unwrap_or_default(),
+                })
+            })
+        };
+        let mut all = find(CONSENTING, "consent to");
+        // A condition of the source on the consent table, such as `revoked_at IS NULL`, is a part of the consent.
+        if !consent.is_view() && consent.source_inputs.columns_of(table.oid).is_some() {
+            all.extend(find(COUNTING, "consent again to"));
+        }
+        all
     }
 
     fn source_view(&self, table: &Table) -> Option<Oid> {
@@ -149,12 +195,16 @@ impl Hooks for Benchmark {
                     .for_each(side_table::release);
             }
         }
+        if self.reads_rewritten_column(step) {
+            return Unseen::Values;
+        }
         let Action::RenameLabel(label) = &step.command.action else {
             return Unseen::Nothing;
         };
         // Blocks store a label as text, so they retire.
         let view = self.view(step.table);
-        if let ([Target::Type(enum_type)], Holds::Consent) = (&step.command.targets[..], self.holds)
+        if let [Target::Type(enum_type)] = &step.command.targets[..]
+            && self.is_main()
             && !latest::<bool>(
                 HAS_DIMENSION_OF_TYPE,
                 &[view.find().into(), (*enum_type).into()],
@@ -194,6 +244,34 @@ impl Hooks for Benchmark {
 }
 
 impl Benchmark {
+    /// Checks whether this is the one attachment that acts for the whole benchmark.
+    fn is_main(&self) -> bool {
+        self.holds == Holds::Consent || self.stands_for_view
+    }
+
+    fn benchmark(&self, table: &Table) -> BenchmarkName {
+        let Name { schema, relation } = self.view(table);
+        BenchmarkName {
+            schema,
+            table: relation,
+        }
+    }
+
+    /// SET EXPRESSION changes the values of a generated column under a view, and fires no trigger.
+    fn reads_rewritten_column(&self, step: &Step) -> bool {
+        let rewritten = &step.command.rewritten;
+        let ([Target::Relation(table), ..], [_, ..]) = (&step.command.targets[..], &rewritten[..])
+        else {
+            return false;
+        };
+        let consent = self.benchmark(step.table).consent().into_iter();
+        let inputs = consent.flat_map(|consent| [consent.inputs, consent.source_inputs]);
+        let mut read = inputs
+            .filter_map(|inputs| inputs.columns_of(*table))
+            .flatten();
+        read.any(|column| rewritten.contains(&column))
+    }
+
     fn view(&self, table: &Table) -> Name {
         table.beside(&self.schema, &self.name)
     }

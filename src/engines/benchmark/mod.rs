@@ -9,7 +9,8 @@
 //! 1. **Set up.** [`setup`] checks the definition, and creates the benchmark's tables, its two views and the triggers on the
 //!    watched tables. [`name`] finds these relations again.
 //! 2. **Report.** The triggers run [`changes::report`], which queues changed people for the next refresh. A withdrawal also
-//!    hides the person's block in the writer's transaction.
+//!    hides the person's block in the writer's transaction. [`consent`] says who consents, and [`changes::relevance`] which
+//!    writes can change that.
 //! 3. **Retire.** [`publish::refresh`] reads the queued people from the source, and retires the blocks that lost a member.
 //! 4. **Renew.** [`publish::renewal`] publishes a block's present values once enough of them have changed.
 //! 5. **Deal.** [`publish::waiting`] puts people without a block into new ones, under the labels that [`publish::labels`] chooses.
@@ -39,7 +40,7 @@ use rustc_hash::FxHashMap;
 use setup::{create, definition};
 
 pub mod changes;
-mod compat;
+pub mod compat;
 mod consent;
 mod kind;
 mod name;

@@ -1,5 +1,6 @@
 //! The name of a benchmark, and the names of its tables and view.
 
+use super::consent::ConsentRelation;
 use super::setup::tenant;
 use super::subject::IdType;
 use crate::engines::benchmark::compat::{Layout, OF_RELEASE};
@@ -8,6 +9,7 @@ use crate::pg::catalog::{self, quote_ident};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
+use crate::text::holes;
 use crate::{error, pg, settings};
 use pgrx::prelude::*;
 use pgrx::{PgRelation, datum::DatumWithOid};
@@ -43,19 +45,19 @@ SELECT dimensions, bucket, count FROM <groups> CROSS JOIN unnest(buckets, counts
 UNION ALL SELECT dimensions, bucket, 1 FROM <people> WHERE block IS NULL
 UNION ALL SELECT dimensions, unnest(ARRAY[bucket, released]), unnest(ARRAY[1, -1]) FROM <people> WHERE bucket <> released";
 
+/// The rows of the source without the people who have a no beside their yes.
+const WITHOUT_REFUSALS: &str = "
+(SELECT * FROM <source> WHERE NOT EXISTS (SELECT FROM <answers> AS answer WHERE person = subject AND NOT enabled))";
+
 /// Words with their meanings in a benchmark with series, and in one without.
 const OF_SERIES: [(&str, &str, &str); 4] = [
     // The key of the table `people`.
-    ("<key>", "subject, series", "subject"),
-    (
-        "<identity>",
-        "subject::text || md5(series)",
-        "subject::text",
-    ),
+    ("key", "subject, series", "subject"),
+    ("identity", "subject::text || md5(series)", "subject::text"),
     // The place of the series in a label. The element at 0 is NULL.
-    ("<series>", "1", "0"),
+    ("series", "1", "0"),
     // Restricts people to the series of `label`.
-    ("<in_series>", "AND series = label[1]", ""),
+    ("in_series", "AND series = label[1]", ""),
 ];
 
 /// The owner of a benchmark's view, which outlasts the tables if the consent table is dropped.
@@ -123,24 +125,43 @@ impl BenchmarkName {
     /// Replaces each `<part>` of a statement by the benchmark's relation of that name, for example `<people>` by
     /// `founders.irs_people`, and the other words in angle brackets by their expressions.
     pub fn sql(&self, statement: &str) -> String {
-        let schema = quote_ident(&self.schema);
-        let statement = statement.replace("<present>", PRESENT);
-        let statement = statement.replace("<changed>", "($1 IS NULL OR subject = ANY ($1))");
-        let statement = statement.replace("<k>", K).replace("<hash>", HASH);
-        let statement = statement.replace("<memory_of>", MEMORY);
-        let statement = statement.replace("<everybody>", EVERYBODY);
-        let mut statement = statement.replace("<latest_first>", LATEST_FIRST);
-        let (has_series, is_current) = (self.has_series(), self.layout() >= Layout::V0_4);
-        for (words, holds) in [(&OF_SERIES[..], has_series), (&OF_RELEASE, is_current)] {
-            for (word, with, without) in words {
-                statement = statement.replace(word, if holds { with } else { without });
-            }
-        }
-        let statement = statement.replace("<view>", &self.view());
-        TABLES.iter().chain([&SOURCE]).fold(statement, |sql, part| {
-            let relation = quote_ident(&format!("{}_{part}", self.table));
-            sql.replace(&format!("<{part}>"), &format!("{schema}.{relation}"))
+        holes::fill(statement, |word| match word {
+            "view" => Some(self.view()),
+            "answers" => Some(
+                self.consent()?
+                    .answers(&self.sql("(SELECT category FROM <benchmark>)")),
+            ),
+            part if part == SOURCE || TABLES.contains(&part) => Some(catalog::quote_qualified(
+                &self.schema,
+                &format!("{}_{part}", self.table),
+            )),
+            _ => Some(self.sql(self.expression(word)?)),
         })
+    }
+
+    /// Returns the meaning of a word in angle brackets, which can contain further ones.
+    fn expression(&self, word: &str) -> Option<&'static str> {
+        let choose = |words: &[(&str, &'static str, &'static str)], holds: &dyn Fn() -> bool| {
+            let (_, with, without) = words.iter().find(|(known, ..)| *known == word)?;
+            Some(if holds() { *with } else { *without })
+        };
+        Some(match word {
+            "present" => PRESENT,
+            "changed" => "($1 IS NULL OR subject = ANY ($1))",
+            "k" => K,
+            "hash" => HASH,
+            "memory_of" => MEMORY,
+            "everybody" => EVERYBODY,
+            "latest_first" => LATEST_FIRST,
+            "consenting" if self.consent().is_none_or(|consent| consent.is_keyed()) => "<source>",
+            "consenting" => WITHOUT_REFUSALS,
+            _ => choose(&OF_SERIES, &|| self.has_series())
+                .or_else(|| choose(&OF_RELEASE, &|| self.layout() >= Layout::V0_4))?,
+        })
+    }
+
+    pub fn consent(&self) -> Option<ConsentRelation> {
+        ConsentRelation::of_source(self.oid(SOURCE)?)
     }
 
     /// Runs a statement about the benchmark's tables, and returns what `read` makes of each row.
@@ -234,6 +255,11 @@ impl BenchmarkName {
         let owner = self.owner().unwrap_or_else(|| self.missing());
         RoleSwitch::restricted(owner).under(&SETTINGS)
     }
+}
+
+/// Fills one hole of a statement with a part of ours, before [`BenchmarkName::sql`] fills the holes of both.
+pub fn with_part(statement: &str, hole: &str, part: &str) -> String {
+    holes::fill(statement, |word| (word == hole).then(|| part.to_owned()))
 }
 
 /// Runs `work` with settings under which the text of a dimension does not depend on the session.

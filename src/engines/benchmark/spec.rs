@@ -12,6 +12,9 @@ pub struct Benchmark {
     /// The column with the person's id.
     pub subject: String,
     pub holds: Holds,
+    /// The consent is a view, and this is the one table behind it whose owner the benchmark follows.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub stands_for_view: bool,
     /// The category of the consent that counts.
     pub category: String,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -11,6 +11,7 @@
 //! `current_user` that still have the earlier format.
 
 use super::catch_up;
+use crate::engines::benchmark::compat::missed_withdrawals;
 use crate::installer::apply::statements::callable;
 use crate::installer::compare::describe::{Description, FactKey, describe};
 use crate::installer::compare::kind::ObjectKind;
@@ -33,6 +34,7 @@ pub fn migrate_engines() {
         catalog::run("SELECT community_core.seal_audit_shape()");
     }
     run_steps_of_engines();
+    missed_withdrawals::apply();
 }
 
 /// Returns the strong locks of this session on relations that other sessions can see.

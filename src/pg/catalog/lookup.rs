@@ -83,6 +83,10 @@ pub fn is_table(relation: Oid) -> bool {
     matches!(kind(relation), b'r' | b'p')
 }
 
+pub fn is_view(relation: Oid) -> bool {
+    kind(relation) == b'v'
+}
+
 pub fn is_partitioned(relation: Oid) -> bool {
     kind(relation) == b'p'
 }

@@ -11,3 +11,4 @@ pub mod parser;
 pub mod tree;
 pub mod trigger_command;
 pub mod unindexed;
+pub mod view_inputs;

@@ -1,7 +1,7 @@
 //! Finds the blocks that withdrawals hide. Readers subtract them, and the next refresh retires the same ones.
 
 use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::name::{BenchmarkName, with_part};
 
 /// The withdrawals that concern a block, each with this block.
 const HIT: &str = "
@@ -43,14 +43,15 @@ pub fn expand(name: &BenchmarkName, statement: &str) -> String {
         HIT
     };
     let queries = format!("{hit}, hidden AS (SELECT DISTINCT block FROM hit {uncovered})");
-    statement.replace("<hidden>", &queries)
+    with_part(statement, "hidden", &queries)
 }
 
 /// Replaces `<seen>` by the last column of a new withdrawal, with its comma.
 pub fn stamp(name: &BenchmarkName, statement: &str) -> String {
     let seen = ", (SELECT refreshed_at FROM <benchmark>)";
-    statement.replace(
-        "<seen>",
+    with_part(
+        statement,
+        "seen",
         if name.layout() >= Layout::V0_3 {
             seen
         } else {

@@ -2,16 +2,16 @@
 //! people who withdrew. It only inserts into tables without keys: writers wait neither for each other nor for a refresh.
 
 use super::hidden;
+use super::relevance::{Effect, Relevance};
 use crate::attachment::argument;
-use crate::engines::benchmark::consent;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE, with_settings};
-use crate::engines::benchmark::spec::{self, Holds};
+use crate::engines::benchmark::spec;
 use crate::engines::benchmark::subject::{IdType, Subject};
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::role_switch::RoleSwitch;
-use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::rows::row::{Row, Stored};
 use crate::pg::statement::Statement;
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
@@ -29,18 +29,13 @@ enum CachedTrigger {
 /// Reports the changes of one table to one benchmark.
 struct Reporter {
     benchmark: BenchmarkName,
-    /// The table, and the benchmark's relations that the statements depend on.
-    relations: [pg_sys::Oid; 3],
+    /// The table, and the relations that the statements depend on.
+    relations: Vec<pg_sys::Oid>,
     id_type: IdType,
     owner: pg_sys::Oid,
-    holds: Holds,
-    /// A new row can move a person to another group. With series it is a new answer, which must stay cheap.
-    checks_inserts: bool,
     /// The column with the person's id.
     subject: Stored,
-    /// The columns `enabled` and `category` of the consent table, and the category that counts.
-    consent: Option<([Stored; 2], String)>,
-    columns: Vec<Stored>,
+    relevance: Relevance,
     hide: Statement,
     hide_if_outdated: Statement,
 }
@@ -52,7 +47,7 @@ const HIDE_IF_OUTDATED: &str = "
 INSERT INTO <withdrawn> SELECT *<seen> FROM (SELECT $1, coalesce((
     SELECT (SELECT array_agg(source.bucket) FROM (
         SELECT bucket, first_value(dimensions COLLATE \"C\") OVER (ORDER BY <latest_first>) AS dimensions
-        FROM <source> WHERE subject = $1) AS source WHERE NOT EXISTS (
+        FROM <consenting> AS source WHERE subject = $1) AS source WHERE NOT EXISTS (
         SELECT FROM unnest(block.label, source.dimensions) AS dimension (wanted, found)
         WHERE wanted IS NOT NULL AND wanted IS DISTINCT FROM found)
         HAVING NOT $2 OR bool_or(source.bucket = released))
@@ -66,7 +61,7 @@ INSERT INTO <withdrawn> (subject, seen, present)
 SELECT $1<seen>, jsonb_object_agg(series, present) FROM (
     SELECT series, jsonb_strip_nulls(jsonb_build_object('dimensions', min(dimensions), 'buckets', jsonb_agg(bucket) FILTER (WHERE $2))) AS present
     FROM (SELECT series, bucket, first_value(dimensions) OVER (PARTITION BY series ORDER BY <latest_first>) AS dimensions
-          FROM <source> WHERE subject = $1) AS source
+          FROM <consenting> AS source WHERE subject = $1) AS source
     GROUP BY series) AS person";
 
 const HIDE: &str = "INSERT INTO <withdrawn> VALUES ($1, '{}'<seen>)";
@@ -112,33 +107,24 @@ pub fn report(trigger: &PgTrigger) {
 
 fn report_row(reporter: &Reporter, trigger: &PgTrigger) {
     let rows = Row::old_and_new(trigger);
-    let [old, new] = [&rows.0, &rows.1].map(|row| reporter.person(row.as_ref()?));
-    let (old, new) = (old.as_ref(), new.as_ref());
-    // A WHEN clause would cost more: PostgreSQL parses it for each statement.
-    let (mut is_changed, mut is_deletion) = (old != new, old != new);
-    if let ((Some(before), Some(after)), None) = (&rows, &reporter.consent) {
-        for column in &reporter.columns {
-            let (before, after) = (before.value(*column), after.value(*column));
-            is_changed |= !is_same(*column, before, after);
-            is_deletion |= before.is_some() && after.is_none();
+    RoleSwitch::restricted(reporter.owner).run(|| {
+        if matches!(trigger.op(), Ok(PgTriggerOperation::Truncate)) {
+            return reporter.hide(None);
         }
-    }
-    let people = old.into_iter().chain(new.filter(|_| new != old));
-    RoleSwitch::restricted(reporter.owner).run(|| match (trigger.op(), reporter.holds) {
-        (Ok(PgTriggerOperation::Truncate), _) => reporter.hide(None),
-        _ if !is_changed => (),
-        (Ok(PgTriggerOperation::Insert), _) if !reporter.checks_inserts => {
-            people.for_each(|person| reporter.note(person));
+        let [old, new] = [&rows.0, &rows.1].map(|row| reporter.person(row.as_ref()?));
+        let (old, new) = (old.as_ref(), new.as_ref());
+        if let Some(answers) = &reporter.relevance.answers {
+            let answer = |row: &Option<Row>| answers.read(row.as_ref()?);
+            reporter.report_answer(old.zip(answer(&rows.0)), new.zip(answer(&rows.1)));
         }
-        (_, Holds::Consent) => {
-            old.into_iter()
-                .for_each(|person| reporter.hide(Some(person)));
-            new.into_iter().for_each(|person| reporter.note(person));
-        }
-        _ => {
-            // A deleted value must not stay published. A changed one may, until the block is released again.
-            for person in people {
-                reporter.hide_if_outdated(person, is_deletion && old == Some(person));
+        let effect = reporter.relevance.effect(&rows, old == new);
+        for person in old.into_iter().chain(new.filter(|_| new != old)) {
+            match effect {
+                Effect::Nothing => (),
+                Effect::Addition => reporter.note(person),
+                // A deleted value must not stay published. A changed one may, until the block is released again.
+                Effect::Change => reporter.hide_if_outdated(person, false),
+                Effect::Deletion => reporter.hide_if_outdated(person, old == Some(person)),
             }
         }
     });
@@ -189,34 +175,29 @@ impl Reporter {
         table: &pgrx::PgRelation,
         spec: spec::Benchmark,
     ) -> Option<Reporter> {
-        let relations = [
-            table.oid(),
-            benchmark.oid(SOURCE)?,
-            benchmark.oid("withdrawn")?,
-        ];
-        let stored = |name: &str| catalog::stored(&catalog::column(table, name));
-        let subject = stored(&spec.subject);
+        let source = benchmark.oid(SOURCE)?;
+        let mut relations = vec![table.oid(), source, benchmark.oid("withdrawn")?];
+        let consent = benchmark.consent();
+        if let Some(consent) = &consent {
+            relations.extend(consent.inputs.relations());
+            relations.extend(consent.source_inputs.relations());
+        }
+        let subject = catalog::stored(&catalog::column(table, &spec.subject));
         let id_type = IdType::of(subject.type_oid).filter(|found| *found == benchmark.id_type())?;
-        let columns = table.tuple_desc();
-        let columns = columns.iter().filter(|column| !column.is_dropped());
-        let names = consent::Columns::of(table, Some(&spec));
-        let consent = || {
-            (
-                [stored(&names.enabled), stored(&names.category)],
-                spec.category,
-            )
-        };
         let sql = |statement| benchmark.sql(&hidden::stamp(benchmark, statement));
         Some(Reporter {
             benchmark: benchmark.clone(),
             relations,
             id_type,
             owner: catalog::owner(table),
-            holds: spec.holds,
-            checks_inserts: spec.holds == Holds::Group && !benchmark.has_series(),
             subject,
-            consent: (spec.holds == Holds::Consent).then(consent),
-            columns: columns.map(|column| stored(column.name())).collect(),
+            relevance: Relevance::of(
+                table,
+                &spec,
+                source,
+                consent.as_ref(),
+                benchmark.has_series(),
+            ),
             hide: Statement::new(sql(HIDE), &[id_type.oid()]),
             hide_if_outdated: Statement::new(
                 sql(match benchmark.has_series() {
@@ -226,6 +207,24 @@ impl Reporter {
                 &[id_type.oid(), pg_sys::BOOLOID],
             ),
         })
+    }
+
+    /// Reports a row of the consent table. A lost yes or a new no hides without a query: asking again would cost three times
+    /// as much, and miss two concurrent deletions.
+    fn report_answer(&self, old: Option<(&Subject, bool)>, new: Option<(&Subject, bool)>) {
+        if old == new {
+            return;
+        }
+        match old {
+            Some((person, true)) => self.hide(Some(person)),
+            Some((person, false)) => self.note(person),
+            None => (),
+        }
+        match new {
+            Some((person, true)) => self.note(person),
+            Some((person, false)) if old != Some((person, true)) => self.hide(Some(person)),
+            _ => (),
+        }
     }
 
     /// Hides the block of a person, or all blocks.
@@ -253,14 +252,7 @@ impl Reporter {
         deferred::at_commit(Stage::BenchmarkQueues, enqueue_noted);
     }
 
-    /// Returns the person of a row. A row of the consent table has one only while it gives the consent.
     fn person(&self, row: &Row) -> Option<Subject> {
-        let counts = self.consent.iter().all(|([enabled, category], wanted)| {
-            let is_wanted = |found: String| found.trim_end() == wanted.trim_end();
-            row.get(*enabled) == Some(true) && row.text(*category).is_some_and(is_wanted)
-        });
-        self.id_type
-            .read_stored(row, self.subject)
-            .filter(|_| counts)
+        self.id_type.read_stored(row, self.subject)
     }
 }

@@ -16,7 +16,8 @@ use std::ffi::CStr;
 /// Checks whether the benchmark knows no person yet.
 const IS_EMPTY: &str = "SELECT NOT EXISTS (TABLE <people>) AND NOT EXISTS (TABLE <memory>)";
 
-const FROM_SOURCE: &str = "SELECT subject, value, bucket, observed_at, dimensions FROM <source>";
+const FROM_SOURCE: &str =
+    "SELECT subject, value, bucket, observed_at, dimensions FROM <consenting> AS source";
 
 /// Stores the first group with label $1. It has $2 people, the buckets $3 with the counts $4, and the blocks after $5.
 const FIRST_GROUP: &str = "

@@ -7,7 +7,7 @@ use super::blocks::{Blocks, Series};
 use super::{first, renewal, statements as sql, waiting};
 use crate::engines::benchmark::changes::{hidden, report};
 use crate::engines::benchmark::compat::Layout;
-use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::name::{BenchmarkName, with_part};
 use crate::engines::benchmark::options;
 use crate::engines::benchmark::setup::{anonymous, checks, definition, unwatched};
 use crate::engines::benchmark::subject::Subject;
@@ -195,7 +195,7 @@ impl Refresh<'_> {
         self.count_ambiguous(reports.changed.as_ref(), &ambiguous);
         blocks.execute(sql::REMEMBER, &[changed()]);
         if self.is_resting {
-            let statement = sql::REMEMBER.replace("<hash>", "<everybody>");
+            let statement = with_part(sql::REMEMBER, "hash", "<everybody>");
             blocks.execute(&statement, &[changed()]);
         }
 

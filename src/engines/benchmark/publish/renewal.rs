@@ -7,6 +7,7 @@
 use super::blocks::{Blocks, Series, buckets, values};
 use super::deal::{self, Value};
 use crate::engines::benchmark::compat::{Layout, NONE_DUE};
+use crate::engines::benchmark::name::with_part;
 use crate::pg::rows::record::Record;
 use std::iter::repeat_n;
 
@@ -89,8 +90,9 @@ struct Outdated {
 }
 
 fn with_due(blocks: &Blocks, statement: &str) -> String {
-    statement.replace(
-        "<due>",
+    with_part(
+        statement,
+        "due",
         if blocks.name.layout() >= Layout::V0_3 {
             DUE
         } else {

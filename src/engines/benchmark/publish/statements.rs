@@ -35,7 +35,7 @@ WITH latest AS MATERIALIZED (
     SELECT DISTINCT ON (<key>) <key>, value, bucket, dimensions COLLATE \"C\",
            min(dimensions COLLATE \"C\") OVER own <> max(dimensions COLLATE \"C\") OVER own
            OR count(*) OVER own > 1 AND nth_value(observed_at, 2) OVER own IS NOT DISTINCT FROM observed_at AS is_ambiguous
-    FROM <source> WHERE <changed>
+    FROM <consenting> AS source WHERE <changed>
     WINDOW own AS (PARTITION BY <key> ORDER BY <latest_first> ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING)
     ORDER BY <key>, <latest_first>),
 former AS MATERIALIZED (SELECT <key>, dimensions, block FROM <people> WHERE <changed>),

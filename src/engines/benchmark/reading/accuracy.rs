@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 const NOW: &str = "
 SELECT dimensions, array_agg(value), array_agg(count) FROM (
     SELECT dimensions, value, count(*)
-    FROM (SELECT DISTINCT ON (<key>) dimensions COLLATE \"C\", value FROM <source>
+    FROM (SELECT DISTINCT ON (<key>) dimensions COLLATE \"C\", value FROM <consenting> AS source
           ORDER BY <key>, <latest_first>) AS latest
     GROUP BY dimensions, value) AS bin
 GROUP BY dimensions";

@@ -263,11 +263,14 @@ pub fn benchmarks() -> Vec<Listed> {
         })
         .collect();
     let listed = names.iter().flat_map(|name| {
-        let statement = "SELECT <k>, category, dimensions, refreshed_at";
+        let statement = name.sql("SELECT <k>, category, dimensions, refreshed_at");
         let read = |r: &Record| (name.view(), r.value(1), r.value(2), r.value(3), r.get(4));
         let from = |relation: &str| {
-            name.rows(&format!("{statement} FROM {relation}"), &[], read)
-                .pop()
+            let mut found = None;
+            each_row(&format!("{statement} FROM {relation}"), &[], |row| {
+                found = Some(read(row))
+            });
+            found
         };
         let defaults = || {
             from(&format!(
@@ -276,7 +279,7 @@ pub fn benchmarks() -> Vec<Listed> {
             ))
         };
         name.owner_switch()
-            .run(|| from("<benchmark>").or_else(defaults))
+            .run(|| from(&name.sql("<benchmark>")).or_else(defaults))
     });
     listed.collect()
 }

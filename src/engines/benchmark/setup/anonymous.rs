@@ -1,6 +1,6 @@
 //! Leaves out the accounts of anonymous sign-ins. A reader could create k - 1 of them and learn one member's value.
 
-use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::name::{BenchmarkName, with_part};
 use crate::engines::benchmark::subject::IdType;
 use crate::pg::catalog;
 use crate::settings;
@@ -10,11 +10,11 @@ SELECT count(*) = 2 FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
 WHERE attrelid = $1 AND (attname, atttypid) IN (('id', 'uuid'::regtype), ('is_anonymous', 'boolean'::regtype))
   AND has_column_privilege(attrelid, attnum, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE')";
 
-const PERMANENT: &str = "(SELECT * FROM <source> WHERE NOT EXISTS (SELECT FROM auth.users AS account WHERE account.id = subject AND account.is_anonymous)) AS source";
+const PERMANENT: &str = "(SELECT * FROM <consenting> AS source WHERE NOT EXISTS (SELECT FROM auth.users AS account WHERE account.id = subject AND account.is_anonymous))";
 
 /// Keeps anonymous accounts in the queue, because no trigger reports that an account has become permanent.
 pub const ENQUEUE: &str = "
-INSERT INTO <queue> SELECT DISTINCT subject FROM <source>
+INSERT INTO <queue> SELECT DISTINCT subject FROM <consenting> AS source
 WHERE <changed> AND EXISTS (SELECT FROM auth.users AS account WHERE account.id = subject AND account.is_anonymous)";
 
 /// Checks whether the benchmark has to leave out anonymous accounts, and its owner can recognize them.
@@ -26,10 +26,10 @@ pub fn are_left_out(name: &BenchmarkName) -> bool {
         && catalog::find("auth", "users").is_some_and(are_marked)
 }
 
-/// Makes `<source>` in a statement stand for the people who count.
+/// Makes `<consenting>` in a statement stand for the people who count.
 pub fn leave_out(name: &BenchmarkName, statement: &str) -> String {
     match are_left_out(name) {
-        true => statement.replace("<source>", PERMANENT),
+        true => with_part(statement, "consenting", PERMANENT),
         false => statement.to_owned(),
     }
 }

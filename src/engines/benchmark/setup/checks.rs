@@ -1,6 +1,6 @@
 //! Finds sources that give wrong or revealing figures. `status()` reports them, and so does the call that meets them.
 
-use super::triggers;
+use super::{consent_checks, triggers};
 use crate::attachment::lapse::Lapse;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
@@ -24,7 +24,7 @@ pub struct Warning {
 pub fn warnings() -> Vec<Warning> {
     let origins = own_origins(triggers::benchmarks());
     let mut warnings = Vec::new();
-    for name in origins.keys() {
+    for (name, values) in &origins {
         let people = rehearse(|| ambiguous_people(name));
         warnings.extend((people > 0).then(|| Warning {
             check: "benchmark_groups",
@@ -34,8 +34,31 @@ pub fn warnings() -> Vec<Warning> {
             report: error::benchmark::ambiguous_people(&name.view(), people),
         }));
         warnings.extend(overlap(name, &origins));
+        warnings.extend(rehearse(|| {
+            name.owner_switch().run(|| of_consent(name, values))
+        }));
     }
     warnings
+}
+
+/// Returns the gravest warning about a benchmark's consent.
+fn of_consent(name: &BenchmarkName, values: &BTreeSet<Origin>) -> Option<Warning> {
+    let consent = name.consent()?;
+    let warning = |count, unit, report| Warning {
+        check: "benchmark_consent",
+        benchmark: name.view(),
+        count,
+        unit,
+        report,
+    };
+    if let Some(report) = consent_checks::unwatched_table(name, &consent) {
+        return Some(warning(1, "tables", report));
+    }
+    if let Some((people, report)) = consent_checks::contradictions(name, &consent) {
+        return Some(warning(people, "people", report));
+    }
+    consent_checks::nobody_consents(name, &consent, values)
+        .map(|report| warning(0, "people", report))
 }
 
 /// Returns the current user's benchmarks in which all people rest, as after `note_lost_commits`.
@@ -70,8 +93,15 @@ pub fn ambiguous_people(name: &BenchmarkName) -> i64 {
         .unwrap_or(0)
 }
 
-/// Warns if another benchmark with a trigger on one of these tables publishes the same column.
-pub fn warn_of_overlap(name: &BenchmarkName, tables: impl Iterator<Item = pg_sys::Oid>) {
+/// Warns if another benchmark with a trigger on one of these tables publishes the same column, or if they lack one of the
+/// consent view.
+pub fn warn_at_creation(name: &BenchmarkName, tables: impl Iterator<Item = pg_sys::Oid>) {
+    if let Some(report) = name
+        .consent()
+        .and_then(|consent| consent_checks::unwatched_table(name, &consent))
+    {
+        report.report(PgLogLevel::WARNING);
+    }
     let origins = own_origins(tables.flat_map(triggers::benchmarks_of).collect());
     if let Some(warning) = overlap(name, &origins) {
         warning.report.report(PgLogLevel::WARNING);

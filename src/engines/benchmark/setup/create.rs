@@ -1,19 +1,22 @@
 //! Creates a benchmark: its tables, its definition, its triggers, and the view that readers use.
 
 use super::definition::Definition;
+use super::source::{FIXED, SourceColumns};
 use super::triggers::{self, Watched};
 use super::{checks, tenant, views};
-use crate::attachment::{side_tables, table::Table};
+use crate::attachment::{check, side_tables, table::Table};
 use crate::engines::benchmark::changes::report;
 use crate::engines::benchmark::compat::{Layout, MIGRATIONS};
-use crate::engines::benchmark::name::{BenchmarkName, SOURCE, TABLES, with_settings};
+use crate::engines::benchmark::consent;
+use crate::engines::benchmark::name::{BenchmarkName, SOURCE, TABLES, with_part, with_settings};
 use crate::engines::benchmark::publish::labels::MOST_DIMENSIONS;
 use crate::engines::benchmark::series;
 use crate::engines::benchmark::spec::Holds;
 use crate::engines::benchmark::subject::IdType;
 use crate::pg::catalog::side_table;
-use crate::pg::catalog::{self, quote_ident, run};
+use crate::pg::catalog::{self, lookup, quote_ident, run};
 use crate::pg::role_switch::RoleSwitch;
+use crate::pg::transaction::rewrite;
 use crate::{error, settings};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
@@ -26,14 +29,21 @@ pub fn create(definition: &Definition) {
         find_table(&(schema.collect::<String>() + "consent_preferences"))
             .unwrap_or_else(|| error::raise(error::benchmark::no_consent_table(&table)))
     });
-    let consent = catalog::open(consent);
+    let is_view = lookup::is_view(consent);
+    let consent = match is_view {
+        true => catalog::open_relation(consent, pg_sys::AccessShareLock as _),
+        false => catalog::open(consent),
+    };
     catalog::require_owner(&consent);
     let columns = triggers::consent_columns(&consent);
+    columns.require(&consent);
     let id_type = id_type(&consent, &columns.subject);
     require_one_spelling(consent.oid(), &columns.subject);
-    let mut tables = vec![Watched::new(&consent, &columns.subject, Holds::Consent)];
-    tables.extend(watched(definition, &consent, id_type));
-    let (home, is_unqualified) = (&tables[0].schema, schema.is_none());
+    let tables = match is_view {
+        true => tables_under_view(definition, &consent, id_type),
+        false => tables_beside(definition, &consent, &columns.subject, id_type),
+    };
+    let is_unqualified = schema.is_none();
     let name = BenchmarkName {
         schema: schema.unwrap_or_else(|| default_schema(&table, &consent)),
         table,
@@ -41,20 +51,30 @@ pub fn create(definition: &Definition) {
     if name.oid("").is_some() && name.owner().is_none() {
         error::raise(error::benchmark::relation_exists(&name.view()));
     }
-    RoleSwitch::restricted(tables[0].owner).run(|| {
+    RoleSwitch::restricted(catalog::owner(&consent)).run(|| {
         columns.require_category(&consent, definition.category);
+        let source = SourceColumns::of(definition.source);
+        let is_dimension = definition
+            .dimensions
+            .iter()
+            .any(|name| name == series::COLUMN);
         let definition = &Definition {
-            has_series: series::is_in_source(definition.source, &definition.dimensions),
+            has_series: source.type_of(series::COLUMN).is_some() && !is_dimension,
             ..definition.clone()
         };
-        let types = source_types(definition, &name, id_type);
+        let types = source.require(&definition.label_columns());
+        require_source_types(&types, &name, id_type);
         let exists = name.oid("benchmark").is_some();
         let schemas = || tenant::schemas(name.oid(SOURCE), triggers::tables(&name));
         let former_schemas = (exists && is_unqualified).then(|| with_settings(schemas));
         let gains_series = definition.has_series && !name.has_series();
         with_settings(|| {
             if !exists {
-                run(&name.sql(&include_str!("tables.sql").replace("<id>", &id_type.name())));
+                run(&name.sql(&with_part(
+                    include_str!("tables.sql"),
+                    "id",
+                    &id_type.name(),
+                )));
             } else if name.layout() < Layout::V0_4 {
                 MIGRATIONS.into_iter().for_each(run);
             }
@@ -63,11 +83,16 @@ pub fn create(definition: &Definition) {
         let missed_changes =
             with_settings(|| triggers::create(definition.category, &columns, &name, &tables));
         with_settings(|| {
-            views::create_published(&name, &definition.label_columns(), &types[3..]);
+            views::create_published(&name, &definition.label_columns(), &types[FIXED.len()..]);
             definition.store(&name, id_type);
         });
         // The author's search path applies to the source and to nothing else.
-        let is_new = views::create_source(definition, &name, (&tables[0].table, &columns), &types);
+        let is_new = views::create_source(
+            definition,
+            &name,
+            (&catalog::qualified_name(&consent), &columns),
+            &types,
+        );
         if let Some(source) = name.oid(SOURCE) {
             require_one_spelling(source, "subject");
         }
@@ -84,13 +109,16 @@ pub fn create(definition: &Definition) {
                 // People may have withdrawn while a trigger was missing.
                 run(&name.sql(report::SUSPEND));
             }
-            checks::warn_of_overlap(&name, tables.iter().map(|table| table.oid));
+            checks::warn_at_creation(&name, tables.iter().map(|table| table.oid));
         });
         if gains_series {
             error::benchmark::has_series(&name.view()).report(PgLogLevel::NOTICE);
         }
     });
-    if name.schema == *home {
+    if is_view {
+        // Dropping a view must not forget who was published, and neither must dropping a former consent table.
+        name.tables().for_each(side_table::release);
+    } else if name.schema == consent.namespace() {
         for part in name.tables() {
             side_table::bind(part, consent.oid());
         }
@@ -164,12 +192,45 @@ fn require_one_spelling(relation: pg_sys::Oid, column: &str) {
     }
 }
 
+/// Returns the consent table, and then the other watched tables.
+fn tables_beside(
+    definition: &Definition,
+    consent: &PgRelation,
+    subject: &str,
+    id_type: IdType,
+) -> Vec<Watched> {
+    let mut tables = watched(definition, consent, id_type);
+    tables.retain(|table| table.oid != consent.oid() || table.subject != subject);
+    tables.insert(0, Watched::new(consent, subject, Holds::Consent));
+    tables
+}
+
+/// Checks a consent view. Returns the watched tables, first those that the view reads.
+fn tables_under_view(definition: &Definition, view: &PgRelation, id_type: IdType) -> Vec<Watched> {
+    check::require_that(view.oid(), |check| consent::check_view(check, check.table));
+    let read = rewrite::under_view(view.oid());
+    let mut tables = watched(definition, view, id_type);
+    tables.sort_by_key(|table| !read.contains(&table.oid));
+    if !tables.iter().any(|table| read.contains(&table.oid)) {
+        error::raise(error::benchmark::unwatched_view(&catalog::qualified_name(
+            view,
+        )));
+    }
+    tables
+}
+
+/// Finds a table of `watch` by its name in SQL, or else by its name as it is stored, such as `User`.
+fn find_watched(name: &str) -> Option<pg_sys::Oid> {
+    let quoted = || Vec::from_iter(name.splitn(2, '.').map(quote_ident)).join(".");
+    find_table(name).or_else(|| find_table(&quoted()))
+}
+
 /// Returns the tables that `watch` names.
 fn watched(definition: &Definition, consent: &PgRelation, id_type: IdType) -> Vec<Watched> {
     let mut tables = Vec::new();
     for (name, subject) in definition.watch.iter().flatten() {
         let missing = || error::raise(error::benchmark::no_such_table(name));
-        let table = catalog::open(find_table(name).unwrap_or_else(missing));
+        let table = catalog::open(find_watched(name).unwrap_or_else(missing));
         catalog::require_owner(&table);
         if catalog::owner(&table) != catalog::owner(consent) {
             let names = [&table, consent].map(catalog::qualified_name);
@@ -200,24 +261,8 @@ fn require_type(table: &str, column: &str, found: pg_sys::Oid, wanted: pg_sys::O
     }
 }
 
-/// Checks the columns of the source, and returns their types: subject, time, value, then those of the label.
-fn source_types(
-    definition: &Definition,
-    name: &BenchmarkName,
-    id_type: IdType,
-) -> Vec<pg_sys::Oid> {
-    let fixed = ["subject", "observed_at", "value"].into_iter();
-    let label = definition.label_columns();
-    let dimensions = label.iter().map(String::as_str);
-    let columns: Vec<String> = fixed.chain(dimensions).map(quote_ident).collect();
-    let (list, source) = (columns.join(", "), definition.source);
-    let statement = format!("SELECT {list} FROM (\n{source}\n) AS source LIMIT 0");
-    let types = Spi::connect(|client| {
-        let rows = client.select(&statement, None, &[])?;
-        let types = (1..=columns.len()).map(|column| Ok(rows.column_type_oid(column)?.value()));
-        types.collect::<pgrx::spi::Result<Vec<pg_sys::Oid>>>()
-    })
-    .unwrap_or_else(|failure| error::spi(failure));
+/// Checks the types of the source's subject, time and value.
+fn require_source_types(types: &[pg_sys::Oid], name: &BenchmarkName, id_type: IdType) {
     let source = format!("the source of benchmark {}", name.view());
     require_id(&source, "subject", types[0], id_type);
     if ![pg_sys::TIMESTAMPOID, pg_sys::DATEOID].contains(&types[1]) {
@@ -227,7 +272,6 @@ fn source_types(
     if catalog::values::<bool>(is_number, &[types[2].into()]) != [true] {
         require_type(&source, "value", types[2], pg_sys::NUMERICOID);
     }
-    types
 }
 
 /// Drops a benchmark: its views, triggers and tables.

@@ -2,7 +2,7 @@
 //! outlast TRUNCATE and a schema-only dump.
 
 use crate::engines::benchmark::changes::rest;
-use crate::engines::benchmark::name::BenchmarkName;
+use crate::engines::benchmark::name::{BenchmarkName, with_part};
 use crate::engines::benchmark::reading::figures;
 use crate::engines::benchmark::series;
 use crate::engines::benchmark::subject::IdType;
@@ -90,7 +90,7 @@ impl Definition<'_> {
         for clauses in name.rows(WRITE, &arguments, |row| row.value::<String>(1)) {
             run(&(name.sql("ALTER TABLE <benchmark> ") + &clauses));
         }
-        let convert = || run(&name.sql(&CONVERT_IDS.replace("<id>", &id_type.name())));
+        let convert = || run(&name.sql(&with_part(CONVERT_IDS, "id", &id_type.name())));
         if name.id_type() != id_type && attempt_unless_locked(convert).is_err() {
             error::raise(error::benchmark::other_ids(&name.view(), &id_type.name()));
         }

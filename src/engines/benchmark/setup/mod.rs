@@ -2,8 +2,10 @@
 
 pub mod anonymous;
 pub mod checks;
+mod consent_checks;
 pub mod create;
 pub mod definition;
+mod source;
 pub mod tenant;
 pub mod triggers;
 pub mod unwatched;

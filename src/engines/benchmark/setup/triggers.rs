@@ -12,13 +12,12 @@ use pgrx::{PgRelation, pg_sys};
 /// A table whose changes the benchmark follows.
 pub struct Watched {
     pub oid: pg_sys::Oid,
-    pub owner: pg_sys::Oid,
     pub schema: String,
     /// The qualified name.
     pub table: String,
     is_partitioned: bool,
     /// The column with the person's id.
-    subject: String,
+    pub subject: String,
     holds: Holds,
 }
 
@@ -26,7 +25,6 @@ impl Watched {
     pub fn new(table: &PgRelation, subject: &str, holds: Holds) -> Watched {
         Watched {
             oid: table.oid(),
-            owner: catalog::owner(table),
             schema: table.namespace().to_owned(),
             table: catalog::qualified_name(table),
             is_partitioned: table.is_partitioned_table(),
@@ -54,6 +52,16 @@ pub fn benchmarks_of(table: pg_sys::Oid) -> Vec<BenchmarkName> {
     names(&store::attachments::<Benchmark>(table))
 }
 
+/// Returns the column with the person's id, if the benchmark watches the table.
+pub fn subject_in(table: pg_sys::Oid, name: &BenchmarkName) -> Option<String> {
+    let all = store::attachments::<Benchmark>(table);
+    let own = all
+        .iter()
+        .filter_map(benchmark_of)
+        .find(|(found, _)| found == name);
+    own.map(|(_, spec)| spec.subject.clone())
+}
+
 /// Returns the tables that have a trigger of the benchmark.
 pub fn tables(name: &BenchmarkName) -> Vec<pg_sys::Oid> {
     let all = store::all::<Benchmark>();
@@ -74,7 +82,7 @@ pub fn consent_columns(table: &PgRelation) -> consent::Columns {
 }
 
 /// Creates the triggers on the tables, and drops those on tables that are watched no longer. Returns true if a trigger
-/// was missing, disabled or about another column.
+/// was missing, disabled or about another column. The first table is the consent table, or one behind the consent view.
 pub fn create(
     category: &str,
     consent: &consent::Columns,
@@ -85,7 +93,8 @@ pub fn create(
     for watched in tables {
         // A partition may lie in another schema.
         let is_home = watched.schema == name.schema && !watched.is_partitioned;
-        let is_consent_table = watched.oid == tables[0].oid;
+        let is_first = watched.oid == tables[0].oid;
+        let is_consent_table = is_first && tables[0].holds == Holds::Consent;
         let side_tables = TABLES.iter().filter(|_| is_home && is_consent_table);
         let renamed = |column: &str, default: &str| {
             (is_consent_table && column != default).then(|| column.to_owned())
@@ -95,6 +104,7 @@ pub fn create(
             name: name.table.clone(),
             subject: watched.subject.clone(),
             holds: watched.holds,
+            stands_for_view: is_first && !is_consent_table,
             category: category.to_owned(),
             side_tables: side_tables
                 .map(|part| format!("{}_{part}", name.table))

@@ -21,8 +21,11 @@ UNION ALL
 SELECT object, NULL FROM used JOIN pg_proc f ON (f.tableoid, f.oid) = (class, object) WHERE provolatile <> 'i'";
 
 /// Checks whether the source reads a table without the benchmark's triggers, a function that may read one, or the clock.
-/// The clock as `observed_at` changes no figure.
+/// The clock as `observed_at` changes no figure. A consent view always counts, because it can be replaced.
 pub fn is_in_source(name: &BenchmarkName) -> bool {
+    if name.consent().is_some_and(|consent| consent.is_view()) {
+        return true;
+    }
     let read = |row: &Record| (row.get::<Oid>(1), row.get::<bool>(2));
     let inputs = name.rows(INPUTS, &[name.oid(SOURCE).into()], read);
     inputs.into_iter().any(|input| match input {

@@ -1,5 +1,7 @@
 //! Serves benchmarks whose tables have an earlier layout. They go on working until the upgrade or `migrate_modules()`.
 
+pub mod missed_withdrawals;
+
 /// The columns that a benchmark's tables have, named after the release that brought them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Layout {
@@ -24,15 +26,15 @@ impl Layout {
 }
 
 pub const MIGRATIONS: [&str; 2] = [
-    include_str!("../../../sql/extension/migrations/0.3.0/20_benchmark.sql"),
-    include_str!("../../../sql/extension/migrations/0.4.0/20_benchmark.sql"),
+    include_str!("../../../../sql/extension/migrations/0.3.0/20_benchmark.sql"),
+    include_str!("../../../../sql/extension/migrations/0.4.0/20_benchmark.sql"),
 ];
 
 /// Columns that release 0.4.0 adds, and what stands for them in older tables.
 pub const OF_RELEASE: [(&str, &str, &str); 3] = [
-    ("<tried>", "tried", "NULL::float8"),
-    ("<depth>", "depth", "NULL::integer"),
-    ("<deal_in>", "deal_in", "NULL::interval"),
+    ("tried", "tried", "NULL::float8"),
+    ("depth", "depth", "NULL::integer"),
+    ("deal_in", "deal_in", "NULL::interval"),
 ];
 
 /// Dates the changed labels in the tables of release 0.2.0.

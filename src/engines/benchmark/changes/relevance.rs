@@ -1,0 +1,151 @@
+//! Decides what a write to one watched table can mean for a benchmark, from the columns that its views read.
+
+use crate::engines::benchmark::consent::{Columns, ConsentRelation};
+use crate::engines::benchmark::spec::{Benchmark, Holds};
+use crate::pg::catalog::{self, columns, lookup};
+use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::trees::column_origin;
+use pgrx::{PgRelation, pg_sys::Oid};
+use std::collections::BTreeSet;
+
+pub struct Relevance {
+    /// The table is the consent table, and its rows show the answer.
+    pub answers: Option<Answers>,
+    /// The columns whose change takes a query. `None` if no write does.
+    asked: Option<Vec<Stored>>,
+    /// The columns that can take a value out of the source by becoming NULL. `None` if not even a deleted row can.
+    supplying: Option<Vec<Stored>>,
+    /// A new row can end a consent, or move a person to another group.
+    asks_at_insert: bool,
+}
+
+/// The effect of a write on the people whom its row names.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Effect {
+    Nothing,
+    /// The row can only add a value, so the next refresh is early enough.
+    Addition,
+    /// The person may have withdrawn or left the group.
+    Change,
+    /// As `Change`, and the former person of the row may have lost a value.
+    Deletion,
+}
+
+/// Reads the rows of a consent table.
+pub struct Answers {
+    enabled: Stored,
+    category: Stored,
+    wanted: String,
+    /// A key allows one row per person and category, so a no never stands beside a yes.
+    is_keyed: bool,
+}
+
+impl Answers {
+    /// Returns `None` if a trigger cannot see the answer.
+    fn of(table: &PgRelation, spec: &Benchmark, is_keyed: bool) -> Option<Answers> {
+        let names = Columns::of(table, Some(spec));
+        let stored = |name: &str| {
+            let column = catalog::column(table, name);
+            (!column.is_virtual()).then(|| catalog::stored(&column))
+        };
+        Some(Answers {
+            enabled: stored(&names.enabled)?,
+            category: stored(&names.category)?,
+            wanted: spec.category.trim_end().to_owned(),
+            is_keyed,
+        })
+    }
+
+    /// Returns the row's yes or no, if it counts.
+    pub fn read(&self, row: &Row) -> Option<bool> {
+        let answer = row.get(self.enabled).filter(|yes| *yes || !self.is_keyed)?;
+        (row.text(self.category)?.trim_end() == self.wanted).then_some(answer)
+    }
+}
+
+impl Relevance {
+    pub fn of(
+        table: &PgRelation,
+        spec: &Benchmark,
+        source: Oid,
+        consent: Option<&ConsentRelation>,
+        has_series: bool,
+    ) -> Relevance {
+        let oid = table.oid();
+        let all = || BTreeSet::from_iter(columns::all(oid).into_iter().map(|column| column.name));
+        let is_consent_table = spec.holds == Holds::Consent;
+        let mut of_source = consent.and_then(|consent| consent.source_inputs.columns_of(oid));
+        let of_consent = consent.and_then(|consent| match consent.inputs.is_opaque {
+            true => Some(all()),
+            false => consent.inputs.columns_of(oid),
+        });
+        let bears_on_consent = of_consent.is_some();
+        // `watch` can name a table that the source reads in a way that its query does not show.
+        let is_unknown = !is_consent_table
+            && (consent.is_none_or(|consent| consent.source_inputs.is_opaque)
+                || of_source.is_none() && !bears_on_consent);
+        if is_unknown {
+            of_source = Some(all());
+        }
+        let is_keyed = || consent.is_some_and(ConsentRelation::is_keyed);
+        let answers = is_consent_table
+            .then(|| Answers::of(table, spec, is_keyed()))
+            .flatten();
+        let asked = of_consent.filter(|_| answers.is_none()).into_iter();
+        let asked = asked.chain(of_source.clone()).reduce(|a, b| &a | &b);
+        let supplying =
+            of_source.filter(|_| is_unknown || !bears_on_consent || may_hold_values(oid, source));
+        let stored = |names: BTreeSet<String>| {
+            Vec::from_iter(
+                names
+                    .iter()
+                    .map(|name| catalog::stored(&catalog::column(table, name))),
+            )
+        };
+        Relevance {
+            answers,
+            asked: asked.map(stored),
+            supplying: supplying.map(stored),
+            // With series, a new row is a new answer, which must stay cheap.
+            asks_at_insert: bears_on_consent || spec.holds == Holds::Group && !has_series,
+        }
+    }
+
+    /// A WHEN clause could compare the rows, but PostgreSQL parses it for each statement.
+    pub fn effect(&self, rows: &(Option<Row>, Option<Row>), is_same_person: bool) -> Effect {
+        let Some(asked) = &self.asked else {
+            return Effect::Nothing;
+        };
+        match rows {
+            (None, _) if self.asks_at_insert => Effect::Change,
+            (None, _) => Effect::Addition,
+            (Some(old), Some(new)) if is_same_person => {
+                let is_kept = |one: &Stored| is_same(*one, old.value(*one), new.value(*one));
+                let is_emptied =
+                    |one: &Stored| old.value(*one).is_some() && new.value(*one).is_none();
+                if asked.iter().all(is_kept) {
+                    Effect::Nothing
+                } else if self.supplying.iter().flatten().any(is_emptied) {
+                    Effect::Deletion
+                } else {
+                    Effect::Change
+                }
+            }
+            _ if self.supplying.is_some() => Effect::Deletion,
+            _ => Effect::Change,
+        }
+    }
+}
+
+/// Checks whether the source computes its value from the table, or from no column at all, as a count does.
+fn may_hold_values(table: Oid, source: Oid) -> bool {
+    let value = lookup::column_number(source, "value");
+    let origins = value
+        .map(|value| column_origin::of(source, value))
+        .unwrap_or_default();
+    let family = [vec![table], lookup::ancestors(table)].concat();
+    origins.is_empty()
+        || origins
+            .iter()
+            .any(|(one, _)| family.contains(&Oid::from(*one)))
+}

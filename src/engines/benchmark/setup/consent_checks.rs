@@ -1,0 +1,130 @@
+//! Finds consents that do not work as the owner will expect: contradictory, unwatched or missing ones.
+
+use super::triggers;
+use crate::engines::benchmark::consent::ConsentRelation;
+use crate::engines::benchmark::name::BenchmarkName;
+use crate::error::benchmark as errors;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{self, columns, constraints, quote_ident};
+use crate::pg::transaction::subtransaction::attempt;
+use crate::pg::trees::column_origin::Origin;
+use pgrx::pg_sys::{self, Oid, panic::ErrorReport};
+use std::collections::BTreeSet;
+
+const CONTRADICTORY: &str = "
+SELECT count(DISTINCT person) FROM <answers> AS refusal
+WHERE NOT enabled AND person IN (SELECT person FROM <answers> AS consent WHERE enabled)";
+
+/// Returns the category and k if no person has a yes.
+const WITHOUT_CONSENT: &str = "
+SELECT category, <k> FROM <benchmark>
+WHERE CASE WHEN NOT EXISTS (TABLE <groups>) THEN NOT EXISTS (SELECT FROM <answers> AS consent WHERE enabled) END";
+
+const IS_OF_MODULE: &str = "
+SELECT true FROM community_state.module_object WHERE origin = 'module' AND schema = $1 AND relation = $2 LIMIT 1";
+
+/// Returns the number of people with both a yes and a no, and the warning.
+pub fn contradictions(
+    name: &BenchmarkName,
+    consent: &ConsentRelation,
+) -> Option<(i64, ErrorReport)> {
+    if consent.is_keyed() {
+        return None;
+    }
+    let people = name.rows(CONTRADICTORY, &[], |row| row.value(1)).pop();
+    let people: i64 = people.filter(|people| *people > 0)?;
+    let relation = consent.relation.name.to_string();
+    Some((
+        people,
+        errors::yes_and_no(&name.view(), &relation, people, &latest_answers(consent)),
+    ))
+}
+
+/// Returns the statement for a view of each person's latest answer. Among equally late ones, a no comes first.
+fn latest_answers(consent: &ConsentRelation) -> String {
+    let table = &consent.relation;
+    let view = Name::new(
+        &table.name.schema,
+        &format!("latest_{}", table.name.relation),
+    );
+    let [subject, category, enabled] = consent.columns.all().map(quote_ident);
+    let latest_first = match sequence_column(table.oid) {
+        Some(column) => format!("{} DESC,", quote_ident(&column)),
+        None => "/* the time of the answer DESC, */".to_owned(),
+    };
+    format!(
+        "CREATE VIEW {view} (user_id, category, enabled) WITH (security_invoker) AS \
+         SELECT DISTINCT ON ({subject}, {category}) {subject}, {category}, {enabled} FROM {} \
+         ORDER BY {subject}, {category}, {latest_first} {enabled}",
+        table.name
+    )
+}
+
+/// Returns the table's integer key, or else its only time that every row gets.
+fn sequence_column(table: Oid) -> Option<String> {
+    let key = constraints::single_key_column(table).and_then(|key| columns::named(table, &key));
+    let key = key.filter(|key| [pg_sys::INT4OID, pg_sys::INT8OID].contains(&key.type_oid));
+    let mut times = columns::all(table);
+    times.retain(|one| {
+        [pg_sys::TIMESTAMPOID, pg_sys::TIMESTAMPTZOID].contains(&one.type_oid)
+            && (one.not_null || one.has_default)
+    });
+    Some(key.or(times.pop().filter(|_| times.is_empty()))?.name)
+}
+
+/// Warns of a table that `watch` leaves out, although the consent view reads a person's id in it.
+pub fn unwatched_table(name: &BenchmarkName, consent: &ConsentRelation) -> Option<ErrorReport> {
+    let is_unwatched =
+        |table: &Oid| lookup::is_table(*table) && triggers::subject_in(*table, name).is_none();
+    let mut tables = consent
+        .inputs
+        .relations()
+        .into_iter()
+        .filter(|_| consent.is_view())
+        .filter(is_unwatched);
+    tables.find_map(|table| {
+        let mut keys = constraints::foreign_keys(table);
+        keys.retain(|key| {
+            key.referenced_names() == triggers::subject_in(key.referenced, name).as_slice()
+        });
+        let ids = keys.iter().flat_map(|key| key.column_names());
+        let read = consent.inputs.columns_of(table)?;
+        let column = ids
+            .chain(["user_id", "userId"].map(String::from))
+            .find(|id| read.contains(id))?;
+        Some(errors::unwatched_consent(
+            &name.view(),
+            &Name::of(table)?.to_string(),
+            &column,
+        ))
+    })
+}
+
+/// Warns if no person consents, although a table with the values has enough rows for a figure. An application need not
+/// offer the benchmark of a module.
+pub fn nobody_consents(
+    name: &BenchmarkName,
+    consent: &ConsentRelation,
+    values: &BTreeSet<Origin>,
+) -> Option<ErrorReport> {
+    let names = [name.schema.as_str().into(), name.table.as_str().into()];
+    let (category, k): (String, i64) = name
+        .rows(WITHOUT_CONSENT, &[], |row| (row.value(1), row.value(2)))
+        .pop()?;
+    // The owner may have no right to read the registry, or a table behind a view.
+    let holds = |find: &dyn Fn() -> Vec<bool>| attempt(find).is_ok_and(|found| found == [true]);
+    let has_rows = |table: Name| {
+        holds(&|| {
+            catalog::values(
+                &format!("SELECT true FROM {table} OFFSET {} LIMIT 1", k - 1),
+                &[],
+            )
+        })
+    };
+    let mut tables = values
+        .iter()
+        .filter_map(|(table, _)| Name::of((*table).into()));
+    (!holds(&|| catalog::values(IS_OF_MODULE, &names)) && tables.any(has_rows)).then(|| {
+        errors::nobody_consents(&name.view(), &consent.relation.name.to_string(), &category)
+    })
+}

@@ -1,0 +1,65 @@
+//! Checks the argument `source` of `create_benchmark`.
+
+use crate::error::{self, benchmark as errors};
+use crate::pg::catalog::{lookup::Name, quote_ident};
+use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use pgrx::prelude::*;
+
+/// The columns that every source has before those of its label.
+pub const FIXED: [&str; 3] = ["subject", "observed_at", "value"];
+
+/// The names and types of the columns that a source returns.
+pub struct SourceColumns(Vec<(String, pg_sys::Oid)>);
+
+impl SourceColumns {
+    /// Parses the source under the caller's search path.
+    pub fn of(source: &str) -> SourceColumns {
+        let statement = format!("SELECT * FROM (\n{source}\n) AS source LIMIT 0");
+        let describe = || {
+            Spi::connect(|client| {
+                let rows = client.select(&statement, None, &[])?;
+                let column = |place| {
+                    Ok((
+                        rows.column_name(place)?,
+                        rows.column_type_oid(place)?.value(),
+                    ))
+                };
+                (1..=rows.columns()?)
+                    .map(column)
+                    .collect::<pgrx::spi::Result<_>>()
+            })
+            .unwrap_or_else(|failure| error::spi(failure))
+        };
+        let is_name = Name::parse(source)
+            .or(Name::parse(&format!("schema.{source}")))
+            .is_some();
+        let is_syntax = |failure| sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_SYNTAX_ERROR;
+        if is_name && attempt(describe).is_err_and(is_syntax) {
+            error::raise(errors::source_is_no_query(source));
+        }
+        SourceColumns(describe())
+    }
+
+    pub fn type_of(&self, column: &str) -> Option<pg_sys::Oid> {
+        let found = self.0.iter().find(|(name, _)| name == column);
+        found.map(|(_, type_oid)| *type_oid)
+    }
+
+    /// Returns the types of the fixed columns, and then those of the label. Raises 42703 with all that are missing.
+    pub fn require(&self, label: &[String]) -> Vec<pg_sys::Oid> {
+        let needed = FIXED.into_iter().chain(label.iter().map(String::as_str));
+        let missing = needed.clone().filter(|name| self.type_of(name).is_none());
+        let missing = Vec::from_iter(missing.map(quote_ident)).join(", ");
+        if !missing.is_empty() {
+            let found = Vec::from_iter(self.0.iter().map(|(name, _)| quote_ident(name)));
+            let label =
+                String::from_iter(label.iter().map(|name| format!(", {}", quote_ident(name))));
+            error::raise(errors::source_lacks_columns(
+                &missing,
+                &found.join(", "),
+                &label,
+            ));
+        }
+        needed.filter_map(|name| self.type_of(name)).collect()
+    }
+}

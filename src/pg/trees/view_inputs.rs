@@ -1,0 +1,222 @@
+//! Finds the columns on which the rows of a view depend, also through other views. Takes no lock on any of them.
+//!
+//! `pg_depend` cannot tell: it lacks references to whole rows, and has the unused columns of a `SELECT *`.
+
+use super::tree;
+use crate::pg::catalog::{Column, columns, latest, lookup, scan};
+use pgrx::pg_sys::{self, Node, NodeTag, Oid, Query, RTEKind};
+use pgrx::{PgList, is_a, pg_guard};
+use std::collections::{BTreeSet, HashMap};
+use std::ffi::{CString, c_void};
+
+/// Stands for all columns, as in a `Var`.
+const WHOLE_ROW: i16 = 0;
+
+const VIEW_QUERY: &str = "
+SELECT convert_to(ev_action::text, getdatabaseencoding()) FROM pg_rewrite WHERE ev_class = $1 AND ev_type = '1'";
+
+const GENERATION: &str = "SELECT adbin::text FROM pg_attrdef WHERE adrelid = $1 AND adnum = $2";
+
+#[derive(Default)]
+pub struct Inputs {
+    /// The numbers of the columns that are read, by table or view.
+    columns: HashMap<Oid, BTreeSet<i16>>,
+    /// The query calls a function of the application that may read any table.
+    pub is_opaque: bool,
+}
+
+/// A view whose WHERE clause ends in `AND EXISTS (SELECT FROM relation WHERE …)`.
+pub struct FilteredView {
+    /// The inputs of the view without that test.
+    pub rows: Inputs,
+    pub filter: Inputs,
+    pub filter_relation: Oid,
+    /// The columns of that relation, in the order in which the test names them.
+    pub filter_columns: Vec<i16>,
+}
+
+impl Inputs {
+    /// Returns the tables and views that are read, the oldest first.
+    pub fn relations(&self) -> Vec<Oid> {
+        let mut all = Vec::from_iter(self.columns.keys().copied());
+        all.sort_unstable_by_key(|relation| relation.to_u32());
+        all
+    }
+
+    /// Returns the names of the columns that are read, or `None` if neither the table nor one above it is read. A virtual
+    /// column brings those from which it is computed.
+    pub fn columns_of(&self, table: Oid) -> Option<BTreeSet<String>> {
+        let own = self.columns.get(&table).map(|numbers| {
+            let is_read =
+                |column: &Column| numbers.contains(&column.number) || numbers.contains(&WHOLE_ROW);
+            let read = columns::all(table).into_iter().filter(is_read);
+            BTreeSet::from_iter(read.flat_map(|column| with_its_inputs(table, column)))
+        });
+        let above = scan::parents(table).into_iter();
+        let above = above.filter_map(|parent| self.columns_of(parent));
+        above.chain(own).reduce(|all, more| &all | &more)
+    }
+}
+
+fn with_its_inputs(table: Oid, column: Column) -> Vec<String> {
+    let mut names = Vec::new();
+    if column.is_virtual() {
+        for expression in latest::<String>(GENERATION, &[table.into(), column.number.into()]) {
+            names.extend(lookup::column_names(
+                table,
+                &tree::stored_columns(&expression),
+            ));
+        }
+    }
+    names.push(column.name);
+    names
+}
+
+impl FilteredView {
+    /// Returns `None` for a view of another form.
+    pub fn read(view: Oid) -> Option<FilteredView> {
+        let query = copy_of_query(view)?;
+        // SAFETY: the tag of a node tells its struct, and each analyzed SELECT has a join tree. The query is our own copy,
+        // which is only walked afterwards, and the walk accepts a NULL node.
+        unsafe {
+            let condition = (*(*query).jointree).quals;
+            is_a(condition, NodeTag::T_BoolExpr).then_some(())?;
+            let tests = PgList::<Node>::from_pg((*condition.cast::<pg_sys::BoolExpr>()).args);
+            let last = tests
+                .tail()
+                .filter(|test| is_a(*test, NodeTag::T_SubLink))?;
+            let link = &mut *last.cast::<pg_sys::SubLink>();
+            let filter = std::mem::replace(&mut link.subselect, std::ptr::null_mut());
+            let filter = filter.cast::<Query>();
+            let entry = PgList::<pg_sys::RangeTblEntry>::from_pg((*filter).rtable).head()?;
+            let named = pg_sys::pull_vars_of_level((*(*filter).jointree).quals, 0);
+            let named = PgList::<pg_sys::Var>::from_pg(named);
+            let [rows, filter] = [query, filter].map(|part| {
+                let mut search = InputSearch {
+                    views: vec![view],
+                    ..InputSearch::default()
+                };
+                search.query(part, &BTreeSet::from([WHOLE_ROW]));
+                search.found
+            });
+            Some(FilteredView {
+                rows,
+                filter,
+                filter_relation: (*entry).relid,
+                filter_columns: named.iter_ptr().map(|var| (*var).varattno).collect(),
+            })
+        }
+    }
+}
+
+fn copy_of_query(view: Oid) -> Option<*mut Query> {
+    let text = CString::new(latest::<Vec<u8>>(VIEW_QUERY, &[view.into()]).pop()?).ok()?;
+    // SAFETY: PostgreSQL wrote the action of the rule as a list of analyzed queries. Reading copies all strings.
+    unsafe { PgList::<Query>::from_pg(pg_sys::stringToNode(text.as_ptr()).cast()).head() }
+}
+
+#[derive(Default)]
+struct InputSearch {
+    /// The used columns by range table index, for the query that is being searched, after those that enclose it.
+    used: Vec<HashMap<usize, BTreeSet<i16>>>,
+    /// The views that are being searched. On PostgreSQL 15, each view has itself in its range table.
+    views: Vec<Oid>,
+    found: Inputs,
+}
+
+impl InputSearch {
+    /// # Safety
+    /// `query` is a part of a result of [`copy_of_query`]. The search empties its columns that are not `wanted`.
+    unsafe fn query(&mut self, query: *mut Query, wanted: &BTreeSet<i16>) {
+        let level = self.used.len();
+        self.used.push(HashMap::new());
+        // SAFETY: the lists of an analyzed query hold nodes of these types, and the kind of a range table entry says which
+        // of its fields are set. The walker gets the context that it expects.
+        unsafe {
+            pg_sys::check_stack_depth();
+            let needs_all = wanted.contains(&WHOLE_ROW) || (*query).hasTargetSRFs;
+            for column in PgList::<pg_sys::TargetEntry>::from_pg((*query).targetList).iter_ptr() {
+                if !needs_all
+                    && !wanted.contains(&(*column).resno)
+                    && (*column).ressortgroupref == 0
+                {
+                    (*column).expr = std::ptr::null_mut();
+                }
+            }
+            let flags = pg_sys::QTW_IGNORE_RT_SUBQUERIES | pg_sys::QTW_IGNORE_JOINALIASES;
+            let context = std::ptr::from_mut(self).cast();
+            pg_sys::query_tree_walker(query, Some(walker), context, flags as i32);
+            let entries = PgList::<pg_sys::RangeTblEntry>::from_pg((*query).rtable);
+            // Joins and lateral subqueries use only earlier entries.
+            for (place, entry) in Vec::from_iter(entries.iter_ptr())
+                .into_iter()
+                .enumerate()
+                .rev()
+            {
+                let mut used = self.used[level].remove(&(place + 1)).unwrap_or_default();
+                if !(*query).setOperations.is_null() {
+                    used.insert(WHOLE_ROW);
+                }
+                match (*entry).rtekind {
+                    RTEKind::RTE_RELATION => self.relation((*entry).relid, used),
+                    RTEKind::RTE_SUBQUERY => self.query((*entry).subquery, &used),
+                    // A single column of a join is a merged one, which the join's condition reads too.
+                    RTEKind::RTE_JOIN if used.contains(&WHOLE_ROW) => {
+                        let (all, context) = ((*entry).joinaliasvars, std::ptr::from_mut(self));
+                        pg_sys::expression_tree_walker(all.cast(), Some(walker), context.cast());
+                    }
+                    _ => (),
+                }
+            }
+        }
+        self.used.pop();
+    }
+
+    fn relation(&mut self, relation: Oid, used: BTreeSet<i16>) {
+        if self.views.contains(&relation) {
+            return;
+        }
+        if let Some(query) = Some(relation)
+            .filter(|one| lookup::is_view(*one))
+            .and_then(copy_of_query)
+        {
+            self.views.push(relation);
+            // SAFETY: the query is a fresh copy.
+            unsafe { self.query(query, &used) };
+            self.views.pop();
+        }
+        self.found.columns.entry(relation).or_default().extend(used);
+    }
+
+    /// A system column can change with any other column.
+    fn variable(&mut self, var: &pg_sys::Var) {
+        if let Some(used) = self.used.iter_mut().nth_back(var.varlevelsup as usize) {
+            let of_entry = used.entry(var.varno as usize).or_default();
+            of_entry.insert(var.varattno.max(WHOLE_ROW));
+        }
+    }
+
+    fn call(&mut self, function: Oid) {
+        // SAFETY: a look-up in the catalog's cache, which raises an ordinary ERROR for an unknown function.
+        let is_immutable = || unsafe { pg_sys::func_volatile(function) as u8 == b'i' };
+        self.found.is_opaque |= !lookup::is_builtin(function) && !is_immutable();
+    }
+}
+
+/// Only PostgreSQL may call this: the guard turns an error into a jump past all callers in Rust.
+#[pg_guard]
+unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> bool {
+    // SAFETY: the context is an `InputSearch`, and the node is NULL or a part of its innermost query. PostgreSQL's walker
+    // of expressions does not enter a `Query`.
+    unsafe {
+        let search = &mut *context.cast::<InputSearch>();
+        match node.as_ref().map(|node| node.type_) {
+            Some(NodeTag::T_Query) => search.query(node.cast(), &BTreeSet::from([WHOLE_ROW])),
+            Some(NodeTag::T_Var) => search.variable(&*node.cast()),
+            Some(NodeTag::T_FuncExpr) => search.call((*node.cast::<pg_sys::FuncExpr>()).funcid),
+            Some(NodeTag::T_OpExpr) => search.call((*node.cast::<pg_sys::OpExpr>()).opfuncid),
+            _ => (),
+        }
+        pg_sys::expression_tree_walker(node, Some(walker), context)
+    }
+}
