@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Measures UPDATEs of one column under the option record = changes, with 16 lanes, an actor and autovacuum, beside the plain
-# trigger of benches/audit.sql. Also measures the mappings of changed columns, and an undo of bulk entries. It needs a release build.
+# trigger of benches/audit.sql. Also measures the mappings of changed columns, and the time and memory of an undo.
+# It needs a release build.
 # usage: benches/audit_changes.sh        PG_CONFIG says which PostgreSQL; ROWS, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -42,6 +43,15 @@ sql -c '\timing on' -c 'DELETE FROM undone.accounts' \
     -c "SELECT count(*) FROM community_core.undo_transaction('undone.accounts', '1')" | awk '/^Time/ { print $2 }' >"$cluster/undo"
 [ "$(sql -c 'SELECT count(*) FROM undone.accounts')" = "$deleted" ]
 
+# The peak of a new session's own memory, without the shared buffers and program files that it has touched.
+peak="SELECT sum(line[2]::bigint * CASE line[1] WHEN 'VmHWM' THEN 1024 ELSE -1024 END)
+      FROM regexp_matches(pg_read_file('/proc/self/status'), '(VmHWM|RssFile|RssShmem):\s*(\d+)', 'g') line"
+sql -c "CREATE SCHEMA wide; CREATE TABLE wide.contacts (id int PRIMARY KEY $(printf ", field_%d text DEFAULT 'some short text'" {0..24}))" \
+    -c "INSERT INTO wide.contacts SELECT generate_series(1, $((rows * 5)))" -c "SELECT FROM community_core.audit_changes('wide.contacts')" \
+    -c 'DELETE FROM wide.contacts'
+mapfile -t memory < <(sql -c "$peak" -c "SELECT count(*) FROM community_core.undo_transaction('wide.contacts', '1')" -c "$peak")
+[ "${memory[1]}" = $((rows * 5)) ]
+
 sql -c 'CALL make_mapped_rivals(1000)'
 start_counting
 for rival in plain laned; do
@@ -65,4 +75,5 @@ report_rounds audit_changes 'old.changed and new.changed, 40 columns' 'row trigg
     "$cluster/mapped.laned" "$cluster/mapped.plain" '<= 1' || failed=1
 report_row audit_changes "undo of $deleted deleted rows" 'their DELETE' ms "$(tail -n 1 "$cluster/undo")" "$(head -n 1 "$cluster/undo")" '' ||
     failed=1
+report_limit audit_changes 'memory of an undo, per row of 26 columns' bytes $(((memory[2] - memory[0]) / memory[1])) 4096 '<= 0.25' || failed=1
 exit "$failed"

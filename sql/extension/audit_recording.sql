@@ -81,12 +81,14 @@ It warns if a gap in the recording lies between that time and the entry that ans
 entries that it needs.
 
 The row has the columns of that time. A column that no entry holds comes from the live row, if the caller may read all
-rows of the table and the log. Otherwise a column that was added with a volatile default can be missing.
+rows of the table and the log. Otherwise a column that was added with a volatile default can be missing. A column
+that was dropped since and that no entry holds is left out, with a warning.
 
 Arguments:
 - target: A recorded table with a primary key.
 - key: The row's primary key as text, or a JSON array for a key of several columns.
-- at: The time.
+- at: The time. At an entry's `changed_at`, the start of its transaction, the row does not have that change yet. At the
+  `version_at` of `audit_feed`, it has.
 - log: The log. It is needed only after the recording has ended.
 
 Returns: The row, or NULL if it did not exist then, was erased, or has no entry that the caller may read.
@@ -169,45 +171,4 @@ Errors:
 
 Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');
-$$;
-
-COMMENT ON FUNCTION undo_transaction(regclass, text) IS
-$$Undoes what one transaction did to the tables that are recorded in the same log.
-
-It applies the net change of each row in reverse, with the caller's rights and under row security, and changes everything or
-nothing. Its writes are recorded, so an undo can be undone. Their context is `undo of entry <entry>`, unless the session has
-set one. To preview an undo, roll it back. It needs about 5 KB of memory for each narrow row.
-
-The database computes rollups and generated columns again, and identity keys return as they were. A match of a mutual
-choice that the transaction made stays. A time column that a trigger sets to the present keeps that time, and its later
-changes refuse nothing. Entries hold `json` as `jsonb` and do not tell JSON's null from NULL, so a nullable column gets NULL.
-An array returns with subscripts from 1 and a warning, since entries hold no subscripts. A floating-point -0 returns as 0.
-
-A restored row has the default in each column that is excluded or was added since, with a warning. Another warning names
-each table that a cascade may have reached and that the log did not record.
-
-Arguments:
-- target: A recorded table. The caller needs SELECT on its log, and the rights for each write on each table.
-- entry: An `entry` of `audit_history` for this table.
-
-Returns: One row for each row that it wrote: the `table_name`, the `key`, and the `operation` that it applied.
-
-Errors:
-- 22004: A required argument is NULL.
-- 22023: The table is not recorded, or has no such entry.
-- 42501: The caller lacks a right, or row security hides an entry or a row of the transaction.
-- 55000: A column that it would write has changed since, a primary key is taken, a row that it would delete has gained
-  rows that refer to it, or a trigger changed what it wrote. A value was erased, cut or stored as a hash. A gap or a
-  TRUNCATE lies in between. The transaction changed a GENERATED ALWAYS key, inserted into a table of people, or wrote a
-  table of a module or one without a primary key. The log lacks `transaction_id`. A `json[]` or `jsonb[]` that it
-  would write has an array as an element. The error of any other constraint
-  passes unchanged.
-
-Example:
-BEGIN;
-DELETE FROM customers WHERE id = 42;
-COMMIT;
-SELECT undone.*
-FROM (SELECT entry FROM community_core.audit_history('customers', '42') WHERE operation = 'DELETE') AS deletion,
-     community_core.undo_transaction('customers', deletion.entry) AS undone;
 $$;

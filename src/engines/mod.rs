@@ -13,9 +13,13 @@ use crate::attachment::kind::{Engine, Kind};
 use crate::attachment::table::Table;
 use crate::error::required;
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
-use crate::pg::limited::Short;
+use crate::pg::limited::{MB, Short};
+use crate::pg::rows::changed_rows::Side;
+use crate::pg::rows::jsonb_argument::JsonbArgument;
+use crate::pg::rows::jsonb_text::JsonbText;
 use audit::recording::setup::{self, RecordingRequest};
 use audit::tables::selection::TablesRequest;
+use audit::undo::restore::{self, RestoreRequest};
 use pgrx::prelude::*;
 
 /// Returns every kind of attachment.
@@ -114,10 +118,31 @@ fn undo_transaction(
     'static,
     (
         name!(table_name, String),
-        name!(key, String),
+        name!(key, Option<String>),
         name!(operation, &'static str),
     ),
 > {
     let (target, entry) = (required(target, "target"), required(entry, "entry"));
     TableIterator::new(audit::undo::undo(target.oid(), &entry, &all()))
+}
+
+#[pg_extern]
+fn restore_row(
+    target: Option<Regclass>,
+    key: Option<Short>,
+    entry: Option<Short>,
+    overrides: default!(Option<JsonbArgument>, "'{}'"),
+    before: default!(Option<bool>, "false"),
+) -> JsonbText {
+    let request = RestoreRequest {
+        table: required(target, "target").oid(),
+        key: &required(key, "key"),
+        entry: &required(entry, "entry"),
+        overrides: &required(overrides, "overrides").text(16 * MB),
+        side: match required(before, "before") {
+            true => Side::Old,
+            false => Side::New,
+        },
+    };
+    JsonbText(restore::restore(&request, &all()))
 }

@@ -1,49 +1,119 @@
-//! Errors and warnings of `undo_transaction`.
+//! Errors and warnings of `undo_transaction` and `restore_row`.
 
 errors! {
     no_entry(log: &str, entry: &str, table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {log} has no entry \"{entry}\" about table {table}",
-        "Pass a value of the column entry of community_core.audit_history for this table.";
+        "Pass a value of the column entry of community_core.audit_history for this table, not the key of a row.";
     missing_source(log: &str, source: &str, column: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot undo a transaction of audit log {log}, which has no column for the source \"{source}\"",
-        "For later transactions, add the column {column} and pass the log to community_core.audit_changes again.";
+        "For later transactions, add the column {column} and pass the log to community_core.audit_changes again. community_core.restore_row needs no transaction.";
     no_transaction(log: &str, entry: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "entry {entry} of audit log {log} has no transaction_id",
-        "Read its old values with community_core.audit_history, and write them yourself.";
+        "Put single rows back with community_core.restore_row.";
     other_mapping(log: &str, table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot tell which entries of audit log {log} a transaction wrote about table {table}",
-        "Map transaction, table, schema, operation, old and new to the same columns for each table of the log.";
+        "Map transaction, table, schema, operation, old and new to the same columns for each table of the log. Until then, use community_core.restore_row.";
     cut(entry: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "the transaction of entry {entry} may have lost entries to a cut: {reason}",
-        "Read its entries in an export from before the cut.";
+        "Put the rows that still have entries back with community_core.restore_row. An export from before the cut has the others.";
+    too_large(entry: &str, rows: i64, megabytes: i64, limit: i64) ERRCODE_PROGRAM_LIMIT_EXCEEDED,
+        "undoing the {rows} changes of the transaction of entry {entry} would need about {megabytes} MB of memory, and the limit is {limit} MB",
+        "Write the rows back from community_core.audit_table_at, or one by one with community_core.restore_row.";
+    gap(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot undo the changes of table {table}: {reason}",
+        "Read the transaction's entries in the log, and write the values that should return. community_core.restore_row puts the rows of its other tables back.";
     refused_table(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot undo the changes of table {table}: {reason}",
-        "Read the transaction's entries in the log, and write the values that should return.";
-    refused_row(table: &str, key: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "cannot undo the change of row {key} of {table}: {reason}",
-        "List the row's changes with community_core.audit_history, and undo any later transaction first.";
-    unrestorable_row(table: &str, key: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
-        "cannot undo the change of row {key} of {table}: {reason}",
-        "Read the transaction's entries in the log, and write the values that should return.";
+        "Put single rows of recorded tables with a primary key back with community_core.restore_row.";
+    changed_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot {action}: {reason}",
+        "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row.";
+    referred_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot {action}: {reason}",
+        "Delete or change these rows first, or undo the transaction that wrote them.";
+    unrestorable_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot {action}: {reason}",
+        "Put the transaction's other rows back with community_core.restore_row.";
+    erased_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot {action}: {reason}",
+        "An erasure cannot be undone. To undo the rest of the transaction, pass the entry of a row that was not erased.";
+    lost_value(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot {action}: {reason}",
+        "Call community_core.restore_row, and write the values that the log lacks into its argument overrides.";
+    required_value(action: &str, column: &str) ERRCODE_NOT_NULL_VIOLATION,
+        "cannot {action}: the log has no value for column \"{column}\", which is NOT NULL and has no default",
+        "Call community_core.restore_row, and write the values that the log lacks into its argument overrides.";
+    beyond_repair(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot {action}: {reason}",
+        "Read the row's entries with community_core.audit_history, and make the change as the application would.";
+    consent(table: &str, action: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot put the rows of {table} back: a person would {action}, and does not now",
+        "Only the person can consent again. Put the other values back with community_core.restore_row, whose argument overrides can keep a consent off.";
+    no_version(row: &str, entry: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "{row} has no entry \"{entry}\"",
+        "Pass a value of the column entry of community_core.audit_history for this row.";
+    no_earlier_version(row: &str, entry: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "{row} did not exist before entry {entry}",
+        "Leave the argument before out to restore the row as this entry left it.";
+    erased_version(row: &str, entry: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot restore {row}: the values of entry {entry} were erased, or the log does not hold them",
+        "Choose an entry for which community_core.audit_history shows values.";
+    version_before_gap(row: &str, entry: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot restore {row} to entry {entry}, which lies before a gap in the recording: {reason}",
+        "Read its values with community_core.audit_history, and write those that still apply.";
+    overrides_not_object() ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"overrides\" must be a JSON object",
+        "Give each column its value, as in '{{\"title\": \"Tides\"}}'.";
+    unknown_override(table: &str, column: &str) ERRCODE_UNDEFINED_COLUMN,
+        "argument \"overrides\" names column \"{column}\", which {table} does not have",
+        "Use the column's present name.";
+    fixed_override(table: &str, column: &str, reason: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "argument \"overrides\" names column \"{column}\" of {table}, which {reason}",
+        "Leave this column out.";
+    unwritable_table(table: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "permission denied for table {table}",
+        "Grant SELECT, INSERT and UPDATE on {table}.";
     person(table: &str, key: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot undo the insert of row {key} of {table}: deleting from a table of people erases the person",
-        "To erase the person, delete the row yourself.";
+        "To erase the person, delete the row yourself. community_core.restore_row puts the transaction's other rows back.";
     of_module(table: &str, module: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot undo the changes of table {table}, which belongs to module {module}",
         "Call the module's own functions, which keep its rules.";
-    hidden_entries(log: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
-        "row security of audit log {log} hides entries of the transaction from the current role",
+    hidden_entries(log: &str, subject: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
+        "row security of audit log {log} hides entries of the {subject} from the current role",
         "Run the call as a role that may read all of them.";
     hidden_row(table: &str, key: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "row security keeps the current role from changing row {key} of {table}",
-        "Run the call as a role that may change each row of the transaction.";
+        "Run the call as a role that may change this row.";
+    /// The entries of such an UPDATE would pair the wrong rows, and its undo would destroy one.
+    skipped_move(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "a trigger discards a row that this UPDATE moves to another partition of {table}, which a recording cannot follow",
+        "Remove that row with DELETE, and then update the others.";
     default_taken(table: &str, column: &str, reason: &str) ERRCODE_WARNING,
         "column \"{column}\" of the restored rows of {table} has its default, because {reason}",
         "Set its values with an UPDATE.";
+    random_taken(table: &str, column: &str) ERRCODE_WARNING,
+        "column \"{column}\" of the restored rows of {table} has a random value, because it is required and excluded from the recording",
+        "Set its values with an UPDATE, or have a password reset.";
+    live_value_kept(table: &str, reason: &str) ERRCODE_WARNING,
+        "a column of the restored row of {table} keeps its present value, because {reason}",
+        "Pass the former value in the argument overrides.";
+    json_normalized(table: &str, column: &str) ERRCODE_WARNING,
+        "the json in column \"{column}\" of {table} returns as jsonb prints it, without its spacing, its order of keys and any repeated key",
+        "If these matter, set the values with an UPDATE. Otherwise give the column the type jsonb.";
+    unknown_null(table: &str, column: &str) ERRCODE_WARNING,
+        "column \"{column}\" of {table} returns as NULL, and the log does not tell NULL from JSON's null",
+        "If the value was JSON's null, set it with an UPDATE. A NOT NULL column leaves no doubt.";
+    left_out(erased: usize, referring: usize) ERRCODE_WARNING,
+        "the undo leaves out rows: {erased} whose values were erased, and {referring} that refer to an erased person or row",
+        "To bring a referring row back, call community_core.restore_row with another reference in its argument overrides.";
+    other_log(log: &str) ERRCODE_WARNING,
+        "the transaction also has entries in audit log {log}, which this call does not undo",
+        "Call community_core.undo_transaction with one of these entries too.";
     unknown_bounds(table: &str, column: &str) ERRCODE_WARNING,
         "the log does not hold the subscripts of the arrays in column \"{column}\" of {table}, and a restored array starts at 1",
         "If these arrays started at another subscript, set it with an UPDATE.";
     unrecorded_cascade(table: &str) ERRCODE_WARNING,
-        "a cascade of the undone transaction may have reached table {table}, which the log did not record",
+        "a deletion of the undone transaction may have reached table {table}, which the log did not record",
         "To undo such changes in future, record {table} in the same log with community_core.audit_changes.";
 }

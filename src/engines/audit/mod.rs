@@ -346,3 +346,8 @@ extension_sql_file!(
     name = "audit_tables_comments",
     requires = [audit_tables, history::audit_feed]
 );
+extension_sql_file!(
+    "../../../sql/extension/undo.sql",
+    name = "undo_comments",
+    requires = [undo_transaction, restore_row]
+);

@@ -15,7 +15,7 @@ use crate::pg::rows::moved_rows;
 use crate::pg::rows::record::Record;
 use crate::pg::rows::row;
 use crate::pg::rows::sent_rows::each_new_row;
-use crate::pg::rows::transition_tables::{count_rows, with_transition_tables};
+use crate::pg::rows::transition_tables::{count_rows, has_unpaired_row, with_transition_tables};
 use crate::pg::transaction::latest_snapshot;
 use pgrx::Uuid;
 use pgrx::prelude::*;
@@ -105,6 +105,9 @@ fn erase_rows_of(account: Uuid) {
 /// AFTER a change of a recorded table: writes its entries into the log.
 #[pg_trigger]
 fn audit_record<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
+    if has_unpaired_row(trigger) {
+        error::raise(error::undo::skipped_move(&name(trigger)));
+    }
     if !moved_rows::watch(trigger) {
         capture::record(trigger, &relation(trigger), operation(trigger));
     }

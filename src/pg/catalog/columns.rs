@@ -22,6 +22,13 @@ pub struct Column {
     /// The column has a default or a generation expression.
     pub has_default: bool,
     pub generated: Option<Generated>,
+    pub identity: Option<IdentityKind>,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum IdentityKind {
+    Always,
+    ByDefault,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -46,11 +53,24 @@ impl Column {
                 b'v' => Some(Generated::Virtual),
                 _ => Some(Generated::Stored),
             },
+            identity: match attribute.attidentity as u8 {
+                0 => None,
+                b'a' => Some(IdentityKind::Always),
+                _ => Some(IdentityKind::ByDefault),
+            },
         }
     }
 
     pub fn is_virtual(&self) -> bool {
         self.generated == Some(Generated::Virtual)
+    }
+
+    /// Checks whether an INSERT that leaves the column out gives it a default, its domain's default or an identity.
+    pub fn fills_itself(&self) -> bool {
+        // SAFETY: a look-up in the type cache that raises an ordinary ERROR for an unknown type.
+        self.has_default
+            || self.identity.is_some()
+            || unsafe { !pg_sys::get_typdefault(self.type_oid).is_null() }
     }
 
     /// Checks whether the column or its domain is NOT NULL.

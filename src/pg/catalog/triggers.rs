@@ -167,6 +167,18 @@ pub fn names_on(table: Oid) -> Vec<String> {
     collect(&[table], |row| row.name())
 }
 
+/// Checks whether one of the tables has a BEFORE INSERT row trigger of the application.
+pub fn may_fill_new_rows(tables: &[Oid]) -> bool {
+    let kind = pg_sys::TRIGGER_TYPE_ROW | pg_sys::TRIGGER_TYPE_BEFORE | pg_sys::TRIGGER_TYPE_INSERT;
+    let own = on(tables);
+    let found = collect(tables, |row| {
+        (row.fixed.tgtype as u32 & kind == kind).then_some(row.fixed.oid)
+    });
+    found
+        .iter()
+        .any(|oid| own.iter().all(|one| one.oid != *oid))
+}
+
 /// Checks cheaply whether one of the tables can have a trigger of the extension.
 pub fn may_be_on(tables: &[Oid]) -> bool {
     let has_one = |table: &Oid| collect(&[*table], |row| Some(row.fixed.tgnargs)).contains(&1);

@@ -1,15 +1,38 @@
-//! Reads single strings of a `jsonb` argument in place. Rust copies nothing, so the argument needs no limit.
+//! Reads single strings of a `jsonb` argument in place, which needs no limit, or copies its text up to a limit.
 
+use crate::error;
+use crate::pg::utf8;
 use pgrx::callconv::{Arg, ArgAbi};
 use pgrx::pgrx_sql_entity_graph::metadata::{
     ArgumentError, ReturnsError, ReturnsRef, SqlMappingRef, SqlTranslatable, TypeOrigin,
 };
 use pgrx::{FromDatum, pg_sys};
+use std::ffi::CStr;
 
 /// A detoasted `jsonb`, which lives until its function returns.
 pub struct JsonbArgument(*mut pg_sys::Jsonb);
 
 impl JsonbArgument {
+    /// Returns the document as text. Raises 22001 if that has more than `limit` bytes.
+    pub fn text(&self, limit: usize) -> String {
+        // SAFETY: without a buffer, the function returns a NUL-terminated string in the current memory context.
+        let text = unsafe {
+            CStr::from_ptr(pg_sys::JsonbToCString(
+                std::ptr::null_mut(),
+                &raw mut (*self.0).root,
+                0,
+            ))
+        };
+        if text.count_bytes() > limit {
+            error::raise(error::argument_too_large(
+                text.count_bytes(),
+                limit,
+                "bytes",
+            ));
+        }
+        utf8::from_server(text.to_bytes())
+    }
+
     /// Returns the string under an ASCII key of an object, in the database's encoding.
     pub fn string(&self, key: &str) -> Option<&[u8]> {
         let mut value = pg_sys::JsonbValue::default();
@@ -45,7 +68,7 @@ impl FromDatum for JsonbArgument {
 unsafe impl<'fcx> ArgAbi<'fcx> for JsonbArgument {
     unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> Self {
         // SAFETY: as the trait promises.
-        crate::error::required(unsafe { arg.unbox_arg_using_from_datum() }, "jsonb")
+        error::required(unsafe { arg.unbox_arg_using_from_datum() }, "jsonb")
     }
 }
 

@@ -28,6 +28,16 @@ pub fn count_rows(trigger: &PgTrigger) -> i64 {
         .sum()
 }
 
+/// Checks whether an UPDATE has an old row without a new one. That row left its partition, and a trigger kept it out of the next.
+pub fn has_unpaired_row(trigger: &PgTrigger) -> bool {
+    let data = trigger.trigger_data();
+    // SAFETY: the transition tables live as long as the trigger runs.
+    let count = |table| unsafe { unguarded::tuplestore_tuple_count(table) };
+    !data.tg_oldtable.is_null()
+        && !data.tg_newtable.is_null()
+        && count(data.tg_oldtable) != count(data.tg_newtable)
+}
+
 /// Fills the slot's arrays of values and NULL flags. A table may have no columns.
 ///
 /// # Safety

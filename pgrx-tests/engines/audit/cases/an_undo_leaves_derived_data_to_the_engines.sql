@@ -19,6 +19,7 @@ SELECT test.equal(undo_latest(), 1, 'only the post is written');
 SELECT test.equal(last_post, 1, 'the rollup finds the post before it') FROM threads;
 
 INSERT INTO choices VALUES (1, 4, 9, true), (1, 9, 4, true);
+UPDATE choices SET yes = false;
 SELECT matches::text AS match FROM matches \gset
 DELETE FROM threads;
 SELECT undo_latest();

@@ -11,6 +11,8 @@ mod instant;
 mod key;
 pub(super) mod names;
 pub(super) mod order;
+#[cfg(test)]
+mod properties;
 pub(super) mod reader;
 pub(super) mod record;
 mod removals;
@@ -21,6 +23,7 @@ mod statements;
 mod table;
 pub(super) mod timeline;
 mod trail;
+pub(super) mod version;
 
 use crate::error::required;
 use crate::pg::arguments::Regclass;

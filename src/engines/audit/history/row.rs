@@ -76,6 +76,25 @@ fn rebuild(
     if !replay.is_whole && !replay.has(&names) && promises_whole {
         error::raise(error::audit::partial_past(&table_name(reader.table)));
     }
+    let columns = &reader.timeline.columns;
+    for name in names
+        .iter()
+        .filter(|name| promises_whole && !replay.values.contains_key(*name))
+    {
+        if columns
+            .name(name.clone(), version, columns.present())
+            .is_none()
+        {
+            error::audit::dropped_past(&table_name(reader.table), name).report(PgLogLevel::WARNING);
+        }
+    }
+    // Release 0.5.0 sealed NULL for a virtual column.
+    let is_virtual = |name: &str| {
+        catalog::columns::named(reader.table, name).is_some_and(|column| column.is_virtual())
+    };
+    replay
+        .values
+        .retain(|name, value| value != "null" || names.contains(name) || !is_virtual(name));
     Some(replay.values)
 }
 

@@ -115,8 +115,12 @@ impl Timeline {
                     partition,
                     table,
                     bounds,
+                    was_empty,
                 } if is_own(&table) => {
                     remove(&table, bounds);
+                    if was_empty {
+                        continue;
+                    }
                     let what = format!("partition {} left the table", partition.name);
                     (note.at, ChangeKind::Gap, what)
                 }

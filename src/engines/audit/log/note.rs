@@ -58,6 +58,9 @@ pub enum Event {
         /// The condition that its rows met, as SQL. Release 0.4.0 sealed none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         bounds: Option<String>,
+        /// It took no rows along, so the past stays readable.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        was_empty: bool,
     },
     /// A default partition of the table was truncated. Each new partition narrows its bounds, so the entry is not enough.
     DefaultTruncated {

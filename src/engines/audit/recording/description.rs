@@ -8,7 +8,7 @@ use crate::engines::audit::log::note::{Cause, ColumnChange, Event};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::{self, Column, Required, lookup};
+use crate::pg::catalog::{self, Column, Required, column_value, lookup};
 use crate::pg::context::with_settings;
 use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::{self, Oid};
@@ -57,7 +57,7 @@ SELECT CASE WHEN atthasmissing THEN (array_to_json(attmissingval) -> 0)::jsonb::
             WHEN NOT atthasdef AND attidentity = '' AND t.typdefault IS NULL THEN 'null' END
 FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
 WHERE attrelid = ANY ($3) AND (attrelid = $1 OR atthasmissing) AND attname = $2::name
-  AND (NOT atthasmissing OR t.typtype = 'e'
+  AND (NOT atthasmissing OR t.typtype = 'e' OR t.typcategory IN ('B', 'D', 'N', 'S')
        OR t.oid < 16384 AND (t.oid <> 'json'::regtype OR strpos(attmissingval::text, '\u') = 0))
 ORDER BY atthasmissing DESC LIMIT 1";
 
@@ -73,9 +73,8 @@ pub fn noting(table: Oid, work: impl FnOnce()) {
 
 impl Description {
     pub fn of(table: Oid, recording: &Recording) -> Description {
-        let relation = catalog::open(table);
-        let descriptor = relation.tuple_desc();
-        let all = || descriptor.iter().filter(|column| !column.is_dropped());
+        // The lock keeps a migration away.
+        let _open = catalog::open(table);
         let numbered = |(field, source): (&String, &Source)| match source {
             Source::Default(_) => None,
             Source::Row(name) => {
@@ -87,12 +86,12 @@ impl Description {
         let arguments = [table.into()];
         let fact = |row: pgrx::spi::SpiHeapTupleData| Ok((row.required(1)?, row.required(2)?));
         latest_snapshot::reading(|| Description {
-            columns: all()
-                .filter(|column| !recording.excludes(column.name()))
-                .map(|column| catalog::column(&relation, column.name()))
-                .collect(),
+            columns: recording.image_columns(table),
             nested: BTreeSet::from_iter(catalog::rows(NESTED, &arguments, fact)),
-            numbers: all().map(|column| column.attnum).collect(),
+            numbers: catalog::columns::all(table)
+                .iter()
+                .map(|column| column.number)
+                .collect(),
             key: constraints::primary_key(table).map_or_else(Vec::new, |key| key.columns),
             mapping: recording.mapping.iter().filter_map(numbered).collect(),
             changes_only: recording.changes_only,
@@ -202,10 +201,34 @@ impl Description {
 
 /// Checks whether each value has the same image in its new type, as in another integer type or a longer string.
 fn keeps_values(former: &Column, now: &Column) -> bool {
-    let are_among =
-        |types: &[Oid]| types.contains(&former.type_oid) && types.contains(&now.type_oid);
-    let is_longer = now.type_mod < 0 || (0..=now.type_mod).contains(&former.type_mod);
-    (former.type_oid, former.type_mod) == (now.type_oid, now.type_mod)
-        || are_among(&[pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID])
-        || are_among(&[pg_sys::TEXTOID, pg_sys::VARCHAROID]) && is_longer
+    let [(from, from_limit), (to, to_limit)] =
+        [former, now].map(|column| column_value::base_type(column.type_oid, column.type_mod));
+    let are_among = |types: &[Oid]| types.contains(&from) && types.contains(&to);
+    let is_longer = to_limit < 0 || (0..=to_limit).contains(&from_limit);
+    // The modifier of a numeric has the precision in its upper half, and the scale in its lower.
+    let scale = |limit: i32| (limit - pg_sys::VARHDRSZ as i32) & 0xffff;
+    let has_scale = |former: i32| to_limit < 0 || scale(to_limit) == former;
+    let integers = [pg_sys::INT2OID, pg_sys::INT4OID, pg_sys::INT8OID];
+    match from {
+        _ if (from, from_limit) == (to, to_limit) => true,
+        _ if integers.contains(&from) => {
+            integers.contains(&to) || to == pg_sys::NUMERICOID && has_scale(0)
+        }
+        pg_sys::NUMERICOID | pg_sys::NUMERICARRAYOID => {
+            from == to && is_longer && has_scale(scale(from_limit))
+        }
+        pg_sys::TIMESTAMPOID | pg_sys::TIMESTAMPTZOID | pg_sys::TIMEOID => {
+            from == to && (is_longer || to_limit == pg_sys::MAX_TIMESTAMP_PRECISION as i32)
+        }
+        _ => {
+            are_among(&[pg_sys::JSONOID, pg_sys::JSONBOID])
+                || are_among(&[
+                    pg_sys::INT2ARRAYOID,
+                    pg_sys::INT4ARRAYOID,
+                    pg_sys::INT8ARRAYOID,
+                ])
+                || are_among(&[pg_sys::TEXTOID, pg_sys::VARCHAROID]) && is_longer
+                || are_among(&[pg_sys::TEXTARRAYOID, pg_sys::VARCHARARRAYOID]) && is_longer
+        }
+    }
 }

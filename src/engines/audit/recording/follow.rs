@@ -4,6 +4,7 @@
 use super::description::Description;
 use super::{bounds, gap, mapping, setup};
 use crate::attachment::kind::Step;
+use crate::attachment::partitions::is_empty;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::note::{Cause, Event, Identity};
@@ -100,6 +101,9 @@ pub fn step(recording: &Recording, step: &Step) {
         return;
     }
     match &step.command.action {
+        Action::Attach if matches!(step.command.targets[..], [_, Target::Relation(new)] if is_empty(new)) => {
+            ()
+        }
         Action::Attach => gap::seal(
             step.table,
             recording,
@@ -185,6 +189,10 @@ fn follow_recording(
                 partition: identity(name),
                 table: former.clone(),
                 bounds: before.bounds.get(partition).cloned(),
+                // Readers skip the TRUNCATE of a former partition, so its leaving must stand for that gap.
+                was_empty: is_empty(*partition)
+                    && !used_log()
+                        .is_some_and(|log| gap::may_have_truncation(&log, &identity(name), found)),
             }),
         }
     }

@@ -1,6 +1,7 @@
 //! Seals notes where a table changes in a way that its entries do not show.
 
 use crate::attachment::table::Table;
+use crate::engines::audit::history::names::{self, Alias};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{self, Cause, Event, Identity, Privacy};
 use crate::engines::audit::log::sealing::{seal, unsealed};
@@ -145,4 +146,29 @@ fn has_entry(log: &Log, name: &Identity, recording: &Recording) -> bool {
             .owner_switch()
             .run(|| catalog::values::<bool>(&sql, &arguments))
             .is_empty()
+}
+
+/// Checks whether the log may have the entry of a TRUNCATE of a table, under its present name or a former one.
+pub fn may_have_truncation(log: &Log, table: &Identity, recording: &Recording) -> bool {
+    let [id, operation, name] = [Source::Key, Source::Operation, Source::Table].map(|source| {
+        recording
+            .column_of(&[source])
+            .map_or("NULL".to_owned(), |column| quote_ident(column))
+    });
+    let sql = format!(
+        "SELECT true FROM ONLY {} WHERE {id} IS NULL AND ({operation}::text = 'TRUNCATE' AND {name}::text = ANY ($1)) IS NOT FALSE LIMIT 1",
+        log.name()
+    );
+    latest_snapshot::reading(|| {
+        let known = Alias {
+            table: Oid::INVALID,
+            identity: table.clone(),
+            until: i64::MAX,
+        };
+        let aliases = names::aliases(&note::all(log), vec![known]);
+        let names = Vec::from_iter(aliases.into_iter().map(|alias| alias.identity.name));
+        log.owner_switch()
+            .run(|| catalog::values::<bool>(&sql, &[names.into()]))
+            == [true]
+    })
 }

@@ -1,5 +1,6 @@
 //! Builds the SQL for images. An image is a row's recorded columns as jsonb.
 
+use super::geometry::GeometryType;
 use super::mapping;
 use crate::engines::audit::spec::Recording;
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
@@ -30,6 +31,10 @@ SELECT a.attname::text, CASE
 FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
 WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY octet_length(a.attname), a.attname";
 
+/// Match the escapes of a JSON text that are whole, and then those that jsonb refuses: NUL and half a surrogate pair.
+const WHOLE_ESCAPES: &str = r"\\\\|\\ud[89ab]..\\ud[c-f]..";
+const UNFIT_ESCAPE: &str = r"\\u(0000|d[89a-f])";
+
 pub struct ImageColumn {
     pub name: String,
     pub quoted: String,
@@ -40,6 +45,7 @@ pub struct ImageColumn {
     pub greatest_number: Option<i64>,
     /// The column's type, if it is or contains `json`.
     pub json_type: Option<String>,
+    pub geometry: Option<GeometryType>,
 }
 
 impl ImageColumn {
@@ -49,26 +55,67 @@ impl ImageColumn {
     }
 
     /// Returns SQL for the object that replaces a large value of row `r`.
-    fn hash(&self) -> String {
+    pub fn hash(&self) -> String {
         let bytes = &self.bytes;
         format!(
             "jsonb_build_object('sha256', encode(sha256({bytes}), 'hex'), 'length', octet_length({bytes}))"
         )
     }
 
-    /// Returns SQL for the value of row `r` as jsonb. `more` are further WHEN clauses.
-    fn short(&self, more: &str) -> String {
-        let (is_large, hash, quoted) = (self.is_large(), self.hash(), &self.quoted);
-        format!("CASE WHEN {is_large} THEN {hash} {more} ELSE to_jsonb(r.{quoted}) END")
+    /// Returns SQL for the value of row `r` in a form that `to_jsonb` takes. A `json` or a geometry that it would refuse or
+    /// distort is a string.
+    pub fn whole(&self) -> String {
+        let value = format!("r.{}", self.quoted);
+        let needs_text = match (&self.geometry, &self.json_type) {
+            (Some(geometry), _) => geometry.needs_text(&value),
+            (None, Some(_)) => {
+                let [whole, unfit] = [WHOLE_ESCAPES, UNFIT_ESCAPE].map(quote_literal);
+                format!("regexp_replace(to_json({value})::text, {whole}, '', 'gi') ~* {unfit}")
+            }
+            (None, None) => return value,
+        };
+        self.text_if(&needs_text)
     }
 
-    /// Returns the query for the value $1 as an image has it, unless the type limits its size. $2 lists the texts that
-    /// jsonb cannot hold.
+    /// As [`ImageColumn::whole`], with the hash of a large value, as in an entry.
+    pub fn logged(&self) -> String {
+        match self.size {
+            Some(_) => self.short(&self.whole()),
+            None => self.whole(),
+        }
+    }
+
+    /// Returns SQL for a geometry of row `r` as older entries have it.
+    pub fn geojson(&self) -> Option<String> {
+        Some(
+            self.geometry
+                .as_ref()?
+                .geojson(&format!("r.{}", self.quoted)),
+        )
+    }
+
+    fn text_if(&self, condition: &str) -> String {
+        let quoted = &self.quoted;
+        format!(
+            "CASE WHEN {condition} THEN to_jsonb(r.{quoted}::text) ELSE to_jsonb(r.{quoted}) END"
+        )
+    }
+
+    fn short(&self, whole: &str) -> String {
+        let (is_large, hash) = (self.is_large(), self.hash());
+        format!("CASE WHEN {is_large} THEN {hash} ELSE to_jsonb({whole}) END")
+    }
+
+    /// Returns the query for the value $1 as an image has it, unless `to_jsonb` serves all values of the type. $2 lists the
+    /// texts that jsonb cannot hold.
     pub fn shortening(&self) -> Option<String> {
-        let quoted = self.size.as_ref().map(|_| &self.quoted)?;
-        let as_text = format!("WHEN r.{quoted}::text = ANY ($2) THEN to_jsonb(r.{quoted}::text)");
-        let short = self.short(self.json_type.as_ref().map_or("", |_| &as_text));
-        Some(format!("SELECT {short} FROM (SELECT $1 AS {quoted}) r"))
+        let quoted = &self.quoted;
+        let value = match self.json_type {
+            Some(_) => self.short(&self.text_if(&format!("r.{quoted}::text = ANY ($2)"))),
+            None => self.logged(),
+        };
+        (self.size.is_some() || self.geometry.is_some())
+            .then(|| format!("SELECT {value} FROM (SELECT $1 AS {quoted}) r"))
     }
 }
 
@@ -83,6 +130,7 @@ pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
             bytes: row.required(3)?,
             is_variable: row.required(4)?,
             json_type: row.get(5)?,
+            geometry: GeometryType::of(catalog::base_type(row.required(6)?)),
             greatest_number: mapping::greatest_number(catalog::base_type(row.required(6)?)),
         })
     });
@@ -91,8 +139,15 @@ pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
 }
 
 /// Returns SQL for an object with the hash of each value of row `r` that may have been large before its compression.
-/// The entry that wrote such a value has its hash, and later images have it whole.
-fn hashes_of_compressed(columns: &[ImageColumn]) -> String {
+/// The entry that wrote such a value has its hash, and later images have it whole. The object also has the GeoJSON of each geometry.
+fn other_forms(columns: &[ImageColumn]) -> String {
+    let geojson = |column: &ImageColumn| {
+        Some(format!(
+            " || jsonb_strip_nulls(jsonb_build_object({}, {}))",
+            quote_literal(&column.name),
+            column.geojson()?
+        ))
+    };
     let hash = |column: &ImageColumn| {
         Some(format!(
             " || CASE WHEN {size} > {} AND pg_column_compression(r.{quoted}) IS NOT NULL
@@ -109,21 +164,28 @@ fn hashes_of_compressed(columns: &[ImageColumn]) -> String {
     };
     format!(
         "'{{}}'::jsonb{}",
-        String::from_iter(columns.iter().filter_map(hash))
+        String::from_iter(
+            columns
+                .iter()
+                .flat_map(|column| [geojson(column), hash(column)])
+                .flatten()
+        )
     )
 }
 
-/// Returns a subquery with the image of each row of a table, as an entry would have it, and with [`hashes_of_compressed`].
+/// Returns a subquery with the image of each row of a table, as an entry would have it, and with [`other_forms`].
 pub fn of_table(table: &str, columns: &[ImageColumn]) -> String {
-    let whole = Vec::from_iter(columns.iter().map(|column| format!("r.{}", column.quoted)));
-    let short = columns.iter().map(|column| match column.size {
-        Some(_) => format!("{} AS {}", column.short(""), column.quoted),
-        None => format!("r.{}", column.quoted),
+    let [whole, short] = [ImageColumn::whole, ImageColumn::logged].map(|value| {
+        Vec::from_iter(
+            columns
+                .iter()
+                .map(|column| format!("{} AS {}", value(column), column.quoted)),
+        )
+        .join(", ")
     });
-    let (whole, short) = (whole.join(", "), Vec::from_iter(short).join(", "));
     let sizes = columns.iter().filter_map(|column| column.size.as_deref());
     let sizes = Vec::from_iter(sizes.chain(["0"])).join(", ");
-    let hashes = hashes_of_compressed(columns);
+    let hashes = other_forms(columns);
     format!(
         r#"(SELECT r.*, CASE WHEN greatest({sizes}) > {LARGE} THEN to_jsonb("audit short") ELSE to_jsonb("audit whole") END AS "audit image",
                    {hashes} AS "audit hashes"

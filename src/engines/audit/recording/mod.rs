@@ -8,6 +8,7 @@ pub mod description;
 pub mod entry_sql;
 pub mod follow;
 pub mod gap;
+mod geometry;
 pub mod images;
 mod kind;
 pub mod mapping;

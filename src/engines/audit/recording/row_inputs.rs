@@ -24,7 +24,7 @@ pub struct RowInputs {
     stored: Vec<Stored>,
     is_key: Vec<bool>,
     is_owner: Vec<bool>,
-    /// Converts a value that is large, or that jsonb cannot hold.
+    /// Converts a value that is large, that jsonb cannot hold, or that is a geometry.
     shorten: Vec<Option<Statement>>,
     probes: Vec<Probe>,
     changes_only: bool,
@@ -141,7 +141,8 @@ impl RowInputs {
             .as_ref()
             .map(|_| unfit());
         let mut short = None;
-        if size > LARGE || texts.is_some_and(|texts| !texts.is_empty()) {
+        let is_geometry = self.entries.columns[place].geometry.is_some();
+        if size > LARGE || is_geometry || texts.is_some_and(|texts| !texts.is_empty()) {
             let arguments = [row.argument(side, place), texts.cloned().into()];
             with_settings(&[SAFE_SEARCH_PATH], || {
                 statement.read(&arguments, |row| short = row.jsonb(1))

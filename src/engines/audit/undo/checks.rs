@@ -2,27 +2,35 @@
 //!
 //! These queries run as the owner of each table, so that row security hides no row that the undo would harm.
 
+use super::bookkeeping::{self, Stamps};
+use super::column::Bookkeeping;
 use super::constraints::TargetLink;
-use super::plan::UndoWrite;
-use super::statements::{self, UndoCommand};
-use super::target::{UndoTarget, equal, image_of};
+use super::packed_row::PackedRow;
+use super::target::{Purpose, UndoTarget, equal};
+use super::write::UndoWrite;
 use crate::attachment::table::Table;
-use crate::engines::audit::history::image::{self, Image};
 use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::recording::images::ImageColumn;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::catalog::{lookup, quote_ident};
+use crate::pg::catalog::{lookup, quote_ident, triggers};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::statement::each_row;
-use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-/// Locks the rows that the undo changes, and reads them with the columns `constrained`. Refuses a row that has changed since.
+/// Locks the rows that the undo changes, and reads them with the columns `constrained`.
 pub fn lock(target: &UndoTarget, writes: &mut [UndoWrite], constrained: &[String]) {
-    let mut columns = BTreeSet::from_iter(constrained.iter().chain(&target.key));
-    columns.extend(writes.iter().flat_map(|write| write.expected.keys()));
-    let columns = Vec::from_iter(columns.into_iter().cloned());
+    let mut columns =
+        BTreeSet::from_iter(constrained.iter().chain(&target.key).map(String::as_str));
+    for write in writes
+        .iter()
+        .filter(|write| write.operation != Operation::Insert)
+    {
+        columns.extend(write.expected.names().chain(write.wanted.names()));
+    }
+    let columns = Vec::from_iter(columns.into_iter().map(str::to_owned));
     // The stronger lock keeps new children away.
     for (operation, lock) in [
         (Operation::Update, "FOR NO KEY UPDATE"),
@@ -34,44 +42,110 @@ pub fn lock(target: &UndoTarget, writes: &mut [UndoWrite], constrained: &[String
                 .filter(|write| write.operation == operation),
         );
         let keys = Vec::from_iter(own.iter().map(|write| &write.expected));
-        let rows = target.rows(&keys, &columns, lock);
-        let mut is_visible = vec![false; keys.len()];
-        target.select(&keys, "true", "", |place, _| is_visible[place] = true);
-        for ((write, row), is_visible) in own.into_iter().zip(rows).zip(is_visible) {
-            write.live = row.unwrap_or_else(|| {
-                target.refuse(&write.expected, "it was deleted since, or has another key")
-            });
-            if !is_visible {
-                error::raise(errors::hidden_row(
-                    &target.name,
-                    &target.key_text(&write.expected),
-                ));
-            }
-            compare(target, write);
+        let rows = lock_visible(target, &keys, &columns, lock);
+        for (write, row) in own.into_iter().zip(rows) {
+            write.live = row.unwrap_or_default();
         }
     }
-    require_free_keys(target, writes);
-    probe_times(target, writes);
 }
 
-fn compare(target: &UndoTarget, write: &mut UndoWrite) {
-    for (name, value) in &write.expected {
+/// Locks and reads the row of each key. Raises 42501 if the caller may not see one.
+pub fn lock_visible(
+    target: &UndoTarget,
+    keys: &[&PackedRow],
+    columns: &[String],
+    lock: &str,
+) -> Vec<Option<PackedRow>> {
+    let rows = target.rows(keys, columns, lock);
+    for (place, is_visible) in target.visible(keys).into_iter().enumerate() {
+        if rows[place].is_some() && !is_visible {
+            error::raise(errors::hidden_row(
+                &target.name,
+                &target.key_text(keys[place]),
+            ));
+        }
+    }
+    rows
+}
+
+/// Checks whether a write would only set the bookkeeping of a row that is gone.
+pub fn is_missing_touch(target: &UndoTarget, write: &UndoWrite) -> bool {
+    write.operation == Operation::Update
+        && write.is_missing()
+        && write
+            .columns
+            .iter()
+            .all(|name| target.columns[name].is_stamp())
+}
+
+/// Refuses a locked row that has changed since. A bookkeeping column that has changed moves on instead.
+pub fn require_unchanged(target: &UndoTarget, writes: &mut [UndoWrite]) {
+    let mut stamps = Stamps::default();
+    for write in writes.iter_mut() {
+        pgrx::check_for_interrupts!();
+        if write.is_missing() {
+            target.refuse(
+                errors::changed_row,
+                &write.expected,
+                "it was deleted since, or has another key",
+            );
+        }
+        compare(target, write, &mut stamps);
+    }
+    if !target.key.is_empty() {
+        require_free_keys(target, writes);
+    }
+    probe_deleted(target, writes);
+}
+
+fn compare(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stamps) {
+    for (name, value) in write.expected.iter() {
         let column = &target.columns[name];
-        if column.is_computed() || write.live.get(name) == Some(value) {
+        let live = write.live.get(name);
+        if column.is_computed() || live == Some(value) {
             continue;
         }
-        if !column.is_time() {
-            refuse_later_change(target, write, name);
+        let next = match column.bookkeeping {
+            None if target.has_value(&write.live, name, value) => continue,
+            None => refuse_later_change(target, write, name),
+            Some(Bookkeeping::SaveTime | Bookkeeping::LockVersion) => {
+                Some(stamps.next(column, live))
+            }
+            Some(Bookkeeping::TriggerVersion) => live.map(str::to_owned),
+            Some(Bookkeeping::TriggerTime) => None,
+        };
+        if let Some(next) = next.filter(|_| write.operation == Operation::Update) {
+            write.wanted.set(name, &next);
         }
-        write.later_times.push(name.clone());
+        if !column.is_stamp() {
+            write.doubtful.push(name.to_owned());
+        }
     }
 }
 
 fn refuse_later_change(target: &UndoTarget, write: &UndoWrite, column: &str) -> ! {
     target.refuse(
+        errors::changed_row,
         &write.expected,
         &format!("column \"{column}\" has changed since"),
     )
+}
+
+/// Refuses to insert a row that lacks a required value, unless a trigger may supply it. PostgreSQL's own error has no hint.
+pub fn require_values(target: &UndoTarget, writes: &[UndoWrite]) {
+    let required = target
+        .columns
+        .iter()
+        .filter(|(_, column)| column.is_required && !column.is_computed());
+    for (name, _) in required {
+        if let Some(write) = writes
+            .iter()
+            .find(|write| write.operation == Operation::Insert && !write.wanted.has(name))
+            && !triggers::may_fill_new_rows(&target.relatives)
+        {
+            target.refuse(errors::required_value, write.row(), name);
+        }
+    }
 }
 
 fn require_free_keys(target: &UndoTarget, writes: &[UndoWrite]) {
@@ -80,44 +154,31 @@ fn require_free_keys(target: &UndoTarget, writes: &[UndoWrite]) {
             .iter()
             .filter(move |write| write.operation != except && write.changes(&target.key))
     };
-    let freed = HashSet::<Image>::from_iter(
+    let freed = HashSet::<PackedRow>::from_iter(
         moving(Operation::Insert).map(|write| target.key_of(&write.live)),
     );
     let keys = Vec::from_iter(moving(Operation::Delete).map(|write| &write.wanted));
     let mut holders = target.rows(&keys, &target.key, "").into_iter().flatten();
     if let Some(holder) = holders.find(|holder| !freed.contains(holder)) {
-        target.refuse(&holder, "its key is taken");
+        target.refuse(errors::changed_row, &holder, "its key is taken");
     }
 }
 
-/// A DELETE does not show whether a trigger sets a time column. An UPDATE that is rolled back does.
-fn probe_times(target: &UndoTarget, writes: &[UndoWrite]) {
+/// A DELETE does not show whether a trigger sets a column. An UPDATE that is rolled back does.
+fn probe_deleted(target: &UndoTarget, writes: &[UndoWrite]) {
     let mut by_column = BTreeMap::<&String, Vec<&UndoWrite>>::new();
     for write in writes
         .iter()
         .filter(|write| write.operation == Operation::Delete)
     {
-        for name in &write.later_times {
+        for name in &write.doubtful {
             by_column.entry(name).or_default().push(write);
         }
     }
     for (name, writes) in by_column {
         let rows = Vec::from_iter(writes.iter().map(|write| &write.expected));
-        let columns = vec![name.clone()];
-        let encode =
-            |columns: &[String]| Vec::from_iter(rows.iter().map(|row| target.encode(row, columns)));
-        let probe = || {
-            statements::run(vec![UndoCommand {
-                target,
-                operation: Operation::Update,
-                keys: encode(&target.key),
-                values: encode(&columns),
-                columns: columns.clone(),
-            }]);
-            target.is_present(&rows, name)
-        };
-        let found = attempt_unless_locked(|| rehearse(probe)).unwrap_or_default();
-        if let Some(place) = (0..writes.len()).find(|place| found.get(*place) != Some(&true)) {
+        let found = bookkeeping::probe(target, &rows, std::slice::from_ref(name), name);
+        if let Some(place) = found.iter().position(|is_set| !is_set) {
             refuse_later_change(target, writes[place], name);
         }
     }
@@ -142,14 +203,15 @@ pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes:
     if parents.is_empty() {
         return;
     }
-    let child_key = key
-        .child_target
-        .map_or(&[][..], |place| &targets[place].key);
+    let child_key = key.child_target.map_or("NULL".to_owned(), |place| {
+        targets[place].image(&targets[place].key, ImageColumn::logged)
+    });
     let moved = writes
         .iter()
         .filter(|write| Some(write.table) == key.child_target && write.changes(&key.child_columns));
-    let moved =
-        HashSet::<Image>::from_iter(moved.map(|write| targets[write.table].key_of(&write.live)));
+    let moved = HashSet::<PackedRow>::from_iter(
+        moved.map(|write| targets[write.table].key_of(&write.live)),
+    );
     let refers = key
         .child_columns
         .iter()
@@ -160,15 +222,15 @@ pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes:
                 .column(own)
                 .map_or(referred_type, |column| column.base_type);
             format!(
-                "c.{} {} k.{}",
+                "r.{} {} k.{}",
                 quote_ident(own),
                 equal(own_type, referred_type),
                 quote_ident(referred)
             )
         });
     let sql = format!(
-        "SELECT u.place, {} FROM unnest($1) WITH ORDINALITY u (key, place), {}, {} {} c WHERE {} LIMIT {}",
-        image_of("c", child_key),
+        "SELECT u.place, {} FROM unnest($1) WITH ORDINALITY u (key, place), {}, {} {} r WHERE {} LIMIT {}",
+        child_key,
         parent.record("u.key", "k", &key.parent_columns),
         if lookup::is_partitioned(child.oid) {
             ""
@@ -192,7 +254,7 @@ pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes:
                 if !row
                     .text(2)
                     .as_deref()
-                    .and_then(image::parse)
+                    .and_then(PackedRow::parse)
                     .is_some_and(|key| moved.contains(&key))
                 {
                     referred = Some(parents[row.value::<i64>(1) as usize - 1]);
@@ -201,77 +263,102 @@ pub fn require_no_new_children(key: &TargetLink, targets: &[UndoTarget], writes:
         });
     if let Some(write) = referred {
         parent.refuse(
+            errors::referred_row,
             &write.expected,
             &format!("it has gained rows of {} that refer to it", child.name),
         );
     }
 }
 
-/// Refuses a row that is not as the undo wrote it. A time that a trigger has set to the present passes.
+/// Refuses a row that is not as the undo wrote it. Bookkeeping passes, and so does an excluded column, which a trigger may hash.
 pub fn read_back(target: &UndoTarget, writes: &[UndoWrite]) {
     let mut columns = BTreeSet::from_iter(&target.key);
-    columns.extend(writes.iter().flat_map(|write| &write.columns));
+    columns.extend(writes.iter().flat_map(|write| write.columns.iter()));
     let columns = Vec::from_iter(columns.into_iter().cloned());
-    let rows = target.rows(
+    // Only the differences stay in memory, or the key of a row that should be gone.
+    let mut rows = vec![None; writes.len()];
+    target.each_image(
         &Vec::from_iter(writes.iter().map(UndoWrite::row)),
         &columns,
         "",
+        &mut |place, row| {
+            let write = &writes[place];
+            rows[place] = Some(match write.operation {
+                Operation::Delete => target.key_of(&row),
+                _ => row.filter(|name, value| {
+                    write.wanted.get(name).is_some_and(|wanted| wanted != value)
+                }),
+            })
+        },
     );
-    let taken =
-        HashSet::<Image>::from_iter(writes.iter().map(|write| target.key_of(&write.wanted)));
-    let refuse = |write: &UndoWrite, is_untouched: bool, reason: &str| -> ! {
-        if is_untouched && write.operation != Operation::Insert && target.is_filtered() {
+    let taken = LazyCell::new(|| {
+        HashSet::<PackedRow>::from_iter(writes.iter().map(|write| target.key_of(&write.wanted)))
+    });
+    let is_filtered = LazyCell::new(|| target.is_filtered());
+    // Row security skips a row in silence.
+    let blame_row_security = |write: &UndoWrite, is_untouched: bool| {
+        if is_untouched && write.operation != Operation::Insert && *is_filtered {
             error::raise(errors::hidden_row(
                 &target.name,
                 &target.key_text(&write.expected),
             ));
         }
-        target.refuse(write.row(), reason)
     };
-    let mut times = BTreeMap::<&String, Vec<(&UndoWrite, bool)>>::new();
+    let refuse = |write: &UndoWrite, reason: &str| -> ! {
+        target.refuse(errors::beyond_repair, write.row(), reason)
+    };
     let other_value = |name: &str| format!("a trigger gave column \"{name}\" another value");
-    for (write, row) in writes.iter().zip(&rows) {
-        let row = match (write.operation, row) {
-            (Operation::Delete, Some(row)) if !taken.contains(&target.key_of(row)) => {
-                refuse(write, true, "a trigger kept it")
+    let mut doubts = BTreeMap::<&str, Vec<&UndoWrite>>::new();
+    for (write, differences) in writes.iter().zip(rows) {
+        pgrx::check_for_interrupts!();
+        let row = match (write.operation, differences) {
+            (Operation::Delete, Some(key)) if !taken.contains(&key) => {
+                blame_row_security(write, true);
+                refuse(write, "a trigger kept it")
             }
             (Operation::Delete, _) => continue,
-            (_, None) => refuse(
-                write,
-                write.changes(&target.key),
-                "a trigger or a cascade removed it",
-            ),
-            (_, Some(row)) => row,
+            (_, None) => {
+                blame_row_security(write, write.changes(&target.key));
+                refuse(write, "a trigger or a cascade removed it")
+            }
+            (_, Some(differences)) if differences.is_empty() && write.doubtful.is_empty() => {
+                continue;
+            }
+            (_, Some(differences)) => write.wanted.with(&differences),
         };
         let is_untouched = write
             .columns
             .iter()
             .all(|name| row.get(name) == write.live.get(name));
-        for name in write
-            .columns
-            .iter()
-            .filter(|name| !target.columns[*name].is_derived)
-        {
-            let differs = row.get(name) != write.wanted.get(name);
-            if differs && !target.columns[name].is_time() {
-                refuse(write, is_untouched, &other_value(name));
-            }
-            if differs || write.later_times.contains(name) {
-                times.entry(name).or_default().push((write, is_untouched));
+        for (name, value) in write.wanted.iter() {
+            let column = &target.columns[name];
+            // Asking the table takes a query. Of the bookkeeping values, only an override can have another spelling.
+            let is_exact = column.bookkeeping.is_some() && matches!(target.purpose, Purpose::Undo);
+            let differs = row.get(name) != Some(value)
+                && !column.is_computed()
+                && (is_exact || !target.has_value(&row, name, value));
+            blame_row_security(write, differs && is_untouched);
+            if write.doubtful.iter().any(|doubtful| doubtful == name)
+                || differs && column.bookkeeping == Some(Bookkeeping::TriggerTime)
+            {
+                doubts.entry(name).or_default().push(write);
+            } else if differs && column.bookkeeping.is_none() && !column.is_excluded {
+                refuse(write, &other_value(name));
             }
         }
     }
-    for (name, writes) in times {
-        let keys = Vec::from_iter(writes.iter().map(|(write, _)| &write.wanted));
-        for ((write, is_untouched), is_present) in
-            writes.into_iter().zip(target.is_present(&keys, name))
+    for (name, writes) in doubts {
+        let rows = Vec::from_iter(writes.iter().map(|write| &write.wanted));
+        for (write, is_set) in writes
+            .into_iter()
+            .zip(bookkeeping::is_set_by_trigger(target, &rows, name))
         {
-            match is_present {
+            match is_set {
                 true => (),
-                false if write.later_times.contains(name) => {
+                false if write.doubtful.iter().any(|doubtful| doubtful == name) => {
                     refuse_later_change(target, write, name)
                 }
-                false => refuse(write, is_untouched, &other_value(name)),
+                false => refuse(write, &other_value(name)),
             }
         }
     }

@@ -1,9 +1,9 @@
 //! Reads the foreign keys and unique indexes that decide in which order an undo writes its rows.
 
-use super::plan::UndoWrite;
+use super::packed_row::PackedRow;
 use super::schedule::{Bond, Edge};
 use super::target::UndoTarget;
-use crate::engines::audit::history::image::Image;
+use super::write::UndoWrite;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
@@ -40,10 +40,9 @@ pub fn foreign_keys(targets: &[UndoTarget]) -> Vec<TargetLink> {
 }
 
 /// Returns the values of the columns before and after a write that changes them. A list with a NULL counts as none.
-fn values<'a>(write: &'a UndoWrite, columns: &[String]) -> [Option<Vec<&'a String>>; 2] {
-    let known = |value: Option<&'a String>| {
-        value.filter(|value| *value != "null" && write.changes(columns))
-    };
+fn values<'a>(write: &'a UndoWrite, columns: &[String]) -> [Option<Vec<&'a str>>; 2] {
+    let known =
+        |value: Option<&'a str>| value.filter(|value| *value != "null" && write.changes(columns));
     [
         columns
             .iter()
@@ -162,9 +161,9 @@ impl UniqueIndex {
             .iter()
             .map(|place| target.encode(&writes[*place].live, &self.columns));
         let after = taking.iter().map(|place| {
-            let pair = |name: &String| Some((name.clone(), writes[*place].after(name)?.clone()));
+            let pair = |name: &String| Some((name.clone(), writes[*place].after(name)?));
             target.encode(
-                &Image::from_iter(self.columns.iter().filter_map(pair)),
+                &PackedRow::from_iter(self.columns.iter().filter_map(pair)),
                 &self.columns,
             )
         });

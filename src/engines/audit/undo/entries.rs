@@ -1,6 +1,6 @@
 //! Reads the entries of one transaction, with the caller's grants and policies.
 
-use crate::engines::audit::history::image::{self, Image};
+use super::packed_row::PackedRow;
 use crate::engines::audit::log::{HAPPENED_AT, KeyType, Log};
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
@@ -9,31 +9,58 @@ use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::claims;
 use crate::pg::context::with_settings;
+use crate::pg::limited::{MB, require_room};
+use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use crate::text::holes;
 use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
+use std::rc::Rc;
 
 /// An entry, or one row's part of a bulk entry.
 pub struct UndoEntry {
-    pub schema: Option<String>,
-    pub table: Option<String>,
+    pub origin: Rc<EntryOrigin>,
+    /// The caller has named this entry.
+    pub is_named: bool,
     pub operation: Operation,
     /// The time at which it was written, in microseconds.
     pub moment: i64,
     pub record_id: Option<String>,
-    pub old: Option<Image>,
-    pub new: Option<Image>,
+    pub old: Option<PackedRow>,
+    pub new: Option<PackedRow>,
 }
 
-/// The entry that the caller has named.
-pub struct NamedEntry {
+/// The name that an entry has for its table, and the start of its transaction in microseconds.
+#[derive(PartialEq, Eq, Hash)]
+pub struct EntryOrigin {
     pub schema: Option<String>,
     pub table: Option<String>,
-    pub transaction: Option<String>,
-    /// The start of its transaction, in microseconds.
     pub start: i64,
 }
+
+impl EntryOrigin {
+    /// Reads the first three columns of a statement.
+    fn read(row: &Record) -> EntryOrigin {
+        EntryOrigin {
+            schema: row.text(1),
+            table: row.text(2),
+            start: microseconds(row.get(3)),
+        }
+    }
+}
+
+/// A restored log meets its transaction ids again, so the start is part of a transaction's name.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub struct TransactionName {
+    pub id: String,
+    pub start: i64,
+}
+
+/// The most memory that an undo may need. It takes about `ROW_BYTES` for each changed row, and `TEXT_FACTOR` times the text
+/// of the images.
+const MOST_BYTES: i64 = 4096 * MB as i64;
+const ROW_BYTES: i64 = 1024;
+const TEXT_FACTOR: i64 = 3;
 
 /// The columns of a log, as the recording of the caller's table fills them.
 pub struct Layout<'a> {
@@ -53,10 +80,10 @@ const SOURCES: [&[Source]; 6] = [
 
 // These statements qualify every name: they run under the caller's search path, which the log's policies may need.
 const NAMED: &str =
-    "SELECT <schema>, <table>, <transaction>, <start> FROM ONLY <log> l WHERE <is_named>";
+    "SELECT <schema>, <table>, <start>, <transaction> FROM ONLY <log> l WHERE <is_named>";
 
 const OF_TRANSACTION: &str = "
-SELECT <schema>, <table>, <operation>, <moment>, <id>, coalesce(bulk.before, <old>), coalesce(bulk.after, <new>)
+SELECT <schema>, <table>, <start>, <operation>, <moment>, <id>, coalesce(bulk.before, <old>), coalesce(bulk.after, <new>), <is_named>
 FROM ONLY <log> l LEFT JOIN LATERAL ROWS FROM (
     pg_catalog.jsonb_array_elements(CASE WHEN pg_catalog.jsonb_typeof(<old>) <is> 'array' THEN <old> END),
     pg_catalog.jsonb_array_elements(CASE WHEN pg_catalog.jsonb_typeof(<new>) <is> 'array' THEN <new> END))
@@ -65,9 +92,22 @@ WHERE <is_of_transaction> ORDER BY <order>, bulk.place";
 
 const COUNT: &str = "SELECT pg_catalog.count(*) FROM ONLY <log> l WHERE <is_of_transaction>";
 
-const TRUNCATIONS: &str = "
+// These run as the log's owner, under the safe search path.
+const SIZE: &str = "
+SELECT sum(coalesce(CASE jsonb_typeof(coalesce(<old>, <new>)) WHEN 'array' THEN jsonb_array_length(coalesce(<old>, <new>)) END, 1)),
+       sum(coalesce(octet_length(<old>::text), 0) + coalesce(octet_length(<new>::text), 0))
+FROM ONLY <log> l WHERE <is_of_transaction>";
+
+const WITHOUT_KEY: &str = "
 SELECT <schema>, <table>, <start>, <moment> FROM ONLY <log> l
-WHERE <id> IS NULL AND <operation>::text = 'TRUNCATE' AND (<moment> >= $1) IS NOT FALSE";
+WHERE <id> IS NULL AND <operation>::text = $2 AND (<moment> >= $1) IS NOT FALSE";
+
+const DELETIONS: &str = "
+SELECT <schema>, <table>, <start>, <operation>, <moment>, <id>, <old>, <new>, false FROM ONLY <log> l
+WHERE <id>::text = ANY ($1) AND <operation>::text = 'DELETE' ORDER BY <order>";
+
+const HAS_TRANSACTION: &str = "
+SELECT true FROM ONLY <log> l WHERE <start> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
 
 const IS: &str = "OPERATOR(pg_catalog.=)";
 
@@ -95,7 +135,8 @@ impl Layout<'_> {
         SOURCES.iter().all(is_shared)
     }
 
-    pub fn named(&self, entry: &str) -> Option<NamedEntry> {
+    /// Returns the origin of an entry, and the id of its transaction.
+    pub fn named(&self, entry: &str) -> Option<(EntryOrigin, Option<String>)> {
         let is_key = match self.log.key_type() {
             KeyType::Integer => entry.parse::<i64>().is_ok(),
             KeyType::Uuid => claims::uuid(entry).is_some(),
@@ -104,12 +145,7 @@ impl Layout<'_> {
         let mut named = None;
         if is_key {
             each_row(&self.sql(NAMED), &[entry.into()], |row| {
-                named = Some(NamedEntry {
-                    schema: row.text(1),
-                    table: row.text(2),
-                    transaction: row.text(3),
-                    start: microseconds(row.get(4)),
-                })
+                named = Some((EntryOrigin::read(row), row.text(4)))
             });
         }
         named
@@ -117,7 +153,7 @@ impl Layout<'_> {
 
     /// Returns the entries of the named entry's transaction. Raises 42501 if row security hides one.
     pub fn of_transaction(&self, entry: &str) -> Vec<UndoEntry> {
-        let (arguments, mut entries) = ([DatumWithOid::from(entry)], Vec::new());
+        let arguments = [DatumWithOid::from(entry)];
         let is_filtered = "SELECT row_security_active($1)";
         if catalog::values::<bool>(is_filtered, &[self.log.table.into()]) == [true] {
             let (count, mut visible) = (self.sql(COUNT), 0);
@@ -128,46 +164,97 @@ impl Layout<'_> {
                 .run(|| catalog::values::<i64>(&count, &arguments))
                 != [visible]
             {
-                error::raise(errors::hidden_entries(&self.log.name()));
+                error::raise(errors::hidden_entries(&self.log.name(), "transaction"));
             }
         }
         with_settings(&[(c"jit", "off")], || {
-            each_row(&self.sql(OF_TRANSACTION), &arguments, |row| {
-                let word = row.text(3).unwrap_or_default();
-                let operation = Operation::parse(word.trim_end());
-                // Other words are those of entries that the application writes itself.
-                if operation.name() == word.trim_end() {
-                    let [old, new] = [6, 7].map(|place| image::parse(&row.text(place)?));
-                    entries.push(UndoEntry {
-                        schema: row.text(1),
-                        table: row.text(2),
-                        operation,
-                        moment: microseconds(row.get(4)),
-                        record_id: row.text(5),
-                        old,
-                        new,
-                    });
-                }
+            self.require_memory(entry);
+            self.read(OF_TRANSACTION, &arguments)
+        })
+    }
+
+    /// Raises 54000 for a transaction that is too large, before any of it is in memory.
+    fn require_memory(&self, entry: &str) {
+        let (mut rows, mut text) = (0_i64, 0_i64);
+        self.log.owner_switch().run(|| {
+            each_row(&self.sql(SIZE), &[entry.into()], |row| {
+                (rows, text) = (row.value(1), row.value(2))
             })
+        });
+        let bytes = ROW_BYTES * rows + TEXT_FACTOR * text;
+        if bytes > MOST_BYTES {
+            error::raise(errors::too_large(
+                entry,
+                rows,
+                bytes / MB as i64,
+                MOST_BYTES / MB as i64,
+            ));
+        }
+        require_room(bytes as usize);
+    }
+
+    fn read(&self, statement: &str, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {
+        let mut entries = Vec::<UndoEntry>::new();
+        each_row(&self.sql(statement), arguments, |row| {
+            let word = row.text(4).unwrap_or_default();
+            let operation = Operation::parse(word.trim_end());
+            // Other words are those of entries that the application writes itself.
+            if operation.name() != word.trim_end() {
+                return;
+            }
+            let origin = EntryOrigin::read(row);
+            let [old, new] = [7, 8].map(|place| PackedRow::parse(&row.text(place)?));
+            entries.push(UndoEntry {
+                origin: match entries.last() {
+                    Some(last) if *last.origin == origin => last.origin.clone(),
+                    _ => origin.into(),
+                },
+                is_named: row.value(9),
+                operation,
+                moment: microseconds(row.get(5)),
+                record_id: row.text(6),
+                old,
+                new,
+            });
         });
         entries
     }
 
-    /// Returns each TRUNCATE from a time on, with the time at which it was written.
-    pub fn truncations(&self, since: i64) -> Vec<(NamedEntry, i64)> {
-        let (since, mut found) = (TimestampWithTimeZone::try_from(since).ok(), Vec::new());
+    /// Returns the DELETE entries of all tables that have one of these keys, the oldest first.
+    pub fn deletions(&self, ids: Vec<String>) -> Vec<UndoEntry> {
+        self.log
+            .owner_switch()
+            .run(|| self.read(DELETIONS, &[ids.into()]))
+    }
+
+    /// Passes each entry of an operation that names no row, from a time on, to `read` with the time at which it was written.
+    pub fn each_without_key(
+        &self,
+        operation: Operation,
+        since: i64,
+        read: &mut dyn FnMut(EntryOrigin, i64),
+    ) {
+        let arguments = [
+            TimestampWithTimeZone::try_from(since).ok().into(),
+            operation.name().into(),
+        ];
         self.log.owner_switch().run(|| {
-            each_row(&self.sql(TRUNCATIONS), &[since.into()], |row| {
-                let named = NamedEntry {
-                    schema: row.text(1),
-                    table: row.text(2),
-                    transaction: None,
-                    start: microseconds(row.get(3)),
-                };
-                found.push((named, microseconds(row.get(4))));
+            each_row(&self.sql(WITHOUT_KEY), &arguments, |row| {
+                read(EntryOrigin::read(row), microseconds(row.get(4)))
             })
         });
-        found
+    }
+
+    pub fn has_transaction(&self, name: &TransactionName) -> bool {
+        let arguments = [
+            TimestampWithTimeZone::try_from(name.start).ok().into(),
+            name.id.as_str().into(),
+        ];
+        let sql = self.sql(HAS_TRANSACTION);
+        self.log
+            .owner_switch()
+            .run(|| catalog::values::<bool>(&sql, &arguments))
+            == [true]
     }
 
     fn sql(&self, statement: &str) -> String {
@@ -203,7 +290,6 @@ impl Layout<'_> {
                 "start" => start.clone(),
                 "moment" => moment.clone(),
                 "is_named" => is_named.clone(),
-                // A restored log meets its transaction ids again, so the start is part of a transaction's name.
                 "is_of_transaction" if time.is_some() => {
                     format!("{} AND {}", is_shared(&start), is_shared(&transaction))
                 }

@@ -1,6 +1,8 @@
 //! The tables that a log records, and what its notes say about them.
 
-use crate::engines::audit::history::image::Image;
+use super::entries::EntryOrigin;
+use super::packed_row::PackedRow;
+use crate::engines::audit::history::names::EntryName;
 use crate::engines::audit::history::reader;
 use crate::engines::audit::history::timeline::Timeline;
 use crate::engines::audit::log::Log;
@@ -40,25 +42,13 @@ pub fn all(log: &Log) -> Vec<RecordedTable> {
 }
 
 /// Returns the place of the table that had this name when a transaction started.
-pub fn find(
-    tables: &[RecordedTable],
-    schema: Option<&String>,
-    name: Option<&String>,
-    start: i64,
-) -> Option<usize> {
-    let aliases = tables.iter().enumerate().flat_map(|(place, table)| {
-        table
-            .timeline
-            .aliases
-            .iter()
-            .map(move |alias| (place, alias))
-    });
-    let fitting = aliases.filter(|(_, alias)| {
-        name.is_none_or(|name| *name == alias.identity.name)
-            && schema.is_none_or(|schema| *schema == alias.identity.schema)
-            && start <= alias.until
-    });
-    Some(fitting.min_by_key(|(_, alias)| alias.until)?.0)
+pub fn find(tables: &[RecordedTable], origin: &EntryOrigin) -> Option<usize> {
+    let name = EntryName {
+        schema: origin.schema.as_ref(),
+        table: origin.table.as_ref(),
+        start: Some(origin.start),
+    };
+    name.bearer(tables.iter().map(|table| &table.timeline.aliases[..]))
 }
 
 impl RecordedTable {
@@ -89,9 +79,9 @@ impl RecordedTable {
     }
 
     /// Returns the values that rows got in the columns that were added after a time.
-    pub fn fills_since(&self, moment: i64) -> Image {
+    pub fn fills_since(&self, moment: i64) -> PackedRow {
         let columns = &self.timeline.columns;
-        columns.fills(columns.version(moment), columns.present())
+        PackedRow::from_iter(columns.fills(columns.version(moment), columns.present()))
     }
 
     /// Returns the latest cut of the log, with the time before which entries may be gone.
@@ -100,9 +90,14 @@ impl RecordedTable {
     }
 
     /// Gives an entry's image the present names of the columns.
-    pub fn as_of_today(&self, image: Image, moment: i64) -> Image {
+    pub fn as_of_today(&self, image: PackedRow, moment: i64) -> PackedRow {
         let columns = &self.timeline.columns;
-        columns.convert(image, columns.version(moment), columns.present())
+        match columns.version(moment) {
+            version if version == columns.present() => image,
+            version => {
+                PackedRow::from_iter(columns.convert(image.unpack(), version, columns.present()))
+            }
+        }
     }
 
     /// Returns those of the recorded columns that an entry of this time has.

@@ -1,232 +1,212 @@
-//! Undoes what one transaction did to the tables of a log. The undo is an ordinary write of the caller's, and any error
-//! takes all of it back.
+//! Undoes what one transaction did to the tables of a log, or [`restore`]s one row. Each is an ordinary write of the
+//! caller's, and any error takes all of it back.
 //!
-//! 1. [`entries`] reads the transaction's entries, and [`recorded`] says which tables they are about.
-//! 2. [`plan`] turns each row's [`net`] change into one write.
-//! 3. [`checks`] locks the rows, table by table and in the order of their keys, and refuses later changes.
+//! 1. [`entries`] reads the transaction's entries, and [`log_tables`] says which tables they are about.
+//! 2. [`plan`] turns each row's [`net`] change into one write. From here on, the [`writer`] also serves `restore_row`.
+//! 3. [`checks`] locks the rows, table by table and in the order of their keys. [`erased`] leaves some out, and a later
+//!    change of another one refuses, unless it is [`bookkeeping`].
 //! 4. [`constraints`] finds which write must wait for which, [`schedule`] orders them, and [`statements`] runs them.
-//! 5. [`checks`] reads the rows back, since the application's triggers can change what was written.
+//! 5. [`consent`] asks the engines who consents now. [`checks`] reads the rows back, since the application's triggers can
+//!    change what was written.
 
+mod bookkeeping;
 mod checks;
+mod column;
+mod consent;
 mod constraints;
 mod entries;
+mod erased;
+mod guards;
+mod keyless;
 mod log_tables;
 mod net;
+mod packed_row;
 mod plan;
+#[cfg(test)]
+mod properties;
+mod repeat;
+pub mod restore;
 mod schedule;
 mod statements;
 mod target;
 mod warnings;
+mod write;
+mod writer;
 
-use super::log::{Log, TEXT_SETTINGS, table_name};
-use super::recording::{self, operation::Operation};
-use super::spec::Recording;
+use super::log::table_name;
+use super::recording::operation::Operation;
 use crate::attachment::kind::{Derived, Engine};
-use crate::attachment::{store, trigger};
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::catalog::{self, lookup};
-use crate::pg::context::with_settings;
-use crate::pg::owner_rights;
+use crate::pg::catalog::{self, lookup::Name};
 use crate::pg::transaction::advisory_lock::{self, Of};
-use crate::pg::transaction::{self, latest_snapshot, table_lock};
-use entries::{Layout, NamedEntry, UndoEntry};
+use crate::pg::transaction::table_lock;
+use entries::{Layout, TransactionName, UndoEntry};
 use log_tables::RecordedTable;
+use packed_row::PackedRow;
 use pgrx::pg_sys::{self, Oid};
-use plan::UndoWrite;
 use rustc_hash::FxBuildHasher;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::BuildHasher;
 use target::UndoTarget;
+use write::UndoWrite;
+use writer::UndoWriter;
 
 /// Returns the table, the key and the operation of each row that the undo has written, in the order of the writes.
 pub fn undo(
     table: Oid,
     entry: &str,
     engines: &[&'static Engine],
-) -> Vec<(String, String, &'static str)> {
-    let relation = catalog::open(table);
-    let found = store::read::<Recording>(table);
-    refuse_module(table);
-    let Some((log, recording)) =
-        found.and_then(|found| Some((recording::log_of(&relation, &found)?, found)))
-    else {
-        error::raise(error::audit::not_recorded(&table_name(table)))
-    };
-    drop(relation);
-    // With a transaction id, each query sees what the transactions did that this one has waited for.
-    transaction::current();
-    let log = Log::open(log);
+) -> Vec<(String, Option<String>, &'static str)> {
+    let (log, recording) = guards::open_log(table);
     let layout = Layout {
         log: &log,
         recording: &recording,
     };
     layout.require_columns();
-    let (tables, start, entries) = read(&layout, table, entry);
-    let context = format!("undo of entry {entry}");
-    let has_context = "SELECT current_setting('community_core.audit_context') <> ''";
-    let mut settings = [&TEXT_SETTINGS[..], &[(c"jit", "off")]].concat();
-    if catalog::values::<bool>(has_context, &[]) != [true] {
-        settings.push((c"community_core.audit_context", &context));
-    }
-    with_settings(&settings, || {
-        Undo::plan(&layout, &tables, start, entries, engines).run(&tables, start)
-    })
-}
-
-/// Returns the log's tables, the start of the transaction, and its entries by the place of their table. Locks these tables.
-fn read(
-    layout: &Layout,
-    table: Oid,
-    entry: &str,
-) -> (Vec<RecordedTable>, i64, BTreeMap<usize, Vec<UndoEntry>>) {
-    let (log, tables) = (layout.log, log_tables::all(layout.log));
-    let own = tables.iter().position(|one| one.family.contains(&table));
-    let cut = own.and_then(|own| tables[own].cut());
-    let is_own = |named: &NamedEntry| {
-        log_tables::find(
-            &tables,
-            named.schema.as_ref(),
-            named.table.as_ref(),
-            named.start,
-        ) == own
+    let Some((undo, entries)) = Undo::read(&layout, table, entry) else {
+        return Vec::new();
     };
-    let named = match (layout.named(entry), &cut) {
-        (Some(named), _) if is_own(&named) || named.table.is_none() => named,
-        (None, Some((_, reason))) => error::raise(errors::cut(entry, reason)),
-        _ => error::raise(errors::no_entry(&log.name(), entry, &table_name(table))),
-    };
-    let Some(transaction) = &named.transaction else {
-        error::raise(errors::no_transaction(&log.name(), entry))
-    };
-    // A second undo of the same transaction waits, and then finds the first one's rows.
-    advisory_lock::take(
-        Of::Row(log.table, FxBuildHasher.hash_one(transaction) as u32),
-        pg_sys::ExclusiveLock,
-    );
-    let entries = layout.of_transaction(entry);
-    let mut concerned = Vec::from_iter(
-        by_table(&tables, &entries, named.start)
-            .into_iter()
-            .map(|place| tables[place].oid),
-    );
-    concerned.sort_by_key(|oid| oid.to_u32());
-    concerned.dedup();
-    table_lock::lock_all(&Vec::from_iter(
-        concerned
-            .into_iter()
-            .map(|oid| (oid, pg_sys::RowExclusiveLock as pg_sys::LOCKMODE)),
-    ));
-    // A migration or a cut may have ended meanwhile.
-    let tables = log_tables::all(log);
-    for one in &tables {
-        if !layout.fits(&one.recording) || tables.len() > 1 && named.table.is_none() {
-            error::raise(errors::other_mapping(&log.name(), &table_name(one.oid)));
-        }
-        if let Some((_, reason)) = one.cut().filter(|(before, _)| *before > named.start) {
-            error::raise(errors::cut(entry, &reason));
-        }
-    }
-    let mut grouped = BTreeMap::<usize, Vec<UndoEntry>>::new();
-    for (place, entry) in by_table(&tables, &entries, named.start)
-        .into_iter()
-        .zip(entries)
-    {
-        grouped.entry(place).or_default().push(entry);
-    }
-    (tables, named.start, grouped)
-}
-
-/// Returns the place of each entry's table.
-fn by_table(tables: &[RecordedTable], entries: &[UndoEntry], start: i64) -> Vec<usize> {
-    let mut known = HashMap::new();
-    let places = entries.iter().map(|UndoEntry { schema, table, .. }| {
-        *known.entry((schema, table)).or_insert_with(|| {
-            log_tables::find(tables, schema.as_ref(), table.as_ref(), start).unwrap_or_else(|| {
-                let name = table.as_deref().unwrap_or("without a name");
-                error::raise(errors::refused_table(name, "the log no longer records it"))
-            })
-        })
+    let mut writer = UndoWriter::new(engines);
+    let order = writer::in_context(&format!("undo of entry {entry}"), || {
+        let erased = undo.plan(&mut writer, entries);
+        writer.lock();
+        erased::leave_out(&mut writer, &layout, &undo.tables, &erased);
+        let order = writer.write();
+        undo.warn(&writer);
+        order
     });
-    places.collect()
+    repeat::remember(log.table, undo.transaction);
+    let row = |place: usize| {
+        let write = &writer.writes[place];
+        let target = &writer.targets[write.table];
+        let key = (!target.key.is_empty()).then(|| target.key_text(write.row()));
+        (target.name.clone(), key, write.operation.name())
+    };
+    order.into_iter().map(row).collect()
 }
 
-struct Undo {
-    targets: Vec<UndoTarget>,
-    /// The place of each target among the log's tables.
-    places: Vec<usize>,
-    /// Ordered by their targets.
-    writes: Vec<UndoWrite>,
-    /// The tables whose rows an engine derives from the targets, and the targets from which it does.
-    derived_tables: Vec<Oid>,
-    sources: Vec<usize>,
-    /// All that the engines of the database derive.
-    derived: Vec<Derived>,
+struct Undo<'a> {
+    layout: &'a Layout<'a>,
+    /// All tables of the log.
+    tables: Vec<RecordedTable>,
+    transaction: TransactionName,
 }
 
-impl Undo {
-    fn plan(
-        layout: &Layout,
-        tables: &[RecordedTable],
-        start: i64,
-        entries: BTreeMap<usize, Vec<UndoEntry>>,
-        engines: &[&'static Engine],
-    ) -> Undo {
-        let attachments = store::on(engines, &trigger::tables());
-        let derived = Vec::from_iter(
-            attachments
-                .iter()
-                .flat_map(|one| one.spec.derives(&one.table)),
-        );
-        let changed = Vec::from_iter(entries.keys().map(|place| tables[*place].oid));
-        let (truncations, mut sources) = (layout.truncations(start), Vec::new());
-        let mut undo = Undo {
-            targets: Vec::new(),
-            places: Vec::new(),
-            writes: Vec::new(),
-            derived_tables: Vec::new(),
-            sources: Vec::new(),
-            derived: Vec::new(),
-        };
-        for one in &derived {
-            if let Derived::Rows { table, source } = *one
-                && changed.contains(&source)
+/// The entries of a transaction, by the place of their table.
+type GroupedEntries = BTreeMap<usize, Vec<UndoEntry>>;
+
+impl<'a> Undo<'a> {
+    /// Reads the entry's transaction and locks its tables, unless the running transaction has undone it.
+    fn read(layout: &'a Layout, table: Oid, entry: &str) -> Option<(Undo<'a>, GroupedEntries)> {
+        let log = layout.log;
+        let named = layout.named(entry);
+        let transaction = named.as_ref().and_then(|(origin, id)| {
+            Some(TransactionName {
+                id: id.clone()?,
+                start: origin.start,
+            })
+        });
+        let origin = named.map(|(origin, _)| origin);
+        let is_undone = transaction
+            .as_ref()
+            .is_some_and(|name| repeat::is_undone(log.table, name));
+        // A query can pass each of a million entries. Those that have the table's present name need no reading of the notes.
+        if is_undone && origin.as_ref()?.table == Name::of(table).map(|name| name.relation) {
+            return None;
+        }
+        let tables = log_tables::all(log);
+        let own = tables.iter().position(|one| one.family.contains(&table));
+        let origin = match (origin, own.and_then(|own| tables[own].cut())) {
+            (Some(origin), _)
+                if log_tables::find(&tables, &origin) == own || origin.table.is_none() =>
             {
-                undo.derived_tables.push(table);
+                origin
+            }
+            (None, Some((_, reason))) => error::raise(errors::cut(entry, &reason)),
+            _ => error::raise(errors::no_entry(&log.name(), entry, &table_name(table))),
+        };
+        if is_undone {
+            return None;
+        }
+        let transaction =
+            transaction.unwrap_or_else(|| error::raise(errors::no_transaction(&log.name(), entry)));
+        // Another session's undo of the same transaction waits, and then finds the first one's rows.
+        advisory_lock::take(
+            Of::Row(log.table, FxBuildHasher.hash_one(&transaction.id) as u32),
+            pg_sys::ExclusiveLock,
+        );
+        let entries = layout.of_transaction(entry);
+        let concerned = BTreeSet::from_iter(places(&tables, &entries)).into_iter();
+        table_lock::lock_all(&Vec::from_iter(concerned.map(|place| {
+            (
+                tables[place].oid,
+                pg_sys::RowExclusiveLock as pg_sys::LOCKMODE,
+            )
+        })));
+        // A migration or a cut may have ended meanwhile.
+        let tables = log_tables::all(log);
+        for one in &tables {
+            if !layout.fits(&one.recording) || tables.len() > 1 && origin.table.is_none() {
+                error::raise(errors::other_mapping(&log.name(), &table_name(one.oid)));
+            }
+            if let Some((_, reason)) = one.cut().filter(|(before, _)| *before > origin.start) {
+                error::raise(errors::cut(entry, &reason));
+            }
+        }
+        let mut grouped = GroupedEntries::new();
+        for (place, entry) in places(&tables, &entries).into_iter().zip(entries) {
+            grouped.entry(place).or_default().push(entry);
+        }
+        Some((
+            Undo {
+                layout,
+                tables,
+                transaction,
+            },
+            grouped,
+        ))
+    }
+
+    /// Gives the writer its targets and writes. Returns the keys of each target's erased rows.
+    fn plan(&self, writer: &mut UndoWriter, entries: GroupedEntries) -> Vec<Vec<PackedRow>> {
+        let mut sources = Vec::new();
+        for one in &writer.derived {
+            if let Derived::Rows { table, source } = *one
+                && entries
+                    .keys()
+                    .any(|place| self.tables[*place].oid == source)
+            {
+                writer.derived_tables.push(table);
                 sources.push(source);
             }
         }
-        for (place, entries) in entries {
-            let table = &tables[place];
-            if derived.contains(&Derived::SideTable(table.oid)) {
+        let truncated = self.latest_without_key(Operation::Truncate);
+        let mut erased = Vec::new();
+        for (place, mut entries) in entries {
+            let table = &self.tables[place];
+            if writer.derived.contains(&Derived::SideTable(table.oid)) {
                 continue;
             }
-            refuse_module(table.oid);
-            let target = latest_snapshot::reading(|| UndoTarget::of(table.oid, &derived));
-            let first = entries
-                .iter()
-                .map(|entry| entry.moment)
-                .min()
-                .unwrap_or(start);
-            let is_own = |(named, moment): &(NamedEntry, i64)| {
-                *moment >= first
-                    && log_tables::find(
-                        tables,
-                        named.schema.as_ref(),
-                        named.table.as_ref(),
-                        named.start,
-                    ) == Some(place)
-            };
-            let truncation = truncations
-                .iter()
-                .any(is_own)
-                .then(|| "a TRUNCATE removed its rows".to_owned());
-            let gap = || table.gap_since(first).or_else(|| table.drop_by(start));
-            if let Some(reason) = truncation.or_else(gap) {
+            guards::refuse_module(table.oid);
+            let target = UndoTarget::of(table.oid, &table.recording, &writer.derived);
+            let moments = || entries.iter().map(|entry| entry.moment);
+            let [first, last] = [moments().min(), moments().max()]
+                .map(|moment| moment.unwrap_or(self.transaction.start));
+            if truncated.get(&place) >= Some(&first) {
+                error::raise(errors::refused_table(
+                    &target.name,
+                    "a TRUNCATE removed its rows",
+                ));
+            }
+            if let Some(reason) = table.gap_since(first) {
+                error::raise(errors::gap(&target.name, &reason));
+            }
+            if let Some(reason) = table.drop_by(self.transaction.start) {
                 error::raise(errors::refused_table(&target.name, &reason));
             }
-            let mut writes = plan::writes(undo.targets.len(), &target, table, entries);
-            if undo.derived_tables.contains(&table.oid) {
+            erased.push(plan::take_erased(&target, &mut entries));
+            let mut writes = plan::writes(writer.targets.len(), &target, table, entries);
+            if writer.derived_tables.contains(&table.oid) {
                 // The engine never takes a row back. It would make a deleted one again, but with a new key and time.
                 let may_write = may_insert(&target);
                 writes.retain(|write| match write.operation {
@@ -235,92 +215,76 @@ impl Undo {
                 });
             }
             refuse_erasure(&target, &writes);
-            undo.sources
-                .extend(sources.contains(&table.oid).then_some(undo.targets.len()));
-            undo.writes.extend(writes);
-            undo.targets.push(target);
-            undo.places.push(place);
+            // Without a key, a second undo would insert the rows once more.
+            if target.key.is_empty()
+                && !writes.is_empty()
+                && self.latest_without_key(Operation::Insert).get(&place) > Some(&last)
+                && keyless::count(&target, &writes, |column| !column.is_stamp()) > 0
+            {
+                error::raise(errors::refused_table(
+                    &target.name,
+                    "it has no primary key, and has a row like a deleted one again",
+                ));
+            }
+            writer
+                .sources
+                .extend(sources.contains(&table.oid).then_some(writer.targets.len()));
+            writer.writes.extend(writes);
+            writer.targets.push(target);
         }
-        Undo { derived, ..undo }
+        erased
     }
 
-    fn run(self, tables: &[RecordedTable], start: i64) -> Vec<(String, String, &'static str)> {
-        let Undo {
-            targets,
-            places,
-            mut writes,
-            derived_tables,
-            sources,
-            derived,
-        } = self;
-        let (keys, indexes) = latest_snapshot::reading(|| {
-            let indexes = targets
-                .iter()
-                .enumerate()
-                .flat_map(|(place, target)| constraints::unique_indexes(place, target));
-            (constraints::foreign_keys(&targets), Vec::from_iter(indexes))
-        });
-        for own in writes.chunk_by_mut(|a, b| a.table == b.table) {
-            let table = own[0].table;
-            let children = keys
-                .iter()
-                .filter(|key| key.child_target == Some(table))
-                .map(|key| &key.child_columns);
-            let parents = keys
-                .iter()
-                .filter(|key| key.parent_target == Some(table))
-                .map(|key| &key.parent_columns);
-            let unique = indexes
-                .iter()
-                .filter(|index| index.table == table)
-                .map(|index| &index.columns);
-            let constrained =
-                Vec::from_iter(children.chain(parents).chain(unique).flatten().cloned());
-            checks::lock(&targets[table], own, &constrained);
-        }
-        let mut edges = Vec::new();
-        for key in keys.iter().filter(|key| key.parent_target.is_some()) {
-            // A rollup such as `max(id)` finds another row by itself.
-            let is_derived = |name: &String| {
-                derived.contains(&Derived::Column(key.constraint.table, name.clone()))
-            };
-            let is_rollup = key.constraint.on_delete != KeyAction::Cascade
-                && key.child_columns.iter().all(is_derived);
-            if !is_rollup && !derived_tables.contains(&key.constraint.table) {
-                checks::require_no_new_children(key, &targets, &writes);
-            }
-            key.order(&mut writes, &mut edges);
-        }
-        for index in &indexes {
-            index.order(&targets[index.table], &writes, &mut edges);
-        }
-        let order = statements::apply(&targets, &writes, &edges, &indexes, &sources);
-        let by_table = || {
-            writes
-                .chunk_by(|a, b| a.table == b.table)
-                .map(|own| (own[0].table, own))
-        };
-        by_table().for_each(|(table, own)| checks::read_back(&targets[table], own));
-        by_table().for_each(|(table, own)| {
-            warnings::of_defaults(&targets[table], &tables[places[table]], own)
-        });
-        warnings::of_cascades(&keys, &targets, &writes, |child| {
-            let is_whole = |(place, table): (usize, &RecordedTable)| {
-                table.family.contains(&child)
-                    && (places.contains(&place) || table.gap_since(start).is_none())
-            };
-            derived_tables.contains(&child) || tables.iter().enumerate().any(is_whole)
-        });
-        let row = |place: usize| {
-            let (write, target) = (&writes[place], &targets[writes[place].table]);
-            (
-                target.name.clone(),
-                target.key_text(write.row()),
-                write.operation.name(),
-            )
-        };
-        order.into_iter().map(row).collect()
+    /// Returns the time of each table's last entry of an operation that names no row, unless it precedes the transaction.
+    fn latest_without_key(&self, operation: Operation) -> HashMap<usize, i64> {
+        let mut latest = HashMap::new();
+        self.layout
+            .each_without_key(operation, self.transaction.start, &mut |origin, moment| {
+                if let Some(place) = log_tables::find(&self.tables, &origin) {
+                    let known = latest.entry(place).or_insert(moment);
+                    *known = moment.max(*known);
+                }
+            });
+        latest
     }
+
+    fn warn(&self, writer: &UndoWriter) {
+        for (place, own) in write::by_table(&writer.writes) {
+            warnings::of_fills(&writer.targets[place], own, &PackedRow::default());
+        }
+        let log = self.layout.log.table;
+        warnings::of_cascades(&writer.keys, &writer.targets, &writer.writes, |child| {
+            let is_whole = |table: &RecordedTable| {
+                let is_target = || {
+                    writer
+                        .targets
+                        .iter()
+                        .any(|target| target.table.oid == table.oid)
+                };
+                table.family.contains(&child)
+                    && (is_target() || table.gap_since(self.transaction.start).is_none())
+            };
+            child == log
+                || writer.derived_tables.contains(&child)
+                || writer.derived.contains(&Derived::SideTable(child))
+                || self.tables.iter().any(is_whole)
+        });
+        warnings::of_other_logs(&writer.attachments, log, &self.transaction);
+    }
+}
+
+/// Returns the place of each entry's table.
+fn places(tables: &[RecordedTable], entries: &[UndoEntry]) -> Vec<usize> {
+    let mut known = HashMap::new();
+    let places = entries.iter().map(|UndoEntry { origin, .. }| {
+        *known.entry(origin).or_insert_with(|| {
+            log_tables::find(tables, origin).unwrap_or_else(|| {
+                let name = origin.table.as_deref().unwrap_or("without a name");
+                error::raise(errors::refused_table(name, "the log no longer records it"))
+            })
+        })
+    });
+    places.collect()
 }
 
 fn may_insert(target: &UndoTarget) -> bool {
@@ -330,32 +294,11 @@ fn may_insert(target: &UndoTarget) -> bool {
 
 /// Refuses to delete a person: that starts an erasure, which nothing can undo.
 fn refuse_erasure(target: &UndoTarget, writes: &[UndoWrite]) {
-    let erases = |one: &trigger::Trigger| {
-        ["person_deleted", "audit_erase_person"].contains(&one.function.as_str())
-    };
     if let Some(write) = writes
         .iter()
         .find(|write| write.operation == Operation::Delete)
-        && trigger::on(&[target.table.oid]).iter().any(erases)
+        && guards::has_people(target.table.oid)
     {
         error::raise(errors::person(&target.name, &target.key_text(write.row())));
-    }
-}
-
-const MODULE: &str = "
-SELECT m.module FROM community_state.module m JOIN community_state.module_object o USING (schema)
-WHERE m.removed_at IS NULL AND (o.origin, o.kind, o.relation) = ('module', 'table', $2) AND $1 IN (m.schema, m.schema || '_private')";
-
-fn refuse_module(table: Oid) {
-    let registry = catalog::find_named(c"community_state", c"module");
-    let (Some(owner), Some(name)) = (registry.and_then(lookup::owner), lookup::Name::of(table))
-    else {
-        return;
-    };
-    let arguments = [name.schema.as_str().into(), name.relation.as_str().into()];
-    if let Some(module) =
-        owner_rights::as_owner(owner, || catalog::values::<String>(MODULE, &arguments)).pop()
-    {
-        error::raise(errors::of_module(&name.to_string(), &module));
     }
 }

@@ -3,16 +3,16 @@
 //! A nested statement writes its entries before the statement around it. So values are not replayed in order, but
 //! counted: a value that one entry writes and another one replaces cancels out.
 
-use crate::engines::audit::history::image::Image;
+use super::packed_row::PackedRow;
 use std::collections::{BTreeMap, HashMap};
 
 /// The net change of one row. If the row existed before and after, both images have its key and the changed columns.
 #[derive(Debug, PartialEq)]
 pub struct NetChange {
-    pub before: Option<Image>,
-    pub after: Option<Image>,
+    pub before: Option<PackedRow>,
+    pub after: Option<PackedRow>,
     /// Values that the row had only within the transaction.
-    pub passed: Image,
+    pub passed: PackedRow,
     pub was_deleted: bool,
     /// Only an engine changed the row.
     pub is_rollup_write: bool,
@@ -20,16 +20,13 @@ pub struct NetChange {
 
 #[derive(Default)]
 struct Tally {
-    key: Image,
-    /// The number of old images less that of new ones.
-    surplus: i32,
-    /// The same number for each value of each column, unless it is 0.
-    values: BTreeMap<String, Vec<(String, i32)>>,
-    passed: Image,
+    key: PackedRow,
+    /// The old images with the sign 1, and the new ones with -1. Those of an UPDATE lack its unchanged columns.
+    images: Vec<(PackedRow, i32)>,
     was_deleted: bool,
     has_own_change: bool,
     /// The row since it took another deferrable key. It tells the row from another that still has that key.
-    moved: Option<Image>,
+    moved: Option<PackedRow>,
 }
 
 /// The rows of one table.
@@ -37,14 +34,8 @@ pub struct Tallies {
     key: Vec<String>,
     is_deferrable: bool,
     /// The rows that took each key, the latest last. Several rows can have a deferrable key at once.
-    holders: HashMap<Image, Vec<usize>>,
+    holders: HashMap<PackedRow, Vec<usize>>,
     rows: Vec<Tally>,
-}
-
-/// Returns some columns of an image.
-pub fn part(image: &Image, columns: &[String]) -> Image {
-    let pair = |name: &String| Some((name.clone(), image.get(name)?.clone()));
-    columns.iter().filter_map(pair).collect()
 }
 
 impl Tallies {
@@ -58,8 +49,8 @@ impl Tallies {
     }
 
     /// Adds an entry. Each of its images has the key.
-    pub fn add(&mut self, old: Option<Image>, new: Option<Image>, is_rollup_write: bool) {
-        let key_of = |image: Option<&Image>| image.map(|image| part(image, &self.key));
+    pub fn add(&mut self, old: Option<PackedRow>, new: Option<PackedRow>, is_rollup_write: bool) {
+        let key_of = |image: Option<&PackedRow>| image.map(|image| image.part(&self.key));
         let (Some(from), Some(to)) = (
             key_of(old.as_ref().or(new.as_ref())),
             key_of(new.as_ref().or(old.as_ref())),
@@ -88,80 +79,98 @@ impl Tallies {
         holders.insert(if new.is_some() { holders.len() } else { 0 }, place);
         let row = &mut self.rows[place];
         if is_moved || row.moved.is_some() {
-            row.moved
-                .get_or_insert_default()
-                .extend(new.clone().unwrap_or_default());
+            let moved = row.moved.get_or_insert_default();
+            *moved = moved.with(&new.clone().unwrap_or_default());
         }
         row.key = to;
-        row.surplus += i32::from(old.is_some()) - i32::from(new.is_some());
         row.was_deleted |= new.is_none();
         row.has_own_change |= !is_rollup_write;
-        let mut new = new.unwrap_or_default();
-        for (column, value) in old.unwrap_or_default() {
-            match new.get(&column) == Some(&value) {
-                true => drop(new.remove(&column)),
-                false => row.count(column, value, 1),
-            }
-        }
-        for (column, value) in new {
-            row.count(column, value, -1);
+        let differing = |image: &PackedRow, other: &PackedRow| {
+            image.filter(|name, value| other.get(name) != Some(value))
+        };
+        match (old, new) {
+            (Some(old), Some(new)) => row
+                .images
+                .extend([(differing(&old, &new), 1), (differing(&new, &old), -1)]),
+            (Some(old), None) => row.images.push((old, 1)),
+            (None, new) => row.images.extend(new.map(|new| (new, -1))),
         }
     }
 
-    /// Returns the rows that differ after the transaction, or the key of a row whose entries contradict each other.
-    pub fn finish(self) -> Result<Vec<NetChange>, Image> {
-        let rows = self.rows.into_iter();
-        rows.filter_map(|row| row.finish().transpose()).collect()
+    /// Returns each row that differs after the transaction, or its key if its entries contradict each other.
+    pub fn finish(self) -> impl Iterator<Item = Result<NetChange, PackedRow>> {
+        self.rows
+            .into_iter()
+            .filter_map(|row| row.finish().transpose())
     }
 }
 
 impl Tally {
-    fn count(&mut self, column: String, value: String, sign: i32) {
-        let values = self.values.entry(column.clone()).or_default();
-        let Some(place) = values.iter().position(|(known, _)| *known == value) else {
-            return values.push((value, sign));
-        };
-        values[place].1 += sign;
-        if values[place].1 == 0 {
-            values.swap_remove(place);
-            self.passed.entry(column).or_insert(value);
-        }
-    }
-
-    fn finish(mut self) -> Result<Option<NetChange>, Image> {
-        let (mut before, mut after) = (Image::new(), Image::new());
-        for (column, values) in self.values {
-            for (value, count) in values {
-                let side = if count > 0 { &mut before } else { &mut after };
-                if count.abs() > 1 || side.insert(column.clone(), value).is_some() {
-                    return Err(self.key);
+    fn finish(&self) -> Result<Option<NetChange>, PackedRow> {
+        let mut counts = BTreeMap::<(&str, &str), i32>::new();
+        let mut passed = BTreeMap::new();
+        for (image, sign) in &self.images {
+            for (column, value) in image.iter() {
+                let count = counts.entry((column, value)).or_default();
+                *count += sign;
+                if *count == 0 {
+                    passed.entry(column).or_insert(value);
                 }
             }
         }
-        let (before, after) = match self.surplus {
-            1 => (Some(before), None),
-            -1 => (None, Some(after)),
+        let (mut before, mut after) = (BTreeMap::new(), BTreeMap::new());
+        for ((column, value), count) in counts.into_iter().filter(|(_, count)| *count != 0) {
+            let side = if count > 0 { &mut before } else { &mut after };
+            if count.abs() > 1 || side.insert(column, value).is_some() {
+                return Err(self.key.clone());
+            }
+        }
+        let (before, after) = match self.images.iter().map(|(_, sign)| sign).sum() {
+            1_i32 => (Some(PackedRow::from_iter(before)), None),
+            -1 => (None, Some(PackedRow::from_iter(after))),
             0 => {
                 before.retain(|column, _| after.contains_key(column));
                 after.retain(|column, _| before.contains_key(column));
                 if before.is_empty() {
                     return Ok(None);
                 }
-                self.passed.retain(|column, value| {
+                passed.retain(|column, value| {
                     before.get(column).is_some_and(|first| first != value)
                         && after[column] != *value
                 });
-                let with_key = |changed| self.key.clone().into_iter().chain(changed).collect();
+                let with_key = |changed| self.key.with(&PackedRow::from_iter(changed));
                 (Some(with_key(before)), Some(with_key(after)))
             }
-            _ => return Err(self.key),
+            _ => return Err(self.key.clone()),
         };
         Ok(Some(NetChange {
             before,
             after,
-            passed: self.passed,
+            passed: PackedRow::from_iter(passed),
             was_deleted: self.was_deleted,
             is_rollup_write: !self.has_own_change,
         }))
     }
+}
+
+/// Returns the rows that a table without a key has lost, given the old and new images. Returns `None` if it has gained one.
+pub fn without_key(images: impl Iterator<Item = [Option<PackedRow>; 2]>) -> Option<Vec<NetChange>> {
+    let mut counts = BTreeMap::<PackedRow, i64>::new();
+    for (image, sign) in images.flat_map(|[old, new]| [(old, 1), (new, -1)]) {
+        if let Some(image) = image {
+            *counts.entry(image).or_default() += sign;
+        }
+    }
+    let mut changes = Vec::new();
+    for (row, count) in counts {
+        let rows = std::iter::repeat_n(row, usize::try_from(count).ok()?);
+        changes.extend(rows.map(|row| NetChange {
+            before: Some(row),
+            after: None,
+            passed: PackedRow::default(),
+            was_deleted: true,
+            is_rollup_write: false,
+        }));
+    }
+    Some(changes)
 }

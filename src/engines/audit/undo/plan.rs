@@ -2,72 +2,50 @@
 
 use super::entries::UndoEntry;
 use super::log_tables::RecordedTable;
-use super::net::{NetChange, Tallies};
-use super::target::{TargetColumn, UndoTarget};
-use crate::engines::audit::history::image::{self, Image};
+use super::net::{self, NetChange, Tallies};
+use super::packed_row::PackedRow;
+use super::target::UndoTarget;
+use super::write::{self, UndoWrite};
 use crate::engines::audit::history::order::has_pseudonym;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::error::{self, undo as errors};
 use pgrx::{PgLogLevel, pg_sys};
 use serde_json::Value;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
-/// The change of one row that the undo makes.
-pub struct UndoWrite {
-    /// The place of its table among the targets.
-    pub table: usize,
-    pub operation: Operation,
-    /// The row as the transaction left it, and as the undo must leave it. For an UPDATE, both have the key and the columns
-    /// that differ. The image of a row that does not exist is empty.
-    pub expected: Image,
-    pub wanted: Image,
-    /// The columns that get their wanted value, and those of them that a cascade of the undo writes.
-    pub columns: Vec<String>,
-    pub cascaded: Vec<String>,
-    /// Values that the row had only within the transaction.
-    pub passed: Image,
-    /// The transaction deleted the row, so its cascades ran.
-    pub was_deleted: bool,
-    /// The locked row.
-    pub live: Image,
-    /// Time columns that have changed since. They pass if a trigger turns out to set them.
-    pub later_times: Vec<String>,
-}
-
-impl UndoWrite {
-    /// Returns an image with the key that names the row to the caller.
-    pub fn row(&self) -> &Image {
-        match self.operation {
-            Operation::Delete => &self.expected,
-            _ => &self.wanted,
+/// Removes the entries of the rows whose values were erased, and returns the keys of these rows. A key that was erased too is
+/// empty. Refuses if the caller has named an erased entry.
+pub fn take_erased(target: &UndoTarget, entries: &mut Vec<UndoEntry>) -> Vec<PackedRow> {
+    let is_erased = |entry: &UndoEntry| entry.old.is_none() && entry.new.is_none();
+    let mut ids = HashSet::new();
+    let mut keys = Vec::new();
+    for entry in entries.iter().filter(|entry| is_erased(entry)) {
+        let key = entry
+            .record_id
+            .as_ref()
+            .map(|id| key_of_id(target, id))
+            .unwrap_or_default();
+        if entry.is_named {
+            target.refuse(
+                errors::erased_row,
+                &key,
+                "its values were erased from the log",
+            );
+        }
+        if entry
+            .record_id
+            .as_ref()
+            .is_none_or(|id| ids.insert(id.clone()))
+        {
+            let is_known = !key.iter().any(|(_, value)| has_pseudonym(value));
+            keys.push(if is_known { key } else { PackedRow::default() });
         }
     }
-
-    /// Returns the value of a column after the undo, if it is known.
-    pub fn after(&self, column: &str) -> Option<&String> {
-        match self.operation {
-            Operation::Delete => None,
-            _ => self.wanted.get(column).or(self.live.get(column)),
-        }
-    }
-
-    /// Checks whether the undo gives the row another value in one of the columns, or adds or removes the row.
-    pub fn changes(&self, columns: &[String]) -> bool {
-        self.operation != Operation::Update
-            || columns
-                .iter()
-                .any(|column| self.wanted.get(column) != self.expected.get(column))
-    }
-
-    /// Returns the columns that its own statement writes.
-    pub fn written(&self) -> Vec<String> {
-        let own = self
-            .columns
-            .iter()
-            .filter(|name| !self.cascaded.contains(name));
-        own.cloned().collect()
-    }
+    entries.retain(|entry| {
+        !is_erased(entry) && entry.record_id.as_ref().is_none_or(|id| !ids.contains(id))
+    });
+    keys
 }
 
 pub fn writes(
@@ -76,61 +54,76 @@ pub fn writes(
     table: &RecordedTable,
     entries: Vec<UndoEntry>,
 ) -> Vec<UndoWrite> {
-    let recorded = target
-        .columns
-        .keys()
-        .filter(|name| !table.recording.excludes(name));
-    let recorded = Vec::from_iter(recorded.cloned());
-    if target.key.is_empty() || !target.key.iter().all(|name| recorded.contains(name)) {
-        error::raise(errors::refused_table(
-            &target.name,
-            "it has no recorded primary key",
-        ));
+    let recorded = target.recorded();
+    let lacks_key =
+        |reason: &str| -> ! { error::raise(errors::refused_table(&target.name, reason)) };
+    if !target.key.iter().all(|name| recorded.contains(name)) {
+        lacks_key("it has no recorded primary key");
     }
+    let moments = || entries.iter().map(|entry| entry.moment);
+    let [fills, later_fills] = [moments().min(), moments().max()].map(|moment| {
+        table
+            .fills_since(moment.unwrap_or(i64::MAX))
+            .part(&recorded)
+    });
+    let images = entries
+        .into_iter()
+        .map(|entry| images(target, table, &recorded, entry));
+    let mut lists = HashSet::new();
+    let plan = |mut change: NetChange| {
+        pgrx::check_for_interrupts!();
+        match (&mut change.before, &mut change.after) {
+            (Some(row), None) => *row = write::filled(target, std::mem::take(row), &fills),
+            // Deleting the row would also lose what was written to a later column.
+            (None, Some(row)) => *row = row.with(&later_fills),
+            _ => (),
+        }
+        let mut write = write_of(place, target, change)?;
+        // Writes of the same columns share their list.
+        lists.insert(write.columns.clone());
+        write.columns = lists.get(&write.columns)?.clone();
+        Some(write)
+    };
+    if target.key.is_empty() {
+        let changes = net::without_key(images).unwrap_or_else(|| {
+            lacks_key("it has no recorded primary key, so only deleted rows can return")
+        });
+        return changes.into_iter().filter_map(plan).collect();
+    }
+    let changes = tally(target, images).finish().map(|change| {
+        change.unwrap_or_else(|key| {
+            target.refuse(
+                errors::unrestorable_row,
+                &key,
+                "its entries contradict each other",
+            )
+        })
+    });
+    changes.filter_map(plan).collect()
+}
+
+fn tally(target: &UndoTarget, images: impl Iterator<Item = [Option<PackedRow>; 2]>) -> Tallies {
     let mut tallies = Tallies::new(&target.key, target.has_deferrable_key());
     let mut arrays = BTreeSet::new();
-    let array = |(name, value): (&String, &String)| {
-        target.columns[name].has_array(value).then(|| name.clone())
-    };
-    let last = entries.iter().map(|entry| entry.moment).max();
-    let mut added = table.fills_since(last.unwrap_or(i64::MAX));
-    added.retain(|name, _| recorded.contains(name));
-    for entry in entries {
+    for [old, new] in images {
         pgrx::check_for_interrupts!();
-        let [old, new] = images(target, table, &recorded, entry);
+        // An UPDATE that changes only subscripts leaves equal images.
+        if let Some(old) = old.as_ref().filter(|_| old == new) {
+            let own = old
+                .iter()
+                .filter(|(name, value)| target.columns[*name].has_array(value));
+            arrays.extend(own.map(|(name, _)| name.to_owned()));
+        }
         let is_rollup_write = old
             .as_ref()
             .zip(new.as_ref())
             .is_some_and(|(old, new)| is_rollup_write(target, old, new));
-        // An UPDATE that changes only subscripts leaves equal images.
-        if old == new {
-            arrays.extend(old.iter().flatten().filter_map(array));
-        }
         tallies.add(old, new, is_rollup_write);
-    }
-    let changes = tallies
-        .finish()
-        .unwrap_or_else(|key| target.give_up(&key, "its entries contradict each other"));
-    let writes = changes
-        .into_iter()
-        .filter_map(|change| write(place, target, change));
-    let mut writes = Vec::from_iter(writes);
-    for write in &mut writes {
-        // Deleting the row would also lose what was written to a later column.
-        if write.operation == Operation::Delete {
-            write.expected.extend(added.clone());
-        }
-        arrays.extend(
-            write
-                .columns
-                .iter()
-                .filter_map(|name| array((name, &write.wanted[name]))),
-        );
     }
     for name in arrays {
         errors::unknown_bounds(&target.name, &name).report(PgLogLevel::WARNING);
     }
-    writes
+    tallies
 }
 
 /// Returns the old and the new image of an entry, each with the key and with the present names of the columns.
@@ -139,7 +132,7 @@ fn images(
     table: &RecordedTable,
     recorded: &[String],
     entry: UndoEntry,
-) -> [Option<Image>; 2] {
+) -> [Option<PackedRow>; 2] {
     let UndoEntry {
         operation,
         moment,
@@ -153,26 +146,28 @@ fn images(
             .recording
             .column_of(&[Source::OldChanged, Source::NewChanged])
             .is_some();
-    let has_lost_value = |old: &Image| {
+    let has_lost_value = |old: &PackedRow| {
         new.iter()
-            .flatten()
-            .any(|(name, _)| !old.contains_key(name))
+            .flat_map(PackedRow::names)
+            .any(|name| !old.has(name))
     };
     let is_uneven = table.recording.column_of(&[Source::Old]).is_none()
         && table.recording.column_of(&[Source::New]).is_some();
     let is_removal = !is_uneven && old.as_ref().is_some_and(has_lost_value);
     let [old, new] = [old, new].map(|image| {
         let mut image = table.as_of_today(image?, moment);
-        image.retain(|name, _| recorded.contains(name));
+        if image.names().ne(recorded) {
+            image = image.part(recorded);
+        }
         if let Some(id) = record_id.as_deref().filter(|_| lacks_key) {
-            image = key_of_id(target, id).into_iter().chain(image).collect();
+            image = key_of_id(target, id).with(&image);
         }
         Some(image)
     });
-    let has = |image: &Option<Image>, columns: &[String]| {
+    let has = |image: &Option<PackedRow>, columns: &[String]| {
         image
             .as_ref()
-            .is_some_and(|image| columns.iter().all(|name| image.contains_key(name)))
+            .is_some_and(|image| columns.iter().all(|name| image.has(name)))
     };
     let is_whole = match operation {
         Operation::Insert => has(&new, &target.key),
@@ -183,30 +178,26 @@ fn images(
         _ => has(&old, &target.key) && has(&new, &target.key) && !is_removal,
     };
     if !is_whole {
-        let key = record_id.or_else(|| Some(target.key_text(old.as_ref().or(new.as_ref())?)));
-        error::raise(match key {
-            Some(key) => {
-                errors::unrestorable_row(&target.name, &key, "its values were erased from the log")
-            }
-            None => {
-                errors::refused_table(&target.name, "the values of a row were erased from the log")
-            }
-        });
+        let key = record_id.map(|id| key_of_id(target, &id)).or(old).or(new);
+        target.refuse(
+            errors::unrestorable_row,
+            &key.unwrap_or_default(),
+            "its values were erased from the log",
+        );
     }
     match (operation, old, new) {
         (Operation::Insert, _, new) => [None, new],
         // A mapping can have one image whole, and only the changed columns of the other.
-        (Operation::Update, Some(mut old), Some(mut new)) => {
-            old.retain(|name, _| new.contains_key(name));
-            new.retain(|name, _| old.contains_key(name));
-            [Some(old), Some(new)]
-        }
+        (Operation::Update, Some(old), Some(new)) => [
+            Some(old.filter(|name, _| new.has(name))),
+            Some(new.filter(|name, _| old.has(name))),
+        ],
         (_, old, _) => [old, None],
     }
 }
 
 /// Reads the source `key` as an image.
-fn key_of_id(target: &UndoTarget, id: &str) -> Image {
+fn key_of_id(target: &UndoTarget, id: &str) -> PackedRow {
     let values = match &target.key[..] {
         [name] => {
             let numbers = [
@@ -227,104 +218,49 @@ fn key_of_id(target: &UndoTarget, id: &str) -> Image {
     target.key.iter().cloned().zip(texts).collect()
 }
 
-/// Checks whether an UPDATE is that of a rollup. The application's trigger may have moved a time on with it.
-fn is_rollup_write(target: &UndoTarget, old: &Image, new: &Image) -> bool {
+/// Checks whether an UPDATE is that of a rollup. The application's trigger may have moved a time or a version on with it.
+fn is_rollup_write(target: &UndoTarget, old: &PackedRow, new: &PackedRow) -> bool {
     let changed = || {
         old.iter()
-            .filter(|(name, value)| new.get(*name) != Some(value))
+            .filter(|(name, value)| new.get(name) != Some(value))
     };
-    let follows = |(name, value): (&String, &String)| {
+    let follows = |(name, value): (&str, &str)| {
         let column = &target.columns[name];
         column.is_computed()
-            || column.is_time() && value != "null" && new.get(name).is_some_and(|new| new != "null")
+            || column.bookkeeping.is_some()
+                && value != "null"
+                && new.get(name).is_some_and(|new| new != "null")
     };
     changed().any(|(name, _)| target.columns[name].is_derived) && changed().all(follows)
 }
 
-fn write(table: usize, target: &UndoTarget, change: NetChange) -> Option<UndoWrite> {
-    let operation = match (&change.before, &change.after) {
-        (Some(_), None) => Operation::Insert,
-        (None, _) => Operation::Delete,
-        _ => Operation::Update,
-    };
-    let (wanted, expected) = (
-        change.before.unwrap_or_default(),
-        change.after.unwrap_or_default(),
-    );
-    let is_written = |name: &&String| {
-        let column = &target.columns[*name];
-        // A rollup corrects the figure with which a row arrives.
-        let is_needed =
-            operation == Operation::Insert && column.is_required && !column.is_generated;
-        (is_needed || !column.is_computed()) && wanted.get(*name) != expected.get(*name)
-    };
-    let columns = Vec::from_iter(wanted.keys().filter(is_written).cloned());
-    if operation == Operation::Update && (columns.is_empty() || change.is_rollup_write) {
-        return None;
-    }
+fn write_of(table: usize, target: &UndoTarget, change: NetChange) -> Option<UndoWrite> {
     let write = UndoWrite {
-        table,
-        operation,
-        expected,
-        wanted,
-        columns,
-        cascaded: Vec::new(),
         passed: change.passed,
         was_deleted: change.was_deleted,
-        live: Image::new(),
-        later_times: Vec::new(),
+        ..UndoWrite::new(
+            table,
+            target,
+            change.after.unwrap_or_default(),
+            change.before.unwrap_or_default(),
+        )
     };
-    for (name, value) in write.wanted.iter().chain(&write.expected) {
-        if let Some(loss) = loss(&target.columns[name], value) {
-            target.give_up(
+    let is_update = write.operation == Operation::Update;
+    if is_update && (write.columns.is_empty() || change.is_rollup_write) {
+        return None;
+    }
+    for (name, value) in write.wanted.iter() {
+        let column = &target.columns[name];
+        if let Some(reason) = column.loss(value).filter(|_| !column.is_computed()) {
+            target.refuse(errors::lost_value, write.row(), &reason);
+        }
+        if is_update && column.is_fixed && write.expected.get(name) != Some(value) {
+            target.refuse(
+                errors::unrestorable_row,
                 write.row(),
-                &format!("the value of column \"{name}\" was {loss}"),
+                &format!("column \"{name}\" changed, and is GENERATED ALWAYS"),
             );
         }
     }
-    let is_unclear =
-        |name: &&String| has_unclear_dimensions(&target.columns[*name], &write.wanted[*name]);
-    if let Some(name) = write.columns.iter().find(is_unclear) {
-        let reason = format!(
-            "the log does not tell the JSON arrays in column \"{name}\" from further dimensions"
-        );
-        target.give_up(write.row(), &reason);
-    }
-    let is_fixed =
-        |name: &&String| operation == Operation::Update && target.columns[*name].is_fixed;
-    if let Some(name) = write.columns.iter().find(is_fixed) {
-        target.give_up(
-            write.row(),
-            &format!("column \"{name}\" changed, and is GENERATED ALWAYS"),
-        );
-    }
     Some(write)
-}
-
-/// Checks whether a `json[]` or `jsonb[]` has an array as an element. Its image is then that of an array with more dimensions.
-fn has_unclear_dimensions(column: &TargetColumn, value: &str) -> bool {
-    let is_flat = |elements: Vec<Value>| !elements.iter().any(Value::is_array);
-    [pg_sys::JSONARRAYOID, pg_sys::JSONBARRAYOID].contains(&column.base_type)
-        && value != "null"
-        && !serde_json::from_str(value).is_ok_and(is_flat)
-}
-
-/// Says what happened to a value that the log does not hold as it was.
-fn loss(column: &TargetColumn, value: &str) -> Option<&'static str> {
-    let is_hash = || {
-        value.len() < 120
-            && image::parse(value).is_some_and(|object| object.keys().eq(["length", "sha256"]))
-    };
-    match () {
-        _ if column.is_computed() => None,
-        _ if has_pseudonym(value) => Some("erased"),
-        _ if is_hash() => Some("stored as a hash"),
-        _ if column.base_type == pg_sys::JSONOID
-            && value.starts_with('"')
-            && value.contains("\\\\u") =>
-        {
-            Some("stored as text")
-        }
-        _ => None,
-    }
 }

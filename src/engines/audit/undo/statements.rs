@@ -2,26 +2,25 @@
 //! which the application's triggers may need.
 
 use super::constraints::UniqueIndex;
-use super::net::part;
-use super::plan::UndoWrite;
+use super::packed_row::PackedRow;
 use super::schedule::{self, Edge, UndoStep};
 use super::target::UndoTarget;
-use crate::engines::audit::history::image::Image;
+use super::write::UndoWrite;
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::quote_ident;
+use crate::pg::rows::argument_rows::with_argument_rows;
 use crate::pg::statement::Statement;
-use pgrx::datum::DatumWithOid;
 use pgrx::prelude::*;
 use std::collections::{BTreeSet, HashMap};
+use std::rc::Rc;
 
 /// One INSERT, UPDATE or DELETE.
 pub struct UndoCommand<'a> {
     pub target: &'a UndoTarget,
     pub operation: Operation,
-    pub columns: Vec<String>,
-    /// The key and the new values of each row, encoded.
-    pub keys: Vec<String>,
-    pub values: Vec<String>,
+    pub columns: Rc<[String]>,
+    /// The key and the new values of each row.
+    pub rows: Vec<(PackedRow, &'a PackedRow)>,
 }
 
 /// Runs the writes in an order that the edges allow, and returns that order. The tables `late` get their rows after the others.
@@ -33,49 +32,49 @@ pub fn apply(
     late: &[usize],
 ) -> Vec<usize> {
     let detour = |place: usize| detour(&targets[writes[place].table], &writes[place], indexes);
-    let (mut order, mut parked) = (Vec::new(), HashMap::<usize, Image>::new());
+    let (mut order, mut parked) = (Vec::new(), HashMap::<usize, PackedRow>::new());
     let groups = groups(writes, late);
     for step in schedule::steps(&groups, edges, |place| !detour(place).is_empty()) {
         pgrx::check_for_interrupts!();
         let key = |place: usize| {
             let write = &writes[place];
             let target = &targets[write.table];
-            let mut key = target.key_of(&write.expected);
-            key.extend(part(&write.wanted, &write.cascaded));
-            key.extend(parked.get(&place).cloned().unwrap_or_default());
-            target.encode(&key, &target.key)
+            let key = target
+                .key_of(&write.expected)
+                .with(&write.wanted.part(&write.cascaded));
+            parked
+                .get(&place)
+                .map(|values| key.with(values))
+                .unwrap_or(key)
         };
         match step {
             UndoStep::Park(place) => {
-                let (target, values) = (&targets[writes[place].table], detour(place));
-                let columns = Vec::from_iter(values.keys().cloned());
-                run(vec![UndoCommand {
-                    target,
+                let values = detour(place);
+                run(&[UndoCommand {
+                    target: &targets[writes[place].table],
                     operation: Operation::Update,
-                    keys: vec![key(place)],
-                    values: vec![target.encode(&values, &columns)],
-                    columns,
+                    columns: values.names().map(str::to_owned).collect(),
+                    rows: vec![(key(place), &values)],
                 }]);
                 parked.insert(place, values);
             }
             UndoStep::Write(parts) => {
                 let command = |places: &Vec<usize>| {
                     let first = &writes[*places.first()?];
-                    let (target, columns) = (&targets[first.table], first.written());
-                    let values = places
+                    let columns = first.written();
+                    let rows = places
                         .iter()
-                        .map(|place| target.encode(&writes[*place].wanted, &columns));
+                        .map(|place| (key(*place), &writes[*place].wanted));
                     (first.operation != Operation::Update || !columns.is_empty()).then(|| {
                         UndoCommand {
-                            target,
+                            target: &targets[first.table],
                             operation: first.operation,
-                            keys: places.iter().copied().map(key).collect(),
-                            values: values.collect(),
-                            columns: columns.clone(),
+                            columns,
+                            rows: rows.collect(),
                         }
                     })
                 };
-                run(parts.iter().filter_map(command).collect());
+                run(&Vec::from_iter(parts.iter().filter_map(command)));
                 order.extend(parts.concat());
             }
         }
@@ -105,27 +104,26 @@ fn groups(writes: &[UndoWrite], late: &[usize]) -> Vec<usize> {
 }
 
 /// Returns values with which a row leaves its unique values: those by which the transaction did so, or else NULL.
-fn detour(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex]) -> Image {
+fn detour(target: &UndoTarget, write: &UndoWrite, indexes: &[UniqueIndex]) -> PackedRow {
     let is_unique = |name: &String| {
         indexes
             .iter()
             .any(|index| index.table == write.table && index.columns.contains(name))
     };
-    let value = |name: String| {
-        let null = target.columns[&name].is_nullable.then(|| "null".to_owned());
-        let value = write.passed.get(&name).cloned().or(null)?;
-        Some((name, value))
+    let value = |name: &String| {
+        let null = target.columns[name].is_nullable.then_some("null");
+        Some((name.clone(), write.passed.get(name).or(null)?))
     };
     write
         .written()
-        .into_iter()
-        .filter(is_unique)
+        .iter()
+        .filter(|name| is_unique(name))
         .filter_map(value)
         .collect()
 }
 
-/// Runs the commands one after the other, as one statement.
-pub fn run(commands: Vec<UndoCommand>) {
+/// Runs the commands one after the other, as one statement. Their rows wait in a temporary file if they are many.
+pub fn run(commands: &[UndoCommand]) {
     let texts = commands
         .iter()
         .enumerate()
@@ -145,13 +143,31 @@ pub fn run(commands: Vec<UndoCommand>) {
             )
         }
     };
-    let arrays = commands
-        .into_iter()
-        .flat_map(|command| [command.keys, command.values]);
-    Spi::connect_mut(|client| {
-        let arguments = Vec::from_iter(arrays.map(DatumWithOid::from));
-        Statement::once(&sql, &arguments).execute(client, &arguments)
-    });
+    with_argument_rows(
+        &[pg_sys::INT4OID, pg_sys::TEXTOID, pg_sys::TEXTOID],
+        |rows| {
+            for (place, command) in (0_i32..).zip(commands) {
+                let target = command.target;
+                for portion in command.rows.chunks(100) {
+                    pgrx::check_for_interrupts!();
+                    // The connection frees the texts.
+                    Spi::connect(|_| {
+                        for (key, values) in portion {
+                            rows.add(&[
+                                place.into(),
+                                target.encode(key, &target.key).into(),
+                                target.encode(values, &command.columns).into(),
+                            ]);
+                        }
+                    });
+                }
+            }
+            Spi::connect_mut(|client| {
+                rows.register(client, c"undo_rows");
+                Statement::once(&sql, &[]).execute(client, &[])
+            });
+        },
+    );
 }
 
 impl UndoCommand<'_> {
@@ -160,9 +176,10 @@ impl UndoCommand<'_> {
         let UndoCommand {
             target, columns, ..
         } = self;
-        let (table, first) = (&target.name, 2 * place + 1);
-        let [keys, values] =
-            [first, first + 1].map(|number| format!("pg_catalog.unnest(${number})"));
+        let table = &target.name;
+        let rows = format!(
+            "(SELECT p2, p3 FROM undo_rows WHERE p1 OPERATOR(pg_catalog.=) {place}) u (key, new)"
+        );
         let is_due = place.checked_sub(1).map_or("true".to_owned(), |before| {
             format!("(SELECT pg_catalog.count(*) FROM part{before}) IS NOT NULL")
         });
@@ -183,13 +200,13 @@ impl UndoCommand<'_> {
         let has_key = target.has_key();
         match self.operation {
             Operation::Insert => format!(
-                "INSERT INTO {table} ({names}) OVERRIDING SYSTEM VALUE SELECT {news} FROM {values} u (new), {v} WHERE {is_due}"
+                "INSERT INTO {table} ({names}) OVERRIDING SYSTEM VALUE SELECT {news} FROM {rows}, {v} WHERE {is_due}"
             ),
             Operation::Update => format!(
-                "UPDATE {table} t SET ({names}) = ROW({news}) FROM ROWS FROM ({keys}, {values}) u (key, new), {k}, {v}
+                "UPDATE {table} r SET ({names}) = ROW({news}) FROM {rows}, {k}, {v}
                  WHERE {has_key} AND {is_due}"
             ),
-            _ => format!("DELETE FROM {table} t USING {keys} u (key), {k} WHERE {has_key} AND {is_due}"),
+            _ => format!("DELETE FROM {table} r USING {rows}, {k} WHERE {has_key} AND {is_due}"),
         }
     }
 }

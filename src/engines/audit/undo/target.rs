@@ -1,54 +1,33 @@
 //! Describes a table that an undo writes, and finds its rows by their keys.
 
-use super::net::part;
+use super::column::{Bookkeeping, TargetColumn, is_hash};
+use super::packed_row::{PackedRow, plain_text};
 use crate::attachment::kind::Derived;
 use crate::attachment::table::Table;
-use crate::engines::audit::history::image::{self, Image};
+use crate::engines::audit::history::image;
 use crate::engines::audit::log::ENTRY_SETTINGS;
-use crate::error::{self, undo as errors};
+use crate::engines::audit::recording::images::{self, ImageColumn};
+use crate::engines::audit::spec::Recording;
+use crate::error;
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::{self, Required, column_value, lookup, operators, quote_ident};
+use crate::pg::catalog::{
+    self, column_value, columns, lookup, operators, quote_ident, quote_literal,
+};
 use crate::pg::owner_rights;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::Statement;
-use pgrx::pg_sys::{self, Oid};
+use crate::pg::transaction::latest_snapshot;
+use pgrx::Spi;
+use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::panic::ErrorReport;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-pub struct TargetColumn {
-    /// The type and its name. For a domain, these are of its base type.
-    pub base_type: Oid,
-    pub type_name: String,
-    pub is_nullable: bool,
-    pub is_generated: bool,
-    /// A rollup maintains it.
-    pub is_derived: bool,
-    /// An INSERT must name it.
-    pub is_required: bool,
-    /// It is GENERATED ALWAYS AS IDENTITY.
-    pub is_fixed: bool,
-}
-
-impl TargetColumn {
-    pub fn is_time(&self) -> bool {
-        [pg_sys::TIMESTAMPTZOID, pg_sys::TIMESTAMPOID].contains(&self.base_type)
-    }
-
-    pub fn is_json(&self) -> bool {
-        [pg_sys::JSONOID, pg_sys::JSONBOID].contains(&self.base_type)
-    }
-
-    /// Checks whether a value of an image is an SQL array with elements, or a composite value that has one.
-    pub fn has_array(&self, value: &str) -> bool {
-        let is_nested = || value.starts_with('{') && value.contains("\": [");
-        !self.is_json() && (value.starts_with('[') && value != "[]" || is_nested())
-    }
-
-    /// Checks whether the database computes the column.
-    pub fn is_computed(&self) -> bool {
-        self.is_generated || self.is_derived
-    }
+/// The call that writes a table, which its errors name.
+pub enum Purpose {
+    Undo,
+    Restore,
 }
 
 pub struct UndoTarget {
@@ -58,77 +37,101 @@ pub struct UndoTarget {
     /// The table, its partitions, and the tables of which it is a partition.
     pub relatives: Vec<Oid>,
     pub key: Vec<String>,
+    /// All columns but the virtual ones.
     pub columns: BTreeMap<String, TargetColumn>,
+    pub purpose: Purpose,
 }
 
-const COLUMNS: &str = "
-SELECT a.attname::text, a.atttypid, a.atttypmod, NOT (a.attnotnull OR t.typnotnull), a.attgenerated <> '',
-       a.atthasdef OR t.typdefault IS NOT NULL, a.attidentity = 'a'
-FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid WHERE a.attrelid = $1 AND a.attnum > 0";
-
 impl UndoTarget {
-    pub fn of(oid: Oid, derived: &[Derived]) -> UndoTarget {
+    pub fn of(oid: Oid, recording: &Recording, derived: &[Derived]) -> UndoTarget {
         let table = Table::existing(oid);
+        let key = table.primary_key();
         let relatives = [vec![oid], lookup::partitions(oid), lookup::ancestors(oid)].concat();
-        let columns = catalog::rows(COLUMNS, &[oid.into()], |row| {
-            let name: String = row.required(1)?;
-            let (base_type, modifier) = column_value::base_type(row.required(2)?, row.required(3)?);
-            let is_nullable: bool = row.required(4)?;
-            let is_own = |one: &Derived| matches!(one, Derived::Column(table, column) if relatives.contains(table) && *column == name);
-            let column = TargetColumn {
+        let all = columns::all(oid);
+        let describe = |image: ImageColumn| {
+            let column = all
+                .iter()
+                .find(|one| one.name == image.name && !one.is_virtual())?;
+            let name = &column.name;
+            let (base_type, modifier) = column_value::base_type(column.type_oid, column.type_mod);
+            let is_own = |one: &Derived| matches!(one, Derived::Column(table, own) if relatives.contains(table) && own == name);
+            let described = TargetColumn {
                 base_type,
+                modifier,
                 type_name: catalog::type_name(base_type, modifier),
-                is_nullable,
-                is_generated: row.required(5)?,
+                is_nullable: !column.refuses_null(),
+                is_generated: column.generated.is_some(),
                 is_derived: derived.iter().any(is_own),
-                is_required: !is_nullable && !row.required::<bool>(6)?,
-                is_fixed: row.required(7)?,
+                is_required: column.refuses_null() && !column.fills_itself(),
+                is_fixed: column.identity == Some(columns::IdentityKind::Always),
+                is_excluded: recording.excludes(name),
+                bookkeeping: Bookkeeping::of(name, base_type).filter(|_| !key.contains(name)),
+                image,
             };
-            Ok((name, column))
-        });
+            Some((name.clone(), described))
+        };
+        let images = latest_snapshot::reading(|| images::columns(oid, &Recording::default()));
         UndoTarget {
+            columns: images.into_iter().filter_map(describe).collect(),
             name: table.name.to_string(),
-            key: table.primary_key(),
-            columns: columns.into_iter().collect(),
+            purpose: Purpose::Undo,
+            key,
             relatives,
             table,
         }
+    }
+
+    /// Returns the names of the recorded columns, sorted.
+    pub fn recorded(&self) -> Vec<String> {
+        let recorded = self
+            .columns
+            .iter()
+            .filter(|(_, column)| !column.is_excluded);
+        recorded.map(|(name, _)| name.clone()).collect()
     }
 
     pub fn has_deferrable_key(&self) -> bool {
         constraints::primary_key(self.table.oid).is_some_and(|key| key.is_deferrable)
     }
 
-    pub fn key_of(&self, image: &Image) -> Image {
-        part(image, &self.key)
+    pub fn key_of(&self, image: &PackedRow) -> PackedRow {
+        image.part(&self.key)
     }
 
     /// Returns the key in an image as `audit_history` takes it.
-    pub fn key_text(&self, image: &Image) -> String {
+    pub fn key_text(&self, image: &PackedRow) -> String {
         let values = self.key.iter().filter_map(|name| image.get(name));
-        match &Vec::from_iter(values.map(String::as_str))[..] {
-            [one] => serde_json::from_str(one).unwrap_or_else(|_| (*one).to_owned()),
+        match &Vec::from_iter(values)[..] {
+            [one] => plain_text(one),
             values => format!("[{}]", values.join(", ")),
         }
     }
 
-    /// Raises 55000 about the row whose key the image has.
-    pub fn refuse(&self, row: &Image, reason: &str) -> ! {
-        error::raise(errors::refused_row(&self.name, &self.key_text(row), reason))
+    /// Returns the words that follow "cannot" in an error about the row whose key the image has.
+    pub fn action(&self, row: &PackedRow) -> String {
+        let (key, name) = (self.key_text(row), &self.name);
+        match self.purpose {
+            Purpose::Undo if self.key_of(row).is_empty() => {
+                format!("undo the change of a row of {name}")
+            }
+            Purpose::Undo => format!("undo the change of row {key} of {name}"),
+            Purpose::Restore => format!("restore row {key} of {name}"),
+        }
     }
 
-    /// As [`UndoTarget::refuse`], where the entries are the cause, and no later change.
-    pub fn give_up(&self, row: &Image, reason: &str) -> ! {
-        error::raise(errors::unrestorable_row(
-            &self.name,
-            &self.key_text(row),
-            reason,
-        ))
+    /// Raises an error about the row whose key the image has.
+    pub fn refuse(
+        &self,
+        report: fn(&str, &str) -> ErrorReport,
+        row: &PackedRow,
+        reason: &str,
+    ) -> ! {
+        error::raise(report(&self.action(row), reason))
     }
 
     /// Returns some columns of an image as [`UndoTarget::record`] reads them.
-    pub fn encode(&self, image: &Image, columns: &[String]) -> String {
-        let mut image = part(image, columns);
+    pub fn encode(&self, image: &PackedRow, columns: &[String]) -> String {
+        let mut image = image.part(columns).unpack();
         for (name, value) in &mut image {
             if self.columns[name].type_name.ends_with(".hstore")
                 && let Ok(pairs) = serde_json::from_str(value)
@@ -149,74 +152,138 @@ impl UndoTarget {
         )
     }
 
-    /// Returns SQL that checks whether row `t` has the key of record `k`.
+    /// Returns SQL that checks whether row `r` has the key of record `k`.
     pub fn has_key(&self) -> String {
         let test = |name: &String| {
             let (type_oid, name) = (self.columns[name].base_type, quote_ident(name));
-            format!("t.{name} {} k.{name}", equal(type_oid, type_oid))
+            format!("r.{name} {} k.{name}", equal(type_oid, type_oid))
         };
         Vec::from_iter(self.key.iter().map(test)).join(" AND ")
     }
 
-    /// Selects `values` of the rows `t` that have these keys, with the current rights. Passes the place of each key to
+    /// Selects `values` of the rows `r` that have these keys, with the current rights. Passes the place of each key to
     /// `read`, whose row has the values from column 2 on.
     pub fn select(
         &self,
-        keys: &[&Image],
+        keys: &[&PackedRow],
         values: &str,
         rest: &str,
-        mut read: impl FnMut(usize, &Record),
+        read: &mut dyn FnMut(usize, &Record),
     ) {
         if keys.is_empty() {
             return;
         }
         let sql = format!(
-            "SELECT u.place, {values} FROM pg_catalog.unnest($1) WITH ORDINALITY u (key, place), {}, {} t WHERE {} {rest}",
+            "SELECT u.place, {values} FROM pg_catalog.unnest($1) WITH ORDINALITY u (key, place), {}, {} r WHERE {} {rest}",
             self.record("u.key", "k", &self.key),
             self.name,
             self.has_key()
         );
-        let keys = [Vec::from_iter(keys.iter().map(|key| self.encode(key, &self.key))).into()];
-        Statement::once(&sql, &keys).read(&keys, |row| read(row.value::<i64>(1) as usize - 1, row));
+        // The connection frees the argument.
+        Spi::connect(|_| {
+            let keys = [Vec::from_iter(keys.iter().map(|key| self.encode(key, &self.key))).into()];
+            Statement::once(&sql, &keys)
+                .read(&keys, |row| read(row.value::<i64>(1) as usize - 1, row));
+        });
     }
 
-    /// Returns the columns of the row of each key, whatever row security hides. `lock` is a locking clause, or empty.
-    pub fn rows(&self, keys: &[&Image], columns: &[String], lock: &str) -> Vec<Option<Image>> {
+    /// Checks for each key whether the caller sees its row.
+    pub fn visible(&self, keys: &[&PackedRow]) -> Vec<bool> {
+        let mut is_visible = vec![false; keys.len()];
+        self.select(keys, "true", "", &mut |place, _| is_visible[place] = true);
+        is_visible
+    }
+
+    /// Returns SQL for some columns of row `r` as an image.
+    pub fn image(&self, columns: &[String], value: fn(&ImageColumn) -> String) -> String {
+        let images = columns.iter().map(|name| &self.columns[name].image);
+        let values =
+            Vec::from_iter(images.map(|image| format!("{} AS {}", value(image), image.quoted)));
+        format!(
+            "(SELECT to_jsonb(i.*) FROM (SELECT {}) i)",
+            values.join(", ")
+        )
+    }
+
+    /// Passes the place of each key and the columns of its row to `read`, whatever row security hides. `lock` is a locking
+    /// clause, or empty.
+    pub fn each_image(
+        &self,
+        keys: &[&PackedRow],
+        columns: &[String],
+        lock: &str,
+        read: &mut dyn FnMut(usize, PackedRow),
+    ) {
+        let key = Vec::from_iter(
+            self.key
+                .iter()
+                .map(|name| format!("r.{}", quote_ident(name))),
+        );
         let order = match lock {
             "" => String::new(),
-            _ => format!("ORDER BY {} {lock} OF t", list("t", &self.key)),
+            _ => format!("ORDER BY {} {lock} OF r", key.join(", ")),
         };
-        let mut rows = vec![None; keys.len()];
+        let image = self.image(columns, ImageColumn::logged);
         RoleSwitch::restricted(self.table.owner)
             .under(&ENTRY_SETTINGS)
             .run(|| {
-                self.select(keys, &image_of("t", columns), &order, |place, row| {
-                    rows[place] = row.text(2).as_deref().and_then(image::parse)
+                self.select(keys, &image, &order, &mut |place, row| {
+                    read(
+                        place,
+                        row.text(2)
+                            .as_deref()
+                            .and_then(PackedRow::parse)
+                            .unwrap_or_default(),
+                    )
                 })
             });
+    }
+
+    /// Collects what [`UndoTarget::each_image`] reads.
+    pub fn rows(
+        &self,
+        keys: &[&PackedRow],
+        columns: &[String],
+        lock: &str,
+    ) -> Vec<Option<PackedRow>> {
+        let mut rows = vec![None; keys.len()];
+        self.each_image(keys, columns, lock, &mut |place, row| {
+            rows[place] = Some(row)
+        });
         rows
     }
 
-    /// Checks for each key whether a time column of its row has a time of the running transaction.
-    pub fn is_present(&self, keys: &[&Image], name: &str) -> Vec<bool> {
-        let (column, name) = (&self.columns[name], quote_ident(name));
-        let between = |zone: &str| {
-            let type_name = &column.type_name;
-            format!(
-                "t.{name} BETWEEN (now(){zone})::{type_name} AND (clock_timestamp(){zone})::{type_name}"
-            )
+    /// Checks whether a live row has a value. If its image differs, the table decides: one of the two can be a hash, an older
+    /// entry's GeoJSON, or an override in the caller's spelling.
+    pub fn has_value(&self, live: &PackedRow, name: &str, value: &str) -> bool {
+        let holds = |test: &str| {
+            let mut holds = false;
+            self.select(&[live], test, "", &mut |_, row| holds = row.value(2));
+            holds
         };
-        let test = match column.base_type {
-            pg_sys::TIMESTAMPOID => {
-                format!("{} OR {}", between(""), between(" AT TIME ZONE 'UTC'"))
-            }
-            _ => between(""),
+        let image = &self.columns[name].image;
+        let has_other_form = || {
+            let form = if is_hash(value) {
+                Some(image.hash())
+            } else {
+                image.geojson()
+            };
+            let switch = RoleSwitch::restricted(self.table.owner).under(&ENTRY_SETTINGS);
+            form.is_some_and(|form| {
+                switch.run(|| holds(&format!("{form} = {}", quote_literal(value))))
+            })
         };
-        let mut found = vec![false; keys.len()];
-        owner_rights::as_owner(self.table.owner, || {
-            self.select(keys, &test, "", |place, row| found[place] = row.value(2))
-        });
-        found
+        let has_same_text = || {
+            let columns = [name.to_owned()];
+            let encoded = self.encode(&PackedRow::from_iter([(name, value)]), &columns);
+            let record = self.record(&quote_literal(&encoded), "v", &columns);
+            let test = format!(
+                "r.{0}::text COLLATE \"C\" = (SELECT v.{0}::text FROM {record})",
+                image.quoted
+            );
+            owner_rights::as_owner(self.table.owner, || holds(&test))
+        };
+        live.get(name) == Some(value) || has_other_form() || !is_hash(value) && has_same_text()
     }
 
     /// Checks whether row security applies to the caller.
@@ -224,23 +291,6 @@ impl UndoTarget {
         catalog::values::<bool>("SELECT row_security_active($1)", &[self.table.oid.into()])
             == [true]
     }
-}
-
-/// Returns SQL for some columns of a row as an image.
-pub fn image_of(row: &str, columns: &[String]) -> String {
-    format!(
-        "(SELECT to_jsonb(i.*) FROM (SELECT {}) i)",
-        list(row, columns)
-    )
-}
-
-fn list(row: &str, columns: &[String]) -> String {
-    Vec::from_iter(
-        columns
-            .iter()
-            .map(|name| format!("{row}.{}", quote_ident(name))),
-    )
-    .join(", ")
 }
 
 /// Returns `=` for two types, as SQL that no search path changes.

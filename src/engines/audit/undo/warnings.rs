@@ -1,34 +1,108 @@
 //! Warns of what an undo could not bring back.
 
 use super::constraints::TargetLink;
-use super::log_tables::RecordedTable;
-use super::plan::UndoWrite;
+use super::entries::{Layout, TransactionName};
+use super::packed_row::PackedRow;
+use super::repeat;
 use super::target::UndoTarget;
-use crate::engines::audit::log::table_name;
+use super::write::UndoWrite;
+use crate::attachment::store::Attachment;
+use crate::engines::audit::log::{Log, table_name};
 use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::spec::Recording;
 use crate::error::undo as errors;
 use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
+use crate::pg::{catalog, owner_rights};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::BTreeSet;
 
-/// Names each column that a restored row had no entry for.
-pub fn of_defaults(target: &UndoTarget, table: &RecordedTable, writes: &[UndoWrite]) {
-    for (name, column) in &target.columns {
-        let lacks = |write: &UndoWrite| {
-            write.operation == Operation::Insert && !write.wanted.contains_key(name)
-        };
-        if !column.is_computed() && writes.iter().any(lacks) {
-            let reason = match table.recording.excludes(name) {
+/// Names each column of the inserted rows that got its default or a random value.
+pub fn of_fills(target: &UndoTarget, writes: &[UndoWrite], overrides: &PackedRow) {
+    let inserts = || {
+        writes
+            .iter()
+            .filter(|write| write.operation == Operation::Insert)
+    };
+    for (name, column) in target
+        .columns
+        .iter()
+        .filter(|(name, column)| !column.is_computed() && !overrides.has(name))
+    {
+        if inserts().any(|write| !write.wanted.has(name)) {
+            let reason = match column.is_excluded {
                 true => "it is excluded from the recording",
                 false => "the entries are older than the column or its recording",
             };
             errors::default_taken(&target.name, name, reason).report(PgLogLevel::WARNING);
+        } else if column.is_excluded && !column.is_stamp() && inserts().next().is_some() {
+            errors::random_taken(&target.name, name).report(PgLogLevel::WARNING);
         }
     }
 }
 
-/// Names each table that a cascade of the restored rows can reach, unless the log shows what happened to it.
+/// Names each written column whose values may differ from the former ones in a way that images do not show.
+pub fn of_values(target: &UndoTarget, writes: &[UndoWrite]) {
+    for (name, column) in target
+        .columns
+        .iter()
+        .filter(|(_, column)| !column.is_computed())
+    {
+        let values = || writes.iter().filter_map(|write| write.wanted.get(name));
+        if column.image.json_type.is_some() && values().any(|value| value != "null") {
+            errors::json_normalized(&target.name, name).report(PgLogLevel::WARNING);
+        }
+        if column.is_json() && column.is_nullable && values().any(|value| value == "null") {
+            errors::unknown_null(&target.name, name).report(PgLogLevel::WARNING);
+        }
+        if values().any(|value| column.has_array(value))
+            && has_other_subscripts(target, &column.image.quoted)
+        {
+            errors::unknown_bounds(&target.name, name).report(PgLogLevel::WARNING);
+        }
+    }
+}
+
+/// Checks whether a sample of the live rows has an array that does not start at 1. The entries cannot tell.
+fn has_other_subscripts(target: &UndoTarget, column: &str) -> bool {
+    let sql = format!(
+        "SELECT true FROM (SELECT {column}::text COLLATE \"C\" FROM {} LIMIT 100) r (value) WHERE value LIKE '%[%:%]={{%' LIMIT 1",
+        target.name
+    );
+    owner_rights::as_owner(target.table.owner, || catalog::values::<bool>(&sql, &[])) == [true]
+}
+
+/// Names each other log that has entries of the transaction, unless the running transaction has undone those too.
+pub fn of_other_logs(attachments: &[Attachment], own: Oid, transaction: &TransactionName) {
+    let mut seen = vec![own];
+    for attachment in attachments {
+        if let Some(recording) = attachment.typed::<Recording>()
+            && let Some(log) = attachment
+                .table
+                .beside(&recording.schema, &recording.log)
+                .find()
+            && !seen.contains(&log)
+            && !repeat::is_undone(log, transaction)
+        {
+            seen.push(log);
+            let has_entries = || {
+                Layout {
+                    log: &Log::open(log),
+                    recording,
+                }
+                .has_transaction(transaction)
+            };
+            // The rollback releases the locks, and a damaged log does not stop the undo in another.
+            if attempt_unless_locked(|| rehearse(has_entries)) == Ok(true) {
+                errors::other_log(&table_name(log)).report(PgLogLevel::WARNING);
+            }
+        }
+    }
+}
+
+/// Names each table that a cascade of the restored rows can reach, unless the log shows what happened to it. A key without
+/// ON DELETE counts as a cascade, because Django and Rails delete the children themselves.
 pub fn of_cascades(
     keys: &[TargetLink],
     targets: &[UndoTarget],
@@ -50,12 +124,12 @@ pub fn of_cascades(
     let (mut names, mut next) = (BTreeSet::new(), 0);
     while let Some(&parent) = parents.get(next) {
         next += 1;
-        let reached = keys.iter().filter(|key| {
-            key.constraint.referenced == parent && key.constraint.on_delete != KeyAction::Refuse
-        });
+        let reached = keys
+            .iter()
+            .filter(|key| key.constraint.referenced == parent);
         for key in reached.filter(|key| !is_shown(key.constraint.table)) {
             names.insert(table_name(key.constraint.table));
-            if key.constraint.on_delete == KeyAction::Cascade
+            if key.constraint.on_delete != KeyAction::Reset
                 && !parents.contains(&key.constraint.table)
             {
                 parents.push(key.constraint.table);

@@ -1,0 +1,89 @@
+//! Reads one row as an entry found it or left it, under the present names of its columns.
+
+use super::image::Image;
+use super::order;
+use super::reader::Change;
+use super::record::Record;
+use super::replay::Replay;
+use super::timeline::ChangeKind;
+use crate::engines::audit::log::table_name;
+use crate::engines::audit::recording::operation::Operation;
+use crate::error::{self, undo as errors};
+use crate::pg::rows::changed_rows::Side;
+
+pub struct RowVersion {
+    /// The recorded columns that existed then.
+    pub names: Vec<String>,
+    /// Their values, as far as the entries and the live row tell them.
+    pub values: Image,
+    /// The values that all rows got in the columns that were added since.
+    pub fills: Image,
+    /// The last value that an entry has for each column.
+    pub latest: Image,
+}
+
+/// An entry that removed the row has only the old side. Refuses an erased version, and one from before a gap.
+pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -> RowVersion {
+    let reader = &record.reader;
+    reader.require_new_values();
+    let row = format!("row {} of {}", record.key.ids[0], table_name(reader.table));
+    let changes = order::changes(record);
+    // A bulk entry that swaps keys has two changes for one of them.
+    let own = (0..changes.len()).filter(|place| changes[*place].entry == entry);
+    let has_side = |place: &usize| match side {
+        Side::Old => changes[*place].existed,
+        Side::New => changes[*place].exists,
+    };
+    let Some(place) = own.max_by_key(has_side) else {
+        error::raise(errors::no_version(&row, entry))
+    };
+    if reader
+        .log
+        .owner_switch()
+        .run(|| order::changes(record).len())
+        > changes.len()
+    {
+        error::raise(errors::hidden_entries(&reader.log.name(), "row"));
+    }
+    let change = &changes[place];
+    let is_before = side == Side::Old || !change.exists;
+    if is_before && !change.existed {
+        error::raise(errors::no_earlier_version(&row, entry));
+    }
+    let moment = change.moment.unwrap_or(i64::MIN);
+    let timeline = &reader.timeline;
+    let mut later_breaks = timeline.breaks.iter().filter(|one| one.at > moment);
+    if let Some(gap) = later_breaks
+        .find(|one| one.kind == ChangeKind::Gap || Some(one.at) == timeline.columns_since)
+    {
+        error::raise(errors::version_before_gap(&row, entry, &gap.reason()));
+    }
+    let (earlier, later) = changes.split_at(place + usize::from(!is_before));
+    let mut earlier = earlier.to_vec();
+    if is_before && change.operation != Operation::Truncate {
+        // The entry's own old values outrank those that earlier entries left.
+        earlier.push(Change {
+            new: change.old.clone(),
+            exists: true,
+            ..change.clone()
+        });
+    }
+    let columns = &timeline.columns;
+    let mut replay = Replay::new(reader, columns.present());
+    if !replay.apply(&earlier, true) {
+        error::raise(errors::erased_version(&row, entry));
+    }
+    replay.undo(later, change.moment, || live);
+    let mut names = reader.names(columns.present());
+    names.retain(|name| columns.existed(name, moment));
+    let images = changes.iter().filter_map(|change| {
+        let image = change.new.as_ref().or(change.old.as_ref())?;
+        Some(columns.translate(image, change.moment.unwrap_or(i64::MAX), i64::MAX))
+    });
+    RowVersion {
+        names,
+        values: replay.values,
+        fills: columns.fills(columns.version(moment), columns.present()),
+        latest: images.flatten().collect(),
+    }
+}

@@ -1,0 +1,67 @@
+//! Builds the SQL that records a PostGIS geometry as its text where GeoJSON, which `to_jsonb` writes, would not reproduce it.
+
+use crate::pg::catalog::{self, Required, lookup};
+use pgrx::pg_sys::Oid;
+
+/// Finds the schema of PostGIS if type $1 is `geometry` or its array.
+const TYPE: &str = "
+SELECT t.typnamespace::regnamespace::text, t.typarray = $1 FROM pg_type t JOIN pg_extension e ON e.extnamespace = t.typnamespace
+WHERE (e.extname, t.typname) = ('postgis', 'geometry') AND $1 IN (t.oid, t.typarray)";
+
+/// Matches the WKT of the shapes for which writing or reading GeoJSON fails.
+const UNWRITABLE: &str = "CIRCULAR|CURVE|SURFACE|TIN|TRIANGLE|NaN|Inf|[(].*(COLLECTION|EMPTY)";
+
+pub struct GeometryType {
+    schema: String,
+    is_array: bool,
+}
+
+impl GeometryType {
+    pub fn of(base_type: Oid) -> Option<GeometryType> {
+        if lookup::is_builtin(base_type) {
+            return None;
+        }
+        let mut found = catalog::rows(TYPE, &[base_type.into()], |row| {
+            Ok(GeometryType {
+                schema: row.required(1)?,
+                is_array: row.required(2)?,
+            })
+        });
+        found.pop()
+    }
+
+    /// Returns SQL that checks whether GeoJSON fails for a value, or loses a part of it such as its M values or last digits.
+    pub fn needs_text(&self, value: &str) -> String {
+        self.any(value, |shape| {
+            format!(
+                "CASE WHEN {} THEN true ELSE to_jsonb({shape})::text::{}.geometry::text <> {shape}::text END",
+                self.is_unwritable(shape),
+                self.schema
+            )
+        })
+    }
+
+    /// Returns SQL for a value as entries of release 0.5.0 and before have it, or for NULL if they cannot.
+    pub fn geojson(&self, value: &str) -> String {
+        let fails = self.any(value, |shape| self.is_unwritable(shape));
+        format!("CASE WHEN NOT {fails} THEN to_jsonb({value}) END")
+    }
+
+    fn is_unwritable(&self, shape: &str) -> String {
+        // The cast fixes the function, which another role could otherwise overload for a domain.
+        format!(
+            "({0}.st_astext({shape}::{0}.geometry) ~ '{UNWRITABLE}')",
+            self.schema
+        )
+    }
+
+    fn any(&self, value: &str, test: impl Fn(&str) -> String) -> String {
+        match self.is_array {
+            true => format!(
+                "EXISTS (SELECT FROM unnest({value}) g (shape) WHERE {})",
+                test("g.shape")
+            ),
+            false => test(value),
+        }
+    }
+}

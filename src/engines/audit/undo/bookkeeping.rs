@@ -1,0 +1,83 @@
+//! Moves bookkeeping columns on, so that caches and optimistic locks notice a write, and finds those that a trigger sets.
+
+use super::column::{Bookkeeping, TargetColumn};
+use super::packed_row::PackedRow;
+use super::statements::{self, UndoCommand};
+use super::target::UndoTarget;
+use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::recording::operation::Operation;
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::context::with_settings;
+use crate::pg::owner_rights;
+use crate::pg::transaction::subtransaction::{attempt_unless_locked, rehearse};
+use pgrx::pg_sys;
+use std::collections::BTreeMap;
+
+/// The present time as a value of each type that was asked for. A type without a time zone has it in UTC, as ORMs write it.
+#[derive(Default)]
+pub struct Stamps(BTreeMap<String, String>);
+
+impl Stamps {
+    /// Returns the value that an ORM's save would give to `lock_version`, or to a time such as `updated_at`.
+    pub fn next(&mut self, column: &TargetColumn, latest: Option<&str>) -> String {
+        if column.bookkeeping == Some(Bookkeeping::LockVersion) {
+            let count = latest.and_then(|count| count.parse::<i64>().ok());
+            return count.unwrap_or(0).saturating_add(1).to_string();
+        }
+        let present = |type_name: &String| {
+            let sql = format!("SELECT to_jsonb(now()::{type_name})::text");
+            with_settings(&ENTRY_SETTINGS, || catalog::values::<String>(&sql, &[])).concat()
+        };
+        self.0
+            .entry(column.type_name.clone())
+            .or_insert_with_key(present)
+            .clone()
+    }
+}
+
+/// Checks for each row whether a trigger has set a column: a time to the present, or `version` to another value than the row's.
+pub fn is_set_by_trigger(target: &UndoTarget, rows: &[&PackedRow], name: &str) -> Vec<bool> {
+    let column = &target.columns[name];
+    let mut found = vec![false; rows.len()];
+    if column.bookkeeping == Some(Bookkeeping::TriggerVersion) {
+        target.each_image(rows, &[name.to_owned()], "", &mut |place, live| {
+            found[place] = live.get(name) != rows[place].get(name)
+        });
+        return found;
+    }
+    let between = |zone: &str| {
+        let (name, type_name) = (quote_ident(name), &column.type_name);
+        format!(
+            "r.{name} BETWEEN (now(){zone})::{type_name} AND (clock_timestamp(){zone})::{type_name}"
+        )
+    };
+    let test = match column.base_type {
+        pg_sys::TIMESTAMPOID => format!("{} OR {}", between(""), between(" AT TIME ZONE 'UTC'")),
+        _ => between(""),
+    };
+    owner_rights::as_owner(target.table.owner, || {
+        target.select(rows, &test, "", &mut |place, row| {
+            found[place] = row.value(2)
+        })
+    });
+    found
+}
+
+/// Writes some columns of the rows, asks [`is_set_by_trigger`], and rolls the write back.
+pub fn probe(
+    target: &UndoTarget,
+    rows: &[&PackedRow],
+    columns: &[String],
+    name: &str,
+) -> Vec<bool> {
+    let write = || {
+        statements::run(&[UndoCommand {
+            target,
+            operation: Operation::Update,
+            columns: columns.into(),
+            rows: rows.iter().map(|row| (target.key_of(row), *row)).collect(),
+        }]);
+        is_set_by_trigger(target, rows, name)
+    };
+    attempt_unless_locked(|| rehearse(write)).unwrap_or_else(|_| vec![false; rows.len()])
+}

@@ -1,0 +1,69 @@
+//! Refuses writes that give a consent back. The engines say who consents, before the writes and afterwards.
+
+use super::packed_row::plain_text;
+use super::target::UndoTarget;
+use super::write::{UndoWrite, by_table};
+use crate::attachment::store::Attachment;
+use crate::engines::audit::recording::operation::Operation;
+use crate::error::{self, undo as errors};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Runs `work`, which makes the writes, and raises 55000 if a person consents afterwards who did not before.
+pub fn adding_none<T>(
+    attachments: &[Attachment],
+    targets: &[UndoTarget],
+    writes: &[UndoWrite],
+    work: impl FnOnce() -> T,
+) -> T {
+    // Both rounds must ask about the same people, although the writes replace the live values.
+    let known = RefCell::new(BTreeMap::new());
+    let consents = || {
+        let mut all = BTreeSet::new();
+        for (place, own) in by_table(writes) {
+            let target = &targets[place];
+            let rows = |column: &str| {
+                let mut known = known.borrow_mut();
+                let entry = known.entry((place, column.to_owned()));
+                entry.or_insert_with(|| texts(target, own, column)).clone()
+            };
+            for one in attachments
+                .iter()
+                .filter(|one| target.relatives.contains(&one.table.oid))
+            {
+                let found = one.spec.consents(&one.table, &rows);
+                all.extend(found.into_iter().map(|consent| (place, consent)));
+            }
+        }
+        all
+    };
+    let before = consents();
+    let result = work();
+    if let Some((place, consent)) = consents().difference(&before).next() {
+        error::raise(errors::consent(&targets[*place].name, &consent.action));
+    }
+    result
+}
+
+/// Returns the values that a column has in the rows before and after their writes, if all are known.
+fn texts(target: &UndoTarget, writes: &[UndoWrite], column: &str) -> Option<Vec<String>> {
+    target
+        .columns
+        .get(column)
+        .filter(|column| !column.is_computed())?;
+    let mut values = BTreeSet::new();
+    let mut live = Vec::new();
+    for write in writes {
+        match write.operation {
+            Operation::Insert if !write.wanted.has(column) => return None,
+            Operation::Insert => (),
+            _ => live.push(&write.expected),
+        }
+        values.extend(write.wanted.get(column).map(str::to_owned));
+    }
+    target.each_image(&live, &[column.to_owned()], "", &mut |_, row| {
+        values.extend(row.get(column).map(str::to_owned))
+    });
+    values.remove("null");
+    Some(values.iter().map(|value| plain_text(value)).collect())
+}

@@ -1,0 +1,278 @@
+//! Leaves out the rows of an erased person who is gone, and the rows that refer to them.
+//!
+//! A row is *lost* if it is gone and its entries were erased, or if it is gone and refers to a lost row. The path from a write
+//! to an erased row can lead through rows that other transactions deleted, so their last entries are read too.
+
+use super::constraints::TargetLink;
+use super::entries::Layout;
+use super::guards;
+use super::log_tables::{self, RecordedTable};
+use super::packed_row::PackedRow;
+use super::target::UndoTarget;
+use super::write::{UndoWrite, by_table};
+use super::writer::UndoWriter;
+use crate::engines::audit::history::order::has_pseudonym;
+use crate::engines::audit::recording::operation::Operation;
+use crate::error::{self, undo as errors};
+use crate::pg::catalog::constraints::KeyAction;
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+use std::collections::{HashMap, HashSet};
+
+/// A deleted row that no write inserts. An erased one has only its key.
+struct GoneRow {
+    table: Oid,
+    row: PackedRow,
+    is_lost: bool,
+}
+
+/// Removes the writes that need a lost row. `erased` has, for each target, the keys of the rows whose entries were erased.
+/// A key that was erased too is empty.
+pub fn leave_out(
+    writer: &mut UndoWriter,
+    layout: &Layout,
+    tables: &[RecordedTable],
+    erased: &[Vec<PackedRow>],
+) {
+    let mut gone = gone_rows(writer, layout, tables);
+    for (place, keys) in erased.iter().enumerate() {
+        gone.extend(require_gone(writer, place, keys));
+    }
+    let is_left_out = spread(writer, &mut gone);
+    if let Some(write) = writer
+        .writes
+        .first()
+        .filter(|_| !is_left_out.contains(&false))
+    {
+        writer.targets[write.table].refuse(
+            errors::erased_row,
+            write.row(),
+            "it refers to a person or a row that was erased",
+        );
+    }
+    let all = writer.writes.len();
+    let mut flags = is_left_out.into_iter();
+    writer.writes.retain(|_| flags.next() == Some(false));
+    let referring = all - writer.writes.len();
+    let erased: usize = erased.iter().map(Vec::len).sum();
+    if erased + referring > 0 {
+        errors::left_out(erased, referring).report(PgLogLevel::WARNING);
+    }
+}
+
+/// Refuses an erased row that still exists, unless it has outlived its person through ON DELETE SET NULL. Returns the others.
+fn require_gone(writer: &UndoWriter, place: usize, keys: &[PackedRow]) -> Vec<GoneRow> {
+    let target = &writer.targets[place];
+    let keys = Vec::from_iter(keys.iter().filter(|key| !key.is_empty()));
+    let resets = writer.keys.iter().filter(|key| {
+        key.child_target == Some(place)
+            && key.constraint.on_delete == KeyAction::Reset
+            && guards::has_people(key.constraint.referenced)
+    });
+    let mut columns = target.key.clone();
+    columns.extend(resets.flat_map(|key| key.child_columns.clone()));
+    let mut gone = Vec::new();
+    for (key, live) in keys.iter().zip(target.rows(&keys, &columns, "")) {
+        match live {
+            None => gone.push(GoneRow {
+                table: target.table.oid,
+                row: (*key).clone(),
+                is_lost: true,
+            }),
+            Some(row) if row.iter().any(|(_, value)| value == "null") => (),
+            Some(_) => error::raise(errors::unrestorable_row(
+                &target.action(key),
+                "its values were erased from the log, and it still exists",
+            )),
+        }
+    }
+    gone
+}
+
+/// Returns the parent's columns to which a child with these values refers.
+fn parent_of<'a>(key: &TargetLink, value: impl Fn(&str) -> Option<&'a str>) -> Option<PackedRow> {
+    let known = |name: &str| value(name).filter(|value| *value != "null" && !has_pseudonym(value));
+    let pairs = key.parent_columns.iter().zip(&key.child_columns);
+    pairs
+        .map(|(parent, child)| Some((parent, known(child)?)))
+        .collect()
+}
+
+/// Returns the parent that a write gives to its row.
+fn new_parent(key: &TargetLink, write: &UndoWrite) -> Option<PackedRow> {
+    let is_new = Some(write.table) == key.child_target && write.changes(&key.child_columns);
+    is_new.then(|| parent_of(key, |name| write.after(name)))?
+}
+
+/// Finds the rows that the writes need and that are gone, and then those of their parents that are gone too.
+fn gone_rows(writer: &UndoWriter, layout: &Layout, tables: &[RecordedTable]) -> Vec<GoneRow> {
+    let mut needed = Vec::<(Oid, HashSet<PackedRow>)>::new();
+    for (place, own) in by_table(&writer.writes) {
+        let target = &writer.targets[place];
+        let missing = own
+            .iter()
+            .filter(|write| write.is_missing() && !names_erased(target, write));
+        needed.push((
+            target.table.oid,
+            missing
+                .map(|write| target.key_of(&write.expected))
+                .collect(),
+        ));
+        for key in writer
+            .keys
+            .iter()
+            .filter(|key| key.child_target == Some(place))
+        {
+            let mut parents =
+                HashSet::from_iter(own.iter().filter_map(|write| new_parent(key, write)));
+            for write in writer
+                .writes
+                .iter()
+                .filter(|write| Some(write.table) == key.parent_target)
+            {
+                parents.remove(&write.wanted.part(&key.parent_columns));
+            }
+            needed.push((key.constraint.referenced, parents));
+        }
+    }
+    let mut seen = HashSet::new();
+    let mut gone = Vec::new();
+    while let Some((table, mut keys)) = needed.pop() {
+        keys.retain(|key| seen.insert((table, key.clone())));
+        if keys.is_empty() {
+            continue;
+        }
+        let found = look_up(layout, tables, table, &keys);
+        for key in writer
+            .keys
+            .iter()
+            .filter(|key| key.constraint.table == table)
+        {
+            let parents = found
+                .iter()
+                .filter_map(|one| parent_of(key, |name| one.row.get(name)));
+            needed.push((key.constraint.referenced, parents.collect()));
+        }
+        gone.extend(found);
+    }
+    gone
+}
+
+/// Returns those of the rows that are gone, each as its last DELETE found it. A person who is gone without an entry is lost.
+fn look_up(
+    layout: &Layout,
+    tables: &[RecordedTable],
+    table: Oid,
+    keys: &HashSet<PackedRow>,
+) -> Vec<GoneRow> {
+    let place = tables.iter().position(|one| one.oid == table);
+    let has_people = guards::has_people(table);
+    if place.is_none() && !has_people {
+        return Vec::new();
+    }
+    let target = UndoTarget::of(table, &Default::default(), &[]);
+    let is_key =
+        |key: &&PackedRow| !target.key.is_empty() && target.key.iter().all(|name| key.has(name));
+    let keys = Vec::from_iter(keys.iter().filter(is_key));
+    let mut gone = HashMap::new();
+    for (key, live) in keys.iter().zip(target.rows(&keys, &target.key, "")) {
+        if live.is_none() {
+            gone.insert(
+                target.key_text(key),
+                GoneRow {
+                    table,
+                    row: (*key).clone(),
+                    is_lost: has_people,
+                },
+            );
+        }
+    }
+    if let Some(place) = place.filter(|_| !gone.is_empty()) {
+        for entry in layout.deletions(gone.keys().cloned().collect()) {
+            if log_tables::find(tables, &entry.origin) == Some(place)
+                && let Some(one) = entry.record_id.and_then(|id| gone.get_mut(&id))
+            {
+                one.is_lost = entry.old.is_none();
+                let old = tables[place].as_of_today(entry.old.unwrap_or_default(), entry.moment);
+                one.row = one.row.with(&old);
+            }
+        }
+    }
+    gone.into_values().collect()
+}
+
+/// Checks whether an erasure has put a pseudonym in the place of a value that the write needs.
+fn names_erased(target: &UndoTarget, write: &UndoWrite) -> bool {
+    let mut values = write.wanted.iter().chain(write.expected.iter());
+    values.any(|(name, value)| has_pseudonym(value) && !target.columns[name].is_computed())
+}
+
+/// Marks the gone rows that refer to lost ones. Returns for each write whether it is left out.
+fn spread(writer: &UndoWriter, gone: &mut [GoneRow]) -> Vec<bool> {
+    let UndoWriter {
+        targets,
+        writes,
+        keys,
+        ..
+    } = writer;
+    let mut is_left_out = Vec::from_iter(
+        writes
+            .iter()
+            .map(|write| names_erased(&targets[write.table], write)),
+    );
+    let inserted = |write: &UndoWrite| {
+        (write.operation == Operation::Insert)
+            .then(|| (targets[write.table].table.oid, write.wanted.clone()))
+    };
+    let unwritten = writes
+        .iter()
+        .zip(&is_left_out)
+        .filter(|(_, is_left_out)| **is_left_out);
+    let mut lost = Vec::from_iter(unwritten.filter_map(|(write, _)| inserted(write)));
+    lost.extend(
+        gone.iter()
+            .filter(|one| one.is_lost)
+            .map(|one| (one.table, one.row.clone())),
+    );
+    while !lost.is_empty() {
+        pgrx::check_for_interrupts!();
+        let level = std::mem::take(&mut lost);
+        let lost_of = |table: Oid, columns: &[String]| -> HashSet<PackedRow> {
+            let own = level.iter().filter(|(other, _)| *other == table);
+            own.map(|(_, row)| row.part(columns)).collect()
+        };
+        let lost_keys = Vec::from_iter(
+            targets
+                .iter()
+                .map(|target| lost_of(target.table.oid, &target.key)),
+        );
+        for (write, is_left_out) in writes.iter().zip(&mut is_left_out) {
+            *is_left_out |= write.is_missing()
+                && lost_keys[write.table].contains(&targets[write.table].key_of(&write.expected));
+        }
+        for key in keys {
+            let parents = lost_of(key.constraint.referenced, &key.parent_columns);
+            if parents.is_empty() {
+                continue;
+            }
+            let is_lost =
+                |parent: Option<PackedRow>| parent.is_some_and(|parent| parents.contains(&parent));
+            for (write, is_left_out) in writes.iter().zip(&mut is_left_out) {
+                if !*is_left_out && is_lost(new_parent(key, write)) {
+                    *is_left_out = true;
+                    lost.extend(inserted(write));
+                }
+            }
+            for one in gone
+                .iter_mut()
+                .filter(|one| one.table == key.constraint.table)
+            {
+                if !one.is_lost && is_lost(parent_of(key, |name| one.row.get(name))) {
+                    one.is_lost = true;
+                    lost.push((one.table, one.row.clone()));
+                }
+            }
+        }
+    }
+    is_left_out
+}

@@ -1,0 +1,57 @@
+//! Refuses the callers and the tables that neither an undo nor `restore_row` serves.
+
+use crate::attachment::{store, trigger};
+use crate::engines::audit::log::{Log, OpenLog, table_name};
+use crate::engines::audit::recording;
+use crate::engines::audit::spec::Recording;
+use crate::error::{self, undo as errors};
+use crate::pg::catalog::{self, lookup};
+use crate::pg::{owner_rights, transaction};
+use pgrx::pg_sys::Oid;
+
+/// Returns the log and the recording of a table. Any role may call, so this checks the caller before anything reads the log.
+pub fn open_log(table: Oid) -> (OpenLog, Recording) {
+    let log = recording::present_log(table);
+    if let Some(log) = log.filter(|log| !has_privilege(*log, "SELECT")) {
+        error::raise(error::audit::unreadable_table(&table_name(log)));
+    }
+    refuse_module(table);
+    let Some((log, recording)) = log.zip(store::read::<Recording>(table)) else {
+        error::raise(error::audit::not_recorded(&table_name(table)))
+    };
+    // With a transaction id, each query sees what the transactions did that this one has waited for.
+    transaction::current();
+    (Log::open(log), recording)
+}
+
+/// Checks whether the caller has one of the privileges on a column of the table.
+pub fn has_privilege(table: Oid, privileges: &str) -> bool {
+    let sql = "SELECT has_any_column_privilege($1, $2)";
+    catalog::values::<bool>(sql, &[table.into(), privileges.into()]) == [true]
+}
+
+/// Checks whether deleting a row of the table erases a person.
+pub fn has_people(table: Oid) -> bool {
+    let erases = |one: &trigger::Trigger| {
+        ["person_deleted", "audit_erase_person"].contains(&one.function.as_str())
+    };
+    trigger::on(&[table]).iter().any(erases)
+}
+
+const MODULE: &str = "
+SELECT m.module FROM community_state.module m JOIN community_state.module_object o USING (schema)
+WHERE m.removed_at IS NULL AND (o.origin, o.kind, o.relation) = ('module', 'table', $2) AND $1 IN (m.schema, m.schema || '_private')";
+
+pub fn refuse_module(table: Oid) {
+    let registry = catalog::find_named(c"community_state", c"module");
+    let (Some(owner), Some(name)) = (registry.and_then(lookup::owner), lookup::Name::of(table))
+    else {
+        return;
+    };
+    let arguments = [name.schema.as_str().into(), name.relation.as_str().into()];
+    if let Some(module) =
+        owner_rights::as_owner(owner, || catalog::values::<String>(MODULE, &arguments)).pop()
+    {
+        error::raise(errors::of_module(&name.to_string(), &module));
+    }
+}

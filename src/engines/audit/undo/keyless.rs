@@ -1,0 +1,60 @@
+//! Counts the live rows that equal the deleted rows of a table without a primary key, where no key can find them.
+
+use super::column::{INTEGERS, TargetColumn};
+use super::target::UndoTarget;
+use super::write::UndoWrite;
+use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::recording::mapping;
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::role_switch::RoleSwitch;
+use pgrx::pg_sys;
+use std::collections::BTreeSet;
+
+/// Returns the number of live rows that equal the row of a write in the recorded columns that `is_compared` chooses.
+pub fn count(
+    target: &UndoTarget,
+    writes: &[UndoWrite],
+    is_compared: fn(&TargetColumn) -> bool,
+) -> usize {
+    let mut columns = target.recorded();
+    columns.retain(|name| {
+        let column = &target.columns[name];
+        is_compared(column)
+            && !column.is_computed()
+            && writes.iter().all(|write| write.wanted.has(name))
+    });
+    let rows = BTreeSet::from_iter(
+        writes
+            .iter()
+            .map(|write| target.encode(&write.wanted, &columns)),
+    );
+    let test = |name: &String| {
+        let (base_type, quoted) = (target.columns[name].base_type, quote_ident(name));
+        let is_simple = INTEGERS.contains(&base_type)
+            || base_type == pg_sys::UUIDOID
+            || mapping::is_string(base_type);
+        // An index can serve the first form. The second suits every type and NULL, and a hash join can serve it.
+        match is_simple
+            && writes
+                .iter()
+                .all(|write| write.wanted.get(name) != Some("null"))
+        {
+            true => format!("r.{quoted} = k.{quoted}"),
+            false => {
+                format!("coalesce(r.{quoted}::text, 'null') = coalesce(k.{quoted}::text, 'null')")
+            }
+        }
+    };
+    let mut sql = format!("SELECT count(*) FROM {} r", target.name);
+    if !columns.is_empty() {
+        sql += &format!(
+            " WHERE EXISTS (SELECT FROM unnest($1) u (image), {} WHERE {})",
+            target.record("u.image", "k", &columns),
+            Vec::from_iter(columns.iter().map(test)).join(" AND ")
+        );
+    }
+    let found = RoleSwitch::restricted(target.table.owner)
+        .under(&ENTRY_SETTINGS)
+        .run(|| catalog::values::<i64>(&sql, &[Vec::from_iter(rows).into()]));
+    found.iter().sum::<i64>() as usize
+}

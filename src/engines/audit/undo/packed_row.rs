@@ -1,0 +1,109 @@
+//! Holds an image in two allocations, because an undo keeps all its rows in memory. Contains no calls to PostgreSQL.
+
+use crate::engines::audit::history::image::{self, Image};
+
+/// The JSON text of some columns of a row, ordered by their names. An [`Image`] takes about five times the room.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct PackedRow {
+    text: Box<str>,
+    /// For each column, the places in the text at which its name starts, its value starts, and its value ends.
+    spans: Box<[[u32; 3]]>,
+}
+
+/// Of several values for one name, the last one counts.
+impl<N: AsRef<str>, V: AsRef<str>> FromIterator<(N, V)> for PackedRow {
+    fn from_iter<I: IntoIterator<Item = (N, V)>>(pairs: I) -> PackedRow {
+        let pairs = Vec::from_iter(pairs);
+        let borrowed = pairs
+            .iter()
+            .map(|(name, value)| (name.as_ref(), value.as_ref()));
+        PackedRow::pack(borrowed.rev().collect())
+    }
+}
+
+impl PackedRow {
+    fn pack(mut pairs: Vec<(&str, &str)>) -> PackedRow {
+        pairs.sort_by_key(|(name, _)| *name);
+        pairs.dedup_by_key(|(name, _)| *name);
+        let size = pairs.iter().map(|(name, value)| name.len() + value.len());
+        let mut text = String::with_capacity(size.sum());
+        let spans = pairs.iter().map(|(name, value)| {
+            let start = text.len();
+            text.extend([*name, *value]);
+            // PostgreSQL limits the text of an image to 1 GB.
+            [start, start + name.len(), text.len()].map(|place| place as u32)
+        });
+        PackedRow {
+            spans: spans.collect(),
+            text: text.into(),
+        }
+    }
+
+    /// Reads the text of a `jsonb`. Returns `None` unless it is an object with a key.
+    pub fn parse(text: &str) -> Option<PackedRow> {
+        image::parse(text).map(PackedRow::from_iter)
+    }
+
+    pub fn unpack(&self) -> Image {
+        self.iter()
+            .map(|(name, value)| (name.into(), value.into()))
+            .collect()
+    }
+
+    fn pair(&self, &[name, value, end]: &[u32; 3]) -> (&str, &str) {
+        self.text[name as usize..end as usize].split_at((value - name) as usize)
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.spans.iter().map(|span| self.pair(span))
+    }
+
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.iter().map(|(name, _)| name)
+    }
+
+    pub fn get(&self, name: &str) -> Option<&str> {
+        let place = self
+            .spans
+            .binary_search_by_key(&name, |span| self.pair(span).0);
+        Some(self.pair(&self.spans[place.ok()?]).1)
+    }
+
+    pub fn has(&self, name: &str) -> bool {
+        self.get(name).is_some()
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.spans.is_empty()
+    }
+
+    /// Returns those of the columns that the row has.
+    pub fn part(&self, columns: &[String]) -> PackedRow {
+        let pairs = columns
+            .iter()
+            .filter_map(|name| Some((name.as_str(), self.get(name)?)));
+        PackedRow::pack(pairs.collect())
+    }
+
+    pub fn filter(&self, is_kept: impl Fn(&str, &str) -> bool) -> PackedRow {
+        PackedRow::pack(
+            self.iter()
+                .filter(|(name, value)| is_kept(name, value))
+                .collect(),
+        )
+    }
+
+    /// Returns the row with further columns, which replace its own.
+    pub fn with(&self, other: &PackedRow) -> PackedRow {
+        PackedRow::pack(other.iter().chain(self.iter()).collect())
+    }
+
+    pub fn set(&mut self, name: &str, value: &str) {
+        *self = self.with(&PackedRow::pack(vec![(name, value)]));
+    }
+}
+
+/// Returns a JSON value as the operator `->>` does.
+pub fn plain_text(value: &str) -> String {
+    serde_json::from_str(value).unwrap_or_else(|_| value.to_owned())
+}

@@ -1,0 +1,238 @@
+//! Puts one row back to the version of an entry. The history's replay finds the values, and the undo's writer writes them.
+
+use super::bookkeeping::{self, Stamps};
+use super::column::Bookkeeping;
+use super::packed_row::PackedRow;
+use super::target::{Purpose, UndoTarget};
+use super::write::{self, UndoWrite};
+use super::writer::{self, UndoWriter};
+use super::{checks, guards, warnings};
+use crate::attachment::kind::{Derived, Engine};
+use crate::engines::audit::history::order::has_pseudonym;
+use crate::engines::audit::history::reader::Reader;
+use crate::engines::audit::history::record::Record;
+use crate::engines::audit::history::spelling;
+use crate::engines::audit::history::version::{self, RowVersion};
+use crate::engines::audit::log::{ENTRY_SETTINGS, table_name};
+use crate::engines::audit::recording::images::ImageColumn;
+use crate::error::{self, undo as errors};
+use crate::pg::catalog;
+use crate::pg::role_switch::RoleSwitch;
+use crate::pg::rows::changed_rows::Side;
+use crate::pg::transaction::table_lock;
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+
+pub struct RestoreRequest<'a> {
+    pub table: Oid,
+    pub key: &'a str,
+    pub entry: &'a str,
+    /// The text of a `jsonb`.
+    pub overrides: &'a str,
+    /// Chooses the row as the entry found it, or as the entry left it.
+    pub side: Side,
+}
+
+/// Returns the row as a JSON object.
+pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String {
+    guards::open_log(request.table);
+    if !guards::has_privilege(request.table, "INSERT, UPDATE") {
+        error::raise(errors::unwritable_table(&table_name(request.table)));
+    }
+    table_lock::lock_for_writing(request.table);
+    let record = spelling::as_in_table(Record::new(Reader::of(request.table, None), request.key));
+    let mut writer = UndoWriter::new(engines);
+    let mut target = UndoTarget::of(request.table, &record.reader.recording, &writer.derived);
+    target.purpose = Purpose::Restore;
+    let key = PackedRow::from_iter(
+        target
+            .key
+            .iter()
+            .zip(record.key.values.iter().map(ToString::to_string)),
+    );
+    if writer.derived.contains(&Derived::SideTable(request.table)) {
+        target.refuse(
+            errors::beyond_repair,
+            &key,
+            "only an engine writes this table",
+        );
+    }
+    let overrides = read_overrides(&target, request.overrides);
+    writer::in_context(&format!("restore of entry {}", request.entry), || {
+        // The entries are read after the lock, so that they lead to the live row.
+        let live = checks::lock_visible(&target, &[&key], &target.recorded(), "FOR NO KEY UPDATE")
+            .remove(0);
+        let version = version::at_entry(
+            &record,
+            request.entry,
+            request.side,
+            live.as_ref().map(PackedRow::unpack),
+        );
+        let values = known_values(&target, &key, &version, &overrides, live.as_ref());
+        writer.writes.extend(match &live {
+            Some(live) => update(&target, live, &values, &overrides),
+            None => Some(insert(&target, &version, key.with(&values), &overrides)),
+        });
+        writer.targets.push(target);
+        writer.lock();
+        writer.write();
+        warnings::of_fills(&writer.targets[0], &writer.writes, &overrides);
+        readable_row(&writer.targets[0], &key)
+    })
+}
+
+fn read_overrides(target: &UndoTarget, text: &str) -> PackedRow {
+    if !text.starts_with('{') {
+        error::raise(errors::overrides_not_object());
+    }
+    let overrides = PackedRow::parse(text).unwrap_or_default();
+    for name in overrides.names() {
+        if !catalog::has_column(&catalog::open(target.table.oid), name) {
+            error::raise(errors::unknown_override(&target.name, name));
+        }
+        if target.key.iter().any(|key| key == name) {
+            error::raise(errors::fixed_override(
+                &target.name,
+                name,
+                "is part of the primary key",
+            ));
+        }
+        if target
+            .columns
+            .get(name)
+            .is_none_or(|column| column.is_computed())
+        {
+            error::raise(errors::fixed_override(
+                &target.name,
+                name,
+                "the database computes",
+            ));
+        }
+    }
+    overrides
+}
+
+/// Returns the values of the version that can be written. Refuses a lost value, unless an override or the live row stands in.
+fn known_values(
+    target: &UndoTarget,
+    key: &PackedRow,
+    version: &RowVersion,
+    overrides: &PackedRow,
+    live: Option<&PackedRow>,
+) -> PackedRow {
+    let mut known = Vec::new();
+    for name in version.names.iter().filter(|name| !overrides.has(name)) {
+        let Some(column) = target.columns.get(name) else {
+            continue;
+        };
+        let Some(value) = version
+            .values
+            .get(name)
+            .filter(|value| !has_pseudonym(value))
+        else {
+            if !column.is_computed() && !column.is_stamp() {
+                target.refuse(
+                    errors::lost_value,
+                    key,
+                    &format!("the value of column \"{name}\" was erased, or no entry holds it"),
+                );
+            }
+            continue;
+        };
+        match (column.loss(value).filter(|_| !column.is_computed()), live) {
+            (None, _) => known.push((name, value)),
+            (Some(reason), None) => target.refuse(errors::lost_value, key, &reason),
+            (Some(_), Some(live)) if target.has_value(live, name, value) => (),
+            (Some(reason), Some(_)) => {
+                errors::live_value_kept(&target.name, &reason).report(PgLogLevel::WARNING)
+            }
+        }
+    }
+    known.into_iter().collect()
+}
+
+/// Returns the write of the columns that differ, if any does.
+fn update(
+    target: &UndoTarget,
+    live: &PackedRow,
+    values: &PackedRow,
+    overrides: &PackedRow,
+) -> Option<UndoWrite> {
+    let key = target.key_of(live);
+    let mut changed = values.filter(|name, value| {
+        let column = &target.columns[name];
+        let is_kept = column.is_computed() || column.is_stamp() || column.is_fixed || key.has(name);
+        !is_kept && live.get(name) != Some(value)
+    });
+    // A column that a trigger sets is left to it. Otherwise the trigger might count on from the old version.
+    for name in changed
+        .clone()
+        .names()
+        .filter(|name| target.columns[*name].bookkeeping == Some(Bookkeeping::TriggerVersion))
+    {
+        let trial = changed.with(overrides).with(&live.part(&[name.to_owned()]));
+        let columns = Vec::from_iter(trial.names().map(str::to_owned));
+        if bookkeeping::probe(target, &[&trial.with(&key)], &columns, name) == [true] {
+            changed = changed.filter(|other, _| other != name);
+        }
+    }
+    if changed.is_empty() && overrides.is_empty() {
+        return None;
+    }
+    let counted = target.rows(&[&key], &stamp_columns(target), "").remove(0);
+    let wanted = key
+        .with(&changed)
+        .with(&next_stamps(target, &counted.unwrap_or_default()));
+    Some(UndoWrite::new(0, target, key, wanted.with(overrides)))
+}
+
+fn insert(
+    target: &UndoTarget,
+    version: &RowVersion,
+    values: PackedRow,
+    overrides: &PackedRow,
+) -> UndoWrite {
+    let stamps = next_stamps(target, &PackedRow::from_iter(&version.latest));
+    let wanted = write::filled(
+        target,
+        values.with(&stamps).with(overrides),
+        &PackedRow::from_iter(&version.fills),
+    );
+    UndoWrite::new(0, target, PackedRow::default(), wanted)
+}
+
+fn stamp_columns(target: &UndoTarget) -> Vec<String> {
+    let stamps = target
+        .columns
+        .iter()
+        .filter(|(_, column)| column.is_stamp());
+    stamps.map(|(name, _)| name.clone()).collect()
+}
+
+/// Returns the bookkeeping of a save that follows the row's latest version.
+fn next_stamps(target: &UndoTarget, latest: &PackedRow) -> PackedRow {
+    let mut stamps = Stamps::default();
+    let names = stamp_columns(target);
+    names
+        .iter()
+        .map(|name| (name, stamps.next(&target.columns[name], latest.get(name))))
+        .collect()
+}
+
+/// Returns the recorded columns of the live row that the caller may read.
+fn readable_row(target: &UndoTarget, key: &PackedRow) -> String {
+    let readable =
+        "SELECT name FROM unnest($2) name WHERE has_column_privilege($1, name, 'SELECT')";
+    let columns = catalog::values::<String>(
+        readable,
+        &[target.table.oid.into(), target.recorded().into()],
+    );
+    let mut found = None;
+    if target.visible(&[key]) == [true] {
+        let image = target.image(&columns, ImageColumn::whole);
+        RoleSwitch::restricted(target.table.owner)
+            .under(&ENTRY_SETTINGS)
+            .run(|| target.select(&[key], &image, "", &mut |_, row| found = row.text(2)));
+    }
+    found.unwrap_or_else(|| "{}".to_owned())
+}

@@ -1,0 +1,135 @@
+//! Locks, orders, runs and checks the writes of an undo or of `restore_row`.
+
+use super::constraints::{self, TargetLink, UniqueIndex};
+use super::target::UndoTarget;
+use super::write::{UndoWrite, by_table};
+use super::{checks, consent, keyless, statements, warnings};
+use crate::attachment::kind::{Derived, Engine};
+use crate::attachment::store::{self, Attachment};
+use crate::attachment::trigger;
+use crate::engines::audit::log::TEXT_SETTINGS;
+use crate::error::{self, undo as errors};
+use crate::pg::catalog::{self, constraints::KeyAction};
+use crate::pg::context::with_settings;
+use crate::pg::transaction::latest_snapshot;
+use pgrx::pg_sys::Oid;
+
+#[derive(Default)]
+pub struct UndoWriter {
+    /// All attachments of the database, and all that they derive.
+    pub attachments: Vec<Attachment>,
+    pub derived: Vec<Derived>,
+    pub targets: Vec<UndoTarget>,
+    /// Ordered by their targets.
+    pub writes: Vec<UndoWrite>,
+    /// The tables whose rows an engine derives from the targets, and the targets from which it does.
+    pub derived_tables: Vec<Oid>,
+    pub sources: Vec<usize>,
+    /// [`UndoWriter::lock`] reads these.
+    pub keys: Vec<TargetLink>,
+    indexes: Vec<UniqueIndex>,
+}
+
+/// Runs `work` under the settings that read an entry's values. Its entries get this context, unless the session has set one.
+pub fn in_context<T>(context: &str, work: impl FnOnce() -> T) -> T {
+    let has_context = "SELECT current_setting('community_core.audit_context') <> ''";
+    let mut settings = [&TEXT_SETTINGS[..], &[(c"jit", "off")]].concat();
+    if catalog::values::<bool>(has_context, &[]) != [true] {
+        settings.push((c"community_core.audit_context", context));
+    }
+    with_settings(&settings, work)
+}
+
+impl UndoWriter {
+    pub fn new(engines: &[&'static Engine]) -> UndoWriter {
+        let attachments = store::on(engines, &trigger::tables());
+        UndoWriter {
+            derived: attachments
+                .iter()
+                .flat_map(|one| one.spec.derives(&one.table))
+                .collect(),
+            attachments,
+            ..UndoWriter::default()
+        }
+    }
+
+    /// Locks the rows of the writes, and reads their live values.
+    pub fn lock(&mut self) {
+        latest_snapshot::reading(|| {
+            self.keys = constraints::foreign_keys(&self.targets);
+            for (place, target) in self.targets.iter().enumerate() {
+                self.indexes
+                    .extend(constraints::unique_indexes(place, target));
+            }
+        });
+        for own in self.writes.chunk_by_mut(|a, b| a.table == b.table) {
+            let table = own[0].table;
+            let children = self
+                .keys
+                .iter()
+                .filter(|key| key.child_target == Some(table));
+            let parents = self
+                .keys
+                .iter()
+                .filter(|key| key.parent_target == Some(table));
+            let unique = self.indexes.iter().filter(|index| index.table == table);
+            let mut constrained =
+                Vec::from_iter(children.flat_map(|key| key.child_columns.clone()));
+            constrained.extend(parents.flat_map(|key| key.parent_columns.clone()));
+            constrained.extend(unique.flat_map(|index| index.columns.clone()));
+            checks::lock(&self.targets[table], own, &constrained);
+        }
+    }
+
+    /// Writes the locked rows, and returns the places of the writes in the order in which they ran.
+    pub fn write(&mut self) -> Vec<usize> {
+        let UndoWriter {
+            targets, writes, ..
+        } = self;
+        // A row that the transaction only touched need not exist any more.
+        writes.retain(|write| !checks::is_missing_touch(&targets[write.table], write));
+        for own in writes.chunk_by_mut(|a, b| a.table == b.table) {
+            let target = &targets[own[0].table];
+            checks::require_unchanged(target, own);
+            checks::require_values(target, own);
+        }
+        let mut edges = Vec::new();
+        for key in self.keys.iter().filter(|key| key.parent_target.is_some()) {
+            // A rollup such as `max(id)` finds another row by itself.
+            let is_derived = |name: &String| {
+                self.derived
+                    .contains(&Derived::Column(key.constraint.table, name.clone()))
+            };
+            let is_rollup = key.constraint.on_delete != KeyAction::Cascade
+                && key.child_columns.iter().all(is_derived);
+            if !is_rollup && !self.derived_tables.contains(&key.constraint.table) {
+                checks::require_no_new_children(key, targets, writes);
+            }
+            key.order(writes, &mut edges);
+        }
+        for index in &self.indexes {
+            index.order(&targets[index.table], writes, &mut edges);
+        }
+        let equal_rows = |table: usize, own: &[UndoWrite]| {
+            let count =
+                || keyless::count(&targets[table], own, |column| column.bookkeeping.is_none());
+            targets[table].key.is_empty().then(count)
+        };
+        let before = Vec::from_iter(by_table(writes).map(|(table, own)| equal_rows(table, own)));
+        let order = consent::adding_none(&self.attachments, targets, writes, || {
+            statements::apply(targets, writes, &edges, &self.indexes, &self.sources)
+        });
+        for ((table, own), before) in by_table(writes).zip(before) {
+            match before {
+                None => checks::read_back(&targets[table], own),
+                Some(before) if equal_rows(table, own) >= Some(before + own.len()) => (),
+                Some(_) => error::raise(errors::refused_table(
+                    &targets[table].name,
+                    "a trigger changed or removed a restored row",
+                )),
+            }
+        }
+        by_table(writes).for_each(|(table, own)| warnings::of_values(&targets[table], own));
+        order
+    }
+}
