@@ -52,8 +52,10 @@ const protection = (schema) => rows(
 const plain = { int2: "number", int4: "number", int8: "string", numeric: "string", float8: "number", bool: "boolean",
   text: "string", uuid: "string", timestamptz: "Date" };
 
-const guard = ({ maintained, nullable, default: generated, type }) => {
+const guard = ({ column, maintained, nullable, default: generated, type }) => {
   const value = plain[type] + (nullable ? " | null" : "");
+  // Applications set updated_at by habit, and the database replaces the value.
+  if (column.endsWith(".updated_at")) return `ColumnType<${value}, ${value} | string | undefined, ${value} | string>`;
   const insert = maintained ? "never" : value + (nullable || generated ? " | undefined" : "");
   return `ColumnType<${value}, ${insert}, never>`;
 };
@@ -117,6 +119,11 @@ const constants = schemas.map((schema) =>
   `  ${schema}: {\n` +
   names[schema].map((table) => `    ${table}: "${schema}.${table}",\n`).join("") + "  },\n");
 
+// These rows of tenancy are also exported without their namespace.
+const rowTypes = ["Organization", "Profile", "Customer", "Revenue", "Activity"]
+  .flatMap((name) => [name, `New${name}`, `${name}Update`, `${name}Table`])
+  .map((name) => `export type ${name} = tenancy.${name};`);
+
 process.stdout.write([
   "// The tables of community_core for Kysely. Written by `make types` from a database: do not edit.",
   [...imports].sort().map(([module, set]) =>
@@ -125,6 +132,7 @@ process.stdout.write([
   "type Qualified<Schema extends string, Tables> = {\n" +
     "  [Name in keyof Tables & string as `${Schema}.${Name}`]: Tables[Name];\n};",
   ...namespaces,
+  ...(schemas.includes("tenancy") ? [rowTypes.join("\n")] : []),
   "/** Every table under its qualified name: `new Kysely<Database>(…).selectFrom(\"tenancy.customers\")`. */\n" +
     `export type Database = ${schemas.map((schema) => `Qualified<"${schema}", ${schema}.Database>`).join(" &\n  ")};`,
   `/** The qualified name of every table. */\nexport const TABLE_NAMES = {\n${constants.join("")}} as const;`,
