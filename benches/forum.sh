@@ -32,6 +32,7 @@ SELECT ('00000000-0000-4000-8000-' || lpad((1 + n % :members)::text, 12, '0'))::
 FROM generate_series(1, :posts) n;
 INSERT INTO forum.last_visits (user_id, visited_at) SELECT id, now() - interval '1 day' FROM auth.users;
 \i benches/load/create_indexes.sql
+SELECT FROM forum_private.repair_words('post');
 VACUUM ANALYZE;
 SQL
 

@@ -1,4 +1,4 @@
--- Posts, the feed and search. Functions delete, restore and pin posts. A deleted post stays visible to its author,
+-- Posts and the feed. Functions delete, restore and pin posts. A deleted post stays visible to its author,
 -- staff and the service.
 
 CREATE TABLE community_posts (
@@ -40,10 +40,6 @@ CREATE INDEX idx_community_posts_created ON community_posts (created_at DESC);
 -- The order of the feed, read backwards; id makes it total.
 CREATE INDEX idx_community_posts_pinned ON community_posts (is_pinned, created_at, id)
     WHERE deleted_at IS NULL;
--- For search_posts. Not of a generated column: PostgreSQL 18 leaves those out of publications, and then refuses to
--- update and delete rows whose identity is FULL.
-CREATE INDEX community_posts_content_idx ON community_posts
-    USING gin (community_core.search_vector('english', title, content));
 CREATE INDEX community_posts_category_idx ON community_posts (category, created_at DESC) WHERE category IS NOT NULL;
 
 CREATE POLICY community_posts_select_member ON community_posts
@@ -111,8 +107,7 @@ Example:
 SELECT pin_post(:'post');$$;
 GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean) TO authenticated, service_role;
 
--- As the owner, for two reasons: a page goes on from a post that has been deleted since, and the text
--- search may use its index, which a policy forbids to operators that are not leakproof.
+-- As the owner, so that a page goes on from a post that has been deleted since.
 CREATE OR REPLACE FUNCTION feed(before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
 RETURNS SETOF community_posts
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
@@ -154,37 +149,3 @@ Example:
 -- As Ben:
 SELECT title, replies_count FROM feed(page_size => 20);$$;
 GRANT EXECUTE ON FUNCTION feed(uuid, integer) TO authenticated, service_role;
-
--- A word that is everywhere matches most posts. Ranking all of them would take seconds, hence the newest alone. The plan
--- depends on how frequent the words are, so it is made for each query.
-CREATE OR REPLACE FUNCTION search_posts(query text, page_size integer DEFAULT 20)
-RETURNS SETOF community_posts
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
-BEGIN
-    IF @schema@.is_member() THEN
-        RETURN QUERY
-        SELECT (m.post).* FROM (
-            SELECT p AS post FROM @schema@.community_posts p
-            WHERE community_core.search_vector('english', p.title, p.content)
-                  @@ community_core.search_query('english', query) AND p.deleted_at IS NULL
-            ORDER BY p.created_at DESC LIMIT 500) AS m
-        ORDER BY ts_rank(community_core.search_vector('english', (m.post).title, (m.post).content),
-                         community_core.search_query('english', query)) DESC,
-                 (m.post).created_at DESC, (m.post).id DESC
-        LIMIT LEAST(page_size, 100);
-    END IF;
-END;
-$$;
-COMMENT ON FUNCTION search_posts(text, integer) IS
-$$Finds the posts that match a query, best first.
-
-If more than 500 posts match, only the newest 500 are ranked. A guest gets no rows.
-Arguments:
-- query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
-- page_size: The most rows to return, up to 100.
-Errors:
-- 2201W: `page_size` is negative.
-Example:
--- As Ben:
-SELECT title FROM search_posts('cold email -newsletter');$$;
-GRANT EXECUTE ON FUNCTION search_posts(text, integer) TO authenticated, service_role;

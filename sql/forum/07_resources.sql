@@ -58,8 +58,6 @@ CREATE INDEX community_resources_published_at_idx ON community_resources (publis
 CREATE INDEX idx_resources_new ON community_resources (is_new);
 CREATE INDEX idx_resources_rating ON community_resources (rating DESC);
 CREATE INDEX idx_resources_downloads ON community_resources (download_count DESC);
-CREATE INDEX community_resources_search_idx ON community_resources
-    USING gin (community_core.search_vector('english', title, description));
 SELECT community_core.protect_columns('community_resources', maintained => '{download_count, rating, updated_at}');
 
 CREATE POLICY community_resources_select_anybody ON community_resources
@@ -109,38 +107,6 @@ COMMENT ON VIEW resource_catalog IS
     'The published resources, for everybody; file_url for members, NULL for guests.';
 GRANT SELECT ON resource_catalog TO anon, authenticated, service_role;
 
--- As the owner, so that the text search may use its index. Hence it says again what the policies say.
-CREATE OR REPLACE FUNCTION search_resources(query text, page_size integer DEFAULT 20)
-RETURNS SETOF resource_catalog
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT c.id, c.title, c.description, c.type, c.category, c.access,
-           CASE WHEN (SELECT @schema@.is_member()) AND (c.access <> 'member-only' OR NOT (SELECT community_core.is_anonymous_guest()))
-                THEN c.file_url END, c.file_size, c.format, c.difficulty, c.tags,
-           c.download_count, c.rating, c.is_popular, c.is_new, c.created_at, c.updated_at, c.published_at
-    FROM (
-        SELECT r.id, pg_catalog.ts_rank(s.words, s.wanted) AS rank
-        FROM @schema@.community_resources r,
-             LATERAL (SELECT community_core.search_vector('english', r.title, r.description),
-                             (SELECT community_core.search_query('english', search_resources.query))) AS s (words, wanted)
-        WHERE s.words @@ s.wanted) AS found
-    JOIN @schema@.resource_catalog c ON c.id = found.id
-    ORDER BY found.rank DESC, c.published_at DESC, c.id DESC
-    LIMIT LEAST(search_resources.page_size, 100);
-$$;
-COMMENT ON FUNCTION search_resources(text, integer) IS
-$$Finds the published resources that match a query, best first.
-
-A word in the title weighs more than one in the description.
-Arguments:
-- query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
-- page_size: The most rows to return, up to 100.
-Errors:
-- 2201W: `page_size` is negative.
-Example:
--- As a guest:
-SELECT title, file_url FROM search_resources('email template');$$;
-GRANT EXECUTE ON FUNCTION search_resources(text, integer) TO anon, authenticated, service_role;
-
 CREATE OR REPLACE FUNCTION delete_resource(resource_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -171,7 +137,7 @@ LANGUAGE sql VOLATILE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS 
         SELECT r.id,
                r.deleted_at IS NULL
                    AND r.download_count >= community_core.forum_setting('popular_downloads')
-                   AND (SELECT count(DISTINCT coalesce(d.user_id::text, d.email, d.ip_address::text))
+                   AND (SELECT count(DISTINCT coalesce(d.user_id::text, lower(d.email), d.ip_address::text))
                         FROM @schema@.resource_downloads d WHERE d.resource_id = r.id)
                        >= community_core.forum_setting('popular_downloads') AS is_popular,
                r.deleted_at IS NULL AND coalesce(

@@ -1,4 +1,4 @@
--- Posts with news since the last visit, and search in all content.
+-- Posts with news since the last visit.
 
 CREATE TABLE last_visits (
     user_id    uuid        NOT NULL DEFAULT auth.uid(),
@@ -66,47 +66,3 @@ Example:
 SELECT record_visit() = now() AS is_now;
 SELECT count(*) AS unread FROM unread_posts();$$;
 GRANT EXECUTE ON FUNCTION unread_posts(integer), record_visit() TO authenticated;
-
-CREATE OR REPLACE FUNCTION search_forum(query text, page_size integer DEFAULT 20)
-RETURNS TABLE (target_type text, target_id uuid, post_id uuid, title text, excerpt text, created_at timestamptz)
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
-DECLARE
-    words CONSTANT tsquery := community_core.search_query('english', query);
-BEGIN
-    RETURN QUERY
-    WITH found AS (
-        (SELECT 'post' AS target_type, p.id AS target_id, p.id AS post_id, p.title, p.content, p.created_at
-         FROM @schema@.search_posts(query, page_size) p)
-        UNION ALL
-        (SELECT 'reply', r.id, r.post_id, p.title, r.content, r.created_at
-         FROM @schema@.community_post_replies r JOIN @schema@.community_posts p ON p.id = r.post_id
-         WHERE (SELECT @schema@.is_member()) AND r.deleted_at IS NULL AND p.deleted_at IS NULL
-           AND community_core.search_vector('english', NULL, r.content) @@ words
-         ORDER BY r.created_at DESC LIMIT LEAST(page_size, 100))
-        UNION ALL
-        (SELECT 'resource', c.id, NULL, c.title, c.description, c.published_at
-         FROM @schema@.search_resources(query, page_size) c))
-    SELECT f.target_type, f.target_id, f.post_id, f.title,
-           community_core.search_excerpt('english', f.content, query, is_html => true),
-           f.created_at
-    FROM found f
-    ORDER BY pg_catalog.ts_rank(community_core.search_vector('english', CASE WHEN f.target_type <> 'reply' THEN f.title END, f.content), words) DESC,
-             f.created_at DESC, f.target_id
-    LIMIT LEAST(page_size, 100);
-END;
-$$;
-COMMENT ON FUNCTION search_forum(text, integer) IS
-$$Finds the posts, replies and resources that match a query, best first.
-
-A guest finds only resources.
-Arguments:
-- query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
-- page_size: The most rows to return, up to 100.
-Returns: One row for each match. `post_id` is the post itself, or the post of a reply. `title` is plain text. `excerpt` is HTML: the escaped
-text, with the matches in bold.
-Errors:
-- 2201W: `page_size` is negative.
-Example:
--- As Ada:
-SELECT target_type, title, excerpt FROM search_forum('template');$$;
-GRANT EXECUTE ON FUNCTION search_forum(text, integer) TO anon, authenticated, service_role;
