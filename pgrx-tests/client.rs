@@ -44,6 +44,7 @@ mod claims {
             pub mod place_races;
             pub mod snapshots;
         }
+        pub mod profile_races;
         pub mod spaces {
             pub mod content_races;
             pub mod events {

@@ -18,7 +18,7 @@ CREATE TABLE goal_metrics (
     CONSTRAINT goal_metrics_execution_rate_check CHECK (execution_rate BETWEEN 0 AND 100),
     CONSTRAINT goal_metrics_execution_pace_check CHECK (execution_pace IN ('fast', 'steady', 'slow')),
     CONSTRAINT goal_metrics_ranking_check CHECK (ranking > 0),
-    CONSTRAINT goal_metrics_days_to_complete_check CHECK (days_to_complete > 0)
+    CONSTRAINT goal_metrics_days_to_complete_check CHECK (days_to_complete >= 0)
 );
 COMMENT ON TABLE goal_metrics IS
     'The figures of a completed goal, written by the database alone. Seen by the person whose goal it is.';

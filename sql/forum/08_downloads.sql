@@ -15,13 +15,12 @@ CREATE TABLE resource_downloads (
     CONSTRAINT resource_downloads_user_id_fkey
         FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE SET NULL,
     CONSTRAINT resource_downloads_email_check
-        CHECK (email ~ '^[^@\s]+@[^@\s]+\.[^@\s]+$' AND email = lower(email) AND char_length(email) <= 254),
-    CONSTRAINT resource_downloads_guest_check CHECK (user_id IS NULL OR email IS NULL)
+        CHECK (email ~ '^[^@\s]+@[^@\s]+\.[^@\s]+$' AND char_length(email) <= 254)
 );
 COMMENT ON TABLE resource_downloads IS
     'Every download: by a member, or by a guest who left an email address. Members see their own.';
 COMMENT ON COLUMN resource_downloads.user_id IS 'The member; NULL for a guest, and once the member is deleted.';
-COMMENT ON COLUMN resource_downloads.email IS 'The guest''s address, in lower case; NULL for a member.';
+COMMENT ON COLUMN resource_downloads.email IS 'The address that the person left. download_resource stores a guest''s in lower case, and none for a member.';
 COMMENT ON COLUMN resource_downloads.ip_address IS 'The result of request_address(); erased with the member.';
 COMMENT ON COLUMN resource_downloads.user_agent IS 'The request''s header user-agent; erased with the member.';
 SELECT community_core.create_value_rules('resource_downloads', '{"email": "email"}');
@@ -42,13 +41,14 @@ SELECT community_core.create_counter('resource_downloads', 'resource_id',
 CREATE OR REPLACE FUNCTION forget_downloader() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    NEW.email := NULL;
     NEW.ip_address := NULL;
     NEW.user_agent := NULL;
     RETURN NEW;
 END;
 $$;
 COMMENT ON FUNCTION forget_downloader() IS
-    'Trigger: with a deleted member goes where the download came from; that there was one stays.';
+    'Trigger: erases the addresses and the browser from the downloads of a deleted member. The downloads stay.';
 CREATE OR REPLACE TRIGGER resource_downloads_forget_downloader
     BEFORE UPDATE OF user_id ON resource_downloads
     FOR EACH ROW WHEN (OLD.user_id IS NOT NULL AND NEW.user_id IS NULL)
@@ -67,19 +67,10 @@ $$;
 COMMENT ON FUNCTION request_headers() IS
     'The headers of the request (setting request.headers); an empty object where there are none or they are malformed. Stable.';
 
--- Each proxy appends the address it was called from, so what stands before the trusted proxies'
--- entries is what the client itself made up.
 CREATE OR REPLACE FUNCTION request_address() RETURNS inet
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    proxies CONSTANT integer := community_core.forum_setting('trusted_proxies');
-    hops    CONSTANT text[] := pg_catalog.string_to_array(
-                         @schema@.request_headers() ->> 'x-forwarded-for', ',');
 BEGIN
-    IF proxies > 0 AND pg_catalog.cardinality(hops) > 0 THEN
-        RETURN pg_catalog.btrim(hops[GREATEST(1, pg_catalog.cardinality(hops) - proxies + 1)])::inet;
-    END IF;
-    RETURN pg_catalog.inet_client_addr();
+    RETURN coalesce(@private@.forwarded_address('x-forwarded-for')::inet, pg_catalog.inet_client_addr());
 EXCEPTION WHEN invalid_text_representation THEN
     RETURN pg_catalog.inet_client_addr();
 END;
@@ -105,7 +96,7 @@ BEGIN
     END IF;
     PERFORM pg_catalog.pg_advisory_xact_lock(family, pg_catalog.hashtext(limit_guest.email) | 1);
     IF (SELECT count(*) FROM @schema@.resource_downloads d
-        WHERE d.email = limit_guest.email AND d.downloaded_at > since)
+        WHERE lower(d.email) = limit_guest.email AND d.downloaded_at > since)
        >= community_core.forum_setting('downloads_per_email') THEN
         RAISE EXCEPTION 'too many downloads for % within 24 hours', limit_guest.email
             USING ERRCODE = 'raise_exception', HINT = 'Sign in, or try again tomorrow.';
@@ -155,7 +146,7 @@ BEGIN
                                              pg_catalog.hashtext(coalesce(member::text, guest)) | 1);
     IF EXISTS (SELECT FROM @schema@.resource_downloads d
                -- Not by =, so that the person's downloads are read, and not all of a popular resource.
-               WHERE d.resource_id IS NOT DISTINCT FROM resource.id AND (d.user_id = member OR d.email = guest)
+               WHERE d.resource_id IS NOT DISTINCT FROM resource.id AND (d.user_id = member OR lower(d.email) = guest)
                  AND d.downloaded_at > pg_catalog.now() - interval '24 hours') THEN
         RETURN file;
     ELSIF member IS NULL THEN

@@ -10,7 +10,7 @@ CREATE OR REPLACE FUNCTION erase_account() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     UPDATE @schema@.resource_downloads d SET email = NULL, ip_address = NULL, user_agent = NULL
-    FROM @schema@.known_addresses(OLD.id) a WHERE d.email = a.address AND d.downloaded_at <= a.until;
+    FROM @schema@.known_addresses(OLD.id) a WHERE lower(d.email) = a.address AND d.downloaded_at <= a.until;
     UPDATE @schema@.reports r SET resolution_notes = @schema@.without_identity(r.resolution_notes, OLD.id, 'shared')
     WHERE r.handled_by = OLD.id AND r.resolution_notes IS NOT NULL;
     RETURN OLD;

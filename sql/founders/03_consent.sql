@@ -51,7 +51,7 @@ COMMENT ON TABLE consent_audit_log IS
 COMMENT ON COLUMN consent_audit_log.user_id IS
     'The person who gave or withdrew the consent; NULL after the user is deleted. No foreign key, so that the entry stays.';
 COMMENT ON COLUMN consent_audit_log.ip_address IS
-    'As the request''s headers report it (x-forwarded-for, else x-real-ip): a client can forge it unless a proxy sets it.';
+    'The entry of x-forwarded-for, or else x-real-ip, that the outermost of community_core.trusted_proxies wrote; NULL without one.';
 COMMENT ON COLUMN consent_audit_log.text_version IS 'The version of the text that was agreed to or withdrawn; NULL if the consent had none.';
 CREATE INDEX consent_audit_log_user_id_changed_at_idx
     ON consent_audit_log (user_id, changed_at DESC);
@@ -122,8 +122,7 @@ COMMENT ON FUNCTION request_header(text[]) IS
 CREATE OR REPLACE FUNCTION log_consent_change() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    ip    text := pg_catalog.btrim(pg_catalog.split_part(
-                      @schema@.request_header('x-forwarded-for', 'x-real-ip'), ',', 1));
+    ip    text := coalesce(@private@.forwarded_address('x-forwarded-for'), @private@.forwarded_address('x-real-ip'));
     agent text := @schema@.request_header('user-agent');
     moved boolean := TG_OP = 'UPDATE'
                      AND (OLD.user_id, OLD.category) IS DISTINCT FROM (NEW.user_id, NEW.category);

@@ -141,9 +141,10 @@ DECLARE
     shows  CONSTANT jsonb := NEW.visibility_settings;
     listed boolean;
 BEGIN
-    -- FOR SHARE waits for a withdrawal that is not committed yet.
+    -- FOR SHARE waits for a withdrawal that is not committed yet. An existing entry keeps is_listed, and needs no lock.
     SELECT c.enabled INTO listed FROM @schema@.consent_preferences c
-    WHERE c.user_id = NEW.user_id AND c.category = 'directory' FOR SHARE;
+    WHERE c.user_id = NEW.user_id AND c.category = 'directory'
+      AND NOT EXISTS (SELECT FROM @schema@.directory_entries d WHERE d.user_id = NEW.user_id) FOR SHARE;
     INSERT INTO @schema@.directory_entries
         (user_id, is_listed, hides_nothing, display_name, avatar_url, stage, industry, bio, achievements)
     VALUES (NEW.user_id, coalesce(listed, false),
@@ -172,6 +173,8 @@ BEGIN
         UPDATE @schema@.directory_entries d SET is_listed = false WHERE d.is_listed;
         RETURN NULL;
     END IF;
+    -- Saving a profile locks it before its entry, and this transaction may save it next.
+    PERFORM FROM @schema@.community_profiles p WHERE p.user_id IN (OLD.user_id, NEW.user_id) ORDER BY p.user_id FOR NO KEY UPDATE;
     UPDATE @schema@.directory_entries d
     SET is_listed = EXISTS (SELECT FROM @schema@.consent_preferences c
                             WHERE c.user_id = d.user_id AND c.category = 'directory' AND c.enabled)

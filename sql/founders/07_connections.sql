@@ -113,7 +113,8 @@ BEGIN
     IF TG_OP = 'INSERT' AND NOT @schema@.may_act_as(NEW.requester_id) THEN
         RETURN NEW;  -- Row security refuses it.
     END IF;
-    IF before <> NEW.status OR NEW.status = 'blocked' THEN
+    -- The service imports a connection in any status.
+    IF (before <> NEW.status OR NEW.status = 'blocked') AND NOT (TG_OP = 'INSERT' AND member IS NULL) THEN
         -- The allowed moves from one status to another, and the person who may make each. Without a signed-in
         -- person, the service acts for both sides.
         SELECT bool_or(member IS NULL OR move.by IS NOT DISTINCT FROM actor) INTO allowed
@@ -149,12 +150,15 @@ BEGIN
         END IF;
     END IF;
     IF 'declined' IN (before, NEW.status) THEN
-        NEW.declined_at := coalesce(OLD.declined_at, pg_catalog.now());
+        NEW.declined_at := coalesce(OLD.declined_at, NEW.declined_at, pg_catalog.now());
     END IF;
     IF NEW.status = 'blocked' THEN
         IF member IS NOT NULL AND (TG_OP = 'INSERT' OR NEW.blocked_by = OLD.blocked_by)
            AND member <> ALL (NEW.blocked_by) THEN
             NEW.blocked_by := NEW.blocked_by || member;
+        ELSIF before <> 'blocked' AND NEW.blocked_by = '{}' THEN
+            -- The service named no blocker, and the blocked person must not be able to lift the block alone.
+            NEW.blocked_by := ARRAY[NEW.requester_id, NEW.recipient_id];
         END IF;
     END IF;
     IF NEW.source = 'fred_suggestion'

@@ -23,6 +23,8 @@ BEGIN
         UNION ALL
         (SELECT m.* FROM @schema@.founder_messages m
          WHERE m.recipient_id = auth.uid()
+           -- Marking them as read would send the blocked person a receipt.
+           AND (m.is_read OR m.sender_id <> ALL (ARRAY(SELECT @schema@.blocked_members())))
            AND (m.created_at, m.id) < (before_at, before_id) ORDER BY m.created_at DESC, m.id DESC LIMIT 100)
         ORDER BY created_at DESC, id DESC LIMIT least(greatest(page_size, 0), 100);
     ELSE
@@ -40,6 +42,8 @@ END;
 $$;
 COMMENT ON FUNCTION inbox(uuid, uuid, integer) IS
 $$Returns a page of the messages that the caller sent or received, newest first.
+
+The unread messages of a member whom the caller blocks appear only if `member_id` names that member.
 Arguments:
 - member_id: The other member of one conversation. NULL means all conversations.
 - before_id: The last message of the previous page. NULL means the first page.

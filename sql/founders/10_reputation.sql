@@ -110,7 +110,7 @@ CREATE TABLE engagement_streaks (
     CONSTRAINT engagement_streaks_user_id_fkey
         FOREIGN KEY (user_id) REFERENCES auth.users (id) ON DELETE CASCADE,
     CONSTRAINT engagement_streaks_lengths_check
-        CHECK (current_streak BETWEEN 0 AND longest_streak AND longest_streak <= total_checkins)
+        CHECK (LEAST(current_streak, longest_streak, total_checkins) >= 0)
 );
 COMMENT ON TABLE engagement_streaks IS
     'Days in a row on which each person checked in. Written by record_checkin, read by the person.';

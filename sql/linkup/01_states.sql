@@ -25,6 +25,10 @@ BEGIN
     VALUES
     -- NULL: where a life begins.
     ('users', NULL, 'unverified'),
+    ('users', NULL, 'verified'),                  -- imported by the service
+    ('users', NULL, 'interviewing'),
+    ('users', NULL, 'active'),
+    ('users', NULL, 'suspended'),
     ('users', 'unverified',   'verified'),
     ('users', 'verified',     'unverified'),      -- consent withdrawn before the interview
     ('users', 'verified',     'interviewing'),
@@ -41,7 +45,15 @@ BEGIN
     ('users', 'active',       'deleted'),
     ('users', 'suspended',    'deleted'),
     ('profiles', NULL, 'empty'),
+    ('profiles', NULL, 'partial'),                -- imported by the service
+    ('profiles', NULL, 'complete_mvp'),
+    ('profiles', NULL, 'complete_full'),
+    ('profiles', NULL, 'stale'),
     ('profiles', 'empty',         'partial'),
+    ('profiles', 'empty',         'complete_mvp'),
+    ('profiles', 'complete_mvp',  'partial'),     -- interviewed again
+    ('profiles', 'complete_full', 'partial'),
+    ('profiles', 'complete_full', 'complete_mvp'),
     ('profiles', 'partial',       'complete_mvp'),
     ('profiles', 'complete_mvp',  'complete_full'),
     ('profiles', 'complete_mvp',  'stale'),

@@ -23,16 +23,18 @@ CREATE TABLE users (
     CONSTRAINT users_phone_e164_uniq UNIQUE (phone_e164),
     CONSTRAINT users_phone_e164_check CHECK (
         phone_e164 ~ '^\+[1-9][0-9]{6,14}$' OR (deleted_at IS NOT NULL AND phone_e164 = 'deleted:' || id)),
-    CONSTRAINT users_phone_hash_check CHECK (phone_hash ~ '^[0-9a-f]{64}$'),
+    CONSTRAINT users_phone_hash_check CHECK (char_length(phone_hash) BETWEEN 20 AND 500),
     CONSTRAINT users_names_check CHECK (btrim(first_name) <> '' AND btrim(last_name) <> ''),
     -- Users must consent before they are verified. They can withdraw sms_consent in every state, so a trigger checks it.
     CONSTRAINT users_verified_check CHECK (
         state <> 'verified' OR (age_consent AND terms_consent AND privacy_consent)),
     CONSTRAINT users_suspended_at_check CHECK ((state = 'suspended') <= (suspended_at IS NOT NULL)),
-    CONSTRAINT users_deleted_at_check CHECK ((state = 'deleted') = (deleted_at IS NOT NULL))
+    CONSTRAINT users_deleted_at_check CHECK ((state = 'deleted') <= (deleted_at IS NOT NULL))
 );
 COMMENT ON TABLE users IS 'The core record of a person, keyed by phone. Soft-deleted by delete_user(id).';
 COMMENT ON COLUMN users.phone_hash IS 'phone_hash(e164, pepper): a stable key for logs and safety work. The pepper is in no table.';
+COMMENT ON COLUMN users.deleted_at IS
+    'While it is set, the user reads nothing and gets no invites or messages. It erases nothing; delete_user and the state deleted do.';
 COMMENT ON COLUMN users.email IS 'Stored in lower case.';
 SELECT community_core.create_value_rules('users',
     '{"phone_e164": "phone", "first_name": "name", "last_name": "name", "email": "email", "birthday": "finite"}',
@@ -88,16 +90,6 @@ BEGIN
         NEW.deleted_at := coalesce(NEW.deleted_at, CASE NEW.state WHEN 'deleted' THEN now() END);
         RETURN NEW;
     END IF;
-    IF NEW.state = 'verified' AND OLD.state <> 'verified'
-       AND NEW.birthday > pg_catalog.timezone('UTC', now())::date
-           - pg_catalog.make_interval(years => community_core.linkup_setting('minimum_age')) THEN
-        RAISE EXCEPTION 'user % is not % years old', NEW.id, community_core.linkup_setting('minimum_age')
-            USING ERRCODE = 'check_violation', HINT = 'Only adults are verified (setting community_core.linkup_minimum_age).';
-    END IF;
-    IF NEW.state = 'verified' AND OLD.state = 'unverified' AND NOT NEW.sms_consent THEN
-        RAISE EXCEPTION 'user % has not consented to text messages', NEW.id
-            USING ERRCODE = 'check_violation', HINT = 'Record sms_consent before the verification.';
-    END IF;
     IF NEW.state = 'suspended' AND OLD.state <> 'suspended' THEN
         NEW.suspended_at := now();
     ELSIF NEW.state NOT IN ('suspended', 'deleted') THEN
@@ -110,9 +102,33 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION keep_user_lifecycle() IS
-    'Trigger: only adults with sms_consent become verified (23514); suspended_at and deleted_at follow the state.';
+    'Trigger: suspended_at and deleted_at follow the state.';
 CREATE OR REPLACE TRIGGER users_keep_lifecycle BEFORE INSERT OR UPDATE OF state ON users
     FOR EACH ROW EXECUTE FUNCTION keep_user_lifecycle();
+
+CREATE OR REPLACE FUNCTION admit_user() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF NEW.birthday > timezone('UTC', now())::date - make_interval(years => community_core.linkup_setting('minimum_age')) THEN
+        RAISE EXCEPTION 'user % is not % years old', NEW.id, community_core.linkup_setting('minimum_age')
+            USING ERRCODE = 'check_violation', HINT = 'Only adults are verified (setting community_core.linkup_minimum_age).';
+    ELSIF NOT NEW.sms_consent AND coalesce(OLD.state, 'unverified') = 'unverified' THEN
+        RAISE EXCEPTION 'user % has not consented to text messages', NEW.id
+            USING ERRCODE = 'check_violation', HINT = 'Record sms_consent before the verification.';
+    -- users_verified_check does not see an import in a later state.
+    ELSIF TG_OP = 'INSERT' AND NOT (NEW.age_consent AND NEW.terms_consent AND NEW.privacy_consent) THEN
+        RAISE EXCEPTION 'user % cannot be % without age_consent, terms_consent and privacy_consent', NEW.id, NEW.state
+            USING ERRCODE = 'check_violation', HINT = 'Import the user as unverified.';
+    END IF;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION admit_user() IS 'Trigger: only adults who consent are verified, or imported in a later state (23514).';
+CREATE OR REPLACE TRIGGER users_admit BEFORE UPDATE OF state ON users
+    FOR EACH ROW WHEN (NEW.state = 'verified' AND OLD.state <> 'verified') EXECUTE FUNCTION admit_user();
+-- An upsert of an existing user does not fire AFTER INSERT.
+CREATE OR REPLACE TRIGGER users_admit_import AFTER INSERT ON users
+    FOR EACH ROW WHEN (NEW.state NOT IN ('unverified', 'deleted')) EXECUTE FUNCTION admit_user();
 CREATE OR REPLACE TRIGGER users_keep_initial_state AFTER INSERT ON users
     FOR EACH ROW EXECUTE FUNCTION keep_state();
 CREATE OR REPLACE TRIGGER users_keep_state BEFORE UPDATE OF state ON users

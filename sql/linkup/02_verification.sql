@@ -11,7 +11,7 @@ CREATE TABLE otp_sessions (
     updated_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT otp_sessions_pkey PRIMARY KEY (id),
     CONSTRAINT otp_sessions_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
-    CONSTRAINT otp_sessions_otp_hash_check CHECK (otp_hash ~ '^[0-9a-f]{64}$'),
+    CONSTRAINT otp_sessions_otp_hash_check CHECK (char_length(otp_hash) BETWEEN 20 AND 500),
     CONSTRAINT otp_sessions_attempts_check CHECK (attempts >= 0)
 );
 COMMENT ON TABLE otp_sessions IS 'One-time codes sent to a phone, as hashes: at most one per user is open.';
@@ -46,11 +46,11 @@ $$Stores a user's one-time code, and returns the id of its row in `otp_sessions`
 It replaces the user's open code.
 Arguments:
 - user_id: The user, by the id in `users`.
-- otp_hash: The SHA-256 of the code, as 64 hex digits.
+- otp_hash: A hash of the code in any format, of 20 to 500 characters.
 - expires_at: The time at which the code expires.
 Errors:
 - 23503: The user does not exist, or is deleted.
-- 23514: `otp_hash` does not have 64 hex digits.
+- 23514: `otp_hash` is too short to be a hash, or too long.
 Example:
 -- As the service:
 SELECT start_otp(:'ada', encode(sha256('123456'), 'hex'), now() + interval '10 minutes') IS NOT NULL AS started;$$;
@@ -90,7 +90,7 @@ $$Checks a one-time code, and uses it up if it is right.
 An unverified user then becomes verified. Each call counts as an attempt, up to the setting `linkup_otp_attempts`.
 Arguments:
 - user_id: The user, by the id in `users`.
-- otp_hash: The SHA-256 of the code, as 64 hex digits.
+- otp_hash: The hash of the code that the user typed, in the stored format and with the stored salt.
 Returns: True for the user's open code. False for a wrong, expired or used code, after too many attempts, for a deleted or unknown user, and
 for an unverified user who lacks a consent or the minimum age.
 Errors: None.

@@ -76,11 +76,13 @@ BEGIN
     FROM (SELECT (SELECT r.region_id FROM @schema@.region_memberships r
                   WHERE r.user_id = coalesce(NEW.user_id, OLD.user_id)
                     AND r.status = 'active' AND r.released_at IS NULL) AS region_id) m
-    WHERE u.id = coalesce(NEW.user_id, OLD.user_id) AND u.region_id IS DISTINCT FROM m.region_id;
+    WHERE u.id = coalesce(NEW.user_id, OLD.user_id) AND u.region_id IS DISTINCT FROM m.region_id
+      AND (m.region_id IS NOT NULL OR OLD.status = 'active' AND OLD.released_at IS NULL);
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION follow_region_membership() IS 'Trigger: users.region_id is the region of the active membership.';
+COMMENT ON FUNCTION follow_region_membership() IS
+    'Trigger: users.region_id is the region of the active membership, and NULL after its end. A waitlist leaves it as the service set it.';
 CREATE OR REPLACE TRIGGER region_memberships_follow AFTER INSERT OR UPDATE OR DELETE ON region_memberships
     FOR EACH ROW EXECUTE FUNCTION follow_region_membership();
 
@@ -90,7 +92,7 @@ CREATE TABLE activity_catalogue (
     created_at   timestamptz NOT NULL DEFAULT now(),
     updated_at   timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT activity_catalogue_pkey PRIMARY KEY (activity_key),
-    CONSTRAINT activity_catalogue_activity_key_check CHECK (activity_key ~ '^[a-z][a-z0-9_]*$')
+    CONSTRAINT activity_catalogue_activity_key_check CHECK (btrim(activity_key) <> '')
 );
 COMMENT ON TABLE activity_catalogue IS 'Activities that clients can suggest. Briefs and profiles may name others.';
 CREATE POLICY activity_catalogue_select_all_anon ON activity_catalogue FOR SELECT TO anon USING (true);

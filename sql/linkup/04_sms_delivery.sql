@@ -77,7 +77,7 @@ $$;
 COMMENT ON FUNCTION @private@.leave_former_number() IS
     'Internal. Trigger: ends the waiting jobs to a user''s former number, and the open one-time code.';
 CREATE OR REPLACE TRIGGER users_leave_former_number AFTER UPDATE OF phone_e164 ON users
-    FOR EACH ROW WHEN (OLD.phone_e164 <> NEW.phone_e164 AND NEW.deleted_at IS NULL) EXECUTE FUNCTION @private@.leave_former_number();
+    FOR EACH ROW WHEN (OLD.phone_e164 <> NEW.phone_e164 AND NEW.state <> 'deleted') EXECUTE FUNCTION @private@.leave_former_number();
 
 -- The job does not know its sender, and keeps the body. The provider's callback can be faster than the worker.
 CREATE OR REPLACE FUNCTION @private@.record_sent_message() RETURNS trigger

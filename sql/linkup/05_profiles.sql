@@ -19,7 +19,7 @@ CREATE TABLE profiles (
     CONSTRAINT profiles_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE profiles IS 'The Friend Fingerprint, activity patterns and boundaries of one user.';
-COMMENT ON COLUMN profiles.fingerprint IS 'Twelve factors at most, each with range_value and confidence from 0 to 1; see valid_fingerprint.';
+COMMENT ON COLUMN profiles.fingerprint IS 'Factors of any name, whose range_value and confidence are from 0 to 1; see valid_fingerprint.';
 COMMENT ON COLUMN profiles.activity_patterns IS 'Activities that the person likes, with times and motives; see valid_activity_patterns.';
 COMMENT ON COLUMN profiles.boundaries IS 'Activities and conditions that the person refuses; see valid_boundaries.';
 SELECT community_core.create_value_rules('profiles',
@@ -47,7 +47,7 @@ CREATE OR REPLACE FUNCTION valid_fingerprint(document jsonb) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp
 AS $$ SELECT community_core.linkup_document_fault('fingerprint', document::text) IS NULL $$;
 COMMENT ON FUNCTION valid_fingerprint(jsonb) IS
-$$Checks whether a document is a Friend Fingerprint: known factors, with values from 0 to 1.
+$$Checks whether a document is a Friend Fingerprint: factors of any name, whose `range_value` and `confidence` are from 0 to 1.
 
 NULL and JSON null give false. `community_core.linkup_document_fault` describes the fault of a document.
 Arguments:
@@ -101,6 +101,12 @@ DECLARE
     kind    text;
     fault   text;
 BEGIN
+    -- An erasure must not fail because a redacted document has another shape.
+    IF TG_OP = 'UPDATE' AND pg_catalog.pg_trigger_depth() > 1 AND TG_TABLE_NAME = 'linkups' THEN
+        IF @schema@.acts_as_owner(TG_RELID) THEN
+            RETURN NEW;
+        END IF;
+    END IF;
     FOREACH kind IN ARRAY TG_ARGV LOOP
         CONTINUE WHEN row_old -> kind = row_now -> kind;
         fault := community_core.linkup_document_fault(kind, (row_now -> kind)::text);

@@ -55,10 +55,9 @@ CREATE TABLE safety_incidents (
     CONSTRAINT safety_incidents_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE SET NULL,
     CONSTRAINT safety_incidents_reporter_user_id_fkey
         FOREIGN KEY (reporter_user_id) REFERENCES users (id) ON DELETE SET NULL,
-    CONSTRAINT safety_incidents_severity_check CHECK (severity BETWEEN 1 AND 5),
     CONSTRAINT safety_incidents_status_check CHECK (status IN ('open', 'reviewing', 'resolved'))
 );
-COMMENT ON TABLE safety_incidents IS 'Incidents that the safety team handles. Severity from 1 to 5.';
+COMMENT ON TABLE safety_incidents IS 'Incidents that the safety team handles. The application chooses the scale of severity.';
 CREATE INDEX safety_incidents_status_idx ON safety_incidents (status);
 CREATE INDEX safety_incidents_user_idx ON safety_incidents (user_id);
 CREATE INDEX safety_incidents_reporter_user_id_idx ON safety_incidents (reporter_user_id);
@@ -129,7 +128,7 @@ CREATE OR REPLACE FUNCTION announce_block() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- Updates the blocker's row instead of only locking it. Transactions that lock a group or say yes to one of the two
-    -- lock this row FOR SHARE. They wait and see the block, or fail with 40001 if their snapshot is older.
+    -- lock this row. They wait and see the block, or fail with 40001 if their snapshot is older.
     UPDATE @schema@.users u SET suspended_at = u.suspended_at WHERE u.id = NEW.blocker_user_id;
     RETURN NULL;
 EXCEPTION WHEN integrity_constraint_violation THEN
@@ -171,7 +170,7 @@ CREATE TABLE user_strikes (
     created_at   timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT user_strikes_pkey PRIMARY KEY (id),
     CONSTRAINT user_strikes_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
-    CONSTRAINT user_strikes_points_check CHECK (points > 0),
+    CONSTRAINT user_strikes_points_check CHECK (points >= 0),
     CONSTRAINT user_strikes_window_check CHECK (window_end > window_start)
 );
 COMMENT ON TABLE user_strikes IS 'Points against a user that count within their window; enough of them put a hold.';
@@ -215,7 +214,7 @@ $$;
 COMMENT ON FUNCTION hold_by_strikes() IS
     'Trigger: strikes whose window is open and whose points reach community_core.linkup_soft_hold_points put a soft hold, at community_core.linkup_hard_hold_points a hard one.';
 CREATE OR REPLACE TRIGGER user_strikes_hold AFTER INSERT OR UPDATE ON user_strikes
-    FOR EACH ROW EXECUTE FUNCTION hold_by_strikes();
+    FOR EACH ROW WHEN (NEW.points > 0) EXECUTE FUNCTION hold_by_strikes();
 
 CREATE OR REPLACE FUNCTION release_expired_holds(at timestamptz DEFAULT now()) RETURNS bigint
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

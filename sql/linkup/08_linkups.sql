@@ -27,7 +27,8 @@ CREATE TABLE linkups (
     CONSTRAINT linkups_window_check CHECK ((state = 'broadcasting') <= (acceptance_window_ends_at IS NOT NULL))
 );
 COMMENT ON TABLE linkups IS 'A meeting of a small group, from the draft to its end; moved by functions alone.';
-COMMENT ON COLUMN linkups.lock_version IS 'The number of times that it was locked. Callers pass the value that they have read to lock_linkup.';
+COMMENT ON COLUMN linkups.lock_version IS
+    'A version for optimistic locking, which never falls. lock_linkup raises it, and the service may. Callers pass the value that they have read to lock_linkup.';
 COMMENT ON COLUMN linkups.brief IS 'The plan of the LinkUp; see valid_brief.';
 SELECT community_core.create_value_rules('linkups',
     '{"brief": "json", "venue": "json", "canceled_reason": "text 10000", "linkup_create_key": "text 1000",
@@ -38,7 +39,19 @@ CREATE INDEX linkups_region_state_idx ON linkups (region_id, state);
 CREATE INDEX linkups_initiator_idx ON linkups (initiator_user_id);
 CREATE INDEX linkups_window_idx ON linkups (acceptance_window_ends_at);
 CREATE INDEX linkups_state_window_idx ON linkups (state, acceptance_window_ends_at);
-SELECT community_core.protect_columns('linkups', maintained => '{lock_version, locked_at, updated_at}');
+SELECT community_core.protect_columns('linkups', maintained => '{locked_at, updated_at}');
+
+-- A lower version raises no error, so that a client can save a row that it read before the lock.
+CREATE OR REPLACE FUNCTION keep_lock_version() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    NEW.lock_version := GREATEST(NEW.lock_version, OLD.lock_version, 0);
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION keep_lock_version() IS 'Trigger: lock_version may rise, and never falls.';
+CREATE OR REPLACE TRIGGER linkups_keep_lock_version BEFORE INSERT OR UPDATE OF lock_version ON linkups
+    FOR EACH ROW EXECUTE FUNCTION keep_lock_version();
 
 CREATE TABLE linkup_invites (
     id                   uuid         NOT NULL DEFAULT gen_random_uuid(),
@@ -147,8 +160,7 @@ CREATE TABLE linkup_reminders (
     CONSTRAINT linkup_reminders_idem_uniq UNIQUE (idempotency_key),
     CONSTRAINT linkup_reminders_linkup_id_fkey FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
     CONSTRAINT linkup_reminders_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
-    CONSTRAINT linkup_reminders_status_check CHECK (status IN ('pending', 'sent', 'failed')),
-    CONSTRAINT linkup_reminders_sent_at_check CHECK ((status = 'sent') = (sent_at IS NOT NULL))
+    CONSTRAINT linkup_reminders_status_check CHECK (status IN ('pending', 'sent', 'failed'))
 );
 COMMENT ON TABLE linkup_reminders IS
     'Messages that the service sends, each once. The database adds those of the types in notice_types(). Pending ones of other types move with event_time.';

@@ -43,8 +43,8 @@ BEGIN
     ELSIF linkup.state = 'locked' THEN
         -- The participants are fixed by this answer: see lock_linkup.
         PERFORM FROM @schema@.users u
-        WHERE u.id = invite.invited_user_id OR u.id = ANY (@schema@.present_user_ids(linkup.id))
-        ORDER BY u.id FOR SHARE;
+        WHERE u.id = ANY (invite.invited_user_id || @schema@.present_user_ids(linkup.id))
+        ORDER BY u.id FOR NO KEY UPDATE;
     END IF;
     filters := @schema@.invite_filters(invite.invited_user_id, linkup.region_id, @schema@.present_user_ids(linkup.id));
     IF LEAST(invite.expires_at, CASE linkup.state WHEN 'broadcasting' THEN linkup.acceptance_window_ends_at END) <= now()

@@ -202,7 +202,7 @@ CREATE OR REPLACE FUNCTION is_removed(user_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN
-    RETURN EXISTS (SELECT FROM @schema@.users u WHERE u.id = is_removed.user_id AND u.state IN ('suspended', 'deleted'))
+    RETURN EXISTS (SELECT FROM @schema@.users u WHERE u.id = is_removed.user_id AND (u.state = 'suspended' OR u.deleted_at IS NOT NULL))
         OR EXISTS (SELECT FROM @schema@.safety_holds h WHERE h.user_id = is_removed.user_id AND h.state = 'hard_hold')
            AND @schema@.is_on_hold(is_removed.user_id);
 END;

@@ -20,7 +20,7 @@ BEGIN
                 create_linkup.linkup_create_key, create_linkup.event_time, create_linkup.acceptance_window_ends_at,
                 create_linkup.venue, coalesce(create_linkup.correlation_id, @schema@.request_correlation_id()),
                 coalesce((create_linkup.brief #>> '{group_size,min}')::int, 2),
-                coalesce((create_linkup.brief #>> '{group_size,max}')::int, 6))
+                coalesce((create_linkup.brief #>> '{group_size,max}')::int, GREATEST((create_linkup.brief #>> '{group_size,min}')::int, 6)))
         ON CONFLICT (linkup_create_key) DO NOTHING RETURNING l.* INTO linkup;
         IF FOUND THEN
             RETURN linkup;
@@ -154,12 +154,12 @@ BEGIN
             USING ERRCODE = 'check_violation', HINT = 'Read the LinkUp again, then decide again.';
     END IF;
     -- Blocks and strikes update the rows of the people concerned. This lock waits for a concurrent one, and fails with
-    -- 40001 if the snapshot is too old to show it.
+    -- 40001 if the snapshot is too old to show it. With a shared lock, two requests that then save a user would deadlock.
     PERFORM FROM @schema@.users u
     WHERE u.id = ANY (linkup.initiator_user_id || ARRAY(
         SELECT i.invited_user_id FROM @schema@.linkup_invites i
         WHERE i.linkup_id = linkup.id AND (i.state = 'accepted' OR @schema@.is_waiting(i))))
-    ORDER BY u.id FOR SHARE;
+    ORDER BY u.id FOR NO KEY UPDATE;
     PERFORM @schema@.require_initiator(linkup.initiator_user_id, linkup.region_id);
     -- First accepted, first in, then the waitlist. An accepted person who fails a filter is closed.
     FOR invite IN

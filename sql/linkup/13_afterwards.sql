@@ -114,7 +114,10 @@ BEGIN
         RETURN NEW;
     END IF;
     -- Waits for a concurrent block, which updates these users: see announce_block. Users are always locked before the pair.
-    PERFORM FROM @schema@.users u WHERE u.id IN (NEW.chooser_user_id, NEW.target_user_id) ORDER BY u.id FOR SHARE;
+    -- The whole group is locked at once, because people who each send several choices would lock one another in any order.
+    PERFORM FROM @schema@.users u
+    WHERE u.id = ANY (ARRAY(SELECT p.user_id FROM @schema@.linkup_participants p WHERE p.linkup_id = NEW.linkup_id))
+    ORDER BY u.id FOR NO KEY UPDATE;
     -- One message for all causes, so that it reveals no block.
     IF (SELECT pg_catalog.count(*) FROM @schema@.linkup_participants p JOIN @schema@.linkups l ON l.id = p.linkup_id
         WHERE p.linkup_id = NEW.linkup_id AND p.user_id IN (NEW.chooser_user_id, NEW.target_user_id)

@@ -13,7 +13,7 @@ CREATE TABLE magic_links (
     CONSTRAINT magic_links_token_uniq UNIQUE (token_hash),
     CONSTRAINT magic_links_user_id_fkey FOREIGN KEY (user_id) REFERENCES users (id) ON DELETE CASCADE,
     CONSTRAINT magic_links_linkup_id_fkey FOREIGN KEY (linkup_id) REFERENCES linkups (id) ON DELETE CASCADE,
-    CONSTRAINT magic_links_token_hash_check CHECK (token_hash ~ '^[0-9a-f]{64}$')
+    CONSTRAINT magic_links_token_hash_check CHECK (char_length(token_hash) BETWEEN 20 AND 500)
 );
 COMMENT ON TABLE magic_links IS 'Links that sign in once. Only the hash of the token is kept.';
 CREATE INDEX magic_links_user_idx ON magic_links (user_id);
@@ -27,7 +27,7 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     FROM @schema@.users u
     WHERE m.token_hash = consume_magic_link.token_hash AND m.purpose = consume_magic_link.purpose
       AND m.consumed_at IS NULL AND m.expires_at > now()
-      AND u.id = m.user_id AND u.state NOT IN ('suspended', 'deleted')
+      AND u.id = m.user_id AND u.state <> 'suspended' AND u.deleted_at IS NULL
     RETURNING m.user_id, m.linkup_id
 $$;
 COMMENT ON FUNCTION consume_magic_link(text, text) IS
@@ -35,7 +35,7 @@ $$Uses up a magic link, and returns its user and its LinkUp.
 
 It returns no row if the link is unknown, used, expired or for another purpose, or if its user is suspended or deleted.
 Arguments:
-- token_hash: The SHA-256 of the link's token, as 64 hex digits.
+- token_hash: The hash of the link's token, as it was stored.
 - purpose: The purpose with which the link was stored.
 Errors: None.
 Example:
@@ -57,19 +57,19 @@ WHERE NOT community_core.has_retention_policy('otp_sessions', 'delete_expires_at
 SELECT community_core.create_retention_policy('magic_links', 'expires_at', '30 days', 'delete')
 WHERE NOT community_core.has_retention_policy('magic_links', 'delete_expires_at');
 
--- Evidence about a deleted user leaves after 12 months.
+-- Evidence about an erased user leaves after 12 months. deleted_at alone erases nothing.
 CREATE INDEX users_deleted_idx ON users (id) WHERE deleted_at IS NOT NULL;
 CREATE INDEX safety_incidents_created_at_idx ON safety_incidents (created_at);
 SELECT community_core.create_retention_policy('safety_incidents', 'created_at', '12 months', 'delete',
-    condition => 'user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL)')
+    condition => 'user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL AND u.state::text = ''deleted'')')
 WHERE NOT community_core.has_retention_policy('safety_incidents', 'delete_created_at');
 CREATE INDEX safety_reports_created_at_idx ON safety_reports (created_at);
 SELECT community_core.create_retention_policy('safety_reports', 'created_at', '12 months', 'delete',
-    condition => 'reported_user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL)')
+    condition => 'reported_user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL AND u.state::text = ''deleted'')')
 WHERE NOT community_core.has_retention_policy('safety_reports', 'delete_created_at');
 CREATE INDEX user_strikes_created_at_idx ON user_strikes (created_at);
 SELECT community_core.create_retention_policy('user_strikes', 'created_at', '12 months', 'delete',
-    condition => 'user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL)')
+    condition => 'user_id IN (SELECT u.id FROM @schema@.users u WHERE u.deleted_at IS NOT NULL AND u.state::text = ''deleted'')')
 WHERE NOT community_core.has_retention_policy('user_strikes', 'delete_created_at');
 
 -- The phone hash that erase_user keeps for safety leaves 12 months after its user.
@@ -77,7 +77,7 @@ CREATE INDEX users_deleted_at_idx ON users (deleted_at)
     WHERE deleted_at IS NOT NULL AND phone_hash <> encode(sha256(('deleted:' || id::text)::bytea), 'hex');
 SELECT community_core.create_retention_policy('users', 'deleted_at', '12 months', 'anonymize',
     '{"phone_hash": "encode(sha256((''deleted:'' || id::text)::bytea), ''hex'')"}',
-    condition => $$phone_hash <> encode(sha256(('deleted:' || id::text)::bytea), 'hex')$$)
+    condition => $$phone_hash <> encode(sha256(('deleted:' || id::text)::bytea), 'hex') AND state::text = 'deleted'$$)
 WHERE NOT community_core.has_retention_policy('users', 'anonymize_deleted_at');
 
 CREATE OR REPLACE FUNCTION forget_phone_hash() RETURNS trigger
@@ -92,7 +92,7 @@ END;
 $$;
 COMMENT ON FUNCTION forget_phone_hash() IS 'Trigger: removes a deleted user''s phone hash from reports and incidents when it leaves users.';
 CREATE OR REPLACE TRIGGER users_forget_phone_hash AFTER UPDATE OF phone_hash ON users
-    FOR EACH ROW WHEN (NEW.deleted_at IS NOT NULL AND NEW.phone_hash <> OLD.phone_hash) EXECUTE FUNCTION forget_phone_hash();
+    FOR EACH ROW WHEN (NEW.state = 'deleted' AND NEW.phone_hash <> OLD.phone_hash) EXECUTE FUNCTION forget_phone_hash();
 
 CREATE OR REPLACE FUNCTION without_person(payload jsonb) RETURNS jsonb
 LANGUAGE sql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
@@ -114,7 +114,7 @@ DECLARE
 BEGIN
     IF EXISTS (SELECT FROM @private@.all_stripe_customers c JOIN @schema@.users u ON u.id = c.user_id
                WHERE c.stripe_customer_id IN (customer, NEW.payload #>> '{data,object,id}')
-                 AND u.deleted_at IS NOT NULL) THEN
+                 AND u.state = 'deleted') THEN
         NEW.payload := @schema@.without_person(NEW.payload);
     END IF;
     RETURN NEW;
@@ -261,3 +261,19 @@ COMMENT ON FUNCTION delete_user_of_account() IS 'Trigger on auth.users: with an 
 CREATE OR REPLACE TRIGGER "@schema:raw@_delete_user_of_account"
     BEFORE DELETE ON auth.users
     FOR EACH ROW EXECUTE FUNCTION delete_user_of_account();
+
+-- The account is read as a document, because not every auth.users has the column deleted_at.
+CREATE OR REPLACE FUNCTION follow_closed_account() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    UPDATE @schema@.users u SET deleted_at = (to_jsonb(NEW) ->> 'deleted_at')::timestamptz
+    FROM @schema@.auth_user_map m
+    WHERE m.auth_user_id = NEW.id AND u.id = m.user_id AND u.state <> 'deleted'
+      AND (u.deleted_at IS NULL OR u.deleted_at = (to_jsonb(OLD) ->> 'deleted_at')::timestamptz);
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION follow_closed_account() IS
+    'Trigger on auth.users: the user''s deleted_at follows that of the account, unless the service has set another.';
+CREATE OR REPLACE TRIGGER "@schema:raw@_follow_closed_account" AFTER UPDATE ON auth.users
+    FOR EACH ROW WHEN (to_jsonb(OLD) -> 'deleted_at' <> to_jsonb(NEW) -> 'deleted_at') EXECUTE FUNCTION follow_closed_account();

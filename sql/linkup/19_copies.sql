@@ -153,11 +153,8 @@ BEGIN
     UPDATE @schema@.safety_incidents i SET details = @schema@.redacted(i.details, names, contacts)
     WHERE (i.reporter_user_id = person.id OR i.reporter_phone_hash = person.phone_hash)
       AND i.details <> @schema@.redacted(i.details, names, contacts);
-    -- The time window is the only free text of a brief.
-    UPDATE @schema@.linkups l
-    SET brief = jsonb_set(l.brief, '{time_window}', community_core.redact_document(l.brief -> 'time_window', names, contacts))
-    WHERE l.initiator_user_id = person.id
-      AND l.brief -> 'time_window' <> community_core.redact_document(l.brief -> 'time_window', names, contacts);
+    UPDATE @schema@.linkups l SET brief = community_core.redact_document(l.brief, names, contacts)
+    WHERE l.initiator_user_id = person.id AND l.brief <> community_core.redact_document(l.brief, names, contacts);
     UPDATE @schema@.linkup_invite_explanations e SET explainability = @schema@.redacted(e.explainability, names, contacts)
     FROM @schema@.linkup_invites i JOIN @schema@.linkups l ON l.id = i.linkup_id
     WHERE i.id = e.invite_id AND l.initiator_user_id = person.id;

@@ -11,20 +11,20 @@ CREATE TABLE organizations (
     updated_at            timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT organizations_pkey PRIMARY KEY (id),
     CONSTRAINT organizations_name_check CHECK (@private@.is_visible_text(name)),
-    CONSTRAINT organizations_slug_check CHECK (slug ~ '^[a-z0-9]+(-[a-z0-9]+)*$'),
+    CONSTRAINT organizations_slug_check CHECK (slug ~ '^[a-z0-9_~-][a-z0-9._~-]*$'),
     CONSTRAINT organizations_ai_monthly_budget_usd_check CHECK (ai_monthly_budget_usd >= 0)
 );
 COMMENT ON TABLE organizations IS
     'The tenants. Seen by their own people; founded by create_organization, closed by close_organization.';
 COMMENT ON COLUMN organizations.slug IS
-    'Names the organization in a URL: lower-case letters, digits, single hyphens. Unique among all, so a taken one is refused.';
+    'Names the organization in a URL: lower-case letters, digits and - _ . ~, with no dot at its start. Unique among all, so a taken one is refused.';
 COMMENT ON COLUMN organizations.admin_count IS
     'The number of its admins. Maintained by the counter engine.';
 COMMENT ON COLUMN organizations.ai_monthly_budget_usd IS
     'The budget for AI in one calendar month (UTC), in US dollars; NULL: no limit. Written by the service role.';
 SELECT community_core.create_value_rules('organizations',
     '{"name": "name", "slug": "slug", "ai_monthly_budget_usd": "finite"}', quota => 'groups',
-    checks => '{"organizations_slug_check": "slug must consist of letters a to z and digits, with single hyphens between them"}');
+    checks => '{"organizations_slug_check": "slug must consist of letters a to z, digits and the signs - _ . ~, and not begin with a dot"}');
 CREATE UNIQUE INDEX idx_organizations_slug ON organizations (slug);
 
 CREATE TABLE profiles (

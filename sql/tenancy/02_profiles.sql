@@ -181,7 +181,7 @@ $$Creates an organization, and returns it.
 The caller becomes its first admin, and it becomes the caller's current organization.
 Arguments:
 - name: The name, which must not be blank.
-- slug: The unique name for addresses: lower-case letters and digits, with single hyphens between them.
+- slug: The unique name for addresses: lower-case letters, digits, `-`, `_`, `~` and, after the first character, `.`.
 Errors:
 - 23505: The slug is taken.
 - 23514: The name or the slug is not valid.

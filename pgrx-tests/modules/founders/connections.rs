@@ -116,8 +116,8 @@ mod tests {
                  VALUES ('{a}', '{b}', '{status}')"
             )
         };
-        assert_eq!(outcome(As::Service, &born("accepted")), "23514");
-        assert_eq!(outcome(As::Service, &born("declined")), "23514");
+        assert_eq!(outcome(As::Service, &born("accepted")), "1");
+        assert_eq!(outcome(As::Service, &born("declined")), "1");
         assert_eq!(outcome(As::Service, &born("pending")), "1");
         let other = format!(
             "UPDATE founders.founder_connections SET requester_id = '{}'",

@@ -77,7 +77,7 @@ mod tests {
             ))
         };
         let both = r#"{"x-forwarded-for": "192.0.2.7, 10.0.0.1", "user-agent": "A browser"}"#;
-        assert_eq!(from(both), "192.0.2.7 A browser");
+        assert_eq!(from(both), "10.0.0.1 A browser");
         assert_eq!(from(r#"{"x-real-ip": "192.0.2.8"}"#), "192.0.2.8 -");
         for malformed in [
             "",

@@ -54,7 +54,7 @@ mod tests {
         let count_locks = format!(
             "UPDATE linkup.linkups SET lock_version = 7 WHERE id = '{linkup}' RETURNING lock_version::text"
         );
-        assert_eq!(text_as(As::Service, &count_locks), "0");
+        assert_eq!(text_as(As::Service, &count_locks), "7");
         let harmless = format!(
             "UPDATE linkup.linkups SET venue = '{{}}', state = 'draft' WHERE id = '{linkup}'"
         );

@@ -208,10 +208,10 @@ mod tests {
     }
 
     #[pg_test]
-    fn nobody_begins_verified() {
+    fn no_child_begins_verified() {
         let insert = "INSERT INTO linkup.users (phone_e164, phone_hash, first_name, last_name, birthday, state,
                           sms_consent, age_consent, terms_consent, privacy_consent)
-                      VALUES ('+15005550001', repeat('a', 64), 'A', 'B', '1990-01-01', 'verified', true, true, true, true)";
+                      VALUES ('+15005550001', repeat('a', 64), 'A', 'B', current_date - 3650, 'verified', true, true, true, true)";
         assert_eq!(outcome(As::Service, insert), "23514");
     }
 

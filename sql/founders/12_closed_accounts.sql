@@ -1,0 +1,35 @@
+-- A soft-deleted account consents to nothing. So it leaves the benchmarks, the directory and the leaderboard at once.
+-- Accounts are read as documents, because not every auth.users has the column deleted_at.
+
+CREATE OR REPLACE FUNCTION @private@.is_closed(account_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM auth.users u WHERE u.id = account_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL);
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_closed(uuid) IS 'Internal. Checks whether an account is soft-deleted. Stable.';
+
+CREATE OR REPLACE FUNCTION withdraw_consents() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    UPDATE @schema@.consent_preferences c SET enabled = false WHERE c.user_id = NEW.id AND c.enabled;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION withdraw_consents() IS 'Trigger on auth.users: withdraws the consents of a soft-deleted account.';
+CREATE OR REPLACE TRIGGER "@schema:raw@_withdraw_consents" AFTER UPDATE ON auth.users
+    FOR EACH ROW WHEN (to_jsonb(NEW) ->> 'deleted_at' IS NOT NULL) EXECUTE FUNCTION withdraw_consents();
+
+-- A token outlives its account. This raises no error, so that an import with closed accounts goes on.
+CREATE OR REPLACE FUNCTION @private@.withhold_consent() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    NEW.enabled := NOT @private@.is_closed(NEW.user_id);
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.withhold_consent() IS 'Internal. Trigger: stores the consent of a soft-deleted account as not enabled.';
+CREATE OR REPLACE TRIGGER consent_preferences_withhold BEFORE INSERT OR UPDATE ON consent_preferences
+    FOR EACH ROW WHEN (NEW.enabled) EXECUTE FUNCTION @private@.withhold_consent();
+-- An adopted table can have such consents.
+UPDATE consent_preferences c SET enabled = false WHERE c.enabled AND @private@.is_closed(c.user_id);
