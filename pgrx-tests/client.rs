@@ -45,6 +45,7 @@ mod claims {
             pub mod snapshots;
         }
         pub mod profile_races;
+        pub mod profile_races;
         pub mod spaces {
             pub mod content_races;
             pub mod events {
