@@ -3,6 +3,8 @@
 
 SELECT community_core.declare_personal_data('community_posts', 'author_id',
     erasure => 'The post is deleted, with other people''s replies and likes.');
+SELECT community_core.declare_personal_data('search_words', 'words', holds => 'copy',
+    erasure => 'The words are deleted with their post.');
 SELECT community_core.declare_personal_data('goal_metrics', 'user_goal_history_id', holds => 'parent',
     erasure => 'The row is deleted.');
 SELECT community_core.declare_personal_data('resource_downloads', 'user_id', covers => '{ip_address,user_agent}',

@@ -15,7 +15,6 @@ INSERT INTO replanning VALUES
     ('the best index depends on which values are given',
      '{end_access, has_access, pause_webhooks, end_event_places, withdraw_news, withdraw_invitations, follow_space_ban, lock_goals,
        record_staff_action, download_resource}'),
-    ('they handle one row or an import', '{keep_last_purchase_date}'),
     ('they run a few times in the life of a row',
      '{keep_bounty, complete_donation, move_event_links, close_linkup, rank_goal,
        remember_identifier, known_addresses, known_contacts, known_names, without_identity}');
