@@ -15,7 +15,8 @@ BEGIN
         ALTER TABLE @extschema@.deferred_work ENABLE ALWAYS TRIGGER deferred_work;
     END IF;
     -- Default privileges must not open the table: a stored row would block its key, and a dump would name their roles.
-    FOR grantee IN SELECT DISTINCT CASE a.grantee WHEN 0 THEN 'PUBLIC' ELSE a.grantee::regrole::text END
+    REVOKE ALL ON @extschema@.deferred_work FROM PUBLIC;
+    FOR grantee IN SELECT DISTINCT a.grantee::regrole::text
                    FROM pg_catalog.pg_class c, pg_catalog.aclexplode(c.relacl) a
                    WHERE c.oid = '@extschema@.deferred_work'::regclass AND a.grantee <> c.relowner LOOP
         EXECUTE 'REVOKE ALL ON @extschema@.deferred_work FROM ' || grantee || ' CASCADE';
