@@ -7,6 +7,9 @@ Everything happens in the caller's transaction. A table that exists under a name
 and the roles that could use it keep their access to all rows. If objects prevent the installation, one error names them
 all. A warning names each danger to the application. `plan_module` lists both beforehand.
 
+If an adopted table has columns of your own, the module gives app roles no access to it until you set its option
+`module_access` to `on`.
+
 Arguments:
 - module: `founders`, `forum`, `spaces`, `linkup` or `tenancy`.
 - schema: The schema, which is created if it is missing. NULL means the module's name.
@@ -18,7 +21,7 @@ Errors:
 - 22004: `module` is NULL.
 - 22023: The module or part is unknown, or the schema is reserved.
 - 23502, 23503, 23505, 23514: Stored rows break a rule of the module.
-- 42501: Another role can create objects in the schema.
+- 42501: Another role can create objects in the schema, or strangers could read the addresses that `tenancy` copies into `profiles`.
 - 42710, 42804, 42809: Objects are in the way.
 - 55000: The schema holds another module, or schema `auth` lacks something that the module needs.
 
@@ -27,7 +30,7 @@ SELECT community_core.install_module('founders', schema => 'tenant_a');
 $$;
 
 COMMENT ON FUNCTION plan_module(text, text, text) IS
-$$Lists what `install_module` would add, replace, overwrite or be stopped by, and changes nothing.
+$$Lists what `install_module` would add, replace, overwrite, leave out or be stopped by, and changes nothing.
 
 It reads the tables that would be adopted. It installs the module in a scratch schema and rolls that back, so it needs the
 primary.
@@ -36,7 +39,8 @@ Arguments:
 - module, schema, part: As for `install_module`.
 
 Returns: One row for each object. `effect` is `stop` for an obstacle, `warn` for a danger to the application, `overwrite` for
-stored values that change, `replace` or `add`. `kind`, `relation` and `name` name the object as in `verify_module`. The row
+stored values that change, `omit` for a policy or grant that would open your own columns, `replace` or `add`.
+`kind`, `relation` and `name` name the object as in `verify_module`. The row
 of a new table stands for its parts, too.
 
 Errors:

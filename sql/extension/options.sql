@@ -1,20 +1,20 @@
 -- The comments of the functions for options.
 
 COMMENT ON FUNCTION set_option(regclass, text, text) IS
-$$Sets an option of an audit log, of a recorded table, of a benchmark, or of a table's retention policies.
+$$Sets an option of an audit log, of a recorded table, of a benchmark, of an adopted table, or of a table's retention policies.
 
 A dump carries the option, and a repeated create call keeps it. The undo call removes it. The call waits for the
 transactions that are writing the relation.
 
 Arguments:
-- relation: A log, a benchmark's view, or a table with a recording or a retention policy. It must belong to the caller.
+- relation: A log, a benchmark's view, an adopted table, or a table with a recording or a retention policy. It must belong to the caller.
 - name: One of the names that `options` lists for the relation.
 - value: The new value. NULL resets the option to its default.
 
 Errors:
 - 22004: The relation or the name is NULL.
 - 22023: The relation has no such option, or the value is invalid. The message lists the valid ones.
-- 42501: The caller does not own the relation.
+- 42501: The caller does not own the relation, or `module_access` would show the addresses of accounts to strangers.
 
 Example:
 SELECT community_core.set_option('staff_actions', 'lanes', '16');
@@ -25,7 +25,7 @@ COMMENT ON FUNCTION options(regclass) IS
 $$Lists the options that a relation has, with their values.
 
 Arguments:
-- relation: A log, a benchmark's view, or a table with a recording or a retention policy. Any other relation has no options.
+- relation: A log, a benchmark's view, an adopted table, or a table with a recording or a retention policy. Any other relation has no options.
 
 Returns: One row for each option. `value` is the value in force, `is_set` is false if that is the default, and `accepts`
 names the valid values.

@@ -1,5 +1,6 @@
 //! The one check of an attachment. Create calls, the commit of a migration, `attachments()` and `status()` all use it.
 
+use super::cause::{self, Cause};
 use super::kind::{Engine, Kind};
 use super::later_triggers;
 use super::names::{Memory, Names};
@@ -23,15 +24,15 @@ pub fn require_that(table: Oid, find: impl FnOnce(&mut Check)) {
     check.is_creating = true;
     find(&mut check);
     let mut warnings = Vec::new();
-    for Problem { level, text } in check.problems {
+    for Problem { level, cause } in check.problems {
         match level {
             Level::Refuses(error) => error::raise(*error),
-            Level::Tolerated | Level::Warns => warnings.push(text),
+            Level::Tolerated | Level::Warns => warnings.push(cause),
             Level::Off => (),
         }
     }
-    for text in warnings {
-        pgrx::warning!("{text}");
+    for cause in warnings {
+        pgrx::warning!("{cause}");
     }
 }
 
@@ -50,14 +51,24 @@ pub fn damage(part: &Attachment, without_index: Option<Oid>) -> Vec<Problem> {
     check.problems
 }
 
-/// Returns all problems of one part in a line, if it has any. A part that another session has dropped meanwhile has none.
+/// Returns all problems of one part in a line, if it has any.
 pub fn report(part: &Attachment) -> Option<String> {
+    cause::line(&causes(part))
+}
+
+/// Returns the causes of all problems of one part. A part that another session has dropped meanwhile has none.
+pub fn causes(part: &Attachment) -> Vec<Cause> {
     let mut check = start(&part.table, None, true);
     run(&mut check, part.engine, &*part.spec, false);
     triggers(&mut check, part);
-    let texts = check.problems.into_iter().map(|problem| problem.text);
-    let line = texts.reduce(|all, one| format!("{all}; {one}"));
-    line.filter(|_| part.reload().is_some())
+    if check.problems.is_empty() || part.reload().is_none() {
+        return Vec::new();
+    }
+    check
+        .problems
+        .into_iter()
+        .map(|problem| problem.cause)
+        .collect()
 }
 
 /// Checks whether the table and its partitions have all triggers of the attachment, and all are enabled.
@@ -139,8 +150,7 @@ fn triggers(check: &mut Check, part: &Attachment) {
             (&definition.name, found.map(|trigger| trigger.is_enabled))
         }));
         if !states.is_empty() && states.iter().all(|(_, state)| state.is_none()) {
-            let text = format!("partition {} has no triggers of its own", partition.name);
-            check.note(text, Level::Off);
+            check.add(Cause::BarePartition(partition.name), Level::Off);
             continue;
         }
         for (name, is_enabled) in states {

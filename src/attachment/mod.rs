@@ -6,10 +6,12 @@
 //! [`check`] the same description.
 
 pub mod argument;
+pub mod cause;
 pub mod check;
 pub mod kind;
 pub mod lapse;
 pub mod later_triggers;
+pub mod listing;
 pub mod module_script;
 pub mod names;
 pub mod options;

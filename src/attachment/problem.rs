@@ -1,5 +1,6 @@
 //! Collects the reasons why an attachment cannot work, and has the checks that several engines share.
 
+use super::cause::{Cause, TriggerName};
 use super::table::{Table, TableColumn};
 use super::trigger;
 use crate::error::{self, attachment as errors};
@@ -23,7 +24,7 @@ pub enum Level {
 
 pub struct Problem {
     pub level: Level,
-    pub text: String,
+    pub cause: Cause,
 }
 
 impl Problem {
@@ -62,7 +63,11 @@ impl Check<'_> {
     }
 
     pub fn note(&mut self, text: String, level: Level) {
-        self.problems.push(Problem { level, text });
+        self.add(Cause::Other(text), level);
+    }
+
+    pub fn add(&mut self, cause: Cause, level: Level) {
+        self.problems.push(Problem { level, cause });
     }
 
     pub fn is_unique<'c>(&self, table: &Table, key: impl IntoIterator<Item = &'c String>) -> bool {
@@ -78,13 +83,16 @@ impl Check<'_> {
     }
 
     pub(super) fn is_on(&mut self, table: &Table, trigger: &str, is_enabled: Option<bool>) {
-        let state = match is_enabled {
+        let cause = match is_enabled {
             Some(true) => return,
-            Some(false) => "disabled",
-            None => "missing",
+            Some(false) => Cause::DisabledTrigger,
+            None => Cause::MissingTrigger,
         };
-        let text = format!("trigger {trigger} on {} is {state}", table.name);
-        self.note(text, Level::Off);
+        let trigger = TriggerName {
+            table: table.name.clone(),
+            name: trigger.to_owned(),
+        };
+        self.add(cause(trigger), Level::Off);
     }
 
     /// Checks that statements on another table cannot write this one past its statement triggers.
@@ -160,8 +168,8 @@ impl Check<'_> {
                 true => unpinned::find_all(table.oid, write),
                 false => unpinned::find(table.oid, write),
             };
-            for text in found {
-                self.note(text, Level::Warns);
+            for trigger in found {
+                self.add(Cause::Unpinned(trigger), Level::Warns);
             }
         }
     }

@@ -18,7 +18,7 @@ pub fn after_loss(mut attachment: Attachment) -> Option<Vec<Attachment>> {
         }
         Loss::Suspend => {
             partitions::disable(&attachment);
-            let problem = &check::damage(&attachment, None).pop()?.text;
+            let problem = &check::damage(&attachment, None).pop()?.cause.to_string();
             errors::suspended(&attachment.title(), problem, &attachment.detach_call())
                 .report(PgLogLevel::WARNING);
             return None;

@@ -281,9 +281,9 @@ fn refuse_at_start(command: &Command, attachment: &Attachment) {
         (Action::DropIndexConcurrently(index), _) => {
             for part in attachment.parts() {
                 let old = check::damage(&part, None);
-                let is_new = |new: &&Problem| !old.iter().any(|known| known.text == new.text);
+                let is_new = |new: &&Problem| !old.iter().any(|known| known.cause == new.cause);
                 if let Some(problem) = check::damage(&part, Some(*index)).iter().find(is_new) {
-                    refuse(&part, &problem.text);
+                    refuse(&part, &problem.cause.to_string());
                 }
             }
         }

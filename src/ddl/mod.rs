@@ -14,13 +14,12 @@ mod source_view;
 mod switches;
 mod watch;
 
-use crate::attachment::store::{self, Attachment, Unreadable};
-use crate::attachment::table::Table;
-use crate::attachment::{check, trigger};
+use crate::attachment::store::{self};
+use crate::attachment::{cause, listing, trigger};
 use crate::engines;
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::invalidation;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::{self};
 use crate::pg::trees::ddl_command::Event;
 use crate::settings;
 use pgrx::prelude::*;
@@ -67,46 +66,23 @@ fn attachments(
         name!(problem, Option<String>),
     ),
 > {
-    let tables = table.map_or_else(trigger::tables, |table| vec![table.oid()]);
-    let (mut found, unreadable) = store::group(&engines::all(), trigger::on(&tables));
-    found.retain(|one| !one.is_copy());
-    let parts = match table {
-        None => found.iter().flat_map(Attachment::parts).collect(),
-        Some(_) => Scope::around(tables).parts(),
-    };
-    let is_callers =
-        |table: &Table| catalog::has_privileges_of(catalog::current_user(), table.owner);
-    let mut rows = Vec::new();
-    for part in parts.iter().filter(|part| is_callers(&part.table)) {
-        let table = part.table.name.to_string();
-        rows.push((
-            table,
-            part.engine.name,
-            part.label(),
-            part.detach_call(),
-            check::report(part),
-        ));
-    }
-    for Unreadable {
-        engine,
-        trigger,
-        reason,
-    } in unreadable
-    {
-        if let Some(Table { name, .. }) = Table::of(trigger.table).filter(is_callers) {
-            let detach_call = format!("DROP TRIGGER {} ON {name}", quote_ident(&trigger.name));
-            let problem = format!("trigger {} has invalid arguments: {reason}", trigger.name);
-            rows.push((
-                name.to_string(),
-                engine.name,
-                Some(trigger.name),
-                detach_call,
-                Some(problem),
-            ));
+    let listed = match table {
+        None => listing::all(&engines::all()),
+        Some(table) => {
+            let (_, unreadable) = store::group(&engines::all(), trigger::on(&[table.oid()]));
+            listing::of(Scope::around(vec![table.oid()]).parts(), unreadable)
         }
-    }
-    rows.sort();
-    TableIterator::new(rows)
+    };
+    let rows = listed.into_iter().map(|one| {
+        (
+            one.table,
+            one.engine,
+            one.name,
+            one.detach_call,
+            cause::line(&one.causes),
+        )
+    });
+    TableIterator::new(Vec::from_iter(rows))
 }
 
 extension_sql_file!(

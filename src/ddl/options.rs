@@ -4,14 +4,23 @@ use crate::attachment::options::{Known, adopt, stored};
 use crate::engines;
 use crate::engines::audit::log;
 use crate::error::{self, attachment as errors, required};
+use crate::installer::adopted::{self, MODULE_ACCESS};
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::transaction::table_lock::lock_all;
 use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
 use pgrx::prelude::*;
 
+/// Returns each option with the name of its engine.
+fn all_options() -> impl Iterator<Item = (&'static str, &'static Known)> {
+    let engines = engines::all().into_iter();
+    let of_engines =
+        engines.flat_map(|engine| engine.options.iter().map(|option| (engine.name, option)));
+    of_engines.chain([("module", &MODULE_ACCESS)])
+}
+
 fn options_of(relation: Oid) -> Vec<&'static Known> {
-    let all = engines::all().into_iter().flat_map(|engine| engine.options);
+    let all = all_options().map(|(_, option)| option);
     all.filter(|option| (option.applies)(relation)).collect()
 }
 
@@ -26,6 +35,10 @@ fn options_in_data(relation: Oid) -> Vec<(&'static str, Option<String>)> {
 fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str>) {
     let (relation, name) = (required(relation, "relation"), required(name, "name"));
     catalog::require_owner(&relation.open());
+    // The installer takes all of its locks together.
+    if name == MODULE_ACCESS.name && (MODULE_ACCESS.applies)(relation.oid()) {
+        return adopted::set_access(relation.oid(), value);
+    }
     lock_all(&[(relation.oid(), ShareRowExclusiveLock as LOCKMODE)]);
     let options = options_of(relation.oid());
     let Some(option) = options.iter().find(|option| option.name == name) else {
@@ -71,6 +84,17 @@ fn options(
         if let Some((_, value)) = in_data.iter().find(|(name, _)| *name == option.name) {
             return (option.name, value.clone(), value.is_some(), option.accepts);
         }
+        if option.name == MODULE_ACCESS.name
+            && let Some(access) = adopted::access(relation)
+        {
+            let value = if access.is_open() { "on" } else { "off" };
+            return (
+                option.name,
+                Some(value.to_owned()),
+                access.is_chosen(),
+                option.accepts,
+            );
+        }
         let is_set = stored(relation, option.name).is_some();
         (option.name, option.value(relation), is_set, option.accepts)
     })))
@@ -87,17 +111,14 @@ fn known_options() -> TableIterator<
         name!(description, &'static str),
     ),
 > {
-    TableIterator::new(engines::all().into_iter().flat_map(|engine| {
-        engine.options.iter().map(|option| {
-            let Known { name, accepts, .. } = *option;
-            (
-                engine.name,
-                name,
-                accepts,
-                option.default,
-                option.description,
-            )
-        })
+    TableIterator::new(all_options().map(|(engine, option)| {
+        (
+            engine,
+            option.name,
+            option.accepts,
+            option.default,
+            option.description,
+        )
     }))
 }
 

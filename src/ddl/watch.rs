@@ -48,7 +48,7 @@ fn problems(
     let mut all = Vec::new();
     for (i, part) in attachment.parts().iter().enumerate() {
         let problems = check::damage(part, None).into_iter().filter(&counts);
-        all.extend(problems.map(|problem| (i, problem.text)));
+        all.extend(problems.map(|problem| (i, problem.cause.to_string())));
     }
     let missing = match all.is_empty() {
         true => 0,

@@ -20,6 +20,7 @@
 //!
 //! - A schema is **intact** if it equals the recorded definition of this release. It then needs no rehearsal.
 //! - An upgraded schema **catches up** while steps that grow with the data are queued ([`upgrading::catch_up`]).
+//! - An adopted table is **closed** or **open** to the module's policies and grants ([`adoption::table_access`]).
 //! - A module that is **removed** without its data leaves its tables, which a later installation adopts.
 //!
 //! # Locks
@@ -28,6 +29,7 @@
 //! - An upgrade plans all modules and takes all locks before its first change ([`upgrading::locks`]). Its waits share one
 //!   `lock_timeout` ([`upgrading::lock_budget`]).
 
+pub mod adopted;
 mod adoption;
 mod apply;
 mod compare;
@@ -51,6 +53,7 @@ use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction;
 use crate::settings;
 use crate::state;
+use crate::state::module_run::{Ending, ModuleRun, RunKind};
 use adoption::{finding, plan};
 use apply::install;
 use compare::{describe, difference};
@@ -194,7 +197,8 @@ fn verify_module(
         });
         let rows = differences.map(|(schema, found)| {
             let key = found.key;
-            let (what, expected, actual) = (found.what.to_owned(), found.expected, found.actual);
+            let (what, expected, actual) =
+                (found.what.name().to_owned(), found.expected, found.actual);
             (
                 schema,
                 key.kind.to_string(),
@@ -266,9 +270,11 @@ fn migrate(
     let registry::Installed {
         module, version, ..
     } = registry::require(&schema);
+    let module_run = ModuleRun::start(&schema, RunKind::Migration);
     let outcome = upgrade.and_then(|upgrade| attempt(|| upgrade.run()));
     let failure = outcome.err();
-    let now = if failure.is_some() {
+    let now = if let Some(error) = &failure {
+        module_run.end(Ending::Failed(error));
         version.clone()
     } else {
         VERSION.to_owned()
@@ -301,7 +307,7 @@ fn upgrade_modules() {
     let is_last =
         !crate::pg::context::is_extension_script() || migration::outdated_extension().is_none();
     with_ordinary_objects(|| {
-        migration::pass_on_extension_grants();
+        compat::pass_on_extension_grants();
         is_last.then(upgrade::upgrade);
     });
 }

@@ -1,26 +1,12 @@
 //! Recognizes the objects of modules without the registry, whose rows a restore brings late or not at all.
 
+use super::compat::RETIRED;
 use super::topics::definition::{IDENTITY, IDENTITY_SCHEMA, MODULES, Module};
 use super::topics::placeholders::{SchemaNames, fill_types};
 use crate::pg::catalog::latest;
 use crate::pg::trees::parser::{StatementKind, split};
 use std::cell::OnceCell;
 use std::collections::HashSet;
-
-/// Functions and views that only the dumps of earlier releases have.
-const RETIRED: [&str; 11] = [
-    "erase_from_texts",
-    "forget_guest",
-    "is_server",
-    "joined_spaces",
-    "member_name",
-    "pattern_for_evidence",
-    "pattern_of",
-    "pattern_of_name",
-    "subscription_words",
-    "withdraw_offers",
-    "without_identity",
-];
 
 const HAS_FUNCTION: &str =
     "SELECT true FROM pg_proc f JOIN pg_namespace n ON n.oid = f.pronamespace

@@ -107,6 +107,14 @@ pub fn is_of_this_server(schema: &str) -> bool {
     installed(schema).is_some_and(|installed| installed.server_version == server_version())
 }
 
+/// Waits for another transaction that changes the schema's record.
+pub fn lock(schema: &str) {
+    run(
+        "SELECT FROM community_state.module WHERE schema = $1 FOR NO KEY UPDATE",
+        &[schema.into()],
+    );
+}
+
 /// Notes that the tables stand without their rules.
 pub fn set_removed(schema: &str) {
     notify_postgrest();

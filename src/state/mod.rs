@@ -5,11 +5,11 @@
 //! first call that writes takes it over. The first module closes it. Modules change hands in a superuser's `migrate_modules`.
 //! A superuser never takes anything over, because the former owner's triggers would then run with a superuser's rights.
 
+mod compat;
+pub mod module_run;
+
 use crate::pg::catalog::{self, alter};
 use pgrx::pg_sys::Oid;
-
-const HAS_PRESENT_FORMAT: &str = "
-SELECT true FROM pg_attribute WHERE attrelid = to_regclass('community_state.module_object') AND attname = 'is_private'";
 
 /// Returns the schema and its tables, if their owner is not the current user.
 const OF_FORMER_OWNER: &str = "
@@ -28,14 +28,17 @@ pub fn create() {
     take_over();
     if !has("module") {
         catalog::run(include_str!("registry.sql"));
-    } else if catalog::values::<bool>(HAS_PRESENT_FORMAT, &[]).is_empty() {
-        catalog::run(include_str!("registry_of_0_2_0.sql"));
+    } else {
+        compat::migrate_registry();
     }
     if !has("catch_up") {
         catalog::run(include_str!("catch_up.sql"));
     }
     if !has("erasure") {
         catalog::run(include_str!("erasure.sql"));
+    }
+    if !has("module_run") {
+        catalog::run(include_str!("module_run.sql"));
     }
     create_progress();
 }

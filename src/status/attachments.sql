@@ -1,5 +1,4 @@
--- Engines that cannot work. Columns: check_name, object, level, value, unit, detail, hint.
-
-SELECT 'attachment', concat_ws(' ', a.table_name, a.engine, a.name), 'error', 1::numeric, 'engines', a.problem,
-       coalesce(substring(a.problem FROM 'ALTER FUNCTION [^;]*'), 'Call its create function again, or remove it: ' || a.undo)
-FROM community_core.attachments() a WHERE a.problem IS NOT NULL;
+-- An engine that cannot work. $1: the table, $2: the engine, $3: the name, $4: the problems, $5: the call that detaches it.
+-- Columns as in engines.sql.
+SELECT 'attachment', concat_ws(' ', $1, $2, $3), 'error', 1::numeric, 'engines', $4,
+       'Call its create function again, or remove it: ' || $5

@@ -1,10 +1,5 @@
 -- Checks of the engines, as the owner of the tables. Columns: check_name, object, level, value, unit, detail, hint.
 
-SELECT 'audit_protection', a.log, CASE WHEN a.problem IS NULL THEN 'ok' ELSE 'error' END, (a.problem IS NOT NULL)::int::numeric, 'logs',
-       coalesce(a.problem, format('%s entries are sealed', a.entries)),
-       CASE WHEN a.problem IS NOT NULL THEN format('SELECT * FROM community_core.verify_audit(%L), then create_audit_log again.', a.log) END
-FROM community_core.audit_logs() a ORDER BY a.log;
-
 -- A partition that came later has no triggers: rows written into it by its own name are not recorded.
 SELECT 'audit_unrecorded', t.table_id::regclass::text, CASE count(c.oid) WHEN 0 THEN 'ok' ELSE 'error' END, count(c.oid)::numeric, 'partitions',
        coalesce('not recorded by its own name: ' || string_agg(c.oid::regclass::text, ', ' ORDER BY c.oid), 'every partition is recorded'),
@@ -24,8 +19,9 @@ SELECT 'trigger_off', t.table_id::regclass::text, 'error', count(*)::numeric, 't
                          ',' ORDER BY t.trigger_name),
               CASE WHEN bool_or(t.own_function IN ('maintain_counter', 'maintain_new_parent')) THEN (
                   SELECT string_agg(DISTINCT format('; SELECT community_core.recount_counters(%L)', k.parent), '') FROM community_core.counters() k
-                  WHERE coalesce(pg_partition_root(t.table_id), t.table_id::regclass)::text IN (k.parent, k.child)) END)
-FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id
+                  WHERE coalesce(pg_partition_root(t.table_id), t.table_id::regclass)::text IN (k.parent, k.child)) END),
+       array_agg(ARRAY[n.nspname, c.relname, t.trigger_name]::text[])
+FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE t.own_function IS NOT NULL AND NOT t.is_enabled AND pg_has_role(c.relowner, 'USAGE')
 GROUP BY t.table_id;
 

@@ -3,7 +3,7 @@
 use super::outcome::Outcome;
 use super::progress;
 use super::run::Run;
-use super::task::{self, Task};
+use super::task::Task;
 use crate::error::required;
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::{attempt, message};
@@ -50,7 +50,7 @@ fn run_maintenance_batch(task: Option<&str>) -> bool {
 fn run_alone(statement: &str) -> Outcome {
     as_state_owner(|| {
         crate::state::take_over();
-        let outcome = attempt(|| task::execute(statement));
+        let outcome = attempt(|| Task::named(statement).run_statement());
         let outcome = outcome.unwrap_or_else(|failure| Outcome::Problem(message(&failure)));
         progress::finish(statement, outcome.problem());
         outcome

@@ -1,6 +1,7 @@
 //! Checks for administrators, as rows (`status`) and as Prometheus text (`metrics`), and the recurring work
 //! (`maintain`). Each check is a query. It runs as the owner of the objects that it reads, and never waits for a lock.
 
+mod faults;
 mod lapses;
 mod maintenance;
 mod outcome;
@@ -17,7 +18,7 @@ mod validation;
 mod verification;
 
 use crate::pg::catalog;
-use crate::pg::context::with_settings;
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::owner_rights::{as_owner, as_state_owner, engine_owners, is_state_owner};
 use crate::pg::transaction::subtransaction;
 use crate::pg::trees::parser;
@@ -47,18 +48,25 @@ fn status() -> TableIterator<
         // These read PostgreSQL's catalog alone.
         rows.extend(run_all(include_str!("database.sql")));
         if catalog::values::<bool>(MAY_LIST, &[]) == [true] {
-            rows.extend(run_all(include_str!("attachments.sql")));
+            rows.extend(guarded("attachment", || {
+                with_settings(&[SAFE_SEARCH_PATH], faults::attachments)
+            }));
         }
         if crate::state::has("module_object") && is_state_owner() {
             as_state_owner(|| {
                 rows.extend(run_all(include_str!("modules.sql")));
                 rows.extend(run_all(include_str!("maintenance.sql")));
                 if progress::exists() {
-                    rows.extend(run_all(include_str!("late_tasks.sql")));
+                    rows.extend(guarded("maintenance", late_tasks));
+                    rows.extend(run_all(include_str!("verification_pace.sql")));
                 }
                 rows.extend(run_all(include_str!("grants.sql")));
                 if crate::state::has("catch_up") {
                     rows.extend(run_all(include_str!("catch_up.sql")));
+                }
+                if crate::state::has("module_run") {
+                    rows.extend(run_all(include_str!("module_runs.sql")));
+                    rows.extend(guarded("module_access", adopted_tables));
                 }
                 rows.extend(run_declared("queue", recurring::queue_checks));
                 rows.extend(run_declared("module", recurring::module_checks));
@@ -67,6 +75,9 @@ fn status() -> TableIterator<
         rows.extend(guarded("personal_data", personal_data::gaps));
         rows.extend(guarded("erasure_index", personal_data::indexes));
         for owner in engine_owners() {
+            rows.extend(as_owner(owner, || {
+                guarded("audit_protection", faults::logs)
+            }));
             rows.extend(as_owner(owner, || run_all(include_str!("engines.sql"))));
             rows.extend(as_owner(owner, || {
                 guarded("retention_due", samples::retention)
@@ -134,6 +145,28 @@ fn benchmark_warnings() -> Vec<Row> {
             .with_value(one.count, one.unit)
             .with_hint(one.report.hint().map(str::to_owned))
     });
+    rows.collect()
+}
+
+fn late_tasks() -> Vec<Row> {
+    row::query(
+        include_str!("late_tasks.sql"),
+        &[progress::Obstacle::Lock.stored().into()],
+    )
+}
+
+fn adopted_tables() -> Vec<Row> {
+    let rows = crate::installer::adopted::observations()
+        .into_iter()
+        .map(|one| {
+            let level = match one.remedy {
+                Some(_) => Severity::Warn,
+                None => Severity::Ok,
+            };
+            Row::new(level, one.check, one.object, one.detail)
+                .with_value(1, "objects")
+                .with_hint(one.remedy)
+        });
     rows.collect()
 }
 

@@ -39,7 +39,9 @@ WITH place AS (
 SELECT 'rules', p.schema, CASE WHEN count(m.kind) = 0 THEN 'ok' ELSE 'error' END, count(m.kind)::numeric, 'objects',
        coalesce('missing or off: ' || string_agg(m.kind || coalesce(' ' || nullif(m.relation, ''), '') || coalesce(' ' || nullif(m.name, ''), ''), ', '
                                                  ORDER BY m.kind, m.relation, m.name), 'all are there'),
-       CASE WHEN count(m.kind) > 0 THEN format('SELECT community_core.install_module(%L, %L)', p.module, p.schema) END
+       CASE WHEN count(m.kind) > 0 THEN format('SELECT community_core.install_module(%L, %L)', p.module, p.schema) END,
+       (SELECT array_agg(ARRAY[home, t.relation, t.name]) FROM missing t, unnest(ARRAY[t.schema, t.schema || '_private']) AS home
+        WHERE (t.schema, t.kind) = (p.schema, 'trigger'))
 FROM (SELECT DISTINCT schema, module FROM place) p LEFT JOIN missing m ON m.schema = p.schema
 GROUP BY p.schema, p.module ORDER BY p.schema;
 

@@ -57,10 +57,29 @@ pub fn start(task: &str, run: TimestampWithTimeZone) {
     );
 }
 
-pub fn give_up(task: &str, obstacle: &str) {
+/// The reason for an error that says nothing against the task itself.
+#[derive(Clone, Copy)]
+pub enum Obstacle {
+    TimeLimit,
+    Lock,
+    Conflict,
+}
+
+impl Obstacle {
+    /// Returns the value of the column `obstacle`.
+    pub fn stored(self) -> &'static str {
+        match self {
+            Obstacle::TimeLimit => "the time limit was reached",
+            Obstacle::Lock => "another session held a lock",
+            Obstacle::Conflict => "it conflicted with another transaction",
+        }
+    }
+}
+
+pub fn give_up(task: &str, obstacle: Obstacle) {
     write(
         "UPDATE community_state.maintenance_progress SET obstacle = $2 WHERE task = $1",
-        &[task.into(), obstacle.into()],
+        &[task.into(), obstacle.stored().into()],
     );
 }
 

@@ -1,90 +1,74 @@
 //! Gives all rows about one fault the same hint. Several checks can see a fault, and the one that knows most names the remedy.
 
-use super::row::{Row, Severity};
-use crate::pg::catalog::lookup::Name;
+use super::row::{Row, Severity, Subject};
+use crate::attachment::cause::Cause;
 
-/// The checks whose detail lists an attachment's problems, the one with the best hint first.
+/// The checks that list an attachment's problems, the one with the best hint first.
 const ABOUT_ATTACHMENTS: [&str; 3] = ["counter_problem", "audit_protection", "attachment"];
 
-/// A row that is not ok.
-struct ReportedFault {
-    check: String,
-    object: String,
-    detail: String,
-    hint: Option<String>,
-}
-
-impl ReportedFault {
-    fn of(row: &Row) -> Option<ReportedFault> {
-        (row.level != Severity::Ok).then(|| ReportedFault {
-            check: row.check.clone(),
-            object: row.object.clone().unwrap_or_default(),
-            detail: row.detail.clone().unwrap_or_default(),
-            hint: row.hint.clone(),
-        })
-    }
-
-    /// Returns the sentences of the detail, as `attachments()` writes them.
-    fn problems(&self) -> Vec<String> {
-        match self
-            .detail
-            .strip_prefix("off: ")
-            .filter(|_| self.check == "trigger_off")
-        {
-            Some(names) => Vec::from_iter(
-                names
-                    .split(", ")
-                    .map(|name| format!("trigger {name} on {} is disabled", self.object)),
-            ),
-            None => self.detail.split("; ").map(str::to_owned).collect(),
-        }
-    }
-
-    /// Checks whether this row of `rules` lists the trigger of the problem.
-    fn lists(&self, problem: &str) -> Option<()> {
-        let (trigger, rest) = problem.strip_prefix("trigger ")?.split_once(" on ")?;
-        let table = Name::parse(rest.rsplit_once(" is ")?.0)?;
-        let mut listed = self.detail.strip_prefix("missing or off: ")?.split(", ");
-        let is_here =
-            [self.object.clone(), format!("{}_private", self.object)].contains(&table.schema);
-        (is_here && listed.any(|one| one == format!("trigger {} {trigger}", table.relation)))
-            .then_some(())
-    }
-}
-
 pub fn unify(rows: &mut [Row]) {
-    let faults = Vec::from_iter(rows.iter().filter_map(ReportedFault::of));
+    complete_causes(rows);
+    let hints = Vec::from_iter(
+        rows.iter()
+            .map(|row| best(row, rows).unwrap_or(row).hint.clone()),
+    );
+    for (row, hint) in rows.iter_mut().zip(hints) {
+        row.hint = hint;
+    }
+}
+
+/// Gives the rows of SQL checks their causes, and prefers a cause's own remedy to the check's hint.
+fn complete_causes(rows: &mut [Row]) {
+    let rollups = Vec::from_iter(rows.iter().filter_map(|row| match &row.subject {
+        Some(Subject::Rollup(name)) => Some((name.clone(), row.causes.clone())),
+        _ => None,
+    }));
     for row in rows {
-        let is_concerned =
-            row.check == "trigger_off" || ABOUT_ATTACHMENTS.contains(&row.check.as_str());
-        if let Some(own) = ReportedFault::of(row).filter(|_| is_concerned)
-            && let Some(best) = best(&own, &faults)
+        if row.check == "trigger_off" {
+            row.causes = row
+                .triggers
+                .iter()
+                .cloned()
+                .map(Cause::DisabledTrigger)
+                .collect();
+        } else if row.check == "counter_problem"
+            && let Some((_, causes)) = rollups
+                .iter()
+                .find(|(name, _)| row.object.as_ref() == Some(name))
         {
-            row.hint = best.hint.clone();
+            row.causes.clone_from(causes);
+        }
+        if let Some(remedy) = row.causes.iter().find_map(Cause::remedy) {
+            row.hint = Some(remedy.to_owned());
         }
     }
 }
 
 /// Returns the row whose hint ends the fault.
-fn best<'a>(own: &ReportedFault, faults: &'a [ReportedFault]) -> Option<&'a ReportedFault> {
-    let problems = own.problems();
-    let of = |check: &'static str| faults.iter().filter(move |fault| fault.check == check);
-    let shares = |other: &&ReportedFault| other.problems().iter().any(|one| problems.contains(one));
-    let is_only_off = |fault: &ReportedFault| {
-        fault
-            .problems()
-            .iter()
-            .all(|one| one.ends_with(" is disabled"))
+fn best<'a>(own: &Row, rows: &'a [Row]) -> Option<&'a Row> {
+    if own.causes.is_empty() {
+        return None;
+    }
+    let of = |check: &'static str| {
+        rows.iter()
+            .filter(move |row| row.check == check && row.level != Severity::Ok)
     };
-    let of_module = of("rules").find(|rules| problems.iter().all(|one| rules.lists(one).is_some()));
-    let of_partitions = || {
-        of("audit_unrecorded").find(|other| {
-            own.object
-                .starts_with(&format!("{} recording", other.object))
-                && problems
-                    .iter()
-                    .all(|one| one.ends_with(" has no triggers of its own"))
-        })
+    let shares = |other: &&Row| other.causes.iter().any(|cause| own.causes.contains(cause));
+    let is_only_off = |row: &Row| row.causes.iter().all(Cause::is_disabled_trigger);
+    let of_module = of("rules").find(|rules| {
+        let mut triggers = own.causes.iter().map(Cause::trigger);
+        triggers.all(|trigger| trigger.is_some_and(|trigger| rules.triggers.contains(trigger)))
+    });
+    let of_partitions = || match &own.subject {
+        Some(Subject::Recording(table))
+            if own
+                .causes
+                .iter()
+                .all(|cause| matches!(cause, Cause::BarePartition(_))) =>
+        {
+            of("audit_unrecorded").find(|other| other.object.as_ref() == Some(table))
+        }
+        _ => None,
     };
     // Enabling a trigger is no remedy for an engine that has lost its log, too.
     let of_damage = || {
@@ -93,11 +77,11 @@ fn best<'a>(own: &ReportedFault, faults: &'a [ReportedFault]) -> Option<&'a Repo
             true => {
                 own.check == "trigger_off"
                     && !is_only_off(other)
-                    && !other.detail.contains("ALTER FUNCTION")
+                    && other.causes.iter().all(|cause| cause.remedy().is_none())
             }
             false => {
                 own.check == "attachment"
-                    && (other.detail == own.detail || other.check == "audit_protection")
+                    && (other.causes == own.causes || other.check == "audit_protection")
             }
         })
     };

@@ -1,7 +1,6 @@
 -- Checks of rollups, as their owner. Columns as in engines.sql.
 
-SELECT 'counter_problem', r.parent || '.' || r.column_name, 'error', 1::numeric, 'counters', r.problem,
-       coalesce(substring(r.problem FROM 'ALTER FUNCTION [^;]*'), r.definition)
+SELECT 'counter_problem', r.parent || '.' || r.column_name, 'error', 1::numeric, 'counters', r.problem, r.definition
 FROM community_core.rollups() r WHERE r.problem IS NOT NULL ORDER BY r.parent, r.column_name;
 
 SELECT 'rollup_not_validated', r.parent || '.' || r.column_name, 'warn', 1::numeric, 'counters',

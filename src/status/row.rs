@@ -1,5 +1,7 @@
 //! A row of `status`.
 
+use crate::attachment::cause::{Cause, TriggerName};
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Query};
 use pgrx::AnyNumeric;
 use pgrx::datum::DatumWithOid;
@@ -39,6 +41,17 @@ pub struct Row {
     pub unit: Option<String>,
     pub detail: Option<String>,
     pub hint: Option<String>,
+    /// The problems that the detail describes. This field and the next ones serve `remedy.rs`, and are no columns.
+    pub causes: Vec<Cause>,
+    /// The triggers that the hint brings back.
+    pub triggers: Vec<TriggerName>,
+    pub subject: Option<Subject>,
+}
+
+/// An attachment, by the object that its engine's own check has for it.
+pub enum Subject {
+    Recording(String),
+    Rollup(String),
 }
 
 impl Row {
@@ -52,6 +65,9 @@ impl Row {
             unit: None,
             detail: Some(detail),
             hint: None,
+            causes: Vec::new(),
+            triggers: Vec::new(),
+            subject: None,
         }
     }
 
@@ -71,9 +87,17 @@ impl Row {
     }
 }
 
-/// Runs a query that has the columns of `status`.
+/// Runs a query that has the columns of `status`. An eighth column may list triggers, each as an array of schema, table and name.
 pub fn query(check: impl Query, arguments: &[DatumWithOid]) -> Vec<Row> {
     catalog::rows(check, arguments, |row| {
+        let names: Vec<String> = match row.columns() {
+            8 => row.get(8)?.unwrap_or_default(),
+            _ => Vec::new(),
+        };
+        let triggers = names.chunks_exact(3).map(|name| TriggerName {
+            table: Name::new(&name[0], &name[1]),
+            name: name[2].clone(),
+        });
         Ok(Row {
             check: row.get(1)?.unwrap_or_default(),
             object: row.get(2)?,
@@ -82,6 +106,9 @@ pub fn query(check: impl Query, arguments: &[DatumWithOid]) -> Vec<Row> {
             unit: row.get(5)?,
             detail: row.get(6)?,
             hint: row.get(7)?,
+            causes: Vec::new(),
+            triggers: triggers.collect(),
+            subject: None,
         })
     })
 }

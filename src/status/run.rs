@@ -4,7 +4,7 @@
 //! The start of a task is committed before its first step, so even a cancelled call leaves a trace.
 
 use super::outcome::Outcome;
-use super::progress;
+use super::progress::{self, Obstacle};
 use super::task::{Occasion, Task};
 use super::verification::SLICE;
 use crate::error;
@@ -94,9 +94,12 @@ impl Run {
             Err(failure) => match obstacle(&failure) {
                 Some(obstacle) => {
                     as_state_owner(|| progress::give_up(statement, obstacle));
-                    notice!("maintain() did not finish {statement}: {obstacle}");
+                    notice!(
+                        "maintain() did not finish {statement}: {}",
+                        obstacle.stored()
+                    );
                 }
-                None => as_state_owner(|| progress::finish(statement, Some(&message(&failure)))),
+                None => as_state_owner(|| turn.task.record_error(&message(&failure))),
             },
         }
         self.start_next();
@@ -152,14 +155,13 @@ fn limit_waits(deadline: Deadline) {
         .unwrap_or_else(|failure| error::spi(failure));
 }
 
-/// Returns the reason for an error that says nothing against the task itself.
-fn obstacle(failure: &CaughtError) -> Option<&'static str> {
+fn obstacle(failure: &CaughtError) -> Option<Obstacle> {
     use PgSqlErrorCode::*;
     match sql_error_code(failure) {
-        ERRCODE_QUERY_CANCELED => Some("the time limit was reached"),
-        ERRCODE_LOCK_NOT_AVAILABLE => Some("another session held a lock"),
+        ERRCODE_QUERY_CANCELED => Some(Obstacle::TimeLimit),
+        ERRCODE_LOCK_NOT_AVAILABLE => Some(Obstacle::Lock),
         ERRCODE_T_R_DEADLOCK_DETECTED | ERRCODE_T_R_SERIALIZATION_FAILURE => {
-            Some("it conflicted with another transaction")
+            Some(Obstacle::Conflict)
         }
         _ => None,
     }

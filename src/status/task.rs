@@ -2,7 +2,7 @@
 
 use super::outcome::Outcome;
 use super::verification::{self, chains::Chains, pages::Pages};
-use super::{recurring, validation};
+use super::{progress, recurring, validation};
 use crate::engines::audit;
 use crate::engines::rollup::repair::validate;
 use crate::error;
@@ -24,6 +24,12 @@ pub struct Task {
 
 enum Work {
     Statement,
+    /// The statement returns a row while work is left.
+    Batches,
+    /// As `Batches`, for the work that an upgrade has left.
+    CatchUp,
+    /// The retention policies of all tables, which [`Task::parts`] splits.
+    AllRetention,
     Retention {
         table: Oid,
         policy: String,
@@ -46,7 +52,6 @@ pub struct Occasion {
     pub start: TimestampWithTimeZone,
 }
 
-const RETENTION: &str = "CALL community_core.apply_retention()";
 const RETENTION_BATCH: i64 = 10_000;
 const AFTER_CATCH_UP: (i32, i32) = (1, 1000);
 const LAST_PHASE: (i32, i32) = (i32::MAX, 0);
@@ -82,14 +87,15 @@ impl Task {
 
     /// Replaces the task of retention by one for each policy of the caller, so that no policy holds up another.
     pub fn parts(self) -> Vec<Task> {
-        if self.statement != RETENTION {
+        if !matches!(self.work, Work::AllRetention) {
             return vec![self];
         }
         let policies = "SELECT target, table_name, policy FROM community_core.retention_policies()";
         catalog::rows(policies, &[], |row| {
             let (name, policy) = (row.required::<String>(2)?, row.required::<String>(3)?);
             Ok(Task {
-                statement: format!("{RETENTION} -- {name} {policy}").replace(['\n', '\r'], " "),
+                statement: format!("{} -- {name} {policy}", self.statement)
+                    .replace(['\n', '\r'], " "),
                 work: Work::Retention {
                     table: row.required(1)?,
                     policy,
@@ -99,12 +105,47 @@ impl Task {
         })
     }
 
+    /// Finds the task with this statement. Any other statement runs once.
+    pub fn named(statement: &str) -> Task {
+        let mut failure = None;
+        let mut all = Task::all(|skipped| failure = Some(skipped)).into_iter();
+        match (all.find(|task| task.statement == statement), failure) {
+            (Some(task), _) => task,
+            (None, Some(failure)) => failure.rethrow(),
+            (None, None) => Task {
+                statement: statement.to_owned(),
+                work: Work::Statement,
+            },
+        }
+    }
+
+    /// Runs the statement as it stands, without slices.
+    pub fn run_statement(&self) -> Outcome {
+        if matches!(self.work, Work::Rollups { .. } | Work::Log(_)) {
+            return verify_whole(&self.statement);
+        }
+        match (&self.work, count_rows(&self.statement)) {
+            (Work::Batches | Work::CatchUp, 1..) => Outcome::HasMore,
+            _ => Outcome::Done,
+        }
+    }
+
+    /// Records the error that has ended the task. The caller acts as the state's owner.
+    pub fn record_error(&self, error: &str) {
+        progress::finish(&self.statement, Some(error));
+        if matches!(self.work, Work::CatchUp) {
+            crate::state::module_run::fail_catch_up(error);
+        }
+    }
+
     /// Does the task, or about `rows` rows of it if it works in batches.
     pub fn step(&mut self, occasion: Occasion, rows: i64) -> Outcome {
         let statement = self.statement.as_str();
-        let verify = |sliced: Option<Outcome>| sliced.unwrap_or_else(|| execute(statement));
+        let verify = |sliced: Option<Outcome>| sliced.unwrap_or_else(|| verify_whole(statement));
         match &mut self.work {
-            Work::Statement => as_state_owner(|| execute(statement)),
+            Work::Statement | Work::Batches | Work::CatchUp | Work::AllRetention => {
+                as_state_owner(|| self.run_statement())
+            }
             Work::Retention {
                 table,
                 policy,
@@ -124,7 +165,14 @@ impl Task {
 
 fn statements(query: &String) -> Vec<Placed> {
     catalog::rows(query, &[], |row| {
-        let (statement, work) = (row.required(3)?, Work::Statement);
+        let statement = row.required(3)?;
+        let kind: Option<String> = if row.columns() > 3 { row.get(4)? } else { None };
+        let work = match kind.as_deref() {
+            Some("batches") => Work::Batches,
+            Some("catch_up") => Work::CatchUp,
+            Some("retention") => Work::AllRetention,
+            _ => Work::Statement,
+        };
         let place = (row.required(1)?, row.required(2)?);
         Ok((place, Task { statement, work }))
     })
@@ -159,19 +207,18 @@ fn log_verifications() -> Vec<Placed> {
     audit::slices::own_logs().into_iter().map(task).collect()
 }
 
-/// Runs the statement of a task.
-pub fn execute(statement: &str) -> Outcome {
+/// Runs a verifier, which returns one row for each fault.
+fn verify_whole(statement: &str) -> Outcome {
+    match count_rows(statement) {
+        0 => Outcome::Done,
+        faults => Outcome::faults(faults),
+    }
+}
+
+fn count_rows(statement: &str) -> usize {
     let rows =
         Spi::connect_mut(|client| client.update(statement, None, &[]).map(|rows| rows.len()));
-    match rows.unwrap_or_else(|failure| error::spi(failure)) {
-        0 => Outcome::Done,
-        // A verifier returns one row for each fault.
-        faults if statement.starts_with("SELECT * FROM community_core.verify_") => {
-            Outcome::faults(faults)
-        }
-        _ if statement.ends_with(" WHERE has_more") => Outcome::HasMore,
-        _ => Outcome::Done,
-    }
+    rows.unwrap_or_else(|failure| error::spi(failure))
 }
 
 fn validate_batch(parent: Oid) -> Outcome {

@@ -16,6 +16,26 @@ pub fn fill(statement: &str, value: impl Fn(&str) -> Option<String>) -> String {
     filled
 }
 
+/// As [`fill`], for holes of any spelling, such as `@schema@`. Of two overlapping holes, the one that begins first is filled.
+pub fn substitute(template: &str, values: &[(&str, &str)]) -> String {
+    let places = values.iter().flat_map(|(hole, value)| {
+        template
+            .match_indices(hole)
+            .map(move |(start, _)| (start..start + hole.len(), *value))
+    });
+    let mut places = Vec::from_iter(places);
+    places.sort_by_key(|(place, _)| place.start);
+    let mut filled = String::with_capacity(template.len());
+    let mut done = 0;
+    for (place, value) in places {
+        if place.start >= done {
+            filled.extend([&template[done..place.start], value]);
+            done = place.end;
+        }
+    }
+    filled + &template[done..]
+}
+
 #[cfg(test)]
 mod holes_of_statements {
     #[test]

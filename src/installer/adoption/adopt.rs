@@ -2,15 +2,19 @@
 //! module takes its rules off them. Added columns go only together with the module's data.
 
 use super::dangers::Adoption;
-use super::finding::Finding;
-use super::{clashes, obstacles};
+use super::finding::{Effect, Finding};
+use super::table_access::{self, Access};
+use super::usage::TableUsage;
+use super::{addresses, clashes, obstacles};
 use crate::error;
 use crate::installer::apply::statements;
-use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::describe::{Description, FactKey, Touched};
 use crate::installer::compare::difference::compare;
+use crate::installer::compare::facts::{ColumnDefault, Grant};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{Origin, objects, run};
 use crate::installer::topics::definition::Module;
+use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, message};
 use pgrx::prelude::*;
@@ -23,6 +27,10 @@ pub struct Former {
     pub adopted: Vec<String>,
     /// The objects that the registry knew before.
     known: HashSet<FactKey>,
+    /// Those of them that the module had defined.
+    made: HashSet<FactKey>,
+    /// The module's policies and grants that would open a closed table.
+    withheld: HashSet<FactKey>,
 }
 
 impl Former {
@@ -32,6 +40,8 @@ impl Former {
             facts: objects(schema, Origin::Before),
             adopted: Vec::new(),
             known: HashSet::new(),
+            made: HashSet::new(),
+            withheld: HashSet::new(),
         }
     }
 
@@ -56,10 +66,16 @@ impl Former {
             .iter()
             .filter(|(key, _)| adopted.contains(&key.relation));
         facts.facts.extend(theirs.cloned());
+        let tables = table_access::adopted(schema, &facts, expected).into_iter();
+        let withheld = tables
+            .flat_map(|usage| table_access::decide(usage, &mut facts, &made, found))
+            .collect();
         Former {
             facts,
             adopted,
             known: ours,
+            made: made.facts.into_iter().map(|(key, _)| key).collect(),
+            withheld,
         }
     }
 
@@ -72,7 +88,15 @@ impl Former {
         expected: &Description,
         found: &Description,
     ) -> Vec<Finding> {
-        let mut findings = obstacles::among_objects(expected, found, &self.known);
+        let mut findings = obstacles::among_objects(schema, expected, found, &self.known);
+        // The owner may copy a withheld policy under its name.
+        findings.retain(|one| {
+            !self.withheld.contains(&one.key) || self.adopted.contains(&one.key.relation)
+        });
+        for usage in table_access::adopted(schema, &self.facts, expected) {
+            findings.extend(self.open_addresses(module, usage, found));
+            findings.extend(self.own_columns(usage));
+        }
         findings.extend(obstacles::in_auth(module, parts));
         if self.known.is_empty() {
             findings.extend(clashes::all(schema, expected, found));
@@ -92,6 +116,7 @@ impl Former {
         let adoption = Adoption {
             schema,
             tables: &self.adopted,
+            withheld: &self.withheld,
             expected,
             found,
         };
@@ -101,7 +126,74 @@ impl Former {
         findings
     }
 
-    /// Returns `expected` without an adopted table's own triggers and the objects that it defines differently.
+    /// Stops a change that would publish addresses, and warns if they are public already.
+    fn open_addresses(
+        &self,
+        module: &Module,
+        usage: TableUsage,
+        found: &Description,
+    ) -> Option<Finding> {
+        let grants = usage
+            .definition
+            .of_kind(ObjectKind::Grant)
+            .map(|(key, _)| key);
+        let new = grants.filter(|key| {
+            key.relation == usage.table
+                && !self.withheld.contains(key)
+                && !self.made.contains(key)
+                && found.get(key).is_none()
+        });
+        let reading = new
+            .map(|key| Grant::decode(&key.name))
+            .find(|grant| grant.privilege == "SELECT" && grant.is_for_app_role());
+        let grantee = reading.map(|grant| grant.role);
+        let leak = addresses::leak(module, usage, grantee)?;
+        let effect = match grantee.is_some() || self.is_new(usage) {
+            true => Effect::Stop(PgSqlErrorCode::ERRCODE_INSUFFICIENT_PRIVILEGE),
+            false => Effect::Warn,
+        };
+        let column = FactKey::of(ObjectKind::Column, usage.table, addresses::COLUMN);
+        Some(effect.of(&column, format!("{leak}. {}", addresses::REMEDY)))
+    }
+
+    /// Says what a new adoption leaves out, or which of the application's columns an earlier one has opened.
+    fn own_columns(&self, usage: TableUsage) -> Vec<Finding> {
+        match Access::recorded(&self.facts, usage.table) {
+            Some(Access::Withheld) if self.is_new(usage) => table_access::omissions(usage),
+            Some(Access::Given) => Vec::from_iter(table_access::exposure(usage).map(|exposure| {
+                let detail = format!(
+                    "{exposure}; close it: {}",
+                    table_access::both_choices(usage)
+                );
+                Effect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail)
+            })),
+            _ => Vec::new(),
+        }
+    }
+
+    fn is_new(&self, usage: TableUsage) -> bool {
+        self.adopted.iter().any(|table| table == usage.table)
+    }
+
+    /// Drops the withheld objects that the module has made, because one GRANT of a topic file covers several objects.
+    /// `found` describes the schema before the files ran. The owner's own grants and policies stay.
+    pub fn withdraw(&self, schema: &str, found: &Description) {
+        let names = self.withheld.iter().map(|key| key.bare_name().to_owned());
+        let now = Description::default().refreshed(schema, &Touched::Named(names.collect()));
+        let is_owners = |key: &FactKey| {
+            found.get(key).is_some() && (!self.made.contains(key) || self.facts.get(key).is_some())
+        };
+        for (key, definition) in &now.facts {
+            if self.withheld.contains(key)
+                && !is_owners(key)
+                && let Some(statement) = statements::removal_keeping(key, definition, &now)
+            {
+                in_schema(schema, || run(&statement, &[]));
+            }
+        }
+    }
+
+    /// Returns `expected` without the withheld objects, an adopted table's own triggers, and the objects that it defines differently.
     pub fn without_theirs(&self, expected: Description) -> Description {
         let theirs = self.facts.index();
         let is_theirs = |key: &FactKey, definition: &str| match key.kind {
@@ -110,7 +202,7 @@ impl Former {
             | ObjectKind::Constraint
             | ObjectKind::Index => theirs.get(key).is_some_and(|found| *found != definition),
             ObjectKind::Trigger => theirs.contains_key(key),
-            _ => false,
+            _ => self.withheld.contains(key),
         };
         let facts = expected.facts.into_iter();
         Description {
@@ -166,13 +258,13 @@ pub fn complete(table: &str, expected: &Description, repairs: &[FactKey]) {
     let missing = repairs.iter().filter(|key| key.relation == table);
     for key in missing.clone().filter(|key| key.kind == ObjectKind::Column) {
         let fact = |kind: ObjectKind| expected.get(&key.as_kind(kind)).unwrap_or_default();
-        let default = match fact(ObjectKind::Default) {
-            "" => String::new(),
-            text if text.starts_with("identity ") => " GENERATED ALWAYS AS IDENTITY".to_owned(),
-            text => match text.strip_prefix("stored ") {
-                Some(expression) => format!(" GENERATED ALWAYS AS ({expression}) STORED"),
-                None => format!(" DEFAULT {text}"),
-            },
+        let default = match ColumnDefault::decode(fact(ObjectKind::Default)) {
+            ColumnDefault::Expression("") => String::new(),
+            ColumnDefault::Expression(expression) => format!(" DEFAULT {expression}"),
+            ColumnDefault::Generated(expression) => {
+                format!(" GENERATED ALWAYS AS ({expression}) STORED")
+            }
+            ColumnDefault::Identity => " GENERATED ALWAYS AS IDENTITY".to_owned(),
         };
         // With a constant default, NOT NULL needs no scan. Otherwise it comes last, when a topic file has filled the column.
         let is_constant = default.starts_with(" DEFAULT") && !default.contains('(');

@@ -2,12 +2,16 @@
 
 use super::finding::{Effect, Finding};
 use super::obstacles::count;
+use super::table_access::own_columns;
+use super::usage::TableUsage;
 use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::difference::Difference;
+use crate::installer::compare::facts::{Grant, admits_app_role};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
 use crate::installer::compare::wording::mentions;
-use crate::pg::catalog::quote_ident;
+use crate::pg::catalog::{self, quote_ident, unpinned};
+use std::collections::HashSet;
 
 /// Tables whose secret column a module keeps in a second table: the table, the column, the second table, and the
 /// statement that brings the values back.
@@ -30,6 +34,7 @@ pub const MOVED_COLUMNS: [(&str, &str, &str, &str); 2] = [
 pub struct Adoption<'a> {
     pub schema: &'a str,
     pub tables: &'a [String],
+    pub withheld: &'a HashSet<FactKey>,
     pub expected: &'a Description,
     pub found: &'a Description,
 }
@@ -58,7 +63,57 @@ impl Adoption<'_> {
             .chain(rules)
             .chain(self.recounted())
             .chain(self.moved())
+            .chain(
+                self.tables
+                    .iter()
+                    .flat_map(|table| self.unpinned_triggers(table)),
+            )
+            .chain(self.tables.iter().flat_map(|table| self.open_logs(table)))
             .collect()
+    }
+
+    fn usage<'a>(&'a self, table: &'a str) -> TableUsage<'a> {
+        TableUsage {
+            schema: self.schema,
+            table,
+            definition: self.expected,
+        }
+    }
+
+    fn unpinned_triggers(&self, table: &str) -> Vec<Finding> {
+        let oid = catalog::find(self.schema, table).into_iter();
+        let triggers =
+            oid.flat_map(|oid| self.usage(table).unpinned_triggers(oid, unpinned::find_all));
+        let warnings = triggers.map(|found| {
+            Effect::Warn.of(
+                &FactKey::of(ObjectKind::Trigger, table, &found.trigger),
+                found.to_string(),
+            )
+        });
+        // During a plan, the catalogue still has the triggers that the module supersedes.
+        warnings
+            .filter(|warning| self.found.get(&warning.key).is_some())
+            .collect()
+    }
+
+    /// Finds the adopted logs that get copies of the table's own columns, and that the application has granted to app roles.
+    fn open_logs(&self, table: &str) -> Vec<Finding> {
+        let own = own_columns(self.usage(table)).join(", ");
+        let logs = self.usage(table).logs().into_iter();
+        let open =
+            logs.filter(|log| !own.is_empty() && self.tables.contains(log) && self.is_granted(log));
+        let warn = |log: String| {
+            let detail = format!(
+                "the module copies your columns {own} of table {table} into {log}, where your own policies decide who reads them"
+            );
+            Effect::Warn.of(&FactKey::of(ObjectKind::Table, &log, ""), detail)
+        };
+        open.map(warn).collect()
+    }
+
+    fn is_granted(&self, table: &str) -> bool {
+        let mut grants = self.found.of_kind(ObjectKind::Grant);
+        grants.any(|(key, _)| key.relation == table && Grant::decode(&key.name).is_for_app_role())
     }
 
     fn required_column(&self, key: &FactKey) -> Option<String> {
@@ -67,7 +122,7 @@ impl Adoption<'_> {
             .get(&key.as_kind(ObjectKind::Column))
             .is_none();
         let is_filled = self.found.get(&key.as_kind(ObjectKind::Default)).is_some();
-        (is_unknown && !is_filled).then(|| {
+        (is_unknown && !is_filled && self.usage(&key.relation).is_inserted()).then(|| {
             format!(
                 "column {} of table {} is NOT NULL without a default, so the module's triggers and functions cannot insert rows",
                 key.name, key.relation
@@ -78,12 +133,13 @@ impl Adoption<'_> {
     /// Checks whether the module decides which rows of the table app roles reach.
     fn has_policies(&self, table: &str) -> bool {
         let mut policies = self.expected.of_kind(ObjectKind::Policy);
-        policies.any(|(key, _)| key.relation == table && !key.name.ends_with("_all_service_role"))
+        policies.any(|(key, text)| {
+            key.relation == table && admits_app_role(text) && !self.withheld.contains(key)
+        })
     }
 
     fn open_policy(&self, key: &FactKey, definition: &str) -> Option<String> {
-        let roles = definition.strip_prefix("permissive ")?.split('(').next()?;
-        (names_app_role(roles) && self.has_policies(&key.relation) && self.expected.get(key).is_none()).then(|| {
+        (admits_app_role(definition) && self.has_policies(&key.relation) && self.expected.get(key).is_none()).then(|| {
             format!(
                 "policy {} of table {} stays, and opens rows that the module's policies would hide or protect",
                 key.name, key.relation
@@ -92,13 +148,11 @@ impl Adoption<'_> {
     }
 
     fn open_table(&self, key: &FactKey) -> Option<String> {
-        let mut grants = self.found.of_kind(ObjectKind::Grant);
         let is_open = self
             .found
             .get(&key.as_kind(ObjectKind::RowSecurity))
             .is_none()
-            && grants
-                .any(|(grant, _)| grant.relation == key.relation && names_app_role(&grant.name));
+            && self.is_granted(&key.relation);
         (is_open && self.has_policies(&key.relation)).then(|| {
             format!(
                 "app roles keep all rows of table {} through policies such as select_as_before, also those that the module would hide",
@@ -178,10 +232,4 @@ impl Adoption<'_> {
             &format!("SELECT FROM {table} WHERE {column} {test}"),
         )
     }
-}
-
-fn names_app_role(text: &str) -> bool {
-    ["PUBLIC", "anon", "authenticated"]
-        .iter()
-        .any(|role| mentions(text, role))
 }

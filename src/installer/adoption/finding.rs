@@ -12,6 +12,8 @@ pub enum Effect {
     Warn,
     /// Stored values change.
     Overwrite,
+    /// The module leaves out a policy or grant that would open the application's columns.
+    Omit,
     Replace,
     Add,
 }
@@ -22,6 +24,7 @@ impl Effect {
             Effect::Stop(_) => "stop",
             Effect::Warn => "warn",
             Effect::Overwrite => "overwrite",
+            Effect::Omit => "omit",
             Effect::Replace => "replace",
             Effect::Add => "add",
         }

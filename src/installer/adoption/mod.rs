@@ -1,5 +1,6 @@
 //! Judges the application's existing objects before an installation, and adopts its tables.
 
+pub mod addresses;
 pub mod adopt;
 pub mod clashes;
 pub mod dangers;
@@ -7,3 +8,5 @@ pub mod finding;
 pub mod obstacles;
 pub mod plan;
 pub mod shapes;
+pub mod table_access;
+pub mod usage;

@@ -5,12 +5,13 @@ use crate::attachment::trigger_text::TriggerText;
 use crate::error;
 use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::difference::Difference;
+use crate::installer::compare::facts::ColumnDefault;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
 use crate::installer::compare::wording::mentions;
 use crate::installer::topics::definition::Module;
 use crate::installer::topics::placeholders::in_schema;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::{self, lookup, quote_ident};
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::PgSqlErrorCode::*;
 use pgrx::prelude::*;
@@ -55,6 +56,7 @@ pub fn in_auth(module: &Module, parts: usize) -> Vec<Finding> {
 
 /// Returns the objects that stand in the place of the module's. `ours` are those that the registry knows.
 pub fn among_objects(
+    schema: &str,
     expected: &Description,
     found: &Description,
     ours: &HashSet<FactKey>,
@@ -71,7 +73,7 @@ pub fn among_objects(
                 ERRCODE_WRONG_OBJECT_TYPE,
                 format!("{name} is a view, not a table"),
             ),
-            (ObjectKind::Table, Some(found)) if found.contains("owned by another") => (
+            (ObjectKind::Table, Some(_)) if is_of_another_role(schema, key) => (
                 ERRCODE_INSUFFICIENT_PRIVILEGE,
                 format!("table {name} belongs to another role"),
             ),
@@ -101,6 +103,14 @@ pub fn among_objects(
         Some(Effect::Stop(code).of(key, detail))
     };
     expected.facts.iter().filter_map(obstacle).collect()
+}
+
+/// The installer acts as the owner of the modules.
+fn is_of_another_role(schema: &str, table: &FactKey) -> bool {
+    let suffix = if table.is_private { "_private" } else { "" };
+    let owner =
+        catalog::find(&format!("{schema}{suffix}"), &table.relation).and_then(lookup::owner);
+    owner.is_some_and(|owner| owner != catalog::current_user())
 }
 
 /// Returns the new rules that stored rows break. It only reads, and leaves out a rule that needs a function of the module.
@@ -228,9 +238,7 @@ fn completed(
             let default = expected
                 .get(&key.as_kind(ObjectKind::Default))
                 .unwrap_or("NULL");
-            if default.starts_with("stored ") || default.starts_with("identity ") {
-                return None;
-            }
+            let default = ColumnDefault::decode(default).expression()?;
             columns.push(format!(
                 "({default})::{of_type} AS {}",
                 quote_ident(&key.name)

@@ -89,5 +89,10 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
             .filter(|_| !matches!(difference.key.kind, ObjectKind::Function | ObjectKind::View));
         effect.of(&difference.key, definition.unwrap_or_default())
     }));
+    findings.sort_by_key(|finding| match finding.effect {
+        Effect::Stop(_) => 0,
+        Effect::Warn | Effect::Overwrite => 1,
+        Effect::Omit | Effect::Replace | Effect::Add => 2,
+    });
     findings
 }

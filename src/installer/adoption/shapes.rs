@@ -7,6 +7,7 @@ use crate::attachment::trigger_text::TriggerText;
 use crate::engines::rollup::spec::{CHILD, PARENT};
 use crate::installer::compare::describe::FactKey;
 use crate::installer::compare::difference::Difference;
+use crate::installer::compare::facts::ColumnDefault;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::rollup_list;
 use crate::installer::compare::wording::mentions;
@@ -137,7 +138,7 @@ impl Adoption<'_> {
         let key = column.as_kind(ObjectKind::Default);
         let found = self.found.get(&key)?;
         let is_other_number = found.parse::<f64>().is_ok_and(|start| start != 0.0);
-        let reason = if found.starts_with("stored ") {
+        let reason = if ColumnDefault::decode(found).is_generated() {
             "is generated"
         } else if is_other_number && self.expected.get(&key) == Some("0") {
             "does not start at 0"

@@ -8,6 +8,7 @@ use crate::installer::adoption::finding::{self, Finding, refuse_obstacles};
 use crate::installer::compare::comments::Comments;
 use crate::installer::compare::describe::{Description, FactKey, Touched};
 use crate::installer::compare::difference::Difference;
+use crate::installer::compare::facts::ColumnDefault;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{self, Origin, objects, record_objects, run};
 use crate::installer::topics::defaults;
@@ -165,6 +166,7 @@ impl ModuleChange {
         if has_work {
             repair(schema, &self.ours, scope, look);
         }
+        self.former.withdraw(schema, &self.found);
         scope.queue_validations(schema);
         scope.own.warn(module.name, schema);
         if let Some(record) = &self.record {
@@ -184,13 +186,16 @@ impl ModuleChange {
             return;
         }
         let found = look();
+        let kept = found.clone().without(&Description {
+            facts: self.obsolete.clone(),
+        });
         let found = found.index();
         in_schema(schema, || {
             for (key, definition) in obsolete.iter().filter(|(key, _)| found.contains_key(key)) {
                 if key.kind == ObjectKind::Function {
                     migration::pass_on_grants(schema, key, &self.ours);
                 }
-                if let Some(statement) = statements::removal(key, definition) {
+                if let Some(statement) = statements::removal_keeping(key, definition, &kept) {
                     run(&statement, &[]);
                 }
             }
@@ -212,7 +217,9 @@ fn obsolete(
         there.contains_key(key)
             && !theirs.contains_key(key)
             && match key.kind {
-                ObjectKind::Default => definition.starts_with("stored ") && !has_column(key),
+                ObjectKind::Default => {
+                    ColumnDefault::decode(definition).is_generated() && !has_column(key)
+                }
                 ObjectKind::NotNull => has_column(key),
                 kind => DROPPED_FIRST.contains(&kind) || DROPPED_LAST.contains(&kind),
             }

@@ -4,7 +4,7 @@
 
 use super::change::{Goal, ModuleChange, grant_usage};
 use crate::installer::adoption::finding::refuse_obstacles;
-use crate::installer::adoption::{adopt, clashes, obstacles};
+use crate::installer::adoption::{adopt, clashes, obstacles, table_access};
 use crate::installer::compare::comments::Comments;
 use crate::installer::compare::describe::{Description, FactKey, Touched, describe};
 use crate::installer::compare::difference::compare;
@@ -20,6 +20,7 @@ use crate::installer::upgrading::scope::Scope;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::rehearse;
+use crate::state::module_run::{Ending, ModuleRun, RunKind};
 use crate::{error, state};
 
 /// A trigger outside the schema bears the schema's name and its task, in 63 bytes.
@@ -32,8 +33,17 @@ pub fn install(module: &'static Module, schema: &str, part: Option<&str>) {
     let wanted = part.map(|part| module.parts_through(part));
     as_state_owner(|| {
         check_schema_name(module, schema);
-        let parts = wanted_parts(module, prepare(module, schema), wanted);
+        let installed = prepare(module, schema);
+        registry::lock(schema);
+        let parts = wanted_parts(module, installed, wanted);
+        let module_run = match installed == Some(parts) {
+            true => migration::start_run(module, schema, parts),
+            false => Some(ModuleRun::start(schema, RunKind::Installation)),
+        };
         bring_about(module, schema, parts);
+        if let Some(module_run) = module_run {
+            module_run.end(Ending::Finished);
+        }
     });
 }
 
@@ -141,7 +151,12 @@ pub fn defined(module: &'static Module, schema: &str, parts: usize) -> Descripti
 
 /// Returns the recorded definition of an intact schema. It needs no rehearsal.
 pub fn intact(module: &'static Module, schema: &str, parts: usize) -> Option<Description> {
-    if registry::is_of_this_release(module, schema, parts) && registry::is_of_this_server(schema) {
+    // The record lacks the objects that the module withholds from a closed table.
+    let is_complete = table_access::with_openings(&objects(schema, Origin::Before)).is_empty();
+    if is_complete
+        && registry::is_of_this_release(module, schema, parts)
+        && registry::is_of_this_server(schema)
+    {
         let recorded = objects(schema, Origin::Module);
         if !recorded.facts.is_empty() && compare(&recorded, &describe(schema)).is_empty() {
             return Some(recorded);

@@ -1,7 +1,8 @@
 //! Builds the statements that create or drop the object of a fact. Names resolve in the module's schema.
 
-use crate::installer::compare::describe::FactKey;
-use crate::installer::compare::difference::Difference;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::difference::{Deviation, Difference};
+use crate::installer::compare::facts::{ColumnDefault, Grant};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::value_list;
 use crate::pg::catalog::quote_ident;
@@ -13,14 +14,14 @@ pub fn mend(difference: &Difference) -> Option<String> {
     let definition = difference.expected.as_deref().unwrap_or_default();
     let actual = difference.actual.as_deref().unwrap_or_default();
     Some(match (key.kind, difference.what) {
-        (ObjectKind::Constraint, "missing") => {
+        (ObjectKind::Constraint, Deviation::Missing) => {
             format!("ALTER TABLE {relation} ADD CONSTRAINT {name} {definition}")
         }
         (ObjectKind::Constraint, _) => format!(
             "ALTER TABLE {relation} DROP CONSTRAINT {name}, ADD CONSTRAINT {name} {}",
             value_list::merged(actual, definition)
         ),
-        (ObjectKind::EnumType, "changed") => {
+        (ObjectKind::EnumType, Deviation::Changed) => {
             let labels = definition
                 .split(", ")
                 .filter(|label| !actual.contains(label));
@@ -28,7 +29,7 @@ pub fn mend(difference: &Difference) -> Option<String> {
                 .map(|label| format!("ALTER TYPE {name} ADD VALUE {label};"))
                 .collect()
         }
-        (ObjectKind::Index, "missing") => definition.to_owned(),
+        (ObjectKind::Index, Deviation::Missing) => definition.to_owned(),
         (ObjectKind::Index, _) => format!("DROP INDEX {name}; {definition}"),
         (ObjectKind::NotNull, _) => format!("ALTER TABLE {relation} ALTER {name} SET NOT NULL"),
         (ObjectKind::Default, _) => set_default(key, definition)?,
@@ -41,22 +42,11 @@ pub fn mend(difference: &Difference) -> Option<String> {
             };
             format!("ALTER TABLE {relation} {state} TRIGGER {name}")
         }
-        (ObjectKind::Table, "changed") if actual.contains("forced") => {
+        (ObjectKind::Table, Deviation::Changed) => {
             format!("ALTER TABLE {relation} NO FORCE ROW LEVEL SECURITY")
         }
-        (ObjectKind::Grant, "missing") => {
-            format!(
-                "GRANT {} ON TABLE {relation} TO {}",
-                privilege(&key.name),
-                role(&key.name)
-            )
-        }
-        (ObjectKind::FunctionGrant, "missing") => format!(
-            "GRANT EXECUTE ON ROUTINE {} TO {}",
-            callable(&key.relation),
-            role(&key.name)
-        ),
-        (ObjectKind::RowSecurity, "missing") => {
+        (ObjectKind::Grant | ObjectKind::FunctionGrant, Deviation::Missing) => grant(key),
+        (ObjectKind::RowSecurity, Deviation::Missing) => {
             format!("ALTER TABLE {relation} ENABLE ROW LEVEL SECURITY")
         }
         (ObjectKind::ReplicaIdentity, _) => format!("ALTER TABLE {relation} REPLICA IDENTITY FULL"),
@@ -67,8 +57,10 @@ pub fn mend(difference: &Difference) -> Option<String> {
 /// Returns None for a generated or identity column.
 pub fn set_default(key: &FactKey, definition: &str) -> Option<String> {
     let (relation, name) = (qualified(&key.relation), quote_ident(&key.name));
-    let is_expression = !definition.starts_with("stored ") && !definition.starts_with("identity ");
-    is_expression.then(|| format!("ALTER TABLE {relation} ALTER {name} SET DEFAULT {definition}"))
+    let expression = ColumnDefault::decode(definition).expression()?;
+    Some(format!(
+        "ALTER TABLE {relation} ALTER {name} SET DEFAULT {expression}"
+    ))
 }
 
 /// The statement that drops what a fact describes; None where it goes with something else.
@@ -89,20 +81,40 @@ pub fn removal(key: &FactKey, definition: &str) -> Option<String> {
         ObjectKind::Constraint => change(&format!("DROP CONSTRAINT IF EXISTS {name}")),
         ObjectKind::Column => change(&format!("DROP COLUMN {name}")),
         ObjectKind::NotNull => change(&format!("ALTER {name} DROP NOT NULL")),
-        ObjectKind::Default if definition.starts_with("stored ") => {
-            change(&format!("DROP COLUMN {name}"))
-        }
-        ObjectKind::Default if definition.starts_with("identity ") => return None,
-        ObjectKind::Default => change(&format!("ALTER {name} DROP DEFAULT")),
+        ObjectKind::Default => match ColumnDefault::decode(definition) {
+            ColumnDefault::Generated(_) => change(&format!("DROP COLUMN {name}")),
+            ColumnDefault::Identity => return None,
+            ColumnDefault::Expression(_) => change(&format!("ALTER {name} DROP DEFAULT")),
+        },
         ObjectKind::RowSecurity => change("DISABLE ROW LEVEL SECURITY"),
         ObjectKind::ReplicaIdentity => change("REPLICA IDENTITY DEFAULT"),
-        ObjectKind::Grant => format!(
-            "REVOKE {} ON TABLE {relation} FROM {}",
-            privilege(&key.name),
-            role(&key.name)
+        ObjectKind::Grant | ObjectKind::FunctionGrant => format!(
+            "REVOKE {} FROM {}",
+            right(key),
+            Grant::decode(&key.name).role
         ),
         _ => return None,
     })
+}
+
+/// As [`removal`], but keeps the grants on single columns that `kept` has. PostgreSQL revokes them with that on the table.
+pub fn removal_keeping(key: &FactKey, definition: &str, kept: &Description) -> Option<String> {
+    let mut statements = vec![removal(key, definition)?];
+    let revoked = Grant::decode(&key.name);
+    if key.kind == ObjectKind::Grant && revoked.column.is_none() {
+        let lost = kept.of_kind(ObjectKind::Grant).filter(|(other, _)| {
+            let Grant {
+                privilege,
+                column,
+                role,
+            } = Grant::decode(&other.name);
+            other.relation == key.relation
+                && column.is_some()
+                && (privilege, role) == (revoked.privilege, revoked.role)
+        });
+        statements.extend(lost.map(|(other, _)| grant(other)));
+    }
+    Some(statements.join("; "))
 }
 
 /// Returns the function of a trigger on a table outside the schema. Only with that function can the module's owner drop it.
@@ -131,17 +143,18 @@ pub fn callable(signature: &str) -> String {
     }
 }
 
-/// `SELECT` in `SELECT to anon`, and `UPDATE (name)` in `UPDATE (name) to anon`.
-fn privilege(grant: &str) -> &str {
-    let privilege = grant
-        .rsplit_once(" to ")
-        .map_or(grant, |(privilege, _)| privilege);
-    privilege.trim_end_matches(" with grant option")
+fn grant(key: &FactKey) -> String {
+    format!("GRANT {} TO {}", right(key), Grant::decode(&key.name).role)
 }
 
-fn role(grant: &str) -> String {
-    match grant.rsplit_once(" to ") {
-        Some((_, "PUBLIC")) | None => "PUBLIC".to_owned(),
-        Some((_, role)) => quote_ident(role),
-    }
+/// Returns the privilege and the object of a grant, as GRANT and REVOKE write them.
+fn right(key: &FactKey) -> String {
+    let Grant {
+        privilege, column, ..
+    } = Grant::decode(&key.name);
+    let object = match key.kind {
+        ObjectKind::FunctionGrant => format!("ROUTINE {}", callable(&key.relation)),
+        _ => format!("TABLE {}", qualified(&key.relation)),
+    };
+    format!("{privilege} {} ON {object}", column.unwrap_or_default())
 }

@@ -5,6 +5,7 @@ use crate::error;
 use crate::installer::topics::placeholders::{SchemaNames, search_path};
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::text::holes;
 use pgrx::prelude::*;
 use rustc_hash::FxHashSet;
 use std::collections::HashMap;
@@ -139,14 +140,19 @@ impl Description {
     /// that the identifier and the bare text, in a trigger's arguments say, can be told apart.
     pub fn renamed(self, from: &SchemaNames, to: &SchemaNames) -> Description {
         let in_json = |identifier: &str| identifier.replace('"', "\\\"");
-        let identifiers = |text: String| {
-            text.replace(&from.private, &to.private)
-                .replace(&from.identifier, &to.identifier)
-                .replace(&in_json(&from.private), &in_json(&to.private))
-                .replace(&in_json(&from.identifier), &in_json(&to.identifier))
-        };
+        let [old_private, new_private] = [from, to].map(|names| in_json(&names.private));
+        let [old_identifier, new_identifier] = [from, to].map(|names| in_json(&names.identifier));
         let replace = |text: String, name: &str| match text.contains(&from.raw) {
-            true => identifiers(text).replace(&from.raw, name),
+            true => holes::substitute(
+                &text,
+                &[
+                    (&from.private, &to.private),
+                    (&from.identifier, &to.identifier),
+                    (&old_private, &new_private),
+                    (&old_identifier, &new_identifier),
+                    (&from.raw, name),
+                ],
+            ),
             false => text,
         };
         let bare = |text| replace(text, &to.raw);

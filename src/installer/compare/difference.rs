@@ -6,10 +6,30 @@ use super::kind::ObjectKind;
 use super::{rollup_list, value_list};
 use std::collections::{HashMap, HashSet};
 
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Deviation {
+    Missing,
+    Changed,
+    OtherTriggerState,
+    Extra,
+}
+
+impl Deviation {
+    /// Returns the column `difference` of `verify_module`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Deviation::Missing => "missing",
+            Deviation::Changed => "changed",
+            Deviation::OtherTriggerState => "not enabled as defined",
+            Deviation::Extra => "extra",
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct Difference {
     pub key: FactKey,
-    pub what: &'static str,
+    pub what: Deviation,
     pub expected: Option<String>,
     pub actual: Option<String>,
 }
@@ -57,11 +77,11 @@ pub fn compare(expected: &Description, actual: &Description) -> Vec<Difference> 
             continue;
         }
         let what = match there.get(key) {
-            Some(_) if key.kind == ObjectKind::TriggerState => "not enabled as defined",
-            Some(_) => "changed",
+            Some(_) if key.kind == ObjectKind::TriggerState => Deviation::OtherTriggerState,
+            Some(_) => Deviation::Changed,
             None => {
                 missing.insert((key.kind, &key.relation, &key.name));
-                "missing"
+                Deviation::Missing
             }
         };
         differences.push(Difference {
@@ -133,7 +153,7 @@ fn extras(expected: &Description, actual: &Description) -> Vec<Difference> {
         .filter(|(key, _)| !wanted.contains_key(key))
         .map(|(key, definition)| Difference {
             key: key.clone(),
-            what: "extra",
+            what: Deviation::Extra,
             expected: None,
             actual: Some(definition.clone()),
         })
@@ -170,7 +190,7 @@ mod comparing {
         assert_eq!(found.len(), 1);
         assert_eq!(
             (found[0].key.kind, found[0].what),
-            (ObjectKind::Table, "missing")
+            (ObjectKind::Table, Deviation::Missing)
         );
     }
 
@@ -184,7 +204,7 @@ mod comparing {
             (ObjectKind::Table, "t", "", "ordinary"),
             (ObjectKind::Table, "mine", "", "ordinary"),
             (ObjectKind::Column, "t", "a", "text"),
-            (ObjectKind::Column, "t", "extra", "text"),
+            (ObjectKind::Column, "t", Deviation::Extra, "text"),
             (ObjectKind::Policy, "t", "mine", "permissive"),
             (ObjectKind::Grant, "t", "INSERT to anon", ""),
             (ObjectKind::Rule, "t", "swallow", "DO INSTEAD NOTHING"),

@@ -48,5 +48,6 @@ kinds! {
     FunctionGrant = "function grant",
     Schema = "schema",
     Superseded = "superseded",
+    Access = "access",
     Comment = "comment",
 }

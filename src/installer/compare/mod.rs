@@ -3,6 +3,7 @@
 pub mod comments;
 pub mod describe;
 pub mod difference;
+pub mod facts;
 pub mod kind;
 pub mod rollup_list;
 pub mod value_list;

@@ -4,6 +4,7 @@ use crate::attachment::table::Table;
 use crate::attachment::trigger;
 use crate::installer::apply::statements;
 use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::facts::ColumnDefault;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::called_in;
 use crate::installer::registry::{self, run};
@@ -26,7 +27,7 @@ pub fn drop_calls(own: &Description, ours: &[&(FactKey, String)]) {
     };
     for (key, definition) in ours {
         let is_expression = match key.kind {
-            ObjectKind::Default => !definition.starts_with("stored "),
+            ObjectKind::Default => !ColumnDefault::decode(definition).is_generated(),
             ObjectKind::Constraint => definition.starts_with("CHECK"),
             kind => kind == ObjectKind::Index,
         };

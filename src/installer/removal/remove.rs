@@ -127,6 +127,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         .filter(|(key, _)| key.kind == ObjectKind::Table && !is_adopted(key))
         .copied()
         .collect();
+    let theirs = found.clone().without(own);
     announce(schema, &ours, &tables, drop_data);
     in_schema(schema, || {
         of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy])
@@ -151,6 +152,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
             // An adopted table may refer to one that goes.
             give_back(
                 &ours,
+                &theirs,
                 &|key| is_adopted(key) && key.kind == ObjectKind::Constraint,
                 false,
             );
@@ -161,7 +163,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
                 .for_each(side_table::release);
             drop_together("TABLE", tables.iter());
         }
-        give_back(&ours, &|key| is_adopted(key), drop_data);
+        give_back(&ours, &theirs, &|key| is_adopted(key), drop_data);
         functions.retain(|statement| !drop_unless_needed(statement));
         if drop_data {
             for statement in of_kinds(&[ObjectKind::EnumType]) {
@@ -200,7 +202,12 @@ fn drop_together<'a>(kind: &str, relations: impl Iterator<Item = &'a &'a (FactKe
 }
 
 /// Takes from adopted tables what the module added to them. Columns hold data, and go only with it.
-fn give_back(ours: &[&(FactKey, String)], is_adopted: &dyn Fn(&FactKey) -> bool, drop_data: bool) {
+fn give_back(
+    ours: &[&(FactKey, String)],
+    theirs: &Description,
+    is_adopted: &dyn Fn(&FactKey) -> bool,
+    drop_data: bool,
+) {
     let mut kinds = vec![
         ObjectKind::Grant,
         ObjectKind::RowSecurity,
@@ -217,7 +224,8 @@ fn give_back(ours: &[&(FactKey, String)], is_adopted: &dyn Fn(&FactKey) -> bool,
         let facts = ours
             .iter()
             .filter(|(key, _)| key.kind == kind && is_adopted(key));
-        for statement in facts.filter_map(|(key, definition)| statements::removal(key, definition))
+        for statement in facts
+            .filter_map(|(key, definition)| statements::removal_keeping(key, definition, theirs))
         {
             drop_unless_needed(&statement);
         }

@@ -2,6 +2,7 @@
 
 use crate::pg::catalog::quote_ident;
 use crate::pg::context::with_settings;
+use crate::text::holes;
 
 /// `text ~ '@visible@'`: a character that can be seen. White space, controls and what Unicode lets a
 /// program leave out (zero-width characters, fillers, marks of direction, tags) are not.
@@ -43,11 +44,17 @@ impl SchemaNames {
     }
 
     pub fn fill(&self, text: &str) -> String {
-        text.replace("@raise_without_row@", RAISE_WITHOUT_ROW)
-            .replace("@schema@", &self.identifier)
-            .replace("@private@", &self.private)
-            .replace("@schema:raw@", &self.raw.replace('"', "\"\""))
-            .replace("@visible@", VISIBLE)
+        let raise = holes::substitute(RAISE_WITHOUT_ROW, &[("@private@", &self.private)]);
+        holes::substitute(
+            text,
+            &[
+                ("@schema@", &self.identifier),
+                ("@private@", &self.private),
+                ("@schema:raw@", &self.raw.replace('"', "\"\"")),
+                ("@visible@", VISIBLE),
+                ("@raise_without_row@", &raise),
+            ],
+        )
     }
 }
 

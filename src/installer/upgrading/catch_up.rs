@@ -14,6 +14,7 @@ use crate::installer::registry::run;
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::{self, Required};
 use crate::pg::transaction::batch::giving_way;
+use crate::state::module_run::{Ending, ModuleRun, RunKind};
 use pgrx::prelude::*;
 
 /// Begins the statement of a step that recounts a table. That statement is not SQL.
@@ -41,16 +42,11 @@ pub fn queue_recount(schema: &str, parent: &str) {
 
 /// Returns the names of the steps that `schema` waits for.
 pub fn pending(schema: &str) -> Vec<String> {
-    if !is_possible() {
+    if !crate::state::has("catch_up") {
         return Vec::new();
     }
     let steps = "SELECT step FROM community_state.catch_up WHERE schema = $1";
     catalog::values(steps, &[schema.into()])
-}
-
-/// Checks whether the registry has the table of steps, which releases before 0.4.0 lack.
-pub fn is_possible() -> bool {
-    catalog::find_named(c"community_state", c"catch_up").is_some()
 }
 
 /// Does one batch of the first step, unless it meets a lock. Returns false if there is no step.
@@ -59,9 +55,12 @@ pub fn run_batch() -> bool {
 }
 
 fn first_batch() -> bool {
-    let Some((schema, ordinal, statement, position)) = is_possible().then(next).flatten() else {
+    let Some((schema, ordinal, statement, position)) =
+        crate::state::has("catch_up").then(next).flatten()
+    else {
         return false;
     };
+    let module_run = ModuleRun::start(&schema, RunKind::CatchUp);
     let position = in_schema(&schema, || batch(&statement, position));
     let record = match position {
         Some(_) => {
@@ -69,7 +68,14 @@ fn first_batch() -> bool {
         }
         None => "DELETE FROM community_state.catch_up WHERE (schema, ordinal) = ($1, $2)",
     };
-    run(record, &[schema.into(), ordinal.into(), position.into()]);
+    run(
+        record,
+        &[schema.as_str().into(), ordinal.into(), position.into()],
+    );
+    module_run.end(match pending(&schema).is_empty() {
+        true => Ending::Finished,
+        false => Ending::Paused,
+    });
     true
 }
 

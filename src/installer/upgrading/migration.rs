@@ -16,13 +16,14 @@ use crate::installer::apply::statements::callable;
 use crate::installer::compare::describe::{Description, FactKey, describe};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{self, Origin, objects, record_objects, run};
-use crate::installer::topics::definition::VERSION;
+use crate::installer::topics::definition::{Module, VERSION};
 use crate::installer::topics::placeholders::{SchemaNames, in_schema};
 use crate::pg::catalog::{self, Required, lookup, quote_ident};
 use crate::pg::context::with_settings;
 use crate::pg::owner_rights::{as_owner, engine_owners};
 use crate::pg::transaction::subtransaction::{attempt, rehearse};
 use crate::pg::trees::parser::split;
+use crate::state::module_run::{ModuleRun, RunKind, has_migration_failed};
 use crate::{error, sql_files};
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
@@ -88,10 +89,11 @@ pub fn is_due(schema: &str) -> bool {
     registry::installed(schema).is_some_and(|installed| installed.version != VERSION)
 }
 
-/// Checks whether all due steps keep to the rule that an upgrade does not grow with the data.
-pub fn can_be_brief(schema: &str) -> bool {
-    registry::installed(schema)
-        .is_some_and(|installed| numbers(&installed.version) >= numbers("0.3.0"))
+/// Starts the record of a migration, unless the schema has this release already and its last migration has passed.
+pub fn start_run(module: &Module, schema: &str, parts: usize) -> Option<ModuleRun> {
+    let is_migration =
+        !registry::is_of_this_release(module, schema, parts) || has_migration_failed(schema);
+    is_migration.then(|| ModuleRun::start(schema, RunKind::Migration))
 }
 
 /// Queues the work that the due releases do after the commit.
@@ -222,7 +224,7 @@ fn steps(folder: &str, version: &str) -> Vec<String> {
     releases.iter().flat_map(files).collect()
 }
 
-fn numbers(version: &str) -> Vec<u32> {
+pub fn numbers(version: &str) -> Vec<u32> {
     version
         .split('.')
         .map_while(|number| number.parse().ok())
@@ -258,12 +260,8 @@ pub fn pass_on_grants(schema: &str, obsolete: &FactKey, expected: &Description) 
     }
 }
 
-/// Copies the grants of each function that the upgrade script has renamed to `"<name> replaced"`.
-pub fn pass_on_extension_grants() {
-    grant_to_successors("community_core", None);
-}
-
-fn grant_to_successors(schema: &str, function: Option<&str>) {
+/// Copies the grants of replaced functions, or of the one called `function`.
+pub fn grant_to_successors(schema: &str, function: Option<&str>) {
     let grants = include_str!("successor_grants.sql");
     for grant in catalog::values::<String>(grants, &[schema.into(), function.into()]) {
         run(&grant, &[]);

@@ -8,7 +8,7 @@ use crate::attachment::trigger_text::TriggerText;
 use crate::error;
 use crate::installer::apply::statements;
 use crate::installer::compare::describe::{Description, FactKey};
-use crate::installer::compare::difference::{Difference, holds};
+use crate::installer::compare::difference::{Deviation, Difference, holds};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::mentions;
 use crate::installer::registry::{Origin, objects, run};
@@ -197,7 +197,7 @@ fn reversal(key: &FactKey, before: Option<&str>, now: Option<&str>) -> Option<St
         )),
         (Some(definition), now) => statements::mend(&Difference {
             key: key.clone(),
-            what: "changed",
+            what: Deviation::Changed,
             expected: Some(definition.to_owned()),
             actual: Some(now?.to_owned()),
         }),

@@ -3,7 +3,7 @@
 use super::catch_up;
 use super::own_changes::OwnChanges;
 use crate::installer::compare::describe::{Description, FactKey};
-use crate::installer::compare::difference::{Difference, compare};
+use crate::installer::compare::difference::{Deviation, Difference, compare};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::{Origin, objects};
 use crate::pg::catalog::{self, quote_ident};
@@ -73,7 +73,7 @@ impl Scope {
         differences.retain(|Difference { key, what, .. }| {
             !(self.own.kept.contains(key)
                 || self.unbuilt.contains(key)
-                || self.is_upgrade && *what == "extra")
+                || self.is_upgrade && *what == Deviation::Extra)
         });
         differences
     }

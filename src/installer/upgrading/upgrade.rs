@@ -13,6 +13,7 @@ use crate::installer::compare::describe::{Description, Touched, describe};
 use crate::installer::topics::definition::Module;
 use crate::installer::{compat, registry};
 use crate::pg::owner_rights::as_state_owner;
+use crate::state::module_run::Ending;
 use crate::{engines, state};
 use pgrx::pg_sys::{LOCKMODE, Oid};
 
@@ -33,6 +34,7 @@ pub struct Upgrade {
 impl Upgrade {
     /// Takes no lock that a request could wait for.
     pub fn plan(schema: &str) -> Upgrade {
+        registry::lock(schema);
         let module = registry::require(schema).module;
         let parts = prepare(module, schema).unwrap_or_default();
         let (expected, found) = (defined(module, schema, parts), describe(schema));
@@ -42,7 +44,7 @@ impl Upgrade {
             is_other_server: !registry::is_of_this_server(schema),
         };
         let mut scope = Scope::of_upgrade(OwnChanges::find(schema, &ours, found.clone(), gap));
-        if migration::can_be_brief(schema) {
+        if compat::can_be_brief(schema) {
             scope.make_brief(schema, &ours, &found);
         }
         let has_steps = migration::has_work(schema, &expected, &found);
@@ -70,8 +72,23 @@ impl Upgrade {
         }
     }
 
-    /// Plans again if the schema has changed since, by a step or by another session.
+    /// Changes this schema alone, without the engines' steps.
+    pub fn lock_and_run(self) {
+        let mut budget = LockBudget::of_caller();
+        budget.lock(&self.locks);
+        budget.within(|| self.run());
+    }
+
     pub fn run(self) {
+        let module_run = migration::start_run(self.module, &self.schema, self.parts);
+        self.apply();
+        if let Some(module_run) = module_run {
+            module_run.end(Ending::Finished);
+        }
+    }
+
+    /// Plans again if the schema has changed since, by a step or by another session.
+    fn apply(self) {
         let (schema, found) = (self.schema.as_str(), &self.change.found);
         let goal = Goal {
             module: self.module,

@@ -1,4 +1,4 @@
--- Procedural triggers without a search path of their own that a write fires, each as a sentence with its remedy.
+-- Procedural triggers without a search path of their own that a write fires, each with its name, a sentence and the remedy.
 -- $1: the table, $2: the event, $3: the updated columns, $4: the schemas of the caller's search path.
 WITH RECURSIVE written (relation, event, columns) AS (
     SELECT $1, $2, $3 COLLATE "C"
@@ -21,8 +21,10 @@ WITH RECURSIVE written (relation, event, columns) AS (
            OR EXISTS (SELECT FROM pg_attribute a WHERE a.attrelid = t.tgrelid AND a.attnum = ANY (t.tgattr)
                                                    AND (a.attname = ANY (w.columns) OR a.attgenerated <> '')))
 )
-SELECT format('trigger %I on %s has no search path of its own, so it finds none of your tables, types and operators without a schema when community_core writes the table: ALTER FUNCTION %s SET search_path = %s',
-              t.tgname, t.tgrelid::regclass, f.oid::regprocedure, concat(path.schemas || ', ', 'pg_temp'))
+SELECT t.tgname::text,
+       format('trigger %I on %s has no search path of its own, so it finds none of your tables, types and operators without a schema when community_core writes the table',
+              t.tgname, t.tgrelid::regclass),
+       format('ALTER FUNCTION %s SET search_path = %s', f.oid::regprocedure, concat(path.schemas || ', ', 'pg_temp'))
 FROM fired t JOIN pg_proc f ON f.oid = t.tgfoid JOIN pg_language l ON l.oid = f.prolang AND l.lanispl
 JOIN pg_class c ON c.oid = t.tgrelid
 CROSS JOIN LATERAL (
@@ -30,4 +32,4 @@ CROSS JOIN LATERAL (
     FROM pg_namespace n
     WHERE (n.nspname::text = ANY ($4) OR n.oid IN (f.pronamespace, c.relnamespace)) AND n.nspname !~ '^pg_') AS path (schemas)
 WHERE NOT EXISTS (SELECT FROM unnest(f.proconfig) setting WHERE setting LIKE 'search_path=%')
-ORDER BY 1
+ORDER BY 2

@@ -1,7 +1,7 @@
 //! Finds an application's triggers that fail when an engine writes their table. Engines write with
 //! `search_path = pg_catalog, pg_temp`, where a function without a path of its own finds no unqualified name.
 
-use crate::pg::catalog::{self, lookup};
+use crate::pg::catalog::{self, Required, lookup};
 use pgrx::PgList;
 use pgrx::pg_sys::{self, Oid};
 
@@ -23,16 +23,43 @@ impl Write<'_> {
     }
 }
 
-/// Returns a sentence with the remedy for each trigger whose text shows that the write would make it fail.
-pub fn find(table: Oid, write: Write) -> Vec<String> {
+/// A trigger whose function needs a search path. It prints as the reason with the remedy.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Unpinned {
+    pub trigger: String,
+    pub reason: String,
+    pub remedy: String,
+}
+
+impl Unpinned {
+    fn read(row: pgrx::spi::SpiHeapTupleData) -> pgrx::spi::Result<Unpinned> {
+        Ok(Unpinned {
+            trigger: row.required(1)?,
+            reason: row.required(2)?,
+            remedy: row.required(3)?,
+        })
+    }
+}
+
+impl std::fmt::Display for Unpinned {
+    fn fmt(&self, out: &mut std::fmt::Formatter) -> std::fmt::Result {
+        write!(out, "{}: {}", self.reason, self.remedy)
+    }
+}
+
+/// [`find`] or [`find_all`].
+pub type Search = fn(Oid, Write) -> Vec<Unpinned>;
+
+/// Returns each trigger whose text shows that the write would make it fail.
+pub fn find(table: Oid, write: Write) -> Vec<Unpinned> {
     let (event, columns) = write.event_and_columns();
     let arguments = [table.into(), event.into(), columns.into()];
-    catalog::values(include_str!("unpinned.sql"), &arguments)
+    catalog::rows(include_str!("unpinned.sql"), &arguments, Unpinned::read)
 }
 
 /// As [`find`], for each procedural trigger that the write fires and that has no path, whatever its text is. A search of
 /// the text cannot see types and operators.
-pub fn find_all(table: Oid, write: Write) -> Vec<String> {
+pub fn find_all(table: Oid, write: Write) -> Vec<Unpinned> {
     let (event, columns) = write.event_and_columns();
     let arguments = [
         table.into(),
@@ -40,7 +67,7 @@ pub fn find_all(table: Oid, write: Write) -> Vec<String> {
         columns.into(),
         search_path().into(),
     ];
-    catalog::values(include_str!("pathless.sql"), &arguments)
+    catalog::rows(include_str!("pathless.sql"), &arguments, Unpinned::read)
 }
 
 /// Returns the schemas of the present search path.
@@ -56,7 +83,7 @@ fn search_path() -> Vec<String> {
 }
 
 pub fn warn(table: Oid, write: Write) {
-    for sentence in find_all(table, write) {
-        pgrx::warning!("{sentence}");
+    for trigger in find_all(table, write) {
+        pgrx::warning!("{trigger}");
     }
 }

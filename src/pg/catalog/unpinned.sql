@@ -16,9 +16,10 @@ WITH unpinned AS MATERIALIZED (
                  (false, $$[^.\w"](?:"([^"]+)"|(\w+))(?=\s*\()$$)) AS p (is_table, pattern),
          regexp_matches(u.code, p.pattern, 'gi') m
 )
-SELECT DISTINCT ON (n.tgname)
-       format('trigger %I on %s names %I without a schema, and fails when community_core writes the table: ALTER FUNCTION %s SET search_path = %s, pg_temp',
-              n.tgname, $1::regclass, n.name, n.oid::regprocedure, found.schema::regnamespace)
+SELECT DISTINCT ON (n.tgname) n.tgname::text,
+       format('trigger %I on %s names %I without a schema, and fails when community_core writes the table',
+              n.tgname, $1::regclass, n.name),
+       format('ALTER FUNCTION %s SET search_path = %s, pg_temp', n.oid::regprocedure, found.schema::regnamespace)
 FROM named n CROSS JOIN LATERAL (
     SELECT schema FROM (SELECT relnamespace FROM pg_class WHERE n.is_table AND relname = n.name AND relpersistence <> 't'
                         UNION ALL SELECT pronamespace FROM pg_proc WHERE NOT n.is_table AND proname = n.name) AS s (schema)

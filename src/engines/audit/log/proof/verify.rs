@@ -7,6 +7,7 @@ use super::cut_notes::{self, Cuts};
 use super::entries::{self, Matched};
 use super::fault::{Fault, FaultKind};
 use super::scope::{Range, Scope};
+use crate::attachment::cause::Cause;
 use crate::engines::audit::log::hash::from_bytes;
 use crate::engines::audit::log::note::CHAIN as NOTES;
 use crate::engines::audit::log::personal::Secret;
@@ -313,4 +314,15 @@ pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>)
         PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE => failure.rethrow(),
         _ => (table_name(table), None, None, Some(message(&failure))),
     })
+}
+
+/// Returns the causes of the problem that [`summary`] reports. A log that cannot be read has none.
+pub fn weaknesses(table: Oid) -> Vec<Cause> {
+    let read = attempt(|| {
+        let log = Log::open(table);
+        let mut causes = protection::causes(&log);
+        causes.extend(Shape::of(&log).faults.into_iter().map(Cause::Other));
+        causes
+    });
+    read.unwrap_or_default()
 }

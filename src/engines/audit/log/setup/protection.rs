@@ -1,6 +1,7 @@
 //! Defines the triggers that protect a log and its seals, and reports what weakens this protection. The triggers
 //! refuse changes, and have each entry sealed.
 
+use crate::attachment::cause::{Cause, TriggerName};
 use crate::attachment::trigger::{self, Definition};
 use crate::attachment::{argument, store};
 use crate::engines::audit::log::Log;
@@ -76,10 +77,15 @@ fn guards(log: &Log) -> Vec<Guard> {
 
 /// Returns what weakens the protection of the log, in words.
 pub fn faults(log: &Log) -> Vec<String> {
+    causes(log).iter().map(Cause::to_string).collect()
+}
+
+/// As [`faults`], before they become sentences.
+pub fn causes(log: &Log) -> Vec<Cause> {
     log.owner_switch().run(|| find_faults(log))
 }
 
-fn find_faults(log: &Log) -> Vec<String> {
+fn find_faults(log: &Log) -> Vec<Cause> {
     let found =
         |table: &str| catalog::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).pop();
     let tables = [
@@ -90,7 +96,7 @@ fn find_faults(log: &Log) -> Vec<String> {
     let mut faults = Vec::new();
     for (table, oid) in &tables {
         let Some(oid) = oid else {
-            faults.push(format!("table {table} is missing"));
+            faults.push(Cause::Other(format!("table {table} is missing")));
             continue;
         };
         for guard in guards(log).iter().filter(|guard| guard.table == *table) {
@@ -101,18 +107,29 @@ fn find_faults(log: &Log) -> Vec<String> {
                     row.get::<bool>(3)?,
                 ))
             });
-            let problem = match found.first() {
-                None => "is missing",
-                Some((_, _, Some(false))) => "calls a function that is not the extension's",
-                Some((_, Some(false), _)) => "is disabled",
+            let trigger = || TriggerName {
+                table: catalog::lookup::Name::of(*oid).unwrap_or_default(),
+                name: guard.name.to_owned(),
+            };
+            let other = |problem: &str| {
+                Cause::Other(format!("trigger {} on {table} {problem}", guard.name))
+            };
+            let cause = match found.first() {
+                None => Cause::MissingTrigger(trigger()),
+                Some((_, _, Some(false))) => other("calls a function that is not the extension's"),
+                Some((_, Some(false), _)) => Cause::DisabledTrigger(trigger()),
                 Some((definition, ..)) if definition.as_ref() != Some(&guard.definition) => {
-                    "was changed"
+                    other("was changed")
                 }
                 Some(_) => continue,
             };
-            faults.push(format!("trigger {} on {table} {problem}", guard.name));
+            faults.push(cause);
         }
-        faults.extend(catalog::values::<String>(MEDDLERS, &[(*oid).into()]));
+        faults.extend(
+            catalog::values::<String>(MEDDLERS, &[(*oid).into()])
+                .into_iter()
+                .map(Cause::Other),
+        );
     }
     faults
 }

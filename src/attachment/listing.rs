@@ -1,0 +1,68 @@
+//! Lists the caller's attachments with their problems, for `attachments()` and `status()`.
+
+use super::cause::Cause;
+use super::check;
+use super::kind::Engine;
+use super::store::{self, Attachment, Unreadable};
+use super::table::Table;
+use super::trigger;
+use crate::pg::catalog::{self, quote_ident};
+
+pub struct Listed {
+    pub table: String,
+    pub engine: &'static str,
+    pub name: Option<String>,
+    pub detach_call: String,
+    pub causes: Vec<Cause>,
+    /// `None` for a trigger with invalid arguments.
+    pub part: Option<Attachment>,
+}
+
+/// Lists the attachments of all tables.
+pub fn all(engines: &[&'static Engine]) -> Vec<Listed> {
+    let (found, unreadable) = store::group(engines, trigger::on(&trigger::tables()));
+    let originals = found.iter().filter(|one| !one.is_copy());
+    of(originals.flat_map(Attachment::parts).collect(), unreadable)
+}
+
+pub fn of(parts: Vec<Attachment>, unreadable: Vec<Unreadable>) -> Vec<Listed> {
+    let parts = parts.into_iter().filter(|part| is_callers(&part.table));
+    let mut all = Vec::from_iter(parts.map(|part| Listed {
+        table: part.table.name.to_string(),
+        engine: part.engine.name,
+        name: part.label(),
+        detach_call: part.detach_call(),
+        causes: check::causes(&part),
+        part: Some(part),
+    }));
+    all.extend(unreadable.into_iter().filter_map(invalid));
+    all.sort_by_cached_key(|one| {
+        (
+            one.table.clone(),
+            one.engine,
+            one.name.clone(),
+            one.detach_call.clone(),
+        )
+    });
+    all
+}
+
+fn invalid(found: Unreadable) -> Option<Listed> {
+    let table = Table::of(found.trigger.table).filter(is_callers)?.name;
+    let name = found.trigger.name;
+    Some(Listed {
+        table: table.to_string(),
+        engine: found.engine.name,
+        detach_call: format!("DROP TRIGGER {} ON {table}", quote_ident(&name)),
+        causes: vec![Cause::Other(format!(
+            "trigger {name} has invalid arguments: {}",
+            found.reason
+        ))],
+        name: Some(name),
+        part: None,
+    })
+}
+
+fn is_callers(table: &Table) -> bool {
+    catalog::has_privileges_of(catalog::current_user(), table.owner)
+}

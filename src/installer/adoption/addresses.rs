@@ -1,0 +1,56 @@
+//! Finds out whether strangers can read the addresses that tenancy copies from `auth.users` into an adopted table.
+//!
+//! The text of a policy does not tell whom it admits. So its condition is evaluated with the claims of a guest and of a new account.
+
+use super::obstacles::count;
+use super::usage::TableUsage;
+use crate::installer::topics::definition::Module;
+use crate::pg::catalog::{self, quote_qualified};
+use crate::pg::context::with_settings;
+use serde_json::json;
+
+const MODULE: &str = "tenancy";
+const TABLE: &str = "profiles";
+pub const COLUMN: &str = "email";
+
+/// No generator of UUIDs returns this one.
+const STRANGER: &str = "ffffffff-ffff-0fff-ffff-fffffffffffe";
+/// An upgrade and `status()` read no table whole.
+const SAMPLED_ROWS: usize = 1000;
+
+/// Describes the leak, if there is one. `grantee` is a role that is about to get SELECT on the whole table.
+pub fn leak(module: &Module, usage: TableUsage, grantee: Option<&str>) -> Option<String> {
+    if (module.name, usage.table) != (MODULE, TABLE) {
+        return None;
+    }
+    let oid = catalog::find(usage.schema, TABLE)?;
+    let table = quote_qualified(usage.schema, TABLE);
+    let reads = |role: &str, person: Option<&str>| {
+        let arguments = [
+            oid.into(),
+            role.into(),
+            COLUMN.into(),
+            (grantee == Some(role)).into(),
+        ];
+        let condition =
+            catalog::values::<String>(include_str!("readable_rows.sql"), &arguments).pop()?;
+        // The row of NULLs stands for the future rows of an empty table.
+        let rows = format!(
+            "SELECT FROM ((TABLE {table} LIMIT {SAMPLED_ROWS}) UNION ALL SELECT (NULL::{table}).*) AS {TABLE} WHERE {condition} LIMIT 1"
+        );
+        let claims = json!({"role": role, "sub": person}).to_string();
+        let settings = [
+            (c"request.jwt.claims", claims.as_str()),
+            (c"request.jwt.claim.role", role),
+            (c"request.jwt.claim.sub", person.unwrap_or_default()),
+        ];
+        with_settings(&settings, || count(usage.schema, &rows))
+    };
+    let mut strangers = [("anon", None), ("authenticated", Some(STRANGER))].into_iter();
+    let (role, _) = strangers.find(|(role, person)| reads(role, *person).is_some())?;
+    Some(format!(
+        "the module copies the address of each account into column {COLUMN} of table {table}, where role {role} reads the rows of strangers"
+    ))
+}
+
+pub const REMEDY: &str = "Limit your SELECT policies on the table to the person's own row.";

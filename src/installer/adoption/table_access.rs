@@ -1,0 +1,211 @@
+//! Decides whether a module opens an adopted table to app roles, and words that decision.
+//!
+//! The registry has one fact of the kind `access` for each adopted table. Its name is the [`Access`], and its definition lists
+//! the table's openings. So the choice outlasts a repair, an upgrade, a dump and `DROP EXTENSION`.
+
+use super::finding::{Effect, Finding};
+use super::usage::TableUsage;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::kind::ObjectKind;
+use crate::pg::catalog::{self, columns, quote_ident, quote_literal, quote_qualified};
+use std::collections::BTreeSet;
+
+pub const OPTION: &str = "module_access";
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Access {
+    /// The table had columns of its own at its adoption, and the owner has not chosen.
+    Withheld,
+    /// The table had none, or a release before 0.6.0 adopted it. The owner has not chosen.
+    Given,
+    On,
+    Off,
+}
+
+impl Access {
+    pub fn name(self) -> &'static str {
+        match self {
+            Access::Withheld => "withheld",
+            Access::Given => "given",
+            Access::On => "on",
+            Access::Off => "off",
+        }
+    }
+
+    /// Reads the access to a table from the facts of the origin `before`.
+    pub fn recorded(before: &Description, table: &str) -> Option<Access> {
+        let (key, _) = before
+            .of_kind(ObjectKind::Access)
+            .find(|(key, _)| key.relation == table)?;
+        let all = [Access::Withheld, Access::Given, Access::On, Access::Off];
+        all.into_iter().find(|access| access.name() == key.name)
+    }
+
+    pub fn default_for(usage: TableUsage) -> Access {
+        match own_columns(usage).is_empty() {
+            true => Access::Given,
+            false => Access::Withheld,
+        }
+    }
+
+    pub fn is_open(self) -> bool {
+        matches!(self, Access::Given | Access::On)
+    }
+
+    pub fn is_chosen(self) -> bool {
+        matches!(self, Access::On | Access::Off)
+    }
+}
+
+/// Returns the quoted names of the table's columns that the module does not define.
+pub fn own_columns(usage: TableUsage) -> Vec<String> {
+    let defined = usage.columns();
+    let all = catalog::find(usage.schema, usage.table)
+        .map(columns::all)
+        .unwrap_or_default();
+    let own = all.iter().filter(|column| !defined.contains(&column.name));
+    own.map(|column| quote_ident(&column.name)).collect()
+}
+
+/// Returns the adopted tables that the definition has. A removed part leaves others in `before`.
+pub fn adopted<'a>(
+    schema: &'a str,
+    before: &Description,
+    definition: &'a Description,
+) -> Vec<TableUsage<'a>> {
+    let tables = definition.of_kind(ObjectKind::Table);
+    let adopted = tables.filter(|(key, _)| !key.is_private && before.get(key).is_some());
+    adopted
+        .map(|(key, _)| TableUsage {
+            schema,
+            table: &key.relation,
+            definition,
+        })
+        .collect()
+}
+
+/// Notes the table's access in `before`, and returns the objects that the module leaves out. `made` is the recorded
+/// definition, and `found` describes the schema.
+pub fn decide(
+    usage: TableUsage,
+    before: &mut Description,
+    made: &Description,
+    found: &Description,
+) -> Vec<FactKey> {
+    let openings = usage.openings();
+    let access = Access::recorded(before, usage.table).unwrap_or_else(|| {
+        let earlier = TableUsage {
+            definition: made,
+            ..usage
+        };
+        match earlier.openings().is_empty() {
+            true => Access::default_for(usage),
+            false => Access::Given,
+        }
+    });
+    let names = Vec::from_iter(openings.iter().map(|key| key.to_string()));
+    let fact = (
+        FactKey::of(ObjectKind::Access, usage.table, access.name()),
+        names.join(", "),
+    );
+    match before.facts.iter_mut().find(|(key, _)| *key == fact.0) {
+        Some(recorded) => *recorded = fact,
+        None => before.facts.push(fact),
+    }
+    if !access.is_open() {
+        return openings.into_iter().cloned().collect();
+    }
+    // The owner may have granted or revoked while the table was closed. Closing it again returns to that state.
+    for grant in openings {
+        if grant.kind == ObjectKind::Grant && made.get(grant).is_none() {
+            before.facts.retain(|(key, _)| key != grant);
+            before
+                .facts
+                .extend(found.get(grant).map(|_| (grant.clone(), String::new())));
+        }
+    }
+    Vec::new()
+}
+
+/// Returns the adopted tables for which the option makes a difference.
+pub fn with_openings(before: &Description) -> Vec<&str> {
+    let facts = before
+        .of_kind(ObjectKind::Access)
+        .filter(|(_, openings)| !openings.is_empty());
+    facts.map(|(key, _)| key.relation.as_str()).collect()
+}
+
+/// Returns the statement that makes a choice.
+pub fn choice(usage: TableUsage, access: Access) -> String {
+    let table = quote_literal(&quote_qualified(usage.schema, usage.table));
+    format!(
+        "SELECT community_core.set_option({table}, '{OPTION}', '{}')",
+        access.name()
+    )
+}
+
+/// Returns the statement that closes the table, with the one that accepts as a comment.
+pub fn both_choices(usage: TableUsage) -> String {
+    format!(
+        "{} -- or accept it: {}",
+        choice(usage, Access::Off),
+        choice(usage, Access::On)
+    )
+}
+
+/// Describes the application's columns that the module opens, for a table whose access is [`Access::Given`].
+pub fn exposure(usage: TableUsage) -> Option<String> {
+    let own = own_columns(usage);
+    (!own.is_empty() && !usage.openings().is_empty()).then(|| {
+        let table = quote_qualified(usage.schema, usage.table);
+        format!(
+            "the module's policies and grants open your columns {} of table {table} to app roles",
+            own.join(", ")
+        )
+    })
+}
+
+/// Returns a warning that says what does not work while the table is closed, and a finding for each object that is left out.
+pub fn omissions(usage: TableUsage) -> Vec<Finding> {
+    let (table, openings) = (usage.table, usage.openings());
+    if openings.is_empty() {
+        return Vec::new();
+    }
+    let own = own_columns(usage).join(", ");
+    let elsewhere = |kind: ObjectKind| {
+        let others = openings
+            .iter()
+            .filter(|key| key.kind == kind && key.relation != table);
+        BTreeSet::from_iter(others.map(|key| key.bare_name()))
+    };
+    let mut detail = format!(
+        "table {table} has columns of your own ({own}), so app roles use it only as your own grants and policies allow"
+    );
+    for (consequence, names) in [
+        ("they need these rights to use", usage.dependents()),
+        ("they cannot call", elsewhere(ObjectKind::FunctionGrant)),
+        (
+            "they get no policy on the log",
+            elsewhere(ObjectKind::Policy),
+        ),
+    ] {
+        if !names.is_empty() {
+            detail += &format!("; {consequence} {}", Vec::from_iter(names).join(", "));
+        }
+    }
+    detail += &format!(
+        "; if they may read and write your columns too, run {}",
+        choice(usage, Access::On)
+    );
+    let warning = Effect::Warn.of(&FactKey::of(ObjectKind::Table, table, ""), detail);
+    let omit = |key: &&FactKey| {
+        Effect::Omit.of(
+            key,
+            format!("it would open your columns {own} of table {table}"),
+        )
+    };
+    [warning]
+        .into_iter()
+        .chain(openings.iter().map(omit))
+        .collect()
+}

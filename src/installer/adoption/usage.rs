@@ -1,0 +1,167 @@
+//! Finds the ways in which a module's definition writes, copies and opens one of its tables.
+
+use crate::attachment::trigger_text::TriggerText;
+use crate::installer::compare::describe::{Description, FactKey};
+use crate::installer::compare::facts::{FunctionHead, Grant, admits_app_role};
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::compare::wording::{called_in, mentions, names_in};
+use crate::pg::catalog::quote_ident;
+use crate::pg::catalog::unpinned::{self, Unpinned, Write};
+use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
+
+const RECORDING: &str = "audit_record";
+
+/// The engines' trigger functions that insert into a table which their argument names.
+const INSERTING: [&str; 3] = [RECORDING, "maintain_mutual_choice", "retention_policy"];
+
+/// The modules' trigger functions that copy every column of a row, each with its log.
+const COPYING: [(&str, &str); 3] = [
+    ("log_admin_change", "admin_audit_log"),
+    ("record_profile_change", "profile_events"),
+    ("record_staff_action", "audit_logs"),
+];
+
+#[derive(Clone, Copy)]
+pub struct TableUsage<'a> {
+    pub schema: &'a str,
+    pub table: &'a str,
+    pub definition: &'a Description,
+}
+
+impl<'a> TableUsage<'a> {
+    /// Returns the columns that the module defines.
+    pub fn columns(self) -> Vec<String> {
+        self.parts(ObjectKind::Column)
+            .map(|(key, _)| key.name.clone())
+            .collect()
+    }
+
+    /// Returns the policies and grants through which app roles reach all columns, those of the application included.
+    pub fn openings(self) -> Vec<&'a FactKey> {
+        let logs = self.logs();
+        let returning = self
+            .definition
+            .of_kind(ObjectKind::Function)
+            .filter(|(_, text)| {
+                let head = FunctionHead::decode(text);
+                head.is_definer && head.returns(self.table)
+            });
+        let returning = Vec::from_iter(returning.map(|(key, _)| &key.name));
+        let is_for_app_role = |key: &FactKey| Grant::decode(&key.name).is_for_app_role();
+        let openings = self
+            .definition
+            .facts
+            .iter()
+            .filter(|(key, text)| match key.kind {
+                ObjectKind::Policy => {
+                    (key.relation == self.table || logs.contains(&key.relation))
+                        && admits_app_role(text)
+                }
+                ObjectKind::Grant => key.relation == self.table && is_for_app_role(key),
+                ObjectKind::FunctionGrant => {
+                    returning.contains(&&key.relation) && is_for_app_role(key)
+                }
+                _ => false,
+            });
+        openings.map(|(key, _)| key).collect()
+    }
+
+    /// Returns the logs that get copies of all columns.
+    pub fn logs(self) -> BTreeSet<String> {
+        let log = |(_, text): &(FactKey, String)| match TriggerText::parse(text) {
+            Some(call) => {
+                let recording: serde_json::Value = call.argument(&[RECORDING])?;
+                recording["log"].as_str().map(str::to_owned)
+            }
+            None => {
+                let is_called =
+                    |(function, _): &(&str, &str)| called_in(text).any(|name| name == *function);
+                COPYING
+                    .into_iter()
+                    .find(is_called)
+                    .map(|(_, log)| log.to_owned())
+            }
+        };
+        self.parts(ObjectKind::Trigger).filter_map(log).collect()
+    }
+
+    /// Returns the functions, views, and other tables with policies, that use the table with the caller's rights.
+    pub fn dependents(self) -> BTreeSet<&'a str> {
+        let grants = self.definition.of_kind(ObjectKind::FunctionGrant);
+        let grants = grants.filter(|(key, _)| Grant::decode(&key.name).is_for_app_role());
+        let callable = BTreeSet::from_iter(grants.map(|(key, _)| &key.relation));
+        let mut others =
+            Vec::from_iter(
+                self.definition
+                    .facts
+                    .iter()
+                    .filter(|(key, text)| match key.kind {
+                        ObjectKind::Policy => key.relation != self.table,
+                        ObjectKind::View => mentions(text, "security_invoker"),
+                        ObjectKind::Function => {
+                            callable.contains(&key.name) && !FunctionHead::decode(text).is_definer
+                        }
+                        _ => false,
+                    }),
+            );
+        let is_used =
+            |text: &str| text.contains(self.table) && names_in(text).any(|name| name == self.table);
+        let mut found = Vec::from_iter(others.extract_if(.., |(_, text)| is_used(text)));
+        let mut names = BTreeSet::new();
+        while let Some((key, _)) = found.pop() {
+            if key.kind == ObjectKind::Function {
+                found.extend(others.extract_if(.., |(_, text)| {
+                    called_in(text).any(|name| name == key.bare_name())
+                }));
+            }
+            if !key.is_private {
+                names.insert(key.bare_name());
+            }
+        }
+        names
+    }
+
+    /// Checks whether a function or an engine of the module inserts rows.
+    pub fn is_inserted(self) -> bool {
+        let fills = |call: TriggerText| {
+            INSERTING.contains(&call.function) && mentions(call.literal, self.table)
+        };
+        let mut triggers = self.definition.of_kind(ObjectKind::Trigger);
+        self.is_target_of("INSERT INTO")
+            || triggers.any(|(key, text)| {
+                key.relation != self.table && TriggerText::parse(text).is_some_and(fills)
+            })
+    }
+
+    /// Returns the application's triggers that `search` finds for the writes of the module's functions.
+    pub fn unpinned_triggers(self, table: Oid, search: unpinned::Search) -> BTreeSet<Unpinned> {
+        let columns = self.columns();
+        let is_inserted = self.is_target_of("INSERT INTO");
+        let writes = [
+            is_inserted.then_some(Write::Insert),
+            // An INSERT may be an upsert.
+            (is_inserted || self.is_target_of("UPDATE")).then_some(Write::Update(&columns)),
+            self.is_target_of("DELETE FROM").then_some(Write::Delete),
+        ];
+        writes
+            .into_iter()
+            .flatten()
+            .flat_map(|write| search(table, write))
+            .collect()
+    }
+
+    /// Checks whether a function has this command for the table. Functions name each table with its schema.
+    fn is_target_of(self, command: &str) -> bool {
+        let start = format!("{command} {}.", quote_ident(self.schema));
+        let functions = self.definition.of_kind(ObjectKind::Function);
+        let mut targets = functions.flat_map(|(_, text)| text.split(&start).skip(1));
+        targets.any(|rest| names_in(rest).next() == Some(self.table))
+    }
+
+    fn parts(self, kind: ObjectKind) -> impl Iterator<Item = &'a (FactKey, String)> {
+        self.definition
+            .of_kind(kind)
+            .filter(move |(key, _)| key.relation == self.table)
+    }
+}

@@ -1,0 +1,99 @@
+//! Records the start, end, row count and error of installations, migrations and catch-ups. The caller acts as the state's owner.
+
+use crate::pg::catalog;
+use pgrx::datum::{TimestampWithTimeZone, clock_timestamp};
+
+#[derive(Clone, Copy)]
+pub enum RunKind {
+    Installation,
+    Migration,
+    CatchUp,
+}
+
+pub enum Ending<'a> {
+    /// A later batch continues the same record.
+    Paused,
+    Finished,
+    Failed(&'a str),
+}
+
+/// PostgreSQL resets these counts only between transactions, so their difference within one is exact.
+const WRITTEN_ROWS: &str = "
+SELECT sum(pg_stat_get_xact_tuples_inserted(d.objid) + pg_stat_get_xact_tuples_updated(d.objid) + pg_stat_get_xact_tuples_deleted(d.objid))::bigint
+FROM pg_namespace n JOIN pg_depend d ON (d.refclassid, d.refobjid, d.classid) = ('pg_namespace'::regclass, n.oid, 'pg_class'::regclass)
+WHERE n.nspname IN ($1, $1 || '_private')";
+
+const RECORD: &str = "
+WITH earlier AS (SELECT started_at, finished_at FROM community_state.module_run WHERE (schema, kind) = ($1, $2)),
+     outdated AS (DELETE FROM community_state.module_run WHERE (schema, kind) = ($1, $2)
+                  AND started_at IN (SELECT started_at FROM earlier WHERE finished_at IS NOT NULL ORDER BY 1 DESC OFFSET 99))
+INSERT INTO community_state.module_run AS r (schema, kind, version, started_at, finished_at, rows, error)
+SELECT $1, $2, $3, coalesce(max(started_at), $4), $5, $6, $7 FROM earlier WHERE finished_at IS NULL
+ON CONFLICT (schema, kind, started_at) DO UPDATE SET finished_at = $5, rows = r.rows + $6, error = $7
+RETURNING true";
+
+/// Work on one schema within one transaction.
+pub struct ModuleRun {
+    schema: String,
+    kind: RunKind,
+    started_at: TimestampWithTimeZone,
+    rows_before: i64,
+}
+
+impl ModuleRun {
+    pub fn start(schema: &str, kind: RunKind) -> ModuleRun {
+        ModuleRun {
+            schema: schema.to_owned(),
+            kind,
+            started_at: clock_timestamp(),
+            rows_before: written_rows(schema),
+        }
+    }
+
+    /// Records nothing before ALTER EXTENSION UPDATE, which creates the table.
+    pub fn end(self, ending: Ending) {
+        if catalog::find_named(c"community_state", c"module_run").is_none() {
+            return;
+        }
+        let kind = match self.kind {
+            RunKind::Installation => "installation",
+            RunKind::Migration => "migration",
+            RunKind::CatchUp => "catch_up",
+        };
+        let (rows, error) = match ending {
+            Ending::Failed(error) => (0, Some(error)),
+            // The counts of a dropped table go with it.
+            _ => ((written_rows(&self.schema) - self.rows_before).max(0), None),
+        };
+        let finished_at = (!matches!(ending, Ending::Paused)).then(clock_timestamp);
+        let arguments = [
+            self.schema.into(),
+            kind.into(),
+            env!("CARGO_PKG_VERSION").into(),
+            self.started_at.into(),
+            finished_at.into(),
+            rows.into(),
+            error.into(),
+        ];
+        catalog::written::<bool>(RECORD, &arguments);
+    }
+}
+
+fn written_rows(schema: &str) -> i64 {
+    catalog::values(WRITTEN_ROWS, &[schema.into()])
+        .pop()
+        .unwrap_or_default()
+}
+
+pub fn has_migration_failed(schema: &str) -> bool {
+    let latest = "SELECT error IS NOT NULL FROM community_state.module_run WHERE (schema, kind) = ($1, 'migration') ORDER BY started_at DESC LIMIT 1";
+    catalog::values::<bool>(latest, &[schema.into()]) == [true]
+}
+
+/// Records the error of a batch of the catch-up, which always works on the first schema that has steps.
+pub fn fail_catch_up(error: &str) {
+    let first = "SELECT min(schema) FROM community_state.catch_up JOIN community_state.module USING (schema) WHERE removed_at IS NULL";
+    for schema in catalog::values::<String>(first, &[]) {
+        ModuleRun::start(&schema, RunKind::CatchUp).end(Ending::Failed(error));
+    }
+}
