@@ -72,6 +72,7 @@ fn audit_changes(
     };
     setup::attach(target.oid, request);
     setup::warn_of_choices(&target);
+    person::unerasable::warn_of_table(target.oid);
 }
 
 #[pg_extern]

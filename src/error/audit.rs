@@ -22,6 +22,15 @@ errors! {
     recorded_without_key(table: &str) ERRCODE_WARNING,
         "table {table} has no primary key, so audit_history and an erasure cannot find the entries of a row",
         "Add a primary key.";
+    unerasable_people(table: &str, literal: &str) ERRCODE_WARNING,
+        "the recording of {table} holds people's rows and is not erasable, so its entries outlast their deletion",
+        "SELECT community_core.audit_changes({literal}, erasable => true) /* This covers new entries. To keep all entries on purpose, pass false. */";
+    unerasable_without_key(table: &str, literal: &str) ERRCODE_WARNING,
+        "the recording of {table} holds people's rows and cannot be erasable, because the table has no primary key",
+        "SELECT community_core.audit_changes({literal}, erasable => false) /* This keeps all entries. Otherwise add a primary key, and pass true. */";
+    dropped_type(oid: u32) ERRCODE_UNDEFINED_OBJECT,
+        "another transaction has dropped the type or function with OID {oid}",
+        "Run the statement again.";
     unknown_schema(schema: &str) ERRCODE_INVALID_SCHEMA_NAME,
         "schema \"{schema}\" does not exist",
         "Give argument \"schema\" the name as it is stored, without quotes.";
@@ -164,7 +173,7 @@ errors! {
         "cannot change the option record of {table} while a trigger of its recording is missing or disabled",
         "Call community_core.audit_changes('{table}') first.";
     malformed_claims(table: &str) ERRCODE_WARNING,
-        "the entries about {table} have no actor, because request.jwt.claims is not a JSON object",
+        "the entries about {table} have no actor, because request.jwt.claims is not a JSON object with the key \"sub\"",
         "Set it to an object such as {{\"sub\": \"7\"}}. This session gets no further warning.";
     log_of_itself(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {table} cannot record its own changes",

@@ -34,9 +34,13 @@ pub fn subject() -> Option<String> {
     }
 }
 
-/// Checks whether the setting has a text that is no JSON object.
+/// Checks whether the setting has a text that is no JSON object, or an object that lacks `sub` by mistake. The claims of a guest
+/// or a service are empty or have `role`.
 pub fn are_malformed() -> bool {
-    claims_text().is_some_and(|text| !text.trim().is_empty() && parse(text).is_none())
+    let is_sound = |claims: Map<String, Value>| {
+        claims.is_empty() || claims.contains_key("sub") || claims.contains_key("role")
+    };
+    claims_text().is_some_and(|text| !text.trim().is_empty() && !parse(text).is_some_and(is_sound))
 }
 
 /// Returns the claims as an object, if they are one that jsonb can hold.

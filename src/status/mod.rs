@@ -61,6 +61,7 @@ fn status() -> TableIterator<
                     rows.extend(run_all(include_str!("verification_pace.sql")));
                 }
                 rows.extend(run_all(include_str!("grants.sql")));
+                rows.extend(run_all(include_str!("audit_coverage.sql")));
                 if crate::state::has("catch_up") {
                     rows.extend(run_all(include_str!("catch_up.sql")));
                 }
@@ -73,6 +74,9 @@ fn status() -> TableIterator<
             });
         }
         rows.extend(guarded("personal_data", personal_data::gaps));
+        rows.extend(guarded("audit_erasable", || {
+            lapses::rows("audit_erasable", crate::engines::person::unerasable::all())
+        }));
         rows.extend(guarded("erasure_index", personal_data::indexes));
         for owner in engine_owners() {
             rows.extend(as_owner(owner, || {

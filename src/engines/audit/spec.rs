@@ -60,10 +60,14 @@ impl Recording {
 
     /// Checks whether the values of a column of the table reach the log, in an image or in a column of their own.
     pub fn records(&self, column: &str) -> bool {
-        let has_it = |source: &Source| {
-            source.column() == Some(column) || source.is_image() && !self.excludes(column)
-        };
-        self.mapping.values().any(has_it)
+        self.copies(column) || self.mapping.values().any(Source::is_image) && !self.excludes(column)
+    }
+
+    /// Checks whether the log has a column of its own for a column of the table.
+    pub fn copies(&self, column: &str) -> bool {
+        self.mapping
+            .values()
+            .any(|source| source.column() == Some(column))
     }
 
     /// Returns the columns that a whole image has. A virtual column has no value in the rows that a trigger gets.

@@ -23,6 +23,7 @@ mod people;
 mod request;
 mod search;
 pub mod spec;
+pub mod unerasable;
 mod verify;
 
 use self::link::Link;
@@ -86,6 +87,7 @@ fn declare_personal_data(
         error::raise(errors::stays_without_reason(&qualified_name(&table), key));
     }
     declare::declare(table.oid(), entry);
+    unerasable::warn_of_table(table.oid());
 }
 
 #[pg_extern]
@@ -115,6 +117,7 @@ fn declare_parent(target: Option<Regclass>, column_name: Option<&str>, parent: O
         ..default.entry
     };
     declare::declare(table.oid(), entry);
+    unerasable::warn_of_table(table.oid());
 }
 
 #[pg_extern]
@@ -228,7 +231,9 @@ fn declare_people(
         name!(erasure, Option<String>),
     ),
 > {
-    let links = people::declare(required(table, "table").oid());
+    let table = required(table, "table").oid();
+    let links = people::declare(table);
+    unerasable::warn_of_map(table);
     TableIterator::new(links.into_iter().map(|Link { table, entry, .. }| {
         (
             table.name.to_string(),

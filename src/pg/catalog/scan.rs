@@ -141,3 +141,21 @@ fn bindings(index: &CatalogIndex, relation: Oid) -> Vec<[Oid; 2]> {
     });
     pairs
 }
+
+/// Returns the sequences that a column owns, as a serial or an identity column does.
+pub fn owned_sequences(table: Oid, column: i16) -> Vec<Oid> {
+    let class = pg_sys::RelationRelationId;
+    let mut relations = Vec::new();
+    BY_REFERENCED.scan_columns(&[[class, table]], &mut |row, _| {
+        // SAFETY: a row of pg_depend begins with two object addresses, which are never NULL.
+        let [part, whole] =
+            unsafe { *pg_sys::heap_tuple_get_struct::<[pg_sys::ObjectAddress; 2]>(row) };
+        if part.classId == class && whole.objectSubId == i32::from(column) {
+            relations.push(part.objectId);
+        }
+    });
+    // SAFETY: any OID is acceptable; an unknown one gives 0.
+    relations
+        .retain(|one| unsafe { pg_sys::get_rel_relkind(*one) } as u8 == pg_sys::RELKIND_SEQUENCE);
+    relations
+}

@@ -14,7 +14,7 @@ const SIZE: u32 = 0x0FFF_FFFF;
 /// The entry has the end of its child in the place of the length, as every 32nd does.
 const HAS_END: u32 = 0x8000_0000;
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub enum Child<'a> {
     /// A string in the database's encoding.
     Text(&'a [u8]),
@@ -92,6 +92,27 @@ pub fn as_child(container: &[u8]) -> Child<'_> {
     scalar
         .and_then(|_| children(container, 1)?.pop())
         .unwrap_or(Child::Container(container))
+}
+
+/// Returns the number of an object's members. Other documents have none.
+pub fn member_count(container: &[u8]) -> usize {
+    word(container, 0)
+        .filter(|header| header & OBJECT != 0)
+        .map_or(0, |header| (header & SIZE) as usize)
+}
+
+/// Returns the keys and values of an object, in the order that [`object`] takes.
+pub fn members(container: &[u8]) -> Vec<(&[u8], Child<'_>)> {
+    let children = children(container, 2 * member_count(container)).unwrap_or_default();
+    let (keys, values) = children.split_at(children.len() / 2);
+    let members = keys
+        .iter()
+        .zip(values)
+        .filter_map(|(key, value)| match key {
+            Child::Text(key) => Some((*key, *value)),
+            _ => None,
+        });
+    members.collect()
 }
 
 fn word(bytes: &[u8], place: usize) -> Option<u32> {

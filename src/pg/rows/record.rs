@@ -75,6 +75,17 @@ impl Record<'_> {
     }
 }
 
+/// Returns a copied `jsonb` as text.
+pub fn jsonb_text(value: &StoredJsonb) -> Option<String> {
+    let datum = value.clone().into_datum()?;
+    // SAFETY: the datum is a jsonb that was just allocated, and the text is a copy.
+    unsafe {
+        let text = output(datum, pg_sys::JSONBOID);
+        pg_sys::pfree(datum.cast_mut_ptr());
+        Some(text)
+    }
+}
+
 /// Returns a value as its type's output function writes it.
 ///
 /// # Safety

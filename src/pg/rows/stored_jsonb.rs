@@ -1,5 +1,6 @@
 //! A `jsonb` that passes from a query to a function's result without being printed and parsed.
 
+use super::jsonb_format::{self, Child};
 use pgrx::callconv::{BoxRet, FcInfo};
 use pgrx::datum::Datum;
 use pgrx::pgrx_sql_entity_graph::metadata::{
@@ -12,6 +13,37 @@ use pgrx::{IntoDatum, pg_sys, varlena};
 pub struct StoredJsonb(Vec<u8>);
 
 impl StoredJsonb {
+    pub fn has_members(&self) -> bool {
+        jsonb_format::member_count(&self.0) > 0
+    }
+
+    /// Returns the sorted keys whose values differ between two objects, or that only one of them has.
+    pub fn differing_keys(objects: &[Option<StoredJsonb>; 2]) -> Vec<String> {
+        let members = objects
+            .iter()
+            .flatten()
+            .flat_map(|object| jsonb_format::members(&object.0));
+        let mut members = Vec::from_iter(members);
+        members.sort_unstable_by_key(|(key, _)| *key);
+        let keys = members.chunk_by(|one, other| one.0 == other.0);
+        let differing = keys.filter(|same_key| !matches!(same_key, [one, other] if one == other));
+        differing
+            .map(|same_key| String::from_utf8_lossy(same_key[0].0).into_owned())
+            .collect()
+    }
+
+    /// Removes the members of an object that are null and have one of these keys.
+    pub fn without_nulls(self, keys: &[String]) -> StoredJsonb {
+        if keys.is_empty() {
+            return self;
+        }
+        let mut members = jsonb_format::members(&self.0);
+        members.retain(|(key, value)| {
+            *value != Child::Null || keys.iter().all(|other| other.as_bytes() != *key)
+        });
+        StoredJsonb(jsonb_format::object(&members))
+    }
+
     /// # Safety
     /// The value is a `jsonb`.
     pub(in crate::pg) unsafe fn copy(value: pg_sys::Datum) -> StoredJsonb {

@@ -6,7 +6,7 @@ SELECT current_setting('server_version_num')::int >= 180000 AS has_virtual \gset
 SELECT community_core.audit_changes('post');
 \if :has_virtual
 SELECT test.is_refused('ALTER TABLE comment DROP hidden; ALTER TABLE comment ADD hidden boolean GENERATED ALWAYS AS (post_id > 1)', 'is virtual');
-SELECT test.is_refused('ALTER TABLE post ADD twice int GENERATED ALWAYS AS (2 * id)', 'is virtual');
+SELECT test.commits('ALTER TABLE post ADD thrice int GENERATED ALWAYS AS (3 * id)');
 ALTER TABLE comment ADD is_first boolean GENERATED ALWAYS AS (post_id = 1);
 SELECT test.fails($$SELECT community_core.create_counter('comment', 'post_id', 'post', 'comments', filter => 'is_first')$$, '0A000', 'is virtual');
 SELECT test.commits($$ALTER TABLE post ADD twice int GENERATED ALWAYS AS (2 * id); SELECT community_core.audit_changes('post', exclude => '{twice}')$$);

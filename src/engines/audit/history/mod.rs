@@ -56,9 +56,9 @@ fn audit_history(
         name!(context, Option<String>),
     ),
 > {
-    let changes = order::changes(&find(target, key, log));
+    let changes = order::stored_changes(&find(target, key, log));
     TableIterator::new(changes.into_iter().map(|change| {
-        let columns = order::changed_columns(&change);
+        let columns = StoredJsonb::differing_keys(&change.stored);
         let [old, new] = change.stored;
         (
             change.entry,

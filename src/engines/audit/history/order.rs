@@ -9,11 +9,31 @@ use crate::engines::audit::log::{KeyType, table_name};
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::{catalog, owner_rights};
 use pgrx::prelude::*;
-use std::collections::BTreeSet;
 
 /// Returns the changes of the row, the oldest first.
 pub fn changes(record: &Record) -> Vec<Change> {
-    let mut changes = record.changes();
+    in_order(record, record.changes())
+}
+
+/// As [`changes`], for a caller that needs the stored images only. Parses them only if their values can decide the order.
+pub fn stored_changes(record: &Record) -> Vec<Change> {
+    let mut changes = record.unparsed_changes();
+    if record.reader.log.key_type() == KeyType::Integer {
+        changes.sort_by_cached_key(|change| change.entry.parse::<i64>().ok());
+        let are_apart = changes.is_sorted_by(|one, next| microseconds(one) != microseconds(next));
+        if are_apart
+            && changes
+                .iter()
+                .all(|change| change.operation != Operation::Truncate)
+        {
+            return changes;
+        }
+    }
+    changes.iter_mut().for_each(Change::parse_images);
+    in_order(record, changes)
+}
+
+fn in_order(record: &Record, mut changes: Vec<Change>) -> Vec<Change> {
     order(&record.reader, &mut changes, None);
     let (reader, mut listed) = (&record.reader, Vec::<Change>::new());
     for change in changes {
@@ -178,16 +198,4 @@ pub fn has_pseudonym(value: &str) -> bool {
             .is_some_and(|hash| hex::decode_to_slice(hash, &mut [0; 16]).is_ok())
     };
     value.split("\"erased ").skip(1).any(is_hash)
-}
-
-/// Returns the names of the columns in which the two images differ.
-pub fn changed_columns(change: &Change) -> Vec<String> {
-    let none = Image::new();
-    let [old, new] = [&change.old, &change.new].map(|image| image.as_ref().unwrap_or(&none));
-    let names = BTreeSet::from_iter(old.keys().chain(new.keys()));
-    names
-        .into_iter()
-        .filter(|name| old.get(*name) != new.get(*name))
-        .cloned()
-        .collect()
 }

@@ -20,7 +20,7 @@ use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, quote_literal};
-use crate::pg::rows::record::Record;
+use crate::pg::rows::record::{Record, jsonb_text};
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::statement::Statement;
 use crate::pg::transaction::latest_snapshot;
@@ -56,6 +56,16 @@ pub struct Change {
     pub table: Oid,
 }
 
+impl Change {
+    /// Fills `old` and `new` from the stored images.
+    pub fn parse_images(&mut self) {
+        [self.old, self.new] = self
+            .stored
+            .each_ref()
+            .map(|stored| image::parse(&jsonb_text(stored.as_ref()?)?));
+    }
+}
+
 pub struct Reader {
     pub table: Oid,
     pub owner: Oid,
@@ -71,6 +81,8 @@ pub struct Reader {
     may_be_copy: bool,
     /// The present names of the recorded columns.
     columns: Vec<String>,
+    /// Earlier releases sealed null for these.
+    virtual_columns: Vec<String>,
     pub key: KeyReader,
     /// The present and former names of the key's columns.
     pub key_names: Vec<Vec<String>>,
@@ -151,6 +163,7 @@ impl Reader {
         let recorded = recording.image_columns(table);
         let mut reader = Reader {
             columns: recorded.into_iter().map(|column| column.name).collect(),
+            virtual_columns: Table::existing(table).virtual_columns(),
             last_note,
             may_be_copy: seal::is_replica(&log) || !seal::is_in_use(&log),
             is_open: unprepared(),
@@ -349,6 +362,13 @@ impl Reader {
 
     /// Reads a row of the statements, unless it is about another table that had the name.
     pub fn change(&self, row: &Record) -> Option<Change> {
+        let mut change = self.unparsed_change(row)?;
+        change.parse_images();
+        Some(change)
+    }
+
+    /// As [`Reader::change`], but leaves `old` and `new` empty.
+    pub fn unparsed_change(&self, row: &Record) -> Option<Change> {
         let time = row.get::<TimestampWithTimeZone>(2);
         let start = time.map(TimestampWithTimeZone::into_inner);
         let (name, schema) = (row.text(8), row.text(9));
@@ -358,7 +378,10 @@ impl Reader {
             start,
         };
         let alias = name.among(&self.timeline.aliases)?;
-        let [old, new] = [10, 11].map(|place| image::parse(&row.text(place)?));
+        let [old, new] = [10, 11].map(|place| {
+            let image = row.jsonb(place).filter(StoredJsonb::has_members)?;
+            Some(image.without_nulls(&self.virtual_columns))
+        });
         let is_about_row = row.get(12) == Some(true);
         let inferred = match is_about_row {
             true => Operation::between(old.as_ref(), new.as_ref()),
@@ -382,10 +405,9 @@ impl Reader {
                 exists: is_about_row && operation != Operation::Delete && !is_moved(13, 14),
                 operation,
                 word,
-                stored: [(&old, 10), (&new, 11)]
-                    .map(|(image, place)| image.as_ref().and_then(|_| row.jsonb(place))),
-                old,
-                new,
+                stored: [old, new],
+                old: None,
+                new: None,
                 table: alias.table,
             },
         )

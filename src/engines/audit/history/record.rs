@@ -25,6 +25,13 @@ impl Record {
 
     /// Returns the changes that the current user may read, and each TRUNCATE of the table, in no order.
     pub fn changes(&self) -> Vec<Change> {
+        let mut changes = self.unparsed_changes();
+        changes.iter_mut().for_each(Change::parse_images);
+        changes
+    }
+
+    /// As [`Record::changes`], with the stored images only.
+    pub fn unparsed_changes(&self) -> Vec<Change> {
         let changes = self.read();
         // A log that was rewritten after the snapshot looks empty, so only an empty result is in doubt.
         match changes.is_empty() {
@@ -36,14 +43,12 @@ impl Record {
     /// Checks whether an entry without a key can concern the row, as a bulk entry or a TRUNCATE does.
     pub fn has_unkeyed(&self) -> bool {
         let mut has_unkeyed = false;
-        preferring_indexes(|| {
-            self.reader.any_unkeyed.read(&[], |_| has_unkeyed = true);
-            if has_unkeyed {
-                self.reader
-                    .has_unkeyed
-                    .read(&self.arguments(), |row| has_unkeyed = row.required(1));
-            }
-        });
+        self.reader.any_unkeyed.read(&[], |_| has_unkeyed = true);
+        if has_unkeyed {
+            self.reader
+                .has_unkeyed
+                .read(&self.arguments(), |row| has_unkeyed = row.required(1));
+        }
         has_unkeyed
     }
 
@@ -64,7 +69,7 @@ impl Record {
         let reader = &self.reader;
         let arguments = self.arguments();
         let mut changes = Vec::new();
-        let mut add = |row: &Row| changes.extend(reader.change(row));
+        let mut add = |row: &Row| changes.extend(reader.unparsed_change(row));
         // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
         preferring_indexes(|| {
             reader.keyed.read(&arguments, &mut add);

@@ -2,7 +2,8 @@
 
 use super::personal::{PersonalColumn, ValueFormat};
 use crate::pg::catalog::lookup::is_builtin;
-use crate::pg::catalog::{self, Required, quote_ident};
+use crate::pg::catalog::types::{self, PgFunction, PgType};
+use crate::pg::catalog::{self, Column, columns, quote_ident, quote_qualified};
 use crate::pg::rows::sent_rows::Sending;
 use pgrx::pg_sys::{self, Oid};
 
@@ -17,6 +18,40 @@ pub enum Bytes {
 }
 
 impl Bytes {
+    fn of(type_oid: Oid) -> Bytes {
+        if let base @ (pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID) =
+            catalog::base_type(type_oid)
+        {
+            return Bytes::Integer(base);
+        }
+        let PgType {
+            send: Some(send),
+            kind,
+            element,
+            ..
+        } = PgType::of(type_oid)
+        else {
+            return Bytes::Text;
+        };
+        let PgFunction {
+            schema,
+            name,
+            first_argument,
+        } = PgFunction::of(send);
+        let writes_oids = name == "record_send"
+            || name.starts_with("reg") && name.ends_with("send")
+            || element.is_some_and(|element| !is_builtin(element));
+        let cannot_send = name == "array_send"
+            && element.is_some_and(|element| PgType::of(element).send.is_none())
+            || kind == pg_sys::TYPTYPE_DOMAIN
+                && first_argument
+                    .is_some_and(|taken| PgType::of(taken).kind == pg_sys::TYPTYPE_PSEUDO);
+        match writes_oids || cannot_send {
+            true => Bytes::Text,
+            false => Bytes::Sent(send, quote_qualified(&schema, &name)),
+        }
+    }
+
     /// Returns SQL for the bytes of a column of row `l`.
     pub fn sql(&self, column: &str) -> String {
         let column = quote_ident(column);
@@ -37,30 +72,17 @@ impl Bytes {
     }
 }
 
-/// The fourth column says whether a column is hashed as text.
-const COLUMNS: &str = "
-SELECT a.attname::text, t.oid, a.attnum,
-       (p.oid IS NULL OR p.proname = 'record_send' OR p.proname LIKE 'reg%send' OR t.typelem >= 10000
-        OR p.proname = 'array_send' AND (SELECT typsend::oid FROM pg_type WHERE oid = t.typelem) = 0
-        OR t.typtype = 'd' AND (SELECT typtype FROM pg_type WHERE oid = p.proargtypes[0]) = 'p') IS TRUE,
-       p.oid, quote_ident(n.nspname) || '.' || quote_ident(p.proname)
-FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
-LEFT JOIN pg_proc p ON p.oid = t.typsend LEFT JOIN pg_namespace n ON n.oid = p.pronamespace
-WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated <> 'v'
-ORDER BY a.attname::text COLLATE \"C\"";
-
 /// Returns the columns in the order of their names.
 pub fn of(table: Oid) -> Vec<(PersonalColumn, Bytes)> {
-    let rows = catalog::rows(COLUMNS, &[table.into()], |row| {
-        let type_oid = row.required(2)?;
-        let bytes = match catalog::base_type(type_oid) {
-            base @ (pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID) => Bytes::Integer(base),
-            _ if row.required(4)? => Bytes::Text,
-            _ => Bytes::Sent(row.required(5)?, row.required(6)?),
-        };
-        Ok((row.required(1)?, type_oid, row.required(3)?, bytes))
-    });
-    let described = |(name, type_oid, number, bytes)| {
+    let mut all = columns::all(table);
+    all.retain(|column| !column.is_virtual());
+    all.sort_by(|one, other| one.name.cmp(&other.name));
+    let described = |Column {
+                         name,
+                         type_oid,
+                         number,
+                         ..
+                     }| {
         let kind = match type_oid {
             pg_sys::UUIDOID => ValueFormat::Uuid,
             pg_sys::TEXTOID | pg_sys::VARCHAROID => ValueFormat::Text,
@@ -76,27 +98,34 @@ pub fn of(table: Oid) -> Vec<(PersonalColumn, Bytes)> {
                 type_name: sealed_type(type_oid),
                 kind,
             },
-            bytes,
+            Bytes::of(type_oid),
         )
     };
-    rows.into_iter().map(described).collect()
+    all.into_iter().map(described).collect()
 }
 
 /// Returns a name that survives widening the type and renaming it. Digests cover these names, so they never change.
 fn sealed_type(type_oid: Oid) -> String {
-    let found = catalog::rows(TYPE, &[catalog::base_type(type_oid).into()], |row| {
-        Ok((row.get::<Oid>(1)?, row.required::<String>(2)?))
-    });
-    match found.into_iter().next().unwrap_or_default() {
-        (Some(element), _) => format!("{}[]", sealed_type(element)),
-        (None, name) => name,
+    let base = catalog::base_type(type_oid);
+    let PgType {
+        name,
+        kind,
+        category,
+        element,
+        ..
+    } = PgType::of(base);
+    if let Some(element) = element.filter(|_| category == pg_sys::TYPCATEGORY_ARRAY) {
+        return format!("{}[]", sealed_type(element));
     }
+    let name = match (base, kind) {
+        (pg_sys::INT2OID | pg_sys::INT4OID | pg_sys::INT8OID, _) => "integer",
+        (pg_sys::VARCHAROID | pg_sys::TEXTOID, _) => "text",
+        _ if is_builtin(base) => return types::bare_name(base).replace('"', ""),
+        (_, pg_sys::TYPTYPE_ENUM) => "enum",
+        (_, pg_sys::TYPTYPE_COMPOSITE) => "record",
+        (_, pg_sys::TYPTYPE_RANGE) => "range",
+        (_, pg_sys::TYPTYPE_MULTIRANGE) => "multirange",
+        _ => &name,
+    };
+    name.to_owned()
 }
-
-const TYPE: &str = r#"
-SELECT CASE typcategory WHEN 'A' THEN nullif(typelem, 0) END, CASE
-    WHEN oid IN ('int2'::regtype, 'int4'::regtype, 'int8'::regtype) THEN 'integer'
-    WHEN oid = 'varchar'::regtype THEN 'text'
-    WHEN oid < 10000 THEN replace(format_type(oid, NULL), '"', '')
-    ELSE CASE typtype WHEN 'e' THEN 'enum' WHEN 'c' THEN 'record' WHEN 'r' THEN 'range' WHEN 'm' THEN 'multirange' ELSE typname::text END END
-FROM pg_type WHERE oid = $1"#;

@@ -38,7 +38,7 @@ use crate::text::holes;
 use columns::Bytes;
 use hash::{Hash, typed};
 use personal::{Erasable, PersonalColumn, Secret, ValueFormat, Values};
-use pgrx::pg_sys::{Oid, TEXTOID};
+use pgrx::pg_sys::{Oid, REGCLASSOID, TEXTOID};
 use removal::pack;
 use sealing::lane;
 use std::cell::{Cell, OnceCell};
@@ -252,10 +252,9 @@ impl Log {
             side.map_or_else(|| quote_qualified(&schema, name), |side| side.name)
         });
         let lanes = stored_options::stored(table, LANES).and_then(|text| text.parse().ok());
-        let is_typed = "SELECT true FROM pg_proc WHERE proname = 'seal_audit_shape' AND pronamespace = to_regnamespace('community_core')";
         let mut log = Log {
             types: personal::types(&names, &[]),
-            is_typed: !catalog::values::<bool>(is_typed, &[]).is_empty(),
+            is_typed: catalog::types::has_own_function(c"seal_audit_shape", &[REGCLASSOID]),
             erasable: Erasable {
                 personal: spec.erasable.clone(),
                 ..Erasable::default()
@@ -481,7 +480,5 @@ impl<'a> Row<'a> {
 
 /// Returns the qualified name of a table, without locking it.
 pub fn table_name(table: Oid) -> String {
-    let name =
-        "SELECT format('%s.%I', relnamespace::regnamespace, relname) FROM pg_class WHERE oid = $1";
-    catalog::values::<String>(name, &[table.into()]).concat()
+    Name::of(table).map_or_else(String::new, |name| name.to_string())
 }

@@ -28,6 +28,11 @@ const HAS_INDEX: &str = "
 SELECT true FROM pg_index, pg_get_indexdef(indexrelid, 1, false) AS first
 WHERE indrelid = $1 AND indisvalid AND strpos(first, $2) > 0 AND strpos(first, '->> ' || quote_literal($3)) > 0";
 
+/// Checks whether a table has a recording that is not erasable, although no call has asked for that.
+pub fn is_unerasable_by_default(table: Oid) -> bool {
+    store::read::<Recording>(table).is_some_and(|spec| !spec.erasable && !spec.is_permanent)
+}
+
 /// A recorded table. The methods run with the current user's rights.
 #[derive(Clone)]
 pub struct Recorded {

@@ -4,6 +4,7 @@
 use super::entry_sql::{Entries, ROWS, Variant, arguments};
 use super::mapping;
 use super::operation::Operation;
+use super::person_columns::PersonColumns;
 use super::row_inputs::RowInputs;
 use crate::attachment::argument;
 use crate::engines::audit::log::note::{Event, Identity};
@@ -16,7 +17,7 @@ use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
-use crate::pg::catalog::{self, Required};
+use crate::pg::catalog::{self, columns};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::argument_rows::with_argument_rows;
@@ -229,58 +230,29 @@ fn images_of_row(operation: Operation) -> i64 {
 /// Returns the settings that make a row convert to the same jsonb in every session. Each setting slows every
 /// statement, so a table with only common column types skips `TEXT_SETTINGS`. It needs the safe search path only for SQL.
 fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
-    let uncommon = "SELECT true FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped AND atttypid <> ALL (
-        '{bool, int2, int4, int8, numeric, text, text[], varchar, uuid, uuid[], jsonb, date, timestamptz}'::regtype[])";
-    match catalog::values::<bool>(uncommon, &[table.oid().into()])[..] {
-        [] => DATE_SETTINGS.to_vec(),
-        _ => ENTRY_SETTINGS.clone(),
+    const COMMON: [Oid; 13] = [
+        pg_sys::BOOLOID,
+        pg_sys::INT2OID,
+        pg_sys::INT4OID,
+        pg_sys::INT8OID,
+        pg_sys::NUMERICOID,
+        pg_sys::TEXTOID,
+        pg_sys::TEXTARRAYOID,
+        pg_sys::VARCHAROID,
+        pg_sys::UUIDOID,
+        pg_sys::UUIDARRAYOID,
+        pg_sys::JSONBOID,
+        pg_sys::DATEOID,
+        pg_sys::TIMESTAMPTZOID,
+    ];
+    match columns::all(table.oid())
+        .iter()
+        .all(|column| COMMON.contains(&column.type_oid))
+    {
+        true => DATE_SETTINGS.to_vec(),
+        false => ENTRY_SETTINGS.clone(),
     }
 }
-
-/// The recorded columns that refer to people.
-#[derive(Default)]
-struct PersonColumns {
-    /// The columns that identify the people to whom the row belongs.
-    owners: Vec<String>,
-    others: Vec<String>,
-}
-
-impl PersonColumns {
-    fn of(table: &PgRelation, recording: &Recording, log: &Log) -> PersonColumns {
-        let mut people = PersonColumns::default();
-        if log.spec.erasable.is_empty() {
-            return people;
-        }
-        let columns = catalog::rows(PEOPLE, &[table.oid().into()], |row| {
-            Ok((row.required::<String>(1)?, row.get::<bool>(2)?))
-        });
-        for (column, owns) in columns {
-            match owns {
-                _ if recording.excludes(&column) => {}
-                Some(true) => people.owners.push(column),
-                _ => people.others.push(column),
-            }
-        }
-        people
-    }
-}
-
-/// Finds the columns of table $1 that refer to `auth.users` through a path of foreign keys. The second result is true if
-/// the row belongs to that person: every foreign key on the path cascades deletes or is its table's primary key.
-const PEOPLE: &str = "
-WITH RECURSIVE people (relation, attribute, owns) AS (
-    SELECT a.attrelid, a.attnum, true
-    FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = c.relnamespace
-    WHERE n.nspname = 'auth' AND c.relname = 'users' AND a.attname = 'id'
-    UNION
-    SELECT f.conrelid, f.conkey[place], p.owns AND (f.confdeltype = 'c' OR f.conkey = k.conkey)
-    FROM people p JOIN pg_constraint f ON f.contype = 'f' AND f.confrelid = p.relation
-    CROSS JOIN LATERAL generate_subscripts(f.confkey, 1) place
-    LEFT JOIN pg_constraint k ON k.conrelid = f.conrelid AND k.contype = 'p'
-    WHERE f.confkey[place] = p.attribute)
-SELECT a.attname::text, bool_or(p.owns) FROM people p
-JOIN pg_attribute a ON a.attrelid = p.relation AND a.attnum = p.attribute
-WHERE p.relation = $1 GROUP BY a.attname ORDER BY a.attname";
 
 fn erasable(recording: &Recording, people: &PersonColumns, log: &Log) -> Erasable {
     let mut erasable = Erasable {

@@ -3,33 +3,15 @@
 use super::geometry::GeometryType;
 use super::mapping;
 use crate::engines::audit::spec::Recording;
-use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
-use pgrx::pg_sys::Oid;
+use crate::pg::catalog::types::{self, PgType};
+use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
+use pgrx::pg_sys::{self, Oid};
 
 /// Size limit in bytes. An entry stores only the hash and length of a larger value.
 pub const LARGE: usize = 1_000_000;
 
 /// Neither pglz nor lz4 shrinks a value by a greater factor.
 const BEST_COMPRESSION: usize = 256;
-
-/// Lists the columns of table $1 in jsonb key order, which saves `to_jsonb` a sort.
-const COLUMNS: &str = "
-SELECT a.attname::text, CASE
-    WHEN t.typlen > 0 OR a.atttypmod > 0 OR t.typname IN ('numeric', 'name') THEN NULL
-    WHEN t.typname IN ('text', 'varchar', 'bytea') THEN format('octet_length(r.%I)', a.attname)
-    ELSE format('pg_column_size(r.%I)', a.attname) END,
-    CASE t.typname WHEN 'bytea' THEN format('r.%I', a.attname)
-    ELSE format('convert_to(r.%I::text, ''UTF8'')', a.attname) END,
-    t.typlen < 0,
-    (WITH RECURSIVE parts (type) AS (
-         SELECT t.oid UNION
-         SELECT part FROM parts, unnest((
-             SELECT ARRAY[p.typelem, p.typbasetype] || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = p.typrelid)
-             FROM pg_type p WHERE p.oid = parts.type)) part)
-     SELECT format_type(t.oid, NULL) FROM parts WHERE type = 'json'::regtype),
-    t.oid
-FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
-WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY octet_length(a.attname), a.attname";
 
 /// Match the escapes of a JSON text that are whole, and then those that jsonb refuses: NUL and half a surrogate pair.
 const WHOLE_ESCAPES: &str = r"\\\\|\\ud[89ab]..\\ud[c-f]..";
@@ -49,6 +31,32 @@ pub struct ImageColumn {
 }
 
 impl ImageColumn {
+    fn of(column: Column) -> ImageColumn {
+        let quoted = quote_ident(&column.name);
+        let is_variable = PgType::of(column.type_oid).length < 0;
+        ImageColumn {
+            size: match column.type_oid {
+                _ if !is_variable || column.type_mod > 0 => None,
+                pg_sys::NUMERICOID => None,
+                pg_sys::TEXTOID | pg_sys::VARCHAROID | pg_sys::BYTEAOID => {
+                    Some(format!("octet_length(r.{quoted})"))
+                }
+                _ => Some(format!("pg_column_size(r.{quoted})")),
+            },
+            bytes: match column.type_oid {
+                pg_sys::BYTEAOID => format!("r.{quoted}"),
+                _ => format!("convert_to(r.{quoted}::text, 'UTF8')"),
+            },
+            json_type: types::contains(column.type_oid, pg_sys::JSONOID)
+                .then(|| types::bare_name(column.type_oid)),
+            geometry: GeometryType::of(catalog::base_type(column.type_oid)),
+            greatest_number: mapping::greatest_number(catalog::base_type(column.type_oid)),
+            name: column.name,
+            quoted,
+            is_variable,
+        }
+    }
+
     /// Returns SQL that checks whether the value of row `r` is recorded as its hash.
     pub fn is_large(&self) -> String {
         format!("{} > {LARGE}", self.size.as_deref().unwrap_or("0"))
@@ -119,23 +127,11 @@ impl ImageColumn {
     }
 }
 
-/// Returns the recorded columns of the table.
+/// Returns the recorded columns of the table in the order of jsonb's keys.
 pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
-    let mut columns = catalog::rows(COLUMNS, &[table.into()], |row| {
-        let name: String = row.required(1)?;
-        Ok(ImageColumn {
-            quoted: quote_ident(&name),
-            name,
-            size: row.get(2)?,
-            bytes: row.required(3)?,
-            is_variable: row.required(4)?,
-            json_type: row.get(5)?,
-            geometry: GeometryType::of(catalog::base_type(row.required(6)?)),
-            greatest_number: mapping::greatest_number(catalog::base_type(row.required(6)?)),
-        })
-    });
-    columns.retain(|column| !recording.excludes(&column.name));
-    columns
+    let mut columns = recording.image_columns(table);
+    columns.sort_by(|one, other| (one.name.len(), &one.name).cmp(&(other.name.len(), &other.name)));
+    columns.into_iter().map(ImageColumn::of).collect()
 }
 
 /// Returns SQL for an object with the hash of each value of row `r` that may have been large before its compression.

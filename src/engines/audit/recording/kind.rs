@@ -14,7 +14,6 @@ use crate::error::audit as errors;
 use crate::pg::catalog::latest;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::unpinned::Write;
-use crate::pg::transaction::latest_snapshot;
 use crate::pg::trees::ddl_command::Command;
 
 const HAS_CAST: &str = "
@@ -60,8 +59,8 @@ impl Kind for Recording {
         check.stands_alone();
         check.may_insert(&log);
         check.has_trigger(&log, "audit_append");
-        check.are_stored(|name, _| self.records(name));
-        for field in latest_snapshot::reading(|| mapping::fields_of(log.oid, &[])) {
+        check.are_stored(|name, _| self.copies(name));
+        for field in mapping::fields_of(log.oid, &[]) {
             let misfit =
                 |source| mapping::misfit(&field, source, mapping::fit_of_own(&field, source));
             if let Some(reason) = self.mapping.get(&field.name).and_then(misfit) {

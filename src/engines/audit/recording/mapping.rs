@@ -7,7 +7,8 @@ use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::error;
-use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
+use crate::pg::catalog::types::PgType;
+use crate::pg::catalog::{self, Column, columns, quote_ident, quote_literal, triggers};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
@@ -24,8 +25,6 @@ pub struct Field {
     pub is_indexed: bool,
     /// The n of `varchar(n)`.
     pub length: Option<i32>,
-    /// The default as SQL.
-    pub default: Option<String>,
     /// A trigger may fill the column.
     may_be_set: bool,
 }
@@ -93,31 +92,33 @@ pub fn fields(log: &Log) -> Vec<Field> {
 
 /// Takes no lock. The log itself fills the columns `times`.
 pub fn fields_of(log: Oid, times: &[String]) -> Vec<Field> {
-    catalog::rows(FIELDS, &[log.into()], |row| {
-        let name: String = row.required(1)?;
-        Ok(Field {
-            type_name: row.required(2)?,
-            base_type: catalog::base_type(row.required(3)?),
-            is_text: row.required(4)?,
-            is_nullable: row.required(5)?,
-            has_default: row.required(6)?,
-            is_indexed: row.required(8)?,
-            length: row.get(9)?,
-            default: row.get(10)?,
-            may_be_set: row.get(7)? == Some(true) || times.contains(&name),
-            name,
-        })
-    })
+    let indexed = columns::indexed(log);
+    let has_trigger = triggers::may_fill_new_rows(&[log]);
+    let field = |column: Column| {
+        let of_type = PgType::of(column.type_oid);
+        let is_limited = column.type_oid == pg_sys::VARCHAROID && column.type_mod > 0;
+        Field {
+            type_name: catalog::short_type_name(column.type_oid, column.type_mod),
+            base_type: catalog::base_type(column.type_oid),
+            is_text: of_type.category == pg_sys::TYPCATEGORY_STRING,
+            is_nullable: !column.refuses_null(),
+            has_default: column.fills_itself(),
+            is_indexed: indexed.contains(&column.number),
+            length: is_limited.then_some(column.type_mod - pg_sys::VARHDRSZ as i32),
+            may_be_set: has_trigger || times.contains(&column.name),
+            name: column.name,
+        }
+    };
+    columns::all(log).into_iter().map(field).collect()
 }
 
-const FIELDS: &str = "
-SELECT a.attname::text, format_type(a.atttypid, a.atttypmod), a.atttypid, t.typcategory = 'S', NOT (a.attnotnull OR t.typnotnull),
-       a.atthasdef OR a.attidentity <> '' OR t.typdefault IS NOT NULL,
-       EXISTS (SELECT FROM @triggers@ g WHERE g.table_id = $1 AND g.is_before_row AND g.is_on_insert AND g.own_function IS NULL),
-       EXISTS (SELECT FROM pg_index i WHERE i.indrelid = $1 AND a.attnum = ANY (i.indkey)),
-       CASE WHEN a.atttypid = 'varchar'::regtype AND a.atttypmod > 0 THEN a.atttypmod - 4 END,
-       (SELECT pg_get_expr(d.adbin, 0) FROM pg_attrdef d WHERE (d.adrelid, d.adnum) = ($1, a.attnum) AND a.attgenerated = '')
-FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid WHERE a.attrelid = $1 AND a.attnum > 0 ORDER BY a.attnum";
+/// Returns the default of a log's column as SQL.
+pub fn default_of(log: Oid, field: &Field) -> Option<String> {
+    let column = columns::named(log, &field.name)
+        .filter(|column| column.has_default && column.generated.is_none())?;
+    let default = "SELECT pg_get_expr(adbin, 0) FROM pg_attrdef WHERE (adrelid, adnum) = ($1, $2)";
+    catalog::latest(default, &[log.into(), column.number.into()]).pop()
+}
 
 pub fn invalid(reason: &str) -> ! {
     error::raise(error::audit::wrong_mapping(reason))
@@ -144,7 +145,9 @@ pub fn parse(mapping: Option<Value>) -> Option<Mapping> {
 pub fn usual(table: &PgRelation, log: &Log, exclude: &[String]) -> Mapping {
     let source = |field: Field| {
         let name = &field.name;
-        let is_recorded = catalog::has_column(table, name) && !exclude.contains(name);
+        let is_recorded = catalog::has_column(table, name)
+            && !catalog::column(table, name).is_virtual()
+            && !exclude.contains(name);
         let source = match name.as_str() {
             _ if *name == log.spec.key => return None,
             "action" | "operation" => Source::Operation,
@@ -241,6 +244,9 @@ fn check_source(
         Source::Row(name) if recording.exclude.iter().any(|excluded| excluded == name) => {
             invalid(&format!("column {name} is excluded"))
         }
+        Source::Row(name) if catalog::column(table, name).is_virtual() => invalid(&format!(
+            "column {name} is virtual, so no trigger sees its value"
+        )),
         Source::Row(name) => (takes(name), false),
         Source::Key | Source::OldKey => match key {
             [] => (true, true),

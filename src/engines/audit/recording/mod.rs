@@ -14,6 +14,7 @@ mod kind;
 pub mod mapping;
 pub mod operation;
 pub mod options;
+mod person_columns;
 mod row_inputs;
 pub mod secrets;
 pub mod setup;

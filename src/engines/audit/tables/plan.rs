@@ -182,11 +182,7 @@ impl<'a> Planner<'a> {
         let table = &one.table;
         let key = table.primary_key();
         let may_go = |name: &String| {
-            let is_mapped = recording
-                .mapping
-                .values()
-                .any(|source| source.column() == Some(name));
-            !is_mapped && !key.contains(name) && !recording.accepted.contains(name)
+            !recording.copies(name) && !key.contains(name) && !recording.accepted.contains(name)
         };
         let columns = Vec::from_iter(
             catalog::columns::all(table.oid)

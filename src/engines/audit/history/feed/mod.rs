@@ -28,7 +28,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// The most entries that are in memory at once.
-const PORTION: usize = 500;
+const PORTION: usize = 200;
 
 /// The optional arguments of `audit_feed`.
 pub struct FeedRequest<'a> {
@@ -90,7 +90,7 @@ impl Feed {
                 error::raise(errors::key_without_table(&scope.log.name()));
             }
             let record = spelling::as_in_table(Record::new(Reader::of(target, None), key));
-            query.require_row(&record);
+            preferring_indexes(|| query.require_row(&record));
             key_text(record.key.values.iter().map(ToString::to_string).collect())
         });
         if let Some(entry) = request.before.filter(|entry| !query.can_place(entry)) {
@@ -159,7 +159,12 @@ impl Feed {
         };
         let name = table.map(|table| table.name.clone()).or_else(recorded_name);
         let entry = Rc::new(entry);
-        let line = |images: Images| {
+        let is_virtual =
+            |name: &String| table.is_some_and(|table| table.virtual_columns.contains(name));
+        let line = |mut images: Images| {
+            for image in images.iter_mut().flatten() {
+                image.retain(|name, value| value != "null" || !is_virtual(name));
+            }
             let [old_key, new_key] = keys(&images);
             // The log has the hash of a long key, and a jsonb column has a string in quotes.
             let stored = entry

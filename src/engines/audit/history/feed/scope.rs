@@ -21,6 +21,8 @@ pub struct ListedTable {
     /// The present name, as SQL writes it.
     pub name: String,
     pub aliases: Vec<Alias>,
+    /// Earlier releases sealed null for these.
+    pub virtual_columns: Vec<String>,
 }
 
 pub struct FeedScope {
@@ -83,12 +85,17 @@ impl FeedScope {
         }
         let listed = |table: Table| {
             let name = table.name.to_string();
+            let virtual_columns = table.virtual_columns();
             let partitions = lookup::partitions(table.oid)
                 .into_iter()
                 .filter_map(Table::of);
             let family = [table].into_iter().chain(partitions);
             let aliases = names::aliases(&notes, family.map(|one| Alias::present(&one)).collect());
-            ListedTable { name, aliases }
+            ListedTable {
+                name,
+                aliases,
+                virtual_columns,
+            }
         };
         FeedScope {
             tables: tables.into_iter().map(listed).collect(),

@@ -90,8 +90,10 @@ fn describe(log: &Log) -> LogDescription {
     };
     let mut defaults = log.owner_switch().run(|| constant_defaults(log));
     for field in &fields {
-        if let Some(call) = field.default.as_ref().filter(|text| field.evaluates(text)) {
-            defaults.insert(field.name.clone(), catalog::quote_literal(call));
+        if let Some(call) =
+            mapping::default_of(log.table, field).filter(|text| field.evaluates(text))
+        {
+            defaults.insert(field.name.clone(), catalog::quote_literal(&call));
         }
     }
     LogDescription {

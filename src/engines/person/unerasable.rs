@@ -1,0 +1,66 @@
+//! Finds the recordings that hold people's rows and can never erase them.
+
+use super::link::Takes;
+use super::{defaults, map};
+use crate::attachment::lapse::Lapse;
+use crate::attachment::table::Table;
+use crate::attachment::{module_script, secrets};
+use crate::engines::audit::log_copies::is_unerasable_by_default;
+use crate::error;
+use crate::pg::catalog;
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+use pgrx::pg_sys::panic::ErrorReport;
+
+/// Returns such tables of the caller, each with its warning. `related` keeps one table, or the map of one table of people.
+fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
+    if module_script::is_running() || defaults::declared().is_empty() {
+        return Vec::new();
+    }
+    let mut links = map::links();
+    links.retain(|link| {
+        !link.people.is_empty()
+            && link.takes() != Takes::Nothing
+            && related.is_none_or(|table| link.table.oid == table || link.people.contains(&table))
+            && catalog::has_privileges_of(catalog::current_user(), link.table.owner)
+            && is_unerasable_by_default(link.table.oid)
+            && !secrets::is_of_module(&link.table)
+    });
+    links.dedup_by_key(|link| link.table.oid);
+    let described = links.into_iter().map(|link| {
+        let warning = match link.table.primary_key().is_empty() {
+            true => error::audit::unerasable_without_key,
+            false => error::audit::unerasable_people,
+        };
+        let warning = warning(&link.table.name.to_string(), &link.table.literal());
+        (link.table, warning)
+    });
+    described.collect()
+}
+
+/// Runs after a call has declared a table of people.
+pub fn warn_of_map(people: Oid) {
+    for (_, warning) in find(Some(people)) {
+        warning.report(PgLogLevel::WARNING);
+    }
+}
+
+/// Runs after a call has recorded a table, or has put it on the map.
+pub fn warn_of_table(table: Oid) {
+    if is_unerasable_by_default(table)
+        && let Some((_, warning)) = find(Some(table))
+            .into_iter()
+            .find(|(found, _)| found.oid == table)
+    {
+        warning.report(PgLogLevel::WARNING);
+    }
+}
+
+pub fn all() -> Vec<Lapse> {
+    let lapses = find(None).into_iter().map(|(table, warning)| Lapse {
+        object: table.name.to_string(),
+        detail: warning.message().to_owned(),
+        hint: warning.hint().unwrap_or_default().to_owned(),
+    });
+    lapses.collect()
+}

@@ -1,0 +1,14 @@
+-- Unrecorded tables that refer to recorded ones. An undo of a deletion does not bring their rows back. A table may be left out
+-- on purpose, so the row is ok. Columns as in engines.sql.
+
+WITH recorded AS MATERIALIZED (SELECT DISTINCT table_id FROM @triggers@ t WHERE own_function = 'audit_record')
+SELECT 'audit_coverage', c.oid::regclass::text, 'ok', count(DISTINCT f.confrelid)::numeric, 'tables',
+       format('is not recorded and refers to %s, so an undo does not restore its rows', string_agg(DISTINCT f.confrelid::regclass::text, ', ')),
+       NULL::text
+FROM pg_constraint f JOIN pg_class c ON c.oid = f.conrelid JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE f.contype = 'f' AND f.conparentid = 0 AND f.confrelid IN (TABLE recorded) AND f.conrelid NOT IN (TABLE recorded)
+  AND f.conrelid NOT IN (SELECT table_id FROM @triggers@ t WHERE own_function = 'audit_append')
+  AND (n.nspname::text, c.relname::text) NOT IN (
+      SELECT schema || CASE WHEN is_private THEN '_private' ELSE '' END, relation
+      FROM community_state.module_object WHERE origin = 'module' AND kind = 'table')
+GROUP BY c.oid ORDER BY 2;
