@@ -52,6 +52,17 @@ BEGIN
     PERFORM community_core.set_option('laned.accounts', 'record', 'changes');
 END $$;
 
+-- Adds a copy of the plain table that audit_tables() records without any further choice.
+CREATE PROCEDURE make_default_table() LANGUAGE plpgsql AS $$
+BEGIN
+    DROP SCHEMA IF EXISTS defaults, defaults_audit CASCADE;
+    CREATE SCHEMA defaults;
+    CREATE TABLE defaults.accounts AS TABLE plain.accounts;
+    ALTER TABLE defaults.accounts ADD PRIMARY KEY (id);
+    ANALYZE defaults.accounts;
+    PERFORM community_core.audit_tables(schema => 'defaults');
+END $$;
+
 -- The laned table has 40 columns, and its mapping chooses the changed ones.
 CREATE PROCEDURE make_mapped_rivals(rows bigint) LANGUAGE plpgsql AS $$
 BEGIN

@@ -2,6 +2,7 @@
 # Measures UPDATEs of one column under the option record = changes, with 16 lanes, an actor and autovacuum, beside the plain
 # trigger of benches/audit.sql. Also measures the mappings of changed columns, and the time and memory of an undo.
 # It needs a release build.
+# The rows of audit_tables() have the same work, and erasable entries.
 # usage: benches/audit_changes.sh        PG_CONFIG says which PostgreSQL; ROWS, ROUNDS and SECONDS_EACH scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -24,8 +25,8 @@ sql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core
 for _ in $(seq "$rounds"); do
     for shape in narrow wide text; do
         size=$([ $shape = text ] && echo $((rows / 25)) || echo "$rows")
-        sql -c "CALL make_shaped_rivals($size, '$shape')"
-        for rival in plain laned; do
+        sql -c "CALL make_shaped_rivals($size, '$shape')" -c 'CALL make_default_table()'
+        for rival in plain laned defaults; do
             # Each client updates rows of its own.
             printf '%s\n' "\\set id 1 + :client_id + 8 * random(0, $((size / 8 - 1)))" \
                 "UPDATE $rival.accounts SET cents = cents + 1 WHERE id = :id" >"$cluster/write.sql"
@@ -33,6 +34,7 @@ for _ in $(seq "$rounds"); do
             SECONDS_EACH=${SECONDS_EACH:-2} steady_throughput 8 "$cluster/write.sql" >>"$cluster/$shape.$rival"
         done
         sql -c "SELECT bytes_of_log('laned') / count(*) FROM laned.audit_log" >>"$cluster/bytes.$shape"
+        sql -c "SELECT bytes_of_log('defaults_audit') / count(*) FROM defaults_audit.audit_log" >>"$cluster/erasable.$shape"
         [ "$(sql -c 'SELECT count(*) FROM community_core.verify_audit()')" = 0 ]
     done
 done
@@ -65,12 +67,15 @@ failed=0
 # row WORK SHAPE MUST AIM
 row() {
     report_rounds audit_changes "8 clients, $1" 'row trigger, no seals' tps "$cluster/$2.laned" "$cluster/$2.plain" "$3" "$4" || failed=1
+    report_rounds audit_changes "audit_tables(), 8 clients, $1" 'row trigger, no seals' tps "$cluster/$2.defaults" "$cluster/$2.plain" "$3" "$4" ||
+        failed=1
 }
 report_heading
 row '3 columns' narrow '>= 0.8' '>= 1.1'
 row '40 columns' wide '>= 1.05' '>= 1.4'
 row 'an unchanged text of 50 KB' text '>= 10' '>= 20'
 report_limit audit_changes 'entry of 40 columns on disk' bytes "$(median <"$cluster/bytes.wide")" 750 '<= 0.87' || failed=1
+report_limit audit_changes 'audit_tables(), entry of 40 columns on disk' bytes "$(median <"$cluster/erasable.wide")" 1000 || failed=1
 report_rounds audit_changes 'old.changed and new.changed, 40 columns' 'row trigger, no seals' 'k instructions' \
     "$cluster/mapped.laned" "$cluster/mapped.plain" '<= 1' || failed=1
 report_row audit_changes "undo of $deleted deleted rows" 'their DELETE' ms "$(tail -n 1 "$cluster/undo")" "$(head -n 1 "$cluster/undo")" '' ||

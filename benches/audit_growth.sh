@@ -69,6 +69,14 @@ for size in $((rows / 10)) "$rows"; do
         -c "CREATE INDEX ON past$size.audit_log (happened_at)" -c "ANALYZE past$size.audit_log"
     past="SELECT count(*) FROM community_core.audit_table_at('past$size.customers', '$moment')"
     for _ in $(seq "$((rounds * 3))"); do milliseconds "$past" "$past"; done >"$cluster/past$size"
+    # In the smaller log, a row has ten entries, which just fill its page.
+    pages="SELECT count(*) FROM generate_series(1, 20) n, community_core.audit_feed"
+    feed="$pages('past$size.audit_log', before => (n * $size / 20)::text)"
+    row="$pages('past$size.customers', n::text, page_size => 10)"
+    for _ in $(seq "$rounds"); do
+        milliseconds "$feed" "$feed" >>"$cluster/feed$size"
+        milliseconds "$row" "$row" >>"$cluster/rowfeed$size"
+    done
 done
 
 failed=0
@@ -82,4 +90,6 @@ report_growth "memory of an UPDATE of $rows rows, an erasable entry each" MB sin
 report_growth "100 histories in a log of $rows entries" ms history '<= 1.5'
 report_growth "100 rows at a time in a log of $rows entries" ms row '<= 1.5'
 report_growth "a table at a time behind $rows older entries" ms past '<= 1.5'
+report_growth "20 pages of the feed of a log of $rows entries" ms feed '<= 1.5'
+report_growth "20 pages of a row's feed in a log of $rows entries" ms rowfeed '<= 1.5'
 exit "$failed"

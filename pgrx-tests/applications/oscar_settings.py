@@ -5,3 +5,4 @@ from shared_settings import *  # noqa: F403
 INSTALLED_APPS = [*oscar.INSTALLED_APPS, "sorl.thumbnail"]
 HAYSTACK_CONNECTIONS = {"default": {"ENGINE": "haystack.backends.simple_backend.SimpleEngine"}}
 SITE_ID = 1
+OSCAR_EAGER_ALERTS = False

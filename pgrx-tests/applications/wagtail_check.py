@@ -1,7 +1,6 @@
 """Sends each action to Wagtail's admin, undoes its request by one query, and compares the recorded columns of all tables."""
 
 from django.contrib.auth.models import User
-from django.core.management import call_command
 from django.db import DatabaseError, connection
 from django.test import Client
 from forum.community import sql
@@ -61,10 +60,8 @@ def check_erased_person(report: Report, client: Client, tables: Tables, editor: 
 
 def main(variant: str) -> None:
     connection.settings_dict["ATOMIC_REQUESTS"] = variant == "atomic"
-    sql("SELECT community_core.audit_tables()")
-    sql("SELECT community_core.declare_people('auth_user')")
-    call_command("migrate", run_syncdb=True, verbosity=0)
     tables = dict(sql("SELECT table_name, excluded FROM community_core.audit_tables() WHERE recorded"))
+    sql("SELECT community_core.declare_people('auth_user')")
     report = Report()
     unrecorded = {name for name in connection.introspection.table_names() if f"public.{name}" not in tables}
     report.expect_none("only sessions and migrations are left out", unrecorded ^ {"django_migrations", "django_session", "wagtailadmin_editingsession"})

@@ -7,6 +7,8 @@ INSTALLED_APPS = [
     "taggit",
     *(f"django.contrib.{app}" for app in ("auth", "contenttypes", "sessions", "messages", "staticfiles", "postgres")),
 ]
+# scripts/test-applications writes this package.
+MIGRATION_MODULES = {"news": "news_migrations"}
 ROOT_URLCONF = "news.urls"
 WAGTAIL_SITE_NAME = "News"
 WAGTAILADMIN_BASE_URL = "http://localhost"

@@ -455,12 +455,20 @@ mod tests {
              WHERE grantee <> owner AND (grantee = 0 OR is_grantable
                  OR privilege_type IN ('TRUNCATE', 'REFERENCES', 'TRIGGER', 'CREATE', 'MAINTAIN'))",
             // Indexes call this pure function as any role that writes a row.
-            // The readers of benchmarks check SELECT on the view.
+            // The readers of benchmarks check SELECT on the view. Those of logs, and the undo, have the caller's rights.
             &[
+                "community_core 0 USAGE",
+                "community_core.audit_feed(regclass,text,text,text,text,timestamp with time zone,text,text,integer) 0 EXECUTE",
+                "community_core.audit_history(regclass,text,regclass) 0 EXECUTE",
+                "community_core.audit_row_at(regclass,text,timestamp with time zone,regclass) 0 EXECUTE",
+                "community_core.audit_table_at(regclass,timestamp with time zone) 0 EXECUTE",
                 "community_core.benchmark(text) 0 EXECUTE",
                 "community_core.benchmark_coverage(text) 0 EXECUTE",
                 "community_core.benchmark_shares(text) 0 EXECUTE",
+                "community_core.restore_row(regclass,text,text,jsonb,boolean) 0 EXECUTE",
                 "community_core.search_vector(text,text,text,boolean) 0 EXECUTE",
+                "community_core.undo_transaction(regclass,text) 0 EXECUTE",
+                "community_core.verify_recording(regclass) 0 EXECUTE",
             ],
         );
     }

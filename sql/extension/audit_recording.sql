@@ -3,8 +3,11 @@
 COMMENT ON FUNCTION audit_changes(regclass, regclass, jsonb, text[], boolean) IS
 $$Records INSERT, UPDATE, DELETE and TRUNCATE of a table in an audit log, with one entry for each row that changed.
 
+For an application's tables, call `audit_tables`, which has better defaults. This function is for a mapping of your own,
+and changes the choices of one recording.
+
 Entries are written with the rights of the table's owner. An UPDATE that changes no recorded column writes none. A value
-of more than 1,000,000 bytes is recorded as its SHA-256 and its length.
+of more than 1,000,000 bytes is recorded as its SHA-256 and its length. Virtual columns are left out.
 
 Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` keeps its
 setting. The end of an exclusion raises a warning.
@@ -18,6 +21,8 @@ Arguments:
   `{}` fills the columns by their names.
 - exclude: Columns that never reach the log.
 - erasable: Lets `erase_audit_record` erase the entries of one row. NULL keeps the setting, which is false at first.
+  An entry that was written without it can never be erased. If the table holds rows of declared people, this call and
+  `status()` warn until you pass true or false.
 
 Errors:
 - 22004: `target` or `exclude` is NULL.

@@ -11,6 +11,7 @@ CREATE VIEW calls AS SELECT 'SELECT ' || format(call, id, at) AS call, needs_tab
     ($$audit_history('notes', %L)$$, false), ($$audit_feed('notes', %L)$$, false), ($$audit_feed('notes', before => %L)$$, false),
     ($$audit_feed('notes', transaction_id => 'none')$$, false), ($$audit_row_at('notes', %L, %L)$$, false),
     ($$audit_table_at('notes', %2$L)$$, true), ($$verify_recording('notes')$$, true), ($$undo_transaction('notes', %L)$$, false),
+    ($$restore_row('notes', %L, %1$L)$$, false), ($$restore_row('notes', '1', '1')$$, true),
     ($$undo_transaction('notes', '3')$$, true)) AS c (call, needs_table),
     (VALUES ('1', 'infinity'), ('99', '2001-01-01')) AS a (id, at);
 GRANT SELECT ON calls TO :"app";
