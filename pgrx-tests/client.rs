@@ -45,7 +45,6 @@ mod claims {
             pub mod snapshots;
         }
         pub mod profile_races;
-        pub mod profile_races;
         pub mod spaces {
             pub mod content_races;
             pub mod events {
