@@ -45,3 +45,10 @@ SELECT undo() \gset
 DELETE FROM items WHERE id = 1;
 :undo;
 SELECT test.equal(array_agg(price), '{2}', 'a row that was only touched may be gone') FROM items;
+
+CREATE TABLE tags (id int PRIMARY KEY, updated_at timestamptz NOT NULL);
+SELECT audit_changes('tags', exclude => '{updated_at}');
+INSERT INTO tags VALUES (1, '2020-01-01');
+DELETE FROM tags;
+SELECT undo() \gexec
+SELECT test.equal(count(*), 1, 'an excluded time becomes the present') FROM tags WHERE updated_at > '2021-01-01';

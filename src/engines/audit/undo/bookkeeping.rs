@@ -35,6 +35,18 @@ impl Stamps {
     }
 }
 
+/// Returns the bookkeeping of a save that follows the row's latest version.
+pub fn next_stamps(target: &UndoTarget, latest: &PackedRow) -> PackedRow {
+    let mut stamps = Stamps::default();
+    let columns = target
+        .columns
+        .iter()
+        .filter(|(_, column)| column.is_stamp());
+    columns
+        .map(|(name, column)| (name, stamps.next(column, latest.get(name))))
+        .collect()
+}
+
 /// Checks for each row whether a trigger has set a column: a time to the present, or `version` to another value than the row's.
 pub fn is_set_by_trigger(target: &UndoTarget, rows: &[&PackedRow], name: &str) -> Vec<bool> {
     let column = &target.columns[name];

@@ -1,5 +1,6 @@
 //! Turns the entries of one table into the writes that undo them. Refuses entries that lack a needed value.
 
+use super::bookkeeping;
 use super::entries::UndoEntry;
 use super::log_tables::RecordedTable;
 use super::net::{self, NetChange, Tallies};
@@ -66,6 +67,10 @@ pub fn writes(
             .fills_since(moment.unwrap_or(i64::MAX))
             .part(&recorded)
     });
+    // A required `updated_at` needs a value also if it is excluded.
+    let stamps = bookkeeping::next_stamps(target, &PackedRow::default())
+        .filter(|name, _| target.columns[name].is_required);
+    let fills = stamps.with(&fills.filter(|_, value| value != "null"));
     let images = entries
         .into_iter()
         .map(|entry| images(target, table, &recorded, entry));

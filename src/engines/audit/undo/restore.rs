@@ -1,6 +1,6 @@
 //! Puts one row back to the version of an entry. The history's replay finds the values, and the undo's writer writes them.
 
-use super::bookkeeping::{self, Stamps};
+use super::bookkeeping::{self, next_stamps};
 use super::column::Bookkeeping;
 use super::packed_row::PackedRow;
 use super::target::{Purpose, UndoTarget};
@@ -207,16 +207,6 @@ fn stamp_columns(target: &UndoTarget) -> Vec<String> {
         .iter()
         .filter(|(_, column)| column.is_stamp());
     stamps.map(|(name, _)| name.clone()).collect()
-}
-
-/// Returns the bookkeeping of a save that follows the row's latest version.
-fn next_stamps(target: &UndoTarget, latest: &PackedRow) -> PackedRow {
-    let mut stamps = Stamps::default();
-    let names = stamp_columns(target);
-    names
-        .iter()
-        .map(|name| (name, stamps.next(&target.columns[name], latest.get(name))))
-        .collect()
 }
 
 /// Returns the recorded columns of the live row that the caller may read.

@@ -127,7 +127,7 @@ pub fn run(commands: &[UndoCommand]) {
     let texts = commands
         .iter()
         .enumerate()
-        .map(|(place, command)| command.sql(place));
+        .map(|(place, command)| command.sql(place, commands.len()));
     let sql = match &Vec::from_iter(texts)[..] {
         [] => return,
         [one] => one.clone(),
@@ -171,15 +171,17 @@ pub fn run(commands: &[UndoCommand]) {
 }
 
 impl UndoCommand<'_> {
-    /// `place` is the number of commands before it in the statement.
-    fn sql(&self, place: usize) -> String {
+    /// `place` is the number of the statement's `commands` that come before it.
+    fn sql(&self, place: usize, commands: usize) -> String {
         let UndoCommand {
             target, columns, ..
         } = self;
         let table = &target.name;
-        let rows = format!(
-            "(SELECT p2, p3 FROM undo_rows WHERE p1 OPERATOR(pg_catalog.=) {place}) u (key, new)"
-        );
+        // The planner takes any filter for a strict one.
+        let rows = match commands {
+            1 => "(SELECT p2, p3 FROM undo_rows)".to_owned(),
+            _ => format!("(SELECT p2, p3 FROM undo_rows WHERE p1 OPERATOR(pg_catalog.=) {place})"),
+        };
         let is_due = place.checked_sub(1).map_or("true".to_owned(), |before| {
             format!("(SELECT pg_catalog.count(*) FROM part{before}) IS NOT NULL")
         });
@@ -193,20 +195,18 @@ impl UndoCommand<'_> {
         };
         let names = Vec::from_iter(columns.iter().map(|name| quote_ident(name))).join(", ");
         let news = Vec::from_iter(columns.iter().map(value)).join(", ");
-        let (k, v) = (
-            target.record("u.key", "k", &target.key),
-            target.record("u.new", "v", columns),
-        );
+        let keys = target.keys(&rows);
+        let values = target.record(r#"k."audit rest""#, "v", columns);
         let has_key = target.has_key();
         match self.operation {
             Operation::Insert => format!(
-                "INSERT INTO {table} ({names}) OVERRIDING SYSTEM VALUE SELECT {news} FROM {rows}, {v} WHERE {is_due}"
+                r#"INSERT INTO {table} ({names}) OVERRIDING SYSTEM VALUE
+                   SELECT {news} FROM {rows} k (key, "audit rest"), {values} WHERE {is_due}"#
             ),
             Operation::Update => format!(
-                "UPDATE {table} r SET ({names}) = ROW({news}) FROM {rows}, {k}, {v}
-                 WHERE {has_key} AND {is_due}"
+                "UPDATE {table} r SET ({names}) = ROW({news}) FROM {keys}, {values} WHERE {has_key} AND {is_due}"
             ),
-            _ => format!("DELETE FROM {table} r USING {rows}, {k} WHERE {has_key} AND {is_due}"),
+            _ => format!("DELETE FROM {table} r USING {keys} WHERE {has_key} AND {is_due}"),
         }
     }
 }

@@ -152,6 +152,15 @@ impl UndoTarget {
         )
     }
 
+    /// Returns the FROM item `k`, which has the key in the first column of `rows`, and their second column as `"audit rest"`.
+    /// Without the OFFSET, the planner can choose to scan the table once for each key.
+    pub fn keys(&self, rows: &str) -> String {
+        let key = self.record("u.key", "k", &self.key);
+        format!(
+            r#"(SELECT k.*, u.rest AS "audit rest" FROM {rows} u (key, rest), {key} OFFSET 0) k"#
+        )
+    }
+
     /// Returns SQL that checks whether row `r` has the key of record `k`.
     pub fn has_key(&self) -> String {
         let test = |name: &String| {
@@ -161,24 +170,27 @@ impl UndoTarget {
         Vec::from_iter(self.key.iter().map(test)).join(" AND ")
     }
 
-    /// Selects `values` of the rows `r` that have these keys, with the current rights. Passes the place of each key to
-    /// `read`, whose row has the values from column 2 on.
+    /// Selects one `value` of the rows `r` that have these keys, with the current rights. Passes the place of each key to
+    /// `read`, whose row has the value in column 2.
     pub fn select(
         &self,
         keys: &[&PackedRow],
-        values: &str,
+        mut value: &str,
         rest: &str,
         read: &mut dyn FnMut(usize, &Record),
     ) {
         if keys.is_empty() {
             return;
         }
-        let sql = format!(
-            "SELECT u.place, {values} FROM pg_catalog.unnest($1) WITH ORDINALITY u (key, place), {}, {} r WHERE {} {rest}",
-            self.record("u.key", "k", &self.key),
-            self.name,
-            self.has_key()
-        );
+        let mut rows = format!("{} r WHERE {}", self.name, self.has_key());
+        // The statistics can take a table for empty whose rows have just returned, and a join would then compare each row with
+        // each key. So each key is looked up by itself, unless row security may keep the index from serving that.
+        if rest.is_empty() && !self.is_filtered() {
+            rows = format!("LATERAL (SELECT {value} FROM {rows} OFFSET 0) r (value)");
+            value = "r.value";
+        }
+        let from = self.keys("pg_catalog.unnest($1) WITH ORDINALITY");
+        let sql = format!(r#"SELECT k."audit rest", {value} FROM {from}, {rows} {rest}"#);
         // The connection frees the argument.
         Spi::connect(|_| {
             let keys = [Vec::from_iter(keys.iter().map(|key| self.encode(key, &self.key))).into()];
