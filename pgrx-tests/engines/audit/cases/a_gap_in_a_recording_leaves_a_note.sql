@@ -26,7 +26,7 @@ SELECT test.equal(notes_of(statement), notes, statement) FROM (VALUES
     ('ALTER TABLE low ENABLE TRIGGER ALL', 'triggers_on'),
     ('DROP TRIGGER audit_record_delete ON public.prices', 'triggers_off'),
     ($$SELECT audit_changes('prices')$$, 'triggers_on'),
-    ('CREATE TABLE high (LIKE prices)', NULL),
+    ('CREATE TABLE high (LIKE prices); INSERT INTO high VALUES (10)', NULL),
     ('ALTER TABLE prices ATTACH PARTITION high DEFAULT', 'partition_attached'),
     ('DROP TABLE high', 'partition_left')) AS steps (statement, notes);
 \set said `psql -XAtqc "SELECT community_core.audit_row_at('prices', '1', now())" 2>&1`
