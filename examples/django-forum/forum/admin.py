@@ -1,7 +1,14 @@
+# mypy: allow-subclassing-any
 from django.contrib import admin
 
-from .community import HistoryAdmin
+from .community import HistoryAdmin, HistoryMixin, add_history
 from .models import Reply, Topic
 
-admin.site.register(Topic, HistoryAdmin, list_display=["title", "reply_count"])
+
+class TopicAdmin(HistoryMixin, admin.ModelAdmin):
+    list_display = ("title", "reply_count")
+
+
+admin.site.register(Topic, TopicAdmin)
 admin.site.register(Reply, HistoryAdmin)
+add_history(admin.site)

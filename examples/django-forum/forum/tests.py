@@ -1,16 +1,20 @@
 import os
 import shutil
+import uuid
+from unittest.mock import patch
 
 from django.contrib.auth.models import User
 from django.contrib.staticfiles.testing import StaticLiveServerTestCase
-from django.test import TestCase, TransactionTestCase
+from django.db import connection
+from django.test import TestCase, TransactionTestCase, tag
 from selenium import webdriver
 from selenium.webdriver.common.by import By
 
-from .community import sql
+from .community import SET_ACTOR, feed, sql
 from .models import Reply, Topic
 
 HISTORY = "SELECT entry, operation, actor FROM community_core.audit_history(%s, %s)"
+PAGES = "/admin/forum/topic/log"
 
 
 class RolledBack(TestCase):
@@ -35,6 +39,34 @@ class RolledBack(TestCase):
         User.objects.filter(pk=1).update(is_staff=True)
         self.client.force_login(User.objects.get(pk=1))
         self.assertEqual(self.client.post("/admin/forum/topic/1/history/", {"entry": "1"}).status_code, 403)
+        for page in ("recent", "deleted", "undo"):
+            self.assertEqual(self.client.post(f"{PAGES}/{page}/").status_code, 403)
+
+    def test_the_admin_of_another_package_keeps_its_list_and_gains_the_history(self):
+        self.client.force_login(User.objects.get(pk=2))
+        for text in ("Deleted users", "Add user", "ada@example.org"):
+            self.assertContains(self.client.get("/admin/auth/user/"), text)
+        self.assertContains(self.client.get("/admin/auth/user/1/history/"), "<ins>ada@example.org</ins>")
+
+    def test_a_table_that_is_not_recorded_keeps_the_history_of_django(self):
+        connection.check_constraints()
+        sql("SELECT community_core.stop_audit_changes('forum_topic')")
+        self.client.force_login(User.objects.get(pk=2))
+        self.assertTemplateUsed(self.client.get("/admin/forum/topic/1/history/"), "admin/object_history.html")
+        self.assertContains(self.client.get(f"{PAGES}/deleted/"), "errornote")
+
+    @patch("forum.community.PAGE_SIZE", 2)
+    def test_the_next_page_goes_on_where_the_first_ended(self):
+        sql(SET_ACTOR, '{"sub": "importer"}', "")
+        for title in ("A", "B", "C"):
+            Topic.objects.update(title=title)
+        self.client.force_login(User.objects.get(pk=2))
+        first = self.client.get(f"{PAGES}/recent/")
+        second = self.client.get(f"{PAGES}/recent/", {"before": first.context["older"]})
+        self.assertContains(first, "Unknown user importer")
+        self.assertContains(second, "<ins>A</ins>")
+        self.assertNotContains(second, "<ins>B</ins>")
+        self.assertContains(self.client.get(f"{PAGES}/recent/", {"before": "nonsense"}), "errornote")
 
 
 class Committed(TransactionTestCase):
@@ -47,14 +79,40 @@ class Committed(TransactionTestCase):
         history = [entry[1:] for entry in sql(HISTORY, "forum_reply", reply)]
         self.assertEqual(history[-2:], [("INSERT", "1"), ("UPDATE", None)])
 
-    def test_a_refused_undo_shows_its_reason(self):
+    def press(self, change, **form):
+        self.client.force_login(User.objects.get(pk=2))
+        return self.client.post(f"{PAGES}/undo/", {"table": change.table, "entry": change.entry, **form})
+
+    def test_a_refused_undo_shows_its_reason_and_a_restore_gets_past_it(self):
         for title in ("Second", "Third"):
             Topic.objects.update(title=title)
-        self.client.force_login(User.objects.get(pk=2))
-        entry = sql(HISTORY, "forum_topic", "1")[-2][0]
-        page = self.client.post("/admin/forum/topic/1/history/", {"entry": entry}, follow=True)
-        self.assertEqual([message.level_tag for message in page.context["messages"]], ["error"])
+        second = feed("forum_topic")[1]
+        self.assertIn("title", self.press(second, confirmed="yes").context["refusal"])
         self.assertEqual(Topic.objects.get().title, "Third")
+        self.press(second, key="1", confirmed="yes")
+        self.assertEqual(Topic.objects.get().title, "Second")
+
+    def test_an_undo_takes_back_a_whole_request_but_only_one_transaction_of_a_job(self):
+        for context, expected in ((str(uuid.uuid4()), "Hello"), ("nightly job", "Second")):
+            sql(SET_ACTOR, "", context)
+            for title in ("Second", "Third"):
+                Topic.objects.update(title=title)
+            self.press(feed("forum_topic")[0], context=context, confirmed="yes")
+            self.assertEqual(Topic.objects.get().title, expected)
+
+    def test_a_preview_shows_the_warnings_and_changes_nothing(self):
+        with connection.cursor() as cursor:
+            Topic.objects.get().delete()
+            cursor.execute("CREATE TABLE unrecorded_poll (topic_id bigint REFERENCES forum_topic ON DELETE CASCADE)")
+            page = self.press(feed("forum_topic")[0])
+            cursor.execute("DROP TABLE unrecorded_poll")
+        self.assertContains(page, "unrecorded_poll")
+        self.assertContains(page, "<ins>Ada wrote this</ins>")
+        self.assertFalse(Topic.objects.exists())
+
+    def test_a_preview_refuses_a_reply_whose_topic_is_gone(self):
+        Topic.objects.get().delete()
+        self.assertIn("forum_topic", self.press(feed("forum_reply", key="1")[0], key="1").context["refusal"])
 
     def test_a_deleted_user_leaves_nothing(self):
         self.client.force_login(User.objects.get(pk=1))
@@ -68,34 +126,63 @@ class Committed(TransactionTestCase):
         self.assertEqual(sql("SELECT * FROM community_core.verify_audit()"), [])
 
 
+@tag("browser")
 class InChromium(StaticLiveServerTestCase):
     def setUp(self):
         options = webdriver.ChromeOptions()
         options.binary_location = shutil.which("chromium")
         for flag in ("headless", "disable-gpu", "disable-background-networking", "disable-component-update",
-                     "disable-sync", "no-first-run", "window-size=1200,660"):
+                     "disable-sync", "no-first-run", "window-size=1200,708"):
             options.add_argument(f"--{flag}")
         if os.geteuid() == 0:
             options.add_argument("--no-sandbox")
         self.browser = webdriver.Chrome(options, webdriver.ChromeService(shutil.which("chromedriver")))
         self.addCleanup(self.browser.quit)
-        self.browser.implicitly_wait(60)
+        self.browser.implicitly_wait(30)
 
     def find(self, xpath):
         return self.browser.find_element(By.XPATH, xpath)
 
-    def test_the_undo_button_brings_back_a_topic_with_its_replies(self):
-        staff = User.objects.create_superuser("staff", password="secret")
-        topic = Topic.objects.create(pk=42, title="Hello")
-        Reply.objects.bulk_create(Reply(topic=topic, author=staff, body=body) for body in ("One", "Two"))
-        self.browser.get(f"{self.live_server_url}/admin/forum/topic/42/delete/")
-        self.find("//*[@name='username']").send_keys("staff")
+    def visit(self, page):
+        self.browser.get(f"{self.live_server_url}/admin/forum/topic/{page}")
+
+    def confirm(self):
+        self.find("//*[@name='confirmed']").click()
+        return self.find("//*[@class='success']").text
+
+    def test_an_admin_reads_the_changes_undoes_a_deletion_and_restores_a_version(self):
+        User.objects.create_superuser("grace", password="secret", first_name="Grace", last_name="Miller")
+        ada = User.objects.create_superuser("ada", first_name="Ada", last_name="Okafor")
+        topic = Topic.objects.create(pk=42, title="Meetup on Friday")
+        self.client.force_login(ada)
+        self.client.post("/topics/42/reply", {"body": "I will bring a cake."})
+        self.client.post("/admin/forum/topic/42/change/", {"title": "Meetup on Saturday"})
+        self.visit("42/delete/")
+        self.find("//*[@name='username']").send_keys("grace")
         self.find("//*[@name='password']").send_keys("secret\n")
         self.find("//input[starts-with(@value, 'Yes')]").click()
-        undo = self.find(f"//tr[td='DELETE'][td='{staff.pk}']//button")
-        self.assertFalse(Reply.objects.exists())
-        undo.click()
-        self.assertEqual(self.find("//*[@class='success']").text, "Undone in 3 rows.")
-        self.assertEqual((Topic.objects.get().reply_count, Reply.objects.count()), (2, 2))
+
+        self.find("//a[.='Recent changes']").click()
+        self.assertIn("I will bring a cake.", self.find("//section[header/strong='Grace Miller']").text)
+        self.assertIn("Meetup on Friday → Meetup on Saturday", self.find("//section[header/strong='Ada Okafor']").text)
         if picture := os.environ.get("PICTURE"):
             self.browser.save_screenshot(picture)
+
+        self.visit("")
+        self.find("//a[.='Deleted topics']").click()
+        self.find("//button[.='Undo']").click()
+        self.find("//th[.='Topic 42 will be added']")
+        self.assertFalse(Topic.objects.exists())
+        self.assertEqual(self.confirm(), "Done, with 2 changes.")
+        self.visit("log/deleted/")
+        self.assertNotIn("Topic 42", self.find("//main").text)
+
+        self.visit("42/history/")
+        self.find("//tr[.//ins='Meetup on Friday']//button").click()
+        self.assertEqual(self.confirm(), "Done, with 1 change.")
+        topic.refresh_from_db()
+        self.assertEqual((topic.title, topic.reply_count), ("Meetup on Friday", 1))
+
+        Topic.objects.update(title="<img src=x> & <b>bold</b>")
+        self.visit("log/recent/")
+        self.assertEqual(self.find("//ins").text, "<img src=x> & <b>bold</b>")

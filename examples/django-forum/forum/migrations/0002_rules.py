@@ -6,19 +6,24 @@ SELECT community_core.create_rollup(
     'forum_topic', 'reply_count', 'count(*)', 'forum_reply');
 SELECT community_core.create_rollup(
     'forum_topic', 'last_reply_at', 'max(created_at)', 'forum_reply');
-SELECT community_core.audit_changes('forum_topic', erasable => true);
-SELECT community_core.audit_changes('forum_reply', erasable => true);
+SELECT community_core.audit_tables(
+    skip => '{django_admin_log,django_content_type,auth_permission}',
+    exclude => '{auth_user.last_login}');
 SELECT community_core.declare_people('auth_user');
+SELECT community_core.declare_personal_data(
+    'forum_topic', 'id', holds => 'nobody');
 """
 REVERSE = """
 SELECT community_core.undeclare_people('auth_user');
-SELECT community_core.stop_audit_changes('forum_reply');
-SELECT community_core.stop_audit_changes('forum_topic');
 SELECT community_core.drop_rollup('forum_topic', 'last_reply_at');
 SELECT community_core.drop_rollup('forum_topic', 'reply_count');
 """
 
 
 class Migration(migrations.Migration):
-    dependencies = [("forum", "0001_initial")]
+    dependencies = [
+        ("forum", "0001_initial"),
+        ("admin", "0003_logentry_add_action_flag_choices"),
+        ("auth", "0012_alter_user_first_name_max_length"),
+    ]
     operations = [migrations.RunSQL(RULES, REVERSE)]
