@@ -173,7 +173,7 @@ DELETE FROM staff_actions WHERE id = 1 RETURNING action;
 $$;
 
 COMMENT ON FUNCTION seal_audit_shape(regclass) IS
-$$Seals the columns of a log that were added under release 0.2.0, or while the event triggers were off.
+$$Seals the columns of a log that were added while the event triggers were off or not yet installed.
 
 Arguments:
 - log: A log of the caller. NULL means all of them, with a warning for a log that cannot be written to.

@@ -135,8 +135,8 @@ COMMENT ON FUNCTION verify_recording(regclass) IS
 $$Lists the rows of a recorded table that differ from their latest entry, or are gone without one.
 
 It compares the columns that both have, and skips rows without entries. A TRUNCATE, a cut or an erasure explains a missing
-row. So does a partition that left the table, for the rows within its bounds. If it left before release 0.5.0 or before the
-recording's last start, it explains every missing row whose latest entry is older.
+row. So does a partition that left the table, for the rows within its bounds. If the log has no note of its bounds, or it
+left before the recording's last start, it explains every missing row whose latest entry is older.
 
 Arguments:
 - target: A recorded table with a primary key.
