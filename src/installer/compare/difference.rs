@@ -204,7 +204,7 @@ mod comparing {
             (ObjectKind::Table, "t", "", "ordinary"),
             (ObjectKind::Table, "mine", "", "ordinary"),
             (ObjectKind::Column, "t", "a", "text"),
-            (ObjectKind::Column, "t", Deviation::Extra, "text"),
+            (ObjectKind::Column, "t", "extra", "text"),
             (ObjectKind::Policy, "t", "mine", "permissive"),
             (ObjectKind::Grant, "t", "INSERT to anon", ""),
             (ObjectKind::Rule, "t", "swallow", "DO INSTEAD NOTHING"),
