@@ -37,6 +37,7 @@ fn before_ddl(call: pg_sys::FunctionCallInfo) {
     }
     migration::start(&event);
     switches::start(&event);
+    engines::before_statement(&event);
 }
 
 #[pg_extern(
@@ -51,6 +52,7 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
     }
     catalog::emptied_tables::note(&event);
     migration::end(&event);
+    engines::after_statement(&event);
 }
 
 #[pg_extern(stable, parallel_unsafe)]

@@ -9,6 +9,9 @@ pub mod protect;
 pub mod retention;
 pub mod rollup;
 
+// The event triggers call these around every statement, for what no attachment stores.
+pub use person::migrations::{after_statement, before_statement};
+
 use crate::attachment::kind::{Engine, Kind};
 use crate::attachment::table::Table;
 use crate::error::required;

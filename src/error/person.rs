@@ -28,9 +28,6 @@ errors! {
     rows_left_out(table: &str, column: &str, reason: &str, call: &str) ERRCODE_SUCCESSFUL_COMPLETION,
         "the export leaves out the rows of {table} by \"{column}\": {reason}",
         "To export them, call community_core.{call}.";
-    secrets_left_out(table: &str, columns: &str, call: &str) ERRCODE_SUCCESSFUL_COMPLETION,
-        "the export leaves out columns of {table} that look like secrets: {columns}",
-        "To choose them yourself, change the list in community_core.{call}.";
     secrets_exported(table: &str, columns: &str) ERRCODE_WARNING,
         "the export has columns of {table} that look like secrets: {columns}",
         "To keep them out, repeat the call with these columns in exclude.";
@@ -43,6 +40,24 @@ errors! {
     held(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} is on hold, so no person can be erased from it",
         "Call this again after the option hold of {log} is reset.";
+    erasure_waits(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "audit log {log} is on hold, and its option on_hold lets no erasure pass",
+        "Call this again after the option hold of {log} is reset.";
+    not_an_id(table: &str, column: &str) ERRCODE_WARNING,
+        "column \"{column}\" of {table} now counts as a person's id, but has neither a foreign key nor the name of an id",
+        "If it holds other values, call community_core.undeclare_personal_data: argument column_name must name the column that says whose row it is.";
+    nothing_erased(people: &str, id: &str) ERRCODE_WARNING,
+        "no erasable entry has values of person {id}, and erase_person leaves the row in {people} as it is",
+        "To remove the person, DELETE that row.";
+    people_gone() ERRCODE_WARNING,
+        "the log keeps the values of deleted people, because their table was dropped or undeclared before the commit",
+        "Declare a table of people with that name, and call community_core.erase_person for each of them.";
+    map_not_remembered(reason: &str) ERRCODE_WARNING,
+        "the map of personal data could not follow this statement: {reason}",
+        "Check later erasures with community_core.verify_erasure.";
+    owned_takes_whole_rows() ERRCODE_INVALID_PARAMETER_VALUE,
+        "holds => 'owned' takes neither a condition nor excluded columns",
+        "Leave out the arguments condition and exclude.";
     empty_text() ERRCODE_INVALID_PARAMETER_VALUE,
         "argument \"texts\" contains an empty text, which every row has",
         "Leave the empty text out.";

@@ -9,6 +9,7 @@ mod compat;
 pub mod module_run;
 
 use crate::pg::catalog::{self, alter};
+use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;
 
 /// Returns the schema and its tables, if their owner is not the current user.
@@ -21,6 +22,12 @@ FROM pg_namespace n WHERE n.nspname = 'community_state' AND pg_get_userbyid(n.ns
 /// Checks whether a table exists. One of a later release is missing before the update, and in a restored dump.
 pub fn has(table: &str) -> bool {
     catalog::find("community_state", table).is_some()
+}
+
+/// Runs `work` as the owner of one of the tables. Returns `None` if the table is missing.
+pub fn as_owner_of<T>(table: &str, work: impl FnOnce() -> T) -> Option<T> {
+    let owner = catalog::find("community_state", table).and_then(catalog::lookup::owner)?;
+    Some(as_owner(owner, work))
 }
 
 /// Creates the tables, or brings them to the present format. The caller acts as the state's owner.
@@ -39,6 +46,12 @@ pub fn create() {
     }
     if !has("module_run") {
         catalog::run(include_str!("module_run.sql"));
+    }
+    if !has("former_link") {
+        catalog::run(include_str!("former_link.sql"));
+    }
+    if !has("postponed_erasure") {
+        catalog::run(include_str!("postponed_erasure.sql"));
     }
     create_progress();
 }

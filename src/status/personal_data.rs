@@ -1,24 +1,36 @@
 //! The checks of the map of personal data, and of expired values in logs.
 
-use super::row::Row;
-use crate::engines::{person, retention};
+use super::row::{Row, Severity};
+use crate::engines::{self, person, retention};
 
-/// Returns one row for each table of people whose map has gaps.
+/// Returns for each table of people a warning with its open questions, and a row on what the defaults leave out.
 pub fn gaps() -> Vec<Row> {
-    let rows = person::gaps::all().into_iter().map(|gaps| {
-        let (texts, calls): (Vec<_>, Vec<_>) = gaps.items.into_iter().unzip();
-        let calls = calls
-            .iter()
-            .map(|call| format!("SELECT community_core.{call}"));
-        warning(
-            "personal_data",
-            gaps.people,
-            "columns",
-            texts.join("; "),
-            calls.collect(),
-        )
-    });
-    rows.collect()
+    let mut rows = Vec::new();
+    for person::gaps::Gaps {
+        people,
+        questions,
+        left_out,
+    } in person::gaps::all(&engines::all())
+    {
+        if !questions.is_empty() {
+            let texts = Vec::from_iter(questions.iter().map(|question| question.text.as_str()));
+            let row = Row::warning("personal_data", people.clone(), texts.join("; "));
+            rows.push(
+                row.with_value(texts.len() as i64, "columns")
+                    .with_hint(person::questions::hint(&questions)),
+            );
+        }
+        if !left_out.is_empty() {
+            let row = Row::new(
+                Severity::Ok,
+                "personal_data_left_out",
+                people,
+                left_out.join("; "),
+            );
+            rows.push(row.with_value(left_out.len() as i64, "columns"));
+        }
+    }
+    rows
 }
 
 /// Returns one row for each large log that an erasure would read whole.

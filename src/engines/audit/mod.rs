@@ -60,7 +60,7 @@ use log::proof::checkpoint::{self, Checkpoint};
 use log::proof::export::{Export, Since};
 use log::proof::fault::Fault;
 use log::proof::verify;
-use log::removal::{cut, erase};
+use log::removal::{cut, everywhere};
 use log::sealing::{seal, seal_shape};
 use log::setup::{create, key_sequence};
 use log::{Log, find, options, personal};
@@ -187,7 +187,7 @@ fn audit_checkpoint(log: default!(Option<Regclass>, "NULL")) -> String {
 fn erase_audit_subject(
     person: pgrx::Uuid,
 ) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
-    TableIterator::new(erase::erase_from(
+    TableIterator::new(everywhere::erase_from(
         access::erasable(None),
         &person.to_string(),
     ))
@@ -199,7 +199,7 @@ fn erase_audit_actor(
     log: default!(Option<Regclass>, "NULL"),
 ) -> TableIterator<'static, (name!(log, String), name!(entries, i64))> {
     let person = personal::person(required(actor, "actor"));
-    TableIterator::new(erase::erase_from(access::erasable(log), &person))
+    TableIterator::new(everywhere::erase_from(access::erasable(log), &person))
 }
 
 #[pg_extern]

@@ -1,6 +1,6 @@
 //! The trigger functions of audit logs and of recorded tables.
 
-use super::log::removal::erase;
+use super::log::removal::everywhere;
 use super::log::sealing::append;
 use super::log::sealing::seal;
 use super::log::sealing::stamps;
@@ -84,7 +84,7 @@ fn audit_erase_person<'a>(trigger: &'a PgTrigger<'a>) -> Outcome<'a> {
     let id = trigger.old().map(|old| old.get_by_name::<Uuid>("id"));
     if let Some(Ok(Some(person))) = id {
         erase_rows_of(person);
-        erase::erase_from(find::all(), &person.to_string());
+        everywhere::erase_from(find::all(), &person.to_string());
     }
     Ok(None)
 }

@@ -48,3 +48,45 @@ pub fn is_named_after(column: &str, table: &str, parent: &str) -> bool {
     refers_plainly_to(column, parent)
         && prefix.is_some_and(|prefix| words(table).starts_with(prefix))
 }
+
+/// Checks whether the name says that the person entered the row, which may be about somebody else.
+pub fn is_creator(column: &str) -> bool {
+    let words = words(column);
+    words.iter().any(|word| word == "creator")
+        || words.windows(2).any(|pair| pair == ["created", "by"])
+}
+
+/// Last words of a column that holds a person's id.
+const ID_WORDS: &str = "id ids uid uuid guid key pk fk ref by to user userid username person member account customer owner \
+                        author creator actor sender recipient buyer";
+
+pub fn is_named_like_an_id(column: &str) -> bool {
+    let last = words(column).pop().unwrap_or_default();
+    only_acts(column) || ID_WORDS.split_whitespace().any(|word| word == last)
+}
+
+/// Checks whether `other` says to which table the column refers, as `owner_type` does for `owner_id`.
+pub fn is_type_of(other: &str, column: &str) -> bool {
+    match (&words(other)[..], &words(column)[..]) {
+        ([stem @ .., last], [own @ .., _]) => last == "type" && !stem.is_empty() && stem == own,
+        _ => false,
+    }
+}
+
+/// Returns the name that Rails gives the model of a table: `AdminUser` for `admin_users`.
+pub fn model_of(table: &str) -> String {
+    let capitalized = |word: String| {
+        let mut letters = word.chars();
+        String::from_iter(
+            letters
+                .next()
+                .into_iter()
+                .flat_map(char::to_uppercase)
+                .chain(letters),
+        )
+    };
+    match String::from_iter(words(table).into_iter().map(capitalized)).as_str() {
+        "People" => "Person".to_owned(),
+        name => name.strip_suffix('s').unwrap_or(name).to_owned(),
+    }
+}

@@ -1,9 +1,8 @@
 //! Tells the owners of an earlier release which columns the present defaults treat differently.
 
-use super::defaults::INDIRECT;
 use crate::pg::catalog::constraints::KeyAction;
 
-use super::link::{Link, Takes};
+use super::link::{Link, Takes, Withheld};
 use super::map;
 use super::spec::Holds;
 use crate::engines::audit::log_copies::Recorded;
@@ -11,6 +10,30 @@ use crate::error::person as errors;
 use crate::pg::catalog::quote_literal;
 use pgrx::PgLogLevel;
 
+/// Names the defaults that are narrower than in release 0.5.0.
+pub fn warn_of_narrower_defaults() {
+    if super::defaults::declared().is_empty() {
+        return;
+    }
+    for link in map::links() {
+        let change = match link.withheld {
+            Some(Withheld::Secret) => {
+                "the export leaves out its rows, because the table seems to hold secrets"
+            }
+            None if link.is_lone_creator() => "an erasure leaves the entries of live rows",
+            _ => continue,
+        };
+        errors::new_default(
+            &link.table.name.to_string(),
+            &link.place.1,
+            change,
+            &link.call(true),
+        )
+        .report(PgLogLevel::WARNING);
+    }
+}
+
+/// Names the defaults that differ from those of release 0.4.0.
 pub fn warn_of_new_defaults() {
     let recorded = Recorded::tables();
     for link in map::links() {
@@ -46,7 +69,7 @@ fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
             "an erasure leaves live rows that no longer name the person",
             link.call(true),
         )),
-        _ if link.withheld == Some(INDIRECT) && refuses => {
+        _ if link.withheld == Some(Withheld::Indirect) && refuses => {
             let (table, key) = (link.table.literal(), quote_literal(&link.place.1));
             Some((
                 MORE,

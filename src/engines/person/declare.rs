@@ -2,31 +2,40 @@
 
 use super::foreign_keys::ForeignKeys;
 use super::link::Link;
-use super::spec::{Entry, Holds};
-use super::{defaults, export, map};
+use super::spec::{Entry, Holds, Role};
+use super::{defaults, export, former, map};
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, secrets};
-use crate::error::person as errors;
+use crate::error::{self, person as errors};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
 pub fn declare(table: Oid, mut entry: Entry) {
-    if entry.exported {
-        // A module's entries are about accounts, so their check needs none of the application's foreign keys.
-        let people = match module_script::is_running() {
-            true => Vec::new(),
-            false => defaults::declared(),
-        };
-        let keys = match people.is_empty() {
-            true if entry.holds == Holds::Parent => ForeignKeys::of_table(table),
-            true => ForeignKeys::default(),
-            false => ForeignKeys::read(),
-        };
-        let mut links = vec![Link::new(Table::existing(table), entry.clone(), &keys)];
-        if !people.is_empty() {
-            defaults::assign(&mut links, &people, &keys);
+    let link = link_of(table, &entry);
+    if entry.exported || link.is_owned {
+        export::rehearse(&link);
+    }
+    if !module_script::is_running() {
+        if link.may_hold_values() {
+            entry.confirmed =
+                map::declared(table, &entry.key()).is_some_and(|old| old.holds == Holds::Person);
+            if !entry.confirmed {
+                errors::not_an_id(&link.table.name.to_string(), &entry.key())
+                    .report(PgLogLevel::WARNING);
+            }
         }
-        export::rehearse(&links[0]);
+        if link.frees_table {
+            entry.known_keys = Some(
+                ForeignKeys::of_table(table)
+                    .0
+                    .into_iter()
+                    .map(|key| key.from.1)
+                    .collect(),
+            );
+        }
+        if entry.stays || entry.holds == Holds::Nobody {
+            former::forget(table, (!link.frees_table).then_some(&entry.key()));
+        }
     }
     let (target, suspects) = (Table::existing(table), entry.suspects(table));
     if !suspects.is_empty() {
@@ -35,4 +44,40 @@ pub fn declare(table: Oid, mut entry: Entry) {
     }
     entry.accepted = secrets::to_accept(&target, suspects);
     map::store(table, entry);
+}
+
+/// Returns the link by which an export would read the entry's rows.
+fn link_of(table: Oid, entry: &Entry) -> Link {
+    // A module's entries are about accounts, so their check needs none of the application's foreign keys.
+    let people = match module_script::is_running() {
+        true => Vec::new(),
+        false => defaults::declared(),
+    };
+    let keys = match people.is_empty() {
+        true => ForeignKeys::of_table(table),
+        false => ForeignKeys::read(),
+    };
+    let mut link = Link::new(Table::existing(table), entry.clone(), &keys);
+    if entry.holds == Holds::Owned {
+        if entry.condition.is_some() || !entry.columns_with(Role::Excluded).is_empty() {
+            error::raise(errors::owned_takes_whole_rows());
+        }
+        let is_no_person = |owned: &Link| people.iter().all(|one| one.table.oid != owned.table.oid);
+        let needed = "a foreign key to a table other than one of people";
+        let refuse = || {
+            error::raise(errors::unfit_column(
+                &link.table.name.to_string(),
+                &link.place.1,
+                needed,
+            ))
+        };
+        return link
+            .to_owned_rows(&keys)
+            .filter(is_no_person)
+            .unwrap_or_else(refuse);
+    }
+    if !people.is_empty() {
+        defaults::assign(std::slice::from_mut(&mut link), &people, &keys);
+    }
+    link
 }

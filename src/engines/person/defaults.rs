@@ -1,20 +1,16 @@
 //! Works out the entries that a declared table of people implies. They are never stored, so they follow each migration.
 
-use super::column_names::only_acts;
+use super::column_names::{model_of, only_acts, refers_to};
 use super::foreign_keys::{self, ForeignKeys, Place};
-use super::link::{Link, Takes};
+use super::link::{Link, Withheld};
 use super::spec::{Holds, Id, People};
+use crate::attachment::secrets::table_looks_secret;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::pg::catalog;
 use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
-
-const ACTING: &str = "the name says that the person only acted on the row";
-const SEVERAL: &str = "the person is one of several parties";
-const OTHER_OWNER: &str = "the table has another owner";
-pub const INDIRECT: &str = "the rows refer to the person only through another table";
 
 /// A declared table of people.
 pub struct Declared {
@@ -34,6 +30,19 @@ pub fn declared() -> Vec<Declared> {
         })
     });
     declared.collect()
+}
+
+/// Returns the declared tables of people, and `None` for the accounts if the database has them.
+pub fn all_people() -> Vec<Option<Oid>> {
+    let declared = declared().into_iter().map(|people| Some(people.table.oid));
+    declared
+        .chain(catalog::find("auth", "users").map(|_| None))
+        .collect()
+}
+
+/// Returns the key column of a declared table of people.
+pub fn key_of(people: Oid) -> Option<Place> {
+    store::read(people).map(|People { key }| (people, key))
 }
 
 /// Returns the columns that hold the ids of each declared table, and those that hold the ids of accounts.
@@ -65,7 +74,7 @@ pub fn assign(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
                 .get_or_insert(foreign_keys::sentence(action));
         }
         if link.people.is_empty() && link.action.is_none() {
-            link.people = by_type(link, all);
+            link.people = by_type(link, all, &holders);
         }
     }
 }
@@ -82,10 +91,19 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
         .iter()
         .filter(|one| one.is_alone && is_people(one.to.0));
     parties.extend(by_name.map(|one| one.from.clone()));
+    // A table stops being nobody's when it gains a key to people.
+    for link in links.iter_mut() {
+        if let Some(known) = &link.entry.known_keys {
+            let is_new = |place: &Place| {
+                place.0 == link.table.oid && *place != link.place && !known.contains(&place.1)
+            };
+            link.frees_table &= !parties.iter().any(is_new);
+        }
+    }
     let freed = Vec::from_iter(
         links
             .iter()
-            .filter(|link| link.frees_table())
+            .filter(|link| link.frees_table)
             .map(|link| link.table.oid),
     );
     for link in links
@@ -108,7 +126,8 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
 }
 
 /// Finds the people of a column without a foreign key. Only a uuid is unique across several tables of people.
-fn by_type(link: &Link, all: &[Declared]) -> Vec<Oid> {
+/// Otherwise the name decides, or else the model in a condition, or else a foreign key of the same name.
+fn by_type(link: &Link, all: &[Declared], holders: &[HashSet<Place>]) -> Vec<Oid> {
     let own = link
         .table
         .column(&link.place.1)
@@ -123,7 +142,27 @@ fn by_type(link: &Link, all: &[Declared]) -> Vec<Oid> {
         .count()
         > 1
     {
-        fitting.retain(|people| people.id == Some(Id::Uuid));
+        let condition = link.entry.condition.as_deref().unwrap_or_default();
+        let has_namesake = |people: &Declared| {
+            let own = all
+                .iter()
+                .zip(holders)
+                .filter(|(one, _)| one.table.oid == people.table.oid);
+            own.flat_map(|(_, places)| places)
+                .any(|place| place.1 == link.place.1)
+        };
+        let tests: [&dyn Fn(&Declared) -> bool; 3] = [
+            &|people| refers_to(&link.place.1, &people.table.name.relation),
+            &|people| condition.contains(&format!("'{}'", model_of(&people.table.name.relation))),
+            &has_namesake,
+        ];
+        let named = tests.iter().find_map(|test| {
+            match Vec::from_iter(fitting.iter().filter(|people| test(people)))[..] {
+                [people] => Some(people.table.oid),
+                _ => None,
+            }
+        });
+        fitting.retain(|people| people.id == Some(Id::Uuid) || Some(people.table.oid) == named);
     }
     fitting.iter().map(|people| people.table.oid).collect()
 }
@@ -153,11 +192,11 @@ impl Defaults<'_> {
                 || Table::of(place.0).is_some_and(|table| table.primary_key() == [place.1.clone()]);
             let others = indirect.iter().filter(|other| other.0 == place.0).count();
             let is_shared = self.parties_of(place.0) + others > 1 && !is_own_row();
-            self.add(place, holds, is_shared.then_some(SEVERAL));
+            self.add(place, holds, is_shared.then_some(Withheld::Several));
         }
         for place in &indirect {
             if self.parties_of(place.0) > 0 {
-                self.add(place, Holds::Parent, Some(SEVERAL));
+                self.add(place, Holds::Parent, Some(Withheld::Several));
             }
         }
     }
@@ -183,17 +222,18 @@ impl Defaults<'_> {
     fn add_children(&mut self) -> bool {
         let (people, mut has_grown) = (self.people.table.oid, false);
         let reached = self.links.iter().filter(|link| link.serves(Some(people)));
-        let is_deleted = |link: &Link| {
-            let goes = link.is_dependent() || link.action.is_none();
-            goes && link.takes() != Takes::Nothing || link.table.oid == people
-        };
+        let is_deleted = |link: &Link| link.takes_children() || link.table.oid == people;
         let reached = Vec::from_iter(reached.map(|link| (link.table.oid, is_deleted(link))));
         for link in self
             .links
             .iter_mut()
             .filter(|link| !link.serves(Some(people)))
         {
-            if reached.iter().any(|(table, _)| link.is_child_of(*table)) {
+            if link
+                .parent
+                .as_ref()
+                .is_some_and(|parent| reached.iter().any(|(table, _)| *table == parent.table))
+            {
                 link.people.push(people);
                 has_grown = true;
             }
@@ -202,22 +242,35 @@ impl Defaults<'_> {
             .keys
             .0
             .iter()
-            .filter(|key| key.action != KeyAction::Reset)
+            .filter(|key| key.action != KeyAction::Reset && !key.is_temporal)
         {
             // The rows of a table that names people itself are those people's.
             let is_named = |link: &Link| {
                 link.place == key.from
-                    || link.table.oid == key.from.0 && link.entry.holds == Holds::Person
+                    || link.table.oid == key.from.0
+                        && link.entry.holds == Holds::Person
+                        && !link.is_acting()
             };
             if reached.contains(&(key.to.0, true))
-                && self.parties_of(key.from.0) == 0
+                && !self.has_party_that_owns(key.from.0)
                 && self.keys.leads(key)
                 && !self.links.iter().any(is_named)
             {
-                has_grown |= self.add(&key.from, Holds::Parent, Some(INDIRECT));
+                has_grown |= self.add(&key.from, Holds::Parent, Some(Withheld::Indirect));
             }
         }
         has_grown
+    }
+
+    /// Checks whether the table names a person otherwise than by acting keys.
+    fn has_party_that_owns(&self, table: Oid) -> bool {
+        let acts = |place: &Place| match self.links.iter().find(|link| link.place == *place) {
+            Some(link) => link.is_acting(),
+            None => only_acts(&place.1) && self.keys.action(place) != Some(KeyAction::Cascade),
+        };
+        self.parties
+            .iter()
+            .any(|place| place.0 == table && !acts(place))
     }
 
     fn parties_of(&self, table: Oid) -> usize {
@@ -225,9 +278,13 @@ impl Defaults<'_> {
     }
 
     /// Returns false if the column has an entry already.
-    fn add(&mut self, place: &Place, holds: Holds, withheld: Option<&'static str>) -> bool {
+    fn add(&mut self, place: &Place, holds: Holds, withheld: Option<Withheld>) -> bool {
         let people = &self.people.table;
-        if let Some(link) = self.links.iter_mut().find(|link| link.place == *place) {
+        if let Some(link) = self
+            .links
+            .iter_mut()
+            .find(|link| link.place == *place && !link.is_owned)
+        {
             if link.is_default && !link.serves(Some(people.oid)) {
                 link.people.push(people.oid);
             }
@@ -238,7 +295,7 @@ impl Defaults<'_> {
             return false;
         };
         let withheld = (table.owner != people.owner)
-            .then_some(OTHER_OWNER)
+            .then_some(Withheld::OtherOwner)
             .or(withheld);
         let mut link = Link::of_default(table, &place.1, holds, self.keys);
         let is_key = *place == (people.oid, self.people.key.clone());
@@ -246,19 +303,14 @@ impl Defaults<'_> {
             .action
             .filter(|_| !is_key)
             .unwrap_or(KeyAction::Cascade);
-        let outlives = action != KeyAction::Cascade && withheld != Some(INDIRECT);
+        let outlives = action != KeyAction::Cascade && withheld != Some(Withheld::Indirect);
         link.only_acts = outlives && only_acts(&place.1);
         link.has_company = withheld.is_some();
         link.withheld = match withheld {
-            Some(OTHER_OWNER) => withheld,
-            _ if link.only_acts => Some(ACTING),
+            Some(Withheld::OtherOwner) => withheld,
+            _ if link.only_acts => Some(Withheld::Acting),
+            None if !is_key && table_looks_secret(&link.table) => Some(Withheld::Secret),
             _ => withheld,
-        };
-        link.doubt = match link.withheld {
-            Some(ACTING) => Some("names a person who may only have acted on the row"),
-            Some(SEVERAL) if link.is_nullable => Some("names one of several parties"),
-            None if link.is_nullable && outlives => Some("has rows that can outlive the person"),
-            _ => None,
         };
         link.entry.exported = link.withheld.is_none();
         link.entry.erasure = Some(foreign_keys::sentence(action));

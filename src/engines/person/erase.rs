@@ -4,18 +4,23 @@
 //! before the commit, when every cascade has written its entries. It finds rows in the log, so it also reaches those
 //! that were deleted earlier, as by an ORM that deletes the children first.
 
+use super::defaults;
+use super::discovery::{Discovery, Reason};
 use super::foreign_keys::Place;
 use super::found::FoundKeys;
-use super::job::{self, Job, Reason};
-use super::link::Link;
-use super::notes;
+use super::job::{self, Job};
+use super::link::{Link, Takes};
+use super::notes::{self, NoteKind};
 use super::search::{self, Person, Visit};
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::error::person as errors;
+use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::context::{SAFE_SEARCH_PATH, message_start, with_settings};
 use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::pg_sys::{Oid, TimestampTz, TransactionId};
 use std::cell::RefCell;
-use std::collections::HashSet;
 use std::rc::Rc;
 
 /// The key of a table of people, and the table's OID unless it is that of the accounts.
@@ -62,6 +67,10 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
     };
     let mut values = search::start(&links, &person);
     let read = |visit: &Visit| {
+        // Such a row outlives the person with its entries, and so do its children.
+        if visit.link.action == Some(KeyAction::Reset) && visit.link.takes() == Takes::Deleted {
+            return Vec::new();
+        }
         if visit.link.place != source.0 {
             return search::read_table(visit, &person);
         }
@@ -74,17 +83,20 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
         )
     };
     // The audit engine is about to erase the entries that name an account, and they lead to the rows behind them.
-    let parents = HashSet::from_iter(
-        links
-            .iter()
-            .filter_map(|link| Some(link.parent.as_ref()?.table)),
-    );
-    let job = (source.1.is_none() && !parents.is_empty()).then(|| Job::reading(&parents));
+    let logs_of_parent = |table: &Table| match links.iter().any(|link| link.is_child_of(table)) {
+        true => job::erasable_logs(table, Reason::Deletion),
+        false => Vec::new(),
+    };
+    let discovery = source
+        .1
+        .is_none()
+        .then(|| Discovery::new(&links, Reason::Deletion, logs_of_parent));
+    let mut discovery = discovery.filter(|discovery| !discovery.tables.is_empty());
     search::descend_by_level(&links, &mut values, |visits| {
         let mut found = Vec::from_iter(visits.iter().map(read));
-        let logged = job
-            .iter()
-            .flat_map(|job| job.read_logs(visits, |_, _, _| ()));
+        let logged = discovery
+            .iter_mut()
+            .flat_map(|discovery| discovery.read_logs(visits));
         for (found, logged) in found.iter_mut().zip(logged) {
             found
                 .iter_mut()
@@ -103,6 +115,11 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
     };
     NOTED.with_borrow_mut(|noted| noted.deleted.push(deleted));
     deferred::at_commit(Stage::Erasure, erase_noted);
+}
+
+/// Drops the cached links, because a statement may have changed the map.
+pub fn forget_links() {
+    NOTED.with_borrow_mut(|noted| noted.links.clear());
 }
 
 fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
@@ -138,12 +155,24 @@ fn erase_noted() {
 }
 
 fn erase(source: &Source, mut deleted: Vec<Deleted>) {
-    let present = job::present(
-        &source.0,
-        deleted.iter().map(|one| one.id.clone()).collect(),
-    );
+    // A later statement of the transaction may have renamed the key.
+    let Some(people) = source.1.map_or(Some(source.0.clone()), defaults::key_of) else {
+        return errors::people_gone().report(pgrx::PgLogLevel::WARNING);
+    };
+    // An id has a row again after an UPDATE that moved it to another partition.
+    let present = search::present(&people, deleted.iter().map(|one| one.id.clone()).collect());
     deleted.retain(|one| !present.contains(&one.id));
-    let mut job = Job::new(source.1, Reason::Deletion);
+    let links = job::links(source.1);
+    let mut job = Job::new(&links, people, Reason::Deletion);
+    if let Some(log) = job.log_that(LoggedTable::waits) {
+        if !notes::exists() {
+            crate::error::raise(errors::erasure_waits(&log));
+        }
+        for one in deleted {
+            notes::write(source.0.0, &one.id, one.values, NoteKind::Waiting);
+        }
+        return;
+    }
     let person = Person {
         ids: deleted.iter().map(|one| one.id.clone()).collect(),
         ..Person::default()
@@ -154,7 +183,7 @@ fn erase(source: &Source, mut deleted: Vec<Deleted>) {
         .fold(FoundKeys::default(), FoundKeys::with);
     let added = job.run(&person, known.clone()).without(&known);
     for one in deleted {
-        notes::write(source.0.0, &one.id, one.values, false);
+        notes::write(source.0.0, &one.id, one.values, NoteKind::Deleted);
     }
     notes::add(source.0.0, person.ids, added);
 }

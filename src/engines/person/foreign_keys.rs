@@ -16,6 +16,8 @@ pub struct Reference {
     /// The key has no other column.
     pub is_alone: bool,
     pub action: KeyAction,
+    /// The key also has a PERIOD, so equal values do not tell its parent row.
+    pub is_temporal: bool,
 }
 
 /// A whole foreign key. Both lists begin with the column of the map's entry.
@@ -52,12 +54,14 @@ impl ForeignKeys {
         let mut references = Vec::new();
         for key in constraints::declared_foreign_keys(table) {
             let pairs = key.column_names().into_iter().zip(key.referenced_names());
+            let pairs = pairs.take(key.columns.len() - usize::from(key.is_temporal));
             references.extend(pairs.map(|(from, to)| Reference {
                 constraint: key.oid,
                 from: (key.table, from),
                 to: (key.referenced, to),
                 is_alone: key.columns.len() == 1,
                 action: key.on_delete,
+                is_temporal: key.is_temporal,
             }));
         }
         ForeignKeys(references)
@@ -81,10 +85,12 @@ impl ForeignKeys {
         references.map(|one| one.action).min()
     }
 
-    /// Returns the foreign key that has the column. A key of this column alone comes first.
+    /// Returns the foreign key that has the column. A key of this column alone comes first, and a temporal one never counts.
     pub fn parent(&self, column: &Place) -> Option<Parent> {
         let references = self.0.iter().filter(|one| one.from == *column);
-        let first = references.max_by_key(|one| one.is_alone)?;
+        let first = references
+            .filter(|one| !one.is_temporal)
+            .max_by_key(|one| one.is_alone)?;
         let others = self.columns_of(first).filter(|one| one.from != *column);
         let (own, referenced) = ([first].into_iter().chain(others))
             .map(|one| (one.from.1.clone(), one.to.1.clone()))

@@ -16,6 +16,8 @@ pub enum KeyOrigin {
     UniqueKey(Vec<String>),
     /// The keys of rows that were erased and stayed. Their column is NULL, so nothing else leads from their DELETE entry to the person.
     Outliving,
+    /// The keys of rows that were erased, but for the entries from the time of another person.
+    PartlyKept,
 }
 
 /// The keys of a person's rows, by table.
@@ -38,6 +40,17 @@ impl FoundKeys {
 
     pub fn add(&mut self, origin: (Oid, KeyOrigin), values: impl IntoIterator<Item = Value>) {
         self.0.entry(origin).or_default().extend(values);
+    }
+
+    /// Returns the keys of the rows of a table that are noted as outliving or partly kept.
+    pub fn rows(&self, table: Oid, origin: KeyOrigin) -> Vec<String> {
+        self.0
+            .get(&(table, origin))
+            .into_iter()
+            .flatten()
+            .flatten()
+            .cloned()
+            .collect()
     }
 
     pub fn with(mut self, other: &FoundKeys) -> FoundKeys {

@@ -1,16 +1,22 @@
 //! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
 
-use super::column_names::{is_named_after, only_acts, refers_plainly_to, refers_to};
+use super::column_names::{is_named_after, refers_to};
 use super::defaults::{self, Declared};
-use super::foreign_keys::Place;
+use super::foreign_keys::{ForeignKeys, Place, Reference};
 use super::job;
-use super::link::{Link, Takes};
+use super::link::{Link, Takes, Withheld};
+use super::lives::LoggedRows;
 use super::map::{self, as_modules_owner};
+use super::questions::{
+    OTHERWISE, Question, about, dismissal, holds_call, parent_call, type_column,
+};
 use super::spec::{Holds, Id};
+use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
+use crate::attachment::{store, trigger};
 use crate::engines::audit::log_copies::Recorded;
 use crate::pg::catalog::constraints::KeyAction;
-use crate::pg::catalog::{self, Required, quote_literal};
+use crate::pg::catalog::{self, Required, columns};
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
@@ -33,25 +39,28 @@ ORDER BY attrelid::regclass::text, attnum";
 /// The things that the owner of a table of people has yet to decide.
 pub struct Gaps {
     pub people: String,
-    /// Each gap's description, and the call that ends it.
-    pub items: Vec<(String, String)>,
+    pub questions: Vec<Question>,
+    /// Sentences on the tables that the defaults leave out, and that need no answer.
+    pub left_out: Vec<String>,
 }
 
 /// Returns the application's tables, but for those that are declared to have nobody's rows.
 fn tables(links: &[Link]) -> Vec<Oid> {
     let mut tables = as_modules_owner(|| catalog::values::<Oid>(TABLES, &[]));
-    let nobodys = Vec::from_iter(links.iter().filter(|link| link.frees_table()));
+    let nobodys = Vec::from_iter(links.iter().filter(|link| link.frees_table));
     tables.retain(|table| nobodys.iter().all(|link| link.table.oid != *table));
     tables
 }
 
 /// Returns the columns without a foreign key or an entry that are named like the people, or like a mapped column.
-pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Place> {
+pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     let is_key = |link: &Link| link.place.1 == people.key || link.place.1 == "id";
     let mapped = links
         .iter()
         .filter(|link| link.serves(Some(people.table.oid)));
-    let mapped = mapped.filter(|link| link.entry.holds == Holds::Person && !is_key(link));
+    let mapped = mapped.filter(|link| {
+        link.entry.holds == Holds::Person && !is_key(link) && !link.may_hold_values()
+    });
     let names = HashSet::<&String>::from_iter(mapped.map(|link| &link.place.1));
     let columns = catalog::rows(WITHOUT_KEY, &[tables(links).into()], |row| {
         Ok((
@@ -64,11 +73,19 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Place> {
             && [people.id, Some(Id::Text)].contains(&Id::of(catalog::base_type(*type_oid)))
             && links.iter().all(|link| link.place != *place)
     };
-    Vec::from_iter(columns.into_iter().filter(fits).map(|(place, _)| place))
+    let link = |((table, column), _): (Place, Oid)| {
+        Some(Link::of_default(
+            Table::of(table)?,
+            &column,
+            Holds::Person,
+            &ForeignKeys::default(),
+        ))
+    };
+    columns.into_iter().filter(fits).filter_map(link).collect()
 }
 
 /// Returns the gaps of each table of people that the caller owns.
-pub fn all() -> Vec<Gaps> {
+pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
     let mut declared = defaults::declared();
     declared
         .retain(|people| catalog::has_privileges_of(catalog::current_user(), people.table.owner));
@@ -76,94 +93,261 @@ pub fn all() -> Vec<Gaps> {
         return Vec::new();
     }
     let links = map::links();
-    let gaps = declared.iter().map(|people| Gaps {
-        people: people.table.name.to_string(),
-        items: items(people, &links),
-    });
-    gaps.filter(|gaps| !gaps.items.is_empty()).collect()
-}
-
-fn items(people: &Declared, links: &[Link]) -> Vec<(String, String)> {
-    let (mut items, mut named) = (Vec::new(), HashSet::new());
-    let own = |table: Oid| Table::of(table).filter(|table| table.owner == people.table.owner);
-    let alike = look_alikes(people, links);
-    let mapped = links
-        .iter()
-        .filter(|link| link.serves(Some(people.table.oid)));
-    let parties = mapped
-        .clone()
-        .filter(|link| link.entry.holds == Holds::Person);
-    let parties = Vec::from_iter(
-        parties
-            .map(|link| link.place.0)
-            .chain(alike.iter().map(|place| place.0)),
+    let keys = ForeignKeys::read();
+    let side_tables = side_tables(engines);
+    let mut tables = Vec::from_iter(
+        tables(&links)
+            .into_iter()
+            .filter(|table| !side_tables.contains(table))
+            .filter_map(Table::of),
     );
-    let exported = mapped.clone().filter(|link| link.entry.exported);
-    let mut parents = Vec::from_iter(exported.filter_map(|link| own(link.table.oid)));
-    for (table, column) in alike {
-        if let Some(table) = own(table) {
-            // The suggested call must not give the person the rows of others, such as the replies to their posts.
-            let is_alone = parties.iter().filter(|other| **other == table.oid).count() == 1;
-            let is_own = is_alone && !only_acts(&column)
-                || refers_plainly_to(&column, &people.table.name.relation);
-            parents.extend(is_own.then(|| table.clone()));
-            named.insert(table.oid);
-            let link = Link::of_default(table, &column, Holds::Person, &Default::default());
-            items.push((
-                format!("{}.{column} looks like a person's id", link.table.name),
-                suggestion(&link, is_own),
-            ));
-        }
-    }
-    for link in mapped.filter(|link| own(link.table.oid).is_some()) {
-        if let Some(doubt) = link.doubt {
-            named.insert(link.table.oid);
-            let text = format!("{}.{} {doubt}", link.table.name, link.place.1);
-            items.push((text, suggestion(link, link.entry.exported)));
-        }
-    }
-    let is_decided = |link: &&Link| !link.is_default || link.takes() != Takes::Nothing;
-    named.extend(links.iter().filter(is_decided).map(|link| link.table.oid));
-    let recorded = Recorded::tables();
-    let unreached = tables(links)
-        .into_iter()
-        .filter(|table| recorded.contains(table) && !named.contains(table));
-    for table in unreached.filter_map(own) {
-        let call = call_for_unreached(&table, &parents);
-        items.push((
-            format!("no erasure reaches the recording of {}", table.name),
-            call,
-        ));
-    }
-    items
+    tables.sort_by_cached_key(|table| table.name.to_string());
+    let survey = |people| MapSurvey {
+        people,
+        links: &links,
+        keys: &keys,
+        tables: &tables,
+    };
+    declared
+        .iter()
+        .map(|people| survey(people).gaps())
+        .collect()
 }
 
-const COLUMNS: &str = "SELECT attname::text FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped ORDER BY attnum";
+fn side_tables(engines: &[&'static Engine]) -> HashSet<Oid> {
+    let mut found = HashSet::new();
+    for store::Attachment { table, spec, .. } in store::on(engines, &trigger::tables()) {
+        found.extend(
+            spec.side_tables()
+                .iter()
+                .filter_map(|name| table.beside(&None, name).find()),
+        );
+        found.extend(spec.owned_relations(&table));
+    }
+    found
+}
 
-/// Suggests the parent after which a column is named, or else that the table has nobody's rows.
-fn call_for_unreached(table: &Table, parents: &[Table]) -> String {
-    let id = |table: &Table, column: &str| Id::of(table.column(column)?.base_type);
-    for column in catalog::values::<String>(COLUMNS, &[table.oid.into()]) {
-        let fits = |parent: &&Table| {
-            parent.name.schema == table.name.schema
-                && is_named_after(&column, &table.name.relation, &parent.name.relation)
-                && matches!(&parent.primary_key()[..], [key] if id(parent, key).is_some() && id(parent, key) == id(table, &column))
+/// Looks at the map from one table of people.
+struct MapSurvey<'a> {
+    people: &'a Declared,
+    links: &'a [Link],
+    keys: &'a ForeignKeys,
+    /// The application's tables, of any owner.
+    tables: &'a [Table],
+}
+
+impl MapSurvey<'_> {
+    fn gaps(&self) -> Gaps {
+        let mut alike = look_alikes(self.people, self.links);
+        alike.retain(|link| self.own(link.table.oid).is_some());
+        let mut questions = Vec::from_iter(
+            alike
+                .iter()
+                .map(|link| Question::of_look_alike(link.clone(), self.people, self.keys)),
+        );
+        let own = || {
+            self.mapped()
+                .filter(|link| self.own(link.table.oid).is_some())
         };
-        if let Some(parent) = parents.iter().find(fits) {
-            return format!(
-                "declare_parent({}, {}, {})",
-                table.literal(),
-                quote_literal(&column),
-                parent.literal()
+        questions.extend(own().filter_map(Question::of_link));
+        questions.extend(self.keys.0.iter().filter_map(|key| self.unmapped_key(key)));
+        questions.extend(
+            self.links
+                .iter()
+                .filter_map(|link| self.freed_despite_key(link)),
+        );
+        let children = own().filter(|link| link.withheld == Some(Withheld::Indirect));
+        let mut left_out = Vec::from_iter(children.map(|link| {
+            about(
+                link,
+                "is not exported, and only its deleted rows are erased",
+            )
+        }));
+        let recorded = Recorded::tables();
+        // An acting key says nothing on whose the rows are.
+        let reaching = self
+            .links
+            .iter()
+            .chain(&alike)
+            .filter(|link| !link.is_acting());
+        let reached = HashSet::<Oid>::from_iter(reaching.map(|link| link.table.oid));
+        let unreached = self
+            .tables
+            .iter()
+            .filter(|table| recorded.contains(&table.oid) && !reached.contains(&table.oid));
+        for table in unreached.filter_map(|table| self.own(table.oid)) {
+            let text = format!("no erasure reaches the recording of {}", table.name);
+            match self.calls_for_unreached(table, &alike) {
+                Some(calls) => questions.push(Question::choice(text, calls)),
+                None => left_out.push(text),
+            }
+        }
+        Gaps {
+            people: self.people.table.name.to_string(),
+            questions,
+            left_out,
+        }
+    }
+
+    fn own(&self, table: Oid) -> Option<&Table> {
+        self.tables
+            .iter()
+            .find(|one| one.oid == table && one.owner == self.people.table.owner)
+    }
+
+    fn mapped(&self) -> impl Iterator<Item = &Link> {
+        self.links
+            .iter()
+            .filter(|link| link.serves(Some(self.people.table.oid)))
+    }
+
+    /// Returns the links that make a table's rows a person's.
+    fn owning(&self, table: Oid) -> impl Iterator<Item = &Link> {
+        self.mapped().filter(move |link| {
+            link.table.oid == table && !link.is_acting() && link.takes() != Takes::Nothing
+        })
+    }
+
+    /// Asks about a key to a person's row that no default follows: it is temporal, or its table names a person itself.
+    fn unmapped_key(&self, key: &Reference) -> Option<Question> {
+        let parent = self
+            .owning(key.to.0)
+            .find(|link| link.takes_children() && !link.is_owned)?;
+        let table = self
+            .own(key.from.0)
+            .filter(|table| ![key.to.0, self.people.table.oid].contains(&table.oid))?;
+        if key.action == KeyAction::Reset
+            || !self.keys.leads(key)
+            || self.links.iter().any(|link| link.place == key.from)
+        {
+            return None;
+        }
+        let link = Link::of_default(table.clone(), &key.from.1, Holds::Parent, self.keys);
+        let parent = &parent.table.name;
+        Some(match key.is_temporal {
+            true => Question::choice(
+                about(
+                    &link,
+                    &format!(
+                        "has a temporal foreign key to {parent}, which no export or erasure follows"
+                    ),
+                ),
+                vec![(
+                    "add a plain key for a person's rows, and then",
+                    dismissal(&link),
+                )],
+            ),
+            false => Question::choice(
+                about(
+                    &link,
+                    &format!(
+                        "refers to a person's row of {parent}, but its table names a person too"
+                    ),
+                ),
+                vec![
+                    ("if the rows belong to that parent", link.call(true)),
+                    (OTHERWISE, dismissal(&link)),
+                ],
+            ),
+        })
+    }
+
+    /// Asks about a table of nobody's rows with a key to the people, if its entry does not say which keys it knew.
+    fn freed_despite_key(&self, link: &Link) -> Option<Question> {
+        let is_unsure = link.frees_table
+            && link.entry.known_keys.is_none()
+            && link.table.owner == self.people.table.owner;
+        is_unsure.then(|| {
+            self.keys
+                .0
+                .iter()
+                .find(|key| (key.from.0, key.to.0) == (link.table.oid, self.people.table.oid))
+        })??;
+        let undeclare = format!(
+            "undeclare_personal_data({}, {})",
+            link.table.literal(),
+            catalog::quote_literal(&link.place.1)
+        );
+        Some(Question::choice(
+            format!(
+                "{} is declared to have nobody's rows, but has a key to people",
+                link.table.name
+            ),
+            vec![
+                (
+                    "if that still holds",
+                    holds_call(&link.table, &link.place.1, "nobody"),
+                ),
+                (OTHERWISE, undeclare),
+            ],
+        ))
+    }
+
+    /// Returns `None` unless a table that no link reaches may have people's rows.
+    fn calls_for_unreached(
+        &self,
+        table: &Table,
+        alike: &[Link],
+    ) -> Option<Vec<(&'static str, String)>> {
+        let mut calls = Vec::new();
+        let referring = Vec::from_iter(
+            self.keys
+                .0
+                .iter()
+                .filter(|key| key.to.0 == table.oid && key.from.0 != table.oid),
+        );
+        if referring
+            .iter()
+            .all(|key| self.owning(key.from.0).next().is_some())
+        {
+            let keys = referring
+                .iter()
+                .filter(|key| self.keys.leads(key) && !key.is_temporal);
+            let call =
+                |key: &&Reference| Some(holds_call(self.own(key.from.0)?, &key.from.1, "owned"));
+            calls.extend(
+                keys.filter_map(call)
+                    .map(|call| ("if each row belongs to the row that refers to it", call)),
             );
         }
+        let id = |table: &Table, column: &str| Id::of(table.column(column)?.base_type);
+        let parents = self.mapped().filter(|link| !link.is_acting()).chain(alike);
+        let parents = Vec::from_iter(parents.filter_map(|link| self.own(link.table.oid)));
+        for column in columns::all(table.oid)
+            .into_iter()
+            .map(|column| column.name)
+        {
+            let fits = |parent: &&&Table| {
+                parent.name.schema == table.name.schema
+                    && is_named_after(&column, &table.name.relation, &parent.name.relation)
+                    && type_column(table, &column).is_none()
+                    && self
+                        .keys
+                        .parent(&(table.oid, column.clone()))
+                        .is_none_or(|key| key.table == parent.oid)
+                    && matches!(&parent.primary_key()[..], [key] if id(parent, key).is_some() && id(parent, key) == id(table, &column))
+            };
+            calls.extend(parents.iter().find(fits).map(|parent| {
+                (
+                    "if the rows belong to that parent",
+                    parent_call(table, &column, parent),
+                )
+            }));
+        }
+        let is_touched = self
+            .keys
+            .0
+            .iter()
+            .any(|key| key.from.0 == table.oid || key.to.0 == table.oid);
+        if calls.is_empty() && is_touched {
+            return None;
+        }
+        calls.push((
+            "if no row is a person's",
+            holds_call(table, table.primary_key().first()?, "nobody"),
+        ));
+        Some(calls)
     }
-    let key = table.primary_key().into_iter().next().unwrap_or_default();
-    format!(
-        "declare_personal_data({}, {}, holds => 'nobody')",
-        table.literal(),
-        quote_literal(&key)
-    )
 }
 
 const HAS_LARGE: &str = "
@@ -177,39 +361,21 @@ pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
     if catalog::values::<bool>(HAS_LARGE, &[]).is_empty() {
         return missing;
     }
-    let declared = defaults::declared()
-        .into_iter()
-        .map(|people| Some(people.table.oid));
-    let accounts = catalog::find("auth", "users").map(|_| None);
-    for people in declared.chain(accounts) {
-        for link in job::links(people) {
-            let recorded = Recorded::erasable(link.table.oid);
-            let is_large = |one: &Recorded| {
-                !catalog::values::<bool>(IS_LARGE, &[one.log().find().into()]).is_empty()
-            };
-            for recorded in recorded
-                .iter()
-                .flat_map(Recorded::in_each_log)
-                .filter(is_large)
-            {
-                let statements = recorded.missing_indexes(&link.place.1);
-                missing
-                    .entry(recorded.log().to_string())
-                    .or_default()
-                    .extend(statements);
+    for people in defaults::all_people() {
+        let links = job::links(people);
+        for link in &links {
+            let recorded = Recorded::erasable(link.table.oid).map(|one| one.searchable());
+            for logged in LoggedRows::new(&link.table, recorded.unwrap_or_default(), &links).logs {
+                let log = logged.log();
+                if !catalog::values::<bool>(IS_LARGE, &[log.oid.into()]).is_empty() {
+                    missing
+                        .entry(log.name.to_string())
+                        .or_default()
+                        .extend(logged.missing_indexes(&link.columns()[0]));
+                }
             }
         }
     }
     missing.retain(|_, statements| !statements.is_empty());
     missing
-}
-
-/// Returns a call that decides a column. It gives an erasure no rows that the person may only have acted on.
-fn suggestion(link: &Link, is_own: bool) -> String {
-    let is_cleared = link.action == Some(KeyAction::Reset);
-    let acts = link.only_acts || link.action.is_none() && only_acts(&link.place.1);
-    match !is_own && acts && link.is_nullable && !is_cleared {
-        true => link.call_that_keeps(),
-        false => link.call(is_own),
-    }
 }

@@ -1,70 +1,67 @@
-//! One search of the erasable recordings for people's rows. The commit of a deletion, `erase_person` and `maintain()`
+//! One erasure of people's rows from the erasable recordings. The commit of a deletion, `erase_person` and `maintain()`
 //! all run it.
 
-use super::foreign_keys::Place;
+use super::attribution::{Attribution, Holder};
+use super::discovery::{Discovery, Reason};
+use super::foreign_keys::{ForeignKeys, Place};
 use super::found::{FoundKeys, KeyOrigin};
 use super::link::{Link, Takes};
-use super::map;
-use super::search::{self, Person, Referenced, Value, Visit};
+use super::lives::{Fate, LoggedRows, RowVersion};
+use super::search::{self, Person};
 use super::spec::Holds;
+use super::{former, map};
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::Recorded;
-use crate::engines::audit::log_copies::search as log_search;
-use crate::engines::audit::log_copies::search::{EntrySearch, Past};
-use crate::pg::catalog::{self, operators, quote_ident, written};
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
+use crate::engines::audit::log_copies::{Recorded, entries, warn_of_kept};
 use crate::pg::owner_rights::as_owner;
-use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
-use pgrx::PgSqlErrorCode;
-use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-/// The reason for a search.
-#[derive(Clone, Copy)]
-pub enum Reason {
-    /// The person was deleted. A log that cannot be erased stops no deletion.
-    Deletion,
-    /// `erase_person` was called.
-    Request,
-    /// `maintain()` looks for deleted rows in the entries since this time.
-    Repetition(TimestampWithTimeZone),
-}
-
-/// The rows of one link that an erasure takes.
-pub struct Taken {
-    keys: Vec<String>,
-    /// The keys of those that stay in their table and no longer name the person.
-    outliving: Vec<String>,
-}
-
-pub struct Job {
-    pub links: Vec<Link>,
-    /// The erasable recordings among the tables of the links.
-    recorded: HashMap<Oid, Recorded>,
-    reason: Reason,
-    /// For each table, the numbers of entries that lost their values and that keep them.
-    pub counts: BTreeMap<String, (i64, i64)>,
+/// Checks whether the deletion of a person follows a link. `None` stands for the accounts.
+pub fn follows(link: &Link, people: Option<Oid>) -> bool {
+    // A table's owner has to put it on the map before another owner's deletion reads it.
+    let has_same_owner = || {
+        people
+            .and_then(Table::of)
+            .is_some_and(|people| people.owner == link.table.owner)
+    };
+    link.serves(people)
+        && (!link.is_default || has_same_owner())
+        && match link.entry.holds {
+            Holds::Person => people.is_some() || search::holds_uuids(link),
+            holds => holds == Holds::Parent,
+        }
 }
 
 /// Returns the links that lead to a recorded table, and of which an erasure takes rows.
 pub fn links(people: Option<Oid>) -> Vec<Link> {
-    if Recorded::tables().is_empty() {
+    let remembered = former::of_people(people);
+    if remembered.is_empty() && Recorded::tables().is_empty() {
         return Vec::new();
     }
     let mut links = map::links();
-    links.retain(|link| {
-        link.serves(people)
-            && link.takes() != Takes::Nothing
-            && match link.entry.holds {
-                Holds::Person => people.is_some() || search::holds_uuids(link),
-                holds => holds == Holds::Parent,
-            }
-    });
-    // A table's owner has to put it on the map before another owner's deletion reads it.
-    let owner = people.and_then(Table::of).map(|people| people.owner);
-    links.retain(|link| !link.is_default || Some(link.table.owner) == owner);
-    let mut needed = HashSet::<Oid>::from_iter(links.iter().map(|link| link.table.oid));
-    needed.retain(|table| Recorded::erasable(*table).is_some());
+    links.retain(|link| follows(link, people));
+    former::add_to(&mut links, remembered);
+    links.retain(|link| link.takes() != Takes::Nothing);
+    let has_entries =
+        |link: &&Link| link.ended.is_some() || Recorded::erasable(link.table.oid).is_some();
+    let mut needed =
+        HashSet::<Oid>::from_iter(links.iter().filter(has_entries).map(|link| link.table.oid));
+    // Another person's row in any table keeps the entries of an owned row that it refers to.
+    for owned in links
+        .iter()
+        .filter(|link| link.is_owned)
+        .filter(has_entries)
+    {
+        needed.extend(
+            ForeignKeys::read()
+                .0
+                .iter()
+                .filter(|key| key.to == owned.place)
+                .map(|key| key.from.0),
+        );
+    }
     // `verify_erasure` needs the keys that lead to entries and rows which the erasure leaves.
     if people.is_some() && !needed.is_empty() {
         let can_stay =
@@ -89,253 +86,216 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
     links
 }
 
-impl Job {
-    pub fn new(people: Option<Oid>, reason: Reason) -> Job {
-        let links = links(people);
-        let reading = Job::reading(&links.iter().map(|link| link.table.oid).collect());
-        Job {
-            links,
-            reason,
-            ..reading
+/// Returns the logs of a table's erasable recording, which its owner reads.
+pub fn erasable_logs(table: &Table, reason: Reason) -> Vec<LoggedTable> {
+    let read = |recorded: Recorded| {
+        Vec::from_iter(
+            recorded
+                .in_each_log()
+                .into_iter()
+                .filter(LoggedTable::is_in_reach),
+        )
+    };
+    let recorded = Recorded::erasable(table.oid);
+    recorded.map_or_else(Vec::new, |recorded| {
+        reason.guard(table, || as_owner(table.owner, || read(recorded)))
+    })
+}
+
+/// The entries to erase from one table, by the place of their log and by the key of their row.
+#[derive(Default)]
+struct ChosenEntries(BTreeMap<usize, BTreeMap<String, BTreeSet<String>>>);
+
+impl ChosenEntries {
+    fn add<'a>(&mut self, key: &str, versions: impl IntoIterator<Item = &'a RowVersion>) {
+        for (log, id) in versions.into_iter().flat_map(|version| &version.entry) {
+            self.0
+                .entry(*log)
+                .or_default()
+                .entry(key.to_owned())
+                .or_default()
+                .insert(id.clone());
         }
     }
 
-    /// Returns a job without links, for [`Job::read_logs`] on these tables.
-    pub fn reading(tables: &HashSet<Oid>) -> Job {
-        let recording = |table: &Oid| Some((*table, Recorded::erasable(*table)?));
+    /// Counts the versions that keep their values.
+    fn left_out(&self, key: &str, versions: &[RowVersion]) -> i64 {
+        let is_chosen = |(log, id): &(usize, String)| {
+            self.0
+                .get(log)
+                .and_then(|rows| rows.get(key))
+                .is_some_and(|ids| ids.contains(id))
+        };
+        versions
+            .iter()
+            .filter(|version| version.keeps_values() && !version.entry.iter().any(is_chosen))
+            .count() as i64
+    }
+}
+
+pub struct Job<'a> {
+    discovery: Discovery<'a>,
+    /// The key of the table of people.
+    people: Place,
+    /// For each table, the numbers of entries that lost their values and that keep them.
+    pub counts: BTreeMap<String, (i64, i64)>,
+}
+
+impl<'a> Job<'a> {
+    pub fn new(links: &'a [Link], people: Place, reason: Reason) -> Job<'a> {
         Job {
-            recorded: tables.iter().filter_map(recording).collect(),
-            links: Vec::new(),
-            reason: Reason::Deletion,
+            discovery: Discovery::new(links, reason, |table| erasable_logs(table, reason)),
+            people,
             counts: BTreeMap::new(),
         }
     }
 
     /// Returns the keys of the person's present rows. A live row that is not the person's own leads nowhere.
     pub fn in_tables(&self, person: &Person) -> FoundKeys {
-        let mut values = search::start(&self.links, person);
-        search::descend(&self.links, &mut values, |visit| {
+        let links = self.discovery.links;
+        let mut values = search::start(links, person);
+        search::descend(links, &mut values, |visit| {
             let link = visit.link;
-            match link.is_default && link.parent.is_none() && link.takes() == Takes::Deleted {
+            let only_mentions =
+                link.action.is_some() && link.parent.is_none() && link.takes() == Takes::Deleted;
+            match link.is_acting() || only_mentions {
                 true => Vec::new(),
                 false => search::read_table(visit, person),
             }
         });
-        FoundKeys::of(&self.links, values)
+        FoundKeys::of(links, values)
     }
 
-    /// Returns a log of the job that is on hold.
-    pub fn held_log(&self) -> Option<String> {
-        let recorded = self.recorded.values().flat_map(Recorded::in_each_log);
-        let logs = BTreeMap::from_iter(recorded.map(|one| (one.log().to_string(), one)));
+    /// Returns the name of a log of the job that passes a test.
+    pub fn log_that(&self, test: fn(&LoggedTable) -> bool) -> Option<String> {
+        let logs = self.discovery.tables.values().flat_map(|rows| &rows.logs);
+        let logs = BTreeMap::from_iter(logs.map(|one| (one.log().name.to_string(), one)));
         logs.into_iter()
-            .find_map(|(log, one)| one.is_held().then_some(log))
+            .find_map(|(log, one)| test(one).then_some(log))
     }
 
     /// Erases the rows that the ids and the known keys lead to. Returns these keys, with those that the logs added.
     pub fn run(&mut self, person: &Person, mut known: FoundKeys) -> FoundKeys {
-        let mut values = search::start(&self.links, person);
-        known.pass_to(&self.links, &mut values);
-        self.erase_deleted(&known);
-        let mut counts = BTreeMap::<String, (i64, i64)>::new();
-        search::descend_by_level(&self.links, &mut values, |visits| {
-            self.read_logs(visits, |link, recorded, rows| {
-                let keys = rows.outliving.into_iter().map(|key| vec![key]);
-                known.add((link.table.oid, KeyOrigin::Outliving), keys);
-                let (erased, kept) = recorded.erase(rows.keys);
-                let sum = counts.entry(link.table.name.to_string()).or_default();
-                *sum = (sum.0 + erased, sum.1.max(kept));
-            })
-        });
-        self.counts = counts;
-        known.with(&FoundKeys::of(&self.links, values))
-    }
-
-    fn since(&self) -> Option<TimestampWithTimeZone> {
-        match self.reason {
-            Reason::Repetition(since) => Some(since),
-            _ => None,
-        }
-    }
-
-    /// Erases the rows that outlived the person, and were deleted since the last search.
-    fn erase_deleted(&self, known: &FoundKeys) {
-        let outliving = self.recorded.iter().filter(|_| self.since().is_some());
-        let wanted = Vec::from_iter(outliving.filter_map(|(table, recorded)| {
-            let keys = known.0.get(&(*table, KeyOrigin::Outliving))?;
-            let values = keys.iter().flatten().cloned().collect();
-            Some(EntrySearch {
-                recorded,
-                column: None,
-                values,
-            })
-        }));
-        for (EntrySearch { recorded, .. }, keys) in wanted.iter().zip(self.search(&wanted)) {
-            let is_deleted =
-                |key: &String| Past::of(recorded, key).is_some_and(|past| past.is_deleted);
-            as_owner(recorded.table.owner, || {
-                recorded.erase(keys.into_iter().filter(is_deleted).collect())
-            });
-        }
-    }
-
-    /// Returns the candidates for each of `wanted`. Neighbours with one owner share the queries.
-    fn search(&self, wanted: &[EntrySearch]) -> Vec<BTreeSet<String>> {
-        let owner = |one: &EntrySearch| one.recorded.table.owner;
-        let search = |own: &[EntrySearch]| {
-            match self.attempt_as(owner(&own[0]), || log_search::keys(own, self.since())) {
-                Ok(keys) => keys,
-                // One broken recording must not hide the rows of the others.
-                Err(_) if own.len() > 1 => own.chunks(1).flat_map(|one| self.search(one)).collect(),
-                Err(reason) => vec![warn(&own[0].recorded.table, &reason)],
+        let links = self.discovery.links;
+        let mut values = search::start(links, person);
+        known.pass_to(links, &mut values);
+        self.discovery.descend(&mut values);
+        let attribution = Attribution::new(&self.discovery, &values, &self.people);
+        let reason = self.discovery.reason;
+        // The entries of a parent say whose its children were, so nothing is erased before all are chosen.
+        let mut chosen = HashMap::<_, ChosenEntries>::new();
+        for (number, link, rows) in self.discovery.logged_links() {
+            let chosen = chosen.entry(&link.table.name).or_default();
+            if reason.since().is_some() && link.takes() == Takes::All {
+                self.choose_outliving(&attribution, number, rows, &known, chosen);
             }
-        };
-        wanted
-            .chunk_by(|one, other| owner(one) == owner(other))
-            .flat_map(search)
-            .collect()
+            if !self.discovery.found[number].going.is_empty() {
+                self.counts.entry(link.table.name.to_string()).or_default();
+                reason.guard(&link.table, || {
+                    self.choose(&attribution, number, rows, &mut known, chosen)
+                });
+            }
+        }
+        // Two erasures lock their seals in the same order.
+        let mut chosen = Vec::from_iter(chosen);
+        chosen.sort_by_cached_key(|(name, _)| name.to_string());
+        for (name, chosen) in chosen {
+            let rows = &self.discovery.tables[name];
+            let mut sum = (0, self.withheld_entries(rows, &chosen));
+            for (log, keys) in &chosen.0 {
+                let (erased, kept) =
+                    reason.guard(&rows.table, || entries::erase(&rows.logs[*log], keys));
+                warn_of_kept(&rows.table, kept);
+                sum = (sum.0 + erased, sum.1 + kept);
+            }
+            if sum != (0, 0) {
+                self.counts.insert(name.to_string(), sum);
+            }
+        }
+        known.with(&FoundKeys::of(links, values))
     }
 
-    /// Passes the keys of the rows that each link takes to `treat`, and returns the values to which its children refer.
-    pub fn read_logs(
+    /// Chooses the entries that a link takes, and notes the rows that outlive the person or keep entries.
+    fn choose(
         &self,
-        visits: &[Visit],
-        mut treat: impl FnMut(&Link, &Recorded, Taken),
-    ) -> Vec<Referenced> {
-        let wanted = visits.iter().enumerate().filter_map(|(number, visit)| {
-            let wanted = EntrySearch {
-                recorded: self.recorded.get(&visit.link.table.oid)?,
-                column: Some(&visit.link.place.1),
-                values: search::texts(&visit.values, 0),
+        attribution: &Attribution,
+        number: usize,
+        rows: &LoggedRows,
+        known: &mut FoundKeys,
+        chosen: &mut ChosenEntries,
+    ) {
+        let found = &self.discovery.found[number];
+        for (key, life) in &found.going {
+            let life = &rows.lives(key)[*life];
+            let taken = attribution.taken(number, rows, life);
+            if taken.is_empty() {
+                continue;
+            }
+            chosen.add(key, taken);
+            let origin = match life.fate {
+                Fate::Live if !found.live.contains(key) => KeyOrigin::Outliving,
+                _ if chosen.left_out(key, &life.versions) > 0 => KeyOrigin::PartlyKept,
+                _ => continue,
             };
-            Some((number, wanted))
-        });
-        let (numbers, wanted): (Vec<_>, Vec<_>) = wanted.unzip();
-        let mut referenced = vec![Vec::new(); visits.len()];
-        for ((number, one), candidates) in
-            numbers.into_iter().zip(&wanted).zip(self.search(&wanted))
-        {
-            let Visit {
-                link, values, keys, ..
-            } = &visits[number];
-            let work = || {
-                let (taken, rows) = self.taken_rows(one.recorded, link, values, candidates);
-                if !taken.keys.is_empty() {
-                    treat(link, one.recorded, taken);
-                }
-                let of_key = |key: &&[String]| {
-                    let value = |row: &Past| key.iter().map(|name| row.text(name)).collect();
-                    rows.iter().filter_map(value).collect()
+            known.add((rows.table.oid, origin), [vec![key.clone()]]);
+        }
+    }
+
+    /// Chooses the later entries of the rows that outlived the person, and were deleted since the last search.
+    fn choose_outliving(
+        &self,
+        attribution: &Attribution,
+        number: usize,
+        rows: &LoggedRows,
+        known: &FoundKeys,
+        chosen: &mut ChosenEntries,
+    ) {
+        let values = known.rows(rows.table.oid, KeyOrigin::Outliving);
+        if values.is_empty() {
+            return;
+        }
+        let wanted = EntrySearch {
+            logs: &rows.logs,
+            column: None,
+            values,
+        };
+        let keys = log_search::keys(&[wanted], self.discovery.reason.since()).remove(0);
+        rows.read(&keys);
+        for key in &keys {
+            for life in rows
+                .lives(key)
+                .iter()
+                .filter(|life| life.fate == Fate::Deleted)
+            {
+                let Some(erased) = life.versions.iter().rposition(|version| version.is_erased)
+                else {
+                    continue;
                 };
-                keys.iter().map(of_key).collect()
-            };
-            let result = self.attempt_as(link.table.owner, work);
-            referenced[number] = result.unwrap_or_else(|reason| warn(&link.table, &reason));
+                let later = &life.versions[erased + 1..];
+                if later
+                    .iter()
+                    .all(|version| attribution.holder_of(number, rows, version) != Holder::Other)
+                {
+                    chosen.add(key, later);
+                }
+            }
         }
-        referenced
     }
 
-    /// Runs `work` as a table's owner. Returns the message of an error that must not stop a deletion, and raises any other.
-    fn attempt_as<T>(&self, owner: Oid, work: impl FnOnce() -> T) -> Result<T, String> {
-        attempt(|| as_owner(owner, work)).map_err(|failure| match self.reason {
-            Reason::Deletion if !is_passing(sql_error_code(&failure)) => message(&failure),
-            _ => failure.rethrow(),
-        })
-    }
-
-    /// Returns the keys of the rows to erase, and the past of those that the log has.
-    fn taken_rows(
-        &self,
-        recorded: &Recorded,
-        link: &Link,
-        values: &[Value],
-        candidates: BTreeSet<String>,
-    ) -> (Taken, Vec<Past>) {
-        let takes = self.since().map_or(link.takes(), |_| Takes::Deleted);
-        let meets = |past: &Past, condition: &String| {
-            let sql = format!(
-                "SELECT true FROM jsonb_populate_record(NULL::{}, $1::jsonb) t WHERE {condition}",
-                link.table.name
-            );
-            !catalog::values::<bool>(&sql, &[past.json().into()]).is_empty()
-        };
-        // The entry of an UPDATE may lack the column, so the table says which live rows name the person.
-        let mut live = HashSet::new();
-        if takes != Takes::Deleted {
-            let (key, table) = (recorded.key(), &link.table.name);
-            let condition = search::condition(link, values, &Person::default());
-            live.extend(written::<String>(
-                &format!("SELECT {key} FROM {table} t WHERE {condition}"),
-                &[],
-            ));
-        }
-        let mut by_first = HashMap::<_, Vec<Value>>::new();
-        for value in values {
-            by_first
-                .entry(value.first().cloned())
-                .or_default()
-                .push(value.clone());
-        }
-        let with_past = |key: String| Past::of(recorded, &key).map(|past| (key, past));
-        let mut rows = Vec::from_iter(candidates.into_iter().filter_map(with_past));
-        rows.retain(|(key, past)| {
-            let Some(values) = by_first.get(&past.text(&link.place.1)) else {
-                return false;
-            };
-            let whole_key = search::has_whole_key(link, values);
-            let mut conditions = whole_key.iter().chain(&link.entry.condition);
-            let is_former_key = past.has_moved && takes == Takes::Named && !link.is_nullable;
-            (takes == Takes::All || past.is_deleted || is_former_key || live.contains(key))
-                && conditions.all(|one| meets(past, one))
+    /// Counts the entries of a table's live rows that belong to the person's rows, but that no link takes while they live.
+    fn withheld_entries(&self, rows: &LoggedRows, chosen: &ChosenEntries) -> i64 {
+        let own = self
+            .discovery
+            .logged_links()
+            .filter(|(_, link, _)| link.table.name == rows.table.name);
+        let withheld = own.filter(|(_, link, _)| {
+            link.parent.is_some() && link.takes() == Takes::Deleted && !link.is_acting()
         });
-        let outliving = rows
-            .iter()
-            .filter(|(key, past)| !past.is_deleted && !live.contains(key));
-        let outliving = outliving.map(|(key, _)| key.clone()).collect();
-        let (mut keys, rows): (Vec<_>, Vec<_>) = rows.into_iter().unzip();
-        keys.extend(live);
-        keys.sort();
-        keys.dedup();
-        (Taken { keys, outliving }, rows)
+        let keys = BTreeSet::from_iter(
+            withheld.flat_map(|(number, ..)| &self.discovery.found[number].live),
+        );
+        keys.into_iter()
+            .filter_map(|key| Some(chosen.left_out(key, &rows.lives(key).last()?.versions)))
+            .sum()
     }
-}
-
-/// Warns that a table's entries could not be erased, and returns an empty result.
-fn warn<T: Default>(table: &Table, reason: &str) -> T {
-    pgrx::warning!(
-        "the log of {} keeps the values of a person who was deleted: {reason}",
-        table.name
-    );
-    T::default()
-}
-
-/// Returns the ids that have a row again, as after an UPDATE that moved it to another partition.
-pub fn present((table, key): &Place, ids: Vec<String>) -> HashSet<String> {
-    let Some((table, column)) =
-        Table::of(*table).and_then(|table| Some((table.clone(), table.column(key)?)))
-    else {
-        return HashSet::from_iter(ids);
-    };
-    let sql = format!(
-        "SELECT id FROM unnest($1) id WHERE EXISTS (SELECT FROM {} t WHERE t.{} {} id.id::{})",
-        table.name,
-        quote_ident(key),
-        operators::equal(column.base_type, column.base_type).unwrap_or("=".to_owned()),
-        catalog::type_name(column.base_type, -1),
-    );
-    HashSet::from_iter(as_owner(table.owner, || {
-        written::<String>(&sql, &[ids.into()])
-    }))
-}
-
-/// Checks for errors that the next attempt may not meet, such as a deadlock or a full disk.
-fn is_passing(code: PgSqlErrorCode) -> bool {
-    use PgSqlErrorCode::{
-        ERRCODE_DISK_FULL, ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_TRANSACTION_ROLLBACK,
-    };
-    let class = |code: PgSqlErrorCode| code as i32 & 0xfff;
-    code == ERRCODE_LOCK_NOT_AVAILABLE
-        || [ERRCODE_TRANSACTION_ROLLBACK, ERRCODE_DISK_FULL]
-            .map(class)
-            .contains(&class(code))
 }

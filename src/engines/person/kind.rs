@@ -1,5 +1,6 @@
 //! Describes an entry of the map of personal data, and a table of people.
 
+use super::foreign_keys::ForeignKeys;
 use super::link::Link;
 use super::spec::{Entry, Holds, Id, People};
 use super::{defaults, map};
@@ -10,14 +11,10 @@ use crate::attachment::secrets;
 use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::trigger::Definition;
 use crate::error::person as errors;
-use crate::pg::catalog::{self, latest, quote_literal};
+use crate::pg::catalog::{self, quote_literal};
 use pgrx::pg_sys::{self, Oid};
 
 const FUNCTION: &str = "personal_data_entry";
-
-const REFERENCED: &str = "
-SELECT confrelid FROM pg_constraint WHERE conrelid = $1 AND $2 = ANY (conkey) AND contype = 'f' AND conparentid = 0
-ORDER BY cardinality(conkey) = 1, oid";
 
 impl Kind for Entry {
     fn engine() -> &'static Engine {
@@ -40,6 +37,9 @@ impl Kind for Entry {
     fn names(&mut self, names: &mut Names) {
         names.marked_keys(&mut self.columns);
         secrets::follow(names, &mut self.accepted);
+        if let Some(known) = &mut self.known_keys {
+            secrets::follow(names, known);
+        }
         if let Some(parent) = &mut self.parent {
             names.qualified(parent);
         }
@@ -71,8 +71,10 @@ impl Kind for Entry {
             }
             Holds::Person if id != Some(Id::Integer) => return None,
             // These refuse no migration, because `pg_restore --clean` drops foreign keys before triggers.
-            Holds::Parent => {
-                let parent = latest(REFERENCED, &[table.oid.into(), key.number.into()]).pop();
+            Holds::Parent | Holds::Owned => {
+                let parent = ForeignKeys::of_table(table.oid)
+                    .parent(&(table.oid, key.name.clone()))
+                    .map(|parent| parent.table);
                 let declared = self.parent.as_deref().and_then(Table::parse);
                 if let Some(parent) = &declared {
                     check_parent(check, &key, parent);
@@ -168,7 +170,7 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
             !link.people.is_empty() || matches!(id, Some(Id::Uuid | Id::Text))
         }
         Holds::Address => catalog::find("auth", "users").is_some(),
-        Holds::Parent | Holds::Copy | Holds::Nobody => false,
+        Holds::Parent | Holds::Owned | Holds::Copy | Holds::Nobody => false,
     };
     let mut open = Vec::from_iter(
         links
@@ -180,7 +182,10 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
         if is_start(link) {
             return true;
         }
-        let parent = link.parent.as_ref().map(|parent| parent.table);
+        let parent = match link.entry.holds {
+            Holds::Owned => Some(link.table.oid),
+            _ => link.parent.as_ref().map(|parent| parent.table),
+        };
         if let Some(parent) = parent.filter(|parent| !seen.contains(parent)) {
             seen.push(parent);
             open.extend(links.iter().filter(|other| other.table.oid == parent));

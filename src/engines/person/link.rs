@@ -1,17 +1,21 @@
 //! An entry of the map together with its table, and with the people to whom it leads.
 
-use super::column_names::only_acts;
+use super::column_names::{is_creator, is_named_like_an_id, only_acts};
 use super::foreign_keys::{ForeignKeys, Parent, Place};
-use super::spec::{Entry, Holds, Role};
+use super::spec::{Entry, Holds, Id, Role};
 use crate::attachment::secrets;
 use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::quote_literal;
 use pgrx::pg_sys::Oid;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The rows of a link whose entries an erasure takes.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Takes {
     Nothing,
     Deleted,
@@ -19,6 +23,37 @@ pub enum Takes {
     Named,
     /// Also live rows that named the person last.
     All,
+}
+
+/// The reason why a default keeps its rows from the export.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Withheld {
+    Acting,
+    Several,
+    OtherOwner,
+    Indirect,
+    Secret,
+}
+
+impl Withheld {
+    pub fn reason(self) -> &'static str {
+        match self {
+            Withheld::Acting => "the name says that the person only acted on the row",
+            Withheld::Several => "the person is one of several parties",
+            Withheld::OtherOwner => "the table has another owner",
+            Withheld::Indirect => "the rows refer to the person only through another table",
+            Withheld::Secret => "the table seems to hold secrets",
+        }
+    }
+}
+
+/// The further facts of a link that has left the map. A dropped table, or parent, has an invalid OID.
+#[derive(Clone)]
+pub struct Ended {
+    pub at: i64,
+    pub takes: Takes,
+    pub parent: Option<Name>,
+    pub logs: Vec<LoggedTable>,
 }
 
 #[derive(Clone)]
@@ -37,15 +72,17 @@ pub struct Link {
     pub is_of_accounts: bool,
     /// `declare_people` implies the entry, and the owner has declared none for its column.
     pub is_default: bool,
-    /// The reason why a default keeps the rows from the export.
-    pub withheld: Option<&'static str>,
-    /// The reason why a default is uncertain, as the end of a sentence about the column.
-    pub doubt: Option<&'static str>,
+    pub withheld: Option<Withheld>,
     /// The key column's name says that the person only acted on the row. Only a default has this.
     pub only_acts: bool,
     pub is_nullable: bool,
     /// The default is withheld for another reason than the name, too.
     pub has_company: bool,
+    /// The entry says that its whole table has nobody's rows.
+    pub frees_table: bool,
+    /// The link is the other end of an `owned` entry: its parent is the table that has the foreign key.
+    pub is_owned: bool,
+    pub ended: Option<Ended>,
 }
 
 impl Link {
@@ -65,14 +102,17 @@ impl Link {
             parent: declared()
                 .or_else(|| keys.parent(&place))
                 .filter(|_| entry.holds == Holds::Parent),
-            is_of_accounts: entry.holds != Holds::Nobody,
+            is_of_accounts: !matches!(entry.holds, Holds::Nobody | Holds::Owned),
+            frees_table: entry.holds == Holds::Nobody
+                && table.primary_key().first() == Some(&place.1),
             table,
             entry,
             place,
             people: Vec::new(),
             is_default: false,
             withheld: None,
-            doubt: None,
+            is_owned: false,
+            ended: None,
             only_acts: false,
             is_nullable: false,
             has_company: false,
@@ -85,15 +125,10 @@ impl Link {
         let mut columns = BTreeMap::from_iter(secrets.map(|name| (name, vec![Role::Excluded])));
         columns.insert(key.to_owned(), vec![Role::Key]);
         let entry = Entry {
-            trigger: String::new(),
             columns,
             holds,
             exported: true,
-            condition: None,
-            erasure: None,
-            stays: false,
-            accepted: Vec::new(),
-            parent: None,
+            ..Entry::default()
         };
         Link {
             is_of_accounts: false,
@@ -103,39 +138,133 @@ impl Link {
         }
     }
 
+    /// Returns the link that leads from the rows of an `owned` entry to the rows that they refer to.
+    pub fn to_owned_rows(&self, keys: &ForeignKeys) -> Option<Link> {
+        let key = (self.entry.holds == Holds::Owned).then(|| keys.parent(&self.place))??;
+        let mut link = Link::of_default(
+            Table::of(key.table)?,
+            &key.referenced[0],
+            Holds::Parent,
+            &ForeignKeys::default(),
+        );
+        link.entry.exported = self.entry.exported;
+        link.entry.stays = self.entry.stays;
+        Some(Link {
+            parent: Some(Parent {
+                table: self.table.oid,
+                own: key.referenced,
+                referenced: key.own,
+            }),
+            is_owned: true,
+            is_default: false,
+            is_of_accounts: true,
+            ..link
+        })
+    }
+
     /// Returns the call that declares the column. An entry replaces the whole default, so the call repeats its secrets.
     pub fn call(&self, exported: bool) -> String {
-        let (table, key) = (self.table.literal(), quote_literal(&self.place.1));
-        let mut call = format!("declare_personal_data({table}, {key}");
-        if self.parent.is_some() {
-            call += ", holds => 'parent'";
-        }
         let secrets = self.entry.columns_with(Role::Excluded);
-        if !exported {
-            call += ", exported => false";
-        } else if !secrets.is_empty() {
-            let names = Vec::from_iter(secrets.iter().map(|name| quote_literal(name)));
-            call += &format!(", exclude => ARRAY[{}]", names.join(", "));
+        let names = Vec::from_iter(secrets.iter().map(|name| quote_literal(name)));
+        match exported {
+            false => self.call_with(", exported => false"),
+            true if names.is_empty() => self.call_with(""),
+            true => self.call_with(&format!(", exclude => ARRAY[{}]", names.join(", "))),
         }
-        call + ")"
     }
 
     /// Returns the call after which the column neither exports nor erases a row.
     pub fn call_that_keeps(&self) -> String {
-        let call = self.call(false);
-        let open = call.strip_suffix(')').unwrap_or(&call);
-        format!("{open}, stays => true, erasure => 'The entries stay.')")
+        self.call_with(", exported => false, stays => true, erasure => 'The entries stay.'")
+    }
+
+    fn call_with(&self, arguments: &str) -> String {
+        let mut call = format!(
+            "declare_personal_data({}, {}",
+            self.table.literal(),
+            quote_literal(&self.place.1)
+        );
+        if self.entry.holds != Holds::Person {
+            call += &format!(", holds => '{}'", self.entry.holds.name());
+        }
+        if let Some(condition) = &self.entry.condition {
+            call += &format!(", condition => {}", quote_literal(condition));
+        }
+        call + arguments + ")"
     }
 
     pub fn takes(&self) -> Takes {
+        if let Some(ended) = &self.ended {
+            return ended.takes;
+        }
         let clears = self.action == Some(KeyAction::Reset);
-        match self.entry.exported {
-            _ if self.entry.stays || self.entry.holds == Holds::Nobody => Takes::Nothing,
+        match self.entry.exported || self.withheld == Some(Withheld::Secret) {
+            _ if self.entry.stays || matches!(self.entry.holds, Holds::Nobody | Holds::Owned) => {
+                Takes::Nothing
+            }
+            true if self.is_lone_creator() => Takes::Deleted,
             true if clears || !self.is_default => Takes::All,
             true => Takes::Named,
             false if clears || self.only_acts && self.is_nullable => Takes::Nothing,
             false => Takes::Deleted,
         }
+    }
+
+    /// Checks for the default of a key such as `created_by` that is the only one to people, and does not cascade.
+    pub fn is_lone_creator(&self) -> bool {
+        self.is_default && !self.has_company && self.can_outlive() && is_creator(&self.place.1)
+    }
+
+    pub fn can_outlive(&self) -> bool {
+        self.action
+            .is_some_and(|action| action != KeyAction::Cascade)
+    }
+
+    /// Checks whether the column names a person who only acted on the row, by default or as declared.
+    pub fn is_acting(&self) -> bool {
+        let may_act =
+            !self.is_default && !self.entry.exported && self.action != Some(KeyAction::Cascade);
+        self.only_acts || may_act && only_acts(&self.place.1)
+    }
+
+    /// Checks whether a declared column may hold values, such as an age, that would be taken for people's ids.
+    pub fn may_hold_values(&self) -> bool {
+        let is_uuid = || {
+            self.table
+                .column(&self.place.1)
+                .is_some_and(|column| Id::of(column.base_type) == Some(Id::Uuid))
+        };
+        !self.is_default
+            && self.entry.holds == Holds::Person
+            && (self.entry.exported || !self.entry.stays)
+            && self.action.is_none()
+            && !self
+                .people
+                .contains(&self.table.oid)
+                .then(|| self.table.primary_key())
+                .is_some_and(|key| key == [self.place.1.as_str()])
+            && !is_named_like_an_id(&self.place.1)
+            && !is_uuid()
+    }
+
+    /// Returns the time after which entries no longer count for the link.
+    pub fn until(&self) -> i64 {
+        self.ended.as_ref().map_or(NOW, |ended| ended.at)
+    }
+
+    /// Returns the key column, and the other columns of its foreign key.
+    pub fn columns(&self) -> Vec<DatedColumn> {
+        let names = self
+            .parent
+            .as_ref()
+            .map_or(vec![self.place.1.clone()], |parent| parent.own.clone());
+        names
+            .into_iter()
+            .map(|name| DatedColumn {
+                name,
+                at: self.until(),
+            })
+            .collect()
     }
 
     /// Checks whether the children of the link's rows go with the person too.
@@ -144,20 +273,24 @@ impl Link {
         self.takes() != Takes::Nothing || stays_own || self.parent.is_some()
     }
 
-    /// Checks whether the entry says that its whole table has nobody's rows.
-    pub fn frees_table(&self) -> bool {
-        self.entry.holds == Holds::Nobody && self.table.primary_key().first() == Some(&self.place.1)
-    }
-
     /// Checks whether the entry belongs to a declared table of people, or to the accounts if `people` is `None`.
     pub fn serves(&self, people: Option<Oid>) -> bool {
         people.map_or(self.is_of_accounts, |people| self.people.contains(&people))
     }
 
-    pub fn is_child_of(&self, table: Oid) -> bool {
-        self.parent
-            .as_ref()
-            .is_some_and(|parent| parent.table == table)
+    pub fn is_child_of(&self, table: &Table) -> bool {
+        match &self.ended {
+            Some(ended) => ended.parent.as_ref() == Some(&table.name),
+            None => self
+                .parent
+                .as_ref()
+                .is_some_and(|parent| parent.table == table.oid),
+        }
+    }
+
+    /// Checks whether the children of the link's rows go with the person by default.
+    pub fn takes_children(&self) -> bool {
+        (self.is_dependent() || self.action.is_none()) && self.takes() != Takes::Nothing
     }
 
     /// Checks whether the foreign key keeps a row from outliving the row that it refers to.

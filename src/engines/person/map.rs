@@ -47,6 +47,9 @@ pub fn links() -> Vec<Link> {
         );
         let mut links =
             Vec::from_iter(entries.map(|(table, entry)| Link::new(table, entry, &keys)));
+        links.extend(Vec::from_iter(
+            links.iter().filter_map(|link| link.to_owned_rows(&keys)),
+        ));
         let people = defaults::declared();
         if !people.is_empty() {
             defaults::add(&mut links, &people, &keys);

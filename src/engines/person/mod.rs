@@ -3,32 +3,45 @@
 //! An entry of the map is a trigger on its table that does nothing. Its argument stores the entry, so the entry is
 //! dumped, renamed and dropped with the table. In a module's tables, each foreign key to a person is an entry by itself.
 //! So is each foreign key to a declared table of people. Deleting a person erases the copies in erasable recordings.
+//!
+//! An erasure is a `job`. It follows the links of the `map`, and the `former` ones that `migrations` saw end. `discovery`
+//! passes the person's ids down these links through the logs, whose entries `lives` groups into rows. `attribution` then
+//! decides whose each entry is, and only after that does the job erase. `verify` reads the logs in the same way.
+//! `gaps` finds what the map cannot know, and `questions` words it for `status()`.
 
+mod attribution;
 mod column_names;
 pub mod compat;
 mod declare;
 mod defaults;
+mod discovery;
 mod due;
 mod erase;
 mod export;
 mod foreign_keys;
+mod former;
 mod found;
 pub mod gaps;
 mod job;
 mod kind;
 mod link;
+mod lives;
 mod map;
+pub mod migrations;
 mod notes;
 mod people;
+pub mod questions;
 mod request;
 mod search;
 pub mod spec;
 pub mod unerasable;
 mod verify;
+mod verify_logs;
 
 use self::link::Link;
 use self::spec::{Entry, Holds, Role};
 use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::postponed;
 use crate::error::{self, person as errors, required};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::{self, qualified_name};
@@ -73,15 +86,13 @@ fn declare_personal_data(
     }
     let holds = Holds::named(required(holds, "holds"));
     let entry = Entry {
-        trigger: String::new(),
         columns,
         holds,
         exported: required(exported, "exported") && !matches!(holds, Holds::Copy | Holds::Nobody),
         condition: condition.map(|text| Expression::resolve(text, &table).sql),
         erasure,
         stays: required(stays, "stays"),
-        accepted: Vec::new(),
-        parent: None,
+        ..Entry::default()
     };
     if entry.stays && entry.erasure.is_none() {
         error::raise(errors::stays_without_reason(&qualified_name(&table), key));
@@ -158,12 +169,13 @@ fn verify_erasure(
 
 #[pg_extern(stable)]
 fn has_due_erasures() -> bool {
-    notes::is_due()
+    notes::is_due() || !postponed::due().is_empty()
 }
 
 #[pg_extern]
 fn repeat_erasures() {
     searching(request::search_again);
+    searching(postponed::carry_out);
 }
 
 fn searching<T>(work: impl FnOnce() -> T) -> T {
@@ -175,10 +187,10 @@ fn searching<T>(work: impl FnOnce() -> T) -> T {
 
 #[pg_extern]
 fn undeclare_personal_data(target: Option<Regclass>, column_name: Option<&str>) -> bool {
-    map::remove(
-        map::open_own(required(target, "target").oid()).oid(),
-        required(column_name, "column_name"),
-    )
+    let table = map::open_own(required(target, "target").oid()).oid();
+    let column = required(column_name, "column_name");
+    let was_remembered = former::forget(table, Some(column));
+    map::remove(table, column) || was_remembered
 }
 
 #[pg_extern(stable)]
@@ -196,7 +208,8 @@ fn personal_data() -> TableIterator<
         name!(stays, bool),
     ),
 > {
-    TableIterator::new(map::links().into_iter().map(|Link { table, entry, .. }| {
+    let links = map::links().into_iter().filter(|link| !link.is_owned);
+    TableIterator::new(links.map(|Link { table, entry, .. }| {
         (
             table.name.to_string(),
             entry.key(),

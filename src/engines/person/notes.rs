@@ -10,6 +10,14 @@ use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
+#[derive(Clone, Copy, PartialEq)]
+pub enum NoteKind {
+    Deleted,
+    /// The person was deleted, and the first search waits for the end of a hold.
+    Waiting,
+    RowStays,
+}
+
 pub struct ErasureNote {
     pub people: Oid,
     pub id: String,
@@ -17,7 +25,7 @@ pub struct ErasureNote {
     pub parents: FoundKeys,
     /// Keys that belong to one of several people who shared a search.
     pub shared: FoundKeys,
-    /// The time from which the next search reads entries.
+    /// The time from which the next search reads entries. It is `-infinity` while the first search waits.
     pub since: TimestampWithTimeZone,
 }
 
@@ -34,9 +42,11 @@ SELECT people::oid, id, row_stays, coalesce(searched_at, erased_at) - interval '
 FROM community_state.erasure WHERE $1::oid IS NULL OR (people::oid, id) = ($1, $2) ORDER BY 1, 4";
 
 const WRITE: &str = "
-INSERT INTO community_state.erasure AS e (people, id, tables, keys, row_stays) VALUES ($1::regclass, $2, $3::regclass[], $4::jsonb, $5)
+INSERT INTO community_state.erasure AS e (people, id, tables, keys, row_stays, searched_at)
+VALUES ($1::regclass, $2, $3::regclass[], $4::jsonb, $5, CASE WHEN $6 THEN timestamptz '-infinity' END)
 ON CONFLICT (people, id) DO UPDATE
-SET row_stays = $5, erased_at = now(), searched_at = NULL, tables = e.tables || excluded.tables, keys = e.keys || excluded.keys";
+SET row_stays = $5, erased_at = now(), searched_at = excluded.searched_at,
+    tables = e.tables || excluded.tables, keys = e.keys || excluded.keys";
 
 const ADD: &str = "
 UPDATE community_state.erasure SET tables = tables || $3::regclass[], keys = keys || $4::jsonb WHERE people::oid = $1 AND id = (
@@ -51,7 +61,7 @@ WITH ended AS (DELETE FROM community_state.erasure
 UPDATE community_state.erasure SET searched_at = now() WHERE people::oid = $1 AND id = ANY ($2) AND id NOT IN (TABLE ended)";
 
 /// The table is missing before ALTER EXTENSION UPDATE, and in a restored dump of an earlier release.
-fn exists() -> bool {
+pub fn exists() -> bool {
     crate::state::has("erasure")
 }
 
@@ -60,7 +70,7 @@ pub fn is_due() -> bool {
 }
 
 /// Notes a person with the keys of their parent rows. An earlier note keeps its keys, and its 30 days begin anew.
-pub fn write(people: Oid, id: &str, parents: FoundKeys, row_stays: bool) {
+pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: NoteKind) {
     if exists() {
         let (tables, keys) = stored(parents, false);
         let arguments = [
@@ -68,7 +78,8 @@ pub fn write(people: Oid, id: &str, parents: FoundKeys, row_stays: bool) {
             id.into(),
             tables.into(),
             keys.into(),
-            row_stays.into(),
+            (kind == NoteKind::RowStays).into(),
+            (kind == NoteKind::Waiting).into(),
         ];
         as_modules_owner(|| written::<bool>(WRITE, &arguments));
     }

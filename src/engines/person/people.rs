@@ -1,8 +1,8 @@
 //! Declares a table of people, and reports what that puts on the map.
 
-use super::link::Link;
-use super::spec::{People, Role};
-use super::{erase, map};
+use super::link::{Link, Withheld};
+use super::spec::People;
+use super::{erase, former, map, questions};
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
 use crate::error::{self, person as errors};
@@ -21,25 +21,31 @@ pub fn declare(table: Oid) -> Vec<Link> {
     check::require(table, &people);
     store::write(table, &people);
     let mut links = map::links();
-    links.retain(|link| link.serves(Some(table)));
-    links.iter().filter(|link| link.is_default).for_each(report);
+    links.retain(|link| link.serves(Some(table)) && !link.is_owned);
+    links.iter().for_each(report_withheld);
     links
 }
 
-/// Tells the owner what a default leaves out, and the call that decides it.
-fn report(link: &Link) {
-    let (table, key) = (link.table.name.to_string(), &link.place.1);
-    let (call, secrets) = (link.call(true), link.entry.columns_with(Role::Excluded));
-    let notice = match link.withheld {
-        Some(reason) => errors::rows_left_out(&table, key, reason, &call),
-        None if secrets.is_empty() => return,
-        None => errors::secrets_left_out(&table, &secrets.join(", "), &call),
-    };
-    notice.report(PgLogLevel::NOTICE);
+/// Tells the owner of a key to the people whose rows the export leaves out, and gives the call that adds them.
+fn report_withheld(link: &Link) {
+    if let Some(withheld) = link
+        .withheld
+        .filter(|withheld| *withheld != Withheld::Indirect)
+        && !questions::is_target_of_choice(link)
+    {
+        errors::rows_left_out(
+            &link.table.name.to_string(),
+            &link.place.1,
+            withheld.reason(),
+            &link.call(true),
+        )
+        .report(PgLogLevel::NOTICE);
+    }
 }
 
 pub fn undeclare(table: Oid) -> bool {
     drop(map::open_own(table));
+    former::forget_people(table);
     store::take::<People>(table).is_some()
 }
 
@@ -54,6 +60,9 @@ pub fn note_deletion(trigger: &PgTrigger) {
         return;
     };
     erase::note(((table, key), Some(table)), |column| {
-        old.text(catalog::stored(&catalog::column(&relation, column)))
+        old.text(catalog::stored(&catalog::columns::named(
+            relation.oid(),
+            column,
+        )?))
     });
 }

@@ -1,12 +1,15 @@
 //! The searches that no deletion starts: that of `erase_person`, and the later ones of `maintain()`.
 
-use super::export;
+use super::discovery::Reason;
 use super::found::FoundKeys;
-use super::job::{self, Job, Reason};
-use super::notes::{self, ErasureNote};
-use super::search::Person;
+use super::job::{self, Job};
+use super::notes::{self, ErasureNote, NoteKind};
+use super::search::{self, Person};
 use super::spec::People;
+use super::{defaults, export};
 use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::error::{self, person as errors};
 use crate::pg::catalog;
 use pgrx::pg_sys::Oid;
@@ -14,27 +17,41 @@ use pgrx::pg_sys::Oid;
 /// Returns each table with the numbers of entries that lost their values and that keep them.
 pub fn erase_person(people: Oid, id: &str) -> Vec<(String, i64, i64)> {
     let person = export::person_of(people, id);
-    let mut job = Job::new(Some(people), Reason::Request);
-    if let Some(log) = job.held_log() {
+    let key = defaults::key_of(people).unwrap_or_default();
+    let links = job::links(Some(people));
+    let mut job = Job::new(&links, key.clone(), Reason::Request);
+    if let Some(log) = job.log_that(LoggedTable::is_held) {
         error::raise(errors::held(&log));
     }
     let id = person.ids.concat();
     let noted = notes::read(Some((people, &id))).pop();
     // The note of a deleted person still ends when the id returns.
-    let is_present = |People { key }| !job::present(&(people, key), person.ids.clone()).is_empty();
-    let row_stays = store::read(people).is_none_or(is_present);
+    let kind = match search::present(&key, person.ids.clone()).is_empty() {
+        true => NoteKind::Deleted,
+        false => NoteKind::RowStays,
+    };
+    let is_first_call = noted.is_none();
     let noted = noted.map(|note| note.parents).unwrap_or_default();
     let found = job.run(&person, job.in_tables(&person).with(&noted));
-    notes::write(people, &id, found.without(&noted), row_stays);
+    notes::write(people, &id, found.without(&noted), kind);
+    if is_first_call
+        && kind == NoteKind::RowStays
+        && job.counts.values().all(|(erased, _)| *erased == 0)
+    {
+        errors::nothing_erased(&Table::existing(people).name.to_string(), &id)
+            .report(pgrx::PgLogLevel::WARNING);
+    }
     let counts = job.counts.into_iter();
     Vec::from_iter(counts.map(|(table, (erased, kept))| (table, erased, kept)))
 }
 
-/// Searches for all noted people, those of one table together.
+/// Searches for all noted people, those of one table together. The first searches after a hold run apart from the others.
 pub fn search_again() {
     let all = notes::read(None);
-    all.chunk_by(|one, other| one.people == other.people)
-        .for_each(search_table);
+    all.chunk_by(|one, other| {
+        one.people == other.people && one.since.is_finite() == other.since.is_finite()
+    })
+    .for_each(search_table);
 }
 
 fn search_table(noted: &[ErasureNote]) {
@@ -47,7 +64,7 @@ fn search_table(noted: &[ErasureNote]) {
         None if catalog::find("auth", "users") == Some(people) => ("id".to_owned(), None),
         None => return notes::forget(people, ids),
     };
-    let present = job::present(&(people, key), ids);
+    let present = search::present(&(people, key.clone()), ids);
     let (returned, noted): (Vec<_>, Vec<_>) = noted
         .iter()
         .partition(|note| !note.row_stays && present.contains(&note.id));
@@ -56,8 +73,13 @@ fn search_table(noted: &[ErasureNote]) {
     let Some(earliest) = noted.first() else {
         return;
     };
-    let mut job = Job::new(declared, Reason::Repetition(earliest.since));
-    if job.held_log().is_some() {
+    let reason = match earliest.since.is_finite() {
+        true => Reason::Repetition(earliest.since),
+        false => Reason::Deletion,
+    };
+    let links = job::links(declared);
+    let mut job = Job::new(&links, (people, key), reason);
+    if job.log_that(LoggedTable::is_held).is_some() {
         return;
     }
     let person = Person {

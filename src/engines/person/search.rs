@@ -1,13 +1,15 @@
 //! Finds a person's rows: it passes the person's ids down the `parent` entries, to any depth and around any circle.
 
+use super::foreign_keys::Place;
 use super::link::Link;
 use super::spec::{Holds, Id, Role};
+use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The values by which rows refer to one person.
 #[derive(Default)]
@@ -34,11 +36,13 @@ pub fn start(links: &[Link], person: &Person) -> Values {
 
 /// A link with values that it has newly got.
 pub struct Visit<'a> {
+    /// The place of the link among all links.
+    pub number: usize,
     pub link: &'a Link,
     pub values: Vec<Value>,
     /// The key to which each of its children refers.
     pub keys: Vec<&'a [String]>,
-    children: Vec<usize>,
+    pub children: Vec<usize>,
 }
 
 /// For each key of a [`Visit`], its values in the link's rows.
@@ -62,10 +66,11 @@ pub fn descend_by_level(
     let visit = |(number, values): (usize, _)| {
         let (link, children) = (&links[number], links.iter().enumerate());
         let (children, keys) = children
-            .filter(|(_, child)| child.is_child_of(link.table.oid))
+            .filter(|(_, child)| child.is_child_of(&link.table))
             .filter_map(|(number, child)| Some((number, &child.parent.as_ref()?.referenced[..])))
             .unzip();
         Visit {
+            number,
             link,
             values,
             keys,
@@ -98,6 +103,13 @@ pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
         link, values, keys, ..
     } = visit;
     let read = |key: &&[String]| {
+        if link.ended.is_some()
+            || key
+                .iter()
+                .any(|name| lookup::column_number(link.table.oid, name).is_none())
+        {
+            return Vec::new();
+        }
         let texts = key
             .iter()
             .map(|column| format!("t.{}::text", quote_ident(column)));
@@ -114,10 +126,11 @@ pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
 
 /// Returns SQL that is true for the rows `t` that the link finds by these values.
 pub fn condition(link: &Link, values: &[Value], person: &Person) -> String {
-    let (key, ids) = (
-        ComparedColumn::of(link, &link.place.1),
-        array(&texts(values, 0)),
-    );
+    let key = ComparedColumn::of(&link.table, &link.place.1);
+    let kind = Id::of(key.base);
+    let mut ids = texts(values, 0);
+    ids.retain(|id| kind.is_none_or(|kind| kind.accepts(id)));
+    let ids = array(&ids);
     let found = match link.entry.holds {
         Holds::Address => has_address(link, &key.column, person),
         _ if key.base == pg_sys::UUIDARRAYOID => format!("{} && {ids}::uuid[]", key.column),
@@ -140,7 +153,7 @@ pub fn has_whole_key(link: &Link, values: &[Value]) -> Option<String> {
     let parent = link.parent.as_ref().filter(|parent| parent.own.len() > 1)?;
     let (mut lists, mut names, mut tests) = (Vec::new(), Vec::new(), Vec::new());
     for (place, name) in parent.own.iter().enumerate() {
-        let part = ComparedColumn::of(link, name);
+        let part = ComparedColumn::of(&link.table, name);
         let list = array(&texts(values, place));
         lists.push(format!("{list}::{}[]", part.type_name));
         names.push(format!("part_{place}"));
@@ -169,8 +182,8 @@ struct ComparedColumn {
 }
 
 impl ComparedColumn {
-    fn of(link: &Link, name: &str) -> ComparedColumn {
-        let column = catalog::column(&catalog::open(link.table.oid), name);
+    fn of(table: &Table, name: &str) -> ComparedColumn {
+        let column = catalog::column(&catalog::open(table.oid), name);
         let base = catalog::base_type(column.type_oid);
         // The column may be narrower than the one that it refers to.
         let wide = match Id::of(base) {
@@ -189,7 +202,7 @@ impl ComparedColumn {
 /// Raises 22023 if an export would miss the link's rows.
 pub fn require_fit(link: &Link) {
     let needed = match (link.entry.holds, &link.parent) {
-        (Holds::Parent, None) => "a foreign key, or a parent of declare_parent",
+        (Holds::Parent, None) => "a foreign key without a PERIOD, or a parent of declare_parent",
         (Holds::Parent, Some(parent)) if lookup::owner(parent.table) != Some(link.table.owner) => {
             "a foreign key to a table of the same owner"
         }
@@ -206,11 +219,29 @@ pub fn require_fit(link: &Link) {
 }
 
 pub fn holds_uuids(link: &Link) -> bool {
-    let column = catalog::column(&catalog::open(link.table.oid), &link.place.1);
-    matches!(
-        Id::of(catalog::base_type(column.type_oid)),
-        Some(Id::Uuid | Id::Text)
-    )
+    let column = link.table.column(&link.place.1);
+    column.is_none_or(|column| matches!(Id::of(column.base_type), Some(Id::Uuid | Id::Text)))
+}
+
+/// Returns those of the ids that have a row in a table of people. Returns all if the table or its key is gone.
+pub fn present((table, key): &Place, mut ids: Vec<String>) -> HashSet<String> {
+    let Some(table) = Table::of(*table).filter(|table| table.column(key).is_some()) else {
+        return HashSet::from_iter(ids);
+    };
+    let ComparedColumn {
+        column,
+        base,
+        equal,
+        type_name,
+    } = ComparedColumn::of(&table, key);
+    ids.retain(|id| Id::of(base).is_some_and(|kind| kind.accepts(id)));
+    let sql = format!(
+        "SELECT id FROM unnest($1) id WHERE EXISTS (SELECT FROM {} t WHERE {column} {equal} id.id::{type_name})",
+        table.name
+    );
+    HashSet::from_iter(as_owner(table.owner, || {
+        catalog::values::<String>(&sql, &[ids.into()])
+    }))
 }
 
 fn has_address(link: &Link, key: &str, person: &Person) -> String {

@@ -22,6 +22,15 @@ pub enum Id {
 }
 
 impl Id {
+    /// Checks whether a text from a log can be cast to this kind. An earlier column of the same name may have had another.
+    pub fn accepts(self, text: &str) -> bool {
+        match self {
+            Id::Uuid => uuid::Uuid::try_parse(text).is_ok(),
+            Id::Integer => text.parse::<i64>().is_ok(),
+            Id::Text => true,
+        }
+    }
+
     pub fn of(base_type: Oid) -> Option<Id> {
         match base_type {
             pg_sys::UUIDOID | pg_sys::UUIDARRAYOID => Some(Id::Uuid),
@@ -35,7 +44,7 @@ impl Id {
 }
 
 /// An entry of the map: the argument of its trigger.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Entry {
     /// The name of the trigger. The entry of a renamed column keeps it.
     #[serde(skip)]
@@ -52,6 +61,12 @@ pub struct Entry {
     /// The table of `declare_parent`, as SQL writes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
+    /// The owner has repeated the call for a column that does not look like an id.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub confirmed: bool,
+    /// For a table of nobody's rows, the columns that were in foreign keys at the call. Release 0.5.0 stored none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub known_keys: Option<Vec<String>>,
 }
 
 /// The part that a column plays in an entry.
@@ -65,12 +80,15 @@ pub enum Role {
 }
 
 /// The way in which an entry's key column refers to a person.
-#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Holds {
+    #[default]
     Person,
     Address,
     Parent,
+    /// The row that the column refers to belongs to this row.
+    Owned,
     Copy,
     Nobody,
 }
@@ -81,7 +99,7 @@ impl Holds {
             error::raise(errors::unknown_choice(
                 "holds",
                 name,
-                "person, address, parent, copy and nobody",
+                "person, address, parent, owned, copy and nobody",
             ))
         };
         serde_json::from_value(name.into()).unwrap_or_else(unknown)
@@ -103,7 +121,7 @@ impl Entry {
 
     /// Returns the exported columns that may be secrets.
     pub fn suspects(&self, table: Oid) -> Vec<String> {
-        if !self.exported {
+        if !self.exported || self.holds == Holds::Owned {
             return Vec::new();
         }
         let mut names = secrets::suspects(table, &self.columns_with(Role::Excluded));

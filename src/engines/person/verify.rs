@@ -1,21 +1,18 @@
-//! Searches the data for what is left of a person. It counts with the caller's rights, in one query for each table and log.
+//! Searches the data for what is left of a person. It counts with the caller's rights.
 
+use super::found::FoundKeys;
 use super::link::Link;
-use super::search::{self, Person, Value};
-use super::spec::{Holds, Id};
-use super::{defaults, export, gaps, map, notes};
+use super::search::{self, Person, Values};
+use super::spec::Holds;
+use super::verify_logs::{Finding, LogSearch, SearchedLog};
+use super::{defaults, export, former, gaps, map, notes};
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::Recorded;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::rewrite;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
-use std::collections::HashMap;
-
-/// The table, the column, the kind of place, and the number of rows.
-pub type Finding = (String, String, String, i64);
 
 /// Lists the tables, the logs last. Seals repeat what their entries hold.
 const TABLES: &str = "
@@ -39,28 +36,60 @@ WHERE t.typtype = 'c' OR t.typtype = 'b' AND (t.typcategory = 'S' OR t.typname I
 
 struct RemainsSearch {
     person: Person,
-    /// The columns that can name the person, each with the values that do.
-    columns: Vec<(Link, Vec<Value>)>,
+    /// The columns that can name the person, and for each the values that do.
+    links: Vec<Link>,
+    values: Values,
     /// A regular expression for the texts.
     pattern: Option<String>,
-    recorded: Vec<Recorded>,
-    /// The keys of the live rows that were found, by the place of their column in `columns`. They lack quotes, which a
-    /// log has only around some parts of a key.
-    live: HashMap<usize, Vec<String>>,
 }
 
 pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
     let person = export::person_of(people, id);
+    let pattern = pattern(texts);
+    let (logs, tables) = readable_tables();
+    let noted = notes::read(Some((people, &person.ids.concat())))
+        .pop()
+        .map(|note| note.parents);
+    let (links, values) = columns(people, &person, noted.as_ref());
     let mut search = RemainsSearch {
-        pattern: pattern(texts),
-        columns: columns(people, &person),
         person,
-        recorded: Recorded::all()
-            .iter()
-            .flat_map(Recorded::in_each_log)
-            .collect(),
-        live: HashMap::new(),
+        links,
+        values,
+        pattern,
     };
+    let logs = Vec::from_iter(logs.into_iter().map(|table| SearchedLog {
+        owner: is_callers(&table).then_some(table.owner),
+        text_tests: search.text_tests(&table, "l"),
+        table,
+    }));
+    let in_logs = LogSearch {
+        people: Table::existing(people),
+        id: search.person.ids.concat(),
+        links: &search.links,
+        noted: noted.unwrap_or_default(),
+        logs: &logs,
+    };
+    let locked = Vec::from_iter(logs.iter().map(|log| log.table.oid));
+    let mut findings = rewrite::reading(&locked, || in_logs.findings(&mut search.values));
+    for table in tables {
+        findings.extend(rewrite::reading(&[table.oid], || {
+            match is_callers(&table) {
+                true => as_owner(table.owner, || search.in_table(&table)),
+                false => search.in_table(&table),
+            }
+        }));
+    }
+    findings.sort();
+    findings
+}
+
+/// The caller's tables are read as their owner. The owner's code then never has a superuser's rights, and forced row security hides no row.
+fn is_callers(table: &Table) -> bool {
+    catalog::has_privileges_of(catalog::current_user(), table.owner)
+}
+
+/// Returns the logs and the other tables that the caller may read, and warns of the rest.
+fn readable_tables() -> (Vec<Table>, Vec<Table>) {
     let tables = catalog::rows(TABLES, &[], |row| {
         Ok((
             row.required::<Oid>(1)?,
@@ -69,7 +98,8 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
             row.required::<bool>(4)?,
         ))
     });
-    let mut findings = Vec::new();
+    let mut logs = Vec::new();
+    let mut others = Vec::new();
     for (table, is_readable, is_filtered, is_log) in tables {
         let Some(table) = Table::of(table) else {
             continue;
@@ -78,26 +108,19 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
             errors::not_verified(&table.name.to_string()).report(PgLogLevel::WARNING);
             continue;
         }
-        // The owner's code must not run with the rights of a superuser, and forced row security then hides no row.
-        let is_own = catalog::has_privileges_of(catalog::current_user(), table.owner);
-        if is_filtered && !is_own {
+        if is_filtered && !is_callers(&table) {
             errors::partly_verified(&table.name.to_string()).report(PgLogLevel::WARNING);
         }
-        let mut read = || match is_log {
-            true => search.in_log(&table),
-            false => search.in_table(&table),
-        };
-        findings.extend(rewrite::reading(&[table.oid], || match is_own {
-            true => as_owner(table.owner, read),
-            false => read(),
-        }));
+        match is_log {
+            true => logs.push(table),
+            false => others.push(table),
+        }
     }
-    findings.sort();
-    findings
+    (logs, others)
 }
 
-/// Returns every mapped column, whatever an erasure does with it, and the look-alikes.
-fn columns(people: Oid, person: &Person) -> Vec<(Link, Vec<Value>)> {
+/// Returns every present and former column of the map, whatever an erasure does with it, and the look-alikes.
+fn columns(people: Oid, person: &Person, noted: Option<&FoundKeys>) -> (Vec<Link>, Values) {
     let mut links = map::links();
     let declared = defaults::declared()
         .into_iter()
@@ -108,13 +131,14 @@ fn columns(people: Oid, person: &Person) -> Vec<(Link, Vec<Value>)> {
     links.retain(|link| {
         link.serves(Some(people)) && matches!(link.entry.holds, Holds::Person | Holds::Parent)
     });
+    former::add_to(&mut links, former::of_people(Some(people)));
     // The children of a row that the person only acted on are not the person's.
     let (mut links, mut others): (Vec<_>, Vec<_>) = links.into_iter().partition(Link::leads_on);
     let mut values = search::in_tables(&links, person);
     let id = person.ids.concat();
-    match notes::read(Some((people, &id))).pop() {
-        Some(note) => {
-            note.parents.pass_to(&links, &mut values);
+    match noted {
+        Some(keys) => {
+            keys.pass_to(&links, &mut values);
             warn_of_shared_keys(people, &links);
         }
         None if links.iter().any(|link| link.parent.is_some()) => {
@@ -122,21 +146,16 @@ fn columns(people: Oid, person: &Person) -> Vec<(Link, Vec<Value>)> {
         }
         None => (),
     }
-    for (table, column) in alike {
-        others.extend(
-            Table::of(table)
-                .map(|table| Link::of_default(table, &column, Holds::Person, &Default::default())),
-        );
-    }
+    others.extend(alike.into_iter().map(|mut link| {
+        link.entry.stays = true;
+        link
+    }));
     values.extend(search::start(&others, person));
     links.extend(others);
     for link in links.iter_mut().filter(|link| link.action.is_some()) {
         link.entry.condition = None;
     }
-    let columns = links
-        .into_iter()
-        .zip(values.into_iter().map(Vec::from_iter));
-    columns.filter(|(_, values)| !values.is_empty()).collect()
+    (links, values)
 }
 
 /// Names each table with rows behind a deleted parent that a search for several people has found. They may be this person's.
@@ -150,10 +169,9 @@ fn warn_of_shared_keys(people: Oid, links: &[Link]) {
         note.shared.pass_to(links, &mut values);
     }
     // A foreign key leaves no such row.
-    let loose = links
-        .iter()
-        .zip(values)
-        .filter(|(link, values)| link.action.is_none() && !values.is_empty());
+    let loose = links.iter().zip(values).filter(|(link, values)| {
+        link.action.is_none() && link.ended.is_none() && !link.is_owned && !values.is_empty()
+    });
     for (link, values) in loose {
         let (table, condition) = (
             link.table.name.to_string(),
@@ -211,23 +229,17 @@ impl RemainsSearch {
         })
     }
 
-    fn in_table(&mut self, table: &Table) -> Vec<Finding> {
+    fn in_table(&self, table: &Table) -> Vec<Finding> {
         let mut tests = self.text_tests(table, "t");
-        let recorded = self.recorded.iter().find(|one| one.table.oid == table.oid);
-        let key = recorded.map_or("NULL::text".to_owned(), Recorded::key);
-        let (mut numbers, mut keys) = (Vec::new(), String::new());
-        for (number, (link, values)) in self.columns.iter().enumerate() {
-            if link.table.oid != table.oid {
+        for (link, values) in self.links.iter().zip(&self.values) {
+            if link.table.oid != table.oid || link.ended.is_some() || values.is_empty() {
                 continue;
             }
             // The owner's condition must not run with the caller's rights.
             let mut link = link.clone();
             link.entry.condition = None;
-            let test = search::condition(&link, values, &self.person);
-            keys += &format!(
-                r#", array_remove(array_agg(replace({key}, '"', '')) FILTER (WHERE {test}), NULL)"#
-            );
-            numbers.push(number);
+            let test =
+                search::condition(&link, &Vec::from_iter(values.iter().cloned()), &self.person);
             match tests.iter_mut().find(|(name, _)| *name == link.place.1) {
                 Some((_, other)) => *other += &format!(" OR {test}"),
                 None => tests.push((link.place.1, test)),
@@ -242,18 +254,12 @@ impl RemainsSearch {
                 .map(|(_, test)| format!("count(*) FILTER (WHERE {test})")),
         );
         let sql = format!(
-            "SELECT ARRAY[{}]{keys} FROM {} t WHERE {}",
+            "SELECT ARRAY[{}] FROM {} t WHERE {}",
             counts.join(", "),
             table.name,
             search::any_of(tests.iter().map(|(_, test)| test.clone()))
         );
-        let counts = catalog::rows(&sql, &[], |row| {
-            for (place, number) in numbers.iter().enumerate() {
-                self.live
-                    .insert(*number, row.get(place + 2)?.unwrap_or_default());
-            }
-            row.required::<Vec<i64>>(1)
-        });
+        let counts = catalog::values::<Vec<i64>>(&sql, &[]);
         let found = tests
             .into_iter()
             .zip(counts.concat())
@@ -261,97 +267,5 @@ impl RemainsSearch {
         Vec::from_iter(found.map(|((column, _), count)| {
             (table.name.to_string(), column, "table".to_owned(), count)
         }))
-    }
-
-    /// Counts the entries with a text or with the actor, and those that hold values of a row that ever named the person.
-    fn in_log(&self, log: &Table) -> Vec<Finding> {
-        let mut recorded = Vec::from_iter(self.recorded.iter().filter(|one| one.log() == log.name));
-        let stopped = recorded.first().map(|one| one.stopped_beside());
-        recorded.splice(..0, stopped.iter().flatten());
-        let label = |column: &str, kind: &str, test: &str| {
-            format!(
-                "CASE WHEN {test} THEN {} END",
-                quote_literal(&format!("{kind} {column}"))
-            )
-        };
-        let mut direct = Vec::from_iter(
-            self.text_tests(log, "l")
-                .iter()
-                .map(|(column, test)| label(column, "log", test)),
-        );
-        let (mut table, mut key, mut has_values) =
-            (String::new(), "NULL::text".to_owned(), "false".to_owned());
-        let (mut named, mut actors) = (vec!["NULL::text".to_owned()], Recorded::actor_columns(log));
-        for one in &recorded {
-            table += &format!("WHEN {} THEN {} ", one.is_named(), one.table.literal());
-            actors.extend(one.filled(&["user"]));
-            let own = self
-                .columns
-                .iter()
-                .enumerate()
-                .filter(|(_, (link, _))| link.table.oid == one.table.oid);
-            for (number, (link, values)) in own {
-                let values = format!("{}::text[]", search::array(&search::texts(values, 0)));
-                // A dropped table is likely to have had an `id` too, with another meaning.
-                let is_own = match link.place.1 == "id" {
-                    true => one.is_named(),
-                    false => one.may_be_own(),
-                };
-                let mut test = format!(
-                    "({is_own}) AND ({} OR {})",
-                    one.has_value(&link.place.1, &values),
-                    one.has_value_in_bulk(&link.place.1, &values)
-                );
-                if let Some(own_key) = one.logged_key() {
-                    let live = search::array(self.live.get(&number).map_or(&[], Vec::as_slice));
-                    test += &format!(
-                        r#" OR {} AND replace({own_key}, '"', '') = ANY ({live}::text[])"#,
-                        one.is_named()
-                    );
-                    key = own_key;
-                }
-                named.push(label(&link.place.1, "log", &test));
-                has_values = one.has_values();
-            }
-        }
-        actors.sort();
-        actors.dedup();
-        let id = quote_literal(&self.person.ids.concat());
-        let is_id = |column: &&String| {
-            log.column(column)
-                .is_some_and(|column| Id::of(column.base_type).is_some())
-        };
-        let tests = actors.iter().filter(is_id).map(|column| {
-            label(
-                column,
-                "actor",
-                &format!("concat(l.{}) = {id}", quote_ident(column)),
-            )
-        });
-        direct.extend(tests);
-        let sql = format!(
-            "SELECT e.name, hit, count(*) FROM (
-                 SELECT name, direct, has_values,
-                        CASE WHEN key IS NULL THEN named ELSE min(named) OVER (PARTITION BY name, key) END AS named
-                 FROM (SELECT CASE {table} WHEN false THEN NULL ELSE {} END AS name, {key} AS key, coalesce({}) AS named,
-                              {has_values} AS has_values, array_remove(ARRAY[{}]::text[], NULL) AS direct
-                       FROM {} l) l) e,
-                 unnest(e.direct || CASE WHEN e.has_values THEN e.named END) hit
-             WHERE hit IS NOT NULL GROUP BY 1, 2",
-            log.literal(),
-            named.join(", "),
-            direct.join(", "),
-            log.name
-        );
-        catalog::rows(&sql, &[], |row| {
-            let hit = row.required::<String>(2)?;
-            let (kind, column) = hit.split_once(' ').unwrap_or_default();
-            Ok((
-                row.required(1)?,
-                column.to_owned(),
-                kind.to_owned(),
-                row.required(3)?,
-            ))
-        })
     }
 }

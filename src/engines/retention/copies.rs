@@ -5,7 +5,7 @@ use super::spec::Retention;
 use crate::attachment::options::Known;
 use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::Recorded;
+use crate::engines::audit::log_copies::{Recorded, row_key};
 use crate::pg::catalog::{self, Required, written};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
@@ -91,7 +91,7 @@ impl Copies {
             // A trigger may have kept a row as it was.
             let stayed = HashSet::<String>::from_iter(keys(&recorded, &rows));
             treated.retain(|key| !stayed.contains(key));
-            recorded.erase(treated);
+            recorded.erase(&treated);
         }
         result
     }
@@ -124,7 +124,7 @@ impl Copies {
 fn keys(recorded: &Recorded, rows: &[String]) -> Vec<String> {
     let sql = format!(
         "SELECT {} FROM {} t, {}",
-        recorded.key(),
+        row_key(&recorded.table),
         recorded.table.name,
         chosen("t")
     );

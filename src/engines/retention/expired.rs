@@ -1,8 +1,9 @@
-//! Searches a sample of the log for values that a policy has removed from its table, and that an erasure can still take.
+//! Searches a sample of the log for expired values that have left their table, and that an erasure can still take.
 
 use super::policy::{self, Policy, safely};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::Recorded;
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -60,37 +61,54 @@ fn deletes(policy: &Policy) -> bool {
 }
 
 fn search(table: Oid, policies: &[&Policy]) -> Option<Expired> {
-    Recorded::of(table)?.in_each_log().iter().find_map(|recorded| {
-        let percent = catalog::values::<f64>(PERCENT, &[recorded.log().find()?.into()]).pop()?;
-        let sample = keys(policies, recorded, &format!(" TABLESAMPLE SYSTEM ({percent}) REPEATABLE (0)"))?;
-        let rows = catalog::values::<i64>(&format!("SELECT count(*) FROM ({sample}) k"), &[]).pop()?;
-        let (table, all) = (recorded.table.literal(), keys(policies, recorded, "")?);
+    let recorded = Recorded::of(table)?;
+    let table = &recorded.table;
+    let logs = recorded.searchable();
+    // The remedy would be refused.
+    if logs.iter().any(LoggedTable::waits) {
+        return None;
+    }
+    logs.iter().find_map(|logged| {
+        let percent = catalog::values::<f64>(PERCENT, &[logged.log().oid.into()]).pop()?;
+        let sample = keys(
+            policies,
+            table,
+            logged,
+            &format!(" TABLESAMPLE SYSTEM ({percent}) REPEATABLE (0)"),
+        )?;
+        let rows =
+            catalog::values::<i64>(&format!("SELECT count(*) FROM ({sample}) k"), &[]).pop()?;
+        let all = keys(policies, table, logged, "")?;
+        let call = format!(
+            "community_core.erase_audit_record({}, k.key)",
+            table.literal()
+        );
         (rows > 0).then(|| Expired {
-            table: recorded.table.name.to_string(),
+            table: table.name.to_string(),
             rows,
-            remedy: format!("SELECT sum(e.erased) FROM ({all}) k (key), community_core.erase_audit_record({table}, k.key) e"),
+            remedy: format!("SELECT sum(e.erased) FROM ({all}) k (key), {call} e"),
         })
     })
 }
 
 /// Returns the query for the keys of the treated rows whose entries still have the removed values.
-fn keys(policies: &[&Policy], recorded: &Recorded, sample: &str) -> Option<String> {
-    let live = live_row(&recorded.table)?;
+fn keys(policies: &[&Policy], table: &Table, logged: &LoggedTable, sample: &str) -> Option<String> {
+    let live = live_row(table)?;
     let tests = policies
         .iter()
-        .filter_map(|policy| is_due(policy, recorded, &live));
-    let tests = Vec::from_iter(tests.chain(was_removed(recorded, &live)));
+        .filter_map(|policy| is_due(policy, table, logged, &live));
+    let tests = Vec::from_iter(tests.chain(was_removed(table, logged, &live)));
     Some(format!(
         "SELECT DISTINCT {} FROM {} l{sample}, {} WHERE CASE WHEN {} AND jsonb_typeof(image) = 'object' \
          THEN CASE WHEN {} THEN {} END END",
-        recorded.logged_key()?,
-        recorded.log(),
-        recorded.images(),
-        recorded.is_named(),
+        logged.logged_key()?,
+        logged.log().name,
+        logged.images(),
+        logged.is_own,
         tests
             .into_iter()
             .reduce(|all, one| format!("{all} OR {one}"))?,
-        recorded.is_erasable()?
+        logged.is_erasable()?
     ))
 }
 
@@ -98,27 +116,20 @@ fn keys(policies: &[&Policy], recorded: &Recorded, sample: &str) -> Option<Strin
 ///
 /// The entries of a policy's statement lack the old values that it removed. That shows a cascade without its parent's
 /// entries, and does not depend on today's settings.
-fn was_removed(recorded: &Recorded, live: &str) -> Option<String> {
-    let image = |sources| Some(recorded.of_entry(sources).pop()? + "::jsonb");
+fn was_removed(table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
+    let image = |sources| Some(logged.of_entry(sources)? + "::jsonb");
     let (old, new) = (
         image(&["old", "old.changed"])?,
         image(&["new", "new.changed"])?,
     );
-    let key = Vec::from_iter(
-        recorded
-            .table
-            .primary_key()
-            .iter()
-            .map(|name| quote_literal(name)),
-    )
-    .join(", ");
+    let key = Vec::from_iter(table.primary_key().iter().map(|name| quote_literal(name))).join(", ");
     Some(format!(
         "NOT EXISTS ({live}) AND EXISTS (SELECT FROM (SELECT {id}, image) own (id, image), {log} l, jsonb_each(own.image) v \
          WHERE {id} = own.id AND {is_named} AND v.value <> 'null' AND NOT {old} ? v.key \
          AND CASE WHEN {new} IS NULL THEN {old} - ARRAY[{key}] = '{{}}' ELSE {new} -> v.key <> v.value END)",
-        id = recorded.of_entry(&["key"]).pop()?,
-        log = recorded.log(),
-        is_named = recorded.is_named()
+        id = logged.of_entry(&["key"])?,
+        log = logged.log().name,
+        is_named = logged.is_own
     ))
 }
 
@@ -138,40 +149,79 @@ fn live_row(table: &Table) -> Option<String> {
 }
 
 /// Returns SQL that is true if `image` has values that are due by the policy, and that the table no longer has.
-fn is_due(policy: &Policy, recorded: &Recorded, live: &str) -> Option<String> {
-    let (spec, table, log) = (&policy.spec, &recorded.table, recorded.log());
+fn is_due(policy: &Policy, table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
+    let spec = &policy.spec;
     let cutoff =
         catalog::values::<String>("SELECT $1::text", &[policy.cutoff(now()).into()]).pop()?;
     let cutoff = format!("{}::timestamptz", quote_literal(&cutoff));
-    let condition = spec.condition.as_deref().unwrap_or("true");
-    let (id, images) = (recorded.of_entry(&["key"]).pop()?, recorded.images());
-    Some(if deletes(policy) {
-        let age = format!(
-            "(image ->> {})::timestamptz",
-            quote_literal(&spec.age_column)
-        );
-        let meets = spec.condition.iter().map(|condition| {
-            format!(" OR EXISTS (SELECT FROM jsonb_populate_record(NULL::{}, image) t WHERE ({condition}) IS NOT TRUE)", table.name)
-        });
-        // A row stays out if any of its versions was not due.
-        format!(
-            "{age} < {cutoff} AND NOT EXISTS ({live}) AND NOT EXISTS (SELECT FROM (SELECT {id}) own (id), {log} l, {images} \
-             WHERE {id} = own.id AND CASE WHEN {} AND {age} IS NOT NULL THEN {age} >= {cutoff}{} END)",
-            recorded.is_named(),
-            meets.collect::<String>()
-        )
-    } else {
-        let differs = spec.columns.keys().map(|name| {
-            let (value, column) = (
-                format!("image -> {}", quote_literal(name)),
-                quote_ident(name),
-            );
-            format!("{value} <> 'null' AND {value} IS DISTINCT FROM to_jsonb(t.{column})")
-        });
-        let (age, differs) = (
-            quote_ident(&spec.age_column),
-            Vec::from_iter(differs).join(" OR "),
-        );
-        format!("EXISTS ({live} AND t.{age} < {cutoff} AND ({condition}) AND ({differs}))")
-    })
+    let is_gone = format!(
+        "NOT EXISTS ({live}) AND {}",
+        would_be_due(policy, table, logged, &cutoff)?
+    );
+    if deletes(policy) {
+        return Some(is_gone);
+    }
+    let mut differs_from_row = Vec::new();
+    let mut is_untreated = Vec::new();
+    for (name, replacement) in &spec.columns {
+        let value = format!("image -> {}", quote_literal(name));
+        let differs = |other: String| {
+            format!("{value} <> 'null' AND {value} IS DISTINCT FROM to_jsonb({other})")
+        };
+        let replacement = if spec.action == "null" {
+            "NULL"
+        } else {
+            replacement
+        };
+        differs_from_row.push(differs(format!("t.{}", quote_ident(name))));
+        is_untreated.push(differs(format!(
+            "CAST(({replacement}) AS {})",
+            table.column(name)?.type_name
+        )));
+    }
+    Some(format!(
+        "EXISTS ({live} AND t.{} < {cutoff} AND ({}) AND ({})) OR {is_gone} AND {}",
+        quote_ident(&spec.age_column),
+        spec.condition.as_deref().unwrap_or("true"),
+        differs_from_row.join(" OR "),
+        image_meets(table, &is_untreated.join(" OR "))
+    ))
+}
+
+/// Returns SQL that is true if the row of entry `l` would be due by now, had it stayed as its entries last show it.
+fn would_be_due(
+    policy: &Policy,
+    table: &Table,
+    logged: &LoggedTable,
+    cutoff: &str,
+) -> Option<String> {
+    let id = logged.of_entry(&["key"])?;
+    let age = format!(
+        "(image ->> {})::timestamptz",
+        quote_literal(&policy.spec.age_column)
+    );
+    let mut verdict = format!("max({age}) < {cutoff}");
+    if let Some(condition) = &policy.spec.condition {
+        // The entry of the DELETE has the last version. Without its values, every version has to meet the condition.
+        let meets = format!("bool_and({})", image_meets(table, condition));
+        let new = logged
+            .of_entry(&["new", "new.changed"])
+            .unwrap_or("NULL".to_owned());
+        verdict += &format!(" AND coalesce({meets} FILTER (WHERE {new} IS NULL), {meets})");
+    }
+    Some(format!(
+        "({age} < {cutoff}) IS NOT FALSE AND (SELECT {verdict} FROM (SELECT {id}) own (id), {} l, {} \
+         WHERE {id} = own.id AND CASE WHEN {} THEN {age} IS NOT NULL END)",
+        logged.log().name,
+        logged.images(),
+        logged.is_own
+    ))
+}
+
+/// Returns SQL that is true if `image`, read as row `t` of the table, meets a condition.
+fn image_meets(table: &Table, condition: &str) -> String {
+    format!(
+        "EXISTS (SELECT FROM jsonb_populate_record(NULL::{}, image) t WHERE {condition})",
+        table.name
+    )
 }

@@ -124,6 +124,7 @@ pub fn lock<'a>(
 pub fn upgrade() {
     let mut budget = LockBudget::of_caller();
     let is_earlier = compat::are_due();
+    let had_wider_defaults = !state::has("former_link");
     as_state_owner(state::create);
     let upgrades = as_state_owner(|| {
         state::follow_modules();
@@ -140,5 +141,6 @@ pub fn upgrade() {
         as_state_owner(|| upgrades.into_iter().for_each(Upgrade::run));
         later_triggers::add(&engines::all());
         is_earlier.then(compat::run);
+        had_wider_defaults.then(engines::person::compat::warn_of_narrower_defaults);
     });
 }

@@ -12,8 +12,8 @@ SELECT audit_changes(t, erasable => true) FROM unnest('{users,invoices,tickets,c
 SELECT count(*) FROM declare_people('users');
 CREATE VIEW gaps AS SELECT * FROM status() WHERE check_name = 'personal_data';
 CREATE VIEW logged AS SELECT string_agg(DISTINCT image ->> 'body', ' ') AS texts FROM audit_log, unnest(ARRAY[old_data, new_data]) image;
-SELECT test.equal(count(*), 1), test.equal(min(value), 5),
-       test.holds(min(detail) ~ 'logins.targetUserId.*invoices.approved_by.*tickets.owner_id' AND min(detail) ~ 'devices' AND min(detail) ~ 'prices', min(detail))
+SELECT test.equal(count(*), 1), test.equal(min(value), 6),
+       test.holds(min(detail) ~ 'logins.targetUserId.*comments.created_by.*invoices.approved_by.*tickets.owner_id' AND min(detail) ~ 'devices' AND min(detail) ~ 'prices', min(detail))
 FROM gaps;
 
 SELECT declare_personal_data('logins', 'targetUserId', exported => false), declare_parent('devices', 'login_id', 'logins');
@@ -39,6 +39,7 @@ SELECT test.equal(texts, 'invoice ticket') FROM logged;
 
 SELECT declare_personal_data('sessions', 'targetUserId');
 SELECT hint FROM gaps \gexec
+SELECT call[1] FROM gaps, regexp_matches(hint, '/\*[^:]*: (SELECT [^;]*);', 'g') call \gexec
 SELECT test.equal(count(*), 0) FROM status() WHERE check_name IN ('personal_data', 'attachment');
 SELECT test.holds(undeclare_personal_data('devices', 'login_id'));
 SELECT test.equal(detail, 'no erasure reaches the recording of public.devices') FROM gaps;

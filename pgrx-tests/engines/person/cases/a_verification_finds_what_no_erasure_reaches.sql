@@ -20,7 +20,7 @@ DROP TABLE dropped;
 DELETE FROM posts;
 DELETE FROM users WHERE id = 1;
 SELECT test.equal(string_agg(concat_ws(' ', table_name, found_in, count), ', '),
-                  'public.not_erasable log 2, public.not_recorded table 1, public.stopped log 1') FROM verify_erasure('users', '1');
+                  'public.not_erasable log 2, public.not_recorded table 1') FROM verify_erasure('users', '1');
 
 -- One search for two people cannot tell whose post it has found.
 DELETE FROM users;

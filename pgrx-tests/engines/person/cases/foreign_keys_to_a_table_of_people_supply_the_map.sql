@@ -53,6 +53,8 @@ SELECT community_core.declare_personal_data('stays', 'guest_id');
 SELECT test.equal(exported('staff', '42'), 'Eve'), test.equal(exported('guests', test.id(1)::text), 'Gus stay'),
        test.equal(exported('handles', 'a"\'), 'Hal'), test.equal(exported('handles', 'a"\b'), NULL);
 SELECT test.equal(count(*), 0) FROM community_core.export_person(test.id(1));
+SELECT test.equal(count(*), 0, 'the name decides') FROM community_core.status() WHERE check_name = 'attachment';
+ALTER TABLE visits RENAME member_id TO caller_id;
 SELECT test.holds(string_agg(object || detail, '') ~ '^public.visits.*leads to no person', 'a number without a foreign key')
 FROM community_core.status() WHERE check_name = 'attachment';
 

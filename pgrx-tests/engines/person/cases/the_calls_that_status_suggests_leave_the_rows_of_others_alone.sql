@@ -14,6 +14,9 @@ INSERT INTO saved_stamps VALUES (1, 1);
 INSERT INTO prices VALUES (1, 'price');
 
 SELECT hint FROM status() WHERE check_name = 'personal_data' \gexec
+SELECT test.equal(count(*), 1, 'the hint decides nothing') FROM export_person_of('users', '1');
+SELECT call[1] FROM status(), regexp_matches(hint, ': (SELECT [^;]*);', 'g') call
+WHERE call[1] ~ $$'user_id'\)|quoted_user_id.*exported|declare_parent|prices$$ \gexec
 SELECT test.equal(count(*), 0) FROM status() WHERE check_name = 'personal_data';
 SELECT test.equal(count(*), 0) FROM export_person_of('users', '1') WHERE data::text ~ 'bob|price';
 DELETE FROM users WHERE id = 1;

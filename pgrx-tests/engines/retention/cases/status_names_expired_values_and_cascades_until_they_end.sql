@@ -17,7 +17,7 @@ SELECT test.equal(count(*), 1) FROM warned;
 SELECT hint FROM warned \gexec
 SELECT hint FROM warned \gexec
 SELECT test.equal(count(*), 0) FROM warned;
-SELECT test.equal(string_agg(DISTINCT new_data ->> 'address', ', '), 'pinned, sealed for good, young') FROM audit_log;
+SELECT test.equal(string_agg(DISTINCT new_data ->> 'address', ', '), 'sealed for good, young') FROM audit_log;
 
 SELECT create_retention_policy('clicks', 'made_at', '1 year', 'delete');
 SELECT test.equal(string_agg(object, ' '), 'public.clicks') FROM warned;

@@ -60,10 +60,12 @@ impl ColumnHistory {
             .is_some()
     }
 
-    /// Returns the present name of a column and each former one.
-    pub fn all_names(&self, present: &str) -> BTreeSet<String> {
-        let name = |version| self.name(present.to_owned(), self.present(), version);
-        (0..=self.present()).filter_map(name).collect()
+    /// Returns the name that a column had at a time, and each earlier one.
+    pub fn all_names(&self, name: &str, moment: i64) -> BTreeSet<String> {
+        let last = self.version(moment);
+        (0..=last)
+            .filter_map(|version| self.name(name.to_owned(), last, version))
+            .collect()
     }
 
     /// Returns the names of a version, given the present ones.

@@ -3,7 +3,7 @@
 use super::reader::{self, Reader};
 use super::record::Record;
 use super::{former_logs, spelling};
-use crate::engines::audit::log::removal::erase::{erase_sealed, erase_unsealed};
+use crate::engines::audit::log::removal::{erase::erase_subject, postponed};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::{access, recording};
@@ -22,10 +22,16 @@ pub fn erase_record(table: Oid, key: &str, log: Option<Oid>) -> (i64, i64) {
     if let Some(log) = log {
         catalog::require_owner(&catalog::open(log));
     }
+    if let Some(reader) = readers
+        .iter()
+        .find(|reader| postponed::must_wait(&reader.log))
+    {
+        postponed::refuse(&reader.log);
+    }
     erase_records(&readers, &[key.to_owned()])
 }
 
-/// As [`erase_record`], for several rows in the logs of the readers.
+/// As [`erase_record`], for several rows in the logs of the readers. A log that waits is erased after its hold.
 pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
     let mut sum = (0, 0);
     for reader in readers {
@@ -35,11 +41,16 @@ pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
             access::warn_of_erasure(reader.log.table);
             continue;
         }
+        let waits = postponed::must_wait(&reader.log);
         let records = keys.iter().map(|key| Record::new(reader.clone(), key));
         for record in records
             .map(spelling::as_in_table)
             .flat_map(spelling::as_in_log)
         {
+            if waits {
+                postpone(&record);
+                continue;
+            }
             let (erased, kept) = erase(&record);
             sum = (sum.0 + erased, sum.1 + kept);
         }
@@ -77,15 +88,28 @@ pub fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
     }
 }
 
+/// Rows of other tables can have the same key, so an erasure is limited to these entries.
+fn own_entries(record: &Record) -> BTreeSet<String> {
+    record
+        .changes()
+        .into_iter()
+        .map(|change| change.entry)
+        .collect()
+}
+
+fn postpone(record: &Record) {
+    let own = own_entries(record);
+    for id in &record.key.ids {
+        postponed::add(&record.reader.log, &personal::record(id), Some(&own));
+    }
+}
+
 fn erase(record: &Record) -> (i64, i64) {
     let log = &record.reader.log;
     seal::changing(log, || {
-        // Rows of other tables can have the same key.
-        let own = BTreeSet::from_iter(record.changes().into_iter().map(|change| change.entry));
-        let owners = record.key.ids.iter().map(|id| personal::record(id));
-        let erased = owners.map(|owner| {
-            erase_sealed(log, &owner, Some(&own)) + erase_unsealed(log, &owner, Some(&own))
-        });
+        let own = own_entries(record);
+        let subjects = record.key.ids.iter().map(|id| personal::record(id));
+        let erased = subjects.map(|subject| erase_subject(log, &subject, Some(&own)));
         let erased = erased.sum();
         let kept = record
             .changes()

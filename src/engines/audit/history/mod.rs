@@ -1,8 +1,8 @@
 //! Reads the past of a recorded table from its entries. This file has the SQL functions.
 
-mod column_trail;
+pub(super) mod column_trail;
 pub(super) mod columns;
-mod entry_columns;
+pub(super) mod entry_columns;
 pub(super) mod erase;
 mod feed;
 mod former_logs;

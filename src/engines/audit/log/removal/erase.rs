@@ -8,13 +8,12 @@ use crate::engines::audit::log::proof::chain::Order;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::sealing::unsealed;
 use crate::engines::audit::log::statements;
-use crate::engines::audit::log::{Log, Row, table_name};
+use crate::engines::audit::log::{Log, Row};
 use crate::error;
 use crate::pg::catalog::{Required, quote_ident, quote_literal};
 use crate::pg::context::message_start;
 use crate::pg::rows::record::Record;
 use crate::pg::transaction::latest_snapshot;
-use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{Oid, TimestampTz};
 use pgrx::prelude::*;
@@ -23,48 +22,6 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Erases the person from each of the logs. Returns the logs that had entries about the person, and how many.
-pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
-    let mut erased = Vec::new();
-    for table in logs {
-        seal::note_erased(table, person);
-        // A log that cannot be written to must not keep an account from being deleted.
-        let result = attempt(|| {
-            let log = Log::open(table);
-            let entries = match log.spec.erasable.is_empty() {
-                true => 0,
-                false => seal::changing(&log, || {
-                    erase_sealed(&log, person, None) + erase_unsealed(&log, person, None)
-                }),
-            };
-            (log.name(), entries)
-        });
-        match result {
-            Ok((_, 0)) => (),
-            Ok(log) => erased.push(log),
-            Err(failure) if PASSING.contains(&sql_error_code(&failure)) => failure.rethrow(),
-            Err(failure) => {
-                let name = table_name(table);
-                warning!(
-                    "audit log {name} still names a person who was erased: {}",
-                    message(&failure)
-                );
-            }
-        }
-    }
-    erased
-}
-
-/// Errors that the next attempt may not meet. The deletion fails with them, or the person would stay in a sound log.
-const PASSING: [PgSqlErrorCode; 6] = [
-    PgSqlErrorCode::ERRCODE_READ_ONLY_SQL_TRANSACTION,
-    PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE,
-    PgSqlErrorCode::ERRCODE_T_R_DEADLOCK_DETECTED,
-    PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE,
-    PgSqlErrorCode::ERRCODE_DISK_FULL,
-    PgSqlErrorCode::ERRCODE_OUT_OF_MEMORY,
-];
-
 /// The keys of the entries to which an erasure is limited, if it is.
 type Only<'a> = Option<&'a BTreeSet<String>>;
 
@@ -72,8 +29,15 @@ fn is_among(entry: &Option<String>, only: Only) -> bool {
     only.is_none_or(|only| entry.as_ref().is_some_and(|entry| only.contains(entry)))
 }
 
+/// Erases a person or a record from sealed and unsealed entries, and returns their number.
+pub fn erase_subject(log: &Log, subject: &str, only: Only) -> i64 {
+    seal::changing(log, || {
+        erase_sealed(log, subject, only) + erase_unsealed(log, subject, only)
+    })
+}
+
 /// Erases the person from the entries that are sealed, and has the orders sealed.
-pub fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
+fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
     let store = log.sql(statements::STORE_PERSONAL);
     let found = write(
         &log.sql(statements::LOCK_PERSONAL),

@@ -2,4 +2,6 @@
 
 pub mod cut;
 pub mod erase;
+pub mod everywhere;
 pub mod pack;
+pub mod postponed;

@@ -1,0 +1,21 @@
+-- modules: none
+CREATE TABLE users (id int PRIMARY KEY);
+CREATE TABLE profiles (id int PRIMARY KEY, user_id int NOT NULL REFERENCES users, age int);
+CREATE TABLE prices (id int PRIMARY KEY, body text);
+INSERT INTO users VALUES (1);
+\ir ../logged.sql
+SELECT declare_personal_data('prices', 'id', holds => 'nobody');
+\set said `psql -qXAt -c "SELECT community_core.declare_personal_data('profiles', 'age')" 2>&1`
+SELECT test.holds(:'said' ~ 'WARNING.*"age".*neither a foreign key', :'said');
+SELECT test.equal(min(detail), 'public.profiles.age is declared as a person''s id, but does not look like one') FROM test.questions;
+SELECT declare_personal_data('profiles', 'age');
+SELECT test.equal(count(*), 0) FROM test.questions;
+
+\set said `psql -qXAt -c "SELECT community_core.erase_person('users', '1')" 2>&1`
+SELECT test.holds(:'said' ~ 'WARNING.*leaves the row.*DELETE', :'said');
+
+ALTER TABLE prices ADD user_id int REFERENCES users ON DELETE CASCADE;
+INSERT INTO prices VALUES (1, 'offer', 1);
+SELECT test.equal(test.exported('1'), 'offer', 'a new key to people ends nobody');
+SELECT declare_personal_data('prices', 'id', holds => 'nobody');
+SELECT test.equal(test.exported('1'), NULL);

@@ -1,0 +1,14 @@
+-- release: 0.5.0
+SET search_path = shop, community_core;
+CREATE TABLE patients (id int PRIMARY KEY, created_by bigint NOT NULL REFERENCES members, dose text);
+CREATE TABLE sessions (id int PRIMARY KEY, member_id bigint NOT NULL REFERENCES members);
+SELECT audit_changes('patients', erasable => true);
+INSERT INTO patients VALUES (1, 1, '5 mg');
+INSERT INTO sessions VALUES (1, 1);
+SELECT test.equal(count(*), 0, 'before the update') FROM erase_person('members', '1') WHERE table_name = 'shop.patients';
+SELECT test.equal(count(*), 0) FROM export_person_of('members', '1') WHERE table_name = 'shop.sessions';
+
+\set said `psql -qXAt -c "ALTER EXTENSION community_core UPDATE" 2>&1`
+SELECT 'SELECT ' || call[1] FROM regexp_matches(:'said', 'To restore it, call ([^\n]*)\.', 'g') call \gexec
+SELECT test.equal(sum(erased), 1) FROM erase_person('members', '1') WHERE table_name = 'shop.patients';
+SELECT test.equal(count(*), 1) FROM export_person_of('members', '1') WHERE table_name = 'shop.sessions';

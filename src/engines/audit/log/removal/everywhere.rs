@@ -1,0 +1,70 @@
+//! Erases an account or an actor from several logs.
+
+use super::erase::erase_subject;
+use super::postponed;
+use crate::engines::audit::log::sealing::seal;
+use crate::engines::audit::log::{Log, table_name};
+use crate::pg::catalog;
+use crate::pg::transaction::subtransaction::{
+    attempt, attempt_unless_locked, message, sql_error_code,
+};
+use pgrx::pg_sys::Oid;
+use pgrx::prelude::*;
+
+/// Erases the person from each of the logs. Returns the logs that had entries about the person, and how many.
+pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
+    let mut erased = Vec::new();
+    for table in logs.into_iter().filter(|log| !waits(*log, person)) {
+        seal::note_erased(table, person);
+        // A log that cannot be written to must not keep an account from being deleted.
+        let result = attempt(|| {
+            let log = Log::open(table);
+            let entries = match log.spec.erasable.is_empty() {
+                true => 0,
+                false => erase_subject(&log, person, None),
+            };
+            (log.name(), entries)
+        });
+        match result {
+            Ok((_, 0)) => (),
+            Ok(log) => erased.push(log),
+            Err(failure) if PASSING.contains(&sql_error_code(&failure)) => failure.rethrow(),
+            Err(failure) => {
+                let name = table_name(table);
+                warning!(
+                    "audit log {name} still names a person who was erased: {}",
+                    message(&failure)
+                );
+            }
+        }
+    }
+    erased
+}
+
+/// Errors that the next attempt may not meet. The deletion fails with them, or the person would stay in a sound log.
+const PASSING: [PgSqlErrorCode; 6] = [
+    PgSqlErrorCode::ERRCODE_READ_ONLY_SQL_TRANSACTION,
+    PgSqlErrorCode::ERRCODE_T_R_SERIALIZATION_FAILURE,
+    PgSqlErrorCode::ERRCODE_T_R_DEADLOCK_DETECTED,
+    PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE,
+    PgSqlErrorCode::ERRCODE_DISK_FULL,
+    PgSqlErrorCode::ERRCODE_OUT_OF_MEMORY,
+];
+
+/// Returns true if the erasure waits for the end of the log's hold. That of a trigger belongs to a deletion, and is postponed.
+/// Any other raises 55000.
+fn waits(table: Oid, person: &str) -> bool {
+    let waiting = || {
+        Log::look_up(table)
+            .ok()
+            .filter(|log| !log.spec.erasable.is_empty() && postponed::must_wait(log))
+    };
+    let Ok(Some(log)) = attempt_unless_locked(waiting) else {
+        return false;
+    };
+    match catalog::values::<i32>("SELECT pg_trigger_depth()", &[])[..] {
+        [0] => postponed::refuse(&log),
+        _ => postponed::add(&log, person, None),
+    }
+    true
+}

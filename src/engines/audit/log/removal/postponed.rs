@@ -1,0 +1,72 @@
+//! Keeps the erasures that a log with `on_hold = wait` puts off, and carries them out after its hold.
+
+use super::erase::erase_subject;
+use crate::engines::audit::access;
+use crate::engines::audit::log::options::ON_HOLD;
+use crate::engines::audit::log::{Log, note};
+use crate::pg::catalog::{self, Required, written};
+use crate::pg::claims;
+use crate::{error, state};
+use pgrx::pg_sys::Oid;
+use std::collections::BTreeSet;
+
+const TABLE: &str = "postponed_erasure";
+
+const ADD: &str = "
+INSERT INTO community_state.postponed_erasure AS p (log, subject, entries) VALUES ($1::regclass, $2, $3)
+ON CONFLICT (log, subject) DO UPDATE SET entries = p.entries || excluded.entries";
+
+const LOGS: &str = "SELECT DISTINCT log::oid FROM community_state.postponed_erasure";
+
+/// The limit keeps the transaction of one `maintain()` short.
+const NEXT: &str = "
+SELECT subject, entries FROM community_state.postponed_erasure WHERE log::oid = $1 ORDER BY entries IS NOT NULL LIMIT 10000";
+
+const DONE: &str =
+    "DELETE FROM community_state.postponed_erasure WHERE log::oid = $1 AND subject = ANY ($2)";
+
+pub fn must_wait(log: &Log) -> bool {
+    ON_HOLD.value(log.table).as_deref() == Some("wait") && note::is_held(log)
+}
+
+pub fn refuse(log: &Log) -> ! {
+    error::raise(error::person::erasure_waits(&log.name()))
+}
+
+/// Notes that a person or a record is to be erased, from all entries or from these. Refuses before ALTER EXTENSION UPDATE.
+pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
+    let entries = only.map(|entries| Vec::from_iter(entries.iter().cloned()));
+    let insert = || written::<bool>(ADD, &[log.table.into(), subject.into(), entries.into()]);
+    state::as_owner_of(TABLE, insert).unwrap_or_else(|| refuse(log));
+}
+
+/// Returns the logs that have postponed erasures and no longer wait.
+pub fn due() -> Vec<Oid> {
+    let mut logs =
+        state::as_owner_of(TABLE, || catalog::values::<Oid>(LOGS, &[])).unwrap_or_default();
+    logs.retain(|log| !Log::look_up(*log).is_ok_and(|log| must_wait(&log)));
+    logs
+}
+
+pub fn carry_out() {
+    for table in due() {
+        let read = || {
+            catalog::rows(NEXT, &[table.into()], |row| {
+                Ok((row.required::<String>(1)?, row.get::<Vec<String>>(2)?))
+            })
+        };
+        let mut done = Vec::new();
+        for (subject, entries) in state::as_owner_of(TABLE, read).unwrap_or_default() {
+            // The owner of the database can write these rows. In another owner's log, that role may only erase accounts.
+            if let Ok(log) = Log::look_up(table)
+                && (access::owns(table) || claims::uuid(&subject).is_some())
+            {
+                erase_subject(&log, &subject, entries.map(BTreeSet::from_iter).as_ref());
+            }
+            done.push(subject);
+        }
+        state::as_owner_of(TABLE, || {
+            written::<bool>(DONE, &[table.into(), done.into()])
+        });
+    }
+}

@@ -1,0 +1,373 @@
+//! Describes the entries of one table in one log, and writes SQL over them. It needs only names, so it outlasts the table.
+
+use crate::attachment::table::Table;
+use crate::engines::audit::access;
+use crate::engines::audit::history::entry_columns::{EntryColumns, of_log};
+use crate::engines::audit::history::names::Alias;
+use crate::engines::audit::history::reader::{self, Reader};
+use crate::engines::audit::history::timeline::Timeline;
+use crate::engines::audit::log::note::{self, Event, Identity};
+use crate::engines::audit::log::personal::ValueFormat;
+use crate::engines::audit::log::removal::postponed;
+use crate::engines::audit::log::{Log, OpenLog};
+use crate::engines::audit::recording::{self, mapping};
+use crate::engines::audit::spec::{Mapping, Recording};
+use crate::pg::catalog::{self, quote_ident, quote_literal};
+use pgrx::pg_sys::{self, Oid};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+const IMAGES: [&str; 4] = ["old", "new", "old.changed", "new.changed"];
+
+/// The time, in microseconds, that stands for the present.
+pub const NOW: i64 = i64::MAX;
+
+const HAS_INDEX: &str = "
+SELECT true FROM pg_index, pg_get_indexdef(indexrelid, 1, false) AS first
+WHERE indrelid = $1 AND indisvalid AND strpos(first, $2) > 0 AND strpos(first, '->> ' || quote_literal($3)) > 0";
+
+/// A column of a recorded table, under the name that it had at a time.
+#[derive(Clone, PartialEq)]
+pub struct DatedColumn {
+    pub name: String,
+    pub at: i64,
+}
+
+/// All that finds a table's entries in a log again, once the table is gone.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct EntryNames {
+    mapping: Mapping,
+    /// The names of the table and its partitions, each with its end.
+    names: Vec<(Identity, i64)>,
+}
+
+#[derive(Clone)]
+enum KnownBy {
+    Recording(Rc<Reader>),
+    Names(Rc<Timeline>),
+}
+
+#[derive(Clone)]
+pub struct LoggedTable {
+    pub(super) log: OpenLog,
+    /// Has only the mapping.
+    recording: Recording,
+    known_by: KnownBy,
+    /// SQL that is true if entry `l` is one of the table's.
+    pub is_own: String,
+    /// The role that reads and erases the entries. At first it is the current user.
+    pub role: Oid,
+    /// Later entries do not count.
+    pub until: i64,
+}
+
+impl LoggedTable {
+    fn new(log: OpenLog, mut mapping: Mapping, known_by: KnownBy, until: i64) -> LoggedTable {
+        mapping.retain(|column, _| log.place(column).is_some());
+        let mut logged = LoggedTable {
+            log,
+            recording: Recording {
+                mapping,
+                ..Recording::default()
+            },
+            known_by,
+            is_own: String::new(),
+            role: catalog::current_user(),
+            until,
+        };
+        logged.is_own = logged.test_of_names();
+        logged
+    }
+
+    pub(super) fn of(reader: Rc<Reader>) -> LoggedTable {
+        LoggedTable::new(
+            reader.log.clone(),
+            reader.recording.mapping.clone(),
+            KnownBy::Recording(reader),
+            NOW,
+        )
+    }
+
+    pub(super) fn by_name(table: &Table, spec: &Recording) -> Option<LoggedTable> {
+        let log = Log::look_up(table.beside(&spec.schema, &spec.log).find()?).ok()?;
+        let timeline = reader::timeline(&log, &recording::with_partitions(table.oid), &[]);
+        Some(LoggedTable::new(
+            log,
+            spec.mapping.clone(),
+            KnownBy::Names(timeline.into()),
+            NOW,
+        ))
+    }
+
+    /// Describes no table, but has the columns that the log's last stopped recording filled, or else the usual ones.
+    pub fn of_unknown_table(log: Oid) -> Option<LoggedTable> {
+        let log = Log::look_up(log).ok()?;
+        let stopped = note::all(&log)
+            .into_iter()
+            .rev()
+            .find_map(|note| match note.event {
+                Event::RecordingStopped { mapping, .. } => mapping,
+                _ => None,
+            });
+        let mapping =
+            stopped.unwrap_or_else(|| mapping::usual(&catalog::open(log.table), &log, &[]));
+        Some(LoggedTable::new(
+            log,
+            mapping,
+            KnownBy::Names(Rc::default()),
+            NOW,
+        ))
+    }
+
+    pub fn names(&self) -> EntryNames {
+        let aliases = self.timeline().aliases.iter();
+        EntryNames {
+            mapping: self.recording.mapping.clone(),
+            names: aliases
+                .map(|alias| (alias.identity.clone(), alias.until))
+                .collect(),
+        }
+    }
+
+    /// Finds the entries that had these names at a time. Returns `None` if the table is no longer a log.
+    pub fn remembered(log: Oid, names: &EntryNames, until: i64) -> Option<LoggedTable> {
+        let log = Log::look_up(log).ok()?;
+        let mut notes = note::all(&log);
+        notes.retain(|note| note.at <= until);
+        let alias = |(identity, end): &(Identity, i64)| Alias {
+            table: Oid::INVALID,
+            identity: identity.clone(),
+            until: until.min(*end),
+        };
+        let timeline = Timeline::of(notes, names.names.iter().map(alias).collect());
+        Some(LoggedTable::new(
+            log,
+            names.mapping.clone(),
+            KnownBy::Names(timeline.into()),
+            until,
+        ))
+    }
+
+    pub(super) fn reader(&self) -> Option<&Reader> {
+        match &self.known_by {
+            KnownBy::Recording(reader) => Some(reader),
+            KnownBy::Names(_) => None,
+        }
+    }
+
+    pub(super) fn timeline(&self) -> &Timeline {
+        match &self.known_by {
+            KnownBy::Recording(reader) => &reader.timeline,
+            KnownBy::Names(timeline) => timeline,
+        }
+    }
+
+    pub fn log(&self) -> Table {
+        Table::existing(self.log.table)
+    }
+
+    pub fn is_held(&self) -> bool {
+        note::is_held(&self.log)
+    }
+
+    /// Checks whether erasures wait for the end of the log's hold.
+    pub fn waits(&self) -> bool {
+        postponed::must_wait(&self.log)
+    }
+
+    /// Returns false, with a warning, for a former log of another owner.
+    pub fn is_in_reach(&self) -> bool {
+        let is_in_reach =
+            self.reader().is_some_and(|reader| reader.is_present) || access::owns(self.log.table);
+        if !is_in_reach {
+            access::warn_of_erasure(self.log.table);
+        }
+        is_in_reach
+    }
+
+    /// Returns the latest names of the primary key's columns.
+    pub fn key_columns(&self) -> &[String] {
+        self.timeline()
+            .aliases
+            .last()
+            .map_or(&[], |alias| &alias.identity.key)
+    }
+
+    /// Returns the texts that entries can have for a key of [`super::row_key`].
+    pub fn spellings(&self, key: &str) -> Vec<String> {
+        self.reader()
+            .map_or_else(|| vec![key.to_owned()], |reader| reader.key.read(key).ids)
+    }
+
+    /// Returns the log's columns that one of the sources fills.
+    pub fn filled(&self, sources: &[&str]) -> Vec<String> {
+        let columns = self.recording.mapping.iter();
+        let columns = columns.filter(|(_, source)| sources.contains(&source.to_string().as_str()));
+        columns.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Returns SQL for the column of entry `l` that the first of the sources fills.
+    pub fn of_entry(&self, sources: &[&str]) -> Option<String> {
+        sources
+            .iter()
+            .find_map(|source| self.filled(&[source]).pop())
+            .map(|name| of_log(&name))
+    }
+
+    /// Returns SQL for the id of entry `l`, as text.
+    pub fn entry_id(&self) -> String {
+        format!("{}::text", self.log.key())
+    }
+
+    /// Returns SQL for the key that entry `l` names, as `erase_audit_record` takes it.
+    pub fn logged_key(&self) -> Option<String> {
+        Some(format!(
+            "(to_jsonb({}) #>> '{{}}')",
+            self.of_entry(&["key"])?
+        ))
+    }
+
+    pub(super) fn entry_columns(&self) -> EntryColumns<'_> {
+        EntryColumns {
+            log: &self.log,
+            recordings: std::slice::from_ref(&self.recording),
+        }
+    }
+
+    /// Returns each image of the log with each name that the column has had.
+    fn fields(&self, column: &DatedColumn) -> Vec<(String, String)> {
+        let names = self.timeline().columns.all_names(&column.name, column.at);
+        let with_names =
+            |image: String| names.iter().map(move |name| (image.clone(), name.clone()));
+        self.filled(&IMAGES)
+            .into_iter()
+            .flat_map(with_names)
+            .collect()
+    }
+
+    /// Returns SQL for the key of entry `l`, if it has the same text as this column in the images.
+    pub(super) fn key_field(&self, column: &DatedColumn) -> Option<String> {
+        let field = self.filled(&["key"]).pop()?;
+        let [key] = &self.reader()?.key.columns[..] else {
+            return None;
+        };
+        let is_plain = [pg_sys::INT4OID, pg_sys::INT8OID, pg_sys::UUIDOID].contains(&key.type_oid);
+        (key.name == column.name && is_plain && self.log.kind(&field) == Some(ValueFormat::Text))
+            .then(|| of_log(&field))
+    }
+
+    /// Returns SQL that is true if an image of entry `l` has one of the texts in the array `values`.
+    pub fn has_value(&self, column: &DatedColumn, values: &str) -> String {
+        let fields = self.fields(column).into_iter();
+        fields.fold("false".to_owned(), |all, (image, name)| {
+            format!("{all} OR l.{} = ANY ({values})", text_of(&image, &name))
+        })
+    }
+
+    /// As [`LoggedTable::has_value`], for the rows of a bulk entry.
+    pub fn has_value_in_bulk(&self, column: &DatedColumn, values: &str) -> String {
+        let fields = self.fields(column).into_iter();
+        fields.fold("false".to_owned(), |all, (image, name)| {
+            let rows = of_log(&image) + "::jsonb";
+            let text = text_of("part", &name);
+            format!(
+                "{all} OR CASE jsonb_typeof({rows}) WHEN 'array'
+                          THEN EXISTS (SELECT FROM jsonb_array_elements({rows}) r (part) WHERE r.{text} = ANY ({values})) END"
+            )
+        })
+    }
+
+    /// Returns SQL that is true if entry `l` has an image.
+    pub fn has_values(&self) -> String {
+        let images = self.filled(&IMAGES).into_iter();
+        images.fold("false".to_owned(), |all, image| {
+            format!("{all} OR {} IS NOT NULL", of_log(&image))
+        })
+    }
+
+    /// Returns SQL for the images of entry `l`, as rows `image`.
+    pub fn images(&self) -> String {
+        let images = Vec::from_iter(self.filled(&IMAGES).iter().map(|name| of_log(name)));
+        format!("unnest(ARRAY[{}]::jsonb[]) image", images.join(", "))
+    }
+
+    fn test_of_names(&self) -> String {
+        let mut groups = BTreeMap::<_, BTreeSet<String>>::new();
+        for Alias {
+            identity, until, ..
+        } in &self.timeline().aliases
+        {
+            groups
+                .entry((*until, &identity.schema))
+                .or_default()
+                .insert(quote_literal(&identity.name));
+        }
+        let mut alternatives = vec!["false".to_owned()];
+        for ((until, schema), names) in groups {
+            let names = Vec::from_iter(names).join(", ");
+            let began = self.entry_columns().time_column().filter(|_| until != NOW);
+            let tests = [
+                self.of_entry(&["table"])
+                    .map(|column| format!("{column}::text IN ({names})")),
+                self.of_entry(&["schema"]).map(|column| {
+                    format!("({column}::text = {}) IS NOT FALSE", quote_literal(schema))
+                }),
+                began.map(|time| {
+                    format!("{} <= timestamptz '{}'", of_log(time), note::moment(until))
+                }),
+            ];
+            let tests = tests
+                .into_iter()
+                .flatten()
+                .reduce(|all, one| format!("{all} AND {one}"));
+            alternatives.push(tests.unwrap_or("true".to_owned()));
+        }
+        format!("({})", alternatives.join(" OR "))
+    }
+
+    /// Returns the statements that create the indexes which the search for a column lacks.
+    pub fn missing_indexes(&self, column: &DatedColumn) -> Vec<String> {
+        if self.key_field(column).is_some() {
+            return Vec::new();
+        }
+        let is_missing = |(image, name): &(String, String)| {
+            let arguments = [
+                self.log.table.into(),
+                image.as_str().into(),
+                name.as_str().into(),
+            ];
+            catalog::values::<bool>(HAS_INDEX, &arguments).is_empty()
+        };
+        let log = self.log.name();
+        let statement = |(image, name): (String, String)| {
+            let text = format!("({})", text_of(&image, &name));
+            format!("CREATE INDEX CONCURRENTLY ON {log} ({text}) WHERE {text} IS NOT NULL")
+        };
+        self.fields(column)
+            .into_iter()
+            .filter(is_missing)
+            .map(statement)
+            .collect()
+    }
+
+    /// Returns SQL that is true if the seal of entry `l` allows the erasure of its row.
+    pub fn is_erasable(&self) -> Option<String> {
+        Some(format!(
+            "EXISTS (SELECT FROM {} s WHERE s.personal IS NOT NULL AND s.entry = {} \
+             AND jsonb_path_query_array(s.personal, '$[*].person') ? ('record:' || {}))",
+            self.log.seal,
+            self.log.key(),
+            self.logged_key()?
+        ))
+    }
+}
+
+/// Returns SQL for the text of a column in an image.
+fn text_of(image: &str, column: &str) -> String {
+    format!(
+        "{}::jsonb ->> {}",
+        quote_ident(image),
+        quote_literal(column)
+    )
+}

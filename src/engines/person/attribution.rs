@@ -1,0 +1,289 @@
+//! Decides whose an entry is. A row's entries go with its last person, but for those from a time when it named another person
+//! who still exists. A child follows its parent of that time.
+
+use super::discovery::Discovery;
+use super::foreign_keys::{ForeignKeys, Parent, Place};
+use super::link::{Link, Takes};
+use super::lives::{Life, LoggedRows, RowVersion};
+use super::search::{self, Person, Value, Values};
+use super::spec::{Holds, Id};
+use crate::attachment::argument;
+use crate::pg::catalog::{self, quote_ident};
+use crate::pg::owner_rights::as_owner;
+use std::cell::{OnceCell, RefCell};
+use std::collections::{HashMap, HashSet};
+
+/// The one to whom a value leads. Of several, the greatest counts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Holder {
+    /// The value is NULL or unknown, or its person no longer exists.
+    Nobody,
+    Other,
+    Person,
+}
+
+/// The answer of a parent row on whose it was at a time.
+enum ParentState {
+    Known(Holder),
+    /// It had these values in these links.
+    Refers(Vec<(usize, Value)>),
+}
+
+pub struct Attribution<'a> {
+    discovery: &'a Discovery<'a>,
+    values: &'a Values,
+    /// The key of the table of people.
+    people: &'a Place,
+    existing: RefCell<HashMap<String, bool>>,
+    /// For each link to owned rows, the values to which another person's row refers too.
+    shared: Vec<OnceCell<HashSet<Value>>>,
+}
+
+impl<'a> Attribution<'a> {
+    pub fn new(
+        discovery: &'a Discovery<'a>,
+        values: &'a Values,
+        people: &'a Place,
+    ) -> Attribution<'a> {
+        Attribution {
+            discovery,
+            values,
+            people,
+            existing: RefCell::default(),
+            shared: vec![OnceCell::new(); values.len()],
+        }
+    }
+
+    /// Returns the versions that the erasure takes of a row that a link has found.
+    pub fn taken<'l>(
+        &self,
+        number: usize,
+        rows: &LoggedRows,
+        life: &'l Life,
+    ) -> Vec<&'l RowVersion> {
+        let link = &self.discovery.links[number];
+        let last = life.values(&rows.places(&link.columns())).next_back();
+        let is_others =
+            last.is_some_and(|(value, moment)| self.holder(number, value, moment) == Holder::Other);
+        if is_others || self.was_handed_on(link, rows, life) {
+            return Vec::new();
+        }
+        // While a new column was still empty, the column that it replaced said whose the row was.
+        let replaced = |version: &RowVersion| {
+            let former = self
+                .links_of(rows)
+                .filter(|(_, one)| one.ended.is_some() && version.moment <= one.until());
+            former
+                .map(|(other, _)| self.holder_of(other, rows, version))
+                .max()
+        };
+        let is_taken = |version: &&RowVersion| match self.holder_of(number, rows, version) {
+            Holder::Nobody => replaced(version) != Some(Holder::Other),
+            holder => holder == Holder::Person,
+        };
+        life.versions
+            .iter()
+            .filter(|version| version.moment <= link.until())
+            .filter(is_taken)
+            .collect()
+    }
+
+    /// Returns the one whom a link names before or after a change. So the entry that hands a row to the person is the person's.
+    pub fn holder_of(&self, number: usize, rows: &LoggedRows, version: &RowVersion) -> Holder {
+        let places = rows.places(&self.discovery.links[number].columns());
+        let mut values = Vec::from_iter(version.values(&places).into_iter().flatten());
+        values.dedup();
+        let holders = values
+            .into_iter()
+            .map(|value| self.holder(number, value, version.moment));
+        holders.max().unwrap_or(Holder::Nobody)
+    }
+
+    /// Checks whether a column that outlasted the link has named the person, and last another one.
+    fn was_handed_on(&self, link: &Link, rows: &LoggedRows, life: &Life) -> bool {
+        let mut successors = self
+            .links_of(rows)
+            .filter(|(_, other)| other.until() > link.until());
+        successors.any(|(number, successor)| {
+            let places = rows.places(&successor.columns());
+            let mut values = life.values(&places).map(|(value, _)| value);
+            values
+                .next_back()
+                .is_some_and(|last| self.names_other(number, &last))
+                && values.any(|value| self.is_found(number, &value))
+        })
+    }
+
+    fn names_other(&self, number: usize, value: &Value) -> bool {
+        !self.is_found(number, value)
+            && self.stranger(&self.discovery.links[number], value) == Holder::Other
+    }
+
+    fn links_of(&self, rows: &LoggedRows) -> impl Iterator<Item = (usize, &Link)> {
+        let links = self.discovery.links.iter().enumerate();
+        links.filter(|(_, link)| {
+            link.table.name == rows.table.name && link.takes() != Takes::Nothing
+        })
+    }
+
+    fn is_found(&self, number: usize, value: &Value) -> bool {
+        self.values[number].contains(value)
+            || self.discovery.found[number].spellings.contains(value)
+    }
+
+    /// Follows a value up through its parents, as they were at a time.
+    fn holder(&self, number: usize, value: Value, moment: i64) -> Holder {
+        let mut holder = Holder::Nobody;
+        let mut seen = HashSet::new();
+        let mut open = vec![(number, value)];
+        while let Some((number, value)) = open.pop().filter(|_| holder != Holder::Person) {
+            pgrx::check_for_interrupts!();
+            let link = &self.discovery.links[number];
+            let state = match self.is_found(number, &value) {
+                false => Some(ParentState::Known(self.stranger(link, &value))),
+                true if link.is_owned => self
+                    .is_shared(number, &value)
+                    .then_some(ParentState::Known(Holder::Other)),
+                true => self.parent_at(link, &value, moment),
+            };
+            match state.unwrap_or(ParentState::Known(Holder::Person)) {
+                ParentState::Known(known) => holder = holder.max(known),
+                ParentState::Refers(values) => {
+                    open.extend(values.into_iter().filter(|one| seen.insert(one.clone())))
+                }
+            }
+        }
+        holder
+    }
+
+    /// Judges a value that does not lead to the person.
+    fn stranger(&self, link: &Link, value: &Value) -> Holder {
+        let exists = || {
+            let mut known = self.existing.borrow_mut();
+            *known
+                .entry(value.concat())
+                .or_insert_with(|| !search::present(self.people, value.clone()).is_empty())
+        };
+        match link.parent.is_some() || exists() {
+            true => Holder::Other,
+            false => Holder::Nobody,
+        }
+    }
+
+    /// Returns `None` if the logs say nothing of the parent at that time. It then counts as its last person's.
+    fn parent_at(&self, link: &Link, value: &Value, moment: i64) -> Option<ParentState> {
+        let parent = link.parent.as_ref()?;
+        let rows = self
+            .discovery
+            .tables
+            .values()
+            .find(|rows| link.is_child_of(&rows.table))?;
+        // The last entries of a dropped table are still its last state. Those of a stopped recording are not.
+        let is_dropped = rows.table.oid == pgrx::pg_sys::InvalidOid;
+        rows.logs
+            .iter()
+            .find(|logged| is_dropped || moment <= logged.until)?;
+        let lives = rows.lives(&key_of(rows, parent, value)?);
+        let life = lives
+            .iter()
+            .rfind(|life| life.versions[0].moment <= moment)
+            .or(lives.first())?;
+        let last_end = self.links_of(rows).map(|(_, link)| link.until()).max()?;
+        let mut leading = Vec::new();
+        let mut others = Vec::new();
+        for (number, link) in self
+            .links_of(rows)
+            .filter(|(_, link)| link.until() >= moment.min(last_end))
+        {
+            let places = rows.places(&link.columns());
+            let then = life.values_at(&places, moment).into_iter();
+            match life
+                .values(&places)
+                .next_back()
+                .is_some_and(|(last, _)| self.is_found(number, &last))
+            {
+                true if self.was_handed_on(link, rows, life) => {
+                    return Some(ParentState::Known(Holder::Other));
+                }
+                true => leading.push(Vec::from_iter(then.map(|value| (number, value)))),
+                false => others.extend(then.map(|value| self.names_other(number, &value))),
+            }
+        }
+        match (leading.concat(), leading.is_empty()) {
+            (values, _) if !values.is_empty() => Some(ParentState::Refers(values)),
+            (_, true) if !others.is_empty() && !others.contains(&false) => {
+                Some(ParentState::Known(Holder::Other))
+            }
+            _ => None,
+        }
+    }
+
+    fn is_shared(&self, number: usize, value: &Value) -> bool {
+        self.shared[number]
+            .get_or_init(|| self.read_shared(number))
+            .contains(value)
+    }
+
+    /// Returns the keys of the owned rows to which a live row of another person refers.
+    fn read_shared(&self, number: usize) -> HashSet<Value> {
+        let links = self.discovery.links;
+        let owned = &links[number];
+        let condition = |link: &Link, number: usize| {
+            search::condition(
+                link,
+                &Vec::from_iter(self.values[number].iter().cloned()),
+                &Person::default(),
+            )
+        };
+        let keys = ForeignKeys::read();
+        let mut shared = HashSet::new();
+        for key in keys.0.iter().filter(|key| key.to == owned.place) {
+            let own = links.iter().enumerate().filter(|(_, link)| {
+                link.table.oid == key.from.0 && link.ended.is_none() && !link.is_acting()
+            });
+            let Some((_, first)) = own.clone().next() else {
+                continue;
+            };
+            let referring =
+                Link::of_default(first.table.clone(), &key.from.1, Holds::Parent, &keys);
+            let columns = referring
+                .columns()
+                .into_iter()
+                .map(|column| format!("t.{}::text", quote_ident(&column.name)));
+            let sql = format!(
+                "SELECT ARRAY[{}] FROM {} t WHERE {} AND ({}) AND ({}) IS NOT TRUE",
+                Vec::from_iter(columns).join(", "),
+                first.table.name,
+                condition(&referring, number),
+                search::any_of(
+                    own.clone()
+                        .map(|(_, link)| format!("t.{} IS NOT NULL", quote_ident(&link.place.1)))
+                ),
+                search::any_of(own.map(|(number, link)| condition(link, number))),
+            );
+            shared.extend(as_owner(first.table.owner, || {
+                catalog::values::<Value>(&sql, &[])
+            }));
+        }
+        shared
+    }
+}
+
+/// Returns the key that the parent's entries have, if the link refers to the primary key.
+fn key_of(rows: &LoggedRows, parent: &Parent, value: &Value) -> Option<String> {
+    let logged = rows.logs.first()?;
+    let part = |name: &String| {
+        let text = value.get(parent.referenced.iter().position(|other| other == name)?)?;
+        let kind = rows
+            .table
+            .column(name)
+            .and_then(|column| Id::of(column.base_type));
+        kind.is_none_or(|kind| kind.accepts(text)).then_some(text)
+    };
+    let key = match &Option::<Vec<_>>::from_iter(logged.key_columns().iter().map(part))?[..] {
+        [] => return None,
+        [text] => (*text).clone(),
+        texts => argument::write(&texts),
+    };
+    logged.spellings(&key).into_iter().next()
+}

@@ -1,0 +1,264 @@
+//! Finds the rows whose last person is the one to erase. It passes the person's ids down the links, and searches the logs
+//! once for each level of parents that only the logs still have.
+
+use super::link::{Link, Takes};
+use super::lives::{self, Fate, Life, LoggedRows};
+use super::search::{self, Person, Referenced, Value, Values, Visit};
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::row_key;
+use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
+use crate::pg::catalog;
+use crate::pg::catalog::lookup::Name;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::transaction;
+use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
+use pgrx::PgSqlErrorCode;
+use pgrx::datum::TimestampWithTimeZone;
+use std::collections::{BTreeSet, HashMap};
+
+/// The reason for a search.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Reason {
+    /// The person was deleted. A log that cannot be erased stops no deletion.
+    Deletion,
+    /// `erase_person` was called.
+    Request,
+    /// `maintain()` looks for deleted rows in the entries since this time.
+    Repetition(TimestampWithTimeZone),
+    Verification,
+}
+
+impl Reason {
+    pub fn since(self) -> Option<TimestampWithTimeZone> {
+        match self {
+            Reason::Repetition(since) => Some(since),
+            _ => None,
+        }
+    }
+
+    /// Returns the message of an error that must not stop a deletion, and raises any other.
+    fn attempt<T>(self, work: impl FnOnce() -> T) -> Result<T, String> {
+        let work = || {
+            // With a transaction id, each query takes its snapshot after its locks, and sees what the statement has written.
+            (self != Reason::Verification).then(transaction::current);
+            work()
+        };
+        match self {
+            Reason::Deletion => {
+                attempt(work).map_err(|failure| match is_passing(sql_error_code(&failure)) {
+                    true => failure.rethrow(),
+                    false => message(&failure),
+                })
+            }
+            _ => Ok(work()),
+        }
+    }
+
+    /// Runs work on a table's entries. If that fails in a deletion, it warns and returns an empty result.
+    pub fn guard<T: Default>(self, table: &Table, work: impl FnOnce() -> T) -> T {
+        self.attempt(work).unwrap_or_else(|reason| {
+            pgrx::warning!(
+                "the log of {} keeps the values of a person who was deleted: {reason}",
+                table.name
+            );
+            T::default()
+        })
+    }
+}
+
+/// The rows that one link has found, by the keys that their entries have.
+#[derive(Clone, Default)]
+pub struct LinkRows {
+    /// The rows with an entry that leads to the person, and those of `live`.
+    pub keys: BTreeSet<String>,
+    /// The rows of the table that lead to the person now.
+    pub live: BTreeSet<String>,
+    /// The rows that go with the person, each with the place of that life.
+    pub going: BTreeSet<(String, usize)>,
+    /// The last values of these, as entries spell them. They can differ as text from the equal ones of the search.
+    pub spellings: BTreeSet<Value>,
+}
+
+pub struct Discovery<'a> {
+    pub links: &'a [Link],
+    pub reason: Reason,
+    /// The tables of the links that have entries.
+    pub tables: HashMap<Name, LoggedRows>,
+    /// For each link, its rows.
+    pub found: Vec<LinkRows>,
+}
+
+impl<'a> Discovery<'a> {
+    /// `recorded` returns the logs of a table's present recording.
+    pub fn new(
+        links: &'a [Link],
+        reason: Reason,
+        recorded: impl Fn(&Table) -> Vec<LoggedTable>,
+    ) -> Discovery<'a> {
+        let mut tables = HashMap::new();
+        for Link { table, .. } in links {
+            tables
+                .entry(table.name.clone())
+                .or_insert_with(|| LoggedRows::new(table, recorded(table), links));
+        }
+        tables.retain(|_, rows| !rows.logs.is_empty());
+        Discovery {
+            links,
+            reason,
+            tables,
+            found: vec![LinkRows::default(); links.len()],
+        }
+    }
+
+    /// Returns each link that has entries, with its number and its table's rows.
+    pub fn logged_links(&self) -> impl Iterator<Item = (usize, &Link, &LoggedRows)> {
+        let links = self.links.iter().enumerate();
+        links.filter_map(|(number, link)| Some((number, link, self.tables.get(&link.table.name)?)))
+    }
+
+    /// Completes the values of the `parent` links from the logs.
+    pub fn descend(&mut self, values: &mut Values) {
+        search::descend_by_level(self.links, values, |visits| self.read_logs(visits));
+    }
+
+    /// Notes the rows of each link, and returns the values to which its children refer.
+    pub fn read_logs(&mut self, visits: &[Visit]) -> Vec<Referenced> {
+        let wanted = Vec::from_iter(visits.iter().map(|Visit { link, values, .. }| {
+            EntrySearch {
+                logs: self
+                    .tables
+                    .get(&link.table.name)
+                    .map_or(&[], |rows| &rows.logs),
+                column: link.columns().into_iter().next(),
+                values: search::texts(values, 0),
+            }
+        }));
+        let reason = self.reason;
+        let find = |wanted| log_search::keys(wanted, reason.since());
+        // One broken recording must not hide the rows of the others.
+        let candidates = reason.attempt(|| find(&wanted)).unwrap_or_else(|_| {
+            let each = visits.iter().zip(wanted.chunks(1));
+            each.map(|(visit, one)| reason.guard(&visit.link.table, || find(one).remove(0)))
+                .collect()
+        });
+        let each = visits.iter().zip(candidates);
+        each.map(|(visit, keys)| reason.guard(&visit.link.table, || self.read_rows(visit, keys)))
+            .collect()
+    }
+
+    fn read_rows(&mut self, visit: &Visit, mut keys: BTreeSet<String>) -> Referenced {
+        let link = visit.link;
+        let Some(rows) = self.tables.get(&link.table.name) else {
+            return Vec::new();
+        };
+        let takes = self.reason.since().map_or(link.takes(), |_| Takes::Deleted);
+        let counts_live = matches!(self.reason, Reason::Request | Reason::Verification);
+        let live = match link.ended.is_none() && (takes != Takes::Deleted || counts_live) {
+            true => live_keys(visit, rows),
+            false => BTreeSet::new(),
+        };
+        keys.extend(live.iter().cloned());
+        rows.read(&keys);
+        let places = rows.places(&link.columns());
+        let wanted = BTreeSet::from_iter(visit.values.iter().cloned());
+        let found = &mut self.found[visit.number];
+        let mut referenced = vec![Vec::new(); visit.children.len()];
+        for key in &keys {
+            for (number, life) in rows.lives(key).iter().enumerate() {
+                let last = life.values(&places).next_back().map(|(value, _)| value);
+                let is_last = || {
+                    last.as_ref()
+                        .is_some_and(|last| is_wanted(link, &wanted, last, life))
+                };
+                let goes = match (takes, life.fate) {
+                    (Takes::Nothing, _) => false,
+                    (Takes::Named | Takes::All, Fate::Live) if live.contains(key) => true,
+                    (Takes::All, _) | (_, Fate::Deleted) => is_last(),
+                    (Takes::Named, Fate::Moved) => !link.is_nullable && is_last(),
+                    _ => false,
+                };
+                if goes {
+                    for (child, values) in visit.children.iter().zip(&mut referenced) {
+                        values.extend(values_for(&self.links[*child], rows, life, &places));
+                    }
+                    found.going.insert((key.clone(), number));
+                    found.spellings.extend(last);
+                }
+            }
+        }
+        found.keys.extend(keys);
+        found.live.extend(live);
+        referenced
+    }
+}
+
+/// The entry of an UPDATE may lack the column, so the table says which live rows lead to the person.
+fn live_keys(Visit { link, values, .. }: &Visit, rows: &LoggedRows) -> BTreeSet<String> {
+    let condition = search::condition(link, values, &Person::default());
+    let sql = format!(
+        "SELECT {} FROM {} t WHERE {condition}",
+        row_key(&link.table),
+        link.table.name
+    );
+    let keys = as_owner(link.table.owner, || catalog::values::<String>(&sql, &[]));
+    keys.iter()
+        .flat_map(|key| rows.logs[0].spellings(key))
+        .collect()
+}
+
+/// Checks whether a row's last value is one of `wanted`, and the row meets the link's condition.
+fn is_wanted(link: &Link, wanted: &BTreeSet<Value>, last: &Value, life: &Life) -> bool {
+    let meets = |condition: &String| {
+        let sql = format!(
+            "SELECT true FROM jsonb_populate_record(NULL::{}, $1::jsonb) t WHERE {condition}",
+            link.table.name
+        );
+        !as_owner(link.table.owner, || {
+            catalog::values::<bool>(&sql, &[life.last.json().into()])
+        })
+        .is_empty()
+    };
+    // A time in a key of several columns has another text in an entry than in its table.
+    let is_equal = || {
+        let near = wanted
+            .range(last[..1].to_vec()..)
+            .take_while(|value| value.first() == last.first());
+        let near = Vec::from_iter(near.cloned());
+        !near.is_empty()
+            && link.ended.is_none()
+            && search::has_whole_key(link, &near).is_some_and(|test| meets(&test))
+    };
+    (wanted.contains(last) || is_equal()) && link.entry.condition.iter().all(meets)
+}
+
+/// Returns the values by which a child refers to the row. `own` are the places of the columns that lead to the person.
+fn values_for(child: &Link, rows: &LoggedRows, life: &Life, own: &[usize]) -> Vec<Value> {
+    let places = rows.places(&lives::referenced(child));
+    let last = |places| life.values(places).next_back().map(|(value, _)| value);
+    if !child.is_owned {
+        return Vec::from_iter(last(&places));
+    }
+    // A row can have owned several rows in turn, also before it was this person's.
+    let person = last(own);
+    let sides = life
+        .versions
+        .iter()
+        .flat_map(|version| version.values(own).into_iter().zip(version.values(&places)));
+    sides
+        .filter(|(holder, _)| *holder == person)
+        .filter_map(|(_, owned)| owned)
+        .collect()
+}
+
+/// Checks for errors that the next attempt may not meet, such as a deadlock or a full disk.
+fn is_passing(code: PgSqlErrorCode) -> bool {
+    use PgSqlErrorCode::{
+        ERRCODE_DISK_FULL, ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_TRANSACTION_ROLLBACK,
+    };
+    let class = |code: PgSqlErrorCode| code as i32 & 0xfff;
+    code == ERRCODE_LOCK_NOT_AVAILABLE
+        || [ERRCODE_TRANSACTION_ROLLBACK, ERRCODE_DISK_FULL]
+            .map(class)
+            .contains(&class(code))
+}

@@ -1,0 +1,259 @@
+//! Groups the entries of a key into the lives of its rows, and works out the values that each entry's row had in the columns
+//! of the map. An INSERT begins a life, even under a key that an earlier row had.
+
+use super::link::Link;
+use super::search::Value;
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue, RowEntry};
+use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::rc::Rc;
+
+/// The whole images of this many rows are in memory at a time.
+const PORTION: usize = 200;
+
+/// One entry of a row, or the live row after its last entry.
+pub struct RowVersion {
+    /// The place of the entry's log among those of the table, and the entry's id.
+    pub entry: Option<(usize, String)>,
+    pub moment: i64,
+    pub is_erased: bool,
+    /// For each column of [`LoggedRows`], its value before and after the change.
+    columns: Vec<[LoggedValue; 2]>,
+}
+
+impl RowVersion {
+    /// Returns the value of some columns before and after the change, where all are known and none is NULL.
+    pub fn values(&self, places: &[usize]) -> [Option<Value>; 2] {
+        [0, 1].map(|side| {
+            places
+                .iter()
+                .map(|place| self.columns[*place][side].clone().flatten())
+                .collect()
+        })
+    }
+
+    pub fn keeps_values(&self) -> bool {
+        self.entry.is_some() && !self.is_erased
+    }
+}
+
+#[derive(Clone, Copy, Default, PartialEq)]
+pub enum Fate {
+    #[default]
+    Deleted,
+    /// The last entry gave the row another key.
+    Moved,
+    Live,
+}
+
+/// The time for which one row had a key.
+#[derive(Default)]
+pub struct Life {
+    pub versions: Vec<RowVersion>,
+    pub fate: Fate,
+    /// Is filled only for a table with a condition or a foreign key of several columns.
+    pub last: LastValues,
+}
+
+impl Life {
+    /// Returns the values that some columns have had, the oldest first, each with the time of its version.
+    pub fn values(&self, places: &[usize]) -> impl DoubleEndedIterator<Item = (Value, i64)> {
+        self.versions.iter().flat_map(|version| {
+            version
+                .values(places)
+                .into_iter()
+                .flatten()
+                .map(|value| (value, version.moment))
+        })
+    }
+
+    /// Returns the values that the versions just before and after a time show. They differ only across a gap of the recording.
+    pub fn values_at(&self, places: &[usize], moment: i64) -> Vec<Value> {
+        let next = self
+            .versions
+            .iter()
+            .rposition(|version| version.moment <= moment)
+            .map_or(0, |last| last + 1);
+        let value =
+            |place: usize, side: usize| self.versions.get(place)?.values(places)[side].take();
+        let earlier = next.checked_sub(1).and_then(|last| value(last, 1));
+        earlier.into_iter().chain(value(next, 0)).collect()
+    }
+
+    /// Takes each value that an entry lacks from the entries before it, or else from those after it.
+    fn fill(&mut self, columns: usize) {
+        fn spread<'a>(values: impl Iterator<Item = &'a mut LoggedValue>) {
+            values.fold(None, |known, value| {
+                *value = value.take().or(known);
+                value.clone()
+            });
+        }
+        // An erased entry may have changed any column.
+        for run in self.versions.split_mut(|version| version.is_erased) {
+            for place in 0..columns {
+                spread(
+                    run.iter_mut()
+                        .flat_map(|version| &mut version.columns[place]),
+                );
+                spread(
+                    run.iter_mut()
+                        .flat_map(|version| &mut version.columns[place])
+                        .rev(),
+                );
+            }
+        }
+    }
+}
+
+/// The rows of one table that a search has read from its logs.
+pub struct LoggedRows {
+    pub table: Table,
+    pub logs: Vec<LoggedTable>,
+    /// The columns of the table's links, and those to which its children refer.
+    columns: Vec<DatedColumn>,
+    needs_last_values: bool,
+    lives: RefCell<HashMap<String, Rc<[Life]>>>,
+}
+
+/// Returns the columns of its parent to which a link refers.
+pub fn referenced(link: &Link) -> Vec<DatedColumn> {
+    let names = link
+        .parent
+        .iter()
+        .flat_map(|parent| parent.referenced.clone());
+    names.map(|name| DatedColumn { name, at: NOW }).collect()
+}
+
+impl LoggedRows {
+    /// Adds the logs that the table's former links remember to those of its recording.
+    pub fn new(table: &Table, mut logs: Vec<LoggedTable>, links: &[Link]) -> LoggedRows {
+        let own = || links.iter().filter(|link| link.table.name == table.name);
+        let mut remembered = Vec::from_iter(
+            own()
+                .flat_map(|link| &link.ended)
+                .flat_map(|ended| &ended.logs),
+        );
+        remembered.sort_by_key(|logged| -logged.until);
+        for logged in remembered {
+            if logs.iter().all(|known| known.log().oid != logged.log().oid) {
+                logs.push(logged.clone());
+            }
+        }
+        let children = links.iter().filter(|link| link.is_child_of(table));
+        let mut columns = Vec::new();
+        for column in own()
+            .flat_map(Link::columns)
+            .chain(children.flat_map(referenced))
+        {
+            if !columns.contains(&column) {
+                columns.push(column);
+            }
+        }
+        LoggedRows {
+            table: table.clone(),
+            logs,
+            columns,
+            needs_last_values: own()
+                .any(|link| link.entry.condition.is_some() || link.columns().len() > 1),
+            lives: RefCell::default(),
+        }
+    }
+
+    /// Returns the places that columns have in each [`RowVersion`].
+    pub fn places(&self, columns: &[DatedColumn]) -> Vec<usize> {
+        columns
+            .iter()
+            .filter_map(|column| self.columns.iter().position(|known| known == column))
+            .collect()
+    }
+
+    /// Returns the lives of a key, the oldest first.
+    pub fn lives(&self, key: &String) -> Rc<[Life]> {
+        self.read([key]);
+        self.lives.borrow()[key].clone()
+    }
+
+    /// Reads many keys together, so that [`LoggedRows::lives`] needs no query for them.
+    pub fn read<'a>(&self, keys: impl IntoIterator<Item = &'a String>) {
+        let missing = Vec::from_iter(
+            keys.into_iter()
+                .filter(|key| !self.lives.borrow().contains_key(*key))
+                .cloned(),
+        );
+        for keys in missing.chunks(PORTION) {
+            let mut logged = Vec::from_iter(self.logs.iter().map(|log| entries::read(log, keys)));
+            let mut live = entries::live_rows(&self.table, keys, &self.columns);
+            for key in keys {
+                let mut histories = Vec::from_iter(
+                    logged
+                        .iter_mut()
+                        .map(|log| log.remove(key).unwrap_or_default())
+                        .enumerate(),
+                );
+                histories.sort_by_key(|(_, entries)| entries.last().map(|last| last.moment));
+                let lives = self.split(histories, live.remove(key));
+                self.lives.borrow_mut().insert(key.clone(), lives.into());
+            }
+        }
+    }
+
+    /// A row counts as deleted unless the table has its key, because TRUNCATE and DROP TABLE write no entry for it.
+    fn split(
+        &self,
+        histories: Vec<(usize, Vec<RowEntry>)>,
+        live: Option<Vec<LoggedValue>>,
+    ) -> Vec<Life> {
+        let mut lives = Vec::new();
+        let mut life = Life::default();
+        for (log, entries) in histories {
+            let logged = &self.logs[log];
+            for entry in entries {
+                if !entry.existed {
+                    lives.push(std::mem::take(&mut life));
+                }
+                if self.needs_last_values {
+                    life.last.add(logged, &entry);
+                }
+                life.versions.push(RowVersion {
+                    moment: entry.moment.unwrap_or(i64::MIN),
+                    is_erased: !entry.has_values(),
+                    columns: self
+                        .columns
+                        .iter()
+                        .map(|column| entry.values(logged, column))
+                        .collect(),
+                    entry: Some((log, entry.id)),
+                });
+                if !entry.exists {
+                    life.fate = if entry.changes_key {
+                        Fate::Moved
+                    } else {
+                        Fate::Deleted
+                    };
+                    lives.push(std::mem::take(&mut life));
+                }
+            }
+        }
+        if let Some(values) = live {
+            let columns = values
+                .into_iter()
+                .map(|value| [value.clone(), value])
+                .collect();
+            life.versions.push(RowVersion {
+                entry: None,
+                moment: NOW,
+                is_erased: false,
+                columns,
+            });
+            life.fate = Fate::Live;
+        }
+        lives.push(life);
+        lives.retain(|life| !life.versions.is_empty());
+        lives
+            .iter_mut()
+            .for_each(|life| life.fill(self.columns.len()));
+        lives
+    }
+}

@@ -1,0 +1,202 @@
+//! Compares the map before and after each statement that can end a link, and remembers the links that ended.
+//!
+//! Most links are defaults without a trigger, and one dropped foreign key ends those of all tables below it. So this file
+//! watches statements, and not attachments.
+
+use super::former::{self, FormerLink};
+use super::link::Link;
+use super::{defaults, erase, job, map};
+use crate::attachment::module_script;
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::logged_table::EntryNames;
+use crate::engines::audit::log_copies::{self, Recorded};
+use crate::error::person as errors;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::{self, constraints};
+use crate::pg::context::message_start;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use crate::pg::trees::ddl_command::{Action, Command, Event, Target};
+use crate::pg::trees::trigger_command::TriggerCommand;
+use crate::{attachment, settings, state};
+use pgrx::PgLogLevel;
+use pgrx::datum::TimestampWithTimeZone;
+use pgrx::datum::datetime_support::clock_timestamp;
+use pgrx::pg_sys::{Oid, TimestampTz};
+use std::cell::RefCell;
+use std::collections::HashMap;
+
+/// A link of a recorded table, for one table of people.
+struct RecordedLink {
+    link: Link,
+    people: Option<Oid>,
+    description: FormerLink,
+}
+
+/// The state before a statement.
+enum Before {
+    Rename(Vec<Table>),
+    Drop {
+        links: Vec<RecordedLink>,
+        /// The logs of the tables that the statement may drop.
+        logs: HashMap<Oid, Vec<(Oid, EntryNames)>>,
+        at: TimestampWithTimeZone,
+    },
+}
+
+thread_local! {
+    /// The running statements, by the client's message and their id.
+    static RUNNING: RefCell<HashMap<(TimestampTz, usize), Before>> = RefCell::default();
+}
+
+pub fn before_statement(event: &Event) {
+    let id = (message_start(), event.id());
+    RUNNING.with_borrow_mut(|all| all.retain(|other, _| other.0 == id.0 && *other != id));
+    if !settings::follows_ddl() || module_script::is_running() || !state::has(former::TABLE) {
+        return;
+    }
+    if let Some(command) = TriggerCommand::of(event).filter(ends_recording) {
+        guarded(|| {
+            let end = clock_timestamp();
+            for one in recorded_links()
+                .into_iter()
+                .filter(|one| one.link.table.oid == command.table)
+            {
+                one.description.store(&logs_of(command.table), end);
+            }
+        });
+    }
+    if let Some(before) = event.command().and_then(|command| look_ahead(&command)) {
+        RUNNING.with_borrow_mut(|all| all.insert(id, before));
+    }
+}
+
+pub fn after_statement(event: &Event) {
+    erase::forget_links();
+    match RUNNING.with_borrow_mut(|all| all.remove(&(message_start(), event.id()))) {
+        Some(Before::Rename(tables)) => {
+            let names = tables
+                .into_iter()
+                .filter_map(|table| Some((table.name, Name::of(table.oid)?)));
+            let renamed = Vec::from_iter(names.filter(|(former, new)| former != new));
+            if !renamed.is_empty() {
+                former::follow_renames(&renamed);
+            }
+        }
+        Some(Before::Drop { links, logs, at }) if state::has(former::TABLE) => guarded(|| {
+            let end = clock_timestamp();
+            let now = latest_snapshot::reading(map::links);
+            for RecordedLink {
+                link,
+                people,
+                description,
+            } in links
+            {
+                let parent = |link: &Link| link.parent.as_ref().map(|parent| parent.table);
+                let stays = now.iter().any(|new| {
+                    new.place == link.place && parent(new) == parent(&link) && new.serves(people)
+                });
+                let table = link.table.oid;
+                match logs.get(&table) {
+                    _ if stays => (),
+                    Some(logs) => description.store(logs, end),
+                    // The column has its name as of the start, before the log's note on its removal.
+                    None => description.store(&logs_of(table), at),
+                }
+            }
+        }),
+        _ => (),
+    }
+}
+
+fn ends_recording(command: &TriggerCommand) -> bool {
+    let mut switches = command.switches.iter();
+    switches.any(|one| !one.is_on && one.trigger.as_deref() == Some(log_copies::TRIGGER))
+        && !lookup::is_partition(command.table)
+        && Recorded::erasable(command.table).is_some()
+}
+
+fn look_ahead(command: &Command) -> Option<Before> {
+    let tables = || {
+        let relations = command.targets.iter().flat_map(|target| match target {
+            Target::Relation(relation) => vec![*relation],
+            Target::Schema(schema) => lookup::members_of(schema, "pg_class"),
+            _ => Vec::new(),
+        });
+        relations.filter(|relation| lookup::is_table(*relation))
+    };
+    let may_have_links = |table: Oid| {
+        !lookup::is_partition(table)
+            && (attachment::trigger::may_be_on(&[table])
+                || !constraints::linked_tables(table).is_empty())
+    };
+    match command.action {
+        Action::Rename => Some(Before::Rename(tables().filter_map(Table::of).collect())),
+        Action::Alter | Action::Drop | Action::DropTable | Action::Cascade
+            if tables().any(may_have_links) =>
+        {
+            guarded(|| {
+                let links = recorded_links();
+                let dropped = tables().filter(|table| {
+                    command.action != Action::Alter
+                        && links.iter().any(|one| one.link.table.oid == *table)
+                });
+                let logs = dropped.map(|table| (table, logs_of(table))).collect();
+                (!links.is_empty()).then(|| Before::Drop {
+                    links,
+                    logs,
+                    at: clock_timestamp(),
+                })
+            })
+        }
+        _ => None,
+    }
+}
+
+fn recorded_links() -> Vec<RecordedLink> {
+    let all_people = defaults::all_people();
+    let recorded = if all_people.is_empty() {
+        Vec::new()
+    } else {
+        Recorded::tables()
+    };
+    if recorded.is_empty() {
+        return Vec::new();
+    }
+    let mut found = Vec::new();
+    for link in latest_snapshot::reading(map::links) {
+        if recorded.contains(&link.table.oid) && !link.entry.stays {
+            let served = all_people
+                .iter()
+                .copied()
+                .filter(|people| job::follows(&link, *people));
+            found.extend(served.map(|people| RecordedLink {
+                link: link.clone(),
+                people,
+                description: FormerLink::of(&link, people),
+            }));
+        }
+    }
+    found
+}
+
+/// Returns the logs from which the table's owner can erase its entries.
+fn logs_of(table: Oid) -> Vec<(Oid, EntryNames)> {
+    let Some(recorded) = Recorded::of(table) else {
+        return Vec::new();
+    };
+    let owner = recorded.table.owner;
+    let logs = as_owner(owner, || recorded.searchable()).into_iter();
+    let own = logs.filter(|logged| catalog::has_privileges_of(owner, logged.log().owner));
+    own.map(|logged| (logged.log().oid, logged.names()))
+        .collect()
+}
+
+/// A map that cannot be read, as in the middle of a restore, stops no statement.
+fn guarded<T: Default>(work: impl FnOnce() -> T) -> T {
+    attempt_unless_locked(work).unwrap_or_else(|reason| {
+        errors::map_not_remembered(&reason).report(PgLogLevel::WARNING);
+        T::default()
+    })
+}

@@ -1,0 +1,196 @@
+//! Words what the map cannot know as questions, each with the calls that answer it.
+//!
+//! A hint is valid SQL. Run unchanged, it changes no export and no erasure: every call that would stands in a comment.
+
+use super::column_names::{is_type_of, model_of, only_acts};
+use super::defaults::{self, Declared};
+use super::foreign_keys::ForeignKeys;
+use super::link::{Link, Takes, Withheld};
+use crate::attachment::table::Table;
+use crate::attachment::trigger;
+use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::catalog::{columns, quote_ident, quote_literal};
+
+const IS_OWN: &str = "if the rows are the person's";
+pub(super) const OTHERWISE: &str = "otherwise";
+
+pub struct Question {
+    pub text: String,
+    answer: Answer,
+}
+
+enum Answer {
+    /// A call that only confirms the default.
+    Harmless(String),
+    /// Calls of which the owner chooses one, each with its case.
+    Choice(Vec<(&'static str, String)>),
+}
+
+impl Question {
+    pub(super) fn choice(text: String, calls: Vec<(&'static str, String)>) -> Question {
+        Question {
+            text,
+            answer: Answer::Choice(calls),
+        }
+    }
+
+    /// Returns the question about a link, unless the map is sure of it.
+    pub(super) fn of_link(link: &Link) -> Option<Question> {
+        let doubt = match link.withheld {
+            _ if link.may_hold_values() && !link.entry.confirmed => {
+                let undeclare = format!(
+                    "undeclare_personal_data({}, {})",
+                    link.table.literal(),
+                    quote_literal(&link.place.1)
+                );
+                let calls = vec![
+                    (
+                        "if it holds ids, repeat your call",
+                        link.call(link.entry.exported),
+                    ),
+                    (OTHERWISE, undeclare),
+                ];
+                return Some(Question::choice(
+                    about(
+                        link,
+                        "is declared as a person's id, but does not look like one",
+                    ),
+                    calls,
+                ));
+            }
+            Some(Withheld::Acting) => {
+                let keeps = link.takes() == Takes::Nothing && link.action != Some(KeyAction::Reset);
+                return Some(Question {
+                    text: about(link, "names a person who may only have acted on the row"),
+                    answer: Answer::Harmless(if keeps {
+                        link.call_that_keeps()
+                    } else {
+                        link.call(false)
+                    }),
+                });
+            }
+            Some(Withheld::Several) => "names one of several parties",
+            Some(Withheld::Secret) => {
+                "is left out of the export, because the table seems to hold secrets"
+            }
+            None if link.is_lone_creator() => "may name a person who only entered the row",
+            None if link.is_default && link.is_nullable && link.can_outlive() => {
+                "has rows that can outlive the person"
+            }
+            _ => return None,
+        };
+        let case = match link.withheld {
+            Some(Withheld::Secret) => "if no exported column is secret",
+            _ => IS_OWN,
+        };
+        let calls = match is_target_of_choice(link) {
+            true => vec![("to keep each choice secret", link.call(false))],
+            false => vec![(case, link.call(true)), (OTHERWISE, link.call(false))],
+        };
+        Some(Question::choice(about(link, doubt), calls))
+    }
+
+    /// Returns the question about a column that has no foreign key, and is named like a key to the people.
+    pub(super) fn of_look_alike(mut link: Link, people: &Declared, keys: &ForeignKeys) -> Question {
+        let text = about(&link, "looks like a person's id");
+        if only_acts(&link.place.1) {
+            return Question {
+                text,
+                answer: Answer::Harmless(link.call_that_keeps()),
+            };
+        }
+        let dismissal = (OTHERWISE, dismissal(&link));
+        if let Some(kind) = type_column(&link.table, &link.place.1) {
+            let model = model_of(&people.table.name.relation);
+            link.entry.condition = Some(format!(
+                "{} = {}",
+                quote_ident(&kind),
+                quote_literal(&model)
+            ));
+        }
+        defaults::assign(std::slice::from_mut(&mut link), &defaults::declared(), keys);
+        let mut calls = match link.serves(Some(people.table.oid)) {
+            true => vec![
+                (IS_OWN, link.call(true)),
+                ("if the rows only mention the person", link.call(false)),
+            ],
+            false => vec![(
+                IS_OWN,
+                parent_call(&link.table, &link.place.1, &people.table),
+            )],
+        };
+        calls.retain(|(case, _)| *case != IS_OWN || !is_target_of_choice(&link));
+        calls.push(dismissal);
+        Question::choice(text, calls)
+    }
+}
+
+/// Returns the SQL for the hint of `status()`.
+pub fn hint(questions: &[Question]) -> String {
+    let mut statements = Vec::new();
+    let mut comments = String::new();
+    for Question { text, answer } in questions {
+        match answer {
+            Answer::Harmless(call) => statements.push(format!("SELECT community_core.{call}")),
+            Answer::Choice(calls) => {
+                let calls = calls
+                    .iter()
+                    .map(|(case, call)| format!(" {case}: SELECT community_core.{call};"));
+                // No name of a table or column may open or close a comment.
+                let words = format!("{text};{}", String::from_iter(calls)).replace('*', " * ");
+                comments += &format!("\n/* {words} */");
+            }
+        }
+    }
+    if statements.is_empty() {
+        statements.push("SELECT 'Run one call from each comment.'".to_owned());
+    }
+    statements.join("; ") + &comments
+}
+
+pub(super) fn about(link: &Link, doubt: &str) -> String {
+    format!("{}.{} {doubt}", link.table.name, link.place.1)
+}
+
+pub(super) fn holds_call(table: &Table, column: &str, holds: &str) -> String {
+    format!(
+        "declare_personal_data({}, {}, holds => '{holds}')",
+        table.literal(),
+        quote_literal(column)
+    )
+}
+
+pub(super) fn parent_call(table: &Table, column: &str, parent: &Table) -> String {
+    format!(
+        "declare_parent({}, {}, {})",
+        table.literal(),
+        quote_literal(column),
+        parent.literal()
+    )
+}
+
+/// Returns the call which says that a column leads to no person. `nobody` on the primary key would say so of the whole table.
+pub(super) fn dismissal(link: &Link) -> String {
+    let is_key = link.table.primary_key().first() == Some(&link.place.1);
+    holds_call(
+        &link.table,
+        &link.place.1,
+        if is_key { "copy" } else { "nobody" },
+    )
+}
+
+/// Returns the column that says to which table a polymorphic key refers.
+pub(super) fn type_column(table: &Table, column: &str) -> Option<String> {
+    columns::all(table.oid)
+        .into_iter()
+        .map(|other| other.name)
+        .find(|other| is_type_of(other, column))
+}
+
+/// Checks whether the column names the chosen person of a mutual choice, who must not learn of the row.
+pub(super) fn is_target_of_choice(link: &Link) -> bool {
+    let arguments = trigger::on(&[link.table.oid]).into_iter();
+    let mut arguments =
+        arguments.filter_map(|one| serde_json::from_str::<serde_json::Value>(&one.argument).ok());
+    arguments.any(|argument| argument["chooser"].is_string() && argument["target"] == link.place.1)
+}

@@ -1,0 +1,323 @@
+//! Counts the entries that still have something of a person. It finds their rows as an erasure does, but through every column
+//! that can name the person, and in recordings that are not erasable too.
+
+use super::attribution::{Attribution, Holder};
+use super::column_names::refers_to;
+use super::defaults;
+use super::discovery::{Discovery, Reason};
+use super::found::{FoundKeys, KeyOrigin};
+use super::link::Link;
+use super::lives::{Fate, Life};
+use super::search::{self, Values};
+use super::spec::{Holds, Id};
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::Recorded;
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
+use crate::pg::owner_rights::as_owner;
+use pgrx::pg_sys::Oid;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+/// The table, the column, the kind of place, and the number of rows.
+pub type Finding = (String, String, String, i64);
+
+/// A log that the caller may read.
+pub struct SearchedLog {
+    pub table: Table,
+    /// The role that reads it, unless that is the caller.
+    pub owner: Option<Oid>,
+    /// Each text column, with SQL that is true if entry `l` has one of the texts in it.
+    pub text_tests: Vec<(String, String)>,
+}
+
+pub struct LogSearch<'a> {
+    pub people: Table,
+    pub id: String,
+    pub links: &'a [Link],
+    pub noted: FoundKeys,
+    pub logs: &'a [SearchedLog],
+}
+
+/// The number of entries for each table, column and kind of place.
+#[derive(Default)]
+struct Tally {
+    counts: BTreeMap<[String; 3], i64>,
+    seen: HashSet<(Oid, String)>,
+}
+
+impl Tally {
+    /// An entry that several columns lead to counts for the first.
+    fn add_entry(&mut self, log: Oid, entry: &str, table: &str, column: &str) {
+        if self.seen.insert((log, entry.to_owned())) {
+            *self
+                .counts
+                .entry([table, column, "log"].map(str::to_owned))
+                .or_default() += 1;
+        }
+    }
+}
+
+impl LogSearch<'_> {
+    /// Also adds the keys of the deleted parents that the logs still have to `values`.
+    pub fn findings(&self, values: &mut Values) -> Vec<Finding> {
+        let mut recorded = Vec::new();
+        for one in Recorded::all() {
+            recorded.extend(
+                one.searchable()
+                    .into_iter()
+                    .map(|logged| (one.table.name.clone(), logged)),
+            );
+        }
+        let mut discovery = Discovery::new(self.links, Reason::Verification, |table| {
+            recorded
+                .iter()
+                .filter(|(name, _)| *name == table.name)
+                .map(|(_, logged)| logged.clone())
+                .collect()
+        });
+        discovery.tables.retain(|name, rows| {
+            rows.logs.retain_mut(|logged| {
+                let log = self
+                    .logs
+                    .iter()
+                    .find(|log| log.table.oid == logged.log().oid);
+                log.inspect(|log| logged.role = log.owner.unwrap_or_else(catalog::current_user))
+                    .is_some()
+            });
+            if recorded.iter().all(|(known, _)| known != name) {
+                recorded.extend(
+                    rows.logs
+                        .iter()
+                        .map(|logged| (name.clone(), logged.clone())),
+                );
+            }
+            !rows.logs.is_empty()
+        });
+        discovery.descend(values);
+        let mut tally = Tally::default();
+        self.count_rows(&discovery, values, &mut tally);
+        for log in self.logs {
+            let own = Vec::from_iter(
+                recorded
+                    .iter()
+                    .filter(|(_, logged)| logged.log().oid == log.table.oid),
+            );
+            let mut count = || {
+                self.count_single_entries(log, &own, values, &mut tally);
+                self.count_by_column_names(log, &own, &mut tally);
+            };
+            match log.owner {
+                Some(owner) => as_owner(owner, count),
+                None => count(),
+            }
+        }
+        tally
+            .counts
+            .into_iter()
+            .map(|([table, column, kind], count)| (table, column, kind, count))
+            .collect()
+    }
+
+    /// Counts the entries with values of each row that ever named the person.
+    fn count_rows(&self, discovery: &Discovery, values: &Values, tally: &mut Tally) {
+        let people = defaults::key_of(self.people.oid).unwrap_or_default();
+        let attribution = Attribution::new(discovery, values, &people);
+        for (number, link, rows) in discovery.logged_links() {
+            let found = &discovery.found[number];
+            let noted = [KeyOrigin::Outliving, KeyOrigin::PartlyKept]
+                .map(|origin| self.noted.rows(link.table.oid, origin));
+            let noted = BTreeSet::from_iter(noted.concat().into_iter().filter(|_| link.leads_on()));
+            rows.read(&noted);
+            let table = link.table.name.to_string();
+            let logs = Vec::from_iter(rows.logs.iter().map(|logged| logged.log().oid));
+            for key in found.keys.union(&noted) {
+                let named_person = |life: &&Life| {
+                    life.fate == Fate::Live && found.live.contains(key)
+                        || life.versions.iter().any(|version| match version.is_erased {
+                            true => noted.contains(key),
+                            false => attribution.holder_of(number, rows, version) == Holder::Person,
+                        })
+                };
+                let lives = rows.lives(key);
+                let versions = lives
+                    .iter()
+                    .filter(named_person)
+                    .flat_map(|life| &life.versions);
+                for (log, entry) in versions
+                    .filter(|version| version.keeps_values())
+                    .flat_map(|version| &version.entry)
+                {
+                    tally.add_entry(logs[*log], entry, &table, &link.place.1);
+                }
+            }
+        }
+    }
+
+    /// Counts the entries that have a text, the actor or a key with the id, and those that name the person but no row.
+    fn count_single_entries(
+        &self,
+        log: &SearchedLog,
+        recorded: &[&(Name, LoggedTable)],
+        values: &Values,
+        tally: &mut Tally,
+    ) {
+        let label = |column: &str, kind: &str, test: &str| {
+            format!(
+                "CASE WHEN {test} THEN {} END",
+                quote_literal(&format!("{kind} {column}"))
+            )
+        };
+        let id = quote_literal(&self.id);
+        let mut hits = Vec::from_iter(
+            log.text_tests
+                .iter()
+                .map(|(column, test)| label(column, "log", test)),
+        );
+        let mut actors = BTreeSet::from_iter(Recorded::actor_columns(&log.table));
+        let mut table = String::new();
+        for (name, logged) in recorded {
+            let is_own = &logged.is_own;
+            table += &format!("WHEN {is_own} THEN {} ", quote_literal(&name.to_string()));
+            actors.extend(logged.filled(&["user"]));
+            let key = logged.logged_key().unwrap_or("NULL::text".to_owned());
+            let mut unkeyed = vec!["NULL".to_owned()];
+            let mut in_key = unkeyed.clone();
+            for (link, values) in self
+                .links
+                .iter()
+                .zip(values)
+                .filter(|(link, _)| link.table.name == *name)
+            {
+                let column = &link.columns()[0];
+                let texts = search::texts(&Vec::from_iter(values.iter().cloned()), 0);
+                let texts = format!("{}::text[]", search::array(&texts));
+                let has_value = format!(
+                    "{} OR {}",
+                    logged.has_value(column, &texts),
+                    logged.has_value_in_bulk(column, &texts)
+                );
+                unkeyed.push(label(&column.name, "log", &has_value));
+                let place = logged
+                    .key_columns()
+                    .iter()
+                    .position(|part| *part == column.name);
+                if let Some(place) = place
+                    .filter(|_| link.entry.holds == Holds::Person && logged.key_columns().len() > 1)
+                {
+                    in_key.push(label(
+                        &column.name,
+                        "key",
+                        &format!("{key}::jsonb ->> {place} = {id}"),
+                    ));
+                }
+            }
+            if unkeyed.len() > 1 {
+                hits.push(format!(
+                    "CASE WHEN {is_own} THEN CASE WHEN {key} IS NULL THEN coalesce({}) WHEN {key} LIKE '[%]' THEN coalesce({}) END END",
+                    unkeyed.join(", "),
+                    in_key.join(", ")
+                ));
+            }
+        }
+        actors.retain(|name| {
+            log.table
+                .column(name)
+                .is_some_and(|column| Id::of(column.base_type).is_some())
+        });
+        hits.extend(actors.iter().map(|column| {
+            label(
+                column,
+                "actor",
+                &format!("concat(l.{}) = {id}", quote_ident(column)),
+            )
+        }));
+        let sql = format!(
+            "SELECT CASE {table} WHEN false THEN NULL ELSE {} END, h.hit, count(*)
+             FROM {} l, unnest(array_remove(ARRAY[{}]::text[], NULL)) h (hit) GROUP BY 1, 2",
+            log.table.literal(),
+            log.table.name,
+            hits.join(", "),
+        );
+        catalog::rows(&sql, &[], |row| {
+            let hit = row.required::<String>(2)?;
+            let (kind, column) = hit.split_once(' ').unwrap_or_default();
+            *tally
+                .counts
+                .entry([row.required(1)?, column.to_owned(), kind.to_owned()])
+                .or_default() += row.required::<i64>(3)?;
+            Ok(())
+        });
+    }
+
+    /// Counts the entries that have the id under the name of a person's key, in a column that the map does not remember.
+    fn count_by_column_names(
+        &self,
+        log: &SearchedLog,
+        recorded: &[&(Name, LoggedTable)],
+        tally: &mut Tally,
+    ) {
+        let any = recorded.first().map(|(_, logged)| logged.clone());
+        let Some(any) = any.or_else(|| LoggedTable::of_unknown_table(log.table.oid)) else {
+            return;
+        };
+        let known = recorded
+            .iter()
+            .enumerate()
+            .map(|(place, (_, logged))| format!("WHEN {} THEN {place} ", logged.is_own));
+        let [schema, table] =
+            ["schema", "table"].map(|source| any.of_entry(&[source]).unwrap_or("NULL".to_owned()));
+        let number = self
+            .id
+            .parse::<i64>()
+            .map_or("$id".to_owned(), |number| number.to_string());
+        let sql = format!(
+            "SELECT DISTINCT {}, field.pair ->> 'key', CASE {} WHEN false THEN 0 END, {schema}::text, {table}::text, {} IS NULL
+             FROM {} l, {}, jsonb_path_query(image,
+                 '$[*] ? (@.* == $id || @.* == {number}).keyvalue() ? (@.value == $id || @.value == {number})',
+                 jsonb_build_object('id', $1), true) field (pair) ORDER BY 2",
+            any.entry_id(),
+            String::from_iter(known),
+            any.logged_key().unwrap_or("NULL".to_owned()),
+            log.table.name,
+            any.images(),
+        );
+        // A dropped table is likely to have had an `id` too, with another meaning.
+        let mapped = self
+            .links
+            .iter()
+            .filter(|link| link.entry.holds == Holds::Person && link.place.1 != "id");
+        let mapped = HashSet::<&String>::from_iter(mapped.map(|link| &link.place.1));
+        catalog::rows(&sql, &[self.id.as_str().into()], |row| {
+            let column = row.required::<String>(2)?;
+            if !mapped.contains(&column) && !refers_to(&column, &self.people.name.relation) {
+                return Ok(());
+            }
+            let name = match (row.get::<i32>(3)?, row.get::<String>(5)?) {
+                (Some(place), _) => {
+                    let name = &recorded[place as usize].0;
+                    // The other searches cover the present columns of a recorded table, and its entries without a key.
+                    if row.required(6)?
+                        || Table::named(name).is_some_and(|table| table.column(&column).is_some())
+                    {
+                        return Ok(());
+                    }
+                    name.clone()
+                }
+                (None, Some(table)) => Name::new(
+                    &row.get::<String>(4)?
+                        .unwrap_or(log.table.name.schema.clone()),
+                    &table,
+                ),
+                (None, None) => log.table.name.clone(),
+            };
+            tally.add_entry(
+                log.table.oid,
+                &row.required::<String>(1)?,
+                &name.to_string(),
+                &column,
+            );
+            Ok(())
+        });
+    }
+}
