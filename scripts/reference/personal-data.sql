@@ -1,7 +1,7 @@
 -- Prints docs/reference/personal-data.md. Run it with psql -qXAt in a new database with all modules.
 SELECT $$# Map of personal data
 
-`make docs` writes this page from the database. [Personal data](../personal-data.md) explains the export and the erasure.
+`make docs` writes this page from the database. [The guide to accounts](../accounts.md) explains the export and the erasure.
 
 Each line is a column that refers to a person, with the further columns that the line describes in brackets.
 *Redacted* means that the person's names, addresses, numbers and id are replaced in a text.

@@ -36,7 +36,8 @@ Arguments:
 - people: A table of `declare_people`.
 - id: The person's primary key, as text.
 
-Returns: For each table, the entries that lost their values, and those that keep them because they are not erasable.
+Returns: For each table, the entries that lost their values, and those that keep them. Entries are kept if they are not
+erasable, or belong to a live child that is not exported.
 
 Errors:
 - 22004: An argument is NULL.
@@ -64,8 +65,8 @@ Arguments:
 - id: The person's primary key, as text.
 - texts: Texts such as an address. They are found inside any text column, array or JSON string, in any case.
 
-Returns: The number of rows for each column. `found_in` is `table` for live rows, `log` for entries that hold values, and
-`actor` for entries that the person made.
+Returns: The number of rows for each column. `found_in` is `table` for live rows, `log` for entries that hold values,
+`key` for entries whose key holds the id beside other columns, and `actor` for entries that the person made.
 
 Errors:
 - 22004: An argument or a text is NULL.

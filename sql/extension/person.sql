@@ -96,17 +96,19 @@ SELECT * FROM community_core.export_person_as_text('00000000-0000-4000-8000-0000
 $$;
 
 COMMENT ON FUNCTION declare_personal_data(regclass, text, text, text, boolean, text[], text, text[], boolean, text) IS
-$$Puts a column on the map of personal data, or changes its entry.
+$$Names a column that says whose a row is, such as `user_id`, so that the row is exported and erased with that person.
 
 An entry replaces the column's whole default. The call warns of exported columns that look like secrets, and accepts them.
+It also warns of a column with neither a foreign key nor the name of an id, until the call is repeated.
 
 Arguments:
 - target: A table of the caller.
-- column_name: The column that refers to a person.
+- column_name: The column that holds a person's id or leads to a person's row. It is never a column of personal values.
 - erasure: A sentence on what an erasure does. The default follows from the column's foreign key.
-- holds: `person` (an id), `address` (an e-mail address), `parent` (a foreign key to a person's row), `copy` (a text
+- holds: `person` (an id), `address` (an e-mail address), `parent` (a foreign key to a person's row), `owned` (a foreign key
+  to a row that belongs to this one, such as an order's address), `copy` (a text
   or document that may name people, and is never exported) or `nobody`. `nobody` exports and erases nothing, and on the
-  primary key it says so of the whole table. Index `lower(column)` for an address.
+  primary key it says so of the whole table, until that gains a key to people. Index `lower(column)` for an address.
 - exported: Includes the rows in the export.
 - exclude: Columns that the export leaves out.
 - condition: An SQL condition that exported rows must meet.
@@ -134,7 +136,7 @@ Arguments:
 - target: A table of the caller.
 - column_name: The declared column.
 
-Returns: True if the column was declared.
+Returns: True if the column was declared, or if the map remembered it from before a migration.
 
 Errors:
 - 22004: A required argument is NULL.

@@ -89,7 +89,7 @@ fn declare_personal_data(
         columns,
         holds,
         exported: required(exported, "exported") && !matches!(holds, Holds::Copy | Holds::Nobody),
-        condition: condition.map(|text| Expression::resolve(text, &table).sql),
+        condition: condition.map(|text| Expression::of_condition("condition", text, &table).sql),
         erasure,
         stays: required(stays, "stays"),
         ..Entry::default()

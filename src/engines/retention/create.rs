@@ -29,7 +29,8 @@ pub fn create(
     let (table_name, owner) = (qualified_name(&relation), catalog::owner(&relation));
     spec.columns = expressions(&relation, &spec, columns);
     let condition = spec.condition.filter(|text| !text.trim().is_empty());
-    spec.condition = condition.map(|text| Expression::resolve(&text, &relation).sql);
+    spec.condition =
+        condition.map(|text| Expression::of_condition("condition", &text, &relation).sql);
     spec.name = policy_name(name, &spec);
     let mut replaced = all(Some(table));
     // A policy keeps its name when its age column is renamed. The same call with the new column still replaces it.
