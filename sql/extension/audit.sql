@@ -86,7 +86,8 @@ Arguments:
 
 Returns: Each log that had entries about the person, and their number.
 
-Errors: None.
+Errors:
+- 55000: A log is on hold with `on_hold = wait`.
 
 Example:
 SELECT * FROM community_core.erase_audit_subject('11111111-1111-4111-8111-111111111111');
@@ -204,7 +205,7 @@ Returns: Each log that had entries about the person, and their number.
 Errors:
 - 22004: `actor` is NULL.
 - 42501: The caller does not own the table.
-- 55000: The table is not an audit log.
+- 55000: The table is not an audit log, or a log is on hold with `on_hold = wait`.
 
 Example:
 SELECT * FROM community_core.erase_audit_actor('7');

@@ -173,6 +173,7 @@ Errors:
 - 22004: A required argument is NULL.
 - 22023: The table is not recorded, the key is invalid, or the log cannot erase records.
 - 42501: The caller does not own the log.
+- 55000: A log is on hold with `on_hold = wait`.
 
 Example:
 SELECT * FROM community_core.erase_audit_record('customers', '43');
