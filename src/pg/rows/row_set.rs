@@ -199,7 +199,11 @@ pub(in crate::pg) struct Copier {
 
 impl Copier {
     pub fn new(from: &PgRelation, to: pg_sys::Oid, columns: &[String]) -> Copier {
-        let to = catalog::open(to);
+        let to = match to == from.oid() {
+            // SAFETY: the relation is open, so it exists and is locked. Locking it again would cost more than to copy a row.
+            true => unsafe { PgRelation::open(to) },
+            false => catalog::open(to),
+        };
         let column = |name: &String| {
             let copy = catalog::stored(&catalog::column(&to, name));
             (catalog::column(from, name).number, copy)

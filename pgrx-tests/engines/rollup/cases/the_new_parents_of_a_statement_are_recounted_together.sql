@@ -38,3 +38,8 @@ SELECT 'DELETE FROM topics WHERE random() < 0.3',
        'SELECT test.equal((TABLE wrong), 0)'
 FROM generate_series(1, 40) \gexec
 COMMIT;
+
+DROP TRIGGER meddle ON topics;
+INSERT INTO replies SELECT 1000 + random() * 1200 FROM generate_series(1, 600);
+INSERT INTO topics SELECT generate_series(1000, 2200);
+SELECT test.equal((TABLE wrong), 0, 'so many parents are joined with their children');

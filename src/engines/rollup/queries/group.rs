@@ -283,6 +283,15 @@ impl Group {
         self.store(&self.compared_each(parents))
     }
 
+    /// As [`Group::correct`], by one join with the children.
+    pub fn correct_many(&self, parents: &str) -> String {
+        self.store(&format!(
+            "(SELECT * FROM {} WHERE {} OFFSET 0) AS w",
+            self.compared(parents),
+            self.is_wrong()
+        ))
+    }
+
     /// Sets the figures right of the parents that meet the condition and lie at the places `$1`. The planner expects far too
     /// many rows from `w`. It would read the whole table unless both sides of the join have the condition.
     pub fn correct_at(&self, condition: &str) -> String {

@@ -39,6 +39,8 @@ pub struct Target {
 /// The numbers of some targets, each with the sets that it has.
 type Combination = Vec<(u64, Sets)>;
 
+/// A statement about so many rows is planned for each run, so the planner can weigh a join against a look for each parent.
+const MANY_PARENTS: i64 = 1000;
 const MOST_JOINT_LOCKS: usize = 32;
 /// Locking parents fails after other sessions have replaced one so many times in a row.
 const MOST_LOCK_ATTEMPTS: usize = 100;
@@ -66,6 +68,8 @@ struct Renewal {
     parents: String,
     hashes: Statement,
     correct: Statement,
+    /// Replaces `correct` from [`MANY_PARENTS`] on.
+    correct_many: Statement,
     correct_without_key: Option<Statement>,
 }
 
@@ -319,6 +323,11 @@ impl Renewal {
                 "SELECT {hash} FROM {new} AS p WHERE NOT {lacks_key}"
             )),
             correct: group.statement(group.correct(&parents), &[]),
+            // The planner would expect only 200 parents from EXISTS. A parent that comes twice does no harm.
+            correct_many: statement(
+                group.correct_many(&format!("{all}, {new} AS n WHERE {is_it}")),
+            )
+            .planned_under(vec![(c"jit", "off")]),
             correct_without_key: can_lack_key
                 .then(|| group.statement(group.correct(&without_key), &[])),
             parents,
@@ -330,7 +339,12 @@ impl Renewal {
         if group.child_first {
             orphans::lock(client, group.parent_oid, &[&self.hashes], rows);
         }
-        for correct in [&self.correct].into_iter().chain(&self.correct_without_key) {
+        let with_key = if rows < MANY_PARENTS {
+            &self.correct
+        } else {
+            &self.correct_many
+        };
+        for correct in [with_key].into_iter().chain(&self.correct_without_key) {
             correct.execute_sized(client, rows);
         }
         look_again(client, group, || group.wrong_each(&self.parents));
