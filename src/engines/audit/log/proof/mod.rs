@@ -8,3 +8,6 @@ pub mod export;
 pub mod fault;
 pub mod scope;
 pub mod verify;
+
+#[cfg(test)]
+mod properties;
