@@ -12,7 +12,7 @@ SINCE ?= HEAD
 ROUNDS ?= 50
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo app screenshots clients check check-deep test faults types docs upgrade install package bench clean
+.PHONY: help setup demo app screenshots clients check check-deep test coverage faults types docs upgrade install package bench clean
 
 help: ## list these targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -41,6 +41,9 @@ check-deep: setup ## run the checks for a release or a change in src/pg, on a se
 
 test: setup ## run every test; TEST=name runs those whose name contains it
 	@scripts/test $(PG) $(TEST)
+
+coverage: setup ## run the tests, and print which share of src/ they reach, in the backends too
+	@scripts/coverage $(PG) $(TEST)
 
 faults: setup ## run 50 rounds of killed backends and servers; ROUNDS=n runs another number
 	@COMMUNITY_CORE_FAULTS=$(ROUNDS) scripts/test $(PG) operations::faults
