@@ -3,12 +3,13 @@
 //! locks them in order, so that two such statements do not deadlock.
 
 use super::setup::{has_own_check, require_one_table};
+use super::single_choice::SingleChoice;
 use super::spec::MutualChoice;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, store};
 use crate::error::{self, pair as errors};
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
-use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
+use crate::pg::catalog::{self, qualified_name, quote_ident};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
@@ -18,6 +19,7 @@ use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
 use crate::pg::transaction::{latest_snapshot, open_statements};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
+use std::cell::Cell;
 
 /// The names of a mutual choice, as SQL writes them.
 pub struct ChoiceNames {
@@ -90,21 +92,21 @@ pub fn source(names: &ChoiceNames, rows: &str, yes: &str) -> String {
 
 /// Sets the flags that `source` says, and writes the matches that result. As this is one statement, the first yes fails
 /// as the second would if a match cannot be written: an error never tells what the other person chose.
-pub fn upsert(names: &ChoiceNames, source: &str, is_one: bool) -> String {
+pub fn upsert(names: &ChoiceNames, source: &str) -> String {
     let pairs = format!(
         "SELECT {} FROM told WHERE low_yes AND high_yes",
         names.key.join(", ")
     );
     format!(
         "WITH told AS ({} RETURNING *) {}",
-        set_flags(names, source, is_one),
+        set_flags(names, source),
         insert_matches(names, &pairs)
     )
 }
 
-/// A flag that `source` says nothing about is NULL there, and stays. One row needs neither groups nor an order.
+/// A flag that `source` says nothing about is NULL there, and stays.
 /// A person who chooses themself sets both flags, and the CHECK of the matches refuses that pair.
-pub fn set_flags(names: &ChoiceNames, source: &str, is_one: bool) -> String {
+pub fn set_flags(names: &ChoiceNames, source: &str) -> String {
     let (state, less, key) = (&names.state, &names.less, names.key.join(", "));
     let pair = names.key_of_choice();
     let places: Vec<_> = (1..=pair.len()).map(|place| place.to_string()).collect();
@@ -112,15 +114,11 @@ pub fn set_flags(names: &ChoiceNames, source: &str, is_one: bool) -> String {
     let [.., chooser, target] = &names.of_choices[..] else {
         return String::new();
     };
-    let (flag, order) = match is_one {
-        true => ("", String::new()),
-        false => ("bool_or", format!("GROUP BY {places} ORDER BY {places}")),
-    };
     format!(
         "INSERT INTO {state} AS s ({key}, low_yes, high_yes)
-         SELECT {}, {flag}(CASE WHEN NOT c.{target} {less} c.{chooser} THEN c.yes END),
-                {flag}(CASE WHEN NOT c.{chooser} {less} c.{target} THEN c.yes END)
-         FROM ({source}) AS c {order}
+         SELECT {}, bool_or(CASE WHEN NOT c.{target} {less} c.{chooser} THEN c.yes END),
+                bool_or(CASE WHEN NOT c.{chooser} {less} c.{target} THEN c.yes END)
+         FROM ({source}) AS c GROUP BY {places} ORDER BY {places}
          ON CONFLICT ({key}) DO UPDATE SET low_yes = coalesce(excluded.low_yes, s.low_yes),
                                            high_yes = coalesce(excluded.high_yes, s.high_yes)",
         pair.join(", "),
@@ -150,22 +148,6 @@ pub fn insert_matches(names: &ChoiceNames, pairs: &str) -> String {
     )
 }
 
-/// Returns the statement for one new choice, whose `columns` are its arguments. That spares the scan of a transition table.
-/// An argument has the collation of its type, so a column with another one gets no such statement.
-fn insert_one(names: &ChoiceNames, columns: &[Column]) -> Option<Statement> {
-    let keeps_collation = |column: &Column| {
-        column.collation == pg_sys::InvalidOid
-            || column.collation == pg_sys::DEFAULT_COLLATION_OID
-                && catalog::base_type(column.type_oid) == column.type_oid
-    };
-    let values = columns.iter().zip(1..);
-    let values = values.map(|(column, place)| format!("${place} AS {}", quote_ident(&column.name)));
-    let row = format!("(SELECT {}) AS new_row", Vec::from_iter(values).join(", "));
-    let types = Vec::from_iter(columns.iter().map(|column| column.type_oid));
-    let statement = || Statement::new(upsert(names, &source(names, &row, "true"), true), &types);
-    columns.iter().all(keeps_collation).then(statement)
-}
-
 /// Deletes the rows of pairs in which no one says yes any more.
 fn forget(names: &ChoiceNames) -> String {
     let pair = names.key_of_choice();
@@ -190,9 +172,10 @@ struct Maintenance {
     reads: Vec<String>,
     truncate: String,
     /// Takes the place of `insert` if one row was inserted, as most often.
-    insert_one: Option<Statement>,
-    /// The columns of `reads`, which `insert_one` takes.
-    arguments: Vec<Column>,
+    single: Option<SingleChoice>,
+    /// A statement that writes matches has run since the tables or rights last changed. Until then `single` is not used,
+    /// because it would fail only at the second yes, and so reveal the first.
+    can_match: Cell<bool>,
     insert: Statement,
     update: Statement,
     delete: Statement,
@@ -256,17 +239,19 @@ impl Maintenance {
         let self_choices = format!("{said} AND NOT {a} {0} {b} AND NOT {b} {0} {a}", names.less);
         let statement = |sql| Statement::new(sql, &[]);
         let reads = Vec::from_iter(choice.choice_key().chain([&choice.choice]).cloned());
-        let arguments = Vec::from_iter(reads.iter().map(|name| catalog::column(choices, name)));
+        let read_columns = Vec::from_iter(reads.iter().map(|name| catalog::column(choices, name)));
         Maintenance {
             tables,
             owner: catalog::owner(choices),
             reads,
             truncate: format!("DELETE FROM {} WHERE true", names.state),
-            insert_one: insert_one(&names, &arguments).filter(|_| !is_unchecked),
-            arguments,
-            insert: statement(upsert(&names, &said, false)),
-            update: statement(upsert(&names, &changes, false)),
-            delete: statement(set_flags(&names, &unsaid, false)),
+            single: SingleChoice::new(read_columns, &names.state, &names.key.join(", "), |pair| {
+                insert_matches(&names, pair)
+            }),
+            can_match: Cell::new(false),
+            insert: statement(upsert(&names, &said)),
+            update: statement(upsert(&names, &changes)),
+            delete: statement(set_flags(&names, &unsaid)),
             forget: statement(forget(&names)),
             self_choices: is_unchecked.then(|| statement(self_choices)),
             name: names.choices,
@@ -284,10 +269,10 @@ impl Maintenance {
             .under(SAFE_PATH)
             .run(|| {
                 Spi::connect_mut(|client| {
-                    if let (Some(insert), Some(row), 1) = (&self.insert_one, &changes.new, rows) {
-                        row.with_first_row(&self.arguments, |values| {
-                            insert.execute(client, values)
-                        });
+                    if let (Some(single), Some(row), 1) = (&self.single, &changes.new, rows)
+                        && self.can_match.get()
+                        && single.apply(client, row).is_some()
+                    {
                         return;
                     }
                     changes
@@ -306,6 +291,8 @@ impl Maintenance {
                     for statement in statements {
                         statement.execute_sized(client, rows);
                     }
+                    self.can_match
+                        .set(self.can_match.get() || changes.new.is_some());
                 });
             });
     }

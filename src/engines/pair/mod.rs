@@ -9,6 +9,7 @@ mod kind;
 mod mutual_choice;
 mod setup;
 mod sides;
+mod single_choice;
 pub mod spec;
 
 use crate::error::required;

@@ -146,8 +146,8 @@ fn match_before_rebuild(
     }
     let said = source(names, &names.choices, "true");
     match unseen.is_some() || matching == Matching::Nothing {
-        true => set_flags(names, &said, false),
-        false => upsert(names, &said, false),
+        true => set_flags(names, &said),
+        false => upsert(names, &said),
     }
 }
 

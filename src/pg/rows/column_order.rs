@@ -4,7 +4,9 @@
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{Column, stored};
 use crate::pg::rows::row::{Row, Stored};
+use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{self, Datum, Oid};
+use std::cmp::Ordering;
 
 pub struct ColumnOrder {
     /// The lower and the higher column, each with its type modifier.
@@ -33,15 +35,25 @@ impl ColumnOrder {
 
     /// Checks whether the two columns of a row have equal values.
     pub fn are_equal(&self, row: &Row) -> bool {
-        let (Some(a), Some(b)) = (row.value(self.columns[0].0), row.value(self.columns[1].0))
-        else {
-            return false;
-        };
+        let values = row.arguments(&self.columns.map(|(column, _)| column));
+        matches!(values.as_deref(), Some([a, b]) if self.compare(a, b) == Some(Ordering::Equal))
+    }
+
+    /// Compares a value of the first column with one of the second. Returns `None` for a NULL or another type.
+    pub fn compare(&self, a: &DatumWithOid, b: &DatumWithOid) -> Option<Ordering> {
+        ([a.oid(), b.oid()] == self.columns.map(|(column, _)| column.type_oid)).then_some(())?;
+        let (a, b) = (a.datum()?.sans_lifetime(), b.datum()?.sans_lifetime());
         // SAFETY: the values have the columns' types, which the operators take.
         let holds = |less, a, b| unsafe {
             pg_sys::OidFunctionCall2Coll(less, self.collation, a, b).value() != 0
         };
-        !holds(self.is_ordered, a, b) && !holds(self.is_reversed, b, a)
+        Some(if holds(self.is_ordered, a, b) {
+            Ordering::Less
+        } else if holds(self.is_reversed, b, a) {
+            Ordering::Greater
+        } else {
+            Ordering::Equal
+        })
     }
 
     /// Puts the smaller value into the lower column. The row belongs to the columns' table.
