@@ -18,6 +18,11 @@ pub enum Cause {
     BarePartition(Name),
     /// A trigger of the application fails under the engine's search path.
     Unpinned(Unpinned),
+    /// A flaw of the application's table or view, and the statement that ends it.
+    Flaw {
+        sentence: String,
+        remedy: String,
+    },
     /// A cause without a remedy of its own, as a sentence.
     Other(String),
 }
@@ -39,6 +44,7 @@ impl Cause {
     pub fn remedy(&self) -> Option<&str> {
         match self {
             Cause::Unpinned(trigger) => Some(&trigger.remedy),
+            Cause::Flaw { remedy, .. } => Some(remedy),
             _ => None,
         }
     }
@@ -57,6 +63,7 @@ impl fmt::Display for Cause {
                 write!(out, "partition {name} has no triggers of its own")
             }
             Cause::Unpinned(trigger) => trigger.fmt(out),
+            Cause::Flaw { sentence, remedy } => write!(out, "{sentence}: {remedy}"),
             Cause::Other(sentence) => out.write_str(sentence),
         }
     }

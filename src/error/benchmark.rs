@@ -19,9 +19,9 @@ errors! {
     view_of_other_owner(view: &str, relation: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "consent view {view} and {relation} have different owners, so row security could hide a withdrawal",
         "Give the view to the owner of its tables, with ALTER VIEW {view} OWNER TO.";
-    open_view(view: &str, role: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+    open_view(view: &str, role: &str, remedy: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "consent view {view} lacks security_invoker, so role {role} can use its tables with their owner's rights",
-        "ALTER VIEW {view} SET (security_invoker)";
+        "{remedy}";
     unwatched_consent(name: &str, table: &str, column: &str) ERRCODE_WARNING,
         "the consent view of benchmark {name} reads {table}, which \"watch\" leaves out, so a withdrawal there takes up to a day",
         "Call create_benchmark again, with {table} and its column {column} in watch.";

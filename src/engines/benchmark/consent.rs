@@ -4,7 +4,8 @@
 //! Each statement adds the test for a no, unless a key of the table rules out a second answer at that time.
 
 use super::spec;
-use crate::attachment::problem::Check;
+use crate::attachment::cause::Cause;
+use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
 use crate::error;
 use crate::pg::catalog::lookup;
@@ -88,7 +89,13 @@ pub fn check_view(check: &mut Check, view: &Table) {
     if check.wants_warnings
         && let Some(role) = catalog::latest::<String>(OPEN_TO, &[view.oid.into()]).pop()
     {
-        check.refuse(error::benchmark::open_view(&name, &role));
+        let remedy = format!("ALTER VIEW {name} SET (security_invoker)");
+        let error = error::benchmark::open_view(&name, &role, &remedy);
+        let sentence = error.message().to_owned();
+        check.add(
+            Cause::Flaw { sentence, remedy },
+            Level::Refuses(Box::new(error)),
+        );
     }
 }
 

@@ -1,6 +1,7 @@
 //! Finds the problems of canonical pairs and mutual choices.
 
 use super::spec::{CanonicalPair, MutualChoice};
+use crate::attachment::cause::Cause;
 use crate::attachment::problem::{Check, Level, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
 use crate::error::{self, pair as errors};
@@ -41,10 +42,9 @@ fn stores_pairs_once(check: &mut Check, low: &TableColumn, high: &TableColumn) {
     {
         let name = &table.name;
         let [low, high] = [low, high].map(|column| quote_ident(&column.name));
-        let text = format!(
-            "{name} has no unique key on its pair, and can store one twice: ALTER TABLE {name} ADD UNIQUE ({low}, {high})"
-        );
-        check.note(text, Level::Warns);
+        let sentence = format!("{name} has no unique key on its pair, and can store one twice");
+        let remedy = format!("ALTER TABLE {name} ADD UNIQUE ({low}, {high})");
+        check.add(Cause::Flaw { sentence, remedy }, Level::Warns);
     }
 }
 
@@ -56,10 +56,9 @@ fn lets_people_go(check: &mut Check, column: &TableColumn) {
         && keys.any(|key| key.on_delete == KeyAction::Reset && key.columns.contains(&column.number))
     {
         let (table, name) = (&column.table, quote_ident(&column.name));
-        let text = format!(
-            "deleting a person fails, because it empties {name}: ALTER TABLE {table} ALTER {name} DROP NOT NULL"
-        );
-        check.note(text, Level::Warns);
+        let sentence = format!("deleting a person fails, because it empties {name}");
+        let remedy = format!("ALTER TABLE {table} ALTER {name} DROP NOT NULL");
+        check.add(Cause::Flaw { sentence, remedy }, Level::Warns);
     }
 }
 
@@ -95,10 +94,9 @@ pub fn choices(check: &mut Check, spec: &MutualChoice) -> Option<()> {
             .is_some_and(|one| one.not_null && !constraints::has_no_nulls(choices.oid, &one))
         {
             let (table, name) = (&column.table, quote_ident(name));
-            let text = format!(
-                "{name} may still be NULL in old choices, which make no match: ALTER TABLE {table} ALTER {name} SET NOT NULL"
-            );
-            check.note(text, Level::Warns);
+            let sentence = format!("{name} may still be NULL in old choices, which make no match");
+            let remedy = format!("ALTER TABLE {table} ALTER {name} SET NOT NULL");
+            check.add(Cause::Flaw { sentence, remedy }, Level::Warns);
         }
     }
     check.are_stored(|name, _| name == spec.choice || spec.choice_key().any(|key| key == name));

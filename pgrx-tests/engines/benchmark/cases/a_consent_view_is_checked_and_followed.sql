@@ -25,7 +25,7 @@ SELECT format($$CREATE OR REPLACE VIEW agreed AS SELECT id AS user_id, 'benchmar
 FROM unnest(ARRAY['length(bio) = 5', $$to_jsonb(staff) ->> 'bio' = 'hello'$$, 'greets(id)',
     '(WITH own AS (SELECT bio AS text) SELECT length(text) = 5 FROM own)',
     'id IN (SELECT 0 UNION SELECT id FROM staff s, LATERAL (SELECT length(s.bio)) AS size WHERE length = 5)']) AS condition \gexec
-SELECT test.holds(min(detail) ~ 'lacks security_invoker') FROM warning;
+SELECT test.equal(min(hint), 'ALTER VIEW public.agreed SET (security_invoker)') FROM warning;
 
 CREATE OR REPLACE VIEW agreed WITH (security_invoker) AS SELECT id AS user_id, 'benchmarks' AS category, id > 1 AS enabled FROM staff;
 SELECT test.equal(published($$CALL refresh('1 day')$$), 0, 'the daily read finds a replaced view');

@@ -4,7 +4,7 @@ CREATE TABLE chats (id serial PRIMARY KEY, a integer REFERENCES users ON DELETE 
 INSERT INTO users VALUES (1), (2);
 INSERT INTO chats (a, b) VALUES (2, 1), (2, NULL);
 SELECT community_core.create_canonical_pair('chats', 'a', 'b');
-CREATE VIEW remedy AS SELECT substring(problem FROM 'ALTER TABLE.*') AS statement FROM community_core.attachments() WHERE problem IS NOT NULL;
+CREATE VIEW remedy AS SELECT hint FROM community_core.status() WHERE check_name = 'attachment' AND level <> 'ok';
 SELECT test.equal((TABLE remedy), 'ALTER TABLE public.chats ADD UNIQUE (a, b)');
 SELECT 'CREATE UNIQUE INDEX once ON chats ' || key, 'SELECT test.equal(count(*), 0) FROM remedy', 'DROP INDEX once'
 FROM unnest(ARRAY['(b, a) WHERE id > 0', '(LEAST(a, b), GREATEST(a, b))']) AS key \gexec
