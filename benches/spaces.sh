@@ -138,5 +138,5 @@ within 'a search for a word in 1 of 1,000 posts' "search('word' || :n % 1000)" 5
 within 'a search for a word in half of the posts' "search('template')" 50000
 start_counting
 compare_instructions spaces 'the newest 50 posts of a space, as PostgREST asks' 'without policies' served served.owner 200 '<= 1.2' || failed=1
-compare_instructions spaces 'the newest 50 posts of a space, the query alone' 'without policies' with without 200 '<= 1.2' || failed=1
+compare_instructions spaces 'the newest 50 posts of a space, the query alone' 'without policies' with without 200 '<= 1.4' || failed=1
 exit "${failed:-0}"

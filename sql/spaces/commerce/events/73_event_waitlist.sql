@@ -58,7 +58,7 @@ BEGIN
                         -- A moderator may have given this person a ticket directly.
                         AND NOT EXISTS (SELECT FROM @schema@.event_tickets t
                                         WHERE t.event_id = event.id AND t.profile_id = f.profile_id AND t.status <> 'cancelled')
-                        AND @private@.has_access(f.profile_id, event.space_id)
+                        AND @private@.has_access(f.profile_id, event.space_id) AND NOT @private@.is_closed_account(f.profile_id)
                       ORDER BY f.id LIMIT 1)
         RETURNING w.* INTO next;
         EXIT WHEN NOT FOUND;

@@ -19,7 +19,7 @@ CREATE TABLE reported_payments (
     CONSTRAINT reported_payments_refund_fee_check CHECK (refund_fee >= 0 AND (currency IS NULL OR fits_currency(refund_fee, currency)))
 );
 COMMENT ON TABLE reported_payments IS
-    'Payments that report_ticket_payment and report_bounty_payment have recorded. It has no foreign keys, so that a refund outlives its ticket and event. For the service.';
+    'Payments that report_ticket_payment, report_bounty_payment and report_refund have recorded. It has no foreign keys, so that a refund outlives its ticket and event. For the service.';
 COMMENT ON COLUMN reported_payments.payment_id IS 'The payment provider''s id of the payment.';
 COMMENT ON COLUMN reported_payments.amount IS 'The price of the ticket or the amount of the bounty; NULL if the target was not there.';
 COMMENT ON COLUMN reported_payments.status IS 'booked: it paid for its target; refund_due: it must go back; refunded: report_refund was called.';
@@ -117,6 +117,12 @@ DECLARE
 BEGIN
     -- Locks the bounty before the payment, as report_bounty_payment does. A release at the same time comes wholly before or after.
     SELECT b.* INTO bounty FROM @schema@.bounty_transactions t, @schema@.lock_bounty(t.bounty_id) b WHERE t.reference = payment_id AND t.number = 1;
+    -- fund_bounty and pay_ticket store a payment only with the thing that it bought.
+    INSERT INTO @schema@.reported_payments (payment_id, target_type, target_id, amount, currency)
+    SELECT payment_id, 'bounty', bounty.id, bounty.amount, bounty.currency WHERE bounty.id IS NOT NULL
+    UNION ALL
+    SELECT payment_id, 'ticket', t.id, t.price, t.currency FROM @schema@.event_tickets t WHERE t.payment_id = payment_id
+    ON CONFLICT DO NOTHING;
     UPDATE @schema@.reported_payments r
     SET status = 'refunded', refund_id = coalesce(refund_id, r.refund_id), refund_fee = coalesce(fee_amount, r.refund_fee)
     WHERE r.payment_id = payment_id RETURNING r.* INTO payment;
@@ -130,8 +136,9 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION report_refund(text, text, numeric) IS
-$$Records the refund or chargeback of a reported payment, and returns the payment.
+$$Records the refund or chargeback of the payment for a ticket or bounty, and returns the payment.
 
+It knows the payments that were reported, and those given to `pay_ticket` or `fund_bounty`.
 The payment leaves `refunds_due`. Call the function again when the fee arrives.
 
 A funded or disputed bounty becomes `refunded`. The payout of a released one is no longer claimed. The call cancels no ticket, because a
@@ -141,7 +148,7 @@ Arguments:
 - refund_id: The provider's id of the refund. NULL keeps the stored value.
 - fee_amount: The provider's fee for the refund. NULL keeps the stored value.
 Errors:
-- 23514: The payment was not reported, or the fee is not valid.
+- 23514: The payment is unknown, or the fee is not valid.
 Example:
 -- As the service:
 SELECT status FROM report_refund('pi_ticket', 're_1');$$;

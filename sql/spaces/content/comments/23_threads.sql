@@ -1,8 +1,7 @@
 -- Threads of comments: the path of each comment, moving a comment with its replies, and reading in order.
 
 -- Inserting a comment locks the post's key, moving one locks the post. So no answer is added below a comment that is
--- being moved. The lock on the parent makes a REPEATABLE READ transaction fail if the parent has moved. The function
--- runs with the caller's rights, so comments that the caller cannot read count as missing.
+-- being moved. The function runs with the caller's rights, so comments that the caller cannot read count as missing.
 CREATE OR REPLACE FUNCTION admit_comment() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
@@ -78,8 +77,11 @@ BEGIN
         RETURN NEW;
     END IF;
     PERFORM FROM @schema@.posts p WHERE p.id = NEW.post_id FOR KEY SHARE;
-    SELECT c.* INTO parent FROM @schema@.comments c
-    WHERE c.id = NEW.parent_id AND c.post_id = NEW.post_id FOR SHARE;
+    -- An old snapshot can miss a move of the parent. The lock then raises 40001.
+    IF current_setting('transaction_isolation') <> 'read committed' THEN
+        PERFORM FROM @schema@.comments c WHERE c.id = NEW.parent_id FOR NO KEY UPDATE;
+    END IF;
+    SELECT c.* INTO parent FROM @schema@.comments c WHERE c.id = NEW.parent_id AND c.post_id = NEW.post_id;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'there is no comment % on post %', NEW.parent_id, NEW.post_id
             USING ERRCODE = 'foreign_key_violation', HINT = 'A comment answers a comment on the same post.';

@@ -123,3 +123,26 @@ CREATE OR REPLACE TRIGGER sanctions_withdraw_news
 CREATE OR REPLACE TRIGGER direct_message_messages_withdraw_news
     AFTER UPDATE OF deleted_at OR DELETE ON direct_message_messages FOR EACH ROW
     WHEN (OLD.deleted_at IS NULL) EXECUTE FUNCTION @private@.follow_removed_content();
+
+CREATE OR REPLACE FUNCTION @private@.withdraw_blocked_news() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    thread uuid;
+BEGIN
+    SELECT d.id INTO thread FROM @schema@.direct_messages d
+    WHERE (d.initiator_id, d.recipient_id) IN ((NEW.blocker_id, NEW.blocked_id), (NEW.blocked_id, NEW.blocker_id));
+    -- In the order of ids, as mark_all_read locks them.
+    DELETE FROM @schema@.notifications gone WHERE gone.id = ANY (ARRAY(
+        SELECT n.id FROM @private@.open_notifications n
+        WHERE n.profile_id = NEW.blocker_id
+          AND ((n.type = 'message.received' AND n.payload ->> 'thread_id' = thread::text)
+               OR (n.type = ANY (@private@.content_news_types()) AND n.payload ->> 'author_id' = NEW.blocked_id::text))
+        ORDER BY n.id FOR UPDATE));
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION @private@.withdraw_blocked_news() IS
+    'Trigger: deletes the blocker''s unread and unsent notifications of the blocked person''s messages and texts.';
+-- The name sorts after blocks_follow, which waits for a message that is being sent.
+CREATE OR REPLACE TRIGGER blocks_withdraw_news
+    AFTER INSERT ON blocks FOR EACH ROW EXECUTE FUNCTION @private@.withdraw_blocked_news();

@@ -39,13 +39,14 @@ COMMENT ON FUNCTION @private@.require_access(uuid, uuid, text) IS
     'Raises 23514 with the hint if the holder of a place fails has_access. NULL passes. Stable. For other functions.';
 
 -- A ban or a removal ends only the places that it sees. With these locks it comes wholly before or after a new place.
+-- Under a shared lock, two requests of one person would deadlock if each then saved the profile.
 CREATE OR REPLACE FUNCTION @private@.lock_access(person_id uuid, space uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM FROM @schema@.profiles p WHERE p.id = person_id FOR SHARE;
+    PERFORM FROM @schema@.profiles p WHERE p.id = person_id FOR NO KEY UPDATE;
     IF NOT FOUND THEN
         PERFORM @schema@.provide_profile(person_id);
-        PERFORM FROM @schema@.profiles p WHERE p.id = person_id FOR SHARE;
+        PERFORM FROM @schema@.profiles p WHERE p.id = person_id FOR NO KEY UPDATE;
     END IF;
     PERFORM FROM @schema@.space_members m WHERE m.space_id = space AND m.profile_id = person_id FOR KEY SHARE;
 END;

@@ -40,7 +40,8 @@ BEGIN
                 USING ERRCODE = 'insufficient_privilege', HINT = 'Look for published ones in workshops.';
         END IF;
         -- Locks the workshop until the enrolment commits, so that it cannot be cancelled meanwhile.
-        PERFORM FROM @schema@.workshops w WHERE w.id = NEW.workshop_id AND w.status = 'published' FOR SHARE;
+        -- Under a shared lock, two enrolments would deadlock if each then updated the workshop, as a rollup does.
+        PERFORM FROM @schema@.workshops w WHERE w.id = NEW.workshop_id AND w.status = 'published' FOR NO KEY UPDATE;
         IF NOT FOUND THEN
             RAISE EXCEPTION 'workshop % takes no participants', NEW.workshop_id
                 USING ERRCODE = 'check_violation', HINT = 'A workshop is open while it is published.';

@@ -65,7 +65,7 @@ BEGIN
     WHERE (m.space_id, m.profile_id) = (
         SELECT h.space_id, h.profile_id FROM @schema@.space_members h
         WHERE h.space_id = OLD.space_id AND h.status = 'active'
-        ORDER BY h.role = 'moderator' DESC, h.joined_at, h.profile_id LIMIT 1);
+        ORDER BY @private@.is_closed_account(h.profile_id), h.role = 'moderator' DESC, h.joined_at, h.profile_id LIMIT 1);
     RETURN NULL;
 END;
 $$;

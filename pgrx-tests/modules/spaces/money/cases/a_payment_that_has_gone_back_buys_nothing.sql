@@ -37,6 +37,7 @@ INSERT INTO test.causes VALUES
     (:'release' || :'claim' || :'back' || :'fee', 'released | - | spaces.payout_jobs'),
     (:'release' || :'claim' || :'back' || :'fee' || $$SELECT finish_payout_job(id, 1, failure => 'no', definite => true) FROM payout_jobs$$, 'released | 7 | -'),
     (:'release' || :'claim' || $$SELECT finish_payout_job(id, 1, 'po_1') FROM payout_jobs; $$ || :'back', 'released | - | spaces.payout_jobs'),
+    ($$SELECT pay_ticket(test.id(60), 'pi_2'); SELECT report_refund('pi_2', 'dp_2')$$, 'funded | - | spaces.event_tickets'),
     (:'ticket', 'funded | - | spaces.event_tickets'),
     (:'ticket' || :'release' || :'claim' || :'back' || 'CALL test.follow_hints()', 'released | - | -'),
     (:'back' || $$SELECT pay_ticket(test.id(60), 'pi_1')$$, '23514'),

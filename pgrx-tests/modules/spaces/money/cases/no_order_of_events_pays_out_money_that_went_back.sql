@@ -29,7 +29,9 @@ BEGIN
             FOR turn IN 0 .. 12 LOOP
                 step := CASE turn WHEN 0 THEN 'report' WHEN 12 THEN 'claim' ELSE steps[1 + floor(cardinality(steps) * random())] END;
                 history := history || ' ' || step;
-                IF step = 'report' THEN
+                IF turn = 0 AND n % 2 = 0 THEN
+                    PERFORM fund_bounty(bounty, payment);
+                ELSIF step = 'report' THEN
                     PERFORM report_bounty_payment(bounty, payment);
                 ELSIF step = 'dispute' AND state = 'funded' THEN
                     PERFORM dispute_bounty(bounty, 'Mine');
