@@ -42,7 +42,7 @@ mod tests {
             "SELECT spaces.create_space((SELECT slug FROM spaces.spaces WHERE id = '{space}'), 'Another')"
         );
         assert_eq!(outcome(As::Person(&founder), &again), "23505");
-        for slug in ["a_b", "two--hyphens", "-first", "last-", "with space", ""] {
+        for slug in ["a/b", "a\\b", "a?b", "a#b", "a%20b", "..", "with space", ""] {
             let bad = format!("SELECT spaces.create_space('{slug}', 'A space')");
             assert_eq!(outcome(As::Person(&founder), &bad), "23514", "{slug}");
         }
@@ -248,7 +248,7 @@ mod tests {
             "a added {\"to\": true, \"from\": null}; a changed {\"to\": false, \"from\": true}; \
              b added {\"to\": true, \"from\": null}; a removed {\"to\": null, \"from\": false}"
         );
-        assert_eq!(outcome(As::Person(&owner), &set(r#"{"a": 1}"#)), "23514");
+        assert_eq!(outcome(As::Person(&owner), &set("[]")), "23514");
         let member = member(&space, "member");
         assert_eq!(outcome(As::Person(&member), &set("{}")), "0");
         assert_eq!(

@@ -139,7 +139,7 @@ mod tests {
         assert_eq!(outcome(As::Person(&author), &put(&theirs, &name)), "42501");
         let foreign = tag(&super::super::space("public"), "rust");
         assert_eq!(outcome(As::Person(&author), &put(&mine, &foreign)), "23503");
-        for bad in ["", "two words"] {
+        for bad in ["", "two\nlines"] {
             let create =
                 format!("INSERT INTO spaces.tags (space_id, name) VALUES ('{space}', '{bad}')");
             assert_eq!(outcome(As::Owner, &create), "23514", "{bad}");

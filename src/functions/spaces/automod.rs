@@ -42,9 +42,9 @@ pub struct Rule {
     pub message: String,
 }
 
-/// The fields of all types of rules.
+/// The fields of all types of rules. Further keys are the application's.
 #[derive(Deserialize)]
-#[serde(deny_unknown_fields, expecting = "an object")]
+#[serde(expecting = "an object")]
 struct Config {
     count: Option<Count>,
     seconds: Option<Seconds>,
@@ -258,11 +258,6 @@ mod rules {
                 "rate_limit",
                 r#"{"count": 1.5, "seconds": 60}"#,
                 "$.count: invalid type",
-            ),
-            (
-                "first_post",
-                r#"{"counts": 5}"#,
-                "$: unknown field `counts`",
             ),
             ("first_post", r#"{"minimum": 5}"#, "$: a rule of type"),
             ("banned_domain", "{}", "$: a rule of type"),

@@ -17,7 +17,7 @@ SELECT spaces.create_space('garden', 'Garden'), tenancy.create_organization('Acm
 INSERT INTO tenancy.customers (name, status) VALUES ('Mill', 'active');
 INSERT INTO founders.community_profiles (display_name) VALUES ('Ada');
 SELECT test.refused(statement, name, pattern) FROM (VALUES
-    ($$SELECT spaces.create_space('a b', 'A')$$, 'spaces_slug_check', 'single hyphens'),
+    ($$SELECT spaces.create_space('a b', 'A')$$, 'spaces_slug_check', 'without spaces'),
     ($$UPDATE spaces.spaces SET visibility = 'open'$$, 'spaces_visibility_check', 'one of: public'),
     ($$INSERT INTO forum.community_posts (content) VALUES (E'\u200B')$$, 'community_posts_content_check', 'visible'),
     ($$UPDATE founders.community_profiles SET bio = repeat('é', 5001)$$, 'community_profiles_bio_check', '5000 characters'),

@@ -260,7 +260,7 @@ mod tests {
         assert_eq!(refused("gift"), "1");
         for (code, kind, value) in [
             ("THIRD", "amount", "1"),
-            ("a b", "amount", "1"),
+            (" ", "amount", "1"),
             ("x", "percent", "101"),
             ("y", "amount", "0"),
         ] {

@@ -106,7 +106,7 @@ CREATE TABLE bounty_transactions (
     CONSTRAINT bounty_transactions_recipient_id_check CHECK ((recipient_id IS NOT NULL) = (to_account = 'recipient')),
     CONSTRAINT bounty_transactions_reason_check CHECK (
         (reason IS NOT NULL) = (transaction_type = 'disputed') AND reason ~ '@visible@' AND char_length(reason) <= 10000),
-    CONSTRAINT bounty_transactions_reference_check CHECK (reference ~ '^\S{1,255}$')
+    CONSTRAINT bounty_transactions_reference_check CHECK (char_length(reference) BETWEEN 1 AND 255)
 );
 COMMENT ON TABLE bounty_transactions IS
     'The ledger of the bounties'' escrow, double-entry: each row takes amount from one account of its bounty and gives it to another. Append-only; rows are deleted with their bounty, seven years after it was closed.';

@@ -72,7 +72,7 @@ CREATE TABLE event_coupons (
     -- For tickets, so that a coupon is good for its own event alone.
     CONSTRAINT event_coupons_event_id_id_key UNIQUE (event_id, id),
     CONSTRAINT event_coupons_event_id_fkey FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE,
-    CONSTRAINT event_coupons_code_check CHECK (code ~ '^[[:alnum:]_-]{1,40}$'),
+    CONSTRAINT event_coupons_code_check CHECK (char_length(code) BETWEEN 1 AND 40),
     CONSTRAINT event_coupons_discount_type_check CHECK (discount_type IN ('percent', 'amount')),
     CONSTRAINT event_coupons_discount_value_check CHECK (
         discount_value > 0 AND (discount_type <> 'percent' OR discount_value <= 100)),
@@ -85,7 +85,7 @@ COMMENT ON COLUMN event_coupons.discount_value IS 'Percent of the price, or an a
 COMMENT ON COLUMN event_coupons.redemptions IS
     'The booked tickets it was used for, by the counter engine: with its CHECK the reason why max_redemptions is never exceeded. A cancelled ticket gives its use back.';
 SELECT community_core.create_value_rules('event_coupons', '{"code": "code 40", "discount_value": "finite", "expires_at": "finite"}',
-    checks => '{"event_coupons_code_check": "code must consist of letters, digits, hyphens and underscores",
+    checks => '{"event_coupons_code_check": "code must have 1 to 40 characters",
                 "event_coupons_discount_value_check": "discount_value must be more than 0, and at most 100 for a percentage",
                 "event_coupons_redemptions_check": "max_redemptions must cover the redemptions so far"}');
 CREATE UNIQUE INDEX event_coupons_event_id_code_idx ON event_coupons (event_id, lower(code));

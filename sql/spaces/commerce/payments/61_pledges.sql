@@ -124,8 +124,16 @@ BEGIN
         NEW.cancelled_at := CASE WHEN NEW.status = 'cancelled' THEN coalesce(OLD.cancelled_at, now()) END;
     ELSE
         -- An upsert by the server keeps the period of the existing pledge.
-        NEW.period := coalesce((SELECT p.period FROM @schema@.pledges p WHERE p.id = NEW.id AND community_core.is_service()), 0);
-        NEW.cancelled_at := CASE WHEN NEW.status = 'cancelled' THEN now() END;
+        SELECT p.period INTO NEW.period FROM @schema@.pledges p WHERE p.id = NEW.id AND community_core.is_service();
+        NEW.period := coalesce(NEW.period, 0);
+        -- An imported pledge is not charged before its next_charge_at. Without a start of its own, it starts then.
+        IF NOT FOUND AND isfinite(NEW.next_charge_at) AND isfinite(NEW.starts_at) THEN
+            NEW.starts_at := CASE NEW.starts_at WHEN now() THEN greatest(NEW.next_charge_at, NEW.created_at) ELSE NEW.starts_at END;
+            WHILE @schema@.period_start(NEW.starts_at, NEW.interval, NEW.period) < NEW.next_charge_at LOOP
+                NEW.period := NEW.period + 1;
+            END LOOP;
+        END IF;
+        NEW.cancelled_at := CASE WHEN NEW.status = 'cancelled' THEN coalesce(NEW.cancelled_at, now()) END;
     END IF;
     NEW.next_charge_at := CASE WHEN NEW.status = 'active'
                                THEN @schema@.period_start(NEW.starts_at, NEW.interval, NEW.period) END;

@@ -44,14 +44,11 @@ CREATE TABLE donations (
     CONSTRAINT donations_refunded_amount_check CHECK (
         refunded_amount >= 0 AND refunded_amount <= greatest(amount, charged_amount)),
     CONSTRAINT donations_received_amount_check CHECK (received_amount >= 0),
-    CONSTRAINT donations_pledge_check CHECK (num_nulls(pledge_id, period_start) IN (0, 2)
-                                             AND is_recurring = (pledge_id IS NOT NULL)),
+    CONSTRAINT donations_pledge_check CHECK (num_nulls(pledge_id, period_start) IN (0, 2) AND (is_recurring OR pledge_id IS NULL)),
     CONSTRAINT donations_status_check CHECK (status IN ('pending', 'completed', 'failed')),
     CONSTRAINT donations_settled_at_check CHECK ((settled_at IS NULL) = (status = 'pending')),
-    CONSTRAINT donations_failure_check CHECK ((failure IS NULL) = (status <> 'failed')),
-    CONSTRAINT donations_receipt_url_check CHECK (
-        receipt_url IS NULL
-        OR (status = 'completed' AND receipt_url ~ '^https://\S+$' AND char_length(receipt_url) <= 2000))
+    CONSTRAINT donations_failure_check CHECK (failure IS NULL OR status = 'failed'),
+    CONSTRAINT donations_receipt_url_check CHECK (receipt_url IS NULL OR (status = 'completed' AND char_length(receipt_url) <= 2000))
 );
 -- NOT VALID spares an upgrade the scan: the rules of earlier releases were stricter. A chargeback's fee can exceed its amount.
 ALTER TABLE donations ADD CONSTRAINT donations_fee_amount_check CHECK (

@@ -140,6 +140,10 @@ BEGIN
         RAISE EXCEPTION 'donation % is completed', donation_id
             USING ERRCODE = 'check_violation', HINT = 'If the money went back, record that with refund_donation.';
     ELSIF donation.status <> 'failed' OR needs_key THEN
+        IF failure IS NULL THEN
+            RAISE EXCEPTION 'donation % fails without a reason', donation_id
+                USING ERRCODE = 'check_violation', HINT = 'Give the provider''s reason as failure.';
+        END IF;
         UPDATE @schema@.donations d
         SET status = 'failed', failure = fail_donation.failure, receipt_url = NULL,
             provider_key = CASE WHEN needs_key THEN gen_random_uuid()::text ELSE d.provider_key END,

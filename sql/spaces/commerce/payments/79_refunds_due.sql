@@ -13,7 +13,7 @@ CREATE TABLE reported_payments (
     created_at    timestamptz   NOT NULL DEFAULT now(),
     updated_at    timestamptz   NOT NULL DEFAULT now(),
     CONSTRAINT reported_payments_pkey PRIMARY KEY (payment_id),
-    CONSTRAINT reported_payments_payment_id_check CHECK (payment_id ~ '^\S{1,255}$'),
+    CONSTRAINT reported_payments_payment_id_check CHECK (char_length(payment_id) BETWEEN 1 AND 255),
     CONSTRAINT reported_payments_target_type_check CHECK (target_type IN ('ticket', 'bounty')),
     CONSTRAINT reported_payments_status_check CHECK (status IN ('booked', 'refund_due', 'refunded')),
     CONSTRAINT reported_payments_refund_fee_check CHECK (refund_fee >= 0 AND (currency IS NULL OR fits_currency(refund_fee, currency)))
@@ -26,7 +26,7 @@ COMMENT ON COLUMN reported_payments.status IS 'booked: it paid for its target; r
 COMMENT ON COLUMN reported_payments.reason IS 'The reason for which the payment must go back or went back, in words. Setting it ends the warning payment_gone.';
 COMMENT ON COLUMN reported_payments.refund_fee IS 'The provider''s fee for the refund or the chargeback.';
 SELECT community_core.create_value_rules('reported_payments', '{"amount": "finite", "refund_fee": "finite"}',
-    checks => '{"reported_payments_payment_id_check": "payment_id must have 1 to 255 characters, without spaces",
+    checks => '{"reported_payments_payment_id_check": "payment_id must have 1 to 255 characters",
                 "reported_payments_refund_fee_check": "refund_fee must be 0 or more, with no more decimals than its currency has"}');
 CREATE INDEX reported_payments_due_idx ON reported_payments (updated_at) WHERE status = 'refund_due';
 CREATE INDEX reported_payments_updated_at_idx ON reported_payments (updated_at);

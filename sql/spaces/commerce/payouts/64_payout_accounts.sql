@@ -18,8 +18,8 @@ CREATE TABLE payout_accounts (
     CONSTRAINT payout_accounts_pkey PRIMARY KEY (id),
     CONSTRAINT payout_accounts_provider_external_account_id_key UNIQUE (provider, external_account_id),
     CONSTRAINT payout_accounts_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT payout_accounts_provider_check CHECK (provider ~ '^[a-z][a-z0-9_]{0,62}$'),
-    CONSTRAINT payout_accounts_external_account_id_check CHECK (external_account_id ~ '^\S{1,255}$'),
+    CONSTRAINT payout_accounts_provider_check CHECK (provider ~ '@visible@' AND char_length(provider) <= 63),
+    CONSTRAINT payout_accounts_external_account_id_check CHECK (char_length(external_account_id) BETWEEN 1 AND 255),
     CONSTRAINT payout_accounts_status_check CHECK (status IN ('active', 'disabled', 'closed')),
     CONSTRAINT payout_accounts_kyc_status_check CHECK (kyc_status IN ('pending', 'verified', 'rejected')),
     CONSTRAINT payout_accounts_pii_check CHECK (num_nulls(pii_ciphertext, pii_iv, pii_tag, encrypted_at) IN (0, 4)),
@@ -49,8 +49,7 @@ CREATE TABLE payout_account_checks (
     kyc_metadata      jsonb NOT NULL,
     CONSTRAINT payout_account_checks_pkey PRIMARY KEY (payout_account_id),
     CONSTRAINT payout_account_checks_payout_account_id_fkey
-        FOREIGN KEY (payout_account_id) REFERENCES payout_accounts (id) ON DELETE CASCADE,
-    CONSTRAINT payout_account_checks_kyc_metadata_check CHECK (jsonb_typeof(kyc_metadata) = 'object')
+        FOREIGN KEY (payout_account_id) REFERENCES payout_accounts (id) ON DELETE CASCADE
 );
 COMMENT ON TABLE payout_account_checks IS
     'The provider''s results of identity checks: references and dates, nothing personal. For the service.';
@@ -192,8 +191,8 @@ BEGIN
                 USING ERRCODE = 'check_violation',
                       HINT = 'Use claim_payout_jobs, finish_payout_job and retry_payout_job.';
         END IF;
-    ELSIF NEW.status <> 'queued' THEN
-        RAISE EXCEPTION 'a payout begins queued, not %', NEW.status
+    ELSIF NEW.status NOT IN ('queued', 'paid') THEN
+        RAISE EXCEPTION 'a payout begins queued or is imported as paid, not %', NEW.status
             USING ERRCODE = 'check_violation', HINT = 'Use enqueue_payout.';
     END IF;
     IF NEW.status = 'processing' AND (NEW.status, NEW.attempts) <> (OLD.status, OLD.attempts) AND NOT EXISTS (

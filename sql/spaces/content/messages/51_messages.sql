@@ -157,6 +157,18 @@ Example:
 SELECT send_message(:'ben', 'No, thanks.') IS NOT NULL AS sent;$$;
 GRANT EXECUTE ON FUNCTION send_message(uuid, text, jsonb) TO authenticated;
 
+CREATE OR REPLACE FUNCTION @private@.date_tombstone() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    NEW.deleted_at := now();
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.date_tombstone() IS 'Trigger: sets deleted_at if the server deletes a message by its status alone.';
+CREATE OR REPLACE TRIGGER direct_message_messages_date_tombstone
+    BEFORE UPDATE OF status ON direct_message_messages FOR EACH ROW WHEN (NEW.status = 'deleted' AND NEW.deleted_at IS NULL)
+    EXECUTE FUNCTION @private@.date_tombstone();
+
 CREATE OR REPLACE FUNCTION delete_message(message_id uuid) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN

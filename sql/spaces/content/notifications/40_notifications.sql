@@ -15,16 +15,15 @@ CREATE TABLE notification_preferences (
         FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT notification_preferences_space_id_fkey
         FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    CONSTRAINT notification_preferences_content_type_check CHECK (content_type ~ '^[a-z_]+(\.[a-z_]+)*$'),
-    CONSTRAINT notification_preferences_channel_check CHECK (channel IN ('in_app', 'email', 'push')),
+    CONSTRAINT notification_preferences_content_type_check CHECK (content_type ~ '@visible@'),
+    CONSTRAINT notification_preferences_channel_check CHECK (channel ~ '@visible@' AND char_length(channel) <= 60),
     CONSTRAINT notification_preferences_preference_check CHECK (preference IN ('on', 'off'))
 );
 COMMENT ON TABLE notification_preferences IS
     'Preferences of each person per type of notification and channel. Without a row, notifications are on. A row for a space overrides the row for all spaces.';
 COMMENT ON COLUMN notification_preferences.space_id IS 'NULL: everywhere.';
 COMMENT ON COLUMN notification_preferences.content_type IS 'The type of the notifications, such as comment.reply.';
-SELECT community_core.create_value_rules('notification_preferences', '{"content_type": "text 200"}',
-    checks => '{"notification_preferences_content_type_check": "content_type must be lower-case words with dots between them, such as answer.created"}');
+SELECT community_core.create_value_rules('notification_preferences', '{"content_type": "text 200"}');
 CREATE INDEX notification_preferences_space_id_idx ON notification_preferences (space_id);
 
 CREATE POLICY notification_preferences_select_own ON notification_preferences
@@ -57,9 +56,9 @@ CREATE TABLE notifications (
     CONSTRAINT notifications_pkey PRIMARY KEY (id),
     CONSTRAINT notifications_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT notifications_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    CONSTRAINT notifications_type_check CHECK (type ~ '^[a-z_]+(\.[a-z_]+)*$'),
+    CONSTRAINT notifications_type_check CHECK (type ~ '@visible@'),
     CONSTRAINT notifications_payload_check CHECK (jsonb_typeof(payload) = 'object'),
-    CONSTRAINT notifications_channel_check CHECK (channel IN ('in_app', 'email', 'push')),
+    CONSTRAINT notifications_channel_check CHECK (channel ~ '@visible@' AND char_length(channel) <= 60),
     CONSTRAINT notifications_delivery_status_check CHECK (delivery_status IN ('pending', 'delivered', 'failed'))
 );
 COMMENT ON TABLE notifications IS
@@ -67,6 +66,7 @@ COMMENT ON TABLE notifications IS
 SELECT community_core.create_value_rules('notifications', '{"read_at": "finite"}');
 COMMENT ON COLUMN notifications.payload IS
     'The ids of the rows that it concerns. Their content is not copied, so only people who may still read them can.';
+COMMENT ON COLUMN notifications.channel IS 'in_app, email or push. The server inserts and sends the rows of any other channel itself.';
 COMMENT ON COLUMN notifications.delivery_status IS
     'Of email and push: pending until a worker of the service has sent it. The application shows in_app whatever it says.';
 
@@ -159,12 +159,12 @@ $$Notifies a person on each channel that the person's preferences leave on for t
 The channels are `in_app`, `email` and `push`. Preferences apply to one space or to all.
 Arguments:
 - profile_id: The person, by the id of the account. NULL notifies nobody.
-- type: The type, as words joined by dots.
+- type: The type, such as `badge.awarded`.
 - payload: The ids of the rows that the notification is about, as a JSON object.
 - space_id: The space that the notification is about, or NULL.
 Errors:
 - 23503: The person or the space does not exist.
-- 23514: The type has another form.
+- 23514: The type is blank, or the payload is not an object.
 Example:
 -- As the service:
 SELECT notify(:'ben', 'badge.awarded', '{"badge": "teacher"}');

@@ -134,7 +134,7 @@ $$;
 COMMENT ON FUNCTION tell_of_sanction() IS
     'Trigger: a person learns of a sanction and of what became of an appeal, but not of a shadow_ban. Argument: the type of the notification.';
 CREATE OR REPLACE TRIGGER sanctions_tell_imposed
-    AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type <> 'shadow_ban')
+    AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type <> 'shadow_ban' AND NEW.ended_at IS NULL)
     EXECUTE FUNCTION tell_of_sanction('sanction.imposed');
 CREATE OR REPLACE TRIGGER sanctions_tell_reversed
     AFTER UPDATE OF status ON sanctions FOR EACH ROW

@@ -121,7 +121,7 @@ CREATE OR REPLACE TRIGGER comments_withdraw_news_on_delete
 CREATE OR REPLACE TRIGGER sanctions_withdraw_news
     AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type = 'shadow_ban') EXECUTE FUNCTION @private@.follow_removed_content();
 CREATE OR REPLACE TRIGGER direct_message_messages_withdraw_news
-    AFTER UPDATE OF deleted_at OR DELETE ON direct_message_messages FOR EACH ROW
+    AFTER UPDATE OF status, deleted_at OR DELETE ON direct_message_messages FOR EACH ROW
     WHEN (OLD.deleted_at IS NULL) EXECUTE FUNCTION @private@.follow_removed_content();
 
 CREATE OR REPLACE FUNCTION @private@.withdraw_blocked_news() RETURNS trigger

@@ -26,17 +26,17 @@ CREATE TABLE posts (
     CONSTRAINT posts_author_id_fkey FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT posts_template_id_space_id_fkey FOREIGN KEY (template_id, space_id)
         REFERENCES post_templates (id, space_id) ON UPDATE CASCADE ON DELETE SET NULL (template_id),
-    CONSTRAINT posts_post_type_check CHECK (post_type IN ('post', 'question')),
+    CONSTRAINT posts_post_type_check CHECK (post_type ~ '@visible@' AND char_length(post_type) <= 60),
     CONSTRAINT posts_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 300),
     CONSTRAINT posts_body_check CHECK (char_length(body) <= 100000),
-    CONSTRAINT posts_content_check CHECK (jsonb_typeof(content) = 'object'),
     CONSTRAINT posts_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted'))
 );
 COMMENT ON TABLE posts IS 'Posts of a space, questions included. People who read the space read them.';
 COMMENT ON COLUMN posts.author_id IS 'The author; NULL after the account is deleted.';
+COMMENT ON COLUMN posts.post_type IS 'post, question, or a word of the application''s, such as article. Only a question takes answers.';
 COMMENT ON COLUMN posts.template_id IS 'The template it was written by, whose required sections content has; NULL: none.';
 COMMENT ON COLUMN posts.body IS 'The text, at most 100,000 characters.';
-COMMENT ON COLUMN posts.content IS 'The editor''s structure, an object; the sections of a template are its keys.';
+COMMENT ON COLUMN posts.content IS 'The editor''s structure, as any JSON. The sections of a template are its keys.';
 COMMENT ON COLUMN posts.state IS
     'published; held, quarantined or removed by moderation: for the author and moderators; deleted by its author: for moderators. Written by functions.';
 COMMENT ON COLUMN posts.hidden_until IS

@@ -48,7 +48,9 @@ CREATE OR REPLACE FUNCTION has_privilege(profile_id uuid, space_id uuid, action 
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_column
 BEGIN
-    IF has_privilege.action NOT IN ('vote_down', 'create_tag', 'edit', 'suggest_synonym', 'close') THEN
+    IF has_privilege.action NOT IN ('vote_down', 'create_tag', 'edit', 'suggest_synonym', 'close')
+       -- The application may have extended the list of actions.
+       AND NOT EXISTS (SELECT FROM @schema@.privilege_thresholds t WHERE t.action = has_privilege.action) THEN
         RAISE EXCEPTION 'there is no privilege %', has_privilege.action USING ERRCODE = 'invalid_parameter_value',
             HINT = 'Give vote_down, create_tag, edit, suggest_synonym or close.';
     END IF;

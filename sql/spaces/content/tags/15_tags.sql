@@ -11,14 +11,14 @@ CREATE TABLE tags (
     CONSTRAINT tags_id_space_id_key UNIQUE (id, space_id),
     CONSTRAINT tags_space_id_name_key UNIQUE (space_id, name),
     CONSTRAINT tags_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    CONSTRAINT tags_name_check CHECK (name = lower(name) AND name !~ '\s' AND char_length(name) BETWEEN 1 AND 60),
+    CONSTRAINT tags_name_check CHECK (name = lower(name) AND name !~ '[\t-\r]' AND char_length(name) BETWEEN 1 AND 60),
     CONSTRAINT tags_description_check CHECK (char_length(description) <= 10000)
 );
 COMMENT ON TABLE tags IS 'The tags of a space. Read by those who read the space.';
-COMMENT ON COLUMN tags.name IS 'Lower case, without white space, at most 60 characters.';
+COMMENT ON COLUMN tags.name IS 'One line of at most 60 characters, stored in lower case.';
 COMMENT ON COLUMN tags.post_count IS 'The number of published posts with this tag, maintained by the counter engine. Posts under a shadow ban count.';
 SELECT community_core.create_value_rules('tags', '{"name": "tag", "description": "text 10000"}', quota => 'listings',
-    checks => '{"tags_name_check": "name must be one word without spaces, such as raised-beds"}');
+    checks => '{"tags_name_check": "name must be one line of text, such as raised beds"}');
 
 CREATE POLICY tags_select_reader ON tags
     FOR SELECT TO anon, authenticated USING (community_core.memoized('may_read_space(uuid)', space_id));

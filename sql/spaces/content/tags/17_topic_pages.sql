@@ -12,14 +12,17 @@ CREATE TABLE topic_pages (
         REFERENCES tags (id, space_id) ON DELETE CASCADE,
     CONSTRAINT topic_pages_featured_ids_check CHECK (
         jsonb_typeof(featured_ids) = 'array'
-        AND NOT jsonb_path_exists(featured_ids, '$[*] ? (!(@.type == "post" || @.type == "event") || !(@.id like_regex "^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$"))'))
+        AND NOT jsonb_path_exists(featured_ids, '$[*] ? (!(
+            (@.type() == "string" && @ like_regex "^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$" flag "i")
+            || ((!exists(@.type) || @.type == "post" || @.type == "event")
+                && @.id like_regex "^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$" flag "i")))'))
 );
 COMMENT ON TABLE topic_pages IS 'The page of a tag, arranged by moderators. Read by those who read the space.';
 COMMENT ON COLUMN topic_pages.featured_ids IS
-    'Posts and events of the space, in order: [{"type": "post", "id": …}, {"type": "event", "id": …}].';
+    'Posts and events of the space, in order: a list of ids, or [{"type": "post", "id": …}, {"type": "event", "id": …}].';
 SELECT community_core.create_value_rules('topic_pages',
     '{"layout": "json", "hero_content": "json", "featured_ids": "json"}',
-    checks => '{"topic_pages_featured_ids_check": "featured_ids must be a JSON array of objects with a type, post or event, and an id"}');
+    checks => '{"topic_pages_featured_ids_check": "featured_ids must be a JSON array of ids, or of objects with an id and perhaps a type, post or event"}');
 CREATE INDEX topic_pages_tag_id_space_id_idx ON topic_pages (tag_id, space_id);
 CREATE INDEX topic_pages_space_id_idx ON topic_pages (space_id);
 
@@ -42,21 +45,17 @@ SELECT community_core.protect_columns('topic_pages', maintained => '{updated_at}
 CREATE OR REPLACE FUNCTION check_featured() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    entry jsonb;
-    found boolean;
+    kind     text;
+    featured uuid;
 BEGIN
-    FOR entry IN SELECT jsonb_array_elements(NEW.featured_ids) LOOP
-        IF entry ->> 'type' = 'post' THEN
-            found := EXISTS (SELECT FROM @schema@.posts p
-                             WHERE p.id = (entry ->> 'id')::uuid AND p.space_id = NEW.space_id);
-        ELSIF to_regclass('@schema@.events') IS NULL THEN
-            found := false;
-        ELSE
-            EXECUTE 'SELECT EXISTS (SELECT FROM @schema@.events e WHERE e.id = $1 AND e.space_id = $2)'
-                INTO found USING (entry ->> 'id')::uuid, NEW.space_id;
+    FOR kind, featured IN SELECT e.entry ->> 'type', coalesce(e.entry ->> 'id', e.entry #>> '{}')
+                          FROM jsonb_array_elements(NEW.featured_ids) AS e (entry) LOOP
+        PERFORM FROM @schema@.posts p WHERE p.id = featured AND p.space_id = NEW.space_id AND kind IS DISTINCT FROM 'event';
+        IF NOT FOUND AND kind IS DISTINCT FROM 'post' AND to_regclass('@schema@.events') IS NOT NULL THEN
+            PERFORM FROM @schema@.events e WHERE e.id = featured AND e.space_id = NEW.space_id;
         END IF;
-        IF NOT found THEN
-            RAISE EXCEPTION 'there is no % % in space %', entry ->> 'type', entry ->> 'id', NEW.space_id
+        IF NOT FOUND THEN
+            RAISE EXCEPTION 'there is no % % in space %', coalesce(kind, 'post or event'), featured, NEW.space_id
                 USING ERRCODE = 'foreign_key_violation', HINT = 'Feature posts and events of the tag''s space.';
         END IF;
     END LOOP;

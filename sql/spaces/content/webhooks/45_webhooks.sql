@@ -56,8 +56,7 @@ CREATE TABLE webhooks (
     CONSTRAINT webhooks_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
     CONSTRAINT webhooks_target_url_check CHECK (is_public_https(target_url)),
     CONSTRAINT webhooks_event_types_check CHECK (
-        cardinality(event_types) BETWEEN 1 AND 100 AND array_position(event_types, NULL) IS NULL
-        AND array_to_string(event_types, ' ') ~ '^(\*|[a-z_]+(\.[a-z_]+)*)( (\*|[a-z_]+(\.[a-z_]+)*))*$'),
+        cardinality(event_types) BETWEEN 1 AND 100 AND array_position(event_types, NULL) IS NULL AND '' <> ALL (event_types)),
     CONSTRAINT webhooks_status_check CHECK (status IN ('active', 'paused'))
 );
 COMMENT ON TABLE webhooks IS

@@ -76,7 +76,7 @@ CREATE OR REPLACE TRIGGER reports_emit_resolved
     WHEN (OLD.status IS DISTINCT FROM NEW.status AND NEW.status IN ('upheld', 'dismissed'))
     EXECUTE FUNCTION emit_row_event('report.resolved', 'id', 'target_type', 'target_id', 'status');
 CREATE OR REPLACE TRIGGER sanctions_emit_imposed
-    AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type <> 'shadow_ban')
+    AFTER INSERT ON sanctions FOR EACH ROW WHEN (NEW.type <> 'shadow_ban' AND NEW.ended_at IS NULL)
     EXECUTE FUNCTION emit_row_event('sanction.imposed', 'id', 'type', 'profile_id', 'target_type', 'target_id', 'expires_at');
 CREATE OR REPLACE TRIGGER sanctions_emit_ended
     AFTER UPDATE OF status ON sanctions FOR EACH ROW

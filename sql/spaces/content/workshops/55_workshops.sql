@@ -15,12 +15,11 @@ CREATE TABLE workshops (
     CONSTRAINT workshops_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
     CONSTRAINT workshops_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 200),
     CONSTRAINT workshops_description_check CHECK (char_length(description) <= 100000),
-    CONSTRAINT workshops_curriculum_check CHECK (jsonb_typeof(curriculum) = 'array'),
     CONSTRAINT workshops_status_check CHECK (status IN ('draft', 'published', 'completed', 'cancelled'))
 );
 COMMENT ON TABLE workshops IS
     'Courses of a space, planned by its moderators. A draft is seen by them alone; from then on who reads the space reads it.';
-COMMENT ON COLUMN workshops.curriculum IS 'The topics, an ordered list.';
+COMMENT ON COLUMN workshops.curriculum IS 'The topics, as any JSON.';
 COMMENT ON COLUMN workshops.status IS 'draft, published, then completed or cancelled; see keep_lifecycle.';
 SELECT community_core.create_value_rules('workshops',
     '{"title": "text 200", "description": "text 100000", "curriculum": "json 1000000", "prerequisites": "text 100000",

@@ -41,7 +41,9 @@ BEGIN
         END IF;
         -- Locks the workshop until the enrolment commits, so that it cannot be cancelled meanwhile.
         -- Under a shared lock, two enrolments would deadlock if each then updated the workshop, as a rollup does.
-        PERFORM FROM @schema@.workshops w WHERE w.id = NEW.workshop_id AND w.status = 'published' FOR NO KEY UPDATE;
+        PERFORM FROM @schema@.workshops w
+        WHERE w.id = NEW.workshop_id AND (w.status = 'published' OR (w.status = 'completed' AND community_core.is_service()))
+        FOR NO KEY UPDATE;
         IF NOT FOUND THEN
             RAISE EXCEPTION 'workshop % takes no participants', NEW.workshop_id
                 USING ERRCODE = 'check_violation', HINT = 'A workshop is open while it is published.';
@@ -54,8 +56,7 @@ BEGIN
             NEW.status := 'enrolled';
         END IF;
     END IF;
-    NEW.completed_at := CASE WHEN NEW.status <> 'completed' THEN NULL
-                             WHEN is_new OR OLD.completed_at IS NULL THEN now() ELSE OLD.completed_at END;
+    NEW.completed_at := CASE NEW.status WHEN 'completed' THEN coalesce(OLD.completed_at, NEW.completed_at, now()) END;
     IF NEW.feedback_score IS NOT NULL AND (is_new OR NEW.feedback_score IS DISTINCT FROM OLD.feedback_score) THEN
         IF NEW.profile_id IS DISTINCT FROM auth.uid() AND NOT @schema@.is_staff() THEN
             RAISE EXCEPTION 'the feedback of enrolment % is the participant''s own', NEW.id
@@ -73,7 +74,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION settle_enrollment() IS
-    'Trigger: only a published workshop takes people; a progress of 100 completes; feedback comes from the participant, once there was something to judge. Errors: 42501, 23514.';
+    'Trigger: only a published workshop takes people, and a completed one those whom the server imports; a progress of 100 completes; feedback comes from the participant, once there was something to judge. Errors: 42501, 23514.';
 CREATE OR REPLACE TRIGGER workshop_enrollments_settle
     BEFORE INSERT OR UPDATE ON workshop_enrollments FOR EACH ROW EXECUTE FUNCTION settle_enrollment();
 

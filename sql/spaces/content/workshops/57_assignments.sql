@@ -11,14 +11,12 @@ CREATE TABLE assignments (
     updated_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT assignments_pkey PRIMARY KEY (id),
     CONSTRAINT assignments_workshop_id_fkey FOREIGN KEY (workshop_id) REFERENCES workshops (id) ON DELETE CASCADE,
-    CONSTRAINT assignments_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 200),
-    CONSTRAINT assignments_rubric_check CHECK (jsonb_typeof(rubric) IN ('object', 'array'))
+    CONSTRAINT assignments_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 200)
 );
 COMMENT ON TABLE assignments IS 'Assignments of workshops, with their due dates; read by the enrolled and the moderators.';
 COMMENT ON COLUMN assignments.due_at IS 'Later submissions are marked late; NULL: none are.';
 SELECT community_core.create_value_rules('assignments',
-    '{"title": "text 200", "description": "text 100000", "rubric": "json", "due_at": "finite"}', quota => 'listings',
-    checks => '{"assignments_rubric_check": "rubric must be a JSON object or array"}');
+    '{"title": "text 200", "description": "text 100000", "rubric": "json", "due_at": "finite"}', quota => 'listings');
 CREATE INDEX assignments_workshop_id_idx ON assignments (workshop_id, due_at);
 
 CREATE TABLE assignment_submissions (
@@ -41,8 +39,7 @@ CREATE TABLE assignment_submissions (
         (submission_url ~ '@visible@' AND char_length(submission_url) <= 2000) OR (submission_url IS NULL AND profile_id IS NULL)),
     CONSTRAINT assignment_submissions_status_check CHECK (status IN ('submitted', 'graded')),
     CONSTRAINT assignment_submissions_graded_check CHECK (
-        (status = 'graded') = (grade IS NOT NULL) AND (status = 'graded') = (reviewed_at IS NOT NULL)
-        AND (feedback IS NULL OR status = 'graded')),
+        (status = 'graded') = (grade IS NOT NULL) AND (status <> 'graded' OR reviewed_at IS NOT NULL)),
     CONSTRAINT assignment_submissions_grade_check CHECK (grade BETWEEN 0 AND 100),
     CONSTRAINT assignment_submissions_feedback_check CHECK (char_length(feedback) <= 10000)
 );
@@ -71,7 +68,8 @@ BEGIN
         RAISE EXCEPTION 'assignment % is not open to you', NEW.assignment_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Enrol in its workshop first.';
     END IF;
-    NEW.submitted_at := now();
+    -- The server can import a time. protect_columns has reset that of a member.
+    NEW.submitted_at := coalesce(CASE TG_OP WHEN 'INSERT' THEN NEW.submitted_at END, now());
     NEW.is_late := coalesce(NEW.submitted_at > (SELECT a.due_at FROM @schema@.assignments a WHERE a.id = NEW.assignment_id),
                             false);
     RETURN NEW;

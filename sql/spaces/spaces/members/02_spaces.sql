@@ -15,7 +15,7 @@ CREATE TABLE spaces (
     CONSTRAINT spaces_pkey PRIMARY KEY (id),
     CONSTRAINT spaces_slug_key UNIQUE (slug),
     CONSTRAINT spaces_created_by_fkey FOREIGN KEY (created_by) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT spaces_slug_check CHECK (slug ~ '^[a-z0-9]+(-[a-z0-9]+)*$' AND char_length(slug) <= 60),
+    CONSTRAINT spaces_slug_check CHECK (slug ~ '^[^[:space:][:cntrl:]/\\?#%]+$' AND slug NOT IN ('.', '..') AND char_length(slug) <= 60),
     CONSTRAINT spaces_name_check CHECK (name ~ '@visible@' AND char_length(name) <= 100),
     CONSTRAINT spaces_description_check CHECK (char_length(description) <= 10000),
     CONSTRAINT spaces_rules_check CHECK (char_length(rules) <= 100000),
@@ -24,26 +24,23 @@ CREATE TABLE spaces (
     CONSTRAINT spaces_language_check CHECK (language = ANY ('{simple,arabic,armenian,basque,catalan,danish,dutch,english,
         finnish,french,german,greek,hindi,hungarian,indonesian,irish,italian,lithuanian,nepali,norwegian,portuguese,
         romanian,russian,serbian,spanish,swedish,tamil,turkish,yiddish}')),
-    -- A flag is on or off.
-    CONSTRAINT spaces_feature_flags_check CHECK (
-        jsonb_typeof(feature_flags) = 'object'
-        AND NOT jsonb_path_exists(feature_flags, '$.* ? (@.type() != "boolean")'))
+    CONSTRAINT spaces_feature_flags_check CHECK (jsonb_typeof(feature_flags) = 'object')
 );
 COMMENT ON TABLE spaces IS
     'Spaces: communities with a name, rules and flags. public: everybody reads it, including guests; restricted: everybody finds it, members read its content; private: only members see it.';
-COMMENT ON COLUMN spaces.slug IS 'Its name in an address: lower-case letters and digits, single hyphens between, at most 60 characters.';
+COMMENT ON COLUMN spaces.slug IS 'Its name in an address: at most 60 characters, without spaces, slashes, ?, # or %. Stored in lower case.';
 SELECT community_core.create_value_rules('spaces',
     '{"slug": "slug 60", "name": "name 100", "description": "text 10000", "rules": "text 100000", "language": "slug",
       "feature_flags": "json"}', quota => 'groups',
-    checks => '{"spaces_slug_check": "slug must consist of letters a to z and digits, with single hyphens between them",
+    checks => '{"spaces_slug_check": "slug must fit between two slashes of an address, without spaces, slashes, ?, # or %",
                 "spaces_language_check": "language must be a language that PostgreSQL stems, such as english, or simple",
-                "spaces_feature_flags_check": "feature_flags must be a JSON object of true and false"}');
+                "spaces_feature_flags_check": "feature_flags must be a JSON object"}');
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON spaces FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('created_by');
 SELECT community_core.protect_columns('spaces', maintained => '{updated_at}', server => '{created_by,created_at}');
 COMMENT ON COLUMN spaces.language IS 'The language that search reads the words of the space in: english, german, simple for none, …';
 COMMENT ON COLUMN spaces.created_by IS 'The founder, who became its first owner; NULL after the account is deleted.';
-COMMENT ON COLUMN spaces.feature_flags IS 'Flags that are on or off; each change is in feature_flag_audit.';
+COMMENT ON COLUMN spaces.feature_flags IS 'An object from the names of flags to any values; each change is in feature_flag_audit.';
 CREATE INDEX spaces_name_idx ON spaces (name);
 CREATE INDEX spaces_public_idx ON spaces (id) WHERE visibility = 'public';
 CREATE INDEX spaces_created_by_idx ON spaces (created_by);
@@ -58,10 +55,11 @@ CREATE TABLE feature_flag_audit (
     payload     jsonb       NOT NULL,
     created_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT feature_flag_audit_pkey PRIMARY KEY (id),
-    CONSTRAINT feature_flag_audit_change_type_check CHECK (change_type IN ('added', 'changed', 'removed'))
+    CONSTRAINT feature_flag_audit_change_type_check CHECK (change_type ~ '@visible@' AND char_length(change_type) <= 60)
 );
 COMMENT ON TABLE feature_flag_audit IS
     'Every change of a feature flag, written by a trigger. It has no foreign keys, so that it outlives the space and the person.';
+COMMENT ON COLUMN feature_flag_audit.change_type IS 'added, changed, removed, or a word of the application''s.';
 COMMENT ON COLUMN feature_flag_audit.actor_id IS 'The person who changed the flag; NULL if nobody was signed in.';
 COMMENT ON COLUMN feature_flag_audit.payload IS 'The value before and after: {"from": …, "to": …}.';
 CREATE INDEX feature_flag_audit_space_id_idx ON feature_flag_audit (space_id, created_at);

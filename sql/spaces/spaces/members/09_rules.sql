@@ -11,12 +11,12 @@ CREATE TABLE space_rules (
     -- Deferred, so that one statement can exchange two.
     CONSTRAINT space_rules_space_id_type_position_key UNIQUE (space_id, type, position) DEFERRABLE,
     CONSTRAINT space_rules_type_check CHECK (type IN ('rule', 'flair', 'template', 'automod')),
-    CONSTRAINT space_rules_position_check CHECK (position > 0)
+    CONSTRAINT space_rules_position_check CHECK (position >= 0)
 );
 COMMENT ON TABLE space_rules IS
     'The rules, flairs and templates of a space in their order, read by everybody who sees the space; automod entries are for moderators.';
 COMMENT ON COLUMN space_rules.value IS 'The content, as the application shows it.';
-COMMENT ON COLUMN space_rules.position IS 'Its place among those of its type, from 1.';
+COMMENT ON COLUMN space_rules.position IS 'Its place among those of its type, from 0 or 1.';
 SELECT community_core.create_value_rules('space_rules', '{"value": "json"}');
 
 CREATE POLICY space_rules_select_anon ON space_rules

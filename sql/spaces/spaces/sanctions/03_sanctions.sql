@@ -60,3 +60,15 @@ CREATE INDEX sanctions_expires_at_idx ON sanctions (expires_at) WHERE status IN 
 CREATE INDEX sanctions_shadow_ban_idx ON sanctions (profile_id, space_id)
     WHERE type = 'shadow_ban' AND status IN ('active', 'appealed');
 CREATE INDEX sanctions_target_id_idx ON sanctions (target_id) WHERE target_id IS NOT NULL;
+
+CREATE OR REPLACE FUNCTION @private@.date_sanction_end() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    NEW.ended_at := least(NEW.expires_at, now());
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.date_sanction_end() IS 'Trigger: sets ended_at if the server ends a sanction by its status alone.';
+CREATE OR REPLACE TRIGGER sanctions_date_end
+    BEFORE INSERT OR UPDATE OF status ON sanctions FOR EACH ROW WHEN (NEW.status IN ('reversed', 'expired') AND NEW.ended_at IS NULL)
+    EXECUTE FUNCTION @private@.date_sanction_end();

@@ -11,7 +11,7 @@ CREATE TABLE audit_logs (
     metadata    jsonb,
     created_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT audit_logs_pkey PRIMARY KEY (id),
-    CONSTRAINT audit_logs_action_check CHECK (action ~ '^[a-z]+(_[a-z]+)*$' AND char_length(action) <= 60)
+    CONSTRAINT audit_logs_action_check CHECK (action ~ '@visible@' AND char_length(action) <= 60)
 );
 COMMENT ON TABLE audit_logs IS
     'Every action of the staff of a space or of the site, written by the database alone. Each space has a hash chain, and the site has one. Kept for ever. It has no foreign keys, so that entries outlive the rows that they describe.';
@@ -153,12 +153,12 @@ $$;
 COMMENT ON FUNCTION log_staff_action(text, text, uuid, uuid, jsonb) IS
 $$Logs an action that changes no row, such as reading a message or exporting data, and returns the id of the entry.
 Arguments:
-- action: The action, as one word in lower case.
+- action: The action, in at most 60 characters.
 - entity_type, entity_id: The kind and the id of the action's object.
 - space_id: The space. NULL means the whole site.
 - details: The reason and other details, as JSON.
 Errors:
-- 23514: The action has another form, or `entity_type` or `details` is too large.
+- 23514: The action is blank, or the action, `entity_type` or `details` is too large.
 - 42501: The caller is neither staff nor a moderator of the space.
 Example:
 -- As Ada:
