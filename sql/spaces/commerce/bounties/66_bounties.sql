@@ -105,7 +105,7 @@ CREATE TABLE bounty_transactions (
         ELSE false END),
     CONSTRAINT bounty_transactions_recipient_id_check CHECK ((recipient_id IS NOT NULL) = (to_account = 'recipient')),
     CONSTRAINT bounty_transactions_reason_check CHECK (
-        (reason IS NOT NULL) = (transaction_type = 'disputed') AND reason ~ '@visible@' AND char_length(reason) <= 10000),
+        (reason IS NOT NULL) = (transaction_type = 'disputed') AND @private@.is_visible_text(reason, 10000)),
     CONSTRAINT bounty_transactions_reference_check CHECK (char_length(reference) BETWEEN 1 AND 255)
 );
 COMMENT ON TABLE bounty_transactions IS

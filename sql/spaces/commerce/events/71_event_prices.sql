@@ -14,7 +14,7 @@ CREATE TABLE event_ticket_types (
     CONSTRAINT event_ticket_types_event_id_id_key UNIQUE (event_id, id),
     CONSTRAINT event_ticket_types_event_id_name_key UNIQUE (event_id, name),
     CONSTRAINT event_ticket_types_event_id_fkey FOREIGN KEY (event_id) REFERENCES events (id) ON DELETE CASCADE,
-    CONSTRAINT event_ticket_types_name_check CHECK (name ~ '@visible@' AND char_length(name) <= 50),
+    CONSTRAINT event_ticket_types_name_check CHECK (@private@.is_visible_text(name, 50)),
     CONSTRAINT event_ticket_types_description_check CHECK (char_length(description) <= 1000),
     CONSTRAINT event_ticket_types_price_check CHECK (price >= 0),
     CONSTRAINT event_ticket_types_capacity_check CHECK (capacity > 0),

@@ -90,7 +90,7 @@ CREATE TABLE payment_methods (
     CONSTRAINT payment_methods_id_profile_id_key UNIQUE (id, profile_id),
     CONSTRAINT payment_methods_provider_external_id_key UNIQUE (provider, external_id),
     CONSTRAINT payment_methods_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
-    CONSTRAINT payment_methods_provider_check CHECK (provider ~ '@visible@' AND char_length(provider) <= 63),
+    CONSTRAINT payment_methods_provider_check CHECK (@private@.is_visible_text(provider, 63)),
     CONSTRAINT payment_methods_external_id_check CHECK (char_length(external_id) BETWEEN 1 AND 255),
     CONSTRAINT payment_methods_status_check CHECK (status IN ('active', 'expired', 'removed')),
     CONSTRAINT payment_methods_pii_check CHECK (num_nulls(pii_ciphertext, pii_iv, pii_tag, encrypted_at) IN (0, 4)),

@@ -18,7 +18,7 @@ CREATE TABLE payout_accounts (
     CONSTRAINT payout_accounts_pkey PRIMARY KEY (id),
     CONSTRAINT payout_accounts_provider_external_account_id_key UNIQUE (provider, external_account_id),
     CONSTRAINT payout_accounts_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT payout_accounts_provider_check CHECK (provider ~ '@visible@' AND char_length(provider) <= 63),
+    CONSTRAINT payout_accounts_provider_check CHECK (@private@.is_visible_text(provider, 63)),
     CONSTRAINT payout_accounts_external_account_id_check CHECK (char_length(external_account_id) BETWEEN 1 AND 255),
     CONSTRAINT payout_accounts_status_check CHECK (status IN ('active', 'disabled', 'closed')),
     CONSTRAINT payout_accounts_kyc_status_check CHECK (kyc_status IN ('pending', 'verified', 'rejected')),

@@ -39,6 +39,19 @@ COMMENT ON FUNCTION backfill_comment_paths() IS
     'Sets path, thread_root_id and space_id of the comments of a table that was there before the module, from parent_id where it has one; the installation calls it. Returns how many; 0 where they have their places. Volatile. Errors: 23503 a parent that is not there, or a circle. Example: SELECT backfill_comment_paths()';
 SELECT backfill_comment_paths();
 
+-- A function, because PostgreSQL parses the text of a constraint for each statement.
+CREATE OR REPLACE FUNCTION @private@.is_comment_path(path text, root_id uuid, parent_id uuid, comment_id uuid) RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN length(path) % 32 = 0 AND right(path, 32) = replace(comment_id::text, '-', '')
+       AND left(path, 32) = replace(root_id::text, '-', '')
+       AND coalesce(replace(parent_id::text, '-', ''), '') = right(left(path, -32), 32);
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_comment_path(text, uuid, uuid, uuid) IS
+    'Internal. Checks whether a path has the ids from the root to the comment, with 32 hexadecimal digits each. Immutable.';
+GRANT EXECUTE ON FUNCTION @private@.is_comment_path(text, uuid, uuid, uuid) TO PUBLIC;
+
 CREATE TABLE comments (
     id             uuid        NOT NULL DEFAULT uuid_v7(),
     space_id       uuid        NOT NULL,
@@ -64,15 +77,10 @@ CREATE TABLE comments (
     -- A comment stands under the same post as what it answers, and does not vanish from above its answers.
     CONSTRAINT comments_parent_id_post_id_fkey FOREIGN KEY (parent_id, post_id) REFERENCES comments (id, post_id),
     CONSTRAINT comments_author_id_fkey FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
-    CONSTRAINT comments_body_check CHECK (body ~ '@visible@' AND char_length(body) <= 10000),
+    CONSTRAINT comments_body_check CHECK (@private@.is_visible_text(body, 10000)),
     CONSTRAINT comments_mentions_check CHECK (cardinality(mentions) <= 50),
     CONSTRAINT comments_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted')),
-    -- The path is the ids from the root to the comment, 32 hexadecimal digits each.
-    CONSTRAINT comments_path_check CHECK (
-        length(path) % 32 = 0
-        AND right(path, 32) = replace(id::text, '-', '')
-        AND left(path, 32) = replace(thread_root_id::text, '-', '')
-        AND coalesce(replace(parent_id::text, '-', ''), '') = right(left(path, -32), 32))
+    CONSTRAINT comments_path_check CHECK (@private@.is_comment_path(path, thread_root_id, parent_id, id))
 );
 COMMENT ON TABLE comments IS 'Comments on a post or on an answer, and answers to comments. Read by those who read the space.';
 COMMENT ON COLUMN comments.answer_id IS 'The answer commented on; NULL: the post itself. As its parent''s.';

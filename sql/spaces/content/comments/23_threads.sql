@@ -5,22 +5,26 @@
 CREATE OR REPLACE FUNCTION admit_comment() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    author uuid;
+    author      uuid;
+    locked_post uuid;
 BEGIN
-    SELECT p.space_id, p.author_id INTO NEW.space_id, author FROM @schema@.posts p WHERE p.id = NEW.post_id;
+    SELECT p.space_id, p.author_id, CASE WHEN p.locked_at IS NOT NULL THEN p.id END INTO NEW.space_id, author, locked_post
+    FROM @schema@.posts p WHERE p.id = NEW.post_id;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'there is no post % that you can read', NEW.post_id
             USING ERRCODE = 'foreign_key_violation', HINT = 'Give the id of the post that the comment is on.';
     END IF;
-    PERFORM @schema@.require_writer(NEW.space_id, NEW.author_id);
-    PERFORM @schema@.require_open_thread(NEW.post_id, author);
+    IF (NEW.author_id = auth.uid() AND @schema@.may_write_in(NEW.space_id)) IS NOT TRUE THEN
+        PERFORM @schema@.require_writer(NEW.space_id, NEW.author_id);
+    END IF;
+    PERFORM @schema@.require_open_thread(locked_post, author);
     IF NEW.answer_id IS NOT NULL THEN
         SELECT a.author_id INTO author FROM @schema@.answers a WHERE a.id = NEW.answer_id;
         IF NOT FOUND THEN
             RAISE EXCEPTION 'there is no answer % that you can read', NEW.answer_id
                 USING ERRCODE = 'foreign_key_violation', HINT = 'Leave answer_id out for a comment on the post itself.';
         END IF;
-        PERFORM @schema@.require_open_thread(NEW.post_id, author);
+        PERFORM @schema@.require_open_thread(NULL, author);
     END IF;
     IF NEW.parent_id IS NOT NULL THEN
         SELECT c.author_id INTO author FROM @schema@.comments c WHERE c.id = NEW.parent_id AND c.post_id = NEW.post_id;
@@ -28,7 +32,7 @@ BEGIN
             RAISE EXCEPTION 'there is no comment % on post % that you can read', NEW.parent_id, NEW.post_id
                 USING ERRCODE = 'foreign_key_violation', HINT = 'A comment answers a comment on the same post.';
         END IF;
-        PERFORM @schema@.require_open_thread(NEW.post_id, author);
+        PERFORM @schema@.require_open_thread(NULL, author);
     END IF;
     RETURN NEW;
 END;

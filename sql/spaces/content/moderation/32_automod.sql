@@ -110,18 +110,20 @@ CREATE OR REPLACE FUNCTION screen_content() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     writer  CONSTANT uuid := CASE TG_OP WHEN 'INSERT' THEN NEW.author_id ELSE coalesce(auth.uid(), NEW.author_id) END;
-    limited boolean;
     texts   text[];
     verdict record;
 BEGIN
-    SELECT pg_catalog.bool_or(r.rule_type = 'rate_limit') INTO limited
-    FROM @schema@.automod_rules r WHERE r.space_id = NEW.space_id AND r.enabled;
-    IF TG_WHEN = 'BEFORE'
-       AND (limited IS NULL OR EXISTS (SELECT FROM @schema@.space_members m
-                                       WHERE m.space_id = NEW.space_id AND m.profile_id = writer AND m.role <> 'member')) THEN
+    -- Most spaces have no rules.
+    PERFORM FROM @schema@.automod_rules r WHERE r.space_id = NEW.space_id AND r.enabled;
+    IF TG_WHEN = 'BEFORE' AND NOT FOUND THEN
         RETURN NEW;
     END IF;
-    IF limited AND TG_OP = 'INSERT' AND TG_WHEN = 'BEFORE' THEN
+    PERFORM FROM @schema@.space_members m WHERE m.space_id = NEW.space_id AND m.profile_id = writer AND m.role <> 'member';
+    IF TG_WHEN = 'BEFORE' AND FOUND THEN
+        RETURN NEW;
+    END IF;
+    PERFORM FROM @schema@.automod_rules r WHERE r.space_id = NEW.space_id AND r.enabled AND r.rule_type = 'rate_limit';
+    IF FOUND AND TG_OP = 'INSERT' AND TG_WHEN = 'BEFORE' THEN
         UPDATE @schema@.space_members m SET last_active_at = pg_catalog.now()
         WHERE m.space_id = NEW.space_id AND m.profile_id = writer;
     END IF;

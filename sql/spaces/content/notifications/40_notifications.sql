@@ -15,8 +15,8 @@ CREATE TABLE notification_preferences (
         FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT notification_preferences_space_id_fkey
         FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    CONSTRAINT notification_preferences_content_type_check CHECK (content_type ~ '@visible@'),
-    CONSTRAINT notification_preferences_channel_check CHECK (channel ~ '@visible@' AND char_length(channel) <= 60),
+    CONSTRAINT notification_preferences_content_type_check CHECK (@private@.is_visible_text(content_type)),
+    CONSTRAINT notification_preferences_channel_check CHECK (@private@.is_visible_text(channel, 60)),
     CONSTRAINT notification_preferences_preference_check CHECK (preference IN ('on', 'off'))
 );
 COMMENT ON TABLE notification_preferences IS
@@ -56,9 +56,9 @@ CREATE TABLE notifications (
     CONSTRAINT notifications_pkey PRIMARY KEY (id),
     CONSTRAINT notifications_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT notifications_space_id_fkey FOREIGN KEY (space_id) REFERENCES spaces (id) ON DELETE CASCADE,
-    CONSTRAINT notifications_type_check CHECK (type ~ '@visible@'),
+    CONSTRAINT notifications_type_check CHECK (type <> ''),
     CONSTRAINT notifications_payload_check CHECK (jsonb_typeof(payload) = 'object'),
-    CONSTRAINT notifications_channel_check CHECK (channel ~ '@visible@' AND char_length(channel) <= 60),
+    CONSTRAINT notifications_channel_check CHECK (channel <> ''),
     CONSTRAINT notifications_delivery_status_check CHECK (delivery_status IN ('pending', 'delivered', 'failed'))
 );
 COMMENT ON TABLE notifications IS
@@ -164,7 +164,7 @@ Arguments:
 - space_id: The space that the notification is about, or NULL.
 Errors:
 - 23503: The person or the space does not exist.
-- 23514: The type is blank, or the payload is not an object.
+- 23514: The type is empty, or the payload is not an object.
 Example:
 -- As the service:
 SELECT notify(:'ben', 'badge.awarded', '{"badge": "teacher"}');

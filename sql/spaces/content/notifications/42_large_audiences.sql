@@ -15,7 +15,7 @@ CREATE TABLE @private@.announcements (
     CONSTRAINT announcements_space_id_fkey FOREIGN KEY (space_id) REFERENCES @schema@.spaces (id) ON DELETE CASCADE,
     CONSTRAINT announcements_author_id_fkey FOREIGN KEY (author_id) REFERENCES @schema@.profiles (id) ON DELETE SET NULL,
     -- As in notifications: a row that cannot be sent would block the queue.
-    CONSTRAINT announcements_type_check CHECK (type ~ '@visible@'),
+    CONSTRAINT announcements_type_check CHECK (type <> ''),
     CONSTRAINT announcements_payload_check CHECK (jsonb_typeof(payload) = 'object')
 );
 COMMENT ON TABLE @private@.announcements IS 'Notifications that send_announcements has yet to write. A row is deleted with its last batch.';

@@ -26,9 +26,10 @@ CREATE TABLE posts (
     CONSTRAINT posts_author_id_fkey FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT posts_template_id_space_id_fkey FOREIGN KEY (template_id, space_id)
         REFERENCES post_templates (id, space_id) ON UPDATE CASCADE ON DELETE SET NULL (template_id),
-    CONSTRAINT posts_post_type_check CHECK (post_type ~ '@visible@' AND char_length(post_type) <= 60),
-    CONSTRAINT posts_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 300),
-    CONSTRAINT posts_body_check CHECK (char_length(body) <= 100000),
+    CONSTRAINT posts_post_type_check CHECK (post_type <> ''),
+    CONSTRAINT posts_title_check CHECK (@private@.is_visible_text(title, 300)),
+    -- The size in bytes is known without reading the text, which each vote would otherwise do.
+    CONSTRAINT posts_body_check CHECK (octet_length(body) <= 100000 OR char_length(body) <= 100000),
     CONSTRAINT posts_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted'))
 );
 COMMENT ON TABLE posts IS 'Posts of a space, questions included. People who read the space read them.';
@@ -47,7 +48,9 @@ COMMENT ON COLUMN posts.locked_at IS 'The time from which only moderators can an
 COMMENT ON COLUMN posts.score IS 'Up-votes minus down-votes, by the counter engine.';
 COMMENT ON COLUMN posts.comment_count IS 'Published comments on the post itself, by the counter engine.';
 SELECT community_core.create_value_rules('posts',
-    '{"title": "text 300", "body": "text 100000", "content": "json 2000000"}', quota => 'posts');
+    '{"post_type": "name 60", "title": "text 300", "body": "text 100000", "content": "json 2000000"}', quota => 'posts',
+    checks => '{"posts_post_type_check": "post_type must have a visible character",
+                "posts_body_check": "body must have at most 100000 characters"}');
 -- The feed of a space, read backwards; id makes the order total.
 CREATE INDEX posts_space_id_created_at_idx ON posts (space_id, created_at, id);
 CREATE INDEX posts_space_id_state_idx ON posts (space_id, state) WHERE state <> 'published';
@@ -109,7 +112,7 @@ LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF TG_NARGS > 0 THEN
         PERFORM @schema@.require_writer(NEW.space_id, NEW.sponsor_id);
-    ELSE
+    ELSIF (NEW.author_id = auth.uid() AND @schema@.may_write_in(NEW.space_id)) IS NOT TRUE THEN
         PERFORM @schema@.require_writer(NEW.space_id, NEW.author_id);
     END IF;
     RETURN NEW;

@@ -29,14 +29,19 @@ CREATE POLICY post_versions_select_reader ON post_versions
 -- The UPDATE of the post locks its row until the commit, so concurrent changes cannot take the same number.
 CREATE OR REPLACE FUNCTION record_version() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    previous integer;
+    editor   uuid := CASE TG_OP WHEN 'INSERT' THEN NEW.author_id END;
 BEGIN
-    INSERT INTO @schema@.post_versions (post_id, version_number, content, metadata, created_by)
-    VALUES (NEW.id,
-            1 + coalesce((SELECT max(v.version_number) FROM @schema@.post_versions v WHERE v.post_id = NEW.id), 0),
-            NEW.content,
-            jsonb_build_object('title', NEW.title, 'body', NEW.body, 'template_id', NEW.template_id),
-            coalesce((SELECT p.id FROM @schema@.profiles p WHERE p.id = auth.uid()),
-                     CASE TG_OP WHEN 'INSERT' THEN NEW.author_id END));
+    IF TG_OP = 'UPDATE' THEN
+        SELECT max(v.version_number) INTO previous FROM @schema@.post_versions v WHERE v.post_id = NEW.id;
+    END IF;
+    IF editor IS DISTINCT FROM auth.uid() THEN
+        editor := coalesce((SELECT p.id FROM @schema@.profiles p WHERE p.id = auth.uid()), editor);
+    END IF;
+    INSERT INTO @schema@.post_versions (id, post_id, version_number, content, metadata, created_by)
+    VALUES (community_core.uuid_v7(), NEW.id, 1 + coalesce(previous, 0), NEW.content,
+            jsonb_build_object('title', NEW.title, 'body', NEW.body, 'template_id', NEW.template_id), editor);
     RETURN NULL;
 END;
 $$;

@@ -40,9 +40,12 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp S
 DECLARE
     place uuid;
 BEGIN
-    IF @schema@.has_blocked(author_id, auth.uid()) THEN
+    PERFORM FROM @schema@.blocks b WHERE b.blocker_id = author_id AND b.blocked_id = auth.uid();
+    IF FOUND THEN
         RAISE EXCEPTION 'the author does not accept answers, comments and votes from you'
             USING ERRCODE = 'insufficient_privilege', HINT = 'Write a post of your own.';
+    ELSIF post_id IS NULL THEN
+        RETURN;
     END IF;
     SELECT p.space_id INTO place FROM @schema@.posts p WHERE p.id = require_open_thread.post_id AND p.locked_at IS NOT NULL;
     IF @schema@.may_read_space(place)
@@ -53,5 +56,5 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION require_open_thread(uuid, uuid) IS
-    'Refuses (42501) a caller whom the author has blocked, and below a locked post everybody but moderators. author_id: of what is answered. Stable. For triggers of the module.';
+    'Refuses (42501) a caller whom the author has blocked, and below a locked post everybody but moderators. post_id: NULL if the post is known to be open; author_id: of what is answered. Stable. For triggers of the module.';
 GRANT EXECUTE ON FUNCTION require_open_thread(uuid, uuid) TO authenticated, service_role;

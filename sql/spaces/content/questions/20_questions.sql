@@ -24,7 +24,7 @@ CREATE TABLE questions (
         AND bounty_amount > 0 AND bounty_currency ~ '^[A-Z]{3}$'),
     CONSTRAINT questions_closed_check CHECK (
         (closed_at IS NULL) = (close_reason IS NULL) AND (closed_at IS NOT NULL OR closed_by IS NULL)),
-    CONSTRAINT questions_close_reason_check CHECK (close_reason ~ '@visible@' AND char_length(close_reason) <= 1000)
+    CONSTRAINT questions_close_reason_check CHECK (@private@.is_visible_text(close_reason, 1000))
 );
 COMMENT ON TABLE questions IS 'Further data of posts that are questions: the accepted answer, the bounty, and the time of closing.';
 COMMENT ON COLUMN questions.post_type IS 'Always question; with post_id it refers to a post of that type.';
@@ -62,7 +62,7 @@ CREATE TABLE answers (
         REFERENCES questions (post_id, space_id) ON UPDATE CASCADE ON DELETE CASCADE,
     CONSTRAINT answers_author_id_fkey FOREIGN KEY (author_id) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT answers_accepted_points_check CHECK (is_accepted OR accepted_points IS NULL),
-    CONSTRAINT answers_body_check CHECK (body ~ '@visible@' AND char_length(body) <= 100000),
+    CONSTRAINT answers_body_check CHECK (@private@.is_visible_text(body, 100000)),
     CONSTRAINT answers_state_check CHECK (state IN ('published', 'held', 'quarantined', 'removed', 'deleted'))
 );
 COMMENT ON TABLE answers IS 'Answers to questions. Read by those who read the space.';

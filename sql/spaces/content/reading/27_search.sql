@@ -38,6 +38,13 @@ BEGIN
     IF TG_OP = 'DELETE' THEN
         DELETE FROM @private@.search_words w WHERE w.id = OLD.id AND w.kind = TG_ARGV[0];
         RETURN NULL;
+    ELSIF TG_OP = 'UPDATE' AND (OLD.id, OLD.body) = (NEW.id, NEW.body) THEN
+        -- A client that saves a whole row names the texts without changing them.
+        IF TG_ARGV[0] <> 'post' THEN
+            RETURN NULL;
+        ELSIF (OLD.title, OLD.content) = (NEW.title, NEW.content) THEN
+            RETURN NULL;
+        END IF;
     END IF;
     SELECT s.language INTO language FROM @schema@.spaces s WHERE s.id = NEW.space_id;
     IF TG_ARGV[0] = 'post' THEN

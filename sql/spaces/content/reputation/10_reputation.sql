@@ -96,8 +96,8 @@ CREATE OR REPLACE FUNCTION decay_factor(elapsed interval) RETURNS double precisi
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- Beyond a thousand half-lives nothing is left that a double could tell from zero.
-    RETURN power(0.5::float8, LEAST(GREATEST(extract(epoch FROM elapsed), 0) / 86400
-                                    / community_core.spaces_setting('half_life_days'), 1000)::float8);
+    RETURN power(0.5::float8, LEAST(GREATEST(date_part('epoch', elapsed), 0) / 86400
+                                    / community_core.spaces_setting('half_life_days'), 1000));
 END;
 $$;
 COMMENT ON FUNCTION decay_factor(interval) IS
@@ -227,8 +227,8 @@ RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF profile_id IS NOT NULL AND points <> 0 THEN
-        INSERT INTO @schema@.reputation_events (profile_id, space_id, event_type, points, metadata, created_at)
-        VALUES (credit.profile_id, credit.space_id, credit.event_type, credit.points, credit.metadata, credit.at);
+        INSERT INTO @schema@.reputation_events (id, profile_id, space_id, event_type, points, metadata, created_at)
+        VALUES (community_core.uuid_v7(), credit.profile_id, credit.space_id, credit.event_type, credit.points, credit.metadata, credit.at);
     END IF;
 END;
 $$;

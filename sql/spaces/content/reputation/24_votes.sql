@@ -74,7 +74,8 @@ DECLARE
     target record;
 BEGIN
     IF NEW.answer_id IS NULL THEN
-        SELECT p.id AS post_id, p.space_id, p.author_id INTO target FROM @schema@.posts p WHERE p.id = NEW.post_id;
+        SELECT CASE WHEN p.locked_at IS NOT NULL THEN p.id END AS post_id, p.space_id, p.author_id INTO target
+        FROM @schema@.posts p WHERE p.id = NEW.post_id;
     ELSE
         SELECT a.question_id AS post_id, a.space_id, a.author_id INTO target
         FROM @schema@.answers a WHERE a.id = NEW.answer_id;
@@ -84,7 +85,9 @@ BEGIN
                         coalesce(NEW.answer_id, NEW.post_id)
             USING ERRCODE = 'foreign_key_violation', HINT = 'Vote on a post or on an answer.';
     END IF;
-    PERFORM @schema@.require_writer(target.space_id, NEW.profile_id);
+    IF (NEW.profile_id = auth.uid() AND @schema@.may_write_in(target.space_id)) IS NOT TRUE THEN
+        PERFORM @schema@.require_writer(target.space_id, NEW.profile_id);
+    END IF;
     IF target.author_id = NEW.profile_id THEN
         RAISE EXCEPTION 'person % cannot vote on something of their own', NEW.profile_id
             USING ERRCODE = 'check_violation', HINT = 'Votes are for what others wrote.';

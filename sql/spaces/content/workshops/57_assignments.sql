@@ -11,7 +11,7 @@ CREATE TABLE assignments (
     updated_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT assignments_pkey PRIMARY KEY (id),
     CONSTRAINT assignments_workshop_id_fkey FOREIGN KEY (workshop_id) REFERENCES workshops (id) ON DELETE CASCADE,
-    CONSTRAINT assignments_title_check CHECK (title ~ '@visible@' AND char_length(title) <= 200)
+    CONSTRAINT assignments_title_check CHECK (@private@.is_visible_text(title, 200))
 );
 COMMENT ON TABLE assignments IS 'Assignments of workshops, with their due dates; read by the enrolled and the moderators.';
 COMMENT ON COLUMN assignments.due_at IS 'Later submissions are marked late; NULL: none are.';
@@ -36,7 +36,7 @@ CREATE TABLE assignment_submissions (
         FOREIGN KEY (assignment_id) REFERENCES assignments (id) ON DELETE CASCADE,
     CONSTRAINT assignment_submissions_profile_id_fkey FOREIGN KEY (profile_id) REFERENCES profiles (id) ON DELETE CASCADE,
     CONSTRAINT assignment_submissions_submission_url_check CHECK (
-        (submission_url ~ '@visible@' AND char_length(submission_url) <= 2000) OR (submission_url IS NULL AND profile_id IS NULL)),
+        @private@.is_visible_text(submission_url, 2000) OR (submission_url IS NULL AND profile_id IS NULL)),
     CONSTRAINT assignment_submissions_status_check CHECK (status IN ('submitted', 'graded')),
     CONSTRAINT assignment_submissions_graded_check CHECK (
         (status = 'graded') = (grade IS NOT NULL) AND (status <> 'graded' OR reviewed_at IS NOT NULL)),

@@ -122,6 +122,11 @@ COMMENT ON FUNCTION provide_profile(uuid, boolean) IS
 CREATE OR REPLACE FUNCTION provide_profile_of_row() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    -- Only members write these tables, and they have a profile. It may still lack its name.
+    IF TG_TABLE_NAME IN ('posts', 'answers', 'comments', 'votes') AND NOT community_core.is_service() THEN
+        PERFORM @schema@.provide_profile(n.id) FROM @private@.unused_profiles n WHERE n.id = auth.uid();
+        RETURN NEW;
+    END IF;
     -- A field is looked up only where its branch runs.
     CASE TG_ARGV[0]
         WHEN 'author_id' THEN PERFORM @schema@.provide_profile(NEW.author_id);
@@ -145,7 +150,8 @@ COMMENT ON FUNCTION provide_profile_of_row() IS
 CREATE OR REPLACE FUNCTION @private@.is_closed_account(person_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN EXISTS (SELECT FROM auth.users u WHERE u.id = is_closed_account.person_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL);
+    PERFORM FROM auth.users u WHERE u.id = is_closed_account.person_id AND to_jsonb(u.*) ->> 'deleted_at' IS NOT NULL;
+    RETURN FOUND;
 END;
 $$;
 COMMENT ON FUNCTION @private@.is_closed_account(uuid) IS 'Internal. Checks whether an account is soft-deleted. NULL gives false. Stable.';

@@ -16,7 +16,7 @@ CREATE TABLE spaces (
     CONSTRAINT spaces_slug_key UNIQUE (slug),
     CONSTRAINT spaces_created_by_fkey FOREIGN KEY (created_by) REFERENCES profiles (id) ON DELETE SET NULL,
     CONSTRAINT spaces_slug_check CHECK (slug ~ '^[^[:space:][:cntrl:]/\\?#%]+$' AND slug NOT IN ('.', '..') AND char_length(slug) <= 60),
-    CONSTRAINT spaces_name_check CHECK (name ~ '@visible@' AND char_length(name) <= 100),
+    CONSTRAINT spaces_name_check CHECK (@private@.is_visible_text(name, 100)),
     CONSTRAINT spaces_description_check CHECK (char_length(description) <= 10000),
     CONSTRAINT spaces_rules_check CHECK (char_length(rules) <= 100000),
     CONSTRAINT spaces_visibility_check CHECK (visibility IN ('public', 'restricted', 'private')),
@@ -55,7 +55,7 @@ CREATE TABLE feature_flag_audit (
     payload     jsonb       NOT NULL,
     created_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT feature_flag_audit_pkey PRIMARY KEY (id),
-    CONSTRAINT feature_flag_audit_change_type_check CHECK (change_type ~ '@visible@' AND char_length(change_type) <= 60)
+    CONSTRAINT feature_flag_audit_change_type_check CHECK (@private@.is_visible_text(change_type, 60))
 );
 COMMENT ON TABLE feature_flag_audit IS
     'Every change of a feature flag, written by a trigger. It has no foreign keys, so that it outlives the space and the person.';

@@ -134,7 +134,8 @@ CREATE POLICY blocks_delete_own ON blocks
 CREATE OR REPLACE FUNCTION has_blocked(blocker uuid, person uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN EXISTS (SELECT FROM @schema@.blocks b WHERE b.blocker_id = blocker AND b.blocked_id = person);
+    PERFORM FROM @schema@.blocks b WHERE b.blocker_id = blocker AND b.blocked_id = person;
+    RETURN FOUND;
 END;
 $$;
 COMMENT ON FUNCTION has_blocked(uuid, uuid) IS

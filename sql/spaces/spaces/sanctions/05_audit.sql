@@ -11,7 +11,7 @@ CREATE TABLE audit_logs (
     metadata    jsonb,
     created_at  timestamptz NOT NULL DEFAULT now(),
     CONSTRAINT audit_logs_pkey PRIMARY KEY (id),
-    CONSTRAINT audit_logs_action_check CHECK (action ~ '@visible@' AND char_length(action) <= 60)
+    CONSTRAINT audit_logs_action_check CHECK (@private@.is_visible_text(action, 60))
 );
 COMMENT ON TABLE audit_logs IS
     'Every action of the staff of a space or of the site, written by the database alone. Each space has a hash chain, and the site has one. Kept for ever. It has no foreign keys, so that entries outlive the rows that they describe.';

@@ -166,9 +166,10 @@ CREATE OR REPLACE TRIGGER space_members_refuse_banned_again
 CREATE OR REPLACE FUNCTION is_shadow_banned(profile_id uuid, space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN EXISTS (SELECT FROM @schema@.active_sanctions s
-                   WHERE s.profile_id = is_shadow_banned.profile_id AND s.type = 'shadow_ban'
-                     AND (s.space_id IS NULL OR s.space_id = is_shadow_banned.space_id));
+    PERFORM FROM @schema@.active_sanctions s
+    WHERE s.profile_id = is_shadow_banned.profile_id AND s.type = 'shadow_ban'
+      AND (s.space_id IS NULL OR s.space_id = is_shadow_banned.space_id);
+    RETURN FOUND;
 END;
 $$;
 COMMENT ON FUNCTION is_shadow_banned(uuid, uuid) IS
