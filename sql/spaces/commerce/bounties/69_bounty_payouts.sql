@@ -24,6 +24,8 @@ BEGIN
     ON CONFLICT (idempotency_key) DO NOTHING;
     GET DIAGNOSTICS enqueued = ROW_COUNT;
     RETURN enqueued;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION enqueue_bounty_payouts(uuid) IS

@@ -112,9 +112,13 @@ BEGIN
     IF NOT FOUND THEN
         RETURN 0;
     END IF;
-    UPDATE @schema@.event_tickets t SET status = 'cancelled', reserved_until = NULL
-    WHERE t.event_id = release_reservations.event_id AND t.reserved_until <= now();
-    GET DIAGNOSTICS released = ROW_COUNT;
+    BEGIN
+        UPDATE @schema@.event_tickets t SET status = 'cancelled', reserved_until = NULL
+        WHERE t.event_id = release_reservations.event_id AND t.reserved_until <= now();
+        GET DIAGNOSTICS released = ROW_COUNT;
+    EXCEPTION WHEN integrity_constraint_violation THEN
+        @raise_without_row@;
+    END;
     RETURN released;
 END;
 $$;

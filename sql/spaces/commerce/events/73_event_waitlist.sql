@@ -52,19 +52,23 @@ BEGIN
     WHERE e.id = offer_free_places.event_id AND e.status = 'published' AND e.end_at > now()
       AND EXISTS (SELECT FROM @schema@.event_waitlist w WHERE w.event_id = e.id AND w.status = 'waiting');
     WHILE event.id IS NOT NULL AND @schema@.has_free_place(event.id) LOOP
-        UPDATE @schema@.event_waitlist w SET status = 'offered', notified_at = now()
-        WHERE w.id = (SELECT f.id FROM @schema@.event_waitlist f
-                      WHERE f.event_id = event.id AND f.status = 'waiting'
-                        -- A moderator may have given this person a ticket directly.
-                        AND NOT EXISTS (SELECT FROM @schema@.event_tickets t
-                                        WHERE t.event_id = event.id AND t.profile_id = f.profile_id AND t.status <> 'cancelled')
-                        AND @private@.has_access(f.profile_id, event.space_id) AND NOT @private@.is_closed_account(f.profile_id)
-                      ORDER BY f.id LIMIT 1)
-        RETURNING w.* INTO next;
-        EXIT WHEN NOT FOUND;
-        INSERT INTO @schema@.event_tickets AS t (event_id, profile_id, price, status, reserved_until)
-        VALUES (event.id, next.profile_id, event.price, 'reserved', @private@.offer_ends_at(event))
-        RETURNING t.* INTO reserved;
+        BEGIN
+            UPDATE @schema@.event_waitlist w SET status = 'offered', notified_at = now()
+            WHERE w.id = (SELECT f.id FROM @schema@.event_waitlist f
+                          WHERE f.event_id = event.id AND f.status = 'waiting'
+                            -- A moderator may have given this person a ticket directly.
+                            AND NOT EXISTS (SELECT FROM @schema@.event_tickets t
+                                            WHERE t.event_id = event.id AND t.profile_id = f.profile_id AND t.status <> 'cancelled')
+                            AND @private@.has_access(f.profile_id, event.space_id) AND NOT @private@.is_closed_account(f.profile_id)
+                          ORDER BY f.id LIMIT 1)
+            RETURNING w.* INTO next;
+            EXIT WHEN NOT FOUND;
+            INSERT INTO @schema@.event_tickets AS t (event_id, profile_id, price, status, reserved_until)
+            VALUES (event.id, next.profile_id, event.price, 'reserved', @private@.offer_ends_at(event))
+            RETURNING t.* INTO reserved;
+        EXCEPTION WHEN integrity_constraint_violation THEN
+            @raise_without_row@;
+        END;
         PERFORM @schema@.notify(next.profile_id, 'event.place_offered',
             pg_catalog.jsonb_build_object('event_id', event.id, 'title', event.title, 'reserved_until', reserved.reserved_until),
             event.space_id);

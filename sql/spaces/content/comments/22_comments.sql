@@ -217,6 +217,8 @@ BEGIN
            OR (@schema@.has_blocked(person, c.author_id)
                AND EXISTS (SELECT FROM @schema@.posts p WHERE p.id = c.post_id AND p.author_id = person)));
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION delete_comment(uuid) IS

@@ -183,6 +183,8 @@ BEGIN
     UPDATE @schema@.comments c SET parent_id = move_comment.parent_id
     WHERE c.id = move_comment.comment_id AND c.parent_id IS DISTINCT FROM move_comment.parent_id;
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION move_comment(uuid, uuid) IS

@@ -34,6 +34,8 @@ BEGIN
          WHERE t.id = $1 AND t.state <> ''deleted'' AND (t.state, t.hidden_until) IS DISTINCT FROM ($2, $3)',
         target_type || 's')
         USING target_id, state, hidden_until;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION set_content_state(text, uuid, text, timestamptz) IS
@@ -148,6 +150,8 @@ BEGIN
     UPDATE @schema@.sanctions s SET status = s.status
     WHERE s.target_id = restored AND s.status IN ('active', 'appealed');
     RETURN true;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION restore_content(text, uuid) IS
@@ -174,6 +178,8 @@ BEGIN
     UPDATE @schema@.posts p SET pinned_at = CASE WHEN pinned THEN now() END
     WHERE p.id = pin_post.post_id AND (p.pinned_at IS NULL) = pinned;
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION pin_post(uuid, boolean) IS
@@ -194,6 +200,8 @@ BEGIN
     UPDATE @schema@.posts p SET locked_at = CASE WHEN locked THEN now() END
     WHERE p.id = lock_thread.post_id AND (p.locked_at IS NULL) = locked;
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION lock_thread(uuid, boolean) IS

@@ -78,6 +78,8 @@ BEGIN
       AND NOT EXISTS (SELECT FROM @schema@.follows o WHERE o.profile_id = f.profile_id AND o.tag_id = NEW.tag_id);
     DELETE FROM @schema@.follows f WHERE f.tag_id = NEW.synonym_tag_id;
     RETURN NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION move_follows() IS 'Trigger: followers of a synonym follow its tag.';

@@ -97,6 +97,8 @@ BEGIN
         PERFORM @schema@.notify_people(array_agg(m.profile_id), 'webhook.paused', jsonb_build_object('webhook_id', paused.id), paused.space_id)
         FROM @schema@.space_members m WHERE m.space_id = paused.space_id AND m.role = 'owner' AND m.profile_id <> person_id;
     END LOOP;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION @private@.pause_webhooks(uuid, uuid) IS

@@ -179,6 +179,8 @@ BEGIN
     UPDATE @schema@.posts p SET state = 'deleted', deleted_at = now()
     WHERE p.id = delete_post.post_id AND p.author_id = @schema@.require_signed_in() AND p.state <> 'deleted';
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION delete_post(uuid) IS

@@ -229,6 +229,8 @@ BEGIN
     UPDATE @schema@.answers a SET state = 'deleted', deleted_at = now()
     WHERE a.id = delete_answer.answer_id AND a.author_id = @schema@.require_signed_in() AND a.state <> 'deleted';
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION delete_answer(uuid) IS

@@ -22,6 +22,8 @@ BEGIN
            closed_by = (SELECT p.id FROM @schema@.profiles p WHERE p.id = auth.uid())
     WHERE q.post_id = question_id AND q.closed_at IS NULL;
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION close_question(uuid, text) IS
@@ -44,6 +46,8 @@ BEGIN
     UPDATE @schema@.questions q SET closed_at = NULL, close_reason = NULL, closed_by = NULL
     WHERE q.post_id = question_id AND q.closed_at IS NOT NULL;
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION reopen_question(uuid) IS

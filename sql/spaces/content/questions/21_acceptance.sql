@@ -48,6 +48,8 @@ BEGIN
                                 jsonb_build_object('answer_id', answer.id));
     END IF;
     RETURN NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION follow_acceptance() IS

@@ -103,11 +103,15 @@ BEGIN
         RETURN;
     ELSIF person = auth.uid() OR (may_be_actor AND community_core.is_service()) THEN
         DELETE FROM @private@.unused_profiles n WHERE n.id = person;
-        INSERT INTO @schema@.profiles AS p (id, display_name, avatar_url)
-        VALUES (person, left(coalesce((@schema@.sign_up_names(given))[1], @private@.missing_name()), 100),
-                community_core.signup_picture(given))
-        ON CONFLICT (id) DO UPDATE SET display_name = excluded.display_name, avatar_url = coalesce(p.avatar_url, excluded.avatar_url)
-        WHERE coalesce(p.display_name, '') = '';
+        BEGIN
+            INSERT INTO @schema@.profiles AS p (id, display_name, avatar_url)
+            VALUES (person, left(coalesce((@schema@.sign_up_names(given))[1], @private@.missing_name()), 100),
+                    community_core.signup_picture(given))
+            ON CONFLICT (id) DO UPDATE SET display_name = excluded.display_name, avatar_url = coalesce(p.avatar_url, excluded.avatar_url)
+            WHERE coalesce(p.display_name, '') = '';
+        EXCEPTION WHEN integrity_constraint_violation THEN
+            @raise_without_row@;
+        END;
     ELSIF NOT EXISTS (SELECT FROM @schema@.profiles p WHERE p.id = person) THEN
         WITH made AS (
             INSERT INTO @schema@.profiles (id, display_name) VALUES (person, @private@.missing_name())

@@ -47,6 +47,8 @@ BEGIN
         PERFORM @schema@.erase_from_content(person, names, contacts);
     END IF;
     PERFORM set_config('request.jwt.claims', claims, true);
+EXCEPTION WHEN integrity_constraint_violation THEN
+    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION erase_person(uuid) IS 'Does the part of an erasure that foreign keys cannot do. Volatile. For triggers of the module.';
