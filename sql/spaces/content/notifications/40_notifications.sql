@@ -73,6 +73,10 @@ COMMENT ON COLUMN notifications.delivery_status IS
 CREATE OR REPLACE FUNCTION @private@.provide_recipient() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    -- The triggers of texts notify authors, followers and mentioned people, who all have a profile.
+    IF pg_trigger_depth() > 1 AND NEW.type = ANY (@private@.content_news_types()) THEN
+        RETURN NEW;
+    END IF;
     PERFORM FROM @schema@.profiles p WHERE p.id = NEW.profile_id;
     IF NOT FOUND THEN
         PERFORM @schema@.provide_profile(NEW.profile_id, false);
@@ -81,7 +85,7 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION @private@.provide_recipient() IS
-    'Trigger: creates the profile of a recipient who has none. It runs for each channel, so the usual case is one lookup.';
+    'Trigger: creates the profile of a recipient who has none.';
 CREATE OR REPLACE TRIGGER _provide_profile
     BEFORE INSERT ON notifications FOR EACH ROW EXECUTE FUNCTION @private@.provide_recipient();
 COMMENT ON COLUMN notifications.digested_at IS 'The time at which it was included in a digest.';

@@ -32,7 +32,8 @@ END;
 $$;
 COMMENT ON FUNCTION sum_reputation() IS 'Trigger: total_points is the sum of event_points and month_points.';
 CREATE OR REPLACE TRIGGER reputation_aggregates_sum
-    BEFORE INSERT OR UPDATE ON reputation_aggregates FOR EACH ROW EXECUTE FUNCTION sum_reputation();
+    BEFORE INSERT OR UPDATE OF event_points, month_points, total_points ON reputation_aggregates
+    FOR EACH ROW EXECUTE FUNCTION sum_reputation();
 CREATE INDEX reputation_aggregates_space_id_idx ON reputation_aggregates (space_id);
 CREATE INDEX reputation_aggregates_last_decay_at_idx ON reputation_aggregates (last_decay_at);
 CREATE POLICY reputation_aggregates_select_reader ON reputation_aggregates
@@ -51,7 +52,7 @@ CREATE TABLE reputation_events (
     CONSTRAINT reputation_events_pkey PRIMARY KEY (id),
     CONSTRAINT reputation_events_profile_id_space_id_fkey FOREIGN KEY (profile_id, space_id)
         REFERENCES reputation_aggregates (profile_id, space_id) ON DELETE CASCADE,
-    CONSTRAINT reputation_events_event_type_check CHECK (char_length(event_type) BETWEEN 1 AND 60)
+    CONSTRAINT reputation_events_event_type_check CHECK (event_type ~ '^.{1,60}$')
 );
 COMMENT ON TABLE reputation_events IS
     'Changes of people''s reputation in a space, with their points. Rows never change; after 24 months they are summed in reputation_months.';
@@ -128,34 +129,27 @@ COMMENT ON FUNCTION refuse_change_of_event() IS
 CREATE OR REPLACE TRIGGER reputation_events_refuse_change
     BEFORE UPDATE OR DELETE ON reputation_events FOR EACH ROW EXECUTE FUNCTION refuse_change_of_event();
 
-CREATE OR REPLACE FUNCTION prepare_aggregate() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM FROM @schema@.reputation_aggregates a WHERE a.profile_id = NEW.profile_id AND a.space_id = NEW.space_id;
-    IF NOT FOUND THEN
-        INSERT INTO @schema@.reputation_aggregates (profile_id, space_id) VALUES (NEW.profile_id, NEW.space_id)
-        ON CONFLICT (profile_id, space_id) DO NOTHING;
-    END IF;
-    RETURN NEW;
-END;
-$$;
-COMMENT ON FUNCTION prepare_aggregate() IS 'Trigger: makes the aggregate that an event is summed into.';
-CREATE OR REPLACE TRIGGER reputation_events_prepare_aggregate
-    BEFORE INSERT ON reputation_events FOR EACH ROW EXECUTE FUNCTION prepare_aggregate();
-
 CREATE OR REPLACE FUNCTION add_to_decayed() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    moment CONSTANT timestamptz := clock_timestamp();
+    gain   CONSTANT float8 := NEW.points * CASE WHEN NEW.created_at >= now() THEN 1 ELSE @schema@.decay_factor(moment - NEW.created_at) END;
 BEGIN
-    UPDATE @schema@.reputation_aggregates a
-    SET decayed_points = a.decayed_points * @schema@.decay_factor(clock_timestamp() - a.last_decay_at)
-                       + NEW.points * @schema@.decay_factor(clock_timestamp() - NEW.created_at),
-        last_decay_at = GREATEST(clock_timestamp(), a.last_decay_at)
-    WHERE a.profile_id = NEW.profile_id AND a.space_id = NEW.space_id;
+    FOR attempt IN 1 .. 2 LOOP
+        UPDATE @schema@.reputation_aggregates a
+        SET decayed_points = a.decayed_points * @schema@.decay_factor(moment - a.last_decay_at) + gain,
+            last_decay_at = GREATEST(moment, a.last_decay_at)
+        WHERE a.profile_id = NEW.profile_id AND a.space_id = NEW.space_id;
+        EXIT WHEN FOUND;
+        INSERT INTO @schema@.reputation_aggregates (profile_id, space_id) VALUES (NEW.profile_id, NEW.space_id)
+        ON CONFLICT (profile_id, space_id) DO NOTHING;
+    END LOOP;
     RETURN NULL;
 END;
 $$;
-COMMENT ON FUNCTION add_to_decayed() IS 'Trigger: applies the decay up to now, then adds the points of the event.';
-CREATE OR REPLACE TRIGGER reputation_events_add_to_decayed
+COMMENT ON FUNCTION add_to_decayed() IS 'Trigger: applies the decay up to now, then adds the points of the event. Creates a missing aggregate.';
+-- The capital sorts it before RI_…, the trigger of the foreign key that needs the aggregate.
+CREATE OR REPLACE TRIGGER "Add_to_decayed"
     AFTER INSERT ON reputation_events FOR EACH ROW EXECUTE FUNCTION add_to_decayed();
 
 CREATE OR REPLACE FUNCTION reputation(profile_id uuid, space_id uuid, at timestamptz DEFAULT now())

@@ -128,8 +128,10 @@ CREATE OR REPLACE TRIGGER votes_prepare_change
 CREATE OR REPLACE FUNCTION credit_vote() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    vote   CONSTANT @schema@.votes := CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;
-    author uuid;
+    vote     CONSTANT @schema@.votes := CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;
+    kind     CONSTANT text := CASE vote.value WHEN 1 THEN 'up_vote' ELSE 'down_vote' END;
+    given_at CONSTANT timestamptz := CASE TG_OP WHEN 'INSERT' THEN vote.created_at ELSE now() END;
+    author   uuid;
 BEGIN
     -- The text is locked before its author's reputation, as in accept_answer. The counter would lock it afterwards.
     IF vote.answer_id IS NULL THEN
@@ -142,10 +144,9 @@ BEGIN
         PERFORM @private@.take_back(author, OLD.space_id, CASE OLD.value WHEN 1 THEN 'up_vote' ELSE 'down_vote' END, OLD.points,
                                     jsonb_build_object('vote_id', OLD.id), OLD.created_at);
     END IF;
-    IF TG_OP <> 'DELETE' THEN
-        PERFORM @schema@.credit(author, NEW.space_id,
-                                CASE NEW.value WHEN 1 THEN 'up_vote' ELSE 'down_vote' END, NEW.points,
-                                jsonb_build_object('vote_id', NEW.id), CASE TG_OP WHEN 'INSERT' THEN NEW.created_at ELSE now() END);
+    IF TG_OP <> 'DELETE' AND author IS NOT NULL AND NEW.points <> 0 THEN
+        INSERT INTO @schema@.reputation_events (id, profile_id, space_id, event_type, points, metadata, created_at)
+        VALUES (community_core.uuid_v7(), author, NEW.space_id, kind, NEW.points, jsonb_build_object('vote_id', NEW.id), given_at);
     END IF;
     RETURN NULL;
 END;
