@@ -125,18 +125,19 @@ CREATE OR REPLACE TRIGGER direct_message_messages_withdraw_news
     WHEN (OLD.deleted_at IS NULL) EXECUTE FUNCTION @private@.follow_removed_content();
 
 CREATE OR REPLACE FUNCTION @private@.withdraw_blocked_news() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
-    thread uuid;
+    by_author CONSTANT jsonb := jsonb_build_object('author_id', NEW.blocked_id);
+    in_thread jsonb;
 BEGIN
-    SELECT d.id INTO thread FROM @schema@.direct_messages d
+    SELECT jsonb_build_object('thread_id', d.id) INTO in_thread FROM @schema@.direct_messages d
     WHERE (d.initiator_id, d.recipient_id) IN ((NEW.blocker_id, NEW.blocked_id), (NEW.blocked_id, NEW.blocker_id));
     -- In the order of ids, as mark_all_read locks them.
     DELETE FROM @schema@.notifications gone WHERE gone.id = ANY (ARRAY(
         SELECT n.id FROM @private@.open_notifications n
         WHERE n.profile_id = NEW.blocker_id
-          AND ((n.type = 'message.received' AND n.payload ->> 'thread_id' = thread::text)
-               OR (n.type = ANY (@private@.content_news_types()) AND n.payload ->> 'author_id' = NEW.blocked_id::text))
+          AND ((n.type = 'message.received' AND n.payload @> in_thread)
+               OR (n.type = ANY (@private@.content_news_types()) AND n.payload @> by_author))
         ORDER BY n.id FOR UPDATE));
     RETURN NULL;
 END;
