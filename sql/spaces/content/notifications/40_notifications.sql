@@ -23,7 +23,7 @@ COMMENT ON TABLE notification_preferences IS
     'Preferences of each person per type of notification and channel. Without a row, notifications are on. A row for a space overrides the row for all spaces.';
 COMMENT ON COLUMN notification_preferences.space_id IS 'NULL: everywhere.';
 COMMENT ON COLUMN notification_preferences.content_type IS 'The type of the notifications, such as comment.reply.';
-SELECT community_core.create_value_rules('notification_preferences', '{"content_type": "text 200"}');
+SELECT community_core.create_value_rules('notification_preferences', '{"content_type": "text 200", "channel": "name 60"}');
 CREATE INDEX notification_preferences_space_id_idx ON notification_preferences (space_id);
 
 CREATE POLICY notification_preferences_select_own ON notification_preferences

@@ -124,9 +124,11 @@ CREATE OR REPLACE TRIGGER direct_message_messages_withdraw_news
     AFTER UPDATE OF status, deleted_at OR DELETE ON direct_message_messages FOR EACH ROW
     WHEN (OLD.deleted_at IS NULL) EXECUTE FUNCTION @private@.follow_removed_content();
 
+-- Either person can have many notifications, so each call chooses its index.
 CREATE OR REPLACE FUNCTION @private@.withdraw_blocked_news() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_custom_plan AS $$
 DECLARE
+    types     CONSTANT text[] := @private@.content_news_types();
     by_author CONSTANT jsonb := jsonb_build_object('author_id', NEW.blocked_id);
     in_thread jsonb;
 BEGIN
@@ -137,7 +139,7 @@ BEGIN
         SELECT n.id FROM @private@.open_notifications n
         WHERE n.profile_id = NEW.blocker_id
           AND ((n.type = 'message.received' AND n.payload @> in_thread)
-               OR (n.type = ANY (@private@.content_news_types()) AND n.payload @> by_author))
+               OR (n.type = ANY (types) AND n.payload @> by_author))
         ORDER BY n.id FOR UPDATE));
     RETURN NULL;
 END;

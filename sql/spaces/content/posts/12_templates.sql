@@ -26,7 +26,7 @@ COMMENT ON COLUMN post_templates.content_type IS 'The post_type of the posts tha
 COMMENT ON COLUMN post_templates.config IS
     'The form''s fields, and required: the keys of the sections that a post''s content must fill in, {"required": ["steps"]}.';
 SELECT community_core.create_value_rules('post_templates',
-    '{"title": "text 300", "body": "text 100000", "config": "json"}',
+    '{"content_type": "name 60", "title": "text 300", "body": "text 100000", "config": "json"}',
     checks => '{"post_templates_config_check": "config must be a JSON object whose key required, if any, lists section names"}');
 CREATE INDEX post_templates_space_id_idx ON post_templates (space_id, content_type);
 CREATE INDEX post_templates_config_idx ON post_templates USING gin (config);
