@@ -3,17 +3,20 @@
 CREATE OR REPLACE FUNCTION @private@.check_withheld_payouts()
 RETURNS TABLE (object text, level text, value numeric, unit text, detail text, hint text)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-    WITH withheld AS MATERIALIZED (
+    -- The reasons are the conditions of waiting_payout_jobs.
+    WITH due AS MATERIALIZED (
         SELECT j.id, greatest(j.scheduled_for, 'epoch') AS since,
                starts_with(j.last_error, 'withheld') IS TRUE OR @private@.is_unfunded_payout(j.idempotency_key) AS is_intended,
                (SELECT CASE WHEN @private@.is_unfunded_payout(j.idempotency_key) THEN 'the payment of the bounty has gone back'
                             WHEN a.status <> 'active' THEN 'the account is ' || a.status
                             WHEN a.kyc_status <> 'verified' THEN 'the account is not verified'
-                            ELSE 'the recipient is banned or soft-deleted' END
+                            WHEN @private@.is_barred(a.profile_id, NULL) THEN 'the recipient is banned or soft-deleted' END
                 FROM @schema@.payout_accounts a WHERE a.id = j.payout_account_id) AS reason
         FROM (SELECT o.* FROM @schema@.payout_jobs o
               WHERE o.status IN ('queued', 'processing') AND o.scheduled_for <= now() ORDER BY o.scheduled_for LIMIT 1000) AS j
-        WHERE j.status = 'queued' AND (SELECT true FROM @private@.waiting_payout_jobs w WHERE w.id = j.id) IS NULL
+        WHERE j.status = 'queued'
+    ), withheld AS (
+        SELECT d.* FROM due d WHERE d.reason IS NOT NULL
     ), overdue AS (
         SELECT format('/* If this payout is to wait while %s: */ UPDATE %s SET last_error = concat_ws('': '', ''withheld'', last_error) WHERE id = %L',
                       w.reason, $name$@schema@.payout_jobs$name$, w.id)
@@ -41,9 +44,9 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
     HAVING count(*) > 0
     UNION ALL
     SELECT $name$@schema@.pledges$name$, 'ok', count(*), 'rows', format('%s are due, but cannot be charged', count(*)), NULL
-    FROM (SELECT o.id FROM @schema@.pledges o
+    FROM (SELECT o.*::@schema@.pledges AS pledge FROM @schema@.pledges o
           WHERE o.status = 'active' AND o.next_charge_at <= now() ORDER BY o.next_charge_at LIMIT 1000) AS p
-    WHERE (SELECT true FROM @private@.waiting_pledges w WHERE w.id = p.id) IS NULL
+    WHERE @private@.pledge_obstacle(p.pledge, now()) IS NOT NULL
     HAVING count(*) > 0;
 $$;
 COMMENT ON FUNCTION check_withheld_payments() IS
