@@ -27,6 +27,9 @@ class Link(models.Model):
     first = models.ForeignKey(Article, models.CASCADE, related_name="+")
     other = models.ForeignKey(Article, models.CASCADE, related_name="+")
 
+    class Meta:
+        unique_together = (("first", "other"),)
+
 
 class Consent(models.Model):
     user = models.ForeignKey(Member, models.CASCADE)

@@ -12,8 +12,8 @@ mod tests {
             SELECT overall_score AS score FROM scores
             WHERE user_id = profiles.id AND overall_score BETWEEN 0 AND 100
             ORDER BY created_at DESC NULLS LAST, overall_score DESC LIMIT 1) AS latest
-        WHERE EXISTS (SELECT FROM consent_preferences
-                      WHERE user_id = profiles.id AND enabled AND category = 'benchmarks')";
+        WHERE (SELECT bool_and(enabled) FROM consent_preferences
+               WHERE user_id = profiles.id AND category = 'benchmarks')";
 
     /// Many ways in which people come, go, change their minds and their values.
     const CHANGES: &str = "

@@ -21,7 +21,8 @@ INSERT INTO test.engine VALUES
  $$SELECT test.equal(count(*), 12) FROM app.other WHERE part BETWEEN 11 AND 22 AND image::text NOT LIKE '%secret%';
    SELECT test.equal(count(*), 0) FROM community_core.verify_audit('app.other')$$),
 ('pair', true, NULL,
- $$SELECT community_core.create_canonical_pair('app.item', 'who', 'whom')$$,
+ $$ALTER TABLE app.item ADD UNIQUE (id, who, whom);
+   SELECT community_core.create_canonical_pair('app.item', 'who', 'whom')$$,
  $$SELECT test.equal(count(*), 12) FROM app.item WHERE who < whom AND id > 10$$),
 ('choice', false, '(year int, part int, high int, UNIQUE (year, part, high), CHECK (part < high))',
  $$ALTER TABLE app.item ADD UNIQUE (year, who, whom);

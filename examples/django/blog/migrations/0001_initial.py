@@ -33,6 +33,7 @@ class Migration(migrations.Migration):
                 ('one', models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='+', to='blog.post')),
                 ('other', models.ForeignKey(on_delete=django.db.models.deletion.CASCADE, related_name='+', to='blog.post')),
             ],
+            options={'unique_together': {('one', 'other')}},
         ),
         migrations.CreateModel(
             name='Comment',
