@@ -19,7 +19,7 @@ Arguments:
 - tables: The tables to record. NULL means all tables of the schema. Only naming a table here restarts a stopped
   recording, or enables its triggers again.
 - schema: The schema of the tables. NULL means the current one.
-- skip: Tables not to record. Their recordings stop. A sealed note makes later calls skip the tables of these names too.
+- skip: Tables not to record. Their recordings stop. A sealed note makes later calls skip them too.
 - exclude: Further columns that never reach the log, each as `table.column`.
 - log: The log for new recordings. NULL means the one that your tables in the schema use. If there is none, the call creates
   `audit_log` in the schema that `community_core.side_schema` names, or else in `<schema>_audit`. That log has 16 `lanes`,

@@ -9,6 +9,7 @@ mod detach;
 mod mentions;
 mod migration;
 mod options;
+mod renames;
 mod scope;
 mod source_view;
 mod switches;
@@ -38,6 +39,7 @@ fn before_ddl(call: pg_sys::FunctionCallInfo) {
     migration::start(&event);
     switches::start(&event);
     engines::before_statement(&event);
+    renames::start(&event);
 }
 
 #[pg_extern(
@@ -53,6 +55,7 @@ fn after_ddl(call: pg_sys::FunctionCallInfo) {
     catalog::emptied_tables::note(&event);
     migration::end(&event);
     engines::after_statement(&event);
+    renames::end(&event);
 }
 
 #[pg_extern(stable, parallel_unsafe)]

@@ -50,6 +50,11 @@ pub fn apply_waiting_writes() {
     rollup::write::levels::flush_all();
 }
 
+/// Runs after a statement has renamed tables. Each element has a table before and after it.
+pub fn follow_renames(renamed: Vec<[Table; 2]>) {
+    audit::tables::stopped::follow_renames(renamed);
+}
+
 /// Checks whether an engine creates relations with such a name and such columns.
 pub fn create(name: &str, columns: &[String]) -> bool {
     let mut shapes = all().into_iter().flat_map(|engine| engine.creates);

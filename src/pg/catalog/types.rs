@@ -18,6 +18,8 @@ pub struct PgType {
     pub element: Option<Oid>,
     /// The type on which a domain is directly based.
     pub base: Option<Oid>,
+    /// The modifier that a domain gives to its base.
+    pub base_mod: i32,
     /// The relation with the fields of a composite type.
     pub relation: Option<Oid>,
     pub send: Option<Oid>,
@@ -62,6 +64,7 @@ impl PgType {
                 length: fixed.typlen,
                 element: valid(fixed.typelem),
                 base: valid(fixed.typbasetype),
+                base_mod: fixed.typtypmod,
                 relation: valid(fixed.typrelid),
                 send: valid(fixed.typsend),
             }

@@ -79,6 +79,15 @@ SELECT test.equal(value, 'rows') FROM options('"User"') WHERE name = 'record';
 SELECT test.equal(value, '2') FROM options('public_audit.audit_log') WHERE name = 'lanes';
 SELECT test.holds(note LIKE '%not erasable%') FROM audit_tables('{User}');
 
+-- A rename restarts no recording.
+ALTER TABLE jobs RENAME TO tasks;
+ALTER TABLE "a.b;<log>" RENAME TO posts;
+ALTER SCHEMA public RENAME TO blog;
+SELECT test.equal(count(*), 2) FROM audit_tables(schema => 'blog') WHERE recorded;
+SELECT test.equal(min(table_name), 'blog.posts') FROM audit_feed('public_audit.audit_log', operation => 'INSERT', page_size => 1);
+ALTER SCHEMA blog RENAME TO public;
+ALTER TABLE tasks RENAME TO jobs;
+
 -- Naming a table overrides the defaults, also for later calls.
 SELECT audit_tables('{jobs,joins,sessions}');
 SELECT test.equal(count(*), 5) FROM audit_tables() WHERE recorded;

@@ -338,15 +338,24 @@ pub fn check_lengths(table: &PgRelation, log: &Log, recording: &Recording, kept:
 
 /// Returns the n of a column of type varchar(n) or char(n), or of a domain over these.
 fn length(table: Oid, column: &str) -> Option<usize> {
-    let length = catalog::values::<i32>(LENGTH, &[table.into(), column.into()]).pop()?;
-    usize::try_from(length).ok()
+    let Column {
+        mut type_oid,
+        mut type_mod,
+        ..
+    } = columns::named(table, column)?;
+    while let PgType {
+        base: Some(base),
+        base_mod,
+        ..
+    } = PgType::of(type_oid)
+    {
+        (type_oid, type_mod) = (base, base_mod);
+    }
+    let length = usize::try_from(type_mod)
+        .ok()?
+        .checked_sub(pg_sys::VARHDRSZ);
+    length.filter(|_| [pg_sys::VARCHAROID, pg_sys::BPCHAROID].contains(&type_oid))
 }
-
-const LENGTH: &str = "
-WITH RECURSIVE types (type, modifier) AS (
-    SELECT atttypid, atttypmod FROM pg_attribute WHERE attrelid = $1 AND attname = $2
-    UNION ALL SELECT typbasetype, typtypmod FROM types JOIN pg_type t ON t.oid = type AND t.typtype = 'd')
-SELECT modifier - 4 FROM types WHERE type IN ('varchar'::regtype, 'bpchar'::regtype)";
 
 /// Tries a value that every entry of an operation has against the CHECK constraints of its column.
 fn check_constant(log: &Log, field: &Field, value: &str) {

@@ -98,7 +98,5 @@ pub fn is_on(table: Oid) -> bool {
 
 /// Returns the table and its partitions. Foreign tables are left out: their triggers get no transition tables.
 pub fn with_partitions(table: Oid) -> Vec<Oid> {
-    let partitions = "SELECT c.oid FROM pg_partition_tree($1) p JOIN pg_class c ON c.oid = p.relid
-                      WHERE p.level > 0 AND c.relkind <> 'f' ORDER BY c.oid";
-    [vec![table], catalog::values(partitions, &[table.into()])].concat()
+    [vec![table], catalog::lookup::partitions(table)].concat()
 }

@@ -8,6 +8,7 @@ mod plan;
 pub mod selection;
 mod shared_log;
 mod skip;
+pub mod stopped;
 
 use super::detach;
 use super::log::Log;

@@ -81,7 +81,7 @@ impl<'a> Planner<'a> {
     pub fn log(&self) -> Option<Oid> {
         *self
             .log
-            .get_or_init(|| shared_log::existing(self.selection))
+            .get_or_init(|| shared_log::existing(&self.selection.schema))
     }
 
     pub fn is_rollup(&self, table: &Table, column: &str) -> bool {

@@ -30,8 +30,6 @@ pub struct Selected {
 
 pub struct Selection {
     pub schema: String,
-    /// All tables of the schema.
-    pub neighbours: Vec<Oid>,
     /// The tables of the call, ordered by name.
     pub tables: Vec<Selected>,
 }
@@ -43,8 +41,8 @@ impl Selection {
         if catalog::latest::<bool>(exists, &[schema.as_str().into()]).is_empty() {
             error::raise(errors::unknown_schema(&schema));
         }
-        let mut neighbours = lookup::members_of(&schema, "pg_class");
-        neighbours.retain(|relation| lookup::is_table(*relation));
+        let mut members = lookup::members_of(&schema, "pg_class");
+        members.retain(|relation| lookup::is_table(*relation));
         let unnamed = |oid: &Oid| {
             Some(Selected {
                 table: Table::of(*oid)?,
@@ -52,12 +50,8 @@ impl Selection {
                 exclude: Vec::new(),
             })
         };
-        let tables = neighbours.iter().filter_map(unnamed).collect();
-        let mut selection = Selection {
-            schema,
-            neighbours,
-            tables,
-        };
+        let tables = members.iter().filter_map(unnamed).collect();
+        let mut selection = Selection { schema, tables };
         selection.mark(
             "tables",
             NamedIn::Tables,

@@ -1,6 +1,5 @@
 //! Chooses or creates the log for the new recordings of `audit_tables`.
 
-use super::selection::Selection;
 use crate::attachment::kind::Kind;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, side_tables, store};
@@ -9,7 +8,7 @@ use crate::engines::audit::log::{LANES, Log, table_name};
 use crate::engines::audit::recording::setup::{self, READY_MADE};
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
-use crate::pg::catalog;
+use crate::pg::catalog::{self, lookup};
 use crate::pg::context::with_settings;
 use crate::settings;
 use pgrx::pg_sys::{NAMEDATALEN, Oid};
@@ -26,9 +25,17 @@ fn home(schema: &str) -> String {
     settings::side_schema().unwrap_or(format!("{schema}_audit"))
 }
 
-/// Returns the log that the caller's tables in the schema use. A module's log has readers of its own, and does not count.
-pub fn existing(selection: &Selection) -> Option<Oid> {
-    let mut recordings = store::on(&[Recording::engine()], &selection.neighbours);
+/// Returns the table that has the name of a new log.
+pub fn default(schema: &str) -> Option<Oid> {
+    catalog::find(&home(schema), READY_MADE)
+}
+
+/// Returns the logs that the caller's tables in the schema use. A module's log has readers of its own, and does not count.
+pub fn in_use(schema: &str) -> Vec<Oid> {
+    let mut recordings = store::on(
+        &[Recording::engine()],
+        &lookup::members_of(schema, "pg_class"),
+    );
     recordings.retain(|one| {
         catalog::has_privileges_of(catalog::current_user(), one.table.owner)
             && !secrets::is_of_module(&one.table)
@@ -39,14 +46,20 @@ pub fn existing(selection: &Selection) -> Option<Oid> {
     }));
     logs.sort_unstable_by_key(|log| log.to_u32());
     logs.dedup();
-    let default = catalog::find(&home(&selection.schema), READY_MADE);
+    logs
+}
+
+/// Returns the log for new recordings, unless it has yet to be created.
+pub fn existing(schema: &str) -> Option<Oid> {
+    let logs = in_use(schema);
+    let default = default(schema);
     match logs[..] {
         [] => default.map(|log| Log::open(log).table),
         [log] => Some(log),
         _ if default.is_some_and(|log| logs.contains(&log)) => default,
         _ => {
             let names = Vec::from_iter(logs.into_iter().map(table_name));
-            error::raise(errors::several_logs(&selection.schema, &names.join(", ")))
+            error::raise(errors::several_logs(schema, &names.join(", ")))
         }
     }
 }

@@ -1,0 +1,43 @@
+//! Tells the engines that a statement has renamed tables. These need no attachment: an engine may remember a table that it has left.
+
+use crate::attachment::table::Table;
+use crate::pg::catalog::lookup;
+use crate::pg::trees::ddl_command::{Action, Event, Target};
+use crate::{engines, settings};
+use std::cell::RefCell;
+
+thread_local! {
+    /// The last statement that can rename tables, and these as they were before it.
+    static BEFORE: RefCell<Option<(usize, Vec<Table>)>> = const { RefCell::new(None) };
+}
+
+pub fn start(event: &Event) {
+    // A statement that failed may have had the same id.
+    take(event);
+    let command = settings::follows_ddl().then(|| event.command()).flatten();
+    let Some(command) = command.filter(|command| command.action == Action::Rename) else {
+        return;
+    };
+    let relations = command.targets.iter().flat_map(|target| match target {
+        Target::Relation(relation) => vec![*relation],
+        Target::Schema(schema) => lookup::members_of(schema, "pg_class"),
+        _ => Vec::new(),
+    });
+    let tables = relations
+        .filter(|relation| lookup::is_table(*relation))
+        .filter_map(Table::of);
+    BEFORE.set(Some((event.id(), tables.collect())));
+}
+
+pub fn end(event: &Event) {
+    let renamed = take(event).into_iter().filter_map(|former| {
+        let now = Table::of(former.oid).filter(|now| now.name != former.name)?;
+        Some([former, now])
+    });
+    engines::follow_renames(renamed.collect());
+}
+
+fn take(event: &Event) -> Vec<Table> {
+    let before = BEFORE.with_borrow_mut(|before| before.take_if(|(id, _)| *id == event.id()));
+    before.map_or_else(Vec::new, |(_, tables)| tables)
+}

@@ -1,0 +1,50 @@
+//! Keeps a skipped or stopped table so when it is renamed. It has no trigger, and only a note has its name.
+
+use super::shared_log;
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::audit::history::names::{self, Alias};
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::note::{self, Event};
+use crate::engines::audit::log::sealing::seal;
+use crate::engines::audit::spec::Recording;
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use std::collections::BTreeSet;
+
+/// Seals the new names into the logs of the tables' schemas. Each element has a table before and after the statement.
+pub fn follow_renames(mut renamed: Vec<[Table; 2]>) {
+    renamed.retain(|[_, now]| !store::has::<Recording>(now.oid));
+    let schemas = BTreeSet::from_iter(renamed.iter().flatten().map(|table| &table.name.schema));
+    let logs = schemas.into_iter().flat_map(|schema| {
+        shared_log::in_use(schema)
+            .into_iter()
+            .chain(shared_log::default(schema))
+    });
+    let logs = BTreeSet::from_iter(logs.map(|log| log.to_u32()));
+    // A log or its side table can be among the renamed tables, on its way to another schema.
+    let is_whole = |log: &Log| {
+        log.tables().len() == 3
+            && !renamed
+                .iter()
+                .all(|[_, now]| log.tables().contains(&now.oid))
+    };
+    for log in logs
+        .into_iter()
+        .filter_map(|log| Log::look_up(log.into()).ok())
+        .filter(|log| is_whole(log))
+    {
+        // A damaged log must not stop the migration of a table that it may never have known.
+        let notes = attempt_unless_locked(|| latest_snapshot::reading(|| note::all(&log)))
+            .unwrap_or_default();
+        for [former, now] in &renamed {
+            let last = names::last_switch(&notes, former).map(|note| &note.event);
+            if matches!(last, Some(Event::RecordingStopped { .. }))
+                && shared_log::takes(log.table, now)
+            {
+                let [former, table] = [former, now].map(|table| Alias::present(table).identity);
+                seal::note(&log, Event::TableRenamed { former, table });
+            }
+        }
+    }
+}
