@@ -120,6 +120,15 @@ fn status() -> TableIterator<
             }
         }
     });
+    let mut lost = Vec::from_iter(rows.extract_if(.., |row| row.check == "triggers_lost"));
+    rows.extend(guarded("triggers_lost", || {
+        lost.retain(|row| {
+            !row.object
+                .as_deref()
+                .is_some_and(crate::engines::audit::lapses::was_ended)
+        });
+        lost
+    }));
     // Members of an owner's role see its objects, too.
     let mut seen = HashSet::new();
     rows.retain(|row| seen.insert((row.check.clone(), row.object.clone())));

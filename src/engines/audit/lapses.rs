@@ -3,7 +3,7 @@
 use super::access;
 use super::history::names;
 use super::log::note::{self, Event, Note, Privacy};
-use super::log::setup::auditor;
+use super::log::setup::{auditor, create};
 use super::log::{Log, OpenLog, table_name};
 use super::spec::Recording;
 use crate::attachment::lapse::Lapse;
@@ -48,6 +48,12 @@ pub fn recordings() -> Vec<Lapse> {
     }
     lapses.sort_by(|one, other| one.object.cmp(&other.object));
     lapses
+}
+
+/// Checks whether `drop_audit_log` has ended the log of this name. It keeps its side tables, as one that lost its triggers does.
+pub fn was_ended(log: &str) -> bool {
+    let table = Name::parse(log).and_then(|name| name.find_table());
+    table.is_some_and(|table| create::dropped_definition(&catalog::open(table)).is_some())
 }
 
 fn arguments(Privacy { exclude, erasable }: &Privacy) -> String {

@@ -123,7 +123,7 @@ fn is_sealed_as_it_is(log: &Log) -> bool {
 }
 
 /// Returns the definition that `drop_audit_log` has sealed, if the table was a log before.
-fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
+pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
     let name = catalog::qualified_name(table);
     let candidates = catalog::rows(LEFT_SEALS, &[table.oid().into()], |row| {
         Ok(row.get::<String>(1)?.zip(row.get::<bool>(2)?))
