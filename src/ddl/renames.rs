@@ -34,7 +34,10 @@ pub fn end(event: &Event) {
         let now = Table::of(former.oid).filter(|now| now.name != former.name)?;
         Some([former, now])
     });
-    engines::follow_renames(renamed.collect());
+    let renamed = Vec::from_iter(renamed);
+    if !renamed.is_empty() {
+        engines::follow_renames(renamed);
+    }
 }
 
 fn take(event: &Event) -> Vec<Table> {

@@ -52,6 +52,7 @@ pub fn apply_waiting_writes() {
 
 /// Runs after a statement has renamed tables. Each element has a table before and after it.
 pub fn follow_renames(renamed: Vec<[Table; 2]>) {
+    person::migrations::follow_renames(&renamed);
     audit::tables::stopped::follow_renames(renamed);
 }
 

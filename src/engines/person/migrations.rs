@@ -11,7 +11,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::EntryNames;
 use crate::engines::audit::log_copies::{self, Recorded};
 use crate::error::person as errors;
-use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, constraints};
 use crate::pg::context::message_start;
 use crate::pg::owner_rights::as_owner;
@@ -35,14 +35,11 @@ struct RecordedLink {
 }
 
 /// The state before a statement.
-enum Before {
-    Rename(Vec<Table>),
-    Drop {
-        links: Vec<RecordedLink>,
-        /// The logs of the tables that the statement may drop.
-        logs: HashMap<Oid, Vec<(Oid, EntryNames)>>,
-        at: TimestampWithTimeZone,
-    },
+struct Before {
+    links: Vec<RecordedLink>,
+    /// The logs of the tables that the statement may drop.
+    logs: HashMap<Oid, Vec<(Oid, EntryNames)>>,
+    at: TimestampWithTimeZone,
 }
 
 thread_local! {
@@ -74,17 +71,11 @@ pub fn before_statement(event: &Event) {
 
 pub fn after_statement(event: &Event) {
     erase::forget_links();
-    match RUNNING.with_borrow_mut(|all| all.remove(&(message_start(), event.id()))) {
-        Some(Before::Rename(tables)) => {
-            let names = tables
-                .into_iter()
-                .filter_map(|table| Some((table.name, Name::of(table.oid)?)));
-            let renamed = Vec::from_iter(names.filter(|(former, new)| former != new));
-            if !renamed.is_empty() {
-                former::follow_renames(&renamed);
-            }
-        }
-        Some(Before::Drop { links, logs, at }) if state::has(former::TABLE) => guarded(|| {
+    if let Some(Before { links, logs, at }) =
+        RUNNING.with_borrow_mut(|all| all.remove(&(message_start(), event.id())))
+        && state::has(former::TABLE)
+    {
+        guarded(|| {
             let end = clock_timestamp();
             let now = latest_snapshot::reading(map::links);
             for RecordedLink {
@@ -105,8 +96,17 @@ pub fn after_statement(event: &Event) {
                     None => description.store(&logs_of(table), at),
                 }
             }
-        }),
-        _ => (),
+        });
+    }
+}
+
+/// Each element has a table before and after its rename.
+pub fn follow_renames(renamed: &[[Table; 2]]) {
+    if !module_script::is_running() && state::has(former::TABLE) {
+        let names = renamed
+            .iter()
+            .map(|[former, now]| (former.name.clone(), now.name.clone()));
+        former::follow_renames(&Vec::from_iter(names));
     }
 }
 
@@ -132,7 +132,6 @@ fn look_ahead(command: &Command) -> Option<Before> {
                 || !constraints::linked_tables(table).is_empty())
     };
     match command.action {
-        Action::Rename => Some(Before::Rename(tables().filter_map(Table::of).collect())),
         Action::Alter | Action::Drop | Action::DropTable | Action::Cascade
             if tables().any(may_have_links) =>
         {
@@ -143,7 +142,7 @@ fn look_ahead(command: &Command) -> Option<Before> {
                         && links.iter().any(|one| one.link.table.oid == *table)
                 });
                 let logs = dropped.map(|table| (table, logs_of(table))).collect();
-                (!links.is_empty()).then(|| Before::Drop {
+                (!links.is_empty()).then(|| Before {
                     links,
                     logs,
                     at: clock_timestamp(),

@@ -250,8 +250,12 @@ impl FeedQuery {
     /// policy hides, so this query alone runs as the log's owner.
     fn find_versions(&self, entries: &mut [FeedEntry]) {
         let columns = self.scope.columns();
+        // With an equality, the planner could walk an index on the second time alone, back from the log's end.
         let sql = format!(
-            "SELECT t.start, t.id, (SELECT max({moment}) FROM ONLY {log} l WHERE {time} = t.start AND {id}::text IS NOT DISTINCT FROM t.id)
+            "SELECT t.start, t.id, (
+                 SELECT {moment} FROM ONLY {log} l
+                 WHERE {time} BETWEEN t.start AND t.start AND {moment} IS NOT NULL AND {id}::text IS NOT DISTINCT FROM t.id
+                 ORDER BY {time} DESC, {moment} DESC LIMIT 1)
              FROM unnest($1, $2) t (start, id)",
             log = self.scope.log.name(),
             time = columns.time(),
