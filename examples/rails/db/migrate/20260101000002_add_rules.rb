@@ -7,6 +7,8 @@ class AddRules < ActiveRecord::Migration[6.1]
         'topics', 'last_reply_at', 'max(created_at)', 'replies');
       SELECT community_core.audit_tables();
       SELECT community_core.declare_people('users');
+      SELECT community_core.declare_personal_data(
+        'topics', 'id', holds => 'nobody');
     SQL
   end
 

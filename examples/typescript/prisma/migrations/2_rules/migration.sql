@@ -31,3 +31,5 @@ GRANT SELECT ON side.pay TO app;
 SELECT * FROM community_core.declare_people('"User"');
 SELECT community_core.declare_personal_data('"Friendship"', 'lowId');
 SELECT community_core.declare_personal_data('"Friendship"', 'highId');
+SELECT community_core.declare_personal_data(
+    '"Like"', 'postId', holds => 'nobody');
