@@ -2,7 +2,7 @@
 SET search_path = shop, community_core;
 CREATE TABLE patients (id int PRIMARY KEY, created_by bigint NOT NULL REFERENCES members, dose text);
 CREATE TABLE sessions (id int PRIMARY KEY, member_id bigint NOT NULL REFERENCES members);
-SELECT audit_changes('patients', erasable => true);
+SELECT audit_changes('patients', 'shop_side.audit_log', erasable => true), set_option('shop_side.audit_log', 'hold', NULL);
 INSERT INTO patients VALUES (1, 1, '5 mg');
 INSERT INTO sessions VALUES (1, 1);
 SELECT test.equal(count(*), 0, 'before the update') FROM erase_person('members', '1') WHERE table_name = 'shop.patients';
