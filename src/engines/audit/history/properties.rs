@@ -75,7 +75,7 @@ proptest! {
         }
         for (name, value) in present {
             let names = versions.iter().flatten().filter(|(_, own)| *own == value).map(|(name, _)| name.clone());
-            prop_assert_eq!(history.all_names(name), names.collect());
+            prop_assert_eq!(history.all_names(name, i64::MAX), names.collect());
         }
     }
 
