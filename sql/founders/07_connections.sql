@@ -156,8 +156,8 @@ BEGIN
         IF member IS NOT NULL AND (TG_OP = 'INSERT' OR NEW.blocked_by = OLD.blocked_by)
            AND member <> ALL (NEW.blocked_by) THEN
             NEW.blocked_by := NEW.blocked_by || member;
-        ELSIF before <> 'blocked' AND NEW.blocked_by = '{}' THEN
-            -- The service named no blocker, and the blocked person must not be able to lift the block alone.
+        ELSIF TG_OP = 'INSERT' AND NEW.blocked_by = '{}' THEN
+            -- The import names no blocker, and the blocked person must not be able to lift the block alone.
             NEW.blocked_by := ARRAY[NEW.requester_id, NEW.recipient_id];
         END IF;
     END IF;

@@ -132,6 +132,21 @@ CREATE OR REPLACE TRIGGER profiles_record_creation AFTER INSERT ON profiles
 CREATE OR REPLACE TRIGGER profiles_record_move AFTER UPDATE OF state ON profiles
     FOR EACH ROW WHEN (OLD.state <> NEW.state) EXECUTE FUNCTION record_move();
 
+CREATE OR REPLACE FUNCTION admit_profile() RETURNS trigger
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    IF EXISTS (SELECT FROM @schema@.users u WHERE u.id = NEW.user_id AND u.state IN ('unverified', 'deleted')) THEN
+        RAISE EXCEPTION 'a profile cannot begin as %, because user % is unverified or deleted', NEW.state, NEW.user_id
+            USING ERRCODE = 'check_violation', HINT = 'Import the profile as empty.';
+    END IF;
+    RETURN NULL;
+END;
+$$;
+COMMENT ON FUNCTION admit_profile() IS
+    'Trigger: a profile is imported in a later state only for a user who passed the checks of age and consent (23514).';
+CREATE OR REPLACE TRIGGER profiles_admit_import AFTER INSERT ON profiles
+    FOR EACH ROW WHEN (NEW.state <> 'empty') EXECUTE FUNCTION admit_profile();
+
 CREATE OR REPLACE FUNCTION stamp_profile_state() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
