@@ -65,7 +65,7 @@ fn each_update_and_delete_of_a_refresh_and_of_the_modules_has_a_where() {
     let folders = entries
         .map(|entry| entry.path())
         .filter(|path| path.is_dir());
-    let refresh = ["publish/statements.rs", "compat.rs"]
+    let refresh = ["publish/statements.rs", "compat"]
         .map(|file| root.join("src/engines/benchmark").join(file));
     let paths = folders.chain(refresh);
     let texts = Vec::from_iter(paths.flat_map(|path| texts_below(&path)));
