@@ -47,14 +47,15 @@ fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str
             .any(|option| option.name == name);
         let log = log::find::of_recorded(relation.oid()).filter(|_| is_of_logs);
         let relation = qualified_name(&relation.open());
+        let known = Vec::from_iter(options.iter().map(|option| option.name));
         if let Some(log) = log {
             error::raise(error::audit::option_of_log(
                 &relation,
                 name,
                 &catalog::quote_literal(&log),
+                &known.join(", "),
             ));
         }
-        let known = Vec::from_iter(options.iter().map(|option| option.name));
         error::raise(match known.is_empty() {
             true => errors::no_options(&relation),
             false => errors::unknown_option(name, &relation, &known.join(", ")),

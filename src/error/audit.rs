@@ -13,8 +13,8 @@ errors! {
     table_for_log(table: &str, log_literal: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "table {table} is not an audit log",
         "Pass {log_literal}, the log in which the table is recorded.";
-    option_of_log(table: &str, name: &str, log_literal: &str) ERRCODE_INVALID_PARAMETER_VALUE,
-        "{table} has no option \"{name}\", which belongs to its audit log",
+    option_of_log(table: &str, name: &str, log_literal: &str, known: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "{table} has no option \"{name}\", which belongs to its audit log; its options are {known}",
         "Pass {log_literal}, the log in which the table is recorded.";
     recorded_log(table: &str, table_literal: &str, log: &str) ERRCODE_WARNING,
         "table {table} is recorded in {log}, and is now an audit log itself, which refuses UPDATE and DELETE",

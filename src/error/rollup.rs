@@ -5,7 +5,7 @@ errors! {
         "table {parent}, which counts rows of {child}, does not exist",
         "Rename it back, or call community_core.create_rollup with its new name.";
     column_missing(column: &str, table: &str, child: &str) ERRCODE_UNDEFINED_COLUMN,
-        "column \"{column}\" of {table}, which a rollup of {child} needs, does not exist",
+        "column \"{column}\" of {table}, which a counter of {child} needs, does not exist",
         "Rename it back, or remove the rollup with community_core.drop_counter and create it again.";
     keys_do_not_compare(reference: &str, child: &str, found: &str, parent: &str, key: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{reference}\" of {child} has type {found}, which does not compare with the key of {parent}, of type {key}",

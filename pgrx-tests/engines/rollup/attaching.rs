@@ -171,17 +171,17 @@ mod tests {
             (
                 "TABLE s.posts RENAME likes TO hearts",
                 "TABLE s.posts RENAME hearts TO likes",
-                "42703 | column \"likes\" of s.posts, which a rollup of s.likes needs",
+                "42703 | column \"likes\" of s.posts, which a counter of s.likes needs",
             ),
             (
                 "TABLE s.likes RENAME post_id TO post",
                 "TABLE s.likes RENAME post TO post_id",
-                "42703 | column \"post_id\" of s.likes, which a rollup of s.likes needs",
+                "42703 | column \"post_id\" of s.likes, which a counter of s.likes needs",
             ),
             (
                 "TABLE s.posts RENAME id TO number",
                 "TABLE s.posts RENAME number TO id",
-                "42703 | column \"id\" of s.posts, which a rollup of s.likes needs",
+                "42703 | column \"id\" of s.posts, which a counter of s.likes needs",
             ),
         ] {
             run(&format!("ALTER {rename}"));

@@ -238,11 +238,8 @@ impl Link {
             && self.entry.holds == Holds::Person
             && (self.entry.exported || !self.entry.stays)
             && self.action.is_none()
-            && !self
-                .people
-                .contains(&self.table.oid)
-                .then(|| self.table.primary_key())
-                .is_some_and(|key| key == [self.place.1.as_str()])
+            && !(self.people.contains(&self.table.oid)
+                && self.table.primary_key() == [self.place.1.as_str()])
             && !is_named_like_an_id(&self.place.1)
             && !is_uuid()
     }

@@ -101,9 +101,8 @@ pub fn step(recording: &Recording, step: &Step) {
         return;
     }
     match &step.command.action {
-        Action::Attach if matches!(step.command.targets[..], [_, Target::Relation(new)] if is_empty(new)) => {
-            ()
-        }
+        Action::Attach if matches!(step.command.targets[..], [_, Target::Relation(new)] if is_empty(new)) =>
+            {}
         Action::Attach => gap::seal(
             step.table,
             recording,
