@@ -57,7 +57,7 @@ export namespace forum {
     deleted_by_author: Generated<boolean>;
     id: Generated<string>;
     post_id: ColumnType<string, string, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type CommunityPostReply = Selectable<CommunityPostReplyTable>;
@@ -100,7 +100,7 @@ export namespace forum {
      * May be missing; at most 300 characters.
      */
     title: string | null;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type CommunityPost = Selectable<CommunityPostTable>;
@@ -150,7 +150,7 @@ export namespace forum {
     tags: string[] | null;
     title: string;
     type: "template" | "guide" | "checklist" | "video" | "course" | "tool";
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type CommunityResource = Selectable<CommunityResourceTable>;
@@ -343,7 +343,7 @@ export namespace forum {
   export interface ResourceDownloadTable {
     downloaded_at: Generated<Timestamp>;
     /**
-     * The guest's address, in lower case; NULL for a member.
+     * The address that the person left. download_resource stores a guest's in lower case, and none for a member.
      */
     email: string | null;
     id: Generated<string>;
@@ -387,7 +387,7 @@ export namespace forum {
      * At most 10,000 characters.
      */
     review: string | null;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_id: ColumnType<string, string | undefined, never>;
   }
 
@@ -441,7 +441,7 @@ export namespace forum {
     progress: Generated<number>;
     started_at: Generated<Timestamp>;
     status: Generated<"active" | "completed" | "paused">;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_id: string;
   }
 
@@ -584,7 +584,7 @@ export namespace founders {
     id: Generated<string>;
     industry: string | null;
     stage: string | null;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_id: Generated<string>;
     /**
      * show_name, show_stage, show_industry, show_bio, show_achievements: others see a column only if its key is true.
@@ -601,7 +601,7 @@ export namespace founders {
     changed_at: ColumnType<Date, never, never>;
     id: Generated<string>;
     /**
-     * As the request's headers report it (x-forwarded-for, else x-real-ip): a client can forge it unless a proxy sets it.
+     * The entry of x-forwarded-for, or else x-real-ip, that the outermost of community_core.trusted_proxies wrote; NULL without one.
      */
     ip_address: string | null;
     new_value: boolean;
@@ -629,7 +629,7 @@ export namespace founders {
      * The version of the text that the person agreed to, such as a date or a hash. The log seals it, so it must not name the person.
      */
     text_version: string | null;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_id: Generated<string>;
   }
 
@@ -697,7 +697,7 @@ export namespace founders {
      * Not blank, at most 200 characters.
      */
     title: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_id: ColumnType<string, string | undefined, never>;
   }
 
@@ -726,7 +726,7 @@ export namespace founders {
      * pending, then accepted or declined by the recipient; blocked by either, at any time.
      */
     status: Generated<"pending" | "accepted" | "blocked" | "declined">;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type FounderConnection = Selectable<FounderConnectionTable>;
@@ -868,7 +868,7 @@ export namespace founders {
      */
     parent_comment_id: ColumnType<string | null, string | null | undefined, never>;
     post_id: ColumnType<string, string, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type SocialFeedComment = Selectable<SocialFeedCommentTable>;
@@ -899,7 +899,7 @@ export namespace founders {
      * At most 300 characters; may be empty.
      */
     title: Generated<string>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     /**
      * Written by the service role.
      */
@@ -1063,7 +1063,7 @@ export namespace linkup {
     id: Generated<string>;
     linkup_id: ColumnType<string, string, never>;
     target_user_id: ColumnType<string, string, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type ContactExchangeChoice = Selectable<ContactExchangeChoiceTable>;
@@ -1075,7 +1075,7 @@ export namespace linkup {
     id: Generated<string>;
     linkup_id: ColumnType<string, string, never>;
     revealed_at: ColumnType<Date, never, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_a_id: ColumnType<string, string, never>;
     user_b_id: ColumnType<string, string, never>;
   }
@@ -1169,7 +1169,7 @@ export namespace linkup {
     selected_option: string | null;
     sent_at: Timestamp | null;
     state: Generated<InviteState>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     /**
      * The time at which a person accepted a full LinkUp. The invite stays pending until a place becomes free.
      */
@@ -1187,7 +1187,7 @@ export namespace linkup {
     feedback: string | null;
     id: Generated<string>;
     linkup_id: ColumnType<string, string, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_id: ColumnType<string, string | undefined, never>;
   }
 
@@ -1203,7 +1203,7 @@ export namespace linkup {
     linkup_id: ColumnType<string, string, never>;
     role: "initiator" | "participant";
     status: Generated<"confirmed" | "canceled" | "no_show" | "attended">;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_id: ColumnType<string, string, never>;
   }
 
@@ -1245,15 +1245,15 @@ export namespace linkup {
     initiator_user_id: string;
     linkup_create_key: string;
     /**
-     * The number of times that it was locked. Callers pass the value that they have read to lock_linkup.
+     * A version for optimistic locking, which never falls. lock_linkup raises it, and the service may. Callers pass the value that they have read to lock_linkup.
      */
-    lock_version: ColumnType<number, never, never>;
+    lock_version: Generated<number>;
     locked_at: ColumnType<Date | null, never, never>;
     max_size: Generated<number>;
     min_size: Generated<number>;
     region_id: string;
     state: Generated<LinkupState>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     venue: Json | null;
   }
 
@@ -1369,7 +1369,7 @@ export namespace linkup {
     completed_at: Timestamp | null;
     created_at: Generated<Timestamp>;
     /**
-     * Twelve factors at most, each with range_value and confidence from 0 to 1; see valid_fingerprint.
+     * Factors of any name, whose range_value and confidence are from 0 to 1; see valid_fingerprint.
      */
     fingerprint: Generated<Json>;
     id: Generated<string>;
@@ -1377,7 +1377,7 @@ export namespace linkup {
     preferences: Generated<Json>;
     stale_at: Timestamp | null;
     state: Generated<ProfileState>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_id: ColumnType<string, string | undefined, never>;
   }
 
@@ -1478,7 +1478,7 @@ export namespace linkup {
     reporter_phone_hash: string | null;
     reporter_user_id: ColumnType<string | null, string | null | undefined, never>;
     status: Generated<"open" | "reviewing" | "resolved">;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type SafetyReport = Selectable<SafetyReportTable>;
@@ -1604,6 +1604,9 @@ export namespace linkup {
     age_consent: boolean;
     birthday: Timestamp;
     created_at: Generated<Timestamp>;
+    /**
+     * While it is set, the user reads nothing and gets no invites or messages. It erases nothing; delete_user and the state deleted do.
+     */
     deleted_at: Timestamp | null;
     /**
      * Stored in lower case.
@@ -1623,7 +1626,7 @@ export namespace linkup {
     state: Generated<UserState>;
     suspended_at: Timestamp | null;
     terms_consent: boolean;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type User = Selectable<UserTable>;
@@ -1743,7 +1746,7 @@ export namespace spaces {
      * published; held, quarantined or removed by moderation: for the author and moderators; deleted by its author: for moderators. Written by functions.
      */
     state: Generated<"published" | "held" | "quarantined" | "removed" | "deleted">;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Answer = Selectable<AnswerTable>;
@@ -1760,7 +1763,7 @@ export namespace spaces {
     id: Generated<string>;
     rubric: Generated<Json>;
     title: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     workshop_id: ColumnType<string, string, never>;
   }
 
@@ -1830,7 +1833,7 @@ export namespace spaces {
 
   export interface AutomodRuleTable {
     /**
-     * The fields of the type, and for each action (refuse or hold), message (what the author reads) and content (a list of post, answer, comment).
+     * The fields of the type, and for each action (refuse or hold), message (what the author reads) and content (a list of post, answer, comment). Further keys are stored and ignored.
      */
     config: Generated<Json>;
     created_at: Generated<Timestamp>;
@@ -1841,7 +1844,7 @@ export namespace spaces {
      */
     rule_type: "rate_limit" | "first_post" | "banned_domain" | "trust_score";
     space_id: ColumnType<string, string, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type AutomodRule = Selectable<AutomodRuleTable>;
@@ -1892,7 +1895,7 @@ export namespace spaces {
     status: Generated<"pending" | "cancelled" | "funded" | "disputed" | "released" | "refunded">;
     target_id: ColumnType<string, string, never>;
     target_type: "question" | "post" | "event" | "workshop";
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Bounty = Selectable<BountyTable>;
@@ -1972,7 +1975,7 @@ export namespace spaces {
      * The comment that began the thread; set by the database.
      */
     thread_root_id: ColumnType<string, never, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Comment = Selectable<CommentTable>;
@@ -2090,7 +2093,7 @@ export namespace spaces {
     status: Generated<"pending" | "completed" | "failed">;
     target_id: ColumnType<string, string, never>;
     target_type: "space" | "profile" | "post" | "event" | "workshop";
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Donation = Selectable<DonationTable>;
@@ -2165,7 +2168,7 @@ export namespace spaces {
      */
     timezone: Generated<string>;
     title: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     venue: string | null;
   }
 
@@ -2218,7 +2221,7 @@ export namespace spaces {
      */
     ticket_type: Generated<string>;
     ticket_type_id: string | null;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type EventTicket = Selectable<EventTicketTable>;
@@ -2270,7 +2273,10 @@ export namespace spaces {
      * The person who changed the flag; NULL if nobody was signed in.
      */
     actor_id: string | null;
-    change_type: "added" | "changed" | "removed";
+    /**
+     * added, changed, removed, or a word of the application's.
+     */
+    change_type: string;
     created_at: Generated<Timestamp>;
     flag_key: string;
     id: Generated<string>;
@@ -2349,7 +2355,7 @@ export namespace spaces {
      */
     storage_path: string;
     title: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     visibility: Generated<"public" | "members" | "enrolled">;
     /**
      * The workshop of the object that it belongs to, if any; set by the database.
@@ -2362,7 +2368,7 @@ export namespace spaces {
   export type MaterialUpdate = Updateable<MaterialTable>;
 
   export interface NotificationPreferenceTable {
-    channel: "in_app" | "email" | "push";
+    channel: ColumnType<string, string, never>;
     /**
      * The type of the notifications, such as comment.reply.
      */
@@ -2374,7 +2380,7 @@ export namespace spaces {
      * NULL: everywhere.
      */
     space_id: ColumnType<string | null, string | null | undefined, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type NotificationPreference = Selectable<NotificationPreferenceTable>;
@@ -2382,7 +2388,10 @@ export namespace spaces {
   export type NotificationPreferenceUpdate = Updateable<NotificationPreferenceTable>;
 
   export interface NotificationTable {
-    channel: Generated<"in_app" | "email" | "push">;
+    /**
+     * in_app, email or push. The server inserts and sends the rows of any other channel itself.
+     */
+    channel: Generated<string>;
     created_at: Generated<Timestamp>;
     /**
      * Of email and push: pending until a worker of the service has sent it. The application shows in_app whatever it says.
@@ -2576,7 +2585,7 @@ export namespace spaces {
     status: Generated<"active" | "paused" | "cancelled">;
     target_id: ColumnType<string, string, never>;
     target_type: "space" | "profile" | "post" | "event" | "workshop";
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Pledge = Selectable<PledgeTable>;
@@ -2597,7 +2606,7 @@ export namespace spaces {
      */
     comment_count: ColumnType<number, never, never>;
     /**
-     * The editor's structure, an object; the sections of a template are its keys.
+     * The editor's structure, as any JSON. The sections of a template are its keys.
      */
     content: Generated<Json>;
     created_at: Generated<Timestamp>;
@@ -2618,7 +2627,10 @@ export namespace spaces {
      * The time at which it was pinned above the other posts of its space; see pin_post.
      */
     pinned_at: Timestamp | null;
-    post_type: Generated<"post" | "question">;
+    /**
+     * post, question, or a word of the application's, such as article. Only a question takes answers.
+     */
+    post_type: ColumnType<string, string | undefined, never>;
     /**
      * Up-votes minus down-votes, by the counter engine.
      */
@@ -2633,7 +2645,7 @@ export namespace spaces {
      */
     template_id: string | null;
     title: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Post = Selectable<PostTable>;
@@ -2669,12 +2681,12 @@ export namespace spaces {
     /**
      * The post_type of the posts that it is for.
      */
-    content_type: Generated<"post" | "question">;
+    content_type: Generated<string>;
     created_at: Generated<Timestamp>;
     id: Generated<string>;
     space_id: ColumnType<string, string, never>;
     title: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type PostTemplate = Selectable<PostTemplateTable>;
@@ -3018,7 +3030,7 @@ export namespace spaces {
   export interface SpaceRuleTable {
     id: Generated<string>;
     /**
-     * Its place among those of its type, from 1.
+     * Its place among those of its type, from 0 or 1.
      */
     position: number;
     space_id: ColumnType<string, string, never>;
@@ -3041,7 +3053,7 @@ export namespace spaces {
     created_by: Generated<string | null>;
     description: Generated<string>;
     /**
-     * Flags that are on or off; each change is in feature_flag_audit.
+     * An object from the names of flags to any values; each change is in feature_flag_audit.
      */
     feature_flags: Generated<Json>;
     id: Generated<string>;
@@ -3052,10 +3064,10 @@ export namespace spaces {
     name: string;
     rules: Generated<string>;
     /**
-     * Its name in an address: lower-case letters and digits, single hyphens between, at most 60 characters.
+     * Its name in an address: at most 60 characters, without spaces, slashes, ?, # or %. Stored in lower case.
      */
     slug: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     visibility: Generated<"public" | "restricted" | "private">;
   }
 
@@ -3068,7 +3080,7 @@ export namespace spaces {
     description: Generated<string>;
     id: Generated<string>;
     /**
-     * Lower case, without white space, at most 60 characters.
+     * One line of at most 60 characters, stored in lower case.
      */
     name: string;
     /**
@@ -3104,14 +3116,14 @@ export namespace spaces {
 
   export interface TopicPageTable {
     /**
-     * Posts and events of the space, in order: [{"type": "post", "id": …}, {"type": "event", "id": …}].
+     * Posts and events of the space, in order: a list of ids, or [{"type": "post", "id": …}, {"type": "event", "id": …}].
      */
     featured_ids: Generated<Json>;
     hero_content: Generated<Json>;
     layout: Generated<Json>;
     space_id: ColumnType<string, string, never>;
     tag_id: ColumnType<string, string, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type TopicPage = Selectable<TopicPageTable>;
@@ -3207,7 +3219,7 @@ export namespace spaces {
      */
     status: Generated<"active" | "paused">;
     target_url: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Webhook = Selectable<WebhookTable>;
@@ -3231,7 +3243,7 @@ export namespace spaces {
      */
     progress: Generated<number>;
     status: Generated<"enrolled" | "completed" | "dropped">;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     workshop_id: ColumnType<string, string, never>;
   }
 
@@ -3242,7 +3254,7 @@ export namespace spaces {
   export interface WorkshopTable {
     created_at: Generated<Timestamp>;
     /**
-     * The topics, an ordered list.
+     * The topics, as any JSON.
      */
     curriculum: Generated<Json>;
     description: Generated<string>;
@@ -3255,7 +3267,7 @@ export namespace spaces {
      */
     status: Generated<"draft" | "published" | "completed" | "cancelled">;
     title: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Workshop = Selectable<WorkshopTable>;
@@ -3286,7 +3298,7 @@ export namespace spaces {
      */
     session_number: ColumnType<number, never, never>;
     start_at: Timestamp;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     workshop_id: ColumnType<string, string, never>;
   }
 
@@ -3484,7 +3496,7 @@ export namespace tenancy {
      * The sum of its revenue. Maintained by the counter engine.
      */
     total_revenue: ColumnType<string, never, never>;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Customer = Selectable<CustomerTable>;
@@ -3535,10 +3547,10 @@ export namespace tenancy {
     id: Generated<string>;
     name: string;
     /**
-     * Names the organization in a URL: lower-case letters, digits, single hyphens. Unique among all, so a taken one is refused.
+     * Names the organization in a URL: lower-case letters, digits and - _ . ~, with no dot at its start. Unique among all, so a taken one is refused.
      */
     slug: string;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Organization = Selectable<OrganizationTable>;
@@ -3565,7 +3577,7 @@ export namespace tenancy {
      * admin or member of the current organization; means nothing while that is NULL.
      */
     role: Generated<"admin" | "member">;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
   }
 
   export type Profile = Selectable<ProfileTable>;
@@ -3606,7 +3618,7 @@ export namespace tenancy {
 
   export interface UserPreferenceTable {
     theme_preference: Generated<"light" | "dark" | "system">;
-    updated_at: ColumnType<Date, never, never>;
+    updated_at: ColumnType<Date, Date | string | undefined, Date | string>;
     user_id: Generated<string>;
   }
 
@@ -3630,6 +3642,27 @@ export namespace tenancy {
     user_preferences: UserPreferenceTable;
   }
 }
+
+export type Organization = tenancy.Organization;
+export type NewOrganization = tenancy.NewOrganization;
+export type OrganizationUpdate = tenancy.OrganizationUpdate;
+export type OrganizationTable = tenancy.OrganizationTable;
+export type Profile = tenancy.Profile;
+export type NewProfile = tenancy.NewProfile;
+export type ProfileUpdate = tenancy.ProfileUpdate;
+export type ProfileTable = tenancy.ProfileTable;
+export type Customer = tenancy.Customer;
+export type NewCustomer = tenancy.NewCustomer;
+export type CustomerUpdate = tenancy.CustomerUpdate;
+export type CustomerTable = tenancy.CustomerTable;
+export type Revenue = tenancy.Revenue;
+export type NewRevenue = tenancy.NewRevenue;
+export type RevenueUpdate = tenancy.RevenueUpdate;
+export type RevenueTable = tenancy.RevenueTable;
+export type Activity = tenancy.Activity;
+export type NewActivity = tenancy.NewActivity;
+export type ActivityUpdate = tenancy.ActivityUpdate;
+export type ActivityTable = tenancy.ActivityTable;
 
 /** Every table under its qualified name: `new Kysely<Database>(…).selectFrom("tenancy.customers")`. */
 export type Database = Qualified<"forum", forum.Database> &
