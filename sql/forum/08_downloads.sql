@@ -123,6 +123,7 @@ DECLARE
     address  CONSTANT inet := @schema@.request_address();
     resource @schema@.community_resources;
     file     text;
+    failed   text;
 BEGIN
     SELECT r.* INTO resource FROM @schema@.community_resources r
     WHERE r.id = download_resource.resource_id AND r.deleted_at IS NULL AND r.published_at <= pg_catalog.now();
@@ -157,6 +158,10 @@ BEGIN
         VALUES (resource.id, member, guest, address,
                 pg_catalog.left(@schema@.request_headers() ->> 'user-agent', 500));
     EXCEPTION WHEN check_violation THEN
+        GET STACKED DIAGNOSTICS failed = CONSTRAINT_NAME;
+        IF failed NOT LIKE '%email%' THEN
+            @raise_without_row@;
+        END IF;
         RAISE EXCEPTION '% is no email address', pg_catalog.quote_literal(pg_catalog.left(guest, 254))
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Give an address like ada@example.org, or sign in.';
     END;

@@ -111,6 +111,7 @@ BEGIN
                   HINT = 'Choose another cohort, or raise max_members.';
     END IF;
     RETURN NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION keep_cohort_capacity() IS

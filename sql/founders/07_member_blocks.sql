@@ -65,6 +65,7 @@ BEGIN
       AND GREATEST(c.requester_id, c.recipient_id) = GREATEST(member, unblock_member.member_id)
       AND c.blocked_by = ARRAY[member];
     RETURN FOUND;
+EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION unblock_member(uuid) IS

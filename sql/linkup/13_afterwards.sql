@@ -63,6 +63,7 @@ BEGIN
     UPDATE @schema@.linkup_participants p SET status = NEW.attendance_response
     WHERE p.linkup_id = NEW.linkup_id AND p.user_id = NEW.user_id AND p.status <> NEW.attendance_response;
     RETURN NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION mark_attendance() IS 'Trigger: a participant''s own answer sets attended or no_show; unsure leaves it open.';

@@ -46,6 +46,7 @@ BEGIN
     WHERE i.accepted_by = NEW.id
       AND EXISTS (SELECT FROM @schema@.organization_members m WHERE m.organization_id = i.organization_id AND m.user_id = NEW.id);
     RETURN NULL;
+EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
 END
 $$;
 COMMENT ON FUNCTION follow_email() IS 'Trigger function of auth.users: profiles and accepted invitations have the address of the account, but not in a former organization.';

@@ -117,6 +117,7 @@ BEGIN
         RAISE EXCEPTION 'your organization has no member "%"', member_id
             USING ERRCODE = 'insufficient_privilege', HINT = 'Find members in organization_members.';
     END IF;
+EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
 END
 $$;
 COMMENT ON FUNCTION set_member_role(uuid, text, uuid) IS

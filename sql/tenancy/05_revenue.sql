@@ -60,13 +60,17 @@ BEGIN
     -- Locked first and read afterwards, so that what a concurrent transaction committed is seen.
     PERFORM FROM @schema@.customers c WHERE c.id = ANY (touched)
     ORDER BY c.id FOR NO KEY UPDATE;
-    UPDATE @schema@.customers c SET last_purchase_date = newest.midnight
-    FROM @schema@.customers k CROSS JOIN LATERAL (
-        SELECT max(r.date)::timestamp AT TIME ZONE 'UTC' AS midnight FROM @schema@.revenue r
-        WHERE r.customer_id = k.id AND r.organization_id = k.organization_id AND r.amount > 0
-    ) AS newest
-    WHERE k.id = ANY (touched) AND c.id = k.id
-      AND c.last_purchase_date IS DISTINCT FROM newest.midnight;
+    -- An adopted table of customers can be closed to the seller.
+    BEGIN
+        UPDATE @schema@.customers c SET last_purchase_date = newest.midnight
+        FROM @schema@.customers k CROSS JOIN LATERAL (
+            SELECT max(r.date)::timestamp AT TIME ZONE 'UTC' AS midnight FROM @schema@.revenue r
+            WHERE r.customer_id = k.id AND r.organization_id = k.organization_id AND r.amount > 0
+        ) AS newest
+        WHERE k.id = ANY (touched) AND c.id = k.id
+          AND c.last_purchase_date IS DISTINCT FROM newest.midnight;
+    EXCEPTION WHEN integrity_constraint_violation THEN @raise_without_row@;
+    END;
     RETURN NULL;
 END
 $$;

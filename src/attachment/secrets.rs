@@ -33,8 +33,13 @@ pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
             Ok((row.required(1)?, row.required(2)?))
         })
     });
+    // A table such as api_keys says what its column `key` holds.
+    let is_secret_key = |name: &str| {
+        name == "key" && Table::of(table).is_some_and(|table| looks_secret(&table.name.relation))
+    };
     let is_suspect = |(name, sources): &(String, Vec<String>)| {
         looks_secret(name)
+            || is_secret_key(name)
             || sources
                 .iter()
                 .any(|source| excluded.contains(source) || looks_secret(source))

@@ -115,5 +115,5 @@ errors! {
         "If these arrays started at another subscript, set it with an UPDATE.";
     unrecorded_cascade(table: &str) ERRCODE_WARNING,
         "a deletion of the undone transaction may have reached table {table}, which the log did not record",
-        "To undo such changes in future, record {table} in the same log with community_core.audit_changes.";
+        "To undo such changes in future, record {table} in the same log with community_core.audit_tables.";
 }

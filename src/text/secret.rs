@@ -20,8 +20,9 @@ const SECRETS: [&str; 16] = [
 ];
 
 /// Words that make a secret of a following `key`.
-const KEYS: [&str; 9] = [
+const KEYS: [&str; 10] = [
     "api",
+    "hashed",
     "private",
     "access",
     "signing",

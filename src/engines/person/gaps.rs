@@ -163,6 +163,12 @@ impl MapSurvey<'_> {
                 "is not exported, and only its deleted rows are erased",
             )
         }));
+        left_out.extend(
+            self.keys
+                .0
+                .iter()
+                .filter_map(|key| self.key_to_surviving_row(key)),
+        );
         let recorded = Recorded::tables();
         // An acting key says nothing on whose the rows are.
         let reaching = self
@@ -249,6 +255,29 @@ impl MapSurvey<'_> {
                     (OTHERWISE, dismissal(&link)),
                 ],
             ),
+        })
+    }
+
+    /// Describes a key to a row that is a person's and outlives them. No default follows it.
+    fn key_to_surviving_row(&self, key: &Reference) -> Option<String> {
+        let parent = &self
+            .owning(key.to.0)
+            .find(|link| link.entry.exported && !link.is_owned)?
+            .table;
+        let table = self
+            .own(key.from.0)
+            .filter(|table| table.oid != parent.oid)?;
+        let is_known = self.owning(parent.oid).any(Link::takes_children)
+            || self.links.iter().any(|link| link.place == key.from);
+        (!is_known && key.action != KeyAction::Reset && self.keys.leads(key)).then(|| {
+            let link = Link::of_default(table.clone(), &key.from.1, Holds::Parent, self.keys);
+            about(
+                &link,
+                &format!(
+                    "is neither exported nor erased, because the rows of {} outlive their person",
+                    parent.name
+                ),
+            )
         })
     }
 

@@ -22,6 +22,14 @@ const COPYING: [(&str, &str); 3] = [
     ("record_staff_action", "audit_logs"),
 ];
 
+/// The modules' SECURITY DEFINER functions that return the content of a table's rows as another type, each with that table.
+const QUOTING: [(&str, &str); 4] = [
+    ("download_resource", "community_resources"),
+    ("search_forum", "community_post_replies"),
+    ("search_forum", "community_posts"),
+    ("search_resources", "community_resources"),
+];
+
 #[derive(Clone, Copy)]
 pub struct TableUsage<'a> {
     pub schema: &'a str,
@@ -43,9 +51,11 @@ impl<'a> TableUsage<'a> {
         let returning = self
             .definition
             .of_kind(ObjectKind::Function)
-            .filter(|(_, text)| {
+            .filter(|(key, text)| {
                 let head = FunctionHead::decode(text);
-                head.is_definer && head.returns(self.table)
+                head.is_definer
+                    && (head.returns(self.table)
+                        || QUOTING.contains(&(key.bare_name(), self.table)))
             });
         let returning = Vec::from_iter(returning.map(|(key, _)| &key.name));
         let is_for_app_role = |key: &FactKey| Grant::decode(&key.name).is_for_app_role();

@@ -14,6 +14,8 @@ SELECT test.equal(string_agg(t::text, ', '), NULL, 'no access is lost') FROM (TA
 SELECT test.equal(string_agg(DISTINCT view_name, ', '), NULL) FROM information_schema.view_column_usage WHERE column_name LIKE 'own\_%';
 SELECT test.equal(string_agg(v::text, ', '), NULL) FROM community_core.verify_module() v;
 SELECT test.holds(every(has_table_privilege('service_role', name, 'SELECT'))) FROM test.tables;
+SELECT test.holds(NOT has_function_privilege('authenticated', name, 'EXECUTE'), name || ' would pass by the own policies')
+FROM unnest('{forum.search_forum, forum.search_resources, forum.download_resource}'::regproc[]) AS name;
 
 -- A trigger function that walks through a row's columns either copies only chosen ones, or is listed with its log in COPYING of usage.rs.
 SELECT test.equal(string_agg(DISTINCT proname, ' '),
