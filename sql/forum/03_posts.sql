@@ -91,8 +91,6 @@ BEGIN
     UPDATE @schema@.community_posts p SET is_pinned = pin_post.pinned
     WHERE p.id = pin_post.post_id AND p.is_pinned <> pin_post.pinned;
     RETURN FOUND;
-EXCEPTION WHEN integrity_constraint_violation THEN
-    @raise_without_row@;
 END;
 $$;
 COMMENT ON FUNCTION pin_post(uuid, boolean) IS

@@ -3,7 +3,7 @@
 errors! {
     parent_missing(parent: &str, child: &str) ERRCODE_UNDEFINED_TABLE,
         "table {parent}, which counts rows of {child}, does not exist",
-        "Rename it back, or call community_core.create_rollup with its new name.";
+        "Rename it back, or call community_core.create_rollup or create_counter with its new name.";
     column_missing(column: &str, table: &str, child: &str) ERRCODE_UNDEFINED_COLUMN,
         "column \"{column}\" of {table}, which a counter of {child} needs, does not exist",
         "Rename it back, or remove the rollup with community_core.drop_counter and create it again.";

@@ -6,12 +6,13 @@ use crate::attachment::secrets;
 use crate::{engines, state};
 
 /// Functions and views that only the dumps of earlier releases have.
-pub const RETIRED: [&str; 11] = [
+pub const RETIRED: [&str; 12] = [
     "erase_from_texts",
     "forget_guest",
     "is_server",
     "joined_spaces",
     "member_name",
+    "prepare_aggregate",
     "pattern_for_evidence",
     "pattern_of",
     "pattern_of_name",

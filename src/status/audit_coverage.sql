@@ -9,6 +9,7 @@ FROM pg_constraint f JOIN pg_class c ON c.oid = f.conrelid JOIN pg_namespace n O
 WHERE f.contype = 'f' AND f.conparentid = 0 AND f.confrelid IN (TABLE recorded) AND f.conrelid NOT IN (TABLE recorded)
   AND f.conrelid NOT IN (SELECT table_id FROM @triggers@ t WHERE own_function = 'audit_append')
   AND (n.nspname::text, c.relname::text) NOT IN (
-      SELECT schema || CASE WHEN is_private THEN '_private' ELSE '' END, relation
-      FROM community_state.module_object WHERE origin = 'module' AND kind = 'table')
+      -- The registry of release 0.2.0 lacks the column is_private.
+      SELECT schema || CASE WHEN (to_jsonb(o) -> 'is_private')::boolean THEN '_private' ELSE '' END, relation
+      FROM community_state.module_object o WHERE origin = 'module' AND kind = 'table')
 GROUP BY c.oid ORDER BY 2;

@@ -120,7 +120,7 @@ const HELD_OTHERWISE: [&str; 29] = [
 /// Weakens the rules with the SQL in `opened`, and checks whether an attack on the relation reports a fault.
 fn is_noticed(client: &mut Client, world: &World, relation: usize, opened: &str) -> bool {
     let dice = &mut Dice(seed());
-    let outcome = attack(client, world, opened, 6_000, 1, dice, |world, dice| {
+    let outcome = attack(client, world, opened, 30_000, 1, dice, |world, dice| {
         statement::on(world, relation, dice)
     });
     !outcome.faults.is_empty()

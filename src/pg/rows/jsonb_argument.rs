@@ -15,6 +15,11 @@ pub struct JsonbArgument(*mut pg_sys::Jsonb);
 impl JsonbArgument {
     /// Returns the document as text. Raises 22001 if that has more than `limit` bytes.
     pub fn text(&self, limit: usize) -> String {
+        // SAFETY: the document is a detoasted varlena. Its size is checked first, because printing copies it.
+        let size = unsafe { pgrx::varsize_any(self.0.cast()) };
+        if size > limit {
+            error::raise(error::argument_too_large(size, limit, "bytes"));
+        }
         // SAFETY: without a buffer, the function returns a NUL-terminated string in the current memory context.
         let text = unsafe {
             CStr::from_ptr(pg_sys::JsonbToCString(
