@@ -114,16 +114,16 @@ COMMENT ON VIEW @private@.waiting_notifications IS 'E-mail and push notification
 CREATE OR REPLACE FUNCTION @private@.write_notifications(people uuid[], type text, payload jsonb, space_id uuid) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_column
-DECLARE
-    is_for_all CONSTANT boolean := NOT @private@.needs_access(type, space_id);
 BEGIN
+    IF cardinality(people) > 1 THEN
+        people := ARRAY(SELECT DISTINCT unnest(people));
+    END IF;
     INSERT INTO @schema@.notifications (id, profile_id, space_id, type, payload, channel, delivery_status)
     SELECT community_core.uuid_v7(), p.id, write_notifications.space_id, write_notifications.type, write_notifications.payload,
            c.channel, CASE c.channel WHEN 'in_app' THEN 'delivered' ELSE 'pending' END
-    FROM (SELECT DISTINCT id, @private@.is_closed_account(id) AS is_closed FROM unnest(people) AS id
-          WHERE is_for_all OR @private@.has_access(id, write_notifications.space_id)) AS p
-    CROSS JOIN unnest('{in_app,email,push}'::text[]) AS c (channel)
-    WHERE p.id IS NOT NULL AND (c.channel = 'in_app' OR NOT p.is_closed)
+    FROM unnest(people) AS p (id),
+         unnest(CASE WHEN @private@.is_closed_account(p.id) THEN '{in_app}' ELSE '{in_app,email,push}'::text[] END) AS c (channel)
+    WHERE p.id IS NOT NULL
       AND 'off' IS DISTINCT FROM (
           SELECT n.preference FROM @schema@.notification_preferences n
           WHERE n.profile_id = p.id AND n.content_type = write_notifications.type AND n.channel = c.channel
@@ -132,7 +132,19 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION @private@.write_notifications(uuid[], text, jsonb, uuid) IS
-    'Inserts the notifications of several people, each once, except news of a space to people without access. A soft-deleted account gets no e-mail and no push. Volatile. For notify_people and send_announcements.';
+    'Inserts the notifications of several people, each once. A soft-deleted account gets no e-mail and no push. Volatile. For tell and notify_entitled.';
+
+CREATE OR REPLACE FUNCTION @private@.notify_entitled(people uuid[], type text, payload jsonb, space_id uuid) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    IF @private@.needs_access(type, space_id) THEN
+        people := ARRAY(SELECT id FROM unnest(people) AS id WHERE @private@.has_access(id, space_id));
+    END IF;
+    PERFORM @private@.write_notifications(people, type, payload, space_id);
+END;
+$$;
+COMMENT ON FUNCTION @private@.notify_entitled(uuid[], text, jsonb, uuid) IS
+    'As write_notifications, but leaves out people without access from the news of a space. Volatile. For notify_people and send_announcements.';
 
 CREATE OR REPLACE FUNCTION notify_people(people uuid[], type text, payload jsonb, space_id uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -143,7 +155,7 @@ BEGIN
         FROM (SELECT id, row_number() OVER () - 1 AS place FROM unnest(people) AS id WHERE id IS NOT NULL GROUP BY id) AS p
         GROUP BY p.place / 500;
     ELSIF cardinality(people) > 0 THEN
-        PERFORM @private@.write_notifications(people, type, payload, space_id);
+        PERFORM @private@.notify_entitled(people, type, payload, space_id);
     END IF;
 END;
 $$;

@@ -3,19 +3,22 @@
 CREATE OR REPLACE FUNCTION tell(people uuid[], type text, payload jsonb, space_id uuid, by uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 #variable_conflict use_column
+DECLARE
+    person     uuid;
+    recipients uuid[];
 BEGIN
-    IF @schema@.is_shadow_banned(tell.by, tell.space_id) THEN
+    IF tell.people IS NULL OR @schema@.is_shadow_banned(tell.by, tell.space_id) THEN
         RETURN;
     END IF;
-    PERFORM @private@.write_notifications(array_agg(p.id), tell.type, tell.payload, tell.space_id)
-    FROM unnest(tell.people) AS p (id)
-    WHERE p.id IS DISTINCT FROM tell.by
-      -- Scalar subqueries look up each person, where EXISTS may read all members.
-      AND ((SELECT s.visibility = 'public' FROM @schema@.spaces s WHERE s.id = tell.space_id)
-           OR (SELECT m.status = 'active' OR m.banned_until <= now() FROM @schema@.space_members m
-               WHERE m.space_id = tell.space_id AND m.profile_id = p.id))
-      AND (SELECT true FROM @schema@.blocks b WHERE b.blocker_id = p.id AND b.blocked_id = tell.by) IS NULL
-    HAVING count(p.id) > 0;
+    FOREACH person IN ARRAY array_remove(tell.people, tell.by) LOOP
+        PERFORM FROM @schema@.blocks b WHERE b.blocker_id = person AND b.blocked_id = tell.by;
+        IF NOT FOUND AND @private@.is_reader(person, tell.space_id) THEN
+            recipients := recipients || person;
+        END IF;
+    END LOOP;
+    IF recipients IS NOT NULL THEN
+        PERFORM @private@.write_notifications(recipients, tell.type, tell.payload, tell.space_id);
+    END IF;
 END;
 $$;
 COMMENT ON FUNCTION tell(uuid[], text, jsonb, uuid, uuid) IS
@@ -52,7 +55,7 @@ DECLARE
     is_new   CONSTANT boolean := TG_OP = 'INSERT' OR OLD.state = 'held';
     answered uuid;
 BEGIN
-    IF TG_OP = 'UPDATE' AND @private@.is_hidden_text(NEW.post_id, NEW.answer_id) THEN
+    IF NEW.state <> 'published' OR (TG_OP = 'UPDATE' AND @private@.is_hidden_text(NEW.post_id, NEW.answer_id)) THEN
         RETURN NULL;
     ELSIF is_new AND NEW.parent_id IS NOT NULL THEN
         SELECT c.author_id INTO answered FROM @schema@.comments c WHERE c.id = NEW.parent_id;
@@ -82,8 +85,7 @@ $$;
 COMMENT ON FUNCTION tell_of_comment() IS
     'Trigger: notifies people of a published comment: the author of the answered text (comment.reply, answer.comment or post.comment), the people it mentions (comment.mention) and the followers of the post (post.comment).';
 CREATE OR REPLACE TRIGGER comments_tell
-    AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.state = 'published')
-    EXECUTE FUNCTION tell_of_comment();
+    AFTER INSERT ON comments FOR EACH ROW EXECUTE FUNCTION tell_of_comment();
 CREATE OR REPLACE TRIGGER comments_tell_again
     AFTER UPDATE OF state, body, mentions ON comments FOR EACH ROW
     WHEN (NEW.state = 'published' AND (OLD.state = 'held' OR OLD.mentions <> NEW.mentions))

@@ -128,7 +128,7 @@ BEGIN
         followers := @private@.next_followers(news, batch);
         PERFORM @private@.tell_batch(news, followers);
     ELSE
-        PERFORM @private@.write_notifications(array_agg(u.id), news.type, news.payload, news.space_id)
+        PERFORM @private@.notify_entitled(array_agg(u.id), news.type, news.payload, news.space_id)
         FROM auth.users u WHERE u.id = ANY (news.recipient_ids);
     END IF;
     IF cardinality(followers) = batch THEN

@@ -11,21 +11,30 @@ COMMENT ON TABLE @private@.space_guests IS
     'People without a membership to whom staff of the site gave a place in a space that is not public. A row grants no reading.';
 CREATE INDEX space_guests_profile_id_idx ON @private@.space_guests (profile_id);
 
-CREATE OR REPLACE FUNCTION @private@.has_access(person_id uuid, space_id uuid) RETURNS boolean
+CREATE OR REPLACE FUNCTION @private@.is_reader(person_id uuid, space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM FROM @schema@.active_sanctions s
-    WHERE s.profile_id = person_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = has_access.space_id));
+    WHERE s.profile_id = person_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = is_reader.space_id));
     IF FOUND THEN
         RETURN false;
     END IF;
     PERFORM FROM @schema@.space_members m
-    WHERE m.space_id = has_access.space_id AND m.profile_id = person_id AND (m.status = 'active' OR m.banned_until <= now());
+    WHERE m.space_id = is_reader.space_id AND m.profile_id = person_id AND (m.status = 'active' OR m.banned_until <= now());
     IF FOUND THEN
         RETURN true;
     END IF;
-    RETURN EXISTS (SELECT FROM @schema@.spaces s WHERE s.id = has_access.space_id AND s.visibility = 'public')
-        OR EXISTS (SELECT FROM @private@.space_guests g WHERE g.space_id = has_access.space_id AND g.profile_id = person_id);
+    RETURN (SELECT true FROM @schema@.spaces s WHERE s.id = is_reader.space_id AND s.visibility = 'public');
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_reader(uuid, uuid) IS
+    'Returns false for a banned person, true for a member or in a public space, and otherwise NULL. Stable. For other functions.';
+
+CREATE OR REPLACE FUNCTION @private@.has_access(person_id uuid, space_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN coalesce(@private@.is_reader(person_id, space_id),
+                    EXISTS (SELECT FROM @private@.space_guests g WHERE g.space_id = has_access.space_id AND g.profile_id = person_id));
 END;
 $$;
 COMMENT ON FUNCTION @private@.has_access(uuid, uuid) IS

@@ -20,19 +20,24 @@ GRANT EXECUTE ON FUNCTION may_read_answer(uuid) TO anon, authenticated, service_
 CREATE OR REPLACE FUNCTION @private@.may_respond(space_id uuid, post_id uuid, answer_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+    PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id;
+    IF NOT FOUND THEN
+        PERFORM @schema@.require_writer(space_id, auth.uid());
+        RETURN false;
+    END IF;
     IF post_id IS NOT NULL THEN
         PERFORM FROM @schema@.posts p
         WHERE p.id = post_id AND (p.state = 'published' OR (p.state IN ('quarantined', 'removed') AND p.hidden_until <= now()));
     END IF;
-    IF answer_id IS NOT NULL AND (FOUND OR post_id IS NULL) THEN
+    IF answer_id IS NOT NULL AND FOUND THEN
         PERFORM FROM @schema@.answers a
         WHERE a.id = answer_id AND (a.state = 'published' OR (a.state IN ('quarantined', 'removed') AND a.hidden_until <= now()));
     END IF;
-    RETURN FOUND AND @schema@.may_write_in(space_id);
+    RETURN FOUND AND coalesce(post_id, answer_id) IS NOT NULL;
 END;
 $$;
 COMMENT ON FUNCTION @private@.may_respond(uuid, uuid, uuid) IS
-    'Checks whether the caller may write in the space, and the given post and answer are published. Stable. For policies.';
+    'Refuses (42501) a caller who may not write in the space, and checks whether the given post and answer are published. Stable. For policies.';
 GRANT EXECUTE ON FUNCTION @private@.may_respond(uuid, uuid, uuid) TO authenticated;
 
 CREATE OR REPLACE FUNCTION require_open_thread(post_id uuid, author_id uuid) RETURNS void

@@ -50,7 +50,7 @@ BEGIN
     IF TG_ARGV[0] = 'post' THEN
         found := @schema@.words_of(language, NEW.title, NEW.body, NEW.content);
     ELSE
-        found := @schema@.words_of(language, NULL, NEW.body, NULL);
+        found := community_core.search_vector(language, NULL, NEW.body);
     END IF;
     INSERT INTO @private@.search_words AS w (id, kind, space_id, created_at, words)
     VALUES (NEW.id, TG_ARGV[0], NEW.space_id, NEW.created_at, found)

@@ -52,7 +52,7 @@ CREATE TABLE reputation_events (
     CONSTRAINT reputation_events_pkey PRIMARY KEY (id),
     CONSTRAINT reputation_events_profile_id_space_id_fkey FOREIGN KEY (profile_id, space_id)
         REFERENCES reputation_aggregates (profile_id, space_id) ON DELETE CASCADE,
-    CONSTRAINT reputation_events_event_type_check CHECK (event_type ~ '^.{1,60}$')
+    CONSTRAINT reputation_events_event_type_check CHECK (char_length(event_type) <@ '[1,60]'::int4range)
 );
 COMMENT ON TABLE reputation_events IS
     'Changes of people''s reputation in a space, with their points. Rows never change; after 24 months they are summed in reputation_months.';

@@ -85,7 +85,9 @@ BEGIN
                         coalesce(NEW.answer_id, NEW.post_id)
             USING ERRCODE = 'foreign_key_violation', HINT = 'Vote on a post or on an answer.';
     END IF;
-    IF (NEW.profile_id = auth.uid() AND @schema@.may_write_in(target.space_id)) IS NOT TRUE THEN
+    -- For an ordinary new vote, the policy refuses a caller who may not write, in the same words.
+    IF (TG_OP = 'INSERT' AND current_user = 'authenticated' AND row_security_active(TG_RELID)
+        AND NEW.profile_id = auth.uid() AND NEW.profile_id <> target.author_id AND target.post_id IS NULL) IS NOT TRUE THEN
         PERFORM @schema@.require_writer(target.space_id, NEW.profile_id);
     END IF;
     IF target.author_id = NEW.profile_id THEN
@@ -128,10 +130,8 @@ CREATE OR REPLACE TRIGGER votes_prepare_change
 CREATE OR REPLACE FUNCTION credit_vote() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    vote     CONSTANT @schema@.votes := CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;
-    kind     CONSTANT text := CASE vote.value WHEN 1 THEN 'up_vote' ELSE 'down_vote' END;
-    given_at CONSTANT timestamptz := CASE TG_OP WHEN 'INSERT' THEN vote.created_at ELSE now() END;
-    author   uuid;
+    vote   record := coalesce(NEW, OLD);
+    author uuid;
 BEGIN
     -- The text is locked before its author's reputation, as in accept_answer. The counter would lock it afterwards.
     IF vote.answer_id IS NULL THEN
@@ -146,7 +146,8 @@ BEGIN
     END IF;
     IF TG_OP <> 'DELETE' AND author IS NOT NULL AND NEW.points <> 0 THEN
         INSERT INTO @schema@.reputation_events (id, profile_id, space_id, event_type, points, metadata, created_at)
-        VALUES (community_core.uuid_v7(), author, NEW.space_id, kind, NEW.points, jsonb_build_object('vote_id', NEW.id), given_at);
+        VALUES (community_core.uuid_v7(), author, NEW.space_id, CASE NEW.value WHEN 1 THEN 'up_vote' ELSE 'down_vote' END, NEW.points,
+                jsonb_build_object('vote_id', NEW.id), CASE WHEN OLD.id IS NULL THEN NEW.created_at ELSE now() END);
     END IF;
     RETURN NULL;
 END;

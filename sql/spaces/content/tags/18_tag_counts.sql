@@ -27,5 +27,5 @@ $$;
 COMMENT ON FUNCTION @private@.follow_post_state() IS 'Internal. Trigger: the tags of a post count it while it is published.';
 -- Names no column, because an automatic rule can hold a post whose UPDATE does not set the state.
 CREATE OR REPLACE TRIGGER posts_follow_state
-    AFTER UPDATE ON posts FOR EACH ROW WHEN ((OLD.state = 'published') <> (NEW.state = 'published'))
+    AFTER UPDATE ON posts FOR EACH ROW WHEN (OLD.state <> NEW.state)
     EXECUTE FUNCTION @private@.follow_post_state();

@@ -3,7 +3,10 @@
 CREATE OR REPLACE FUNCTION emit_content_event() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    IF TG_OP = 'UPDATE' AND TG_TABLE_NAME = 'answers' THEN
+    -- PostgreSQL would parse a trigger's WHEN for each statement.
+    IF TG_OP = 'INSERT' AND NEW.state <> 'published' THEN
+        RETURN NULL;
+    ELSIF TG_OP = 'UPDATE' AND TG_TABLE_NAME = 'answers' THEN
         IF @private@.is_hidden_text(NEW.question_id, NULL) THEN
             RETURN NULL;
         END IF;
@@ -25,13 +28,12 @@ $$;
 COMMENT ON FUNCTION emit_content_event() IS
     'Trigger: tells the webhooks of content that can be read, by its ids. Arguments: the type of the event, what its id is called.';
 CREATE OR REPLACE TRIGGER posts_emit_created
-    AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.state = 'published') EXECUTE FUNCTION emit_content_event('post.created', 'post_id');
+    AFTER INSERT ON posts FOR EACH ROW EXECUTE FUNCTION emit_content_event('post.created', 'post_id');
 CREATE OR REPLACE TRIGGER posts_emit_approved
     AFTER UPDATE OF state ON posts FOR EACH ROW WHEN (OLD.state = 'held' AND NEW.state = 'published')
     EXECUTE FUNCTION emit_content_event('post.created', 'post_id');
 CREATE OR REPLACE TRIGGER answers_emit_created
-    AFTER INSERT ON answers FOR EACH ROW WHEN (NEW.state = 'published')
-    EXECUTE FUNCTION emit_content_event('answer.created', 'answer_id');
+    AFTER INSERT ON answers FOR EACH ROW EXECUTE FUNCTION emit_content_event('answer.created', 'answer_id');
 CREATE OR REPLACE TRIGGER answers_emit_approved
     AFTER UPDATE OF state ON answers FOR EACH ROW WHEN (OLD.state = 'held' AND NEW.state = 'published')
     EXECUTE FUNCTION emit_content_event('answer.created', 'answer_id');
@@ -39,8 +41,7 @@ CREATE OR REPLACE TRIGGER answers_emit_accepted
     AFTER UPDATE OF is_accepted ON answers FOR EACH ROW WHEN (NEW.is_accepted AND NOT OLD.is_accepted)
     EXECUTE FUNCTION emit_content_event('answer.accepted', 'answer_id');
 CREATE OR REPLACE TRIGGER comments_emit_created
-    AFTER INSERT ON comments FOR EACH ROW WHEN (NEW.state = 'published')
-    EXECUTE FUNCTION emit_content_event('comment.created', 'comment_id');
+    AFTER INSERT ON comments FOR EACH ROW EXECUTE FUNCTION emit_content_event('comment.created', 'comment_id');
 CREATE OR REPLACE TRIGGER comments_emit_approved
     AFTER UPDATE OF state ON comments FOR EACH ROW WHEN (OLD.state = 'held' AND NEW.state = 'published')
     EXECUTE FUNCTION emit_content_event('comment.created', 'comment_id');

@@ -128,7 +128,10 @@ LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- Only members write these tables, and they have a profile. It may still lack its name.
     IF TG_TABLE_NAME IN ('posts', 'answers', 'comments', 'votes') AND NOT community_core.is_service() THEN
-        PERFORM @schema@.provide_profile(n.id) FROM @private@.unused_profiles n WHERE n.id = auth.uid();
+        PERFORM FROM @private@.unused_profiles n WHERE n.id = auth.uid();
+        IF FOUND THEN
+            PERFORM @schema@.provide_profile(auth.uid());
+        END IF;
         RETURN NEW;
     END IF;
     -- A field is looked up only where its branch runs.

@@ -25,7 +25,8 @@ CREATE OR REPLACE FUNCTION may_read_space(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     IF auth.uid() IS NOT NULL THEN
-        PERFORM FROM @schema@.own_memberships m WHERE m.space_id = may_read_space.space_id;
+        -- With all columns of the view, the plan is the index scan alone.
+        PERFORM m.* FROM @schema@.own_memberships m WHERE m.space_id = may_read_space.space_id;
     END IF;
     IF NOT FOUND THEN
         PERFORM FROM @schema@.spaces s WHERE s.id = space_id AND (s.visibility = 'public' OR @schema@.is_staff());
@@ -43,12 +44,18 @@ Example:
 SELECT may_read_space(:'space');$$;
 GRANT EXECUTE ON FUNCTION may_read_space(uuid) TO anon, authenticated, service_role;
 
+CREATE OR REPLACE VIEW @private@.writable_spaces WITH (security_invoker = true) AS
+SELECT m.space_id AS id
+FROM space_members m
+WHERE m.profile_id = auth.uid() AND (m.status = 'active' OR m.banned_until <= now())
+  AND NOT EXISTS (SELECT FROM active_sanctions s
+                  WHERE s.profile_id = m.profile_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = m.space_id)));
+COMMENT ON VIEW @private@.writable_spaces IS 'The spaces in which the caller is an active member without a ban. For functions.';
+
 CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM FROM @schema@.own_memberships m WHERE m.space_id = may_write_in.space_id
-        AND NOT EXISTS (SELECT FROM @schema@.active_sanctions s
-                        WHERE s.profile_id = auth.uid() AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = may_write_in.space_id)));
+    PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id;
     RETURN FOUND;
 END;
 $$;
