@@ -20,6 +20,7 @@ mod engines;
 mod error;
 mod functions;
 mod installer;
+mod ordering;
 mod pg;
 mod settings;
 mod sql_files;

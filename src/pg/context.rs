@@ -79,7 +79,7 @@ pub(super) fn apply(settings: &[Setting]) -> Option<SettingsLevel> {
             continue;
         }
         let value = CString::new(*value).unwrap_or_default();
-        if is_set_to(name, &value) {
+        if *name != SAFE_SEARCH_PATH.0 && is_set_to(name, &value) {
             continue;
         }
         level.get_or_insert_with(|| SettingsLevel::open(true));
@@ -128,7 +128,7 @@ pub fn as_origin(work: impl FnOnce()) {
 /// Checks the settings of each recorded write by their variables, which costs less than to look them up. Debian and Docker
 /// spell UTC `Etc/UTC`.
 fn is_known_to_be(name: &CStr, value: &str) -> bool {
-    // SAFETY: reads backend state. The session has a time zone, whose name is NUL-terminated.
+    // SAFETY: reads backend state. The session has a search path and a time zone, whose texts are NUL-terminated.
     unsafe {
         match (name.to_bytes(), value) {
             (b"DateStyle", "ISO, MDY") => {
@@ -138,6 +138,9 @@ fn is_known_to_be(name: &CStr, value: &str) -> bool {
             (b"TimeZone", "UTC") => {
                 let zone = unguarded::pg_get_timezone_name(pg_sys::session_timezone);
                 [c"UTC", c"Etc/UTC"].contains(&CStr::from_ptr(zone))
+            }
+            (b"search_path", _) => {
+                CStr::from_ptr(pg_sys::namespace_search_path).to_bytes() == value.as_bytes()
             }
             (b"extra_float_digits", "1") => pg_sys::extra_float_digits == 1,
             (b"client_encoding", "UTF8") => {

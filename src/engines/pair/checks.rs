@@ -5,6 +5,7 @@ use crate::attachment::cause::Cause;
 use crate::attachment::problem::{Check, Level, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
 use crate::error::{self, pair as errors};
+use crate::ordering::OrderBy;
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::unpinned::Write;
@@ -123,7 +124,7 @@ pub fn matches(check: &mut Check, spec: &MutualChoice) -> Option<()> {
 
 fn is_unique(check: &mut Check, table: &Table, mut key: Vec<&String>) {
     if !check.is_unique(table, key.iter().copied()) {
-        key.sort_unstable();
+        key.order_by(Ord::cmp);
         let columns = Vec::from_iter(key.into_iter().map(|column| quote_ident(column)));
         check.refuse(errors::no_unique_key(
             &table.name.to_string(),

@@ -16,7 +16,7 @@ use crate::pg::role_switch::{RoleSwitch, SAFE_PATH};
 use crate::pg::rows::row_set::Changes;
 use crate::pg::statement::Statement;
 use crate::pg::transaction::held_rows::{self, HeldKey, Purpose};
-use crate::pg::transaction::{latest_snapshot, open_statements};
+use crate::pg::transaction::{latest_snapshot, open_statements, table_lock};
 use pgrx::PgRelation;
 use pgrx::prelude::*;
 use std::cell::Cell;
@@ -167,6 +167,7 @@ fn forget(names: &ChoiceNames) -> String {
 /// The statements of one table of choices.
 struct Maintenance {
     tables: Vec<pg_sys::Oid>,
+    matches: Option<pg_sys::Oid>,
     owner: pg_sys::Oid,
     /// The columns of the choices that the statements read.
     reads: Vec<String>,
@@ -242,6 +243,7 @@ impl Maintenance {
         let read_columns = Vec::from_iter(reads.iter().map(|name| catalog::column(choices, name)));
         Maintenance {
             tables,
+            matches,
             owner: catalog::owner(choices),
             reads,
             truncate: format!("DELETE FROM {} WHERE true", names.state),
@@ -271,9 +273,14 @@ impl Maintenance {
                 Spi::connect_mut(|client| {
                     if let (Some(single), Some(row), 1) = (&self.single, &changes.new, rows)
                         && self.can_match.get()
-                        && single.apply(client, row).is_some()
                     {
-                        return;
+                        // A lock timeout that only the second yes met would reveal the first.
+                        self.matches
+                            .into_iter()
+                            .for_each(table_lock::lock_for_writing);
+                        if single.apply(client, row).is_some() {
+                            return;
+                        }
                     }
                     changes
                         .old

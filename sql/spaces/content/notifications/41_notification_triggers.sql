@@ -2,7 +2,6 @@
 
 CREATE OR REPLACE FUNCTION tell(people uuid[], type text, payload jsonb, space_id uuid, by uuid) RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
-#variable_conflict use_column
 DECLARE
     person     uuid;
     recipients uuid[];

@@ -40,7 +40,8 @@ fn after_statement(plan: &Plan, trigger: &PgTrigger) {
     let targets = plan
         .targets
         .iter()
-        .filter(|target| target.is_affected(changes));
+        .filter(|target| target.is_affected(changes))
+        .filter(|target| plan.targets.len() == 1 || !target.is_bypassed(changes));
     let mut steps = Vec::from_iter(targets.map(|target| ChildRows {
         plan,
         target,

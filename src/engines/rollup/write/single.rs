@@ -6,6 +6,7 @@ use crate::engines::rollup::queries::changes::Delta;
 use crate::engines::rollup::queries::group::Group;
 use crate::engines::rollup::queries::one_child::OneChild;
 use crate::engines::rollup::repair::recount::look_again;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, Column};
 use crate::pg::rows::row_set::RowSet;
 use crate::pg::statement::Statement;
@@ -34,7 +35,7 @@ impl Single {
                 .position(|key| key.child_column.name == name)
         };
         let mut names = Vec::from_iter(&group.reads);
-        names.sort_unstable_by_key(|name| (place(name).unwrap_or(usize::MAX), *name));
+        names.order_by_key(|name| (place(name).unwrap_or(usize::MAX), *name));
         names.dedup();
         let columns = Vec::from_iter(names.iter().map(|name| catalog::column(&rows.table, name)));
         let types = Vec::from_iter(columns.iter().map(|column| column.type_oid));
@@ -52,13 +53,14 @@ impl Single {
         })
     }
 
+    pub fn lacks_key(&self, rows: &RowSet) -> bool {
+        rows.with_first_row(&self.columns[..self.key_length], has_null)
+    }
+
     /// Returns whether the work is done.
     pub fn apply(&self, client: &mut SpiClient, delta: Delta, rows: &RowSet) -> bool {
         rows.with_first_row(&self.columns, |child| {
-            if child[..self.key_length]
-                .iter()
-                .any(|one| one.datum().is_none())
-            {
+            if has_null(&child[..self.key_length]) {
                 return true;
             }
             let is_applied = match &self.look {
@@ -121,4 +123,8 @@ impl Single {
         });
         must_pass
     }
+}
+
+fn has_null(values: &[DatumWithOid]) -> bool {
+    values.iter().any(|one| one.datum().is_none())
 }

@@ -7,6 +7,7 @@ use crate::engines::rollup::queries::figure::Method;
 use crate::engines::rollup::queries::group::{ALL_DIGITS, Group, each};
 use crate::engines::rollup::repair::recount::look_again;
 use crate::error::{self, rollup as errors};
+use crate::ordering::OrderBy;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::rows::row::Stored;
@@ -110,7 +111,7 @@ impl Target {
 
     pub fn add(&mut self, group: Group) {
         self.reads.extend(group.reads.iter().cloned());
-        self.reads.sort_unstable();
+        self.reads.order_by(Ord::cmp);
         self.reads.dedup();
         self.groups.push(group);
     }
@@ -130,6 +131,13 @@ impl Target {
             self.stored
                 .get_or_init(|| self.reads.iter().map(column).collect()),
         )
+    }
+
+    /// Checks whether the rows of a trigger are one child without this parent, such as a vote on a post for the answers.
+    pub fn is_bypassed(&self, changes: &Changes) -> bool {
+        let rows = changes.new.as_ref().or(changes.old.as_ref());
+        let single = self.singles[usize::from(changes.new.is_some())].get();
+        matches!((single, rows), (Some(Some(single)), Some(rows)) if changes.count() == 1 && single.lacks_key(rows))
     }
 
     /// Locks the parents of several children, all of one table, in one order.
