@@ -6,6 +6,7 @@ use super::kind::Engine;
 use super::store::{self, Attachment, Unreadable};
 use super::table::Table;
 use super::trigger;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, quote_ident};
 
 pub struct Listed {
@@ -36,7 +37,7 @@ pub fn of(parts: Vec<Attachment>, unreadable: Vec<Unreadable>) -> Vec<Listed> {
         part: Some(part),
     }));
     all.extend(unreadable.into_iter().filter_map(invalid));
-    all.sort_by_cached_key(|one| {
+    all.order_by_key(|one| {
         (
             one.table.clone(),
             one.engine,

@@ -6,46 +6,36 @@ use super::names::Names;
 use super::problem::{Check, Level};
 use super::table::Table;
 use super::{partitions, store, trigger};
-use crate::pg::catalog::{self, Required, latest, lookup};
-use crate::pg::owner_rights::as_owner;
-use crate::pg::transaction::latest_snapshot;
+use crate::pg::catalog::columns;
+use crate::pg::catalog::defaults;
+use crate::pg::catalog::types::PgType;
+use crate::pg::catalog::{self, lookup};
+use crate::state::module_tables;
 use crate::text::secret::{is_name_of_secret_table, looks_like_copy, looks_secret};
 use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
 
-/// Lists each column with those from which it is generated. A flag or a time is no secret, whatever its name.
-const COLUMNS: &str = "
-SELECT a.attname::text, ARRAY(
-    SELECT s.attname::text FROM pg_attrdef f
-    JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.refobjid) = ('pg_attrdef'::regclass, f.oid, 'pg_class'::regclass, $1)
-    JOIN pg_attribute s ON (s.attrelid, s.attnum) = ($1, d.refobjsubid)
-    WHERE a.attgenerated <> '' AND (f.adrelid, f.adnum) = ($1, a.attnum))
-FROM pg_attribute a WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped
-  AND (SELECT typcategory FROM pg_type WHERE oid = a.atttypid) NOT IN ('B', 'D') ORDER BY a.attnum";
-
-const IS_OF_MODULE: &str = "
-SELECT true FROM community_state.module_object WHERE origin = 'module' AND kind = 'table' AND relation = $2
-  AND $1 = schema || CASE WHEN is_private THEN '_private' ELSE '' END";
-
 /// Returns the columns outside `excluded` that are named like secrets, or that copy a secret or an excluded column.
 pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
-    let columns: Vec<(String, Vec<String>)> = latest_snapshot::reading(|| {
-        catalog::rows(COLUMNS, &[table.into()], |row| {
-            Ok((row.required(1)?, row.required(2)?))
-        })
-    });
+    let mut columns = columns::all(table);
+    // A flag or a time is no secret, whatever its name.
+    columns.retain(|column| !b"BD".contains(&PgType::of(column.type_oid).category));
     // A table such as api_keys says what its column `key` holds.
     let is_secret_key = |name: &str| {
         name == "key" && Table::of(table).is_some_and(|table| looks_secret(&table.name.relation))
     };
-    let is_suspect = |(name, sources): &(String, Vec<String>)| {
+    let is_suspect = |column: &columns::Column| {
+        let name = &column.name;
         looks_secret(name)
             || is_secret_key(name)
-            || sources
+            || defaults::inputs(table, column)
                 .iter()
                 .any(|source| excluded.contains(source) || looks_secret(source))
             || excluded.iter().any(|source| looks_like_copy(name, source))
     };
-    let names = columns.into_iter().filter(is_suspect).map(|(name, _)| name);
+    let names = columns
+        .into_iter()
+        .filter(is_suspect)
+        .map(|column| column.name);
     names.filter(|name| !excluded.contains(name)).collect()
 }
 
@@ -60,20 +50,10 @@ pub fn table_looks_secret(table: &Table) -> bool {
 
 /// Returns those of the suspects that an argument has to accept. The arguments on a module's table are the module's.
 pub fn to_accept(table: &Table, mut suspects: Vec<String>) -> Vec<String> {
-    if !suspects.is_empty() && is_of_module(table) {
+    if !suspects.is_empty() && module_tables::has(&table.name) {
         suspects.clear();
     }
     suspects
-}
-
-pub fn is_of_module(table: &Table) -> bool {
-    let registry = catalog::find("community_state", "module_object").and_then(lookup::owner);
-    let name = [
-        table.name.schema.as_str().into(),
-        table.name.relation.as_str().into(),
-    ];
-    registry
-        .is_some_and(|owner| !as_owner(owner, || latest::<bool>(IS_OF_MODULE, &name)).is_empty())
 }
 
 /// Has the caller's attachments accept the columns that exist. It is for the upgrade from a release that stored none.

@@ -4,6 +4,7 @@
 use super::kind::Kind;
 use super::table::Table;
 use super::{store, trigger};
+use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::side_table::{self, SideTable};
 use crate::pg::catalog::{self};
@@ -67,7 +68,7 @@ pub fn all() -> Vec<Named> {
             }
         }
     }
-    all.sort_by_cached_key(|one| {
+    all.order_by_key(|one| {
         (
             one.table.name.schema.clone(),
             one.table.name.relation.clone(),

@@ -1,6 +1,7 @@
 //! Describes a table from the latest catalog, without a lock.
 
 use crate::error;
+use crate::ordering::set_of;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Column, columns, constraints, latest, scan};
 use pgrx::pg_sys::Oid;
@@ -31,17 +32,14 @@ pub struct TableColumn {
 }
 
 const UNIQUE_KEYS: &str = "
-SELECT ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = $1 AND attnum = ANY ((indkey::int2[])[:indnkeyatts - 1]))
+SELECT ARRAY(SELECT unnest((indkey::int2[])[:indnkeyatts - 1]))
 FROM pg_index WHERE indrelid = $1 AND indexrelid IS DISTINCT FROM $2
  AND indisunique AND NOT indisexclusion AND indisvalid AND indimmediate AND indpred IS NULL AND indexprs IS NULL ORDER BY indexrelid";
 
 /// A BEFORE INSERT trigger of the application or of a protected rollup may fill any column.
-const REQUIRED: &str = "
-SELECT attname::text FROM pg_attribute
-WHERE attrelid = $1 AND attnum > 0 AND attnotnull AND NOT atthasdef AND attidentity = ''
-  AND (SELECT typdefault FROM pg_type WHERE oid = atttypid) IS NULL
-  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.is_on_insert
-                  AND (t.own_function IS NULL OR t.own_function = 'maintain_new_parent'))";
+const FILLING_TRIGGERS: &str = "
+SELECT true FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.is_on_insert
+  AND (t.own_function IS NULL OR t.own_function = 'maintain_new_parent')";
 
 const INHERITS: &str = "
 SELECT true FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhparent WHERE c.relkind = 'r' AND $1 IN (i.inhrelid, i.inhparent)";
@@ -109,8 +107,10 @@ impl Table {
 
     /// Returns the columns of each key that ON CONFLICT can name.
     pub fn unique_keys(&self, without_index: Option<Oid>) -> Vec<BTreeSet<String>> {
-        let keys = latest::<Vec<String>>(UNIQUE_KEYS, &[self.oid.into(), without_index.into()]);
-        keys.into_iter().map(BTreeSet::from_iter).collect()
+        let keys = latest::<Vec<i16>>(UNIQUE_KEYS, &[self.oid.into(), without_index.into()]);
+        keys.iter()
+            .map(|key| set_of(lookup::column_names(self.oid, key)))
+            .collect()
     }
 
     pub fn primary_key(&self) -> Vec<String> {
@@ -119,7 +119,13 @@ impl Table {
 
     /// Returns the columns that an INSERT must name.
     pub fn required_columns(&self) -> Vec<String> {
-        latest(REQUIRED, &[self.oid.into()])
+        if !latest::<bool>(FILLING_TRIGGERS, &[self.oid.into()]).is_empty() {
+            return Vec::new();
+        }
+        let all = columns::all(self.oid).into_iter();
+        all.filter(|column| column.not_null && !column.fills_itself())
+            .map(|column| column.name)
+            .collect()
     }
 
     /// Checks whether the table is a partition or an heir of another one.

@@ -7,6 +7,7 @@
 
 mod compat;
 pub mod module_run;
+pub mod module_tables;
 
 use crate::pg::catalog::{self, alter};
 use crate::pg::owner_rights::as_owner;

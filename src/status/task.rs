@@ -6,6 +6,7 @@ use super::{progress, recurring, validation};
 use crate::engines::audit;
 use crate::engines::rollup::repair::validate;
 use crate::error;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, Required, quote_literal};
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::owner_rights::as_state_owner;
@@ -81,7 +82,7 @@ impl Task {
         add(&validations);
         add(&counter_verifications);
         add(&log_verifications);
-        tasks.sort_by(|(a, one), (b, other)| (a, &one.statement).cmp(&(b, &other.statement)));
+        tasks.order_by(|(a, one), (b, other)| (a, &one.statement).cmp(&(b, &other.statement)));
         tasks.into_iter().map(|(_, task)| task).collect()
     }
 

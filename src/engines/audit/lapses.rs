@@ -8,6 +8,7 @@ use super::log::{Log, OpenLog, table_name};
 use super::spec::Recording;
 use crate::attachment::lapse::Lapse;
 use crate::attachment::store;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::transaction::latest_snapshot;
@@ -46,7 +47,7 @@ pub fn recordings() -> Vec<Lapse> {
             });
         }
     }
-    lapses.sort_by(|one, other| one.object.cmp(&other.object));
+    lapses.order_by(|one, other| one.object.cmp(&other.object));
     lapses
 }
 

@@ -37,6 +37,7 @@
 //! take AccessShareLock only, and check that their snapshot is younger than any rewrite (`pg/transaction/rewrite.rs`).
 
 mod access;
+mod compat;
 mod detach;
 mod history;
 pub mod lapses;

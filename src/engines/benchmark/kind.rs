@@ -12,6 +12,7 @@ use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
+use crate::pg::catalog::columns;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{latest, quote_literal, run};
@@ -22,10 +23,6 @@ use pgrx::pg_sys::Oid;
 const FUNCTION: &str = "benchmark_changed";
 
 const HAS_LABEL: &str = "SELECT bool_or(enumlabel = $2) FROM pg_enum WHERE enumtypid = $1";
-
-/// A renamed series is a new series, in which nobody rests.
-const HAS_DIMENSION_OF_TYPE: &str =
-    "SELECT true FROM pg_attribute WHERE attrelid = $1 AND atttypid = $2 AND attname <> 'series'";
 
 /// Lists those of the people $1 who consent. NULL is everybody.
 const CONSENTING: &str = "
@@ -205,11 +202,8 @@ impl Hooks for Benchmark {
         let view = self.view(step.table);
         if let [Target::Type(enum_type)] = &step.command.targets[..]
             && self.is_main()
-            && !latest::<bool>(
-                HAS_DIMENSION_OF_TYPE,
-                &[view.find().into(), (*enum_type).into()],
-            )
-            .is_empty()
+            // A renamed series is a new series, in which nobody rests.
+            && view.find().into_iter().flat_map(columns::all).any(|column| column.type_oid == *enum_type && column.name != "series")
         {
             pgrx::notice!(
                 "people whom benchmark {view} published under \"{label}\" rest for 30 days"

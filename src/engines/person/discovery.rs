@@ -8,6 +8,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::row_key;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
+use crate::ordering::set_of;
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::owner_rights::as_owner;
@@ -161,7 +162,7 @@ impl<'a> Discovery<'a> {
         keys.extend(live.iter().cloned());
         rows.read(&keys);
         let places = rows.places(&link.columns());
-        let wanted = BTreeSet::from_iter(visit.values.iter().cloned());
+        let wanted = set_of(visit.values.iter().cloned());
         let found = &mut self.found[visit.number];
         let mut referenced = vec![Vec::new(); visit.children.len()];
         for key in &keys {

@@ -15,6 +15,7 @@ use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::audit::log_copies::Recorded;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self, Required, columns};
 use pgrx::pg_sys::Oid;
@@ -101,7 +102,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
             .filter(|table| !side_tables.contains(table))
             .filter_map(Table::of),
     );
-    tables.sort_by_cached_key(|table| table.name.to_string());
+    tables.order_by_key(|table| table.name.to_string());
     let survey = |people| MapSurvey {
         people,
         links: &links,

@@ -14,6 +14,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::audit::log_copies::{Recorded, entries, warn_of_kept};
+use crate::ordering::{OrderBy, map_of, set_of};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
@@ -169,7 +170,7 @@ impl<'a> Job<'a> {
     /// Returns the name of a log of the job that passes a test.
     pub fn log_that(&self, test: fn(&LoggedTable) -> bool) -> Option<String> {
         let logs = self.discovery.tables.values().flat_map(|rows| &rows.logs);
-        let logs = BTreeMap::from_iter(logs.map(|one| (one.log().name.to_string(), one)));
+        let logs = map_of(logs.map(|one| (one.log().name.to_string(), one)));
         logs.into_iter()
             .find_map(|(log, one)| test(one).then_some(log))
     }
@@ -198,7 +199,7 @@ impl<'a> Job<'a> {
         }
         // Two erasures lock their seals in the same order.
         let mut chosen = Vec::from_iter(chosen);
-        chosen.sort_by_cached_key(|(name, _)| name.to_string());
+        chosen.order_by_key(|(name, _)| name.to_string());
         for (name, chosen) in chosen {
             let rows = &self.discovery.tables[name];
             let mut sum = (0, self.withheld_entries(rows, &chosen));
@@ -291,9 +292,7 @@ impl<'a> Job<'a> {
         let withheld = own.filter(|(_, link, _)| {
             link.parent.is_some() && link.takes() == Takes::Deleted && !link.is_acting()
         });
-        let keys = BTreeSet::from_iter(
-            withheld.flat_map(|(number, ..)| &self.discovery.found[number].live),
-        );
+        let keys = set_of(withheld.flat_map(|(number, ..)| &self.discovery.found[number].live));
         keys.into_iter()
             .filter_map(|key| Some(chosen.left_out(key, &rows.lives(key).last()?.versions)))
             .sum()

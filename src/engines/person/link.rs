@@ -6,12 +6,12 @@ use super::spec::{Entry, Holds, Id, Role};
 use crate::attachment::secrets;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
+use crate::ordering::map_of;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::quote_literal;
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// The rows of a link whose entries an erasure takes.
 #[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
@@ -122,7 +122,7 @@ impl Link {
     /// Returns a default that exports the rows without their secrets, and has no people yet.
     pub fn of_default(table: Table, key: &str, holds: Holds, keys: &ForeignKeys) -> Link {
         let secrets = secrets::suspects(table.oid, &[]).into_iter();
-        let mut columns = BTreeMap::from_iter(secrets.map(|name| (name, vec![Role::Excluded])));
+        let mut columns = map_of(secrets.map(|name| (name, vec![Role::Excluded])));
         columns.insert(key.to_owned(), vec![Role::Key]);
         let entry = Entry {
             columns,

@@ -6,6 +6,7 @@ use super::search::Value;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue, RowEntry};
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
+use crate::ordering::OrderBy;
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::rc::Rc;
@@ -135,7 +136,7 @@ impl LoggedRows {
                 .flat_map(|link| &link.ended)
                 .flat_map(|ended| &ended.logs),
         );
-        remembered.sort_by_key(|logged| -logged.until);
+        remembered.order_by_key(|logged| -logged.until);
         for logged in remembered {
             if logs.iter().all(|known| known.log().oid != logged.log().oid) {
                 logs.push(logged.clone());
@@ -192,7 +193,7 @@ impl LoggedRows {
                         .map(|log| log.remove(key).unwrap_or_default())
                         .enumerate(),
                 );
-                histories.sort_by_key(|(_, entries)| entries.last().map(|last| last.moment));
+                histories.order_by_key(|(_, entries)| entries.last().map(|last| last.moment));
                 let lives = self.split(histories, live.remove(key));
                 self.lives.borrow_mut().insert(key.clone(), lives.into());
             }

@@ -5,11 +5,12 @@ use super::link::Link;
 use super::spec::{Holds, Id, Role};
 use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
+use crate::ordering::map_of;
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::catalog::{lookup, operators};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashSet};
 
 /// The values by which rows refer to one person.
 #[derive(Default)]
@@ -61,7 +62,7 @@ pub fn descend_by_level(
     values: &mut Values,
     mut read: impl FnMut(&[Visit]) -> Vec<Referenced>,
 ) {
-    let mut open = BTreeMap::from_iter(values.iter().cloned().map(Vec::from_iter).enumerate());
+    let mut open = map_of(values.iter().cloned().map(Vec::from_iter).enumerate());
     open.retain(|number, own| !own.is_empty() || links[*number].entry.holds == Holds::Address);
     let visit = |(number, values): (usize, _)| {
         let (link, children) = (&links[number], links.iter().enumerate());

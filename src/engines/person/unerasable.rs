@@ -3,11 +3,12 @@
 use super::link::Takes;
 use super::{defaults, map};
 use crate::attachment::lapse::Lapse;
+use crate::attachment::module_script;
 use crate::attachment::table::Table;
-use crate::attachment::{module_script, secrets};
 use crate::engines::audit::log_copies::is_unerasable_by_default;
 use crate::error;
 use crate::pg::catalog;
+use crate::state::module_tables;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use pgrx::pg_sys::panic::ErrorReport;
@@ -24,7 +25,7 @@ fn find(related: Option<Oid>) -> Vec<(Table, ErrorReport)> {
             && related.is_none_or(|table| link.table.oid == table || link.people.contains(&table))
             && catalog::has_privileges_of(catalog::current_user(), link.table.owner)
             && is_unerasable_by_default(link.table.oid)
-            && !secrets::is_of_module(&link.table)
+            && !module_tables::has(&link.table.name)
     });
     links.dedup_by_key(|link| link.table.oid);
     let described = links.into_iter().map(|link| {

@@ -8,6 +8,9 @@ use super::verify_logs::{Finding, LogSearch, SearchedLog};
 use super::{defaults, export, former, gaps, map, notes};
 use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
+use crate::ordering::OrderBy;
+use crate::pg::catalog::columns;
+use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::rewrite;
@@ -24,15 +27,24 @@ WHERE (c.relkind IN ('r', 'p') OR c.relkind = 'm' AND c.relispopulated) AND NOT 
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_protect')
 ORDER BY is_log, 1";
 
-/// Lists the columns that can hold text, and says whether each is a document or an array.
-const TEXT_COLUMNS: &str = "
-WITH RECURSIVE typed (name, type, is_array) AS (
-    SELECT attname, atttypid, false FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped
-    UNION ALL
-    SELECT c.name, CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.typelem END, c.is_array OR t.typtype <> 'd'
-    FROM typed c JOIN pg_type t ON t.oid = c.type WHERE t.typtype = 'd' OR t.typcategory = 'A')
-SELECT c.name::text, c.is_array AND t.typtype <> 'c' OR t.typname IN ('json', 'jsonb') FROM typed c JOIN pg_type t ON t.oid = c.type
-WHERE t.typtype = 'c' OR t.typtype = 'b' AND (t.typcategory = 'S' OR t.typname IN ('json', 'jsonb', 'xml', 'inet', 'tsvector', 'hstore'))";
+/// Checks whether a type holds its text in a document or an array. Returns `None` if it cannot hold text.
+fn is_nested_text(type_oid: Oid) -> Option<bool> {
+    let mut found = PgType::of(type_oid);
+    let mut is_array = false;
+    while let Some(inner) = found
+        .base
+        .or(found.element.filter(|_| found.category == b'A'))
+    {
+        is_array |= found.base.is_none();
+        found = PgType::of(inner);
+    }
+    match (found.kind, found.name.as_str()) {
+        (b'c', _) => Some(false),
+        (b'b', "json" | "jsonb") => Some(true),
+        (b'b', "xml" | "inet" | "tsvector" | "hstore") => Some(is_array),
+        (kind, _) => (kind == b'b' && found.category == b'S').then_some(is_array),
+    }
+}
 
 struct RemainsSearch {
     person: Person,
@@ -79,7 +91,7 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
             }
         }));
     }
-    findings.sort();
+    findings.order_by(Ord::cmp);
     findings
 }
 
@@ -210,10 +222,9 @@ impl RemainsSearch {
         let Some(pattern) = self.pattern.as_deref().map(quote_literal) else {
             return Vec::new();
         };
-        catalog::rows(TEXT_COLUMNS, &[table.oid.into()], |row| {
-            let name = row.required::<String>(1)?;
+        let tests = columns::all(table.oid).into_iter().filter_map(|columns::Column { name, type_oid, .. }| {
             let column = format!("{alias}.{}", quote_ident(&name));
-            let test = match row.required(2)? {
+            let test = match is_nested_text(type_oid)? {
                 // `json` accepts a NUL and half a surrogate pair, which `jsonb` refuses.
                 true => format!(
                     r#"EXISTS (SELECT FROM jsonb_path_query(regexp_replace(replace(to_json({column})::text, '\u0000', '\u0020'),
@@ -225,8 +236,9 @@ impl RemainsSearch {
                 // An output function runs no cast of another role.
                 false => format!("concat({column}) COLLATE \"C\" ~ {pattern}"),
             };
-            Ok((name, test))
-        })
+            Some((name, test))
+        });
+        tests.collect()
     }
 
     fn in_table(&self, table: &Table) -> Vec<Finding> {

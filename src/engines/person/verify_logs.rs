@@ -13,11 +13,12 @@ use super::spec::{Holds, Id};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::Recorded;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::ordering::set_of;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, HashSet};
 
 /// The table, the column, the kind of place, and the number of rows.
 pub type Finding = (String, String, String, i64);
@@ -127,7 +128,7 @@ impl LogSearch<'_> {
             let found = &discovery.found[number];
             let noted = [KeyOrigin::Outliving, KeyOrigin::PartlyKept]
                 .map(|origin| self.noted.rows(link.table.oid, origin));
-            let noted = BTreeSet::from_iter(noted.concat().into_iter().filter(|_| link.leads_on()));
+            let noted = set_of(noted.concat().into_iter().filter(|_| link.leads_on()));
             rows.read(&noted);
             let table = link.table.name.to_string();
             let logs = Vec::from_iter(rows.logs.iter().map(|logged| logged.log().oid));
@@ -174,7 +175,7 @@ impl LogSearch<'_> {
                 .iter()
                 .map(|(column, test)| label(column, "log", test)),
         );
-        let mut actors = BTreeSet::from_iter(Recorded::actor_columns(&log.table));
+        let mut actors = set_of(Recorded::actor_columns(&log.table));
         let mut table = String::new();
         for (name, logged) in recorded {
             let is_own = &logged.is_own;

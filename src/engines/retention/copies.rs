@@ -6,7 +6,11 @@ use crate::attachment::options::Known;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{Recorded, row_key};
-use crate::pg::catalog::{self, Required, written};
+use crate::pg::catalog::columns;
+use crate::pg::catalog::constraints::{self, ForeignKey, KeyAction};
+use crate::pg::catalog::lookup;
+use crate::pg::catalog::operators;
+use crate::pg::catalog::{self, written};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
@@ -24,25 +28,59 @@ pub const ERASE_LOG: Known = Known {
     changed: |_, _| (),
 };
 
-/// Finds the cascades that lead to one of the tables $1 and stay with owner $2. Each has SQL that joins child `t` to parent `p`.
-const CASCADES: &str = "
-WITH RECURSIVE cascade AS (
-    SELECT k.* FROM pg_constraint k JOIN pg_class c ON c.oid = k.conrelid
-    WHERE k.contype = 'f' AND k.confdeltype = 'c' AND k.conparentid = 0 AND c.relowner = $2
-), needed (relation) AS (
-    SELECT unnest($1) UNION SELECT k.confrelid FROM cascade k JOIN needed n ON n.relation = k.conrelid
-)
-SELECT k.confrelid, k.conrelid,
-       (SELECT string_agg(format('p.%I OPERATOR(%s.%s) t.%I', p.attname, o.oprnamespace::regnamespace, o.oprname, t.attname), ' AND ')
-        FROM unnest(k.confkey, k.conkey, k.conpfeqop) AS c (there, here, equal) JOIN pg_operator o ON o.oid = c.equal
-        JOIN pg_attribute p ON (p.attrelid, p.attnum) = (k.confrelid, c.there)
-        JOIN pg_attribute t ON (t.attrelid, t.attnum) = (k.conrelid, c.here))
-FROM cascade k JOIN needed n ON n.relation = k.conrelid";
-
 struct Cascade {
     parent: Oid,
     child: Oid,
+    /// Joins child `t` to parent `p`.
     join: String,
+}
+
+impl Cascade {
+    /// Finds the cascades that lead to one of the tables and stay with one owner.
+    fn leading_to(tables: &[Oid], owner: Oid) -> Vec<Cascade> {
+        let mut keys = constraints::declared_foreign_keys(None);
+        keys.retain(|key| {
+            key.on_delete == KeyAction::Cascade && lookup::owner(key.table) == Some(owner)
+        });
+        let mut open = tables.to_vec();
+        let mut found = Vec::new();
+        while let Some(table) = open.pop() {
+            for key in keys.extract_if(.., |key| key.table == table) {
+                open.push(key.referenced);
+                found.extend(Cascade::of(&key));
+            }
+        }
+        found
+    }
+
+    fn of(key: &ForeignKey) -> Option<Cascade> {
+        let side = |alias: &str, table, name: &str| {
+            Some((
+                format!("{alias}.{}", catalog::quote_ident(name)),
+                columns::named(table, name)?.type_oid,
+            ))
+        };
+        let mut tests = Vec::new();
+        for ((there, here), equal) in key
+            .referenced_names()
+            .iter()
+            .zip(key.column_names())
+            .zip(&key.operators)
+        {
+            let (there, there_type) = side("p", key.referenced, there)?;
+            let (here, here_type) = side("t", key.table, &here)?;
+            tests.push(operators::clause(
+                (&there, there_type),
+                *equal,
+                (&here, here_type),
+            ));
+        }
+        Some(Cascade {
+            parent: key.referenced,
+            child: key.table,
+            join: tests.join(" AND "),
+        })
+    }
 }
 
 /// Rows are named as in a batch, by a text that begins with `tableoid` and `ctid`.
@@ -62,13 +100,7 @@ impl Copies {
         let (recorded, mut cascades) = (Recorded::tables(), Vec::new());
         if policy.spec.columns.is_empty() || policy.spec.summary.is_some() {
             let owner = Table::existing(policy.table).owner;
-            cascades = catalog::rows(CASCADES, &[recorded.clone().into(), owner.into()], |row| {
-                Ok(Cascade {
-                    parent: row.required(1)?,
-                    child: row.required(2)?,
-                    join: row.required(3)?,
-                })
-            });
+            cascades = Cascade::leading_to(&recorded, owner);
         }
         Copies {
             table: policy.table,

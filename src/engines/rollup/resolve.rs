@@ -8,7 +8,9 @@ use super::setup::indexes::{self, Indexes};
 use super::spec::{Rollup, RollupKind, Rollups, Sort};
 use super::write::extreme;
 use crate::error::{self, rollup as errors};
+use crate::ordering::OrderBy;
 use crate::pg::catalog::column_value::base_type;
+use crate::pg::catalog::defaults;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Column, qualified_name, quote_ident};
 use crate::pg::catalog::{columns, constraints, operators};
@@ -27,7 +29,7 @@ pub fn groups(spec: &Rollups, child: &PgRelation) -> Vec<Group> {
         (&counter.parent, counter.at_commit, &counter.key)
     }
     let mut sorted = Vec::from_iter(&spec.counters);
-    sorted.sort_by_key(place);
+    sorted.order_by_key(place);
     let same = sorted.chunk_by(|a, b| place(a) == place(b));
     same.map(|counters| group(counters, child)).collect()
 }
@@ -336,17 +338,9 @@ fn column(table: &PgRelation, name: &str, child: &PgRelation) -> Column {
     catalog::column(table, name)
 }
 
-/// Returns the default of a column, or else that of its domain, as SQL.
-pub fn default_of(table: Oid, column: i16) -> Option<String> {
-    let default = "SELECT coalesce(pg_get_expr(adbin, 0), pg_get_expr(typdefaultbin, 0))
-        FROM pg_attribute JOIN pg_type ON pg_type.oid = atttypid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
-        WHERE attrelid = $1 AND attnum = $2 AND attgenerated = ''";
-    catalog::latest(default, &[table.into(), column.into()]).pop()
-}
-
 /// Returns the column's default if it is a constant.
 pub fn constant_default(parent: &PgRelation, column: &str) -> Option<String> {
-    let default = default_of(parent.oid(), catalog::column(parent, column).number)?;
+    let default = defaults::effective(parent.oid(), &catalog::column(parent, column))?;
     Expression::resolve(&default, parent)
         .is_immutable
         .then_some(default)

@@ -7,8 +7,8 @@ use super::finding::{Effect, Finding};
 use super::usage::TableUsage;
 use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::kind::ObjectKind;
+use crate::ordering::set_of;
 use crate::pg::catalog::{self, columns, quote_ident, quote_literal, quote_qualified};
-use std::collections::BTreeSet;
 
 pub const OPTION: &str = "module_access";
 
@@ -176,7 +176,7 @@ pub fn omissions(usage: TableUsage) -> Vec<Finding> {
         let others = openings
             .iter()
             .filter(|key| key.kind == kind && key.relation != table);
-        BTreeSet::from_iter(others.map(|key| key.bare_name()))
+        set_of(others.map(|key| key.bare_name()))
     };
     let mut detail = format!(
         "table {table} has columns of your own ({own}), so app roles use it only as your own grants and policies allow"

@@ -5,6 +5,7 @@ use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::facts::{FunctionHead, Grant, admits_app_role};
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::compare::wording::{called_in, mentions, names_in};
+use crate::ordering::set_of;
 use crate::pg::catalog::quote_ident;
 use crate::pg::catalog::unpinned::{self, Unpinned, Write};
 use pgrx::pg_sys::Oid;
@@ -100,7 +101,7 @@ impl<'a> TableUsage<'a> {
     pub fn dependents(self) -> BTreeSet<&'a str> {
         let grants = self.definition.of_kind(ObjectKind::FunctionGrant);
         let grants = grants.filter(|(key, _)| Grant::decode(&key.name).is_for_app_role());
-        let callable = BTreeSet::from_iter(grants.map(|(key, _)| &key.relation));
+        let callable = set_of(grants.map(|(key, _)| &key.relation));
         let mut others =
             Vec::from_iter(
                 self.definition

@@ -3,6 +3,7 @@
 use crate::installer::compare::describe::Description;
 use crate::installer::compare::kind::ObjectKind;
 use crate::installer::registry::run;
+use crate::ordering::OrderBy;
 use crate::pg::catalog;
 
 const REAL: &str = "auth.users";
@@ -43,7 +44,7 @@ pub fn take_out_of(description: &mut Description) {
             facts[0].0.kind,
             ObjectKind::Trigger | ObjectKind::TriggerState
         ) {
-            facts.sort_by(|(one, _), (other, _)| one.relation.cmp(&other.relation));
+            facts.order_by(|(one, _), (other, _)| one.relation.cmp(&other.relation));
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Looks up relations and columns in the catalog. Takes no lock and needs no privilege.
 
+use crate::ordering::OrderBy;
 use pgrx::PgList;
 use pgrx::pg_sys::{self, Oid};
 use std::ffi::{CStr, CString, c_char};
@@ -166,7 +167,7 @@ pub fn partitions(table: Oid) -> Vec<Oid> {
     loop {
         level.retain(|one| is_partitioned(*one));
         if level.is_empty() {
-            all.sort_unstable_by_key(|one: &Oid| one.to_u32());
+            all.order_by_key(|one: &Oid| one.to_u32());
             return all;
         }
         level = super::scan::children(&level);
@@ -182,4 +183,13 @@ WHERE classid = (SELECT $2::regclass)";
 /// Returns the objects of a schema that lie in a catalog, such as `pg_class`.
 pub fn members_of(schema: &str, catalog: &str) -> Vec<Oid> {
     super::latest(MEMBERS, &[schema.into(), catalog.into()])
+}
+
+/// Returns the names of the columns that the partition keys of these tables read.
+pub fn partition_keys(tables: &[Oid]) -> Vec<String> {
+    Vec::from_iter(
+        tables
+            .iter()
+            .flat_map(|table| column_names(*table, &super::scan::partition_key(*table))),
+    )
 }

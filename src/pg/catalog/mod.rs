@@ -4,6 +4,7 @@ pub mod alter;
 pub mod column_value;
 pub mod columns;
 pub mod constraints;
+pub mod defaults;
 pub mod emptied_tables;
 pub mod invalidation;
 pub mod lookup;

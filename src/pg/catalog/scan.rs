@@ -159,3 +159,18 @@ pub fn owned_sequences(table: Oid, column: i16) -> Vec<Oid> {
         .retain(|one| unsafe { pg_sys::get_rel_relkind(*one) } as u8 == pg_sys::RELKIND_SEQUENCE);
     relations
 }
+
+/// Returns the numbers of the columns that the table's partition key reads, also in expressions.
+pub fn partition_key(table: Oid) -> Vec<i16> {
+    let mut numbers = Vec::new();
+    BY_DEPENDENT.scan_columns(&[[pg_sys::RelationRelationId, table]], &mut |row, _| {
+        // SAFETY: a row of pg_depend begins with two object addresses, which are never NULL. StorePartitionKey makes each
+        // column of the key depend on its own table.
+        let [part, whole] =
+            unsafe { *pg_sys::heap_tuple_get_struct::<[pg_sys::ObjectAddress; 2]>(row) };
+        if (whole.classId, whole.objectId, whole.objectSubId) == (part.classId, table, 0) {
+            numbers.push(part.objectSubId as i16);
+        }
+    });
+    numbers
+}

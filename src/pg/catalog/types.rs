@@ -104,27 +104,55 @@ pub fn has_own_function(name: &CStr, arguments: &[Oid]) -> bool {
 
 /// Checks whether a type is `wanted`, or has it as an element, a field or its base, at any depth.
 pub fn contains(type_oid: Oid, wanted: Oid) -> bool {
+    within(type_oid, |_| None).contains(&wanted)
+}
+
+/// Returns a type and all types of which its values consist, also within ranges.
+fn parts(type_oid: Oid) -> Vec<Oid> {
+    // SAFETY: look-ups in the cache that answer InvalidOid for a type of another kind.
+    within(type_oid, |part| unsafe {
+        let inner = [
+            pg_sys::get_range_subtype(part),
+            pg_sys::get_multirange_range(part),
+        ];
+        inner.into_iter().find(|one| *one != Oid::INVALID)
+    })
+}
+
+fn within(type_oid: Oid, further: fn(Oid) -> Option<Oid>) -> Vec<Oid> {
     let mut parts = vec![type_oid];
     let mut seen = Vec::new();
     while let Some(part) = parts.pop() {
         if !seen.contains(&part) {
-            let PgType {
-                element,
-                base,
-                relation,
-                ..
-            } = PgType::of(part);
-            let fields = relation.into_iter().flat_map(columns::all);
+            let found = PgType::of(part);
+            let fields = found.relation.into_iter().flat_map(columns::all);
+            parts.extend(fields.map(|field| field.type_oid));
             parts.extend(
-                fields
-                    .map(|field| field.type_oid)
-                    .chain(element)
-                    .chain(base),
+                [found.element, found.base, further(part)]
+                    .into_iter()
+                    .flatten(),
             );
             seen.push(part);
         }
     }
-    seen.contains(&wanted)
+    seen
+}
+
+/// Describes each label and each list of fields within a type by a text, which changes when they do.
+pub fn nested_facts(type_oid: Oid, of_field: fn(&columns::Column) -> String) -> Vec<String> {
+    let labels = "SELECT format('label %s %s', oid, enumlabel) FROM pg_enum WHERE enumtypid = $1";
+    let mut facts = Vec::new();
+    for part in parts(type_oid) {
+        let found = PgType::of(part);
+        if found.kind == b'e' {
+            facts.extend(super::latest::<String>(labels, &[part.into()]));
+        } else if let Some(relation) = found.relation {
+            let fields = columns::all(relation);
+            let fields = Vec::from_iter(fields.iter().map(|field| (field.number, of_field(field))));
+            facts.push(format!("fields {} {fields:?}", part.to_u32()));
+        }
+    }
+    facts
 }
 
 /// Returns what `format_type(oid, NULL)` does under the safe search path.

@@ -2,7 +2,8 @@
 //!
 //! `pg_depend` cannot tell: it lacks references to whole rows, and has the unused columns of a `SELECT *`.
 
-use super::tree;
+use crate::ordering::{OrderBy, set_of};
+use crate::pg::catalog::defaults;
 use crate::pg::catalog::{Column, columns, latest, lookup, scan};
 use pgrx::pg_sys::{self, Node, NodeTag, Oid, Query, RTEKind};
 use pgrx::{PgList, is_a, pg_guard};
@@ -14,8 +15,6 @@ const WHOLE_ROW: i16 = 0;
 
 const VIEW_QUERY: &str = "
 SELECT convert_to(ev_action::text, getdatabaseencoding()) FROM pg_rewrite WHERE ev_class = $1 AND ev_type = '1'";
-
-const GENERATION: &str = "SELECT adbin::text FROM pg_attrdef WHERE adrelid = $1 AND adnum = $2";
 
 #[derive(Default)]
 pub struct Inputs {
@@ -39,7 +38,7 @@ impl Inputs {
     /// Returns the tables and views that are read, the oldest first.
     pub fn relations(&self) -> Vec<Oid> {
         let mut all = Vec::from_iter(self.columns.keys().copied());
-        all.sort_unstable_by_key(|relation| relation.to_u32());
+        all.order_by_key(|relation| relation.to_u32());
         all
     }
 
@@ -50,7 +49,7 @@ impl Inputs {
             let is_read =
                 |column: &Column| numbers.contains(&column.number) || numbers.contains(&WHOLE_ROW);
             let read = columns::all(table).into_iter().filter(is_read);
-            BTreeSet::from_iter(read.flat_map(|column| with_its_inputs(table, column)))
+            set_of(read.flat_map(|column| with_its_inputs(table, column)))
         });
         let above = scan::parents(table).into_iter();
         let above = above.filter_map(|parent| self.columns_of(parent));
@@ -61,12 +60,7 @@ impl Inputs {
 fn with_its_inputs(table: Oid, column: Column) -> Vec<String> {
     let mut names = Vec::new();
     if column.is_virtual() {
-        for expression in latest::<String>(GENERATION, &[table.into(), column.number.into()]) {
-            names.extend(lookup::column_names(
-                table,
-                &tree::stored_columns(&expression),
-            ));
-        }
+        names = defaults::inputs(table, &column);
     }
     names.push(column.name);
     names
@@ -96,7 +90,7 @@ impl FilteredView {
                     views: vec![view],
                     ..InputSearch::default()
                 };
-                search.query(part, &BTreeSet::from([WHOLE_ROW]));
+                search.query(part, &set_of([WHOLE_ROW]));
                 search.found
             });
             Some(FilteredView {
@@ -211,7 +205,7 @@ unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> boo
     unsafe {
         let search = &mut *context.cast::<InputSearch>();
         match node.as_ref().map(|node| node.type_) {
-            Some(NodeTag::T_Query) => search.query(node.cast(), &BTreeSet::from([WHOLE_ROW])),
+            Some(NodeTag::T_Query) => search.query(node.cast(), &set_of([WHOLE_ROW])),
             Some(NodeTag::T_Var) => search.variable(&*node.cast()),
             Some(NodeTag::T_FuncExpr) => search.call((*node.cast::<pg_sys::FuncExpr>()).funcid),
             Some(NodeTag::T_OpExpr) => search.call((*node.cast::<pg_sys::OpExpr>()).opfuncid),

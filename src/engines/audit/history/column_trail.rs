@@ -2,7 +2,8 @@
 //! before the statement around it, so their numbers do not tell the order. Contains no calls to PostgreSQL.
 
 use super::image::Image;
-use std::collections::{BTreeMap, BTreeSet};
+use crate::ordering::set_of;
+use std::collections::BTreeMap;
 
 /// The images before and after a change. `None` means that the row does not exist.
 pub type ImagePair<'a> = [Option<&'a Image>; 2];
@@ -63,7 +64,7 @@ fn start<'a>(changes: &[ImagePair<'a>], before: &RowState<'a>) -> RowState<'a> {
 
 /// Searches depth first. A column that `state` lacks fits any old value.
 fn search<'a>(changes: &[ImagePair<'a>], mut state: RowState<'a>) -> Option<Vec<usize>> {
-    let mut left = BTreeSet::from_iter(0..changes.len());
+    let mut left = set_of(0..changes.len());
     // Each taken change, with the part of the state that it replaced.
     let mut path = Vec::<(usize, Vec<_>)>::new();
     let mut first = 0;

@@ -6,8 +6,8 @@ use crate::engines::audit::log::{HAPPENED_AT, Log};
 use crate::engines::audit::recording::mapping;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
+use crate::ordering::set_of;
 use crate::pg::catalog::{quote_ident, quote_literal};
-use std::collections::BTreeSet;
 
 pub const IS: &str = "OPERATOR(pg_catalog.=)";
 
@@ -25,7 +25,7 @@ impl<'a> EntryColumns<'a> {
             .recordings
             .iter()
             .filter_map(|one| one.column_of(sources));
-        Vec::from_iter(BTreeSet::from_iter(names))
+        Vec::from_iter(set_of(names))
     }
 
     pub fn column(self, sources: &[Source]) -> String {
@@ -109,7 +109,7 @@ impl<'a> EntryColumns<'a> {
             [name] if self.log.kind(name) == Some(ValueFormat::Text) => of_log(name),
             _ => return "true".to_owned(),
         };
-        let names = BTreeSet::from_iter(
+        let names = set_of(
             aliases
                 .iter()
                 .map(|alias| quote_literal(&alias.identity.name)),

@@ -7,6 +7,7 @@ use crate::engines::audit::log::removal::{erase::erase_subject, postponed};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::{access, recording};
+use crate::ordering::set_of;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
@@ -115,9 +116,6 @@ fn erase(record: &Record) -> (i64, i64) {
             .changes()
             .into_iter()
             .filter(|change| change.old.is_some() || change.new.is_some());
-        (
-            erased,
-            BTreeSet::from_iter(kept.map(|change| change.entry)).len() as i64,
-        )
+        (erased, set_of(kept.map(|change| change.entry)).len() as i64)
     })
 }

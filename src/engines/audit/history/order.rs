@@ -7,6 +7,7 @@ use super::record::Record;
 use super::trail::trail;
 use crate::engines::audit::log::{KeyType, table_name};
 use crate::engines::audit::recording::operation::Operation;
+use crate::pg::catalog::lookup;
 use crate::pg::{catalog, owner_rights};
 use pgrx::prelude::*;
 
@@ -159,13 +160,6 @@ fn rearrange(changes: &mut [Change], order: Vec<usize>) {
     }
 }
 
-/// Lists the columns by which the tables above partition $1 are partitioned.
-const PARTITION_KEYS: &str = "
-SELECT a.attname::text FROM pg_partition_ancestors($1) AS above (relid)
-JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.refobjid, d.deptype)
-                  = ('pg_class'::regclass, above.relid, 'pg_class'::regclass, above.relid, 'i')
-JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.objid, d.objsubid)";
-
 /// Checks whether the row lies in `table`, which is the record's table or one of its partitions.
 fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
     if table == reader.table {
@@ -179,7 +173,7 @@ fn is_in(reader: &Reader, table: pg_sys::Oid, row: Option<&Image>) -> bool {
     };
     // Other columns may have changed their types since.
     let mut row = row.clone();
-    let keys = catalog::values::<String>(PARTITION_KEYS, &[table.into()]);
+    let keys = lookup::partition_keys(&lookup::ancestors(table));
     row.retain(|name, _| keys.contains(name));
     let sql = format!(
         "SELECT {bounds} FROM jsonb_populate_record(NULL::{}, $1::jsonb)",

@@ -7,6 +7,7 @@ use super::record::Record;
 use super::replay::Replay;
 use super::timeline::ChangeKind;
 use super::{order, spelling, table};
+use crate::engines::audit::compat;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
@@ -88,13 +89,9 @@ fn rebuild(
             error::audit::dropped_past(&table_name(reader.table), name).report(PgLogLevel::WARNING);
         }
     }
-    // Release 0.5.0 sealed NULL for a virtual column.
-    let is_virtual = |name: &str| {
-        catalog::columns::named(reader.table, name).is_some_and(|column| column.is_virtual())
-    };
-    replay
-        .values
-        .retain(|name, value| value != "null" || names.contains(name) || !is_virtual(name));
+    replay.values.retain(|name, value| {
+        names.contains(name) || !compat::is_virtual_null(reader.table, name, value)
+    });
     Some(replay.values)
 }
 

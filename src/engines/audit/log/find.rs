@@ -3,6 +3,7 @@
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::audit::spec::Recording;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, scan, side_table};
 use pgrx::pg_sys::Oid;
@@ -48,7 +49,7 @@ pub fn all() -> Vec<Oid> {
             .into_iter()
             .filter_map(log_of),
     );
-    logs.sort_unstable_by_key(|log| log.to_u32());
+    logs.order_by_key(|log| log.to_u32());
     logs.dedup();
     logs
 }

@@ -6,6 +6,7 @@
 //! start of the list. A record that can be erased owns values as a person does.
 
 use super::hash::{Hash, hash_of};
+use crate::ordering::OrderBy;
 use crate::pg::claims::uuid;
 use crate::pg::random;
 use crate::pg::rows::jsonb_format::{self, Child};
@@ -221,7 +222,7 @@ fn personal_secrets(
         if let ValueFormat::Document(start) = kind {
             let text = String::from_utf8_lossy(&value[*start..]);
             let mut ids: Vec<Uuid> = ids(&text, key).map(|(_, id)| id).collect();
-            ids.sort_unstable_by_key(|id| *id.as_bytes());
+            ids.order_by_key(|id| *id.as_bytes());
             ids.dedup();
             if key.is_some() {
                 let before = owner.filter(|_| told_by == Some(name));

@@ -9,9 +9,12 @@ use super::note::{self, Event, Fill, Note};
 use super::personal::{Secret, Values, digest, types};
 use super::proof::cut_notes::Cuts;
 use super::statements;
-use crate::pg::catalog::{self, Required, quote_ident};
+use crate::ordering::OrderBy;
+use crate::ordering::map_of;
+use crate::pg::catalog::columns;
+use crate::pg::catalog::defaults;
+use crate::pg::catalog::{self, quote_ident};
 use crate::pg::statement::each_row;
-use crate::pg::trees::constant::is_constant;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -37,7 +40,7 @@ pub struct Shape {
 impl Shape {
     pub fn of(log: &Log) -> Shape {
         let mut latest = Vec::from_iter(0..log.columns.len());
-        latest.sort_by_key(|place| Reverse(log.columns[*place].number));
+        latest.order_by_key(|place| Reverse(log.columns[*place].number));
         let mut shape = Shape {
             types: Vec::from_iter(
                 (0..=latest.len()).map(|count| types(&log.columns, &latest[..count])),
@@ -184,11 +187,7 @@ impl Shape {
 /// PostgreSQL knows with which value a column was added until it rewrites the table. Afterwards the default tells.
 fn fill_in_catalog(log: &Log, place: usize) -> Option<Fill> {
     let name = &log.columns[place].name;
-    let missing =
-        "SELECT format('(%L::text[])[1]::%s', attmissingval, format_type(atttypid, atttypmod))
-                   FROM pg_attribute WHERE attrelid = $1 AND attname = $2 AND atthasmissing";
-    let missing =
-        catalog::values::<String>(missing, &[log.table.into(), name.as_str().into()]).pop();
+    let missing = defaults::added_value(log.table, name);
     let value = missing.or_else(|| constant_defaults(log).remove(name))?;
     let sql = format!(
         "SELECT {} FROM (SELECT {value} AS {}) l",
@@ -202,19 +201,10 @@ fn fill_in_catalog(log: &Log, place: usize) -> Option<Fill> {
 
 /// Returns the defaults that are constants, as SQL by the name of the column.
 pub fn constant_defaults(log: &Log) -> BTreeMap<String, String> {
-    let defaults = catalog::rows(DEFAULTS, &[log.table.into()], |row| {
-        Ok((
-            row.required(1)?,
-            row.required(2)?,
-            row.required::<String>(3)?,
-        ))
-    });
-    let constants = defaults
-        .into_iter()
-        .filter(|(_, _, tree)| is_constant(tree));
-    constants.map(|(name, sql, _)| (name, sql)).collect()
+    let all = columns::all(log.table).into_iter();
+    map_of(
+        all.filter_map(|column| {
+            defaults::constant(log.table, &column).map(|sql| (column.name, sql))
+        }),
+    )
 }
-
-const DEFAULTS: &str = "
-SELECT a.attname::text, format('(%s)::%s', pg_get_expr(d.adbin, d.adrelid), format_type(a.atttypid, a.atttypmod)), d.adbin::text
-FROM pg_attribute a JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum WHERE a.attrelid = $1";

@@ -9,6 +9,7 @@ use crate::engines::audit::log::removal::erase::erase_subject;
 use crate::engines::audit::log::{ENTRY_SETTINGS, KeyType};
 use crate::engines::audit::recording::entry_sql::hashed_if;
 use crate::engines::audit::recording::operation::Operation;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, Required, operators, quote_ident};
 use crate::pg::context::{preferring_indexes, with_settings};
 use crate::pg::owner_rights::as_owner;
@@ -126,8 +127,8 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<RowEnt
     });
     for entries in found.values_mut() {
         match logged.log.key_type() {
-            KeyType::Integer => entries.sort_by_cached_key(|entry| entry.id.parse::<i64>().ok()),
-            _ => entries.sort_by_key(|entry| entry.moment),
+            KeyType::Integer => entries.order_by_key(|entry| entry.id.parse::<i64>().ok()),
+            _ => entries.order_by_key(|entry| entry.moment),
         }
         *entries = in_order_of_changes(entries);
     }

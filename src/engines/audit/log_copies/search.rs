@@ -1,6 +1,7 @@
 //! Finds rows by the values that their entries hold. One query serves all tables and columns of a log.
 
 use super::logged_table::{DatedColumn, LoggedTable};
+use crate::ordering::set_of;
 use crate::pg::catalog::{self, Required, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::{latest_snapshot, rewrite};
@@ -28,7 +29,7 @@ struct Scan {
 
 /// Returns for each of `wanted` the keys of the entries that match. Reads the entries since a time, or else all.
 pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec<BTreeSet<String>> {
-    let lists = BTreeSet::from_iter(wanted.iter().map(|one| &one.values));
+    let lists = set_of(wanted.iter().map(|one| &one.values));
     let mut scans = HashMap::<(String, Oid), Scan>::new();
     for (number, one) in wanted.iter().enumerate() {
         let place = lists

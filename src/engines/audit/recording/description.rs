@@ -7,8 +7,11 @@ use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::{Cause, ColumnChange, Event};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
+use crate::ordering::set_of;
 use crate::pg::catalog::constraints;
-use crate::pg::catalog::{self, Column, Required, column_value, lookup};
+use crate::pg::catalog::defaults;
+use crate::pg::catalog::types::{self, PgType};
+use crate::pg::catalog::{self, Column, column_value, lookup};
 use crate::pg::context::with_settings;
 use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::{self, Oid};
@@ -29,37 +32,9 @@ pub struct Description {
     relatives: Vec<Oid>,
 }
 
-const NESTED: &str = "
-WITH RECURSIVE used (number, type) AS (
-    SELECT attnum, atttypid FROM pg_attribute WHERE attrelid = $1 AND attnum > 0 AND atttypid >= 16384
-    UNION
-    SELECT number, part FROM used, unnest((
-        SELECT ARRAY[t.typelem, t.typbasetype]
-               || ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0)
-               || ARRAY(SELECT rngsubtype FROM pg_range WHERE t.oid IN (rngtypid, rngmultitypid))
-        FROM pg_type t WHERE t.oid = used.type)) part
-    WHERE part >= 16384)
-SELECT number, fact FROM used, unnest(
-    ARRAY(SELECT format('label %s %s', oid, enumlabel) FROM pg_enum WHERE enumtypid = type)
-    || ARRAY(SELECT format('fields %s %s', t.oid, ARRAY(
-                 SELECT (attnum, attname) FROM pg_attribute
-                 WHERE attrelid = t.typrelid AND attnum > 0 AND NOT attisdropped ORDER BY attnum))
-             FROM pg_type t WHERE t.oid = type AND t.typrelid <> 0)) fact";
-
 const RELATIVES: &str = "
 SELECT CASE inhrelid WHEN $1 THEN inhparent ELSE inhrelid END FROM pg_inherits
 WHERE (inhrelid = $1 OR inhparent = $1) AND NOT (SELECT relispartition FROM pg_class WHERE oid = inhrelid) ORDER BY 1";
-
-/// Reads the JSON value that the existing rows got in the new column $2 of table $1, if the catalog knows that all got the same.
-/// Only tables with storage have that value, so it looks at the whole family $3. jsonb refuses some escapes of `json`.
-const FILL: &str = r"
-SELECT CASE WHEN atthasmissing THEN (array_to_json(attmissingval) -> 0)::jsonb::text
-            WHEN NOT atthasdef AND attidentity = '' AND t.typdefault IS NULL THEN 'null' END
-FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
-WHERE attrelid = ANY ($3) AND (attrelid = $1 OR atthasmissing) AND attname = $2::name
-  AND (NOT atthasmissing OR t.typtype = 'e' OR t.typcategory IN ('B', 'D', 'N', 'S')
-       OR t.oid < 16384 AND (t.oid <> 'json'::regtype OR strpos(attmissingval::text, '\u') = 0))
-ORDER BY atthasmissing DESC LIMIT 1";
 
 /// Runs `work`, which changes the argument of a table's recording, and seals a note of what that changes in its entries.
 pub fn noting(table: Oid, work: impl FnOnce()) {
@@ -84,14 +59,16 @@ impl Description {
             _ => Some((field.clone(), source.clone())),
         };
         let arguments = [table.into()];
-        let fact = |row: pgrx::spi::SpiHeapTupleData| Ok((row.required(1)?, row.required(2)?));
+        let all = catalog::columns::all(table);
+        let facts = |column: &Column| {
+            let number = column.number;
+            let facts = types::nested_facts(column.type_oid, |field| field.name.clone());
+            facts.into_iter().map(move |fact| (number, fact))
+        };
         latest_snapshot::reading(|| Description {
             columns: recording.image_columns(table),
-            nested: BTreeSet::from_iter(catalog::rows(NESTED, &arguments, fact)),
-            numbers: catalog::columns::all(table)
-                .iter()
-                .map(|column| column.number)
-                .collect(),
+            nested: set_of(all.iter().flat_map(facts)),
+            numbers: all.iter().map(|column| column.number).collect(),
             key: constraints::primary_key(table).map_or_else(Vec::new, |key| key.columns),
             mapping: recording.mapping.iter().filter_map(numbered).collect(),
             changes_only: recording.changes_only,
@@ -149,6 +126,9 @@ impl Description {
             let (Some(now), name) = (self.column(former.number), &former.name) else {
                 continue;
             };
+            if is_replaced_enum(former, now) && !rewritten.contains(name) {
+                continue;
+            }
             let mut lost = before.nested.difference(&self.nested);
             let detail = if rewritten.contains(name) || !keeps_values(former, now) {
                 format!("the values of column {name} were converted")
@@ -188,9 +168,7 @@ impl Description {
 
     fn fills(&self, table: Oid, before: &Self) -> BTreeMap<String, String> {
         let fill = |column: &Column| {
-            let family = [vec![table], lookup::partitions(table)].concat();
-            let arguments = [table.into(), column.name.as_str().into(), family.into()];
-            let value = catalog::latest(FILL, &arguments).pop()?;
+            let value = defaults::added_json(table, &column.name)?;
             Some((column.name.clone(), value))
         };
         let added = self.columns.iter();
@@ -231,4 +209,10 @@ fn keeps_values(former: &Column, now: &Column) -> bool {
                 || are_among(&[pg_sys::TEXTARRAYOID, pg_sys::VARCHARARRAYOID]) && is_longer
         }
     }
+}
+
+/// Checks whether an enum, or its array, has given way to another, as Prisma drops a label. The cast keeps each row's label.
+fn is_replaced_enum(former: &Column, now: &Column) -> bool {
+    let is_enum = |oid| PgType::of(PgType::of(oid).element.unwrap_or(oid)).kind == b'e';
+    former.type_oid != now.type_oid && is_enum(former.type_oid) && is_enum(now.type_oid)
 }

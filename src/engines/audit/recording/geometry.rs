@@ -41,10 +41,9 @@ impl GeometryType {
         })
     }
 
-    /// Returns SQL for a value as entries of release 0.5.0 and before have it, or for NULL if they cannot.
-    pub fn geojson(&self, value: &str) -> String {
-        let fails = self.any(value, |shape| self.is_unwritable(shape));
-        format!("CASE WHEN NOT {fails} THEN to_jsonb({value}) END")
+    /// Returns SQL that checks whether GeoJSON fails for a value.
+    pub fn lacks_geojson(&self, value: &str) -> String {
+        self.any(value, |shape| self.is_unwritable(shape))
     }
 
     fn is_unwritable(&self, shape: &str) -> String {

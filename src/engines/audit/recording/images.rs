@@ -2,7 +2,9 @@
 
 use super::geometry::GeometryType;
 use super::mapping;
+use crate::engines::audit::compat;
 use crate::engines::audit::spec::Recording;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::types::{self, PgType};
 use crate::pg::catalog::{self, Column, quote_ident, quote_literal};
 use pgrx::pg_sys::{self, Oid};
@@ -95,11 +97,10 @@ impl ImageColumn {
 
     /// Returns SQL for a geometry of row `r` as older entries have it.
     pub fn geojson(&self) -> Option<String> {
-        Some(
-            self.geometry
-                .as_ref()?
-                .geojson(&format!("r.{}", self.quoted)),
-        )
+        Some(compat::geojson(
+            self.geometry.as_ref()?,
+            &format!("r.{}", self.quoted),
+        ))
     }
 
     fn text_if(&self, condition: &str) -> String {
@@ -130,7 +131,8 @@ impl ImageColumn {
 /// Returns the recorded columns of the table in the order of jsonb's keys.
 pub fn columns(table: Oid, recording: &Recording) -> Vec<ImageColumn> {
     let mut columns = recording.image_columns(table);
-    columns.sort_by(|one, other| (one.name.len(), &one.name).cmp(&(other.name.len(), &other.name)));
+    columns
+        .order_by(|one, other| (one.name.len(), &one.name).cmp(&(other.name.len(), &other.name)));
     columns.into_iter().map(ImageColumn::of).collect()
 }
 

@@ -7,6 +7,8 @@ use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::error;
+use crate::pg::catalog::defaults;
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, Column, columns, quote_ident, quote_literal, triggers};
 use pgrx::PgRelation;
@@ -114,10 +116,7 @@ pub fn fields_of(log: Oid, times: &[String]) -> Vec<Field> {
 
 /// Returns the default of a log's column as SQL.
 pub fn default_of(log: Oid, field: &Field) -> Option<String> {
-    let column = columns::named(log, &field.name)
-        .filter(|column| column.has_default && column.generated.is_none())?;
-    let default = "SELECT pg_get_expr(adbin, 0) FROM pg_attrdef WHERE (adrelid, adnum) = ($1, $2)";
-    catalog::latest(default, &[log.into(), column.number.into()]).pop()
+    defaults::own(log, &columns::named(log, &field.name)?)
 }
 
 pub fn invalid(reason: &str) -> ! {
@@ -359,11 +358,10 @@ fn length(table: Oid, column: &str) -> Option<usize> {
 
 /// Tries a value that every entry of an operation has against the CHECK constraints of its column.
 fn check_constant(log: &Log, field: &Field, value: &str) {
-    let checks = "SELECT pg_get_expr(c.conbin, c.conrelid) FROM pg_constraint c JOIN pg_attribute a ON a.attrelid = c.conrelid
-                  WHERE c.conrelid = $1 AND c.contype = 'c' AND a.attname = $2 AND c.conkey = ARRAY[a.attnum]";
+    let checks = "SELECT pg_get_expr(conbin, conrelid) FROM pg_constraint WHERE conrelid = $1 AND contype = 'c' AND conkey = ARRAY[$2]";
+    let number = lookup::column_number(log.table, &field.name);
     let (name, value) = (quote_ident(&field.name), quote_literal(value));
-    for check in catalog::values::<String>(checks, &[log.table.into(), field.name.as_str().into()])
-    {
+    for check in catalog::values::<String>(checks, &[log.table.into(), number.into()]) {
         let sql = format!(
             "SELECT {check} FROM (SELECT {value}::{} AS {name}) l",
             field.type_name

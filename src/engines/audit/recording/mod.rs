@@ -8,7 +8,7 @@ pub mod description;
 pub mod entry_sql;
 pub mod follow;
 pub mod gap;
-mod geometry;
+pub mod geometry;
 pub mod images;
 mod kind;
 pub mod mapping;

@@ -2,6 +2,7 @@
 
 use crate::engines::audit::log::Log;
 use crate::engines::audit::spec::Recording;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::{self, lookup};
 use pgrx::PgRelation;
@@ -52,8 +53,8 @@ impl PersonColumns {
                 None => (),
             }
         }
-        people.owners.sort();
-        people.others.sort();
+        people.owners.order_by(Ord::cmp);
+        people.others.order_by(Ord::cmp);
         people
     }
 }

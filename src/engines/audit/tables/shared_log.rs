@@ -2,15 +2,17 @@
 
 use crate::attachment::kind::Kind;
 use crate::attachment::table::Table;
-use crate::attachment::{secrets, side_tables, store};
+use crate::attachment::{side_tables, store};
 use crate::engines::audit::log::options::{ON_HOLD, OPTIONS};
 use crate::engines::audit::log::{LANES, Log, table_name};
 use crate::engines::audit::recording::setup::{self, READY_MADE};
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, audit as errors};
+use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::context::with_settings;
 use crate::settings;
+use crate::state::module_tables;
 use pgrx::pg_sys::{NAMEDATALEN, Oid};
 
 const MAY_WRITE: &str = "
@@ -38,13 +40,13 @@ pub fn in_use(schema: &str) -> Vec<Oid> {
     );
     recordings.retain(|one| {
         catalog::has_privileges_of(catalog::current_user(), one.table.owner)
-            && !secrets::is_of_module(&one.table)
+            && !module_tables::has(&one.table.name)
     });
     let mut logs = Vec::from_iter(recordings.iter().filter_map(|one| {
         let recording = one.typed::<Recording>()?;
         one.table.beside(&recording.schema, &recording.log).find()
     }));
-    logs.sort_unstable_by_key(|log| log.to_u32());
+    logs.order_by_key(|log| log.to_u32());
     logs.dedup();
     logs
 }

@@ -5,6 +5,7 @@ use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
 use crate::engines::audit::spec::AuditLog;
 use crate::pg::catalog::{self, columns, lookup};
+use crate::state::module_tables;
 
 /// The tables in which migration tools list the migrations that have run.
 const BOOKKEEPING: [&str; 26] = [
@@ -71,7 +72,7 @@ impl SkipReason {
             || table.name.schema == "community_state"
         {
             SkipReason::Extension
-        } else if secrets::is_of_module(table) {
+        } else if module_tables::has(&table.name) {
             SkipReason::Module
         } else if store::has::<AuditLog>(table.oid)
             || shapes.any(|shape| shape.fits(name, &columns))

@@ -6,7 +6,8 @@ use crate::engines::audit::recording;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::{self, lookup};
-use crate::pg::{owner_rights, transaction};
+use crate::pg::transaction;
+use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
 /// Returns the log and the recording of a table. Any role may call, so this checks the caller before anything reads the log.
@@ -38,20 +39,9 @@ pub fn has_people(table: Oid) -> bool {
     trigger::on(&[table]).iter().any(erases)
 }
 
-const MODULE: &str = "
-SELECT m.module FROM community_state.module m JOIN community_state.module_object o USING (schema)
-WHERE m.removed_at IS NULL AND (o.origin, o.kind, o.relation) = ('module', 'table', $2) AND $1 IN (m.schema, m.schema || '_private')";
-
 pub fn refuse_module(table: Oid) {
-    let registry = catalog::find_named(c"community_state", c"module");
-    let (Some(owner), Some(name)) = (registry.and_then(lookup::owner), lookup::Name::of(table))
-    else {
-        return;
-    };
-    let arguments = [name.schema.as_str().into(), name.relation.as_str().into()];
-    if let Some(module) =
-        owner_rights::as_owner(owner, || catalog::values::<String>(MODULE, &arguments)).pop()
-    {
+    let name = lookup::Name::of(table).unwrap_or_default();
+    if let Some(module) = module_tables::installed_module(&name) {
         error::raise(errors::of_module(&name.to_string(), &module));
     }
 }

@@ -8,6 +8,7 @@ use crate::engines::audit::history::timeline::Timeline;
 use crate::engines::audit::log::Log;
 use crate::engines::audit::recording;
 use crate::engines::audit::spec::Recording;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup;
 use crate::pg::transaction::latest_snapshot;
 use pgrx::pg_sys::Oid;
@@ -27,7 +28,7 @@ pub fn all(log: &Log) -> Vec<RecordedTable> {
         let partitions =
             Vec::from_iter(tables.iter().flat_map(|(oid, _)| lookup::partitions(*oid)));
         tables.retain(|(oid, _)| !partitions.contains(oid));
-        tables.sort_by_key(|(oid, _)| oid.to_u32());
+        tables.order_by_key(|(oid, _)| oid.to_u32());
         let describe = |(oid, recording)| {
             let family = [vec![oid], lookup::partitions(oid)].concat();
             RecordedTable {

@@ -37,6 +37,7 @@ use super::log::table_name;
 use super::recording::operation::Operation;
 use crate::attachment::kind::{Derived, Engine};
 use crate::error::{self, undo as errors};
+use crate::ordering::set_of;
 use crate::pg::catalog::{self, lookup::Name};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::table_lock;
@@ -45,7 +46,7 @@ use log_tables::RecordedTable;
 use packed_row::PackedRow;
 use pgrx::pg_sys::{self, Oid};
 use rustc_hash::FxBuildHasher;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
 use std::hash::BuildHasher;
 use target::UndoTarget;
 use write::UndoWrite;
@@ -136,7 +137,7 @@ impl<'a> Undo<'a> {
             pg_sys::ExclusiveLock,
         );
         let entries = layout.of_transaction(entry);
-        let concerned = BTreeSet::from_iter(places(&tables, &entries)).into_iter();
+        let concerned = set_of(places(&tables, &entries)).into_iter();
         table_lock::lock_all(&Vec::from_iter(concerned.map(|place| {
             (
                 tables[place].oid,

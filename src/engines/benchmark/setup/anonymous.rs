@@ -4,11 +4,10 @@ use crate::engines::benchmark::name::{BenchmarkName, with_part};
 use crate::engines::benchmark::subject::IdType;
 use crate::pg::catalog;
 use crate::settings;
+use pgrx::pg_sys::{BOOLOID, UUIDOID};
 
-const ARE_MARKED: &str = "
-SELECT count(*) = 2 FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
-WHERE attrelid = $1 AND (attname, atttypid) IN (('id', 'uuid'::regtype), ('is_anonymous', 'boolean'::regtype))
-  AND has_column_privilege(attrelid, attnum, 'SELECT') AND has_schema_privilege(relnamespace, 'USAGE')";
+const MAY_READ: &str =
+    "SELECT has_column_privilege($1, $2, 'SELECT') AND has_schema_privilege('auth', 'USAGE')";
 
 const PERMANENT: &str = "(SELECT * FROM <consenting> AS source WHERE NOT EXISTS (SELECT FROM auth.users AS account WHERE account.id = subject AND account.is_anonymous))";
 
@@ -19,8 +18,14 @@ WHERE <changed> AND EXISTS (SELECT FROM auth.users AS account WHERE account.id =
 
 /// Checks whether the benchmark has to leave out anonymous accounts, and its owner can recognize them.
 pub fn are_left_out(name: &BenchmarkName) -> bool {
-    let are_marked =
-        |users: pgrx::pg_sys::Oid| catalog::values::<bool>(ARE_MARKED, &[users.into()]) == [true];
+    let are_marked = |users| {
+        [("id", UUIDOID), ("is_anonymous", BOOLOID)]
+            .into_iter()
+            .all(|(name, wanted)| {
+                catalog::columns::named(users, name).is_some_and(|column| column.type_oid == wanted)
+                    && catalog::values::<bool>(MAY_READ, &[users.into(), name.into()]) == [true]
+            })
+    };
     !settings::allows_anonymous_sign_ins()
         && name.id_type() == IdType::Uuid
         && catalog::find("auth", "users").is_some_and(are_marked)

@@ -4,6 +4,7 @@ use super::{consent_checks, triggers};
 use crate::attachment::lapse::Lapse;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
+use crate::ordering::set_of;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::column_origin::{self, Origin};
@@ -77,7 +78,7 @@ pub fn resting() -> Vec<Lapse> {
             hint: format!("SELECT community_core.refresh_benchmark({view}) -- after {end}"),
         })
     };
-    BTreeSet::from_iter(triggers::benchmarks())
+    set_of(triggers::benchmarks())
         .into_iter()
         .filter_map(lapse)
         .collect()
@@ -110,7 +111,7 @@ pub fn warn_at_creation(name: &BenchmarkName, tables: impl Iterator<Item = pg_sy
 
 /// Returns the columns from which each benchmark of the current user takes its value.
 fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<Origin>> {
-    let names = BTreeSet::from_iter(names).into_iter();
+    let names = set_of(names).into_iter();
     let own = |name: BenchmarkName| {
         let is_own = lookup::owner(name.oid("benchmark")?)? == catalog::current_user();
         let source = name.oid(SOURCE).filter(|_| is_own)?;

@@ -13,6 +13,7 @@ use crate::engines::benchmark::publish::labels::MOST_DIMENSIONS;
 use crate::engines::benchmark::series;
 use crate::engines::benchmark::spec::Holds;
 use crate::engines::benchmark::subject::IdType;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, lookup, quote_ident, run};
 use crate::pg::role_switch::RoleSwitch;
@@ -185,9 +186,11 @@ fn id_type(consent: &PgRelation, column: &str) -> IdType {
 
 /// Refuses ids that are equal in several spellings. A withdrawal finds the person's block by the id's bytes.
 fn require_one_spelling(relation: pg_sys::Oid, column: &str) {
-    let find = "SELECT attrelid::regclass::text FROM pg_attribute JOIN pg_collation c ON c.oid = attcollation
-                WHERE attrelid = $1 AND attname = $2 AND NOT collisdeterministic";
-    if let Some(table) = catalog::values::<String>(find, &[relation.into(), column.into()]).pop() {
+    let find =
+        "SELECT $1::regclass::text FROM pg_collation WHERE oid = $2 AND NOT collisdeterministic";
+    let collation = catalog::columns::named(relation, column).map(|found| found.collation);
+    if let Some(table) = catalog::values::<String>(find, &[relation.into(), collation.into()]).pop()
+    {
         error::raise(error::benchmark::nondeterministic_ids(&table, column));
     }
 }
@@ -210,7 +213,7 @@ fn tables_under_view(definition: &Definition, view: &PgRelation, id_type: IdType
     check::require_that(view.oid(), |check| consent::check_view(check, check.table));
     let read = rewrite::under_view(view.oid());
     let mut tables = watched(definition, view, id_type);
-    tables.sort_by_key(|table| !read.contains(&table.oid));
+    tables.order_by_key(|table| !read.contains(&table.oid));
     if !tables.iter().any(|table| read.contains(&table.oid)) {
         error::raise(error::benchmark::unwatched_view(&catalog::qualified_name(
             view,

@@ -41,11 +41,6 @@ ON CONFLICT (one) DO UPDATE SET (dimensions, category, k, step, band, is_watched
 RETURNING format('ALTER dimensions SET DEFAULT %L, ALTER category SET DEFAULT %L, ALTER k SET DEFAULT %L,
                   ALTER step SET DEFAULT %L, ALTER band SET DEFAULT %L, ALTER is_watched SET DEFAULT %L', $1, $2, $3, $4, $5, $6)";
 
-const DEFAULTS: &str = "
-SELECT string_agg(format('%s AS %I', coalesce(pg_get_expr(adbin, adrelid), 'NULL::' || atttypid::regtype), attname), ', ')
-FROM pg_attribute LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
-WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped HAVING bool_or(attname = 'k' AND atthasdef)";
-
 /// The memory has hashes of the ids' texts, so it stays valid.
 const CONVERT_IDS: &str = "
 ALTER TABLE <people> ALTER subject TYPE <id> USING subject::text::<id>;
@@ -99,7 +94,16 @@ impl Definition<'_> {
 
 /// Returns a select list of the definition's defaults. Tables of release 0.2.0 have none.
 pub fn defaults(name: &BenchmarkName) -> Option<String> {
-    catalog::values(DEFAULTS, &[name.oid("benchmark").into()]).pop()
+    let table = name.oid("benchmark")?;
+    let all = catalog::columns::all(table);
+    all.iter()
+        .find(|column| column.name == "k" && column.has_default)?;
+    let item = |column: &catalog::Column| {
+        let null = || format!("NULL::{}", catalog::type_name(column.type_oid, -1));
+        let value = catalog::defaults::own(table, column).unwrap_or_else(null);
+        format!("{value} AS {}", catalog::quote_ident(&column.name))
+    };
+    Some(Vec::from_iter(all.iter().map(item)).join(", "))
 }
 
 /// Inserts the definition's row if it is missing.

@@ -13,6 +13,7 @@ use crate::engines::rollup::resolve::{find_table, groups};
 use crate::engines::rollup::spec::{Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
+use crate::ordering::set_of;
 use crate::pg::catalog::operators;
 use crate::pg::catalog::{self, open, quote_literal};
 use crate::pg::owner_rights::as_owner;
@@ -220,6 +221,6 @@ pub fn parents() -> Vec<Table> {
         .into_iter()
         .flat_map(|(_, spec)| spec.counters);
     let names = counters.filter(|one| one.pending).map(|one| one.parent);
-    let names = std::collections::BTreeSet::from_iter(names);
+    let names = set_of(names);
     Vec::from_iter(names.iter().filter_map(|name| Table::parse(name)))
 }

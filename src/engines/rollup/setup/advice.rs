@@ -59,14 +59,16 @@ pub fn warn_of_rounding(counter: &Rollup, parent: Oid) {
 
 const UNIQUE_INDEXES: &str = "
 SELECT indexrelid::regclass::text
-FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY ((indkey::int2[])[:indnkeyatts - 1])
-WHERE indrelid = $1 AND attname = $2::name AND indisunique ORDER BY 1";
+FROM pg_index WHERE indrelid = $1 AND $2 = ANY ((indkey::int2[])[:indnkeyatts - 1]) AND indisunique ORDER BY 1";
 
 /// Warns of the constraints on a rollup's column that make writes fail.
 pub fn warn_of_constraints(counter: &Rollup, parent: Oid) {
     let (title, arguments) = (
         counter.title(),
-        [parent.into(), counter.column.as_str().into()],
+        [
+            parent.into(),
+            catalog::lookup::column_number(parent, &counter.column).into(),
+        ],
     );
     for key in constraints::declared_foreign_keys(Some(parent)) {
         if key.on_delete != KeyAction::Reset && key.column_names().contains(&counter.column) {

@@ -10,6 +10,7 @@ use crate::engines::rollup::spec::{COUNTER_COMMENT, Children, Rollup, Rollups};
 use crate::engines::rollup::write::child_triggers;
 use crate::engines::rollup::write::levels;
 use crate::error::{self, rollup as errors};
+use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, open, qualified_name, quote_ident, run};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::rollup_write::as_rollup_write;
@@ -79,7 +80,7 @@ pub fn create(child: pg_sys::Oid, parent: pg_sys::Oid, counters: Vec<Rollup>, ca
     spec.counters.extend(counters.iter().cloned());
     // Attaching a counter again must not look like a change.
     spec.counters
-        .sort_by(|a, b| (&a.parent, &a.column).cmp(&(&b.parent, &b.column)));
+        .order_by(|a, b| (&a.parent, &a.column).cmp(&(&b.parent, &b.column)));
     write_triggers(child, parent, &spec);
     for counter in counters {
         replace_comment(parent, &counter.column, None, Some(COUNTER_COMMENT));
@@ -167,9 +168,15 @@ pub fn remove_comment(parent: pg_sys::Oid, column: &str) {
 
 /// Changes the comment on a column from `old` to `new`. Another comment stays.
 fn replace_comment(table: pg_sys::Oid, column: &str, old: Option<&str>, new: Option<&str>) {
-    let change = "SELECT format('COMMENT ON COLUMN %s.%I IS %L', attrelid::regclass, attname, $4) FROM pg_attribute
-                  WHERE attrelid = $1 AND attname = $2 AND col_description(attrelid, attnum) IS NOT DISTINCT FROM $3";
-    let arguments = [table.into(), column.into(), old.into(), new.into()];
+    let change = "SELECT format('COMMENT ON COLUMN %s.%I IS %L', $1::regclass, $2, $4) WHERE $5 > 0 AND col_description($1, $5) IS NOT DISTINCT FROM $3";
+    let number = catalog::lookup::column_number(table, column);
+    let arguments = [
+        table.into(),
+        column.into(),
+        old.into(),
+        new.into(),
+        number.into(),
+    ];
     catalog::values::<String>(change, &arguments)
         .iter()
         .for_each(|change| run(change));
@@ -184,7 +191,7 @@ fn write_triggers(child: pg_sys::Oid, parent: pg_sys::Oid, spec: &Rollups) {
     children.retain(|name| *name != child_name && find_table(name).is_some());
     if is_counted {
         children.push(child_name);
-        children.sort_unstable();
+        children.order_by(Ord::cmp);
     }
     let protects = |child: &String| {
         let counters = find_table(child)

@@ -3,10 +3,11 @@
 use crate::attachment::names::parse;
 use crate::attachment::problem::{Check, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
-use crate::engines::rollup::resolve::default_of;
 use crate::engines::rollup::spec::{PARENT, PROTECT, Rollup, RollupKind};
 use crate::error::rollup as errors;
+use crate::pg::catalog::columns;
 use crate::pg::catalog::constraints;
+use crate::pg::catalog::defaults;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, emptied_tables, lookup, operators};
 use crate::pg::trees::expression::Expression;
@@ -89,7 +90,11 @@ fn figure(check: &mut Check, counter: &Rollup, parent: &Table) -> Option<()> {
 
 /// Checks whether the column has a constant default.
 fn has_start(parent: &Table, column: &TableColumn) -> bool {
-    let default = || default_of(parent.oid, column.number).unwrap_or_default();
+    let default = || {
+        columns::named(parent.oid, &column.name)
+            .and_then(|one| defaults::effective(parent.oid, &one))
+            .unwrap_or_default()
+    };
     column.has_default && parse(parent, default).is_ok_and(|default| default.is_immutable)
 }
 

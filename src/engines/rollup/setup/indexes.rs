@@ -15,11 +15,6 @@ SELECT ARRAY(SELECT pg_get_indexdef(indexrelid, place, false) FROM generate_seri
                       OR indcollation[place] <> (SELECT attcollation FROM pg_attribute WHERE attrelid = $1 AND attnum = indkey[place]))
 FROM pg_index WHERE indrelid = $1 AND indisvalid";
 
-/// Finds out whether one of the tables $1 is partitioned by column $2.
-const IS_PARTITION_KEY: &str = "
-SELECT true FROM pg_partitioned_table JOIN pg_attribute ON attrelid = partrelid AND attnum = ANY (partattrs::int2[])
-WHERE partrelid = ANY ($1) AND attname = $2::name";
-
 struct Index {
     /// The columns, without those that the filter fixes.
     columns: Vec<Sort>,
@@ -114,11 +109,8 @@ impl<'a> Indexes<'a> {
         // Only an equality finds one partition of a hash.
         if self.child.is_partitioned_table() {
             let tables = [vec![self.child.oid()], lookup::partitions(self.child.oid())].concat();
-            let arguments = [
-                tables.into(),
-                self.counter.key[best.last_key].0.as_str().into(),
-            ];
-            best.allows_range &= catalog::values::<bool>(IS_PARTITION_KEY, &arguments).is_empty();
+            best.allows_range &=
+                !lookup::partition_keys(&tables).contains(&self.counter.key[best.last_key].0);
         }
         Some(best)
     }

@@ -9,13 +9,14 @@ use crate::engines::audit::history::record::Record;
 use crate::engines::audit::log::KeyType;
 use crate::engines::audit::source::Source;
 use crate::error::{self, audit as errors};
+use crate::ordering::set_of;
 use crate::pg::catalog::quote_literal;
 use crate::pg::claims;
 use crate::pg::rows::record::Record as Row;
 use crate::pg::statement::each_row;
 use crate::pg::utf8::Utf8;
 use pgrx::datum::{DatumWithOid, TimestampWithTimeZone};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The old and the new image of one row.
@@ -263,9 +264,8 @@ impl FeedQuery {
             id = columns.column(&[Source::Transaction]),
         );
         let transaction = |entry: &FeedEntry| (entry.start, entry.transaction.clone());
-        let (starts, ids): (Vec<_>, Vec<_>) = BTreeSet::from_iter(entries.iter().map(transaction))
-            .into_iter()
-            .unzip();
+        let (starts, ids): (Vec<_>, Vec<_>) =
+            set_of(entries.iter().map(transaction)).into_iter().unzip();
         let mut ends = BTreeMap::new();
         self.scope.log.owner_switch().run(|| {
             each_row(&sql, &[starts.into(), ids.into()], |row| {

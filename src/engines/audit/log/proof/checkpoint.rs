@@ -3,9 +3,9 @@
 use super::cut_notes::{self, Cut, Cuts};
 use super::fault::{Fault, FaultKind};
 use super::scope::{Range, Scope};
+use crate::engines::audit::compat;
 use crate::engines::audit::log::hash::START;
 use crate::engines::audit::log::note::{self, Event, Note, Terms};
-use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, find, table_name};
 use crate::error;
 use crate::pg::transaction;
@@ -78,13 +78,12 @@ impl Checkpoint {
     /// Compares one log with the lines of its present and former names. Ignores the lines of other logs.
     pub fn compare_one(&self, table: Oid, chain: Option<&str>) -> Vec<Fault> {
         let (mut own, scope) = (self.names_of(table), Scope::of_chain(chain));
-        // Release 0.2.0 sealed no renames, so the hashes alone decide.
+        // After a rename without a note, the hashes alone decide.
         if let ([], [(name, marks)]) = (&own[..], &Vec::from_iter(&self.0)[..])
             && marks
                 .iter()
                 .any(|mark| mark.size > 0 && chain.is_none_or(|chain| chain == mark.chain))
-            && attempt_unless_locked(|| Shape::of(&Log::open(table)).has_untyped_entries)
-                .unwrap_or_default()
+            && compat::may_have_unsealed_name(table)
         {
             own.push(name.to_string());
         }

@@ -16,13 +16,14 @@ use crate::engines::audit::log::sealing::{lane, unsealed};
 use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, statements, table_name};
+use crate::ordering::{OrderBy, set_of};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
 use crate::pg::transaction::rewrite;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Returns the faults of the logs. `is_chosen`: the caller named the one log.
 pub fn verify(
@@ -170,7 +171,7 @@ pub fn faults(log: &Log, shape: &Shape, scope: &Scope) -> Vec<Fault> {
         None => scope.has_whole(&cut.range.chain),
     });
     faults.extend(cut_notes::forbidden(log, &cuts, "the log"));
-    faults.sort_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
+    faults.order_by(|a, b| (&a.chain, a.finding.sequence).cmp(&(&b.chain, b.finding.sequence)));
     faults
 }
 
@@ -295,7 +296,7 @@ pub fn summary(table: Oid) -> (String, Option<i64>, Option<i64>, Option<String>)
         let log = Log::open(table);
         let mut ends = Scope::Whole.ends(&log);
         ends.retain(|chain, (size, _)| *size > 0 && chain != NOTES);
-        let chains = BTreeSet::from_iter(ends.keys().map(|name| lane::split(name).0));
+        let chains = set_of(ends.keys().map(|name| lane::split(name).0));
         let shape = Shape::of(&log);
         let entries = ends
             .iter()

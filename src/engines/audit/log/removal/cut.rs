@@ -10,6 +10,7 @@ use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, statements};
 use crate::error;
+use crate::ordering::map_of;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::statement::{Statement, each_row};
@@ -62,7 +63,7 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     let (entries, latest) = seal::changing(&log, || delete(&log, &ranges));
     let hashes = varying_fills(&log, &shape, &ranges).map(|compared| compared.hashes);
     let of_ranges = |mut hashes: BTreeMap<String, String>| {
-        BTreeMap::from_iter(
+        map_of(
             ranges
                 .iter()
                 .map(|range| (range.chain.clone(), hashes.remove(&range.chain))),

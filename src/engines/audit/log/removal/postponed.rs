@@ -4,6 +4,7 @@ use super::erase::erase_subject;
 use crate::engines::audit::access;
 use crate::engines::audit::log::options::ON_HOLD;
 use crate::engines::audit::log::{Log, note};
+use crate::ordering::set_of;
 use crate::pg::catalog::{self, Required, written};
 use crate::pg::claims;
 use crate::{error, state};
@@ -61,7 +62,7 @@ pub fn carry_out() {
             if let Ok(log) = Log::look_up(table)
                 && (access::owns(table) || claims::uuid(&subject).is_some())
             {
-                erase_subject(&log, &subject, entries.map(BTreeSet::from_iter).as_ref());
+                erase_subject(&log, &subject, entries.map(set_of).as_ref());
             }
             done.push(subject);
         }

@@ -13,7 +13,9 @@ use crate::engines::audit::log::{Log, Row};
 use crate::engines::audit::log::{find, options, statements};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
+use crate::ordering::set_of;
 use crate::pg::catalog::constraints;
+use crate::pg::catalog::defaults;
 use crate::pg::catalog::{self, Required, quote_ident};
 
 use crate::pg::catalog::side_table;
@@ -68,7 +70,7 @@ pub fn create(table: Oid, chain_by: Option<Vec<String>>, erasable: Option<Vec<St
                     .filter(|time| catalog::has_column(&relation, time))
                     .cloned(),
             ),
-            None => catalog::values(TIMES, &[table.into()]),
+            None => times(table),
         },
     };
     check(&relation, &name, &spec);
@@ -154,6 +156,10 @@ WHERE c.oid = $1 AND coalesce(d.refobjid = c.oid, s.relnamespace = c.relnamespac
 
 /// Has people erased from the logs when their accounts are deleted. One trigger does it for every log.
 fn erase_with_account(name: &str) {
+    let id = catalog::find("auth", "users").and_then(|users| catalog::columns::named(users, "id"));
+    if id.is_none_or(|id| id.type_oid != pg_sys::UUIDOID) {
+        return;
+    }
     match catalog::values::<bool>(ACCOUNTS, &[]).first() {
         Some(true) => catalog::run(
             "CREATE TRIGGER audit_erase_person AFTER DELETE ON auth.users FOR EACH ROW
@@ -169,7 +175,6 @@ fn erase_with_account(name: &str) {
 /// Returns whether the caller may create the trigger on auth.users, if there is such a table without it.
 const ACCOUNTS: &str = "
 SELECT has_table_privilege(c.oid, 'TRIGGER') FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = 'id' AND a.atttypid = 'uuid'::regtype
 WHERE n.nspname = 'auth' AND c.relname = 'users' AND c.relkind = 'r'
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_erase_person')";
 
@@ -298,11 +303,17 @@ const WRITING_KEYS: &str = "
 SELECT conname::text FROM pg_constraint WHERE conrelid = $1 AND contype = 'f'
    AND (confdeltype IN ('c', 'n', 'd') OR confupdtype IN ('c', 'n', 'd')) ORDER BY conname";
 
-/// The columns that the database fills with the time at which the transaction began.
-const TIMES: &str = "
-SELECT a.attname::text FROM pg_attribute a JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-WHERE a.attrelid = $1 AND a.atttypid = 'timestamptz'::regtype
-  AND pg_get_expr(d.adbin, d.adrelid) IN ('now()', 'CURRENT_TIMESTAMP', 'transaction_timestamp()') ORDER BY a.attname";
+/// Returns the columns that the database fills with the time at which the transaction began.
+fn times(table: Oid) -> Vec<String> {
+    let is_start =
+        |sql: String| ["now()", "CURRENT_TIMESTAMP", "transaction_timestamp()"].contains(&&*sql);
+    let mut all = catalog::columns::all(table);
+    all.retain(|column| {
+        column.type_oid == pg_sys::TIMESTAMPTZOID
+            && defaults::own(table, column).is_some_and(is_start)
+    });
+    Vec::from_iter(set_of(all.into_iter().map(|column| column.name)))
+}
 
 fn exists(table: &str) -> bool {
     !catalog::values::<Oid>("SELECT to_regclass($1)::oid", &[table.into()]).is_empty()

@@ -12,6 +12,9 @@ use crate::engines::audit::recording::follow::{require_casts, types};
 use crate::engines::audit::recording::{self, mapping};
 use crate::engines::audit::source::Source;
 use crate::error;
+use crate::ordering::set_of;
+use crate::pg::catalog::defaults;
+use crate::pg::catalog::types;
 use crate::pg::context::message_start;
 use crate::pg::transaction::subtransaction::{attempt, message};
 use crate::pg::transaction::{latest_snapshot, table_lock};
@@ -101,27 +104,29 @@ fn describe(log: &Log) -> LogDescription {
         key: log.spec.key.clone(),
         key_type: log.key_type(),
         columns: log.columns.clone(),
-        storage: BTreeSet::from_iter(catalog::values(STORAGE, &[log.table.into()])),
+        storage: storage(log.table),
         required: names(|field| field.is_required()),
         not_null: names(|field| !field.is_nullable),
         defaults,
     }
 }
 
-/// Lists the file of log $1, its columns' types, and the labels and fields of each type within these.
-const STORAGE: &str = "
-WITH RECURSIVE used (type) AS (
-    SELECT atttypid FROM pg_attribute WHERE attrelid = $1 AND attnum > 0
-    UNION
-    SELECT part FROM used JOIN pg_type t ON t.oid = used.type, LATERAL (
-        VALUES (t.typelem), (t.typbasetype)
-        UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid AND attnum > 0
-        UNION ALL SELECT rngsubtype FROM pg_range WHERE t.oid IN (rngtypid, rngmultitypid)) parts (part))
-SELECT format('file %s', relfilenode) FROM pg_class WHERE oid = $1
-UNION ALL SELECT format('column %s %s', attnum, atttypid) FROM pg_attribute WHERE attrelid = $1 AND attnum > 0
-UNION ALL SELECT format('label %s %s', oid, enumlabel) FROM pg_enum WHERE enumtypid = ANY (ARRAY(TABLE used))
-UNION ALL SELECT format('fields %s %s', oid, ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid ORDER BY attnum))
-          FROM pg_type WHERE oid = ANY (ARRAY(TABLE used)) AND typrelid <> 0";
+/// Lists the file of a log, its columns' types, and the labels and fields of each type within these.
+fn storage(log: Oid) -> BTreeSet<String> {
+    let file = "SELECT format('file %s', relfilenode) FROM pg_class WHERE oid = $1";
+    let mut facts = catalog::values::<String>(file, &[log.into()]);
+    for column in catalog::columns::all(log) {
+        facts.push(format!(
+            "column {} {}",
+            column.number,
+            column.type_oid.to_u32()
+        ));
+        facts.extend(types::nested_facts(column.type_oid, |field| {
+            field.type_oid.to_u32().to_string()
+        }));
+    }
+    set_of(facts)
+}
 
 fn follow_log(log: &Log, before: &LogDescription) {
     let now = latest_snapshot::reading(|| describe(log));
@@ -187,12 +192,15 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
         if before.iter().any(|known| known.is_like(column)) {
             continue;
         }
-        let arguments = [
-            log.table.into(),
-            column.number.into(),
-            log.spec.erasable.clone().into(),
-        ];
-        if let Some(source) = catalog::values::<String>(ERASABLE_SOURCES, &arguments).pop() {
+        let inputs = catalog::columns::named(log.table, &column.name)
+            .map(|one| defaults::inputs(log.table, &one));
+        let is_erasable = |name: &String| {
+            log.spec
+                .erasable
+                .iter()
+                .any(|path| path.split('.').next() == Some(name))
+        };
+        if let Some(source) = inputs.unwrap_or_default().into_iter().find(is_erasable) {
             refuse(
                 log,
                 &format!(
@@ -213,13 +221,6 @@ fn follow_columns(log: &Log, before: &[PersonalColumn], may_differ: bool) {
         refuse(log, "entries would differ from their seals");
     }
 }
-
-/// Finds the columns among $3 from which column $2 of log $1 is generated.
-const ERASABLE_SOURCES: &str = "
-SELECT a.attname::text FROM pg_attrdef e
-JOIN pg_depend d ON (d.classid, d.objid, d.refobjid) = ('pg_attrdef'::regclass, e.oid, e.adrelid) AND d.refobjsubid <> e.adnum
-JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.refobjid, d.refobjsubid)
-WHERE e.adrelid = $1 AND e.adnum = $2 AND a.attname::text IN (SELECT split_part(unnest($3), '.', 1))";
 
 /// Reads the fill of a column that was just added. Only a rewrite can give each entry its own value.
 fn fill(log: &Log, place: usize, is_rewritten: bool) -> Option<Fill> {

@@ -1,0 +1,16 @@
+-- modules: none
+-- Prisma drops a label in this way.
+CREATE TYPE stage AS ENUM ('draft', 'gone');
+CREATE TABLE pages (id int PRIMARY KEY, stage stage, stages stage[], title text);
+INSERT INTO pages VALUES (1, 'draft', '{draft}', 'good');
+SELECT community_core.audit_tables('{pages}');
+DELETE FROM pages;
+BEGIN;
+CREATE TYPE stage_new AS ENUM ('draft');
+ALTER TABLE pages ALTER stage TYPE stage_new USING stage::text::stage_new, ALTER stages TYPE stage_new[] USING stages::text::stage_new[];
+ALTER TYPE stage RENAME TO stage_old;
+ALTER TYPE stage_new RENAME TO stage;
+DROP TYPE stage_old;
+COMMIT;
+SELECT community_core.undo_transaction('pages', (SELECT entry FROM community_core.audit_feed('pages') LIMIT 1));
+SELECT test.equal((SELECT pages::text FROM pages), '(1,draft,{draft},good)');

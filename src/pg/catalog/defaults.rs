@@ -1,0 +1,76 @@
+//! Reads the defaults and generation expressions of columns, and the values with which columns were added.
+
+use super::columns::Column;
+use super::{latest, lookup, type_name};
+use crate::pg::trees::{constant, tree};
+use pgrx::pg_sys::Oid;
+
+const TREE: &str = "SELECT adbin::text FROM pg_attrdef WHERE (adrelid, adnum) = ($1, $2)";
+const DEFAULT: &str =
+    "SELECT pg_get_expr(adbin, 0) FROM pg_attrdef WHERE (adrelid, adnum) = ($1, $2)";
+const DOMAIN_DEFAULT: &str = "SELECT pg_get_expr(typdefaultbin, 0) FROM pg_type WHERE oid = $1";
+const ADDED_VALUE: &str = "
+SELECT format('(%L::text[])[1]::%s', attmissingval, format_type(atttypid, atttypmod))
+FROM pg_attribute WHERE attrelid = $1 AND attname = $2 AND atthasmissing";
+
+/// Reads the JSON value that the existing rows got in the new column $2 of table $1, if the catalog knows that all got the same.
+/// Only tables with storage have that value, so it looks at the whole family $3. jsonb refuses some escapes of `json`.
+const ADDED_JSON: &str = r"
+SELECT CASE WHEN atthasmissing THEN (array_to_json(attmissingval) -> 0)::jsonb::text
+            WHEN NOT atthasdef AND attidentity = '' AND t.typdefault IS NULL THEN 'null' END
+FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+WHERE attrelid = ANY ($3) AND (attrelid = $1 OR atthasmissing) AND attname = $2::name
+  AND (NOT atthasmissing OR t.typtype = 'e' OR t.typcategory IN ('B', 'D', 'N', 'S')
+       OR t.oid < 16384 AND (t.oid <> 'json'::regtype OR strpos(attmissingval::text, '\u') = 0))
+ORDER BY atthasmissing DESC LIMIT 1";
+
+fn read(query: &'static str, table: Oid, column: &Column) -> Option<String> {
+    column
+        .has_default
+        .then(|| latest(query, &[table.into(), column.number.into()]).pop())?
+}
+
+/// Returns the column's own default as SQL. A generated column has none.
+pub fn own(table: Oid, column: &Column) -> Option<String> {
+    column
+        .generated
+        .is_none()
+        .then(|| read(DEFAULT, table, column))?
+}
+
+/// Returns the default of a column, or else that of its domain, as SQL.
+pub fn effective(table: Oid, column: &Column) -> Option<String> {
+    match column.has_default {
+        true => own(table, column),
+        false => latest(DOMAIN_DEFAULT, &[column.type_oid.into()]).pop(),
+    }
+}
+
+/// Returns the column's expression as SQL of the column's type, if it is a constant.
+pub fn constant(table: Oid, column: &Column) -> Option<String> {
+    read(TREE, table, column).filter(|tree| constant::is_constant(tree))?;
+    let sql = read(DEFAULT, table, column)?;
+    Some(format!(
+        "({sql})::{}",
+        type_name(column.type_oid, column.type_mod)
+    ))
+}
+
+/// Returns the names of the columns from which a column is generated.
+pub fn inputs(table: Oid, column: &Column) -> Vec<String> {
+    let expression = column.generated.and_then(|_| read(TREE, table, column));
+    expression.map_or_else(Vec::new, |one| {
+        lookup::column_names(table, &tree::stored_columns(&one))
+    })
+}
+
+/// Returns SQL for the value that the existing rows got in a new column. PostgreSQL forgets it when it rewrites the table.
+pub fn added_value(table: Oid, column: &str) -> Option<String> {
+    latest(ADDED_VALUE, &[table.into(), column.into()]).pop()
+}
+
+/// As [`added_value`], as JSON. It also knows a NULL, and the value in the partitions.
+pub fn added_json(table: Oid, column: &str) -> Option<String> {
+    let family = [vec![table], lookup::partitions(table)].concat();
+    latest(ADDED_JSON, &[table.into(), column.into(), family.into()]).pop()
+}

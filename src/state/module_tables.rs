@@ -1,0 +1,29 @@
+//! Tells the tables of modules from those of the application.
+
+use super::as_owner_of;
+use crate::pg::catalog::latest;
+use crate::pg::catalog::lookup::Name;
+
+const MODULE: &str = "
+SELECT m.module FROM community_state.module m JOIN community_state.module_object o USING (schema)
+WHERE (o.origin, o.kind, o.relation) = ('module', 'table', $2) AND $1 = schema || CASE WHEN is_private THEN '_private' ELSE '' END
+  AND (m.removed_at IS NULL OR $3)";
+
+fn module(table: &Name, may_be_removed: bool) -> Option<String> {
+    let arguments = [
+        table.schema.as_str().into(),
+        table.relation.as_str().into(),
+        may_be_removed.into(),
+    ];
+    as_owner_of("module_object", || latest(MODULE, &arguments).pop())?
+}
+
+/// Checks whether a module has the table, or has left it behind.
+pub fn has(table: &Name) -> bool {
+    module(table, true).is_some()
+}
+
+/// Returns the installed module that has the table.
+pub fn installed_module(table: &Name) -> Option<String> {
+    module(table, false)
+}
