@@ -26,6 +26,6 @@ COMMENT ON COLUMN <log>.happened_at IS 'The time at which the entry was written.
 COMMENT ON COLUMN <log>.login IS 'The role that opened the connection. SET ROLE does not change it.';
 COMMENT ON COLUMN <log>.bulk_record_ids IS 'The present and former keys of the rows in a bulk entry.';
 CREATE INDEX ON <log> USING gin (bulk_record_ids) WITH (fastupdate = off) WHERE bulk_record_ids IS NOT NULL;
-CREATE INDEX ON <log> (record_id, table_name, id);
+CREATE INDEX ON <log> (record_id, table_name);
 CREATE INDEX ON <log> (old_record_id) WHERE old_record_id IS NOT NULL;
 CREATE INDEX ON <log> (created_at, happened_at);
