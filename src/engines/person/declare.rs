@@ -24,6 +24,14 @@ pub fn declare(table: Oid, mut entry: Entry) {
                     .report(PgLogLevel::WARNING);
             }
         }
+        let replaced = map::declared(table, &entry.key()).and_then(|old| old.condition);
+        if let (Some(former), Some(new), None) = (replaced, &entry.condition, link.action)
+            && former != *new
+            && defaults::declared().len() > 1
+        {
+            errors::condition_replaced(&link.table.name.to_string(), &entry.key(), &former)
+                .report(PgLogLevel::WARNING);
+        }
         if link.frees_table {
             entry.known_keys = Some(
                 ForeignKeys::of_table(table)

@@ -165,6 +165,7 @@ impl<'a> Discovery<'a> {
         let wanted = set_of(visit.values.iter().cloned());
         let found = &mut self.found[visit.number];
         let mut referenced = vec![Vec::new(); visit.children.len()];
+        let mut going = Vec::new();
         for key in &keys {
             for (number, life) in rows.lives(key).iter().enumerate() {
                 let last = life.values(&places).next_back().map(|(value, _)| value);
@@ -180,14 +181,30 @@ impl<'a> Discovery<'a> {
                     _ => false,
                 };
                 if goes {
-                    for (child, values) in visit.children.iter().zip(&mut referenced) {
-                        values.extend(values_for(&self.links[*child], rows, life, &places));
-                    }
-                    found.going.insert((key.clone(), number));
+                    going.push((key.clone(), number));
                     found.spellings.extend(last);
                 }
             }
         }
+        let mut seen = BTreeSet::new();
+        while let Some(one) = going.pop() {
+            let life = &rows.lives(&one.0)[one.1];
+            if !seen.insert(one) {
+                continue;
+            }
+            for (child, values) in visit.children.iter().zip(&mut referenced) {
+                values.extend(values_for(&self.links[*child], rows, life, &places));
+            }
+            // The row was already the person's when it got this key.
+            if life
+                .values(&places)
+                .next()
+                .is_some_and(|(first, _)| wanted.contains(&first))
+            {
+                going.extend(rows.predecessor(life));
+            }
+        }
+        found.going.extend(seen);
         found.keys.extend(keys);
         found.live.extend(live);
         referenced

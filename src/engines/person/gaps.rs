@@ -1,6 +1,6 @@
 //! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
 
-use super::column_names::{is_named_after, refers_to};
+use super::column_names::{has_role_of_person, is_named_after, refers_to};
 use super::defaults::{self, Declared};
 use super::foreign_keys::{ForeignKeys, Place, Reference};
 use super::job;
@@ -70,7 +70,11 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
         ))
     });
     let fits = |(place, type_oid): &(Place, Oid)| {
-        (names.contains(&place.1) || refers_to(&place.1, &people.table.name.relation))
+        let has_type =
+            || Table::of(place.0).is_some_and(|table| type_column(&table, &place.1).is_some());
+        (names.contains(&place.1)
+            || has_role_of_person(&place.1) && has_type()
+            || refers_to(&place.1, &people.table.name.relation))
             && [people.id, Some(Id::Text)].contains(&Id::of(catalog::base_type(*type_oid)))
             && links.iter().all(|link| link.place != *place)
     };

@@ -54,6 +54,8 @@ pub enum Fate {
 pub struct Life {
     pub versions: Vec<RowVersion>,
     pub fate: Fate,
+    /// The key that the row had before the first entry changed it.
+    former_key: Option<String>,
     /// Is filled only for a table with a condition or a foreign key of several columns.
     pub last: LastValues,
 }
@@ -176,6 +178,19 @@ impl LoggedRows {
         self.lives.borrow()[key].clone()
     }
 
+    /// Returns the key and the place of the life that the same row had before its key changed.
+    pub fn predecessor(&self, life: &Life) -> Option<(String, usize)> {
+        let key = life.former_key.as_ref()?;
+        let first = &life.versions.first()?.entry;
+        let leads_here = |earlier: &Life| {
+            earlier
+                .versions
+                .last()
+                .is_some_and(|last| last.entry == *first)
+        };
+        Some((key.clone(), self.lives(key).iter().position(leads_here)?))
+    }
+
     /// Reads many keys together, so that [`LoggedRows::lives`] needs no query for them.
     pub fn read<'a>(&self, keys: impl IntoIterator<Item = &'a String>) {
         let missing = Vec::from_iter(
@@ -213,6 +228,7 @@ impl LoggedRows {
             for entry in entries {
                 if !entry.existed {
                     lives.push(std::mem::take(&mut life));
+                    life.former_key = entry.former_key.clone();
                 }
                 if self.needs_last_values {
                     life.last.add(logged, &entry);
@@ -228,7 +244,7 @@ impl LoggedRows {
                     entry: Some((log, entry.id)),
                 });
                 if !entry.exists {
-                    life.fate = if entry.changes_key {
+                    life.fate = if entry.former_key.is_some() {
                         Fate::Moved
                     } else {
                         Fate::Deleted

@@ -120,7 +120,9 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
             let (mut parents, mut shared) = (FoundKeys::default(), FoundKeys::default());
             let keys: Vec<StoredKeys> =
                 serde_json::from_str(&row.required::<String>(6)?).unwrap_or_default();
-            for (table, keys) in row.required::<Vec<Oid>>(5)?.into_iter().zip(keys) {
+            // A table that was dropped before the erasure is NULL.
+            let tables = row.required::<Vec<Option<Oid>>>(5)?;
+            for (table, keys) in tables.into_iter().map(Option::unwrap_or_default).zip(keys) {
                 let found = if keys.is_shared {
                     &mut shared
                 } else {

@@ -13,6 +13,7 @@ use super::spec::{Holds, Id};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::Recorded;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::error::person as errors;
 use crate::ordering::set_of;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
@@ -96,6 +97,7 @@ impl LogSearch<'_> {
             !rows.logs.is_empty()
         });
         discovery.descend(values);
+        warn_of_unknown_owners(&discovery);
         let mut tally = Tally::default();
         self.count_rows(&discovery, values, &mut tally);
         for log in self.logs {
@@ -320,5 +322,22 @@ impl LogSearch<'_> {
             );
             Ok(())
         });
+    }
+}
+
+/// Warns of entries whose person only the table knew, before it was dropped or its recording stopped.
+fn warn_of_unknown_owners(discovery: &Discovery) {
+    for (_, link, rows) in discovery.logged_links() {
+        if link.ended.is_some() && link.leads_on() && Recorded::of(link.table.oid).is_none() {
+            let count = rows
+                .logs
+                .iter()
+                .map(|logged| logged.rows_without(&link.columns()[0]))
+                .sum();
+            if count > 0 {
+                errors::unknown_owners(&link.table.name.to_string(), &link.place.1, count)
+                    .report(pgrx::PgLogLevel::WARNING);
+            }
+        }
     }
 }

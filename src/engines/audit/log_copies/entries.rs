@@ -30,7 +30,8 @@ pub struct RowEntry {
     /// A row had this key before the change, and after it.
     pub existed: bool,
     pub exists: bool,
-    pub changes_key: bool,
+    /// The key before the change, if that was another one.
+    pub former_key: Option<String>,
     images: [Option<Image>; 2],
 }
 
@@ -110,7 +111,7 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<RowEnt
             moment: began.max(happened),
             existed: operation != Operation::Insert && former_key.is_none(),
             exists: operation != Operation::Delete,
-            changes_key: former_key.is_some(),
+            former_key: former_key.clone(),
             images,
         };
         if let Some(former) = former_key {

@@ -13,6 +13,7 @@ use crate::engines::audit::log::{Log, OpenLog};
 use crate::engines::audit::recording::{self, mapping};
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::{self, Oid};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -284,6 +285,26 @@ impl LoggedTable {
         images.fold("false".to_owned(), |all, image| {
             format!("{all} OR {} IS NOT NULL", of_log(&image))
         })
+    }
+
+    /// Counts the rows whose entries have values, but never this column. Such a row is older than a recording of changes.
+    pub fn rows_without(&self, column: &DatedColumn) -> i64 {
+        let Some(key) = self.logged_key() else {
+            return 0;
+        };
+        let tests = self.fields(column).into_iter().map(|(image, name)| {
+            format!(" OR {}::jsonb ? {}", of_log(&image), quote_literal(&name))
+        });
+        let sql = format!(
+            "SELECT count(key) FROM (SELECT {key} FROM ONLY {} l WHERE {} AND ({}) GROUP BY 1 HAVING bool_or(false{}) IS NOT TRUE) r (key)",
+            self.log.name(),
+            self.is_own,
+            self.has_values(),
+            String::from_iter(tests)
+        );
+        as_owner(self.role, || catalog::values::<i64>(&sql, &[]))
+            .into_iter()
+            .sum()
     }
 
     /// Returns SQL for the images of entry `l`, as rows `image`.
