@@ -6,6 +6,7 @@ use crate::attachment::problem::{Check, Level, are_comparable};
 use crate::attachment::table::{Table, TableColumn};
 use crate::error::{self, pair as errors};
 use crate::ordering::OrderBy;
+use crate::ordering::set_of;
 use crate::pg::catalog::constraints::{self, KeyAction};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::unpinned::Write;
@@ -44,7 +45,16 @@ fn stores_pairs_once(check: &mut Check, low: &TableColumn, high: &TableColumn) {
         let name = &table.name;
         let [low, high] = [low, high].map(|column| quote_ident(&column.name));
         let sentence = format!("{name} has no unique key on its pair, and can store one twice");
-        let remedy = format!("ALTER TABLE {name} ADD UNIQUE ({low}, {high})");
+        // A unique key of a partitioned table must have the columns of each partition key.
+        let family = [vec![table.oid], lookup::partitions(table.oid)].concat();
+        let mut further = set_of(
+            lookup::partition_keys(&family)
+                .iter()
+                .map(|name| quote_ident(name)),
+        );
+        further.retain(|name| *name != low && *name != high);
+        let further = String::from_iter(further.iter().map(|name| format!(", {name}")));
+        let remedy = format!("ALTER TABLE {name} ADD UNIQUE ({low}, {high}{further})");
         check.add(Cause::Flaw { sentence, remedy }, Level::Warns);
     }
 }

@@ -72,25 +72,6 @@ impl Column {
             || self.identity.is_some()
             || unsafe { !pg_sys::get_typdefault(self.type_oid).is_null() }
     }
-
-    /// Checks whether the column or its domain is NOT NULL.
-    pub fn refuses_null(&self) -> bool {
-        // SAFETY: the cache returns a row of pg_type or NULL. The row is read before it is released.
-        self.not_null
-            || unsafe {
-                let row = pg_sys::SearchSysCache1(
-                    pg_sys::SysCacheIdentifier::TYPEOID as i32,
-                    self.type_oid.into(),
-                );
-                if row.is_null() {
-                    return false;
-                }
-                let not_null =
-                    (*pg_sys::heap_tuple_get_struct::<pg_sys::FormData_pg_type>(row)).typnotnull;
-                pg_sys::ReleaseSysCache(row);
-                not_null
-            }
-    }
 }
 
 /// Returns the columns in the order of their numbers, without dropped and system columns.

@@ -20,6 +20,8 @@ pub struct PgType {
     pub base: Option<Oid>,
     /// The modifier that a domain gives to its base.
     pub base_mod: i32,
+    /// The domain itself is NOT NULL.
+    pub not_null: bool,
     /// The relation with the fields of a composite type.
     pub relation: Option<Oid>,
     pub send: Option<Oid>,
@@ -65,6 +67,7 @@ impl PgType {
                 element: valid(fixed.typelem),
                 base: valid(fixed.typbasetype),
                 base_mod: fixed.typtypmod,
+                not_null: fixed.typnotnull,
                 relation: valid(fixed.typrelid),
                 send: valid(fixed.typsend),
             }
@@ -162,4 +165,14 @@ pub fn bare_name(type_oid: Oid) -> String {
         lookup::text(pg_sys::format_type_be(type_oid))
     })
     .unwrap_or_default()
+}
+
+impl columns::Column {
+    /// Checks whether the column or one of its domains is NOT NULL.
+    pub fn refuses_null(&self) -> bool {
+        let mut domains = std::iter::successors(Some(PgType::of(self.type_oid)), |one| {
+            one.base.map(PgType::of)
+        });
+        self.not_null || domains.any(|one| one.not_null)
+    }
 }

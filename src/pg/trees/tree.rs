@@ -47,6 +47,7 @@ unsafe fn read(tree: &str) -> *mut Node {
 unsafe fn term(node: *mut Node) -> Term {
     // SAFETY: the tag of a node tells its struct, and the functions and operators of a stored tree exist.
     unsafe {
+        pg_sys::check_stack_depth();
         let terms = |list| {
             Vec::from_iter(
                 PgList::<Node>::from_pg(list)

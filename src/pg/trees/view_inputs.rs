@@ -75,11 +75,14 @@ impl FilteredView {
         unsafe {
             let condition = (*(*query).jointree).quals;
             is_a(condition, NodeTag::T_BoolExpr).then_some(())?;
-            let tests = PgList::<Node>::from_pg((*condition.cast::<pg_sys::BoolExpr>()).args);
+            let condition = &*condition.cast::<pg_sys::BoolExpr>();
+            (condition.boolop == pg_sys::BoolExprType::AND_EXPR).then_some(())?;
+            let tests = PgList::<Node>::from_pg(condition.args);
             let last = tests
                 .tail()
                 .filter(|test| is_a(*test, NodeTag::T_SubLink))?;
             let link = &mut *last.cast::<pg_sys::SubLink>();
+            (link.subLinkType == pg_sys::SubLinkType::EXISTS_SUBLINK).then_some(())?;
             let filter = std::mem::replace(&mut link.subselect, std::ptr::null_mut());
             let filter = filter.cast::<Query>();
             let entry = PgList::<pg_sys::RangeTblEntry>::from_pg((*filter).rtable).head()?;
@@ -208,7 +211,13 @@ unsafe extern "C-unwind" fn walker(node: *mut Node, context: *mut c_void) -> boo
             Some(NodeTag::T_Query) => search.query(node.cast(), &set_of([WHOLE_ROW])),
             Some(NodeTag::T_Var) => search.variable(&*node.cast()),
             Some(NodeTag::T_FuncExpr) => search.call((*node.cast::<pg_sys::FuncExpr>()).funcid),
-            Some(NodeTag::T_OpExpr) => search.call((*node.cast::<pg_sys::OpExpr>()).opfuncid),
+            Some(NodeTag::T_ScalarArrayOpExpr) => {
+                search.call((*node.cast::<pg_sys::ScalarArrayOpExpr>()).opfuncid)
+            }
+            // All three have the struct of an operator.
+            Some(NodeTag::T_OpExpr | NodeTag::T_DistinctExpr | NodeTag::T_NullIfExpr) => {
+                search.call((*node.cast::<pg_sys::OpExpr>()).opfuncid)
+            }
             _ => (),
         }
         pg_sys::expression_tree_walker(node, Some(walker), context)

@@ -36,6 +36,10 @@ pub fn may_client_read(schema: &CStr, table: &CStr) -> bool {
         // SAFETY: any OID is acceptable.
         return unsafe { pg_sys::superuser_arg(client) };
     };
+    // SAFETY: reads backend state. The search for ancestors takes a snapshot, which parallel mode forbids.
+    if unsafe { pg_sys::IsInParallelMode() } {
+        return reads_all_rows(client, table);
+    }
     // The error names the partition, and the grants are usually those of the partitioned table.
     let mut tables = [table].into_iter().chain(lookup::ancestors(table));
     tables.any(|table| reads_all_rows(client, table))

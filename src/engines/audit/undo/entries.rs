@@ -92,6 +92,11 @@ WHERE <is_of_transaction> ORDER BY <order>, bulk.place";
 
 const COUNT: &str = "SELECT pg_catalog.count(*) FROM ONLY <log> l WHERE <is_of_transaction>";
 
+const LATER_CHANGE_OF_KEY: &str = "
+SELECT true FROM ONLY <log> l
+WHERE <id>::pg_catalog.text <is> $1 AND <table>::pg_catalog.text <is> $2 AND NOT <operation>::pg_catalog.text <is> 'INSERT'
+  AND <start> OPERATOR(pg_catalog.>) $3 AND <start> OPERATOR(pg_catalog.<) pg_catalog.now() LIMIT 1";
+
 // These run as the log's owner, under the safe search path.
 const SIZE: &str = "
 SELECT sum(coalesce(CASE jsonb_typeof(coalesce(<old>, <new>)) WHEN 'array' THEN jsonb_array_length(coalesce(<old>, <new>)) END, 1)),
@@ -149,6 +154,27 @@ impl Layout<'_> {
             });
         }
         named
+    }
+
+    /// Checks whether the entry's id is also the key of a row that its transaction left alone, and a later one changed.
+    pub fn may_be_meant_as_key(
+        &self,
+        entry: &str,
+        origin: &EntryOrigin,
+        all: &[UndoEntry],
+    ) -> bool {
+        let may_touch = |one: &UndoEntry| {
+            *one.origin == *origin && one.record_id.as_ref().is_none_or(|key| key == entry)
+        };
+        let mut is_found = false;
+        if matches!(self.log.key_type(), KeyType::Integer) && !all.iter().any(may_touch) {
+            let start = TimestampWithTimeZone::try_from(origin.start).ok();
+            let arguments = [entry.into(), origin.table.as_deref().into(), start.into()];
+            each_row(&self.sql(LATER_CHANGE_OF_KEY), &arguments, |_| {
+                is_found = true
+            });
+        }
+        is_found
     }
 
     /// Returns the entries of the named entry's transaction. Raises 42501 if row security hides one.

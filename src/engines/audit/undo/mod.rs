@@ -137,6 +137,9 @@ impl<'a> Undo<'a> {
             pg_sys::ExclusiveLock,
         );
         let entries = layout.of_transaction(entry);
+        if layout.may_be_meant_as_key(entry, &origin, &entries) {
+            errors::entry_or_key(entry, &table_name(table)).report(pgrx::PgLogLevel::WARNING);
+        }
         let concerned = set_of(places(&tables, &entries)).into_iter();
         table_lock::lock_all(&Vec::from_iter(concerned.map(|place| {
             (
