@@ -2,14 +2,14 @@
 
 -- PostgreSQL parses a table's constraints for each statement that writes it, and a function once for each session.
 CREATE OR REPLACE FUNCTION @private@.is_visible_text(value text, most integer DEFAULT 2147483647) RETURNS boolean
-LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE SET search_path = pg_catalog, pg_temp SET standard_conforming_strings = on AS $$
+LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- Most texts pass by their size and their first character, so that a like does not read a long post.
     IF octet_length(value) <= most AND substr(value, 1, 1) COLLATE "C" BETWEEN '!' AND '~' THEN
         RETURN true;
     END IF;
     RETURN (octet_length(value) <= most OR char_length(value) <= most)
-       AND (substr(value, 1, 8) ~ $pattern$@visible@$pattern$ OR value ~ $pattern$@visible@$pattern$);
+       AND (substr(value, 1, 8) ~ E'@escaped_visible@' OR value ~ E'@escaped_visible@');
 END;
 $$;
 COMMENT ON FUNCTION @private@.is_visible_text(text, integer) IS

@@ -1,8 +1,9 @@
 //! Calls a condition on a uuid, and keeps its results for as long as the calling query runs.
 
 use crate::error;
+use crate::pg::catalog;
 use pgrx::prelude::*;
-use pgrx::{PgMemoryContexts, Uuid, direct_function_call};
+use pgrx::{PgMemoryContexts, Uuid};
 use std::collections::HashMap;
 
 /// Bounds the memory of one call site to about 2 MB.
@@ -90,14 +91,25 @@ impl Memo {
 
 /// Checks whether the function exists and the current user could call it by name.
 fn may_call(function: pg_sys::Oid) -> bool {
-    // SAFETY: both checks take an OID and a text, and return a boolean, or NULL for a missing object.
+    let user = catalog::current_user();
+    let [usage, execute] = [pg_sys::ACL_USAGE, pg_sys::ACL_EXECUTE].map(pg_sys::AclMode::from);
+    // SAFETY: look-ups in the catalog. The first answers InvalidOid for a missing function; the others raise an ordinary ERROR.
     unsafe {
         let schema = pg_sys::get_func_namespace(function);
-        let usage = [schema.into_datum(), "USAGE".into_datum()];
-        let execute = [function.into_datum(), "EXECUTE".into_datum()];
-        schema != pg_sys::InvalidOid
-            && direct_function_call(pg_sys::has_schema_privilege_id, &usage) == Some(true)
-            && direct_function_call(pg_sys::has_function_privilege_id, &execute) == Some(true)
+        if schema == pg_sys::InvalidOid {
+            return false;
+        }
+        #[cfg(feature = "pg15")]
+        let results = [
+            pg_sys::pg_namespace_aclcheck(schema, user, usage),
+            pg_sys::pg_proc_aclcheck(function, user, execute),
+        ];
+        #[cfg(not(feature = "pg15"))]
+        let results = [
+            pg_sys::object_aclcheck(pg_sys::NamespaceRelationId, schema, user, usage),
+            pg_sys::object_aclcheck(pg_sys::ProcedureRelationId, function, user, execute),
+        ];
+        results == [pg_sys::AclResult::ACLCHECK_OK; 2]
     }
 }
 

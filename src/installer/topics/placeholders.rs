@@ -52,6 +52,7 @@ impl SchemaNames {
                 ("@private@", &self.private),
                 ("@schema:raw@", &self.raw.replace('"', "\"\"")),
                 ("@visible@", VISIBLE),
+                ("@escaped_visible@", &VISIBLE.replace('\\', r"\\")),
                 ("@raise_without_row@", &raise),
             ],
         )

@@ -133,8 +133,11 @@ CREATE OR REPLACE FUNCTION add_to_decayed() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     moment CONSTANT timestamptz := clock_timestamp();
-    gain   CONSTANT float8 := NEW.points * CASE WHEN NEW.created_at >= now() THEN 1 ELSE @schema@.decay_factor(moment - NEW.created_at) END;
+    gain   float8 := NEW.points;
 BEGIN
+    IF NEW.created_at < now() THEN
+        gain := gain * @schema@.decay_factor(moment - NEW.created_at);
+    END IF;
     FOR attempt IN 1 .. 2 LOOP
         UPDATE @schema@.reputation_aggregates a
         SET decayed_points = a.decayed_points * @schema@.decay_factor(moment - a.last_decay_at) + gain,

@@ -71,13 +71,15 @@ COMMENT ON FUNCTION voted_author(uuid, uuid) IS
 CREATE OR REPLACE FUNCTION prepare_vote() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    target record;
+    author      uuid;
+    locked_post uuid;
 BEGIN
     IF NEW.answer_id IS NULL THEN
-        SELECT CASE WHEN p.locked_at IS NOT NULL THEN p.id END AS post_id, p.space_id, p.author_id INTO target
+        SELECT CASE WHEN p.locked_at IS NOT NULL THEN p.id END, p.space_id, p.author_id INTO locked_post, NEW.space_id, author
         FROM @schema@.posts p WHERE p.id = NEW.post_id;
     ELSE
-        SELECT a.question_id AS post_id, a.space_id, a.author_id INTO target
+        -- require_open_thread finds out whether the question is locked.
+        SELECT a.question_id, a.space_id, a.author_id INTO locked_post, NEW.space_id, author
         FROM @schema@.answers a WHERE a.id = NEW.answer_id;
     END IF;
     IF NOT FOUND THEN
@@ -87,19 +89,18 @@ BEGIN
     END IF;
     -- For an ordinary new vote, the policy refuses a caller who may not write, in the same words.
     IF (TG_OP = 'INSERT' AND current_user = 'authenticated' AND row_security_active(TG_RELID)
-        AND NEW.profile_id = auth.uid() AND NEW.profile_id <> target.author_id AND target.post_id IS NULL) IS NOT TRUE THEN
-        PERFORM @schema@.require_writer(target.space_id, NEW.profile_id);
+        AND NEW.profile_id = auth.uid() AND NEW.profile_id <> author AND locked_post IS NULL) IS NOT TRUE THEN
+        PERFORM @schema@.require_writer(NEW.space_id, NEW.profile_id);
+        IF author = NEW.profile_id THEN
+            RAISE EXCEPTION 'person % cannot vote on something of their own', NEW.profile_id
+                USING ERRCODE = 'check_violation', HINT = 'Votes are for what others wrote.';
+        END IF;
     END IF;
-    IF target.author_id = NEW.profile_id THEN
-        RAISE EXCEPTION 'person % cannot vote on something of their own', NEW.profile_id
-            USING ERRCODE = 'check_violation', HINT = 'Votes are for what others wrote.';
-    END IF;
-    PERFORM @schema@.require_open_thread(target.post_id, target.author_id);
+    PERFORM @schema@.require_open_thread(locked_post, author);
     IF NEW.value = -1 THEN
-        PERFORM @schema@.require_privilege(target.space_id, 'vote_down');
+        PERFORM @schema@.require_privilege(NEW.space_id, 'vote_down');
     END IF;
-    NEW.space_id := target.space_id;
-    NEW.points := CASE WHEN target.author_id IS NULL THEN 0 ELSE @schema@.vote_points(NEW.value) END;
+    NEW.points := CASE WHEN author IS NULL THEN 0 ELSE @schema@.vote_points(NEW.value) END;
     RETURN NEW;
 END;
 $$;

@@ -49,7 +49,9 @@ SELECT m.space_id AS id
 FROM space_members m
 WHERE m.profile_id = auth.uid() AND (m.status = 'active' OR m.banned_until <= now())
   AND NOT EXISTS (SELECT FROM active_sanctions s
-                  WHERE s.profile_id = m.profile_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = m.space_id)));
+                  WHERE s.profile_id = m.profile_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = m.space_id))
+                  -- A subquery starts faster than an anti-join.
+                  OFFSET 0);
 COMMENT ON VIEW @private@.writable_spaces IS 'The spaces in which the caller is an active member without a ban. For functions.';
 
 CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
