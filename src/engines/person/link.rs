@@ -99,9 +99,9 @@ impl Link {
         };
         Link {
             action: keys.action(&place),
-            parent: declared()
-                .or_else(|| keys.parent(&place))
-                .filter(|_| entry.holds == Holds::Parent),
+            parent: (entry.holds == Holds::Parent)
+                .then(|| declared().or_else(|| keys.parent(&place)))
+                .flatten(),
             is_of_accounts: !matches!(entry.holds, Holds::Nobody | Holds::Owned),
             frees_table: entry.holds == Holds::Nobody
                 && table.primary_key().first() == Some(&place.1),

@@ -13,7 +13,7 @@ use crate::engines::audit::log_copies::{self, Recorded};
 use crate::error::person as errors;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, constraints};
-use crate::pg::context::message_start;
+use crate::pg::context::{is_extension_script, message_start};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::latest_snapshot;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -50,7 +50,11 @@ thread_local! {
 pub fn before_statement(event: &Event) {
     let id = (message_start(), event.id());
     RUNNING.with_borrow_mut(|all| all.retain(|other, _| other.0 == id.0 && *other != id));
-    if !settings::follows_ddl() || module_script::is_running() || !state::has(former::TABLE) {
+    if !settings::follows_ddl()
+        || module_script::is_running()
+        || is_extension_script()
+        || !state::has(former::TABLE)
+    {
         return;
     }
     if let Some(command) = TriggerCommand::of(event).filter(ends_recording) {
@@ -160,7 +164,9 @@ fn recorded_links() -> Vec<RecordedLink> {
     } else {
         Recorded::tables()
     };
-    if recorded.is_empty() {
+    // Reading the map is slow. Without declared people, only an erasable recording needs its links remembered.
+    let has_use = |table: &Oid| all_people != [None] || Recorded::erasable(*table).is_some();
+    if !recorded.iter().any(has_use) {
         return Vec::new();
     }
     let mut found = Vec::new();
