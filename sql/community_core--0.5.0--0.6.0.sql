@@ -126,7 +126,7 @@ writes the same row again, its entry can be the older one; `audit_history` order
 The ready-made log has the indexes for a page of the whole log, for `key` and for `since`. Each other filter reads the log
 backwards until the page is full. For a rare value in a large log, create the matching index: `(table_name, id)` for one
 table, `(actor_id, id)`, `(context, id)`, `(operation, id)` or `(transaction_id, id)`. A row with many entries needs
-`(record_id, table_name, id)`, which an older log may lack.
+`(record_id, table_name, id)`.
 
 A log whose key is no number is ordered by its time column. It needs an index that begins with that column, and entries
 without a time are left out.
