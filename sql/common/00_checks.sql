@@ -5,7 +5,7 @@ CREATE OR REPLACE FUNCTION @private@.is_visible_text(value text, most integer DE
 LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- Most texts pass by their size and their first character, so that a like does not read a long post.
-    IF octet_length(value) <= most AND substr(value, 1, 1) COLLATE "C" BETWEEN '!' AND '~' THEN
+    IF octet_length(value) <= most AND ascii(substr(value, 1, 1)) <@ '[33,126]'::int4range THEN
         RETURN true;
     END IF;
     RETURN (octet_length(value) <= most OR char_length(value) <= most)

@@ -33,7 +33,7 @@ BEGIN
         PERFORM FROM @schema@.answers a
         WHERE a.id = answer_id AND (a.state = 'published' OR (a.state IN ('quarantined', 'removed') AND a.hidden_until <= now()));
     END IF;
-    RETURN FOUND AND coalesce(post_id, answer_id) IS NOT NULL;
+    RETURN FOUND;
 END;
 $$;
 COMMENT ON FUNCTION @private@.may_respond(uuid, uuid, uuid) IS

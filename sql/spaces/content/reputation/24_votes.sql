@@ -88,7 +88,7 @@ BEGIN
             USING ERRCODE = 'foreign_key_violation', HINT = 'Vote on a post or on an answer.';
     END IF;
     -- For an ordinary new vote, the policy refuses a caller who may not write, in the same words.
-    IF (TG_OP = 'INSERT' AND current_user = 'authenticated' AND row_security_active(TG_RELID)
+    IF (OLD.id IS NULL AND current_user = 'authenticated' AND row_security_active(TG_RELID)
         AND NEW.profile_id = auth.uid() AND NEW.profile_id <> author AND locked_post IS NULL) IS NOT TRUE THEN
         PERFORM @schema@.require_writer(NEW.space_id, NEW.profile_id);
         IF author = NEW.profile_id THEN
@@ -140,12 +140,12 @@ BEGIN
     ELSE
         SELECT a.author_id INTO author FROM @schema@.answers a WHERE a.id = vote.answer_id FOR NO KEY UPDATE;
     END IF;
-    IF TG_OP <> 'INSERT' THEN
+    IF OLD.id IS NOT NULL THEN
         -- If the post or answer was deleted, its author keeps the points.
         PERFORM @private@.take_back(author, OLD.space_id, CASE OLD.value WHEN 1 THEN 'up_vote' ELSE 'down_vote' END, OLD.points,
                                     jsonb_build_object('vote_id', OLD.id), OLD.created_at);
     END IF;
-    IF TG_OP <> 'DELETE' AND author IS NOT NULL AND NEW.points <> 0 THEN
+    IF author IS NOT NULL AND NEW.points <> 0 THEN
         INSERT INTO @schema@.reputation_events (id, profile_id, space_id, event_type, points, metadata, created_at)
         VALUES (community_core.uuid_v7(), author, NEW.space_id, CASE NEW.value WHEN 1 THEN 'up_vote' ELSE 'down_vote' END, NEW.points,
                 jsonb_build_object('vote_id', NEW.id), CASE WHEN OLD.id IS NULL THEN NEW.created_at ELSE now() END);
