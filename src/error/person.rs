@@ -43,9 +43,9 @@ errors! {
     erasure_waits(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} is on hold, and its option on_hold lets no erasure pass",
         "Call this again after the option hold of {log} is reset.";
-    condition_replaced(table: &str, column: &str, former: &str) ERRCODE_WARNING,
-        "column \"{column}\" of {table} has one declaration, so the condition {former} no longer counts for any export or erasure",
-        "If the column holds ids of several tables of people, add a stored generated column for each table, and declare those.";
+    declaration_replaced(table: &str, column: &str, former: &str) ERRCODE_WARNING,
+        "column \"{column}\" of {table} has one declaration, so the one with {former} no longer counts for any export or erasure",
+        "If the column holds ids of several tables, add a stored generated column for each table, and declare those.";
     unknown_owners(table: &str, column: &str, rows: i64) ERRCODE_WARNING,
         "{table} is no longer recorded, and the entries of {rows} of its rows lack \"{column}\", so no erasure knows whose they are",
         "Erase them with community_core.erase_audit_record, as the manual shows under \"Dropped tables and replaced columns\".";

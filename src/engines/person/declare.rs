@@ -24,14 +24,7 @@ pub fn declare(table: Oid, mut entry: Entry) {
                     .report(PgLogLevel::WARNING);
             }
         }
-        let replaced = map::declared(table, &entry.key()).and_then(|old| old.condition);
-        if let (Some(former), Some(new), None) = (replaced, &entry.condition, link.action)
-            && former != *new
-            && defaults::declared().len() > 1
-        {
-            errors::condition_replaced(&link.table.name.to_string(), &entry.key(), &former)
-                .report(PgLogLevel::WARNING);
-        }
+        warn_of_replaced(&link);
         if link.frees_table {
             entry.known_keys = Some(
                 ForeignKeys::of_table(table)
@@ -52,6 +45,23 @@ pub fn declare(table: Oid, mut entry: Entry) {
     }
     entry.accepted = secrets::to_accept(&target, suspects);
     map::store(table, entry);
+}
+
+/// Warns if the owner may have meant to add a second meaning to a polymorphic key.
+fn warn_of_replaced(link: &Link) {
+    let Some(old) = map::declared(link.table.oid, &link.place.1).filter(|_| link.action.is_none())
+    else {
+        return;
+    };
+    let replaced = |old: Option<String>, new: &Option<String>| {
+        old.filter(|old| new.as_ref().is_some_and(|new| new != old))
+    };
+    let condition =
+        replaced(old.condition, &link.entry.condition).filter(|_| defaults::declared().len() > 1);
+    if let Some(former) = replaced(old.parent, &link.entry.parent).or(condition) {
+        errors::declaration_replaced(&link.table.name.to_string(), &link.place.1, &former)
+            .report(PgLogLevel::WARNING);
+    }
 }
 
 /// Returns the link by which an export would read the entry's rows.

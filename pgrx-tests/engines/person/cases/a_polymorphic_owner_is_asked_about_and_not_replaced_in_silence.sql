@@ -11,3 +11,16 @@ SELECT declare_people('staff');
 SELECT declare_personal_data('files', 'owner_id', condition => $$owner_type = 'User'$$);
 \set said `psql -qXAt -c "SELECT community_core.declare_personal_data('files', 'owner_id', condition => 'owner_type = ''Staff''')" 2>&1`
 SELECT test.holds(:'said' ~ 'WARNING.*User.*no longer counts', :'said');
+
+SELECT declare_parent('files', 'owner_id', 'users');
+\set said `psql -qXAt -c "SELECT community_core.declare_parent('files', 'owner_id', 'staff')" 2>&1`
+SELECT test.holds(:'said' ~ 'WARNING.*public.users no longer counts', :'said');
+
+-- The hint's way gives each table its own rows.
+SELECT undeclare_personal_data('files', 'owner_id');
+ALTER TABLE files ADD user_id int GENERATED ALWAYS AS (CASE owner_type WHEN 'User' THEN owner_id END) STORED;
+SELECT declare_personal_data('files', 'user_id');
+INSERT INTO files VALUES (1, 'User', 1), (2, 'Staff', 1);
+DELETE FROM files;
+DELETE FROM users WHERE id = 1;
+SELECT test.equal(string_agg(DISTINCT key, ','), '2') FROM audit_feed('files') WHERE changes IS NOT NULL;
