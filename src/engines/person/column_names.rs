@@ -73,10 +73,10 @@ pub fn is_type_of(other: &str, column: &str) -> bool {
     }
 }
 
-/// Checks whether the name has a word for a person before its last, as `owner_id` does.
+/// Checks whether the name has a word for a person before `id`, as `owner_id` does.
 pub fn has_role_of_person(column: &str) -> bool {
     let roles = ["owner", "author", "creator", "sender", "recipient", "buyer"];
-    matches!(&words(column)[..], [.., role, _] if roles.contains(&role.as_str()))
+    matches!(&words(column)[..], [.., role, last] if last == "id" && roles.contains(&role.as_str()))
 }
 
 /// Returns the name that Rails gives the model of a table: `AdminUser` for `admin_users`.

@@ -69,11 +69,13 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
             row.required::<Oid>(3)?,
         ))
     });
+    // Among several tables of people, a name such as owner_id does not say which one it means.
+    let has_one_table = defaults::declared().len() == 1;
     let fits = |(place, type_oid): &(Place, Oid)| {
         let has_type =
             || Table::of(place.0).is_some_and(|table| type_column(&table, &place.1).is_some());
         (names.contains(&place.1)
-            || has_role_of_person(&place.1) && has_type()
+            || has_one_table && has_role_of_person(&place.1) && has_type()
             || refers_to(&place.1, &people.table.name.relation))
             && [people.id, Some(Id::Text)].contains(&Id::of(catalog::base_type(*type_oid)))
             && links.iter().all(|link| link.place != *place)

@@ -12,7 +12,7 @@ COMMENT ON TABLE @private@.space_guests IS
 CREATE INDEX space_guests_profile_id_idx ON @private@.space_guests (profile_id);
 
 CREATE OR REPLACE FUNCTION @private@.is_reader(person_id uuid, space_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
 BEGIN
     PERFORM FROM @schema@.active_sanctions s
     WHERE s.profile_id = person_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = is_reader.space_id));

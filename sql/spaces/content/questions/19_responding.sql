@@ -20,7 +20,7 @@ GRANT EXECUTE ON FUNCTION may_read_answer(uuid) TO anon, authenticated, service_
 CREATE OR REPLACE FUNCTION @private@.may_respond(space_id uuid, post_id uuid, answer_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id;
+    PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id AND w.profile_id = auth.uid();
     IF NOT FOUND THEN
         PERFORM @schema@.require_writer(space_id, auth.uid());
         RETURN false;

@@ -45,19 +45,19 @@ SELECT may_read_space(:'space');$$;
 GRANT EXECUTE ON FUNCTION may_read_space(uuid) TO anon, authenticated, service_role;
 
 CREATE OR REPLACE VIEW @private@.writable_spaces WITH (security_invoker = true) AS
-SELECT m.space_id AS id
+SELECT m.space_id AS id, m.profile_id
 FROM space_members m
-WHERE m.profile_id = auth.uid() AND (m.status = 'active' OR m.banned_until <= now())
+WHERE (m.status = 'active' OR m.banned_until <= now())
   AND NOT EXISTS (SELECT FROM active_sanctions s
                   WHERE s.profile_id = m.profile_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = m.space_id))
                   -- A subquery starts faster than an anti-join.
                   OFFSET 0);
-COMMENT ON VIEW @private@.writable_spaces IS 'The spaces in which the caller is an active member without a ban. For functions.';
+COMMENT ON VIEW @private@.writable_spaces IS 'The spaces in which each person is an active member without a ban. For functions.';
 
 CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id;
+    PERFORM FROM @private@.writable_spaces w WHERE w.id = space_id AND w.profile_id = auth.uid();
     RETURN FOUND;
 END;
 $$;
