@@ -30,3 +30,9 @@ ROLLBACK;
 INSERT INTO automod_rules (space_id, rule_type, config)
 VALUES (test.id(10), 'banned_domain', '{"domains": ["spam.example"], "action": "refuse"}');
 CALL test.is_refused();
+
+-- A wider policy of the application lets no stranger in.
+DELETE FROM automod_rules;
+CREATE POLICY own ON votes TO authenticated USING (true);
+CREATE POLICY own ON comments TO authenticated USING (true);
+CALL test.is_refused();

@@ -14,9 +14,7 @@ BEGIN
         RAISE EXCEPTION 'there is no post % that you can read', NEW.post_id
             USING ERRCODE = 'foreign_key_violation', HINT = 'Give the id of the post that the comment is on.';
     END IF;
-    -- For a plain comment on an open post, the policy refuses a caller who may not write, in the same words.
-    IF (current_user = 'authenticated' AND row_security_active(TG_RELID) AND NEW.author_id = auth.uid()
-        AND coalesce(locked_post, NEW.answer_id, NEW.parent_id) IS NULL AND strpos(NEW.body, '<@') = 0) IS NOT TRUE THEN
+    IF (NEW.author_id = auth.uid() AND @schema@.may_write_in(NEW.space_id)) IS NOT TRUE THEN
         PERFORM @schema@.require_writer(NEW.space_id, NEW.author_id);
     END IF;
     PERFORM @schema@.require_open_thread(locked_post, author);

@@ -117,9 +117,6 @@ BEGIN
     PERFORM FROM @schema@.automod_rules r WHERE r.space_id = NEW.space_id AND r.enabled;
     IF TG_WHEN = 'BEFORE' AND NOT FOUND THEN
         RETURN NEW;
-    ELSIF (TG_WHEN, TG_OP, TG_ARGV[0]) = ('BEFORE', 'INSERT', 'comment') THEN
-        -- The policy comes later, and a stranger must not learn the rules.
-        PERFORM @schema@.require_writer(NEW.space_id, NEW.author_id);
     END IF;
     PERFORM FROM @schema@.space_members m WHERE m.space_id = NEW.space_id AND m.profile_id = writer AND m.role <> 'member';
     IF TG_WHEN = 'BEFORE' AND FOUND THEN

@@ -87,14 +87,12 @@ BEGIN
                         coalesce(NEW.answer_id, NEW.post_id)
             USING ERRCODE = 'foreign_key_violation', HINT = 'Vote on a post or on an answer.';
     END IF;
-    -- For an ordinary new vote, the policy refuses a caller who may not write, in the same words.
-    IF (OLD.id IS NULL AND current_user = 'authenticated' AND row_security_active(TG_RELID)
-        AND NEW.profile_id = auth.uid() AND NEW.profile_id <> author AND locked_post IS NULL) IS NOT TRUE THEN
+    IF (NEW.profile_id = auth.uid() AND @schema@.may_write_in(NEW.space_id)) IS NOT TRUE THEN
         PERFORM @schema@.require_writer(NEW.space_id, NEW.profile_id);
-        IF author = NEW.profile_id THEN
-            RAISE EXCEPTION 'person % cannot vote on something of their own', NEW.profile_id
-                USING ERRCODE = 'check_violation', HINT = 'Votes are for what others wrote.';
-        END IF;
+    END IF;
+    IF author = NEW.profile_id THEN
+        RAISE EXCEPTION 'person % cannot vote on something of their own', NEW.profile_id
+            USING ERRCODE = 'check_violation', HINT = 'Votes are for what others wrote.';
     END IF;
     PERFORM @schema@.require_open_thread(locked_post, author);
     IF NEW.value = -1 THEN
