@@ -70,7 +70,7 @@ COMMENT ON FUNCTION measure_goal(user_goal_history) IS
 -- transaction waits and then ranks both. The UPDATE changes nothing, but makes a waiting REPEATABLE READ transaction
 -- fail with 40001. With a row lock alone, it would rank the people of its old snapshot.
 CREATE OR REPLACE FUNCTION lock_goals(goals uuid[]) RETURNS void
-LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- Rows that this transaction has written are locked already.
     PERFORM FROM @schema@.track_goals g

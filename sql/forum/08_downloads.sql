@@ -116,7 +116,7 @@ COMMENT ON FUNCTION limit_guest(text, inet) IS
     'Raises P0001 when this email, or this address (an IPv6 /64 counts as one), has had its downloads of the last 24 hours: community_core.downloads_per_email and community_core.downloads_per_address. For download_resource.';
 
 CREATE OR REPLACE FUNCTION download_resource(resource_id uuid, email text DEFAULT NULL) RETURNS text
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     member   CONSTANT uuid := auth.uid();
     guest    CONSTANT text := CASE WHEN auth.uid() IS NULL THEN pg_catalog.lower(coalesce(community_core.clean_value('email', email), email)) END;
