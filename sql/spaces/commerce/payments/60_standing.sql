@@ -4,9 +4,7 @@ CREATE OR REPLACE FUNCTION @private@.is_barred(person_id uuid, place uuid) RETUR
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 #variable_conflict use_variable
 BEGIN
-    RETURN @private@.is_closed_account(person_id)
-        OR EXISTS (SELECT FROM @schema@.active_sanctions s
-                   WHERE s.profile_id = person_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = place)));
+    RETURN @private@.is_closed_account(person_id) OR @private@.is_banned(person_id, place);
 END;
 $$;
 COMMENT ON FUNCTION @private@.is_barred(uuid, uuid) IS

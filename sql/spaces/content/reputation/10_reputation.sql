@@ -139,8 +139,10 @@ BEGIN
         gain := gain * @schema@.decay_factor(moment - NEW.created_at);
     END IF;
     FOR attempt IN 1 .. 2 LOOP
+        -- The power is decay_factor, written out because each vote would pay for the call. A test compares the two.
         UPDATE @schema@.reputation_aggregates a
-        SET decayed_points = a.decayed_points * @schema@.decay_factor(moment - a.last_decay_at) + gain,
+        SET decayed_points = gain + a.decayed_points * power(0.5::float8, LEAST(
+                GREATEST(date_part('epoch', moment - a.last_decay_at), 0) / 86400 / community_core.spaces_setting('half_life_days'), 1000)),
             last_decay_at = GREATEST(moment, a.last_decay_at)
         WHERE a.profile_id = NEW.profile_id AND a.space_id = NEW.space_id;
         EXIT WHEN FOUND;

@@ -44,14 +44,23 @@ Example:
 SELECT may_read_space(:'space');$$;
 GRANT EXECUTE ON FUNCTION may_read_space(uuid) TO anon, authenticated, service_role;
 
+CREATE OR REPLACE FUNCTION @private@.is_banned(person_id uuid, place uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+BEGIN
+    PERFORM FROM @schema@.active_sanctions s
+    WHERE s.profile_id = person_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = place));
+    RETURN FOUND;
+END;
+$$;
+COMMENT ON FUNCTION @private@.is_banned(uuid, uuid) IS 'Checks whether a person is banned from a space or the site now. Stable. For functions.';
+
 CREATE OR REPLACE VIEW @private@.writable_spaces WITH (security_invoker = true) AS
 SELECT m.space_id AS id, m.profile_id
 FROM space_members m
 WHERE (m.status = 'active' OR m.banned_until <= now())
-  AND NOT EXISTS (SELECT FROM active_sanctions s
-                  WHERE s.profile_id = m.profile_id AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = m.space_id))
-                  -- A subquery starts faster than an anti-join.
-                  OFFSET 0);
+  -- Each write starts this query, and few people ever had a sanction. OFFSET keeps the subquery from hashing all sanctions.
+  AND (NOT EXISTS (SELECT FROM sanctions s WHERE s.profile_id = m.profile_id OFFSET 0)
+       OR NOT @private@.is_banned(m.profile_id, m.space_id));
 COMMENT ON VIEW @private@.writable_spaces IS 'The spaces in which each person is an active member without a ban. For functions.';
 
 CREATE OR REPLACE FUNCTION may_write_in(space_id uuid) RETURNS boolean
@@ -75,8 +84,7 @@ CREATE OR REPLACE FUNCTION may_take_part(space_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     RETURN auth.uid() IS NOT NULL AND @schema@.may_read_space(space_id)
-        AND NOT EXISTS (SELECT FROM @schema@.active_sanctions s
-                        WHERE s.profile_id = auth.uid() AND (s.type = 'site_ban' OR (s.type = 'space_ban' AND s.space_id = may_take_part.space_id)))
+        AND NOT @private@.is_banned(auth.uid(), space_id)
         AND NOT EXISTS (SELECT FROM @schema@.space_members m
                         WHERE m.profile_id = auth.uid() AND m.space_id = may_take_part.space_id AND m.status = 'banned');
 END;
