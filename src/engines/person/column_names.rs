@@ -79,6 +79,15 @@ pub fn has_role_of_person(column: &str) -> bool {
     matches!(&words(column)[..], [.., role, last] if last == "id" && roles.contains(&role.as_str()))
 }
 
+/// Checks whether the name says who did something, as `created_by` and `performedById` do, and `sort_by` does not.
+pub fn names_a_doer(column: &str) -> bool {
+    let mut words = words(column);
+    words.pop_if(|last| last == "id");
+    let is_deed =
+        |word: &str| word.ends_with("ed") || ["sent", "written", "made", "paid"].contains(&word);
+    matches!(&words[..], [.., deed, by] if by == "by" && is_deed(deed))
+}
+
 /// Returns the name that Rails gives the model of a table: `AdminUser` for `admin_users`.
 pub fn model_of(table: &str) -> String {
     let capitalized = |word: String| {

@@ -1,6 +1,6 @@
 //! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
 
-use super::column_names::{has_role_of_person, is_named_after, refers_to};
+use super::column_names::{has_role_of_person, is_named_after, names_a_doer, refers_to};
 use super::defaults::{self, Declared};
 use super::foreign_keys::{ForeignKeys, Place, Reference};
 use super::job;
@@ -53,7 +53,7 @@ fn tables(links: &[Link]) -> Vec<Oid> {
     tables
 }
 
-/// Returns the columns without a foreign key or an entry that are named like the people, or like a mapped column.
+/// Returns the columns without a foreign key or an entry that are named like the people, a mapped column or a person's role.
 pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     let is_key = |link: &Link| link.place.1 == people.key || link.place.1 == "id";
     let mapped = links
@@ -74,10 +74,15 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     let fits = |(place, type_oid): &(Place, Oid)| {
         let has_type =
             || Table::of(place.0).is_some_and(|table| type_column(&table, &place.1).is_some());
+        let id = Id::of(catalog::base_type(*type_oid));
+        let has_role = || {
+            has_role_of_person(&place.1) && (id == people.id || has_type())
+                || names_a_doer(&place.1) && id == people.id
+        };
         (names.contains(&place.1)
-            || has_one_table && has_role_of_person(&place.1) && has_type()
+            || has_one_table && has_role()
             || refers_to(&place.1, &people.table.name.relation))
-            && [people.id, Some(Id::Text)].contains(&Id::of(catalog::base_type(*type_oid)))
+            && [people.id, Some(Id::Text)].contains(&id)
             && links.iter().all(|link| link.place != *place)
     };
     let link = |((table, column), _): (Place, Oid)| {

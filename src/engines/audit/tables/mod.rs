@@ -20,6 +20,7 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::pg::catalog::{self, lookup};
 use crate::pg::transaction::table_lock;
+use crate::text::secret::words;
 use pgrx::pg_sys::Oid;
 use plan::{Planner, TableStep};
 use selection::{Selection, TablesRequest};
@@ -148,6 +149,13 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
     } else if !recording.erasable {
         limits.push("its entries are not erasable".to_owned());
     }
+    let personal = table
+        .primary_key()
+        .into_iter()
+        .filter(|name| is_personal(name));
+    limits.extend(personal.map(|name| {
+        format!("no erasure removes {name} from the log, because it is in the primary key")
+    }));
     let mut lost = recording.exclude.clone();
     lost.retain(|name| {
         !planner.is_rollup(table, name)
@@ -159,4 +167,13 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
         limits.push(format!("an undo cannot restore {}", lost.join(", ")));
     }
     limits
+}
+
+/// Checks whether a column is named like a value that identifies a person outside the database.
+fn is_personal(column: &str) -> bool {
+    let mut words = words(column);
+    words.pop_if(|last| last == "address" || last == "number");
+    words.pop().is_some_and(|last| {
+        ["email", "mail", "phone", "mobile", "ip", "iban", "username"].contains(&last.as_str())
+    })
 }
