@@ -28,7 +28,7 @@ use crate::pg::transaction::latest_snapshot;
 use crate::text::holes;
 use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 /// An entry about a row, or the row's part of a bulk entry.
@@ -88,6 +88,8 @@ pub struct Reader {
     pub key_names: Vec<Vec<String>>,
     pub keyed: Statement,
     pub any_unkeyed: Statement,
+    /// `any_unkeyed` has found an entry, so running it again would spare nothing.
+    pub has_seen_unkeyed: Cell<bool>,
     pub has_unkeyed: Statement,
     pub unkeyed: Statement,
     pub is_open: Statement,
@@ -178,6 +180,7 @@ impl Reader {
             key_names,
             keyed: unprepared(),
             any_unkeyed: unprepared(),
+            has_seen_unkeyed: Cell::new(false),
             has_unkeyed: unprepared(),
             unkeyed: unprepared(),
         };

@@ -42,12 +42,21 @@ impl Record {
 
     /// Checks whether an entry without a key can concern the row, as a bulk entry or a TRUNCATE does.
     pub fn has_unkeyed(&self) -> bool {
+        self.has_unkeyed_for(&self.arguments())
+    }
+
+    fn has_unkeyed_for(&self, arguments: &[DatumWithOid]) -> bool {
+        let reader = &self.reader;
+        if !reader.has_seen_unkeyed.get() {
+            reader
+                .any_unkeyed
+                .read(&[], |_| reader.has_seen_unkeyed.set(true));
+        }
         let mut has_unkeyed = false;
-        self.reader.any_unkeyed.read(&[], |_| has_unkeyed = true);
-        if has_unkeyed {
-            self.reader
+        if reader.has_seen_unkeyed.get() {
+            reader
                 .has_unkeyed
-                .read(&self.arguments(), |row| has_unkeyed = row.required(1));
+                .read(arguments, |row| has_unkeyed = row.required(1));
         }
         has_unkeyed
     }
@@ -73,7 +82,7 @@ impl Record {
         // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
         preferring_indexes(|| {
             reader.keyed.read(&arguments, &mut add);
-            if self.has_unkeyed() {
+            if self.has_unkeyed_for(&arguments) {
                 reader.unkeyed.read(&arguments, &mut add);
             }
         });
