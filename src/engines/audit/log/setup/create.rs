@@ -16,6 +16,7 @@ use crate::error;
 use crate::ordering::set_of;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::defaults;
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, Required, quote_ident};
 
 use crate::pg::catalog::side_table;
@@ -128,7 +129,14 @@ fn is_sealed_as_it_is(log: &Log) -> bool {
 pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
     let name = catalog::qualified_name(table);
     let candidates = catalog::rows(LEFT_SEALS, &[table.oid().into()], |row| {
-        Ok(row.get::<String>(1)?.zip(row.get::<bool>(2)?))
+        let seals = row.required(3)?;
+        let has_columns = ["chain", "sequence", "erasure"]
+            .iter()
+            .all(|name| lookup::column_number(seals, name).is_some());
+        Ok(row
+            .get::<String>(1)?
+            .zip(row.get::<bool>(2)?)
+            .filter(|_| has_columns))
     });
     candidates
         .into_iter()
@@ -147,11 +155,10 @@ pub fn dropped_definition(table: &PgRelation) -> Option<AuditLog> {
 
 /// Finds the tables of seals without triggers that are bound to table $1, or after a restore only lie beside it.
 const LEFT_SEALS: &str = "
-SELECT s.oid::regclass::text, d.refobjid IS NOT NULL FROM pg_class c
+SELECT s.oid::regclass::text, d.refobjid IS NOT NULL, s.oid FROM pg_class c
 JOIN pg_class s ON s.relowner = c.relowner AND s.relkind = 'r' AND s.relname LIKE '%seal%'
 LEFT JOIN pg_depend d ON (d.classid, d.objid, d.refclassid, d.deptype) = ('pg_class'::regclass, s.oid, 'pg_class'::regclass, 'i')
 WHERE c.oid = $1 AND coalesce(d.refobjid = c.oid, s.relnamespace = c.relnamespace)
-  AND (SELECT count(*) FROM pg_attribute WHERE attrelid = s.oid AND attname IN ('chain', 'sequence', 'erasure')) = 3
   AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = s.oid AND trigger_name = 'audit_protect') ORDER BY 2 DESC";
 
 /// Has people erased from the logs when their accounts are deleted. One trigger does it for every log.
