@@ -2,7 +2,8 @@
 //! in a pre-commit callback: by then it has closed the cursors, and `postgres_fdw` may have committed.
 //!
 //! While work waits, an event of the constraint trigger on `community_core.deferred_work` is queued. The event has no row,
-//! so the table stays empty and writers need no privilege on it. Each firing first queues the next event.
+//! so the table stays empty and writers need no privilege on it. Each firing first queues the next event, unless
+//! [`only_held_rows_are_due`].
 //!
 //! - If the next event fires at once, SET CONSTRAINTS caused the firing. The trigger is deferred again, and the work waits.
 //! - Otherwise the transaction is committing. A firing runs one stage if nothing was written since the firing before.
@@ -179,6 +180,8 @@ fn run_deferred_work(call: pg_sys::FunctionCallInfo) {
         AFTER_QUERY.get().into_iter().for_each(|work| work());
     } else if FIRED_AT_ONCE.get().is_some() {
         FIRED_AT_ONCE.set(Some(true));
+    } else if only_held_rows_are_due() {
+        run_next();
     } else if let Some(table) = table().filter(|_| is_requested()) {
         pgrx::check_for_interrupts!();
         let command = queue_deferred(table).then(next_command);
@@ -186,6 +189,17 @@ fn run_deferred_work(call: pg_sys::FunctionCallInfo) {
             run_next();
         }
     }
+}
+
+/// Checks whether a firing needs no next event. The firing before has shown that the transaction commits, and held rows may be
+/// applied early if a deferred trigger runs SET CONSTRAINTS. A savepoint could bring them back without their request.
+fn only_held_rows_are_due() -> bool {
+    const TOP: SubTransactionId = 1;
+    REQUESTS.with_borrow(|all| matches!(&all[..], [one] if one.stage == Stage::HeldRows))
+        && rollback::subtransaction() == TOP
+        && LAST_FIRING
+            .get()
+            .is_some_and(|command| command == next_command())
 }
 
 /// PostgreSQL drops no table with a queued event. This applies the held rows while their engines exist, and discards the event.
