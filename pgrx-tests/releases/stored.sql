@@ -102,6 +102,39 @@ SELECT community_core.set_option('shop_side.survey', 'unanimous', 'show');
 SELECT community_core.refresh_benchmark('shop_side.survey');
 RESET community_core.side_schema;
 
+-- An application that one call records, with an owned row, a skipped table, a restored row and a dropped table.
+CREATE SCHEMA club;
+CREATE TABLE club.addresses (id int PRIMARY KEY, street text);
+CREATE TABLE club.players (id text PRIMARY KEY, address_id int REFERENCES club.addresses, rating int, team text, shares boolean, api_token text);
+CREATE TABLE club.diaries (id int PRIMARY KEY, player_id text REFERENCES club.players ON DELETE CASCADE, body text);
+CREATE TABLE club.jobs (id int PRIMARY KEY);
+SELECT community_core.audit_tables(schema => 'club', skip => '{jobs}');
+SELECT community_core.declare_people('club.players');
+SELECT community_core.declare_personal_data('club.players', 'address_id', holds => 'owned');
+INSERT INTO club.addresses SELECT n, 'Lane ' || n FROM generate_series(1, 40) AS n;
+INSERT INTO club.players SELECT 'p' || n, n, n, 'team ' || n % 2, n > 2 FROM generate_series(1, 40) AS n;
+INSERT INTO club.diaries VALUES (1, 'p1', 'Lost twice'), (2, 'p2', 'Won once');
+UPDATE club.addresses SET street = 'Unknown' WHERE id = 3;
+SELECT community_core.restore_row('club.addresses', '3', entry) FROM community_core.audit_history('club.addresses', '3') WHERE operation = 'INSERT';
+DROP TABLE club.diaries;
+DELETE FROM club.players WHERE id = 'p1';
+
+-- A benchmark whose consent is a view.
+CREATE VIEW club.consents AS SELECT id AS user_id, 'benchmarks' AS category, shares AS enabled FROM club.players;
+SELECT community_core.create_benchmark('club.ratings', 'SELECT id AS subject, rating AS value, now() AS observed_at, team FROM club.players',
+    dimensions => '{team}', consent => 'club.consents', minimum => 0, maximum => 100, watch => '{"club.players": "id"}');
+SELECT community_core.refresh_benchmark('club.ratings');
+
+-- A deletion and an expiry that wait for the end of a hold.
+CREATE TABLE club.visits (id int PRIMARY KEY, note text, created_at timestamptz);
+SELECT community_core.audit_tables(schema => 'club');
+INSERT INTO club.visits VALUES (1, 'First', '2020-01-01');
+SELECT community_core.create_retention_policy('club.visits', 'created_at', '1 year', 'delete');
+SELECT community_core.set_option('club.visits', 'erase_log', 'on');
+SELECT community_core.set_option('club_audit.audit_log', 'hold', 'An inquiry');
+DELETE FROM club.players WHERE id = 'p2';
+CALL community_core.apply_retention();
+
 CREATE TABLE public.kept_checkpoint AS SELECT community_core.audit_checkpoint() AS checkpoint;
 CREATE TABLE public.kept_exports AS
 SELECT l.log, e.number, e.line FROM community_core.audit_logs() l, community_core.export_audit(l.log::regclass) WITH ORDINALITY AS e (line, number);

@@ -115,7 +115,7 @@ pub fn queries_of_rows(client: &mut Client) -> Vec<String> {
              FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
              CROSS JOIN LATERAL (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) FROM pg_attribute
                                  WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '') AS a (columns)
-             WHERE relkind IN ('r', 'p') AND (nspname IN ('auth', 'shop', 'shop_side') OR regexp_replace(nspname, '_private$', '') IN ({MODULES}))
+             WHERE relkind IN ('r', 'p') AND (nspname IN ('auth', 'shop', 'shop_side', 'club', 'club_audit') OR regexp_replace(nspname, '_private$', '') IN ({MODULES}))
                AND coalesce(obj_description(c.oid, 'pg_class'), '') NOT LIKE 'Benchmark: %'"
         ),
     )
