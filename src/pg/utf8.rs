@@ -1,6 +1,5 @@
 //! Passes text between Rust and a database of any encoding. pgrx's own strings need a database in UTF-8.
 
-use pgrx::callconv::{Arg, ArgAbi};
 use pgrx::pg_sys::{self, AsPgCStr, pg_enc};
 use pgrx::{FromDatum, IntoDatum};
 use std::ffi::{CStr, c_char};
@@ -70,14 +69,6 @@ impl IntoDatum for Utf8 {
 
     fn type_oid() -> pg_sys::Oid {
         pg_sys::TEXTOID
-    }
-}
-
-// SAFETY: the argument's SQL type is text, which `from_polymorphic_datum` reads.
-unsafe impl<'fcx> ArgAbi<'fcx> for Utf8 {
-    unsafe fn unbox_arg_unchecked(arg: Arg<'_, 'fcx>) -> Utf8 {
-        // SAFETY: as the trait promises.
-        crate::error::required(unsafe { arg.unbox_arg_using_from_datum() }, "text")
     }
 }
 
