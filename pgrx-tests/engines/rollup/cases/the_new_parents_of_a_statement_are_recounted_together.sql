@@ -29,8 +29,10 @@ EXCEPTION WHEN division_by_zero THEN
     RETURN NULL;
 END $$;
 CREATE TRIGGER meddle AFTER INSERT ON topics FOR EACH ROW WHEN (pg_trigger_depth() = 0 AND NEW.id % 3 = 0) EXECUTE FUNCTION meddle();
+-- Each round has its own transaction id. PostgreSQL 15.18 fails an assertion of heap_update, also without the extension, if one
+-- id locks a row and later moves it to another page, and a subtransaction's update was rolled back in between.
 BEGIN;
-SELECT 'DELETE FROM topics WHERE random() < 0.3',
+SELECT 'SAVEPOINT round', 'DELETE FROM topics WHERE random() < 0.3',
        (ARRAY['INSERT INTO topics SELECT random() * 400 FROM generate_series(1, 20) ON CONFLICT DO NOTHING',
               'WITH r AS (INSERT INTO replies SELECT random() * 400 FROM generate_series(1, 30) RETURNING topic_id)
                INSERT INTO topics TABLE r ON CONFLICT DO NOTHING',
