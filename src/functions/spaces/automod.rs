@@ -5,6 +5,8 @@ use crate::text::{fold, link, words};
 use percent_encoding::percent_decode_str;
 use serde::Deserialize;
 use serde_json::Value;
+use std::cell::RefCell;
+use std::rc::Rc;
 use unicode_normalization::UnicodeNormalization;
 
 #[derive(Clone, Copy, Debug, PartialEq, Deserialize)]
@@ -127,6 +129,27 @@ pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
         message: config
             .message
             .map_or(message.to_owned(), |Message(text)| text),
+    })
+}
+
+/// As [`rule`], but remembers the latest rules. Each new text of a space would otherwise parse its whole list of domains.
+pub fn recent_rule(rule_type: &str, config: &str) -> Result<Rc<Rule>, String> {
+    const MOST_RULES: usize = 16;
+    const MOST_BYTES: usize = 32 * 1024;
+    thread_local! {
+        static RECENT: RefCell<Vec<([String; 2], Rc<Rule>)>> = RefCell::default();
+    }
+    let key = [rule_type, config];
+    RECENT.with_borrow_mut(|recent| {
+        if let Some((_, known)) = recent.iter().find(|(known, _)| *known == key) {
+            return Ok(Rc::clone(known));
+        }
+        let new = Rc::new(rule(rule_type, config)?);
+        if config.len() <= MOST_BYTES {
+            recent.insert(0, (key.map(str::to_owned), Rc::clone(&new)));
+            recent.truncate(MOST_RULES);
+        }
+        Ok(new)
     })
 }
 
@@ -368,6 +391,19 @@ mod rules {
             plainly_names(&text, &[Domain("spam.example".to_owned())]);
             for rule_type in ["rate_limit", "first_post", "banned_domain", "trust_score"] {
                 prop_assert!(rule(rule_type, &config).is_err() || !config.is_empty());
+            }
+        }
+    }
+
+    #[test]
+    fn a_remembered_rule_is_the_one_of_its_type_and_config() {
+        for count in (0..40).chain((0..40).rev()) {
+            let config = format!(r#"{{"count": {count}}}"#);
+            for rule_type in ["first_post", "rate_limit"] {
+                assert_eq!(
+                    recent_rule(rule_type, &config),
+                    rule(rule_type, &config).map(Rc::new)
+                );
             }
         }
     }

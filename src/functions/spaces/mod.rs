@@ -44,11 +44,11 @@ fn automod_verdict(
         ));
     }
     let texts: Vec<&str> = texts.iter().flatten().map(String::as_str).collect();
-    let mut broken: Vec<(i32, automod::Rule)> = (1..)
+    let mut broken: Vec<_> = (1..)
         .zip(rule_types.into_iter().zip(configs).zip(facts))
         .filter_map(|(place, ((rule_type, config), fact))| {
             let (rule_type, config) = (rule_type.unwrap_or_default(), config.unwrap_or_default());
-            let rule = automod::rule(&rule_type, &config).unwrap_or_else(|fault| {
+            let rule = automod::recent_rule(&rule_type, &config).unwrap_or_else(|fault| {
                 error::raise(error::spaces::automod_config(&rule_type, &fault))
             });
             rule.is_broken(content_type, fact.unwrap_or_default(), &texts)
@@ -60,7 +60,7 @@ fn automod_verdict(
         broken
             .into_iter()
             .take(1)
-            .map(|(place, rule)| (place, rule.action.name().to_owned(), rule.message)),
+            .map(|(place, rule)| (place, rule.action.name().to_owned(), rule.message.clone())),
     )
 }
 

@@ -63,36 +63,40 @@ CREATE OR REPLACE FUNCTION automod_fact(rule_type text, config jsonb, author_id 
 RETURNS float8
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    author CONSTANT uuid := automod_fact.author_id;
-    place  CONSTANT uuid := automod_fact.space_id;
-    kinds  CONSTANT jsonb := coalesce(config -> 'content', '["post", "answer", "comment"]');
+    author ALIAS FOR $3;
+    place  ALIAS FOR $4;
+    kinds  jsonb;
     most   CONSTANT int := coalesce((config ->> 'count')::int, 1);
     since  timestamptz;
     fact   float8;
 BEGIN
+    -- ROW_COUNT spares each query the start of an aggregate.
     IF rule_type = 'rate_limit' THEN
+        kinds := coalesce(config -> 'content', '["post", "answer", "comment"]');
         since := pg_catalog.now() - pg_catalog.make_interval(secs => (config ->> 'seconds')::float8);
-        SELECT pg_catalog.count(*) INTO fact FROM (
-            SELECT FROM @schema@.posts p
-            WHERE p.author_id = author AND p.space_id = place AND p.created_at > since AND kinds ? 'post'
-              AND (p.id = except_id AND p.state = 'held') IS NOT TRUE
-            UNION ALL
-            SELECT FROM @schema@.answers a
-            WHERE a.author_id = author AND a.space_id = place AND a.created_at > since AND kinds ? 'answer'
-              AND (a.id = except_id AND a.state = 'held') IS NOT TRUE
-            UNION ALL
-            SELECT FROM @schema@.comments c
-            WHERE c.author_id = author AND c.space_id = place AND c.created_at > since AND kinds ? 'comment'
-              AND (c.id = except_id AND c.state = 'held') IS NOT TRUE
-            LIMIT most) AS written;
+        PERFORM FROM @schema@.posts p
+        WHERE p.author_id = author AND p.space_id = place AND p.created_at > since AND kinds ? 'post'
+          AND (p.id = except_id AND p.state = 'held') IS NOT TRUE
+        UNION ALL
+        SELECT FROM @schema@.answers a
+        WHERE a.author_id = author AND a.space_id = place AND a.created_at > since AND kinds ? 'answer'
+          AND (a.id = except_id AND a.state = 'held') IS NOT TRUE
+        UNION ALL
+        SELECT FROM @schema@.comments c
+        WHERE c.author_id = author AND c.space_id = place AND c.created_at > since AND kinds ? 'comment'
+          AND (c.id = except_id AND c.state = 'held') IS NOT TRUE
+        LIMIT most;
+        GET DIAGNOSTICS fact = ROW_COUNT;
     ELSIF rule_type = 'first_post' THEN
-        SELECT pg_catalog.count(*) INTO fact FROM (
-            SELECT FROM @schema@.posts p WHERE p.author_id = author AND p.space_id = place AND p.state = 'published'
-            UNION ALL
-            SELECT FROM @schema@.answers a WHERE a.author_id = author AND a.space_id = place AND a.state = 'published'
-            UNION ALL
-            SELECT FROM @schema@.comments c WHERE c.author_id = author AND c.space_id = place AND c.state = 'published'
-            LIMIT most) AS published;
+        PERFORM FROM @schema@.posts p WHERE p.author_id = author AND p.space_id = place AND p.state = 'published' LIMIT most;
+        GET DIAGNOSTICS fact = ROW_COUNT;
+        IF fact < most THEN
+            SELECT fact + pg_catalog.count(*) INTO fact FROM (
+                SELECT FROM @schema@.answers a WHERE a.author_id = author AND a.space_id = place AND a.state = 'published'
+                UNION ALL
+                SELECT FROM @schema@.comments c WHERE c.author_id = author AND c.space_id = place AND c.state = 'published'
+                LIMIT most - fact) AS published;
+        END IF;
     ELSIF rule_type = 'trust_score' THEN
         -- In whole points, as privileges count.
         SELECT pg_catalog.round(g.decayed_points * @schema@.decay_factor(pg_catalog.now() - g.last_decay_at)) INTO fact
