@@ -4913,7 +4913,6 @@ export type Database = {
       is_site_banned: { Args: Record<never, never>; Returns: boolean };
       is_staff: { Args: Record<never, never>; Returns: boolean };
       is_time_zone: { Args: { name: string | null }; Returns: boolean };
-      is_welcome: { Args: { space_id: string | null; author_id: string | null }; Returns: boolean };
       join_space: { Args: { space_id: string | null }; Returns: string };
       join_waitlist: { Args: { event_id: string | null }; Returns: Database["spaces"]["Tables"]["event_waitlist"]["Row"]; SetofOptions: { from: "*"; to: "event_waitlist"; isOneToOne: true; isSetofReturn: false } };
       joinable_space_ids: { Args: Record<never, never>; Returns: string[] };

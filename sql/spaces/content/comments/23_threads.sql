@@ -14,10 +14,10 @@ BEGIN
         RAISE EXCEPTION 'there is no post % that you can read', NEW.post_id
             USING ERRCODE = 'foreign_key_violation', HINT = 'Give the id of the post that the comment is on.';
     END IF;
-    IF (NEW.author_id = auth.uid() AND locked_post IS NULL AND @schema@.is_welcome(NEW.space_id, author)) IS NOT TRUE THEN
+    IF (NEW.author_id = auth.uid() AND @schema@.may_write_in(NEW.space_id)) IS NOT TRUE THEN
         PERFORM @schema@.require_writer(NEW.space_id, NEW.author_id);
-        PERFORM @schema@.require_open_thread(locked_post, author);
     END IF;
+    PERFORM @schema@.require_open_thread(locked_post, author);
     IF NEW.answer_id IS NOT NULL THEN
         SELECT a.author_id INTO author FROM @schema@.answers a WHERE a.id = NEW.answer_id;
         IF NOT FOUND THEN

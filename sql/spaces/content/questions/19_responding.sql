@@ -63,17 +63,3 @@ $$;
 COMMENT ON FUNCTION require_open_thread(uuid, uuid) IS
     'Refuses (42501) a caller whom the author has blocked, and below a locked post everybody but moderators. post_id: NULL if the post is known to be open; author_id: of what is answered. Stable. For triggers of the module.';
 GRANT EXECUTE ON FUNCTION require_open_thread(uuid, uuid) TO authenticated, service_role;
-
--- Most votes and comments pass this one query, and are spared the calls that find the reason for a refusal.
-CREATE OR REPLACE FUNCTION is_welcome(space_id uuid, author_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    PERFORM FROM @private@.writable_spaces w
-    WHERE w.id = space_id AND w.profile_id = auth.uid()
-      AND NOT EXISTS (SELECT FROM @schema@.blocks b WHERE b.blocker_id = author_id AND b.blocked_id = w.profile_id OFFSET 0);
-    RETURN FOUND;
-END;
-$$;
-COMMENT ON FUNCTION is_welcome(uuid, uuid) IS
-    'Checks whether the caller may write in the space, and the author has not blocked the caller. Stable. For triggers of the module.';
-GRANT EXECUTE ON FUNCTION is_welcome(uuid, uuid) TO authenticated, service_role;

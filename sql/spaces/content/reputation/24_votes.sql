@@ -87,15 +87,14 @@ BEGIN
                         coalesce(NEW.answer_id, NEW.post_id)
             USING ERRCODE = 'foreign_key_violation', HINT = 'Vote on a post or on an answer.';
     END IF;
-    IF (NEW.profile_id = auth.uid() AND NEW.profile_id <> author AND locked_post IS NULL
-        AND @schema@.is_welcome(NEW.space_id, author)) IS NOT TRUE THEN
+    IF (NEW.profile_id = auth.uid() AND @schema@.may_write_in(NEW.space_id)) IS NOT TRUE THEN
         PERFORM @schema@.require_writer(NEW.space_id, NEW.profile_id);
-        IF author = NEW.profile_id THEN
-            RAISE EXCEPTION 'person % cannot vote on something of their own', NEW.profile_id
-                USING ERRCODE = 'check_violation', HINT = 'Votes are for what others wrote.';
-        END IF;
-        PERFORM @schema@.require_open_thread(locked_post, author);
     END IF;
+    IF author = NEW.profile_id THEN
+        RAISE EXCEPTION 'person % cannot vote on something of their own', NEW.profile_id
+            USING ERRCODE = 'check_violation', HINT = 'Votes are for what others wrote.';
+    END IF;
+    PERFORM @schema@.require_open_thread(locked_post, author);
     IF NEW.value = -1 THEN
         PERFORM @schema@.require_privilege(NEW.space_id, 'vote_down');
     END IF;
@@ -130,13 +129,14 @@ CREATE OR REPLACE TRIGGER votes_prepare_change
 CREATE OR REPLACE FUNCTION credit_vote() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
+    vote   record := coalesce(NEW, OLD);
     author uuid;
 BEGIN
     -- The text is locked before its author's reputation, as in accept_answer. The counter would lock it afterwards.
-    IF NEW.answer_id IS NULL AND OLD.answer_id IS NULL THEN
-        SELECT p.author_id INTO author FROM @schema@.posts p WHERE p.id = coalesce(NEW.post_id, OLD.post_id) FOR NO KEY UPDATE;
+    IF vote.answer_id IS NULL THEN
+        SELECT p.author_id INTO author FROM @schema@.posts p WHERE p.id = vote.post_id FOR NO KEY UPDATE;
     ELSE
-        SELECT a.author_id INTO author FROM @schema@.answers a WHERE a.id = coalesce(NEW.answer_id, OLD.answer_id) FOR NO KEY UPDATE;
+        SELECT a.author_id INTO author FROM @schema@.answers a WHERE a.id = vote.answer_id FOR NO KEY UPDATE;
     END IF;
     IF OLD.id IS NOT NULL THEN
         -- If the post or answer was deleted, its author keeps the points.
