@@ -15,7 +15,7 @@ $body$;
 CALL test.is_refused();
 
 BEGIN;
-ALTER TABLE votes DISABLE TRIGGER votes_prepare;
+ALTER TABLE votes DISABLE TRIGGER votes_prepare, DISABLE TRIGGER votes_weigh;
 ALTER TABLE comments DISABLE TRIGGER comments_admit;
 CALL test.is_refused();
 ROLLBACK;

@@ -48,8 +48,6 @@ CREATE POLICY votes_update_own ON votes
     WITH CHECK (profile_id = (SELECT auth.uid()));
 SELECT community_core.protect_columns('votes', immutable => '{space_id,post_id,answer_id,profile_id}',
     server => '{points,created_at}');
-CREATE OR REPLACE TRIGGER _provide_profile
-    BEFORE INSERT ON votes FOR EACH ROW EXECUTE FUNCTION provide_profile_of_row('profile_id');
 
 SELECT community_core.create_sum('votes', 'post_id', 'value', 'posts', 'score');
 SELECT community_core.create_sum('votes', 'answer_id', 'value', 'answers', 'score');
@@ -70,40 +68,26 @@ COMMENT ON FUNCTION voted_author(uuid, uuid) IS
 -- With the caller's rights: what the caller cannot read is not there.
 CREATE OR REPLACE FUNCTION prepare_vote() RETURNS trigger
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-    author      uuid;
-    locked_post uuid;
 BEGIN
     IF NEW.answer_id IS NULL THEN
-        SELECT CASE WHEN p.locked_at IS NOT NULL THEN p.id END, p.space_id, p.author_id INTO locked_post, NEW.space_id, author
-        FROM @schema@.posts p WHERE p.id = NEW.post_id;
+        SELECT p.space_id INTO NEW.space_id FROM @schema@.posts p WHERE p.id = NEW.post_id;
     ELSE
-        -- require_open_thread finds out whether the question is locked.
-        SELECT a.question_id, a.space_id, a.author_id INTO locked_post, NEW.space_id, author
-        FROM @schema@.answers a WHERE a.id = NEW.answer_id;
+        SELECT a.space_id INTO NEW.space_id FROM @schema@.answers a WHERE a.id = NEW.answer_id;
     END IF;
     IF NOT FOUND THEN
         RAISE EXCEPTION 'there is no % % that you can read', CASE WHEN NEW.answer_id IS NULL THEN 'post' ELSE 'answer' END,
                         coalesce(NEW.answer_id, NEW.post_id)
             USING ERRCODE = 'foreign_key_violation', HINT = 'Vote on a post or on an answer.';
     END IF;
-    IF (NEW.profile_id = auth.uid() AND @schema@.may_write_in(NEW.space_id)) IS NOT TRUE THEN
-        PERFORM @schema@.require_writer(NEW.space_id, NEW.profile_id);
-    END IF;
-    IF author = NEW.profile_id THEN
-        RAISE EXCEPTION 'person % cannot vote on something of their own', NEW.profile_id
-            USING ERRCODE = 'check_violation', HINT = 'Votes are for what others wrote.';
-    END IF;
-    PERFORM @schema@.require_open_thread(locked_post, author);
-    IF NEW.value = -1 THEN
-        PERFORM @schema@.require_privilege(NEW.space_id, 'vote_down');
-    END IF;
-    NEW.points := CASE WHEN author IS NULL THEN 0 ELSE @schema@.vote_points(NEW.value) END;
     RETURN NEW;
 END;
 $$;
 COMMENT ON FUNCTION prepare_vote() IS
-    'Trigger: a vote lies in its target''s space and notes what it is worth. Refuses a vote on what the caller cannot read (23503) or wrote (23514), and without the membership or the privilege for it (42501).';
+    'Trigger: a vote lies in its target''s space. Refuses (23503) a vote on what the caller cannot read.';
+CREATE OR REPLACE TRIGGER votes_prepare
+    BEFORE INSERT ON votes FOR EACH ROW EXECUTE FUNCTION prepare_vote();
+CREATE OR REPLACE TRIGGER votes_prepare_change
+    BEFORE UPDATE OF value ON votes FOR EACH ROW WHEN (OLD.value <> NEW.value) EXECUTE FUNCTION prepare_vote();
 
 CREATE OR REPLACE FUNCTION vote_points(value smallint) RETURNS integer
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
@@ -121,10 +105,48 @@ Example:
 -- As Ada:
 SELECT vote_points(1::smallint);$$;
 GRANT EXECUTE ON FUNCTION vote_points(smallint) TO authenticated, service_role;
-CREATE OR REPLACE TRIGGER votes_prepare
-    BEFORE INSERT ON votes FOR EACH ROW EXECUTE FUNCTION prepare_vote();
-CREATE OR REPLACE TRIGGER votes_prepare_change
-    BEFORE UPDATE OF value ON votes FOR EACH ROW WHEN (OLD.value <> NEW.value) EXECUTE FUNCTION prepare_vote();
+
+CREATE OR REPLACE FUNCTION @private@.weigh_vote() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    author      uuid;
+    locked_post uuid;
+BEGIN
+    IF NEW.answer_id IS NULL THEN
+        SELECT CASE WHEN p.locked_at IS NOT NULL THEN p.id END, p.author_id INTO locked_post, author
+        FROM @schema@.posts p WHERE p.id = NEW.post_id;
+    ELSE
+        SELECT CASE WHEN p.locked_at IS NOT NULL THEN p.id END, a.author_id INTO locked_post, author
+        FROM @schema@.answers a JOIN @schema@.posts p ON p.id = a.question_id WHERE a.id = NEW.answer_id;
+    END IF;
+    -- One query spares most votes the three calls below. OFFSET keeps a subquery from hashing its whole table.
+    PERFORM FROM @private@.writable_spaces w
+    WHERE w.id = NEW.space_id AND w.profile_id = auth.uid()
+      AND NOT EXISTS (SELECT FROM @private@.unused_profiles n WHERE n.id = w.profile_id OFFSET 0)
+      AND NOT EXISTS (SELECT FROM @schema@.blocks b WHERE b.blocker_id = author AND b.blocked_id = w.profile_id OFFSET 0);
+    IF (FOUND AND NEW.profile_id = auth.uid() AND NEW.profile_id <> author AND locked_post IS NULL) IS NOT TRUE THEN
+        PERFORM @schema@.require_writer(NEW.space_id, NEW.profile_id);
+        IF author = NEW.profile_id THEN
+            RAISE EXCEPTION 'person % cannot vote on something of their own', NEW.profile_id
+                USING ERRCODE = 'check_violation', HINT = 'Votes are for what others wrote.';
+        END IF;
+        PERFORM @schema@.require_open_thread(locked_post, author);
+        PERFORM @schema@.provide_profile(NEW.profile_id);
+    END IF;
+    IF NEW.value = -1 THEN
+        PERFORM @schema@.require_privilege(NEW.space_id, 'vote_down');
+    END IF;
+    NEW.points := CASE WHEN author IS NULL THEN 0 ELSE @schema@.vote_points(NEW.value) END;
+    RETURN NEW;
+END;
+$$;
+COMMENT ON FUNCTION @private@.weigh_vote() IS
+    'Internal. Trigger: notes what a vote is worth, and gives the voter a profile. Refuses a vote on the voter''s own text (23514), and one against a lock or a block, or without the membership or the privilege (42501).';
+-- The names sort after votes_prepare, which sets the space.
+CREATE OR REPLACE TRIGGER votes_weigh
+    BEFORE INSERT ON votes FOR EACH ROW EXECUTE FUNCTION @private@.weigh_vote();
+CREATE OR REPLACE TRIGGER votes_weigh_change
+    BEFORE UPDATE OF value ON votes FOR EACH ROW WHEN (OLD.value <> NEW.value) EXECUTE FUNCTION @private@.weigh_vote();
 
 CREATE OR REPLACE FUNCTION credit_vote() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$

@@ -127,7 +127,7 @@ CREATE OR REPLACE FUNCTION provide_profile_of_row() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
     -- Only members write these tables, and they have a profile. It may still lack its name.
-    IF TG_TABLE_NAME IN ('posts', 'answers', 'comments', 'votes') AND NOT community_core.is_service() THEN
+    IF TG_TABLE_NAME IN ('posts', 'answers', 'comments') AND NOT community_core.is_service() THEN
         PERFORM FROM @private@.unused_profiles n WHERE n.id = auth.uid();
         IF FOUND THEN
             PERFORM @schema@.provide_profile(auth.uid());
