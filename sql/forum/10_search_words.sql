@@ -13,7 +13,8 @@ CREATE INDEX search_words_words_idx ON @private@.search_words USING gin (words);
 CREATE OR REPLACE FUNCTION @private@.note_words() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    body text;
+    body        text;
+    former_body text;
 BEGIN
     IF TG_OP = 'TRUNCATE' THEN
         DELETE FROM @private@.search_words w WHERE w.kind = TG_ARGV[0];
@@ -24,8 +25,13 @@ BEGIN
         RETURN NULL;
     ELSIF TG_ARGV[0] = 'post' THEN
         body := NEW.content;
+        former_body := OLD.content;
     ELSE
         body := NEW.description;
+        former_body := OLD.description;
+    END IF;
+    IF (OLD.id, OLD.title::text, former_body) IS NOT DISTINCT FROM (NEW.id, NEW.title::text, body) THEN
+        RETURN NULL;
     END IF;
     INSERT INTO @private@.search_words AS w (kind, id, words)
     VALUES (TG_ARGV[0], NEW.id, community_core.search_vector('english', NEW.title, body))
@@ -34,12 +40,22 @@ BEGIN
 END;
 $$;
 COMMENT ON FUNCTION @private@.note_words() IS 'Internal. Trigger: keeps the words of a row for search. Argument: post or resource.';
-CREATE OR REPLACE TRIGGER community_posts_note_words AFTER INSERT OR DELETE OR UPDATE OF id, title, content ON community_posts
+CREATE OR REPLACE TRIGGER community_posts_note_words AFTER INSERT OR DELETE ON community_posts
     FOR EACH ROW EXECUTE FUNCTION @private@.note_words('post');
+-- A trigger of the application can change a text that the UPDATE does not name. But comparing long texts would slow each
+-- counter down, so an UPDATE from within a trigger has to name them.
+CREATE OR REPLACE TRIGGER community_posts_note_edit AFTER UPDATE ON community_posts
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION @private@.note_words('post');
+CREATE OR REPLACE TRIGGER community_posts_note_nested_edit AFTER UPDATE OF id, title, content ON community_posts
+    FOR EACH ROW WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION @private@.note_words('post');
 CREATE OR REPLACE TRIGGER community_posts_truncate_words AFTER TRUNCATE ON community_posts
     FOR EACH STATEMENT EXECUTE FUNCTION @private@.note_words('post');
-CREATE OR REPLACE TRIGGER community_resources_note_words AFTER INSERT OR DELETE OR UPDATE OF id, title, description ON community_resources
+CREATE OR REPLACE TRIGGER community_resources_note_words AFTER INSERT OR DELETE ON community_resources
     FOR EACH ROW EXECUTE FUNCTION @private@.note_words('resource');
+CREATE OR REPLACE TRIGGER community_resources_note_edit AFTER UPDATE ON community_resources
+    FOR EACH ROW WHEN (pg_trigger_depth() = 0) EXECUTE FUNCTION @private@.note_words('resource');
+CREATE OR REPLACE TRIGGER community_resources_note_nested_edit AFTER UPDATE OF id, title, description ON community_resources
+    FOR EACH ROW WHEN (pg_trigger_depth() > 0) EXECUTE FUNCTION @private@.note_words('resource');
 CREATE OR REPLACE TRIGGER community_resources_truncate_words AFTER TRUNCATE ON community_resources
     FOR EACH STATEMENT EXECUTE FUNCTION @private@.note_words('resource');
 

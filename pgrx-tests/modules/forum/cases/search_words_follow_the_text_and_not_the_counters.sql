@@ -28,6 +28,29 @@ SELECT setseed(0.77);
 TABLE test.random_writes \gexec
 SELECT test.equal(count(*), 0) FROM test.wrong_words;
 
+BEGIN;
+CREATE FUNCTION test.rewrite() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    RETURN jsonb_populate_record(NEW, '{"content": "quince", "title": "Quince"}');
+END $$;
+CREATE TRIGGER rewrite BEFORE UPDATE ON community_posts FOR EACH ROW EXECUTE FUNCTION test.rewrite();
+CREATE TRIGGER rewrite BEFORE UPDATE ON community_resources FOR EACH ROW EXECUTE FUNCTION test.rewrite();
+UPDATE community_posts SET category = category;
+UPDATE community_resources SET category = category;
+SELECT test.equal(count(*), 0, 'the words follow a text that a trigger of the application changes') FROM test.wrong_words;
+ROLLBACK;
+
+CREATE TABLE test.edits ();
+CREATE FUNCTION test.edit() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+    UPDATE community_posts SET content = 'medlar';
+    UPDATE community_resources SET title = 'Medlar';
+    RETURN NULL;
+END $$;
+CREATE TRIGGER edit AFTER INSERT ON test.edits EXECUTE FUNCTION test.edit();
+INSERT INTO test.edits DEFAULT VALUES;
+SELECT test.equal(count(*), 0, 'the words follow an UPDATE inside a trigger') FROM test.wrong_words;
+
 SET session_replication_role = replica;
 TABLE test.random_writes \gexec
 RESET session_replication_role;
