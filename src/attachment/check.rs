@@ -1,8 +1,8 @@
 //! The one check of an attachment. Create calls, the commit of a migration, `attachments()` and `status()` all use it.
 
 use super::cause::{self, Cause};
+use super::compat;
 use super::kind::{Engine, Kind};
-use super::later_triggers;
 use super::names::{Memory, Names};
 use super::problem::{Check, Level, Problem};
 use super::store::Attachment;
@@ -129,7 +129,7 @@ fn triggers(check: &mut Check, part: &Attachment) {
                 .chain(&triggers)
                 .any(|own| own.name == one.name)
     });
-    if !later_triggers::are_expected() {
+    if !compat::expects_later_triggers() {
         wanted
             .retain(|one| !one.is_optional || part.triggers.iter().any(|own| own.name == one.name));
     }

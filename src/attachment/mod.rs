@@ -8,9 +8,9 @@
 pub mod argument;
 pub mod cause;
 pub mod check;
+pub mod compat;
 pub mod kind;
 pub mod lapse;
-pub mod later_triggers;
 pub mod listing;
 pub mod module_script;
 pub mod names;

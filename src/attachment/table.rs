@@ -41,9 +41,6 @@ const FILLING_TRIGGERS: &str = "
 SELECT true FROM @triggers@ t WHERE t.table_id = $1 AND t.is_before_row AND t.is_on_insert
   AND (t.own_function IS NULL OR t.own_function = 'maintain_new_parent')";
 
-const INHERITS: &str = "
-SELECT true FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhparent WHERE c.relkind = 'r' AND $1 IN (i.inhrelid, i.inhparent)";
-
 const IS_LOGGED: &str = "SELECT true FROM pg_class WHERE oid = $1 AND relpersistence = 'p'";
 
 const HAS_CHECK: &str =
@@ -135,7 +132,7 @@ impl Table {
 
     /// Checks whether the table takes part in inheritance other than partitioning.
     pub fn inherits(&self) -> bool {
-        self.has(INHERITS)
+        !lookup::inheritance_relatives(self.oid).is_empty()
     }
 
     pub fn survives_a_crash(&self) -> bool {

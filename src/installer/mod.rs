@@ -44,7 +44,7 @@ mod upgrading;
 
 pub use topics::definition::VERSION;
 
-use crate::attachment::later_triggers;
+use crate::attachment::compat::add_later_triggers;
 use crate::engines;
 use crate::error::{self, required};
 use crate::pg::catalog;
@@ -247,7 +247,7 @@ fn migrate_modules() -> TableIterator<
         let rows = as_state_owner(|| Vec::from_iter(upgrades.into_iter().map(migrate)));
         // A module that failed must stay as it was.
         if rows.iter().all(|(.., failure)| failure.is_none()) {
-            later_triggers::add(&engines::all());
+            add_later_triggers(&engines::all());
         }
         is_earlier.then(compat::run);
         TableIterator::new(rows)

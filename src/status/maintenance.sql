@@ -24,6 +24,6 @@ FROM (SELECT DISTINCT c.oid::regclass::text, c.relowner
         AND NOT pg_has_role(c.relowner, 'USAGE')
         AND (t.own_function <> 'retention_policy' OR NOT EXISTS (
             SELECT FROM community_state.maintenance m
-            WHERE starts_with(m.task, format('CALL community_core.apply_retention() -- %s ', c.oid::regclass))))) AS t (name, owner)
+            WHERE starts_with(m.task, format('CALL community_core.apply_retention() -- %s ', translate(c.oid::regclass::text, E'\n\r', '  ')))))) AS t (name, owner)
 JOIN pg_roles o ON o.oid = t.owner
 GROUP BY o.rolname, o.rolsuper ORDER BY o.rolname;

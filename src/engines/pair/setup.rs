@@ -47,9 +47,8 @@ pub fn altering_tables<T>(
 /// A statement trigger does not see rows that are written into a part of the table by the part's own name, nor rows
 /// that are written into the table by the name of its parent.
 pub fn require_one_table(choices: &PgRelation) {
-    let parts = "SELECT inhrelid FROM pg_inherits WHERE $1 IN (inhrelid, inhparent)";
-    let parts = catalog::values::<pg_sys::Oid>(parts, &[choices.oid().into()]);
-    if choices.is_partitioned_table() || !parts.is_empty() {
+    let inherits = !lookup::inheritance_relatives(choices.oid()).is_empty();
+    if inherits || choices.is_partitioned_table() || lookup::is_partition(choices.oid()) {
         error::raise(errors::not_one_table(&qualified_name(choices)));
     }
 }

@@ -6,6 +6,7 @@ use super::{erase, former, map, questions};
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
 use crate::error::{self, person as errors};
+use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, qualified_name};
 use crate::pg::rows::row::Row;
 use pgrx::pg_sys::Oid;
@@ -53,8 +54,7 @@ pub fn undeclare(table: Oid) -> bool {
 pub fn note_deletion(trigger: &PgTrigger) {
     let People { key } = argument::of(trigger);
     let relation = catalog::trigger_identity(trigger).relation;
-    let root = "SELECT pg_partition_root($1)::oid";
-    let table = catalog::values::<Oid>(root, &[relation.oid().into()]).pop();
+    let table = lookup::ancestors(relation.oid()).pop();
     let table = table.unwrap_or(relation.oid());
     let Some(old) = Row::old_and_new(trigger).0 else {
         return;

@@ -7,7 +7,9 @@ use super::spec::{LOGGED, Retention, TRIGGER};
 use crate::attachment::table::Table;
 use crate::attachment::{check, module_script, side_tables, store};
 use crate::error::{self, retention as errors};
+use crate::ordering::OrderBy;
 use crate::pg::catalog::lookup;
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, qualified_name, quote_ident, quote_literal, run};
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::trees::expression::Expression;
@@ -120,15 +122,10 @@ fn warn(new: &Retention, replaced: &[Policy]) {
     }
 }
 
-const CASCADES: &str = "
-WITH RECURSIVE reached (relation) AS (
-    SELECT conrelid FROM pg_constraint WHERE confrelid = $1 AND confdeltype = 'c' AND conparentid = 0
-    UNION
-    SELECT conrelid FROM reached JOIN pg_constraint ON confrelid = relation AND confdeltype = 'c' AND conparentid = 0)
-SELECT relation::regclass::text FROM reached ORDER BY 1";
-
 fn warn_of_cascades(table: pg_sys::Oid, name: &str) {
-    let reached = catalog::latest::<String>(CASCADES, &[table.into()]);
+    let tables = catalog::constraints::cascade_targets(table).into_iter();
+    let mut reached = Vec::from_iter(tables.filter_map(Name::of).map(|name| name.to_string()));
+    reached.order_by(Ord::cmp);
     if !reached.is_empty() && !module_script::is_running() {
         errors::cascades(name, &reached.join(", ")).report(PgLogLevel::WARNING);
     }

@@ -4,6 +4,7 @@ use super::policy::{self, Policy, safely};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::Recorded;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
@@ -23,11 +24,16 @@ pub struct Expired {
     pub remedy: String,
 }
 
-/// Lists table $1 and those to which its deletions cascade.
-const REACHED: &str = "
-WITH RECURSIVE reached (relation) AS (
-    SELECT $1 UNION SELECT conrelid FROM pg_constraint JOIN reached ON confrelid = relation WHERE confdeltype = 'c' AND conparentid = 0)
-SELECT relation FROM reached ORDER BY 1";
+/// Lists the table of a policy and those to which its deletions cascade.
+fn reached(policy: &Policy) -> Vec<Oid> {
+    let mut tables = vec![policy.table];
+    if deletes(policy) {
+        tables.extend(catalog::constraints::cascade_targets(policy.table));
+    }
+    tables.order_by_key(|table| table.to_u32());
+    tables.dedup();
+    tables
+}
 
 /// Checks the current user's tables that a policy treats, by itself or by cascade.
 pub fn all() -> Vec<Expired> {
@@ -35,10 +41,6 @@ pub fn all() -> Vec<Expired> {
     if erasable.is_empty() {
         return Vec::new();
     }
-    let reached = |policy: &Policy| match deletes(policy) {
-        true => catalog::values::<Oid>(REACHED, &[policy.table.into()]),
-        false => vec![policy.table],
-    };
     let (mut tables, mut seen) = (
         Vec::from_iter(policies.iter().flat_map(reached)),
         HashSet::new(),

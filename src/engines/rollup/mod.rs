@@ -1,4 +1,4 @@
-//! The counter engine: a rollup, such as a count, sum or maximum stored in a parent, equals what a recount of its children
+//! The rollup engine: a rollup, such as a count, sum or maximum stored in a parent, equals what a recount of its children
 //! would give, after every commit.
 //!
 //! The argument of the child's triggers lists its rollups ([`spec`]); nothing else records them. [`rollups`] has the SQL

@@ -5,7 +5,8 @@ use super::locks::Locks;
 use super::own_changes::{Gap, OwnChanges};
 use super::scope::Scope;
 use super::{migration, old_sessions};
-use crate::attachment::{later_triggers, secrets};
+use crate::attachment::compat::{add_later_triggers, later_trigger_locks};
+use crate::attachment::secrets;
 use crate::installer::adoption::adopt::Former;
 use crate::installer::apply::change::{Goal, ModuleChange};
 use crate::installer::apply::install::{defined, prepare};
@@ -112,7 +113,7 @@ pub fn lock<'a>(
     budget: &mut LockBudget,
 ) {
     let mut locks = Vec::from_iter(upgrades.flat_map(|upgrade| &upgrade.locks).copied());
-    locks.extend(later_triggers::locks(&engines::all()));
+    locks.extend(later_trigger_locks(&engines::all()));
     locks.extend(migration::locks_of_engines());
     if is_earlier {
         locks.extend(secrets::locks(&engines::all()));
@@ -139,7 +140,7 @@ pub fn upgrade() {
     budget.within(|| {
         migration::migrate_engines();
         as_state_owner(|| upgrades.into_iter().for_each(Upgrade::run));
-        later_triggers::add(&engines::all());
+        add_later_triggers(&engines::all());
         is_earlier.then(compat::run);
         had_wider_defaults.then(engines::person::compat::warn_of_narrower_defaults);
     });

@@ -189,6 +189,23 @@ pub fn has_no_nulls(table: Oid, column: &catalog::Column) -> bool {
                 .contains(&column.number))
 }
 
+/// Returns the tables to which a deletion cascades, directly or through others. The table itself is one only in a cycle.
+pub fn cascade_targets(table: Oid) -> Vec<Oid> {
+    let (mut reached, mut open) = (Vec::new(), vec![table]);
+    while let Some(parent) = open.pop() {
+        let cascades =
+            |key: &ForeignKey| key.referenced == parent && key.on_delete == KeyAction::Cascade;
+        for child in linked_tables(parent) {
+            if !reached.contains(&child) && declared_foreign_keys(Some(child)).iter().any(cascades)
+            {
+                reached.push(child);
+                open.push(child);
+            }
+        }
+    }
+    reached
+}
+
 /// Returns the tables at the other end of the foreign keys from and to a table, possibly more than once.
 pub fn linked_tables(table: Oid) -> Vec<Oid> {
     // SAFETY: this column of pg_trigger has the type oid.

@@ -175,6 +175,16 @@ pub fn partitions(table: Oid) -> Vec<Oid> {
     }
 }
 
+/// Returns the direct parents and children of a table by INHERITS, ordered by OID. Partitions do not count.
+pub fn inheritance_relatives(table: Oid) -> Vec<Oid> {
+    if is_partition(table) || is_partitioned(table) {
+        return Vec::new();
+    }
+    let mut all = [super::scan::parents(table), super::scan::children(&[table])].concat();
+    all.order_by_key(|one: &Oid| one.to_u32());
+    all
+}
+
 const MEMBERS: &str = "
 SELECT objid FROM (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_namespace'::regclass
                    AND refobjid = (SELECT oid FROM pg_namespace WHERE nspname = $1::name) OFFSET 0) d

@@ -141,18 +141,28 @@ fn within(type_oid: Oid, further: fn(Oid) -> Option<Oid>) -> Vec<Oid> {
     seen
 }
 
-/// Describes each label and each list of fields within a type by a text, which changes when they do.
-pub fn nested_facts(type_oid: Oid, of_field: fn(&columns::Column) -> String) -> Vec<String> {
-    let labels = "SELECT format('label %s %s', oid, enumlabel) FROM pg_enum WHERE enumtypid = $1";
+/// A label or a list of fields within a type. Its text changes when they do.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum NestedFact {
+    Label(String),
+    Fields(String),
+}
+
+pub fn nested_facts(type_oid: Oid, of_field: fn(&columns::Column) -> String) -> Vec<NestedFact> {
+    let labels = "SELECT format('%s %s', oid, enumlabel) FROM pg_enum WHERE enumtypid = $1";
     let mut facts = Vec::new();
     for part in parts(type_oid) {
         let found = PgType::of(part);
         if found.kind == b'e' {
-            facts.extend(super::latest::<String>(labels, &[part.into()]));
+            facts.extend(
+                super::latest::<String>(labels, &[part.into()])
+                    .into_iter()
+                    .map(NestedFact::Label),
+            );
         } else if let Some(relation) = found.relation {
             let fields = columns::all(relation);
             let fields = Vec::from_iter(fields.iter().map(|field| (field.number, of_field(field))));
-            facts.push(format!("fields {} {fields:?}", part.to_u32()));
+            facts.push(NestedFact::Fields(format!("{} {fields:?}", part.to_u32())));
         }
     }
     facts

@@ -4,6 +4,7 @@
 
 use super::image::Image;
 use crate::engines::audit::log::note::ColumnChange;
+use crate::ordering::map_of;
 use std::collections::BTreeSet;
 
 pub struct Migration {
@@ -80,7 +81,7 @@ impl ColumnHistory {
     pub fn fills(&self, from: usize, to: usize) -> Image {
         let of_version =
             |version: usize| self.convert(self.0[version].change.fills.clone(), version + 1, to);
-        (from..to).flat_map(of_version).collect()
+        map_of((from..to).flat_map(of_version))
     }
 }
 

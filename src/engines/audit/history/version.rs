@@ -9,6 +9,7 @@ use super::timeline::ChangeKind;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
+use crate::ordering::map_of;
 use crate::pg::rows::changed_rows::Side;
 
 pub struct RowVersion {
@@ -84,6 +85,6 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
         names,
         values: replay.values,
         fills: columns.fills(columns.version(moment), columns.present()),
-        latest: images.flatten().collect(),
+        latest: map_of(images.flatten()),
     }
 }

@@ -21,6 +21,7 @@ use crate::attachment::argument;
 use crate::attachment::options as stored_options;
 use crate::attachment::table::Table;
 use crate::error;
+use crate::ordering::map_of;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::side_table;
@@ -352,10 +353,11 @@ impl Log {
     }
 
     pub fn column_types(&self) -> BTreeMap<String, String> {
-        self.columns
-            .iter()
-            .map(|column| (column.name.clone(), column.type_name.clone()))
-            .collect()
+        map_of(
+            self.columns
+                .iter()
+                .map(|column| (column.name.clone(), column.type_name.clone())),
+        )
     }
 
     /// Returns the digest of an entry that is written now.

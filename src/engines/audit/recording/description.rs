@@ -7,7 +7,7 @@ use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::{Cause, ColumnChange, Event};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
-use crate::ordering::set_of;
+use crate::ordering::{map_of, set_of};
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::types::{self, PgType};
@@ -21,7 +21,7 @@ pub struct Description {
     /// The recorded columns.
     columns: Vec<Column>,
     /// The labels and fields of the types within each column, by its number.
-    nested: BTreeSet<(i16, String)>,
+    nested: BTreeSet<(i16, types::NestedFact)>,
     /// The numbers of all columns, the excluded ones too.
     numbers: Vec<i16>,
     pub key: Vec<i16>,
@@ -31,10 +31,6 @@ pub struct Description {
     /// The parents and children by INHERITS. A statement that names one of them passes the table's triggers by.
     relatives: Vec<Oid>,
 }
-
-const RELATIVES: &str = "
-SELECT CASE inhrelid WHEN $1 THEN inhparent ELSE inhrelid END FROM pg_inherits
-WHERE (inhrelid = $1 OR inhparent = $1) AND NOT (SELECT relispartition FROM pg_class WHERE oid = inhrelid) ORDER BY 1";
 
 /// Runs `work`, which changes the argument of a table's recording, and seals a note of what that changes in its entries.
 pub fn noting(table: Oid, work: impl FnOnce()) {
@@ -58,7 +54,6 @@ impl Description {
             }
             _ => Some((field.clone(), source.clone())),
         };
-        let arguments = [table.into()];
         let all = catalog::columns::all(table);
         let facts = |column: &Column| {
             let number = column.number;
@@ -70,9 +65,9 @@ impl Description {
             nested: set_of(all.iter().flat_map(facts)),
             numbers: all.iter().map(|column| column.number).collect(),
             key: constraints::primary_key(table).map_or_else(Vec::new, |key| key.columns),
-            mapping: recording.mapping.iter().filter_map(numbered).collect(),
+            mapping: map_of(recording.mapping.iter().filter_map(numbered)),
             changes_only: recording.changes_only,
-            relatives: catalog::values(RELATIVES, &arguments),
+            relatives: lookup::inheritance_relatives(table),
         })
     }
 
@@ -173,7 +168,7 @@ impl Description {
         };
         let added = self.columns.iter();
         let added = added.filter(|column| !before.numbers.contains(&column.number));
-        with_settings(&ENTRY_SETTINGS, || added.filter_map(fill).collect())
+        with_settings(&ENTRY_SETTINGS, || map_of(added.filter_map(fill)))
     }
 }
 

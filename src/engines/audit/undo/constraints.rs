@@ -113,7 +113,8 @@ pub struct UniqueIndex {
 
 const UNIQUE_INDEXES: &str = "
 SELECT ARRAY(SELECT unnest(i.indkey) UNION
-             SELECT refobjsubid::int2 FROM pg_depend WHERE (classid, objid, refobjid) = ('pg_class'::regclass, i.indexrelid, i.indrelid)),
+             SELECT refobjsubid::int2 FROM pg_depend WHERE (classid, objid, refobjid) = ('pg_class'::regclass, i.indexrelid, i.indrelid)
+             ORDER BY 1),
        parts.values, coalesce(pg_get_expr(i.indpred, i.indrelid), 'true'), parts.conflict, NOT i.indimmediate, i.indrelid
 FROM pg_index i LEFT JOIN pg_constraint c ON (c.conindid, c.conrelid) = (i.indexrelid, i.indrelid) AND c.conexclop IS NOT NULL,
 LATERAL (
@@ -130,11 +131,9 @@ WHERE i.indrelid = ANY ($1) AND (i.indisunique OR i.indisexclusion) AND parts.va
 pub fn unique_indexes(table: usize, target: &UndoTarget) -> Vec<UniqueIndex> {
     catalog::rows(UNIQUE_INDEXES, &[target.relatives.clone().into()], |row| {
         let numbers = row.required::<Vec<i16>>(1)?;
-        let mut columns = catalog::columns::all(row.required(6)?);
-        columns.retain(|column| numbers.contains(&column.number));
         Ok(UniqueIndex {
             table,
-            columns: columns.into_iter().map(|column| column.name).collect(),
+            columns: catalog::lookup::column_names(row.required(6)?, &numbers),
             values: row.required(2)?,
             predicate: row.required(3)?,
             conflict: row.required(4)?,

@@ -9,6 +9,7 @@ use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::recording::images::{self, ImageColumn};
 use crate::engines::audit::spec::Recording;
 use crate::error;
+use crate::ordering::map_of;
 use crate::pg::catalog::constraints;
 use crate::pg::catalog::{
     self, column_value, columns, lookup, operators, quote_ident, quote_literal,
@@ -72,7 +73,7 @@ impl UndoTarget {
         };
         let images = latest_snapshot::reading(|| images::columns(oid, &Recording::default()));
         UndoTarget {
-            columns: images.into_iter().filter_map(describe).collect(),
+            columns: map_of(images.into_iter().filter_map(describe)),
             name: table.name.to_string(),
             purpose: Purpose::Undo,
             key,

@@ -4,7 +4,7 @@ use super::{consent_checks, triggers};
 use crate::attachment::lapse::Lapse;
 use crate::engines::benchmark::compat::Layout;
 use crate::engines::benchmark::name::{BenchmarkName, SOURCE};
-use crate::ordering::set_of;
+use crate::ordering::{map_of, set_of};
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::rehearse;
 use crate::pg::trees::column_origin::{self, Origin};
@@ -118,7 +118,7 @@ fn own_origins(names: Vec<BenchmarkName>) -> BTreeMap<BenchmarkName, BTreeSet<Or
         let value = lookup::column_number(source, "value")?;
         Some((name, column_origin::of(source, value)))
     };
-    names.filter_map(own).collect()
+    map_of(names.filter_map(own))
 }
 
 fn overlap(

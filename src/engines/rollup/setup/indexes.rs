@@ -5,14 +5,17 @@ use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, Required, qualified_name, quote_ident};
 use crate::pg::trees::expression::Expression;
 use pgrx::PgRelation;
+use pgrx::pg_sys::Oid;
+use std::iter::zip;
 
-/// Returns the columns of each index, their options, its predicate, and whether it sorts as a plain ORDER BY does.
+/// Returns the columns of each index, their options, its predicate, whether it has the usual operator classes, and the
+/// numbers and collations of its columns.
 const INDEXES: &str = "
 SELECT ARRAY(SELECT pg_get_indexdef(indexrelid, place, false) FROM generate_series(1, indnkeyatts) AS place),
        indoption::int2[], pg_get_expr(indpred, indrelid),
        NOT EXISTS (SELECT FROM generate_series(0, indnkeyatts - 1) AS place
-                   WHERE NOT (SELECT opcdefault AND opcmethod = 403 FROM pg_opclass WHERE oid = indclass[place])
-                      OR indcollation[place] <> (SELECT attcollation FROM pg_attribute WHERE attrelid = $1 AND attnum = indkey[place]))
+                   WHERE NOT (SELECT opcdefault AND opcmethod = 403 FROM pg_opclass WHERE oid = indclass[place])),
+       indkey::int2[], indcollation::oid[]
 FROM pg_index WHERE indrelid = $1 AND indisvalid";
 
 struct Index {
@@ -57,6 +60,11 @@ impl<'a> Indexes<'a> {
             read.contains(&column.expression)
                 && known.iter().any(|one| fixes(one, &column.expression))
         };
+        let of_child = catalog::columns::all(child.oid());
+        let keeps_collation = |(number, collation): (i16, Oid)| {
+            let column = of_child.iter().find(|column| column.number == number);
+            column.is_none_or(|column| column.collation == collation)
+        };
         let indexes = catalog::rows(INDEXES, &[child.oid().into()], |row| {
             let (names, options) = (
                 row.required::<Vec<String>>(1)?,
@@ -73,9 +81,11 @@ impl<'a> Indexes<'a> {
             let mut columns = Vec::from_iter(columns.filter(|column| !is_fixed(column)));
             let is_read = |column: &&Sort| read.contains(&column.expression);
             let skipped = columns.iter().take_while(is_read).count();
+            let mut collations = zip(row.required::<Vec<i16>>(5)?, row.required::<Vec<Oid>>(6)?);
+            let sorts_plainly = row.required(4)? && collations.all(keeps_collation);
             let index = Index {
                 columns: columns.split_off(skipped),
-                is_certain: is_implied && skipped == 0 && row.required(4)?,
+                is_certain: is_implied && skipped == 0 && sorts_plainly,
             };
             Ok((is_implied || text.contains(&predicate)).then_some(index))
         });

@@ -16,7 +16,7 @@ use crate::engines::audit::log::sealing::{lane, unsealed};
 use crate::engines::audit::log::setup::protection;
 use crate::engines::audit::log::shape::Shape;
 use crate::engines::audit::log::{Log, statements, table_name};
-use crate::ordering::{OrderBy, set_of};
+use crate::ordering::{OrderBy, map_of, set_of};
 use crate::pg::catalog;
 use crate::pg::statement::each_row;
 use crate::pg::transaction::rewrite;
@@ -102,7 +102,7 @@ pub fn verify_ranges(
             .owner_switch()
             .run(|| catalog::values::<String>(&sealed, &[]));
         let sealed = sealed.into_iter().map(|chain| (chain, 0));
-        Scope::Ranges(choose(sealed.chain(sizes).collect()))
+        Scope::Ranges(choose(map_of(sealed.chain(sizes))))
     })
 }
 
@@ -177,10 +177,7 @@ pub fn faults(log: &Log, shape: &Shape, scope: &Scope) -> Vec<Fault> {
 
 fn ranges_by_chain(scope: &Scope) -> BTreeMap<&str, &Range> {
     match scope {
-        Scope::Ranges(ranges) => ranges
-            .iter()
-            .map(|range| (range.chain.as_str(), range))
-            .collect(),
+        Scope::Ranges(ranges) => map_of(ranges.iter().map(|range| (range.chain.as_str(), range))),
         _ => BTreeMap::new(),
     }
 }

@@ -76,11 +76,12 @@ pub fn cut_batch(table: Oid, before: Option<TimestampWithTimeZone>) -> (i64, boo
     let event = Event::Cut {
         before: before.into_inner().max(latest.unwrap_or(i64::MIN)),
         entries,
-        fills: fills.collect(),
-        chains: ranges
-            .iter()
-            .map(|range| (range.chain.clone(), range.until))
-            .collect(),
+        fills: map_of(fills),
+        chains: map_of(
+            ranges
+                .iter()
+                .map(|range| (range.chain.clone(), range.until)),
+        ),
     };
     seal::note(&log, event);
     (

@@ -211,7 +211,9 @@ fn continued(
 /// Returns names for the tables of seals and heads. Tables that exist belong to this log, as far as anybody can tell.
 fn side_tables(log: Oid) -> [String; 2] {
     let names = catalog::rows(SIDE_TABLES, &[log.into()], |row| {
-        Ok([row.required(1)?, row.required(2)?])
+        let is_side_table = |table| lookup::column_number(table, "hash").is_some();
+        let is_free = row.required::<Vec<Oid>>(3)?.into_iter().all(is_side_table);
+        Ok(is_free.then_some([row.required(1)?, row.required(2)?]))
     });
     let no_name = || {
         error::raise(error::audit::wrong_table(
@@ -219,19 +221,18 @@ fn side_tables(log: Oid) -> [String; 2] {
             "has no free names for its side tables",
         ))
     };
-    names.into_iter().next().unwrap_or_else(no_name)
+    names.into_iter().flatten().next().unwrap_or_else(no_name)
 }
 
 /// An archived log keeps its side tables, and the new log of its old name gets others.
 const SIDE_TABLES: &str = "
-SELECT seal, head FROM pg_class c, generate_series(1, 99) n, coalesce(nullif(n, 1)::text, '') number,
-       concat(c.relname, '_seal', number) seal, concat(c.relname, '_head', number) head
+SELECT seal, head, taken FROM pg_class c, generate_series(1, 99) n, coalesce(nullif(n, 1)::text, '') number,
+       concat(c.relname, '_seal', number) seal, concat(c.relname, '_head', number) head,
+       LATERAL (SELECT ARRAY(SELECT oid FROM pg_class s WHERE s.relnamespace = c.relnamespace AND s.relname IN (seal, head))) t (taken)
 WHERE c.oid = $1 AND NOT EXISTS (
-    SELECT FROM pg_class s WHERE s.relnamespace = c.relnamespace AND s.relname IN (seal, head)
-    AND (NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = s.oid AND attname = 'hash')
-         OR EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid, deptype)
-                        = ('pg_class'::regclass, s.oid, 'pg_class'::regclass, 'i') AND refobjid <> c.oid)))
-ORDER BY n LIMIT 1";
+    SELECT FROM pg_depend WHERE (classid, refclassid, deptype) = ('pg_class'::regclass, 'pg_class'::regclass, 'i')
+                            AND objid = ANY (taken) AND refobjid <> c.oid OFFSET 0)
+ORDER BY n";
 
 /// Returns the column that is the primary key.
 fn key(relation: &PgRelation, name: &str) -> String {
@@ -242,10 +243,13 @@ fn key(relation: &PgRelation, name: &str) -> String {
 
 fn check(relation: &PgRelation, name: &str, spec: &AuditLog) {
     let oid = relation.oid();
-    if let Some(reason) = catalog::values::<String>(UNFIT, &[oid.into()]).first() {
+    let inherits = !lookup::inheritance_relatives(oid).is_empty();
+    if let Some(reason) = catalog::values::<String>(UNFIT, &[oid.into(), inherits.into()]).first() {
         error::raise(error::audit::wrong_table(name, reason));
     }
-    if let Some(constraint) = catalog::values::<String>(WRITING_KEYS, &[oid.into()]).first() {
+    let mut writing = constraints::foreign_keys(oid);
+    writing.retain(|key| key.updates() || key.on_delete == constraints::KeyAction::Cascade);
+    if let Some(constraint) = &writing.iter().map(|key| key.name()).min() {
         error::raise(error::audit::wrong_foreign_key(name, constraint));
     }
     check_columns(relation, spec);
@@ -301,14 +305,10 @@ const NAMING: [Oid; 6] = [
 
 const UNFIT: &str = "
 SELECT CASE WHEN relkind = 'p' OR relispartition THEN 'is partitioned'
-            WHEN EXISTS (SELECT FROM pg_inherits WHERE c.oid IN (inhrelid, inhparent)) THEN 'inherits'
+            WHEN $2 THEN 'inherits'
             WHEN relpersistence <> 'p' THEN 'does not survive a crash'
             WHEN octet_length(relname::text) > 56 THEN 'has a name of more than 56 bytes' END
 FROM pg_class c WHERE c.oid = $1";
-
-const WRITING_KEYS: &str = "
-SELECT conname::text FROM pg_constraint WHERE conrelid = $1 AND contype = 'f'
-   AND (confdeltype IN ('c', 'n', 'd') OR confupdtype IN ('c', 'n', 'd')) ORDER BY conname";
 
 /// Returns the columns that the database fills with the time at which the transaction began.
 fn times(table: Oid) -> Vec<String> {

@@ -31,7 +31,7 @@ struct LogDescription {
     key_type: KeyType,
     columns: Vec<PersonalColumn>,
     /// Facts on which the bytes of the entries depend. The entries are compared again if one no longer holds.
-    storage: BTreeSet<String>,
+    storage: BTreeSet<StorageFact>,
     /// The columns that each INSERT must fill, and those that take no NULL.
     required: Vec<String>,
     not_null: Vec<String>,
@@ -111,21 +111,29 @@ fn describe(log: &Log) -> LogDescription {
     }
 }
 
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum StorageFact {
+    File(i64),
+    Column { number: i16, type_oid: u32 },
+    Nested(types::NestedFact),
+}
+
 /// Lists the file of a log, its columns' types, and the labels and fields of each type within these.
-fn storage(log: Oid) -> BTreeSet<String> {
-    let file = "SELECT format('file %s', relfilenode) FROM pg_class WHERE oid = $1";
-    let mut facts = catalog::values::<String>(file, &[log.into()]);
+fn storage(log: Oid) -> BTreeSet<StorageFact> {
+    let file = "SELECT relfilenode::bigint FROM pg_class WHERE oid = $1";
+    let mut facts = set_of(
+        catalog::values(file, &[log.into()])
+            .into_iter()
+            .map(StorageFact::File),
+    );
     for column in catalog::columns::all(log) {
-        facts.push(format!(
-            "column {} {}",
-            column.number,
-            column.type_oid.to_u32()
-        ));
-        facts.extend(types::nested_facts(column.type_oid, |field| {
-            field.type_oid.to_u32().to_string()
-        }));
+        let (number, type_oid) = (column.number, column.type_oid.to_u32());
+        facts.insert(StorageFact::Column { number, type_oid });
+        let nested =
+            types::nested_facts(column.type_oid, |field| field.type_oid.to_u32().to_string());
+        facts.extend(nested.into_iter().map(StorageFact::Nested));
     }
-    set_of(facts)
+    facts
 }
 
 fn follow_log(log: &Log, before: &LogDescription) {
@@ -152,7 +160,7 @@ fn follow_log(log: &Log, before: &LogDescription) {
     if before
         .storage
         .difference(&now.storage)
-        .any(|fact| fact.starts_with("label "))
+        .any(|fact| matches!(fact, StorageFact::Nested(types::NestedFact::Label(_))))
     {
         for (recorded, _) in recording::tables_of(log.table) {
             require_casts(&catalog::open(recorded));

@@ -13,18 +13,18 @@ SELECT format('ALTER TABLE ONLY %s %s TRIGGER %I', table_id::regclass,
 FROM @triggers@ t WHERE oid = $1 AND state <> 'enabled'";
 
 /// Checks whether the database was created or upgraded by a release that has these triggers. Earlier ones lack this table.
-pub fn are_expected() -> bool {
+pub fn expects_later_triggers() -> bool {
     catalog::find_named(c"community_state", c"catch_up").is_some()
 }
 
-/// Returns the locks that [`add`] needs.
-pub fn locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
+/// Returns the locks that [`add_later_triggers`] needs.
+pub fn later_trigger_locks(engines: &[&'static Engine]) -> Vec<(Oid, LOCKMODE)> {
     let mode = pg_sys::ShareRowExclusiveLock as LOCKMODE;
     Vec::from_iter(missing(engines).iter().map(|(of, _)| (of.table.oid, mode)))
 }
 
 /// Creates the missing triggers on all tables whose owner's privileges the caller has.
-pub fn add(engines: &[&'static Engine]) {
+pub fn add_later_triggers(engines: &[&'static Engine]) {
     for (of, definition) in missing(engines) {
         let model = &of.triggers[0];
         definition.create(&of.table.name, &model.argument);
