@@ -14,4 +14,10 @@ INSERT INTO track_goals (id) SELECT id FROM added;
 INSERT INTO user_goal_history (id, user_id, goal_id) SELECT id, person, parent FROM children;
 INSERT INTO goal_metrics (user_goal_history_id) SELECT id FROM children;
 INSERT INTO reports (target_type, target_id, reporter_id, reason, status, handled_at) SELECT 'post', id, id, 'Spam', 'dismissed', at FROM added;
-SELECT FROM forum_private.repair_words('post') AS posts, forum_private.repair_words('resource') AS resources;
+-- benches/upgrade.sh loads the site into releases that store no words.
+DO $$
+BEGIN
+    IF to_regproc('forum_private.repair_words') IS NOT NULL THEN
+        PERFORM forum_private.repair_words('post'), forum_private.repair_words('resource');
+    END IF;
+END $$;
