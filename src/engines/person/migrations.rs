@@ -24,7 +24,7 @@ use pgrx::PgLogLevel;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::datum::datetime_support::clock_timestamp;
 use pgrx::pg_sys::{Oid, TimestampTz};
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 
 /// A link of a recorded table, for one table of people.
@@ -45,12 +45,21 @@ struct Before {
 thread_local! {
     /// The running statements, by the client's message and their id.
     static RUNNING: RefCell<HashMap<(TimestampTz, usize), Before>> = RefCell::default();
+    static IS_WATCHING: Cell<bool> = const { Cell::new(true) };
+}
+
+/// Runs statements that end no link, which spares each of them two readings of the map.
+pub fn unwatched(work: impl FnOnce()) {
+    let before = IS_WATCHING.replace(false);
+    scopeguard::defer!(IS_WATCHING.set(before));
+    work();
 }
 
 pub fn before_statement(event: &Event) {
     let id = (message_start(), event.id());
     RUNNING.with_borrow_mut(|all| all.retain(|other, _| other.0 == id.0 && *other != id));
     if !settings::follows_ddl()
+        || !IS_WATCHING.get()
         || module_script::is_running()
         || is_extension_script()
         || !state::has(former::TABLE)

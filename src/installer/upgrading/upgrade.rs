@@ -82,7 +82,8 @@ impl Upgrade {
 
     pub fn run(self) {
         let module_run = migration::start_run(self.module, &self.schema, self.parts);
-        self.apply();
+        // Requests wait meanwhile, and a release keeps each column of the one before.
+        engines::person::migrations::unwatched(|| self.apply());
         if let Some(module_run) = module_run {
             module_run.end(Ending::Finished);
         }
