@@ -10,7 +10,7 @@ pub mod retention;
 pub mod rollup;
 
 // The event triggers call these around every statement, for what no attachment stores.
-pub use person::migrations::{after_statement, before_statement};
+pub use person::map::migrations::{after_statement, before_statement};
 
 use crate::attachment::kind::{Engine, Kind};
 use crate::attachment::table::Table;
@@ -52,7 +52,7 @@ pub fn apply_waiting_writes() {
 
 /// Runs after a statement has renamed tables. Each element has a table before and after it.
 pub fn follow_renames(renamed: Vec<[Table; 2]>) {
-    person::migrations::follow_renames(&renamed);
+    person::map::migrations::follow_renames(&renamed);
     audit::tables::stopped::follow_renames(renamed);
 }
 
@@ -81,7 +81,7 @@ fn audit_changes(
     };
     setup::attach(target.oid, request);
     setup::warn_of_choices(&target);
-    person::unerasable::warn_of_table(target.oid);
+    person::questions::unerasable::warn_of_table(target.oid);
 }
 
 #[pg_extern]

@@ -75,7 +75,10 @@ fn status() -> TableIterator<
         }
         rows.extend(guarded("personal_data", personal_data::gaps));
         rows.extend(guarded("audit_erasable", || {
-            lapses::rows("audit_erasable", crate::engines::person::unerasable::all())
+            lapses::rows(
+                "audit_erasable",
+                crate::engines::person::questions::unerasable::all(),
+            )
         }));
         rows.extend(guarded("erasure_index", personal_data::indexes));
         for owner in engine_owners() {

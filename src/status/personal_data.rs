@@ -6,18 +6,18 @@ use crate::engines::{self, person, retention};
 /// Returns for each table of people a warning with its open questions, and a row on what the defaults leave out.
 pub fn gaps() -> Vec<Row> {
     let mut rows = Vec::new();
-    for person::gaps::Gaps {
+    for person::questions::gaps::Gaps {
         people,
         questions,
         left_out,
-    } in person::gaps::all(&engines::all())
+    } in person::questions::gaps::all(&engines::all())
     {
         if !questions.is_empty() {
             let texts = Vec::from_iter(questions.iter().map(|question| question.text.as_str()));
             let row = Row::warning("personal_data", people.clone(), texts.join("; "));
             rows.push(
                 row.with_value(texts.len() as i64, "columns")
-                    .with_hint(person::questions::hint(&questions)),
+                    .with_hint(person::questions::wording::hint(&questions)),
             );
         }
         if !left_out.is_empty() {
@@ -35,7 +35,7 @@ pub fn gaps() -> Vec<Row> {
 
 /// Returns one row for each large log that an erasure would read whole.
 pub fn indexes() -> Vec<Row> {
-    let rows = person::gaps::missing_indexes()
+    let rows = person::questions::gaps::missing_indexes()
         .into_iter()
         .map(|(log, statements)| {
             let detail = "each erasure of a person reads the whole log".to_owned();

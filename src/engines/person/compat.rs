@@ -2,8 +2,8 @@
 
 use crate::pg::catalog::constraints::KeyAction;
 
-use super::link::{Link, Takes, Withheld};
 use super::map;
+use super::map::link::{Link, Takes, Withheld};
 use super::spec::Holds;
 use crate::engines::audit::log_copies::Recorded;
 use crate::error::person as errors;
@@ -12,7 +12,7 @@ use pgrx::PgLogLevel;
 
 /// Names the defaults that are narrower than in release 0.5.0.
 pub fn warn_of_narrower_defaults() {
-    if super::defaults::declared().is_empty() {
+    if super::map::defaults::declared().is_empty() {
         return;
     }
     for link in map::links() {

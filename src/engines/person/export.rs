@@ -1,9 +1,9 @@
 //! Collects a person's rows by the map. Each table is read once, as its owner.
 
-use super::defaults;
-use super::link::Link;
+use super::map::defaults;
+use super::map::link::Link;
+use super::map::search::{self, Person, any_of};
 use super::map::{self, as_modules_owner};
-use super::search::{self, Person, any_of};
 use super::spec::{Holds, People, Role};
 use crate::attachment::store;
 use crate::attachment::table::Table;

@@ -1,9 +1,10 @@
 //! Describes an entry of the map of personal data, and a table of people.
 
-use super::foreign_keys::ForeignKeys;
-use super::link::Link;
+use super::map;
+use super::map::defaults;
+use super::map::foreign_keys::ForeignKeys;
+use super::map::link::Link;
 use super::spec::{Entry, Holds, Id, People};
-use super::{defaults, map};
 use crate::attachment::kind::{Engine, Hooks, Kind};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level, are_comparable};

@@ -9,36 +9,19 @@
 //! decides whose each entry is, and only after that does the job erase. `verify` reads the logs in the same way.
 //! `gaps` finds what the map cannot know, and `questions` words it for `status()`.
 
-mod attribution;
-mod column_names;
 pub mod compat;
-mod declare;
-mod defaults;
-mod discovery;
-mod due;
-mod erase;
+mod erasure;
 mod export;
-mod foreign_keys;
-mod former;
-mod found;
-pub mod gaps;
-mod job;
 mod kind;
-mod link;
-mod lives;
-mod map;
-pub mod migrations;
-mod notes;
-mod people;
+pub mod map;
 pub mod questions;
-mod request;
-mod search;
 pub mod spec;
-pub mod unerasable;
-mod verify;
-mod verify_logs;
+mod verification;
 
-use self::link::Link;
+use self::erasure::{deletion, due, notes, request};
+use self::map::link::Link;
+use self::map::{declare, former, people};
+use self::questions::unerasable;
 use self::spec::{Entry, Holds, Role};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::postponed;
@@ -163,7 +146,7 @@ fn verify_erasure(
 > {
     let (people, id) = (required(people, "people").oid(), required(id, "id"));
     TableIterator::new(searching(|| {
-        verify::verify(people, id, &required(texts, "texts").0)
+        verification::verify(people, id, &required(texts, "texts").0)
     }))
 }
 
@@ -281,7 +264,7 @@ fn export_person_of(
 #[pg_extern(stable, strict)]
 fn account_deleted(account: Uuid) -> bool {
     let note = |accounts: &pg_sys::Oid| {
-        erase::note(((*accounts, "id".to_owned()), None), |column| {
+        deletion::note(((*accounts, "id".to_owned()), None), |column| {
             (column == "id").then(|| account.to_string())
         });
     };

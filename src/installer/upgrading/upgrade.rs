@@ -83,7 +83,7 @@ impl Upgrade {
     pub fn run(self) {
         let module_run = migration::start_run(self.module, &self.schema, self.parts);
         // Requests wait meanwhile, and a release keeps each column of the one before.
-        engines::person::migrations::unwatched(|| self.apply());
+        engines::person::map::migrations::unwatched(|| self.apply());
         if let Some(module_run) = module_run {
             module_run.end(Ending::Finished);
         }

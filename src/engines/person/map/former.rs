@@ -4,10 +4,10 @@
 
 use super::foreign_keys::{ForeignKeys, Parent};
 use super::link::{Ended, Link, Takes};
-use super::spec::{Entry, Holds, Role};
 use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{EntryNames, LoggedTable};
+use crate::engines::person::spec::{Entry, Holds, Role};
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Required, written};
 use crate::state;

@@ -1,11 +1,11 @@
 //! Groups the entries of a key into the lives of its rows, and works out the values that each entry's row had in the columns
 //! of the map. An INSERT begins a life, even under a key that an earlier row had.
 
-use super::link::Link;
-use super::search::Value;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue, RowEntry};
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::search::Value;
 use crate::ordering::OrderBy;
 use std::cell::RefCell;
 use std::collections::HashMap;

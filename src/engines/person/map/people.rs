@@ -1,10 +1,13 @@
 //! Declares a table of people, and reports what that puts on the map.
 
+use super::former;
 use super::link::{Link, Withheld};
-use super::spec::People;
-use super::{erase, former, map, questions};
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
+use crate::engines::person::erasure::deletion;
+use crate::engines::person::map;
+use crate::engines::person::questions::wording;
+use crate::engines::person::spec::People;
 use crate::error::{self, person as errors};
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, qualified_name};
@@ -32,7 +35,7 @@ fn report_withheld(link: &Link) {
     if let Some(withheld) = link
         .withheld
         .filter(|withheld| *withheld != Withheld::Indirect)
-        && !questions::is_target_of_choice(link)
+        && !wording::is_target_of_choice(link)
     {
         errors::rows_left_out(
             &link.table.name.to_string(),
@@ -59,7 +62,7 @@ pub fn note_deletion(trigger: &PgTrigger) {
     let Some(old) = Row::old_and_new(trigger).0 else {
         return;
     };
-    erase::note(((table, key), Some(table)), |column| {
+    deletion::note(((table, key), Some(table)), |column| {
         old.text(catalog::stored(&catalog::columns::named(
             relation.oid(),
             column,

@@ -1,11 +1,16 @@
 //! Searches the data for what is left of a person. It counts with the caller's rights.
 
-use super::found::FoundKeys;
-use super::link::Link;
-use super::search::{self, Person, Values};
+mod logs;
+
+use self::logs::{Finding, LogSearch, SearchedLog};
+use super::erasure::found::FoundKeys;
+use super::erasure::notes;
+use super::map::link::Link;
+use super::map::search::{self, Person, Values};
+use super::map::{defaults, former};
+use super::questions::gaps;
 use super::spec::Holds;
-use super::verify_logs::{Finding, LogSearch, SearchedLog};
-use super::{defaults, export, former, gaps, map, notes};
+use super::{export, map};
 use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
 use crate::ordering::OrderBy;

@@ -3,13 +3,15 @@
 //! Most links are defaults without a trigger, and one dropped foreign key ends those of all tables below it. So this file
 //! watches statements, and not attachments.
 
+use super::defaults;
 use super::former::{self, FormerLink};
 use super::link::Link;
-use super::{defaults, erase, job, map};
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::EntryNames;
 use crate::engines::audit::log_copies::{self, Recorded};
+use crate::engines::person::erasure::{deletion, job};
+use crate::engines::person::map;
 use crate::error::person as errors;
 use crate::pg::catalog::lookup;
 use crate::pg::catalog::{self, constraints};
@@ -83,7 +85,7 @@ pub fn before_statement(event: &Event) {
 }
 
 pub fn after_statement(event: &Event) {
-    erase::forget_links();
+    deletion::forget_links();
     if let Some(Before { links, logs, at }) =
         RUNNING.with_borrow_mut(|all| all.remove(&(message_start(), event.id())))
         && state::has(former::TABLE)

@@ -2,8 +2,8 @@
 
 use super::foreign_keys::Place;
 use super::link::Link;
-use super::spec::{Holds, Id, Role};
 use crate::attachment::table::Table;
+use crate::engines::person::spec::{Holds, Id, Role};
 use crate::error::{self, person as errors};
 use crate::ordering::map_of;
 use crate::pg::catalog::{self, quote_ident, quote_literal};

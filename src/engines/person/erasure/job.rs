@@ -3,17 +3,18 @@
 
 use super::attribution::{Attribution, Holder};
 use super::discovery::{Discovery, Reason};
-use super::foreign_keys::{ForeignKeys, Place};
 use super::found::{FoundKeys, KeyOrigin};
-use super::link::{Link, Takes};
-use super::lives::{Fate, LoggedRows, RowVersion};
-use super::search::{self, Person};
-use super::spec::Holds;
-use super::{former, map};
+use super::logged_rows::{Fate, LoggedRows, RowVersion};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::audit::log_copies::{Recorded, entries, warn_of_kept};
+use crate::engines::person::map;
+use crate::engines::person::map::foreign_keys::{ForeignKeys, Place};
+use crate::engines::person::map::former;
+use crate::engines::person::map::link::{Link, Takes};
+use crate::engines::person::map::search::{self, Person};
+use crate::engines::person::spec::Holds;
 use crate::ordering::{OrderBy, map_of, set_of};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;

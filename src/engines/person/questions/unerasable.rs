@@ -1,11 +1,12 @@
 //! Finds the recordings that hold people's rows and can never erase them.
 
-use super::link::Takes;
-use super::{defaults, map};
 use crate::attachment::lapse::Lapse;
 use crate::attachment::module_script;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::is_unerasable_by_default;
+use crate::engines::person::map;
+use crate::engines::person::map::defaults;
+use crate::engines::person::map::link::Takes;
 use crate::error;
 use crate::pg::catalog;
 use crate::state::module_tables;

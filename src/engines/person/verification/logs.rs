@@ -1,18 +1,18 @@
 //! Counts the entries that still have something of a person. It finds their rows as an erasure does, but through every column
 //! that can name the person, and in recordings that are not erasable too.
 
-use super::attribution::{Attribution, Holder};
-use super::column_names::refers_to;
-use super::defaults;
-use super::discovery::{Discovery, Reason};
-use super::found::{FoundKeys, KeyOrigin};
-use super::link::Link;
-use super::lives::{Fate, Life};
-use super::search::{self, Values};
-use super::spec::{Holds, Id};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::Recorded;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::person::erasure::attribution::{Attribution, Holder};
+use crate::engines::person::erasure::discovery::{Discovery, Reason};
+use crate::engines::person::erasure::found::{FoundKeys, KeyOrigin};
+use crate::engines::person::erasure::logged_rows::{Fate, Life};
+use crate::engines::person::map::column_names::refers_to;
+use crate::engines::person::map::defaults;
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::search::{self, Values};
+use crate::engines::person::spec::{Holds, Id};
 use crate::error::person as errors;
 use crate::ordering::set_of;
 use crate::pg::catalog::lookup::Name;

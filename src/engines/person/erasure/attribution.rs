@@ -2,12 +2,12 @@
 //! who still exists. A child follows its parent of that time.
 
 use super::discovery::Discovery;
-use super::foreign_keys::{ForeignKeys, Parent, Place};
-use super::link::{Link, Takes};
-use super::lives::{Life, LoggedRows, RowVersion};
-use super::search::{self, Person, Value, Values};
-use super::spec::{Holds, Id};
+use super::logged_rows::{Life, LoggedRows, RowVersion};
 use crate::attachment::argument;
+use crate::engines::person::map::foreign_keys::{ForeignKeys, Parent, Place};
+use crate::engines::person::map::link::{Link, Takes};
+use crate::engines::person::map::search::{self, Person, Value, Values};
+use crate::engines::person::spec::{Holds, Id};
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::owner_rights::as_owner;
 use std::cell::{OnceCell, RefCell};

@@ -1,9 +1,9 @@
 //! Remembers erased people in `community_state.erasure`, because applications delete the rest of their rows later.
 
 use super::found::{FoundKeys, KeyOrigin};
-use super::map::as_modules_owner;
-use super::search::Value;
 use crate::attachment::argument;
+use crate::engines::person::map::as_modules_owner;
+use crate::engines::person::map::search::Value;
 use crate::pg::catalog::{self, Required, written};
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;

@@ -1,13 +1,13 @@
 //! Finds the rows whose last person is the one to erase. It passes the person's ids down the links, and searches the logs
 //! once for each level of parents that only the logs still have.
 
-use super::link::{Link, Takes};
-use super::lives::{self, Fate, Life, LoggedRows};
-use super::search::{self, Person, Referenced, Value, Values, Visit};
+use super::logged_rows::{self, Fate, Life, LoggedRows};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::row_key;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
+use crate::engines::person::map::link::{Link, Takes};
+use crate::engines::person::map::search::{self, Person, Referenced, Value, Values, Visit};
 use crate::ordering::set_of;
 use crate::pg::catalog;
 use crate::pg::catalog::lookup::Name;
@@ -252,7 +252,7 @@ fn is_wanted(link: &Link, wanted: &BTreeSet<Value>, last: &Value, life: &Life) -
 
 /// Returns the values by which a child refers to the row. `own` are the places of the columns that lead to the person.
 fn values_for(child: &Link, rows: &LoggedRows, life: &Life, own: &[usize]) -> Vec<Value> {
-    let places = rows.places(&lives::referenced(child));
+    let places = rows.places(&logged_rows::referenced(child));
     let last = |places| life.values(places).next_back().map(|(value, _)| value);
     if !child.is_owned {
         return Vec::from_iter(last(&places));

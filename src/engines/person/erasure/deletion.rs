@@ -4,16 +4,16 @@
 //! before the commit, when every cascade has written its entries. It finds rows in the log, so it also reaches those
 //! that were deleted earlier, as by an ORM that deletes the children first.
 
-use super::defaults;
 use super::discovery::{Discovery, Reason};
-use super::foreign_keys::Place;
 use super::found::FoundKeys;
 use super::job::{self, Job};
-use super::link::{Link, Takes};
 use super::notes::{self, NoteKind};
-use super::search::{self, Person, Visit};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::person::map::defaults;
+use crate::engines::person::map::foreign_keys::Place;
+use crate::engines::person::map::link::{Link, Takes};
+use crate::engines::person::map::search::{self, Person, Visit};
 use crate::error::person as errors;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::context::{SAFE_SEARCH_PATH, message_start, with_settings};

@@ -1,9 +1,17 @@
 //! Reads and changes the map of personal data.
 
-use super::defaults;
-use super::foreign_keys;
-use super::foreign_keys::ForeignKeys;
-use super::link::Link;
+pub mod column_names;
+pub mod declare;
+pub mod defaults;
+pub mod foreign_keys;
+pub mod former;
+pub mod link;
+pub mod migrations;
+pub mod people;
+pub mod search;
+
+use self::foreign_keys::ForeignKeys;
+use self::link::Link;
 use super::spec::Entry;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store, trigger};

@@ -3,10 +3,10 @@
 use super::column_names::{model_of, only_acts, refers_to};
 use super::foreign_keys::{self, ForeignKeys, Place};
 use super::link::{Link, Withheld};
-use super::spec::{Holds, Id, People};
 use crate::attachment::secrets::table_looks_secret;
 use crate::attachment::store;
 use crate::attachment::table::Table;
+use crate::engines::person::spec::{Holds, Id, People};
 use crate::pg::catalog;
 use crate::pg::catalog::constraints::KeyAction;
 use pgrx::pg_sys::Oid;

@@ -1,9 +1,9 @@
 //! The values that lead to a person's rows. They are kept by their origin and not by their link, so they outlast a rename
 //! and a change of the map.
 
-use super::link::Link;
-use super::search::{Value, Values};
 use crate::attachment::table::Table;
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::search::{Value, Values};
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, HashMap};

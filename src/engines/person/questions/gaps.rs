@@ -1,20 +1,20 @@
 //! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
 
-use super::column_names::{has_role_of_person, is_named_after, names_a_doer, refers_to};
-use super::defaults::{self, Declared};
-use super::foreign_keys::{ForeignKeys, Place, Reference};
-use super::job;
-use super::link::{Link, Takes, Withheld};
-use super::lives::LoggedRows;
-use super::map::{self, as_modules_owner};
-use super::questions::{
-    OTHERWISE, Question, about, dismissal, holds_call, parent_call, type_column,
-};
-use super::spec::{Holds, Id};
+use super::wording::{OTHERWISE, Question, about, dismissal, holds_call, parent_call, type_column};
 use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::audit::log_copies::Recorded;
+use crate::engines::person::erasure::job;
+use crate::engines::person::erasure::logged_rows::LoggedRows;
+use crate::engines::person::map::column_names::{
+    has_role_of_person, is_named_after, names_a_doer, refers_to,
+};
+use crate::engines::person::map::defaults::{self, Declared};
+use crate::engines::person::map::foreign_keys::{ForeignKeys, Place, Reference};
+use crate::engines::person::map::link::{Link, Takes, Withheld};
+use crate::engines::person::map::{self, as_modules_owner};
+use crate::engines::person::spec::{Holds, Id};
 use crate::ordering::OrderBy;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self, Required, columns};

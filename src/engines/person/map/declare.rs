@@ -2,10 +2,11 @@
 
 use super::foreign_keys::ForeignKeys;
 use super::link::Link;
-use super::spec::{Entry, Holds, Role};
-use super::{defaults, export, former, map};
+use super::{defaults, former};
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, secrets};
+use crate::engines::person::spec::{Entry, Holds, Role};
+use crate::engines::person::{export, map};
 use crate::error::{self, person as errors};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;

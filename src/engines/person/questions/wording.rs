@@ -2,12 +2,12 @@
 //!
 //! A hint is valid SQL. Run unchanged, it changes no export and no erasure: every call that would stands in a comment.
 
-use super::column_names::{is_type_of, model_of, only_acts};
-use super::defaults::{self, Declared};
-use super::foreign_keys::ForeignKeys;
-use super::link::{Link, Takes, Withheld};
 use crate::attachment::table::Table;
 use crate::attachment::trigger;
+use crate::engines::person::map::column_names::{is_type_of, model_of, only_acts};
+use crate::engines::person::map::defaults::{self, Declared};
+use crate::engines::person::map::foreign_keys::ForeignKeys;
+use crate::engines::person::map::link::{Link, Takes, Withheld};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{columns, quote_ident, quote_literal};
 
@@ -188,7 +188,7 @@ pub(super) fn type_column(table: &Table, column: &str) -> Option<String> {
 }
 
 /// Checks whether the column names the chosen person of a mutual choice, who must not learn of the row.
-pub(super) fn is_target_of_choice(link: &Link) -> bool {
+pub fn is_target_of_choice(link: &Link) -> bool {
     let arguments = trigger::on(&[link.table.oid]).into_iter();
     let mut arguments =
         arguments.filter_map(|one| serde_json::from_str::<serde_json::Value>(&one.argument).ok());

@@ -2,10 +2,10 @@
 
 use super::column_names::{is_creator, is_named_like_an_id, only_acts};
 use super::foreign_keys::{ForeignKeys, Parent, Place};
-use super::spec::{Entry, Holds, Id, Role};
 use crate::attachment::secrets;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
+use crate::engines::person::spec::{Entry, Holds, Id, Role};
 use crate::ordering::map_of;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::lookup::Name;
