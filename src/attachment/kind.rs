@@ -144,6 +144,11 @@ pub trait Hooks: Argument {
         Vec::new()
     }
 
+    /// Checks whether the person whom a column names must not learn of the row. No hint offers an export by that column.
+    fn hides_rows_from(&self, _column: &str) -> bool {
+        false
+    }
+
     /// Returns a view through which the engine reads. A view keeps its column when another one takes the name.
     fn source_view(&self, _table: &Table) -> Option<Oid> {
         None

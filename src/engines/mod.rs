@@ -23,6 +23,8 @@ use crate::pg::rows::jsonb_text::JsonbText;
 use audit::recording::setup::{self, RecordingRequest};
 use audit::tables::selection::TablesRequest;
 use audit::undo::restore::{self, RestoreRequest};
+use person::map::link::Link;
+use person::spec::Role;
 use pgrx::prelude::*;
 
 /// Returns every kind of attachment.
@@ -62,7 +64,7 @@ pub fn create(name: &str, columns: &[String]) -> bool {
     shapes.any(|shape| shape.fits(name, columns))
 }
 
-// These functions of the audit engine lie here, because they ask other engines about the tables.
+// These functions lie here, because they ask other engines about the tables.
 
 #[pg_extern]
 fn audit_changes(
@@ -155,4 +157,31 @@ fn restore_row(
         },
     };
     JsonbText(restore::restore(&request, &all()))
+}
+
+#[pg_extern]
+fn declare_people(
+    table: Option<Regclass>,
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(column_name, String),
+        name!(exported, bool),
+        name!(exclude, Vec<String>),
+        name!(erasure, Option<String>),
+    ),
+> {
+    let table = required(table, "table").oid();
+    let links = person::map::people::declare(table, &all());
+    person::questions::unerasable::warn_of_map(table);
+    TableIterator::new(links.into_iter().map(|Link { table, entry, .. }| {
+        (
+            table.name.to_string(),
+            entry.key(),
+            entry.exported,
+            entry.columns_with(Role::Excluded),
+            entry.erasure,
+        )
+    }))
 }

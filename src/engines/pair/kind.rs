@@ -117,6 +117,10 @@ impl Hooks for MutualChoice {
         }
     }
 
+    fn hides_rows_from(&self, column: &str) -> bool {
+        self.target == column
+    }
+
     fn derives(&self, choices: &Table) -> Vec<Derived> {
         let (source, matches) = (choices.oid, choices.beside(&self.schema, &self.matches));
         let matches = matches

@@ -3,7 +3,8 @@
 use crate::pg::catalog::constraints::KeyAction;
 
 use super::map;
-use super::map::link::{Link, Takes, Withheld};
+use super::map::case::{LinkCase, Takes};
+use super::map::link::{Link, Withheld};
 use super::spec::Holds;
 use crate::engines::audit::log_copies::Recorded;
 use crate::error::person as errors;
@@ -20,12 +21,14 @@ pub fn warn_of_narrower_defaults() {
             Some(Withheld::Secret) => {
                 "the export leaves out its rows, because the table seems to hold secrets"
             }
-            None if link.is_lone_creator() => "an erasure leaves the entries of live rows",
+            None if link.case == LinkCase::LoneCreator => {
+                "an erasure leaves the entries of live rows"
+            }
             _ => continue,
         };
         errors::new_default(
             &link.table.name.to_string(),
-            &link.place.1,
+            &link.column.name,
             change,
             &link.call(true),
         )
@@ -41,8 +44,13 @@ pub fn warn_of_new_defaults() {
             &link,
             !link.people.is_empty() || recorded.contains(&link.table.oid),
         ) {
-            errors::new_default(&link.table.name.to_string(), &link.place.1, change, &call)
-                .report(PgLogLevel::WARNING);
+            errors::new_default(
+                &link.table.name.to_string(),
+                &link.column.name,
+                change,
+                &call,
+            )
+            .report(PgLogLevel::WARNING);
         }
     }
 }
@@ -50,27 +58,27 @@ pub fn warn_of_new_defaults() {
 /// Returns what has changed for the link's rows, and the call that restores it.
 fn change(link: &Link, can_be_erased: bool) -> Option<(&'static str, String)> {
     const MORE: &str = "an erasure now takes the entries of its deleted rows";
-    if !link.is_default {
+    if !link.is_default() {
         let is_new = link.action.is_none()
             && link.entry.holds == Holds::Person
             && link.takes() == Takes::Deleted;
         return (is_new && can_be_erased).then(|| (MORE, link.call_that_keeps()));
     }
     let refuses = link.action == Some(KeyAction::Refuse);
-    match (link.only_acts, link.has_company) {
-        (true, false) => Some((
+    match link.case {
+        LinkCase::LoneActor => Some((
             "the export leaves out its rows, and an erasure takes no live row",
             link.call(true),
         )),
-        (true, true) if link.is_nullable && refuses => {
+        LinkCase::FurtherActor if link.is_nullable && refuses => {
             Some(("an erasure leaves its rows", link.call(false)))
         }
         _ if link.takes() == Takes::Named && link.is_nullable => Some((
             "an erasure leaves live rows that no longer name the person",
             link.call(true),
         )),
-        _ if link.withheld == Some(Withheld::Indirect) && refuses => {
-            let (table, key) = (link.table.literal(), quote_literal(&link.place.1));
+        LinkCase::Child if refuses => {
+            let (table, key) = (link.table.literal(), quote_literal(&link.column.name));
             Some((
                 MORE,
                 format!("declare_personal_data({table}, {key}, holds => 'nobody')"),

@@ -2,7 +2,7 @@
 
 use super::map;
 use super::map::defaults;
-use super::map::foreign_keys::ForeignKeys;
+use super::map::foreign_keys::{ColumnRef, ForeignKeys};
 use super::map::link::Link;
 use super::spec::{Entry, Holds, Id, People};
 use crate::attachment::kind::{Engine, Hooks, Kind};
@@ -74,7 +74,7 @@ impl Kind for Entry {
             // These refuse no migration, because `pg_restore --clean` drops foreign keys before triggers.
             Holds::Parent | Holds::Owned => {
                 let parent = ForeignKeys::of_table(table.oid)
-                    .parent(&(table.oid, key.name.clone()))
+                    .parent(&ColumnRef::new(table.oid, &key.name))
                     .map(|parent| parent.table);
                 let declared = self.parent.as_deref().and_then(Table::parse);
                 if let Some(parent) = &declared {
@@ -166,7 +166,7 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
         Holds::Person => {
             let id = link
                 .table
-                .column(&link.place.1)
+                .column(&link.column.name)
                 .and_then(|key| Id::of(key.base_type));
             !link.people.is_empty() || matches!(id, Some(Id::Uuid | Id::Text))
         }
@@ -176,7 +176,7 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
     let mut open = Vec::from_iter(
         links
             .iter()
-            .filter(|link| link.place == (table, column.to_owned())),
+            .filter(|link| link.column == ColumnRef::new(table, column)),
     );
     let mut seen = Vec::new();
     while let Some(link) = open.pop() {

@@ -4,10 +4,8 @@
 //! dumped, renamed and dropped with the table. In a module's tables, each foreign key to a person is an entry by itself.
 //! So is each foreign key to a declared table of people. Deleting a person erases the copies in erasable recordings.
 //!
-//! An erasure is a `job`. It follows the links of the `map`, and the `former` ones that `migrations` saw end. `discovery`
-//! passes the person's ids down these links through the logs, whose entries `lives` groups into rows. `attribution` then
-//! decides whose each entry is, and only after that does the job erase. `verify` reads the logs in the same way.
-//! `gaps` finds what the map cannot know, and `questions` words it for `status()`.
+//! The `map` lists the columns that lead to a person. `export` follows them through the tables, and `erasure` through the
+//! logs. `verification` searches both for the rest. `questions` asks in `status()` about what the map cannot know.
 
 pub mod compat;
 mod erasure;
@@ -18,7 +16,9 @@ pub mod questions;
 pub mod spec;
 mod verification;
 
-use self::erasure::{deletion, due, notes, request};
+use self::erasure::deletion::{self, DeletedFrom};
+use self::erasure::{due, notes, request};
+use self::map::foreign_keys::ColumnRef;
 use self::map::link::Link;
 use self::map::{declare, former, people};
 use self::questions::unerasable;
@@ -191,7 +191,7 @@ fn personal_data() -> TableIterator<
         name!(stays, bool),
     ),
 > {
-    let links = map::links().into_iter().filter(|link| !link.is_owned);
+    let links = map::links().into_iter().filter(|link| !link.is_owned());
     TableIterator::new(links.map(|Link { table, entry, .. }| {
         (
             table.name.to_string(),
@@ -212,33 +212,6 @@ fn export_person_as_text(
     person: Option<Uuid>,
 ) -> TableIterator<'static, (name!(table_name, String), name!(data, String))> {
     TableIterator::new(export::export(person))
-}
-
-#[pg_extern]
-fn declare_people(
-    table: Option<Regclass>,
-) -> TableIterator<
-    'static,
-    (
-        name!(table_name, String),
-        name!(column_name, String),
-        name!(exported, bool),
-        name!(exclude, Vec<String>),
-        name!(erasure, Option<String>),
-    ),
-> {
-    let table = required(table, "table").oid();
-    let links = people::declare(table);
-    unerasable::warn_of_map(table);
-    TableIterator::new(links.into_iter().map(|Link { table, entry, .. }| {
-        (
-            table.name.to_string(),
-            entry.key(),
-            entry.exported,
-            entry.columns_with(Role::Excluded),
-            entry.erasure,
-        )
-    }))
 }
 
 #[pg_extern]
@@ -264,7 +237,11 @@ fn export_person_of(
 #[pg_extern(stable, strict)]
 fn account_deleted(account: Uuid) -> bool {
     let note = |accounts: &pg_sys::Oid| {
-        deletion::note(((*accounts, "id".to_owned()), None), |column| {
+        let source = DeletedFrom {
+            key: ColumnRef::new(*accounts, "id"),
+            people: None,
+        };
+        deletion::note(source, |column| {
             (column == "id").then(|| account.to_string())
         });
     };

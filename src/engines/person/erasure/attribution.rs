@@ -2,10 +2,11 @@
 //! who still exists. A child follows its parent of that time.
 
 use super::discovery::Discovery;
-use super::logged_rows::{Life, LoggedRows, RowVersion};
+use super::logged_rows::{LoggedRows, RowHistory, RowVersion};
 use crate::attachment::argument;
-use crate::engines::person::map::foreign_keys::{ForeignKeys, Parent, Place};
-use crate::engines::person::map::link::{Link, Takes};
+use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys, Parent};
+use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Value, Values};
 use crate::engines::person::spec::{Holds, Id};
 use crate::pg::catalog::{self, quote_ident};
@@ -33,7 +34,7 @@ pub struct Attribution<'a> {
     discovery: &'a Discovery<'a>,
     values: &'a Values,
     /// The key of the table of people.
-    people: &'a Place,
+    people: &'a ColumnRef,
     existing: RefCell<HashMap<String, bool>>,
     /// For each link to owned rows, the values to which another person's row refers too.
     shared: Vec<OnceCell<HashSet<Value>>>,
@@ -43,7 +44,7 @@ impl<'a> Attribution<'a> {
     pub fn new(
         discovery: &'a Discovery<'a>,
         values: &'a Values,
-        people: &'a Place,
+        people: &'a ColumnRef,
     ) -> Attribution<'a> {
         Attribution {
             discovery,
@@ -57,15 +58,17 @@ impl<'a> Attribution<'a> {
     /// Returns the versions that the erasure takes of a row that a link has found.
     pub fn taken<'l>(
         &self,
-        number: usize,
+        link_index: usize,
         rows: &LoggedRows,
-        life: &'l Life,
+        history: &'l RowHistory,
     ) -> Vec<&'l RowVersion> {
-        let link = &self.discovery.links[number];
-        let last = life.values(&rows.places(&link.columns())).next_back();
-        let is_others =
-            last.is_some_and(|(value, moment)| self.holder(number, value, moment) == Holder::Other);
-        if is_others || self.was_handed_on(link, rows, life) {
+        let link = &self.discovery.links[link_index];
+        let last = history
+            .values(&rows.column_indexes(&link.columns()))
+            .next_back();
+        let is_others = last
+            .is_some_and(|(value, moment)| self.holder(link_index, value, moment) == Holder::Other);
+        if is_others || self.was_handed_on(link, rows, history) {
             return Vec::new();
         }
         // While a new column was still empty, the column that it replaced said whose the row was.
@@ -77,11 +80,12 @@ impl<'a> Attribution<'a> {
                 .map(|(other, _)| self.holder_of(other, rows, version))
                 .max()
         };
-        let is_taken = |version: &&RowVersion| match self.holder_of(number, rows, version) {
+        let is_taken = |version: &&RowVersion| match self.holder_of(link_index, rows, version) {
             Holder::Nobody => replaced(version) != Some(Holder::Other),
             holder => holder == Holder::Person,
         };
-        life.versions
+        history
+            .versions
             .iter()
             .filter(|version| version.moment <= link.until())
             .filter(is_taken)
@@ -89,34 +93,34 @@ impl<'a> Attribution<'a> {
     }
 
     /// Returns the one whom a link names before or after a change. So the entry that hands a row to the person is the person's.
-    pub fn holder_of(&self, number: usize, rows: &LoggedRows, version: &RowVersion) -> Holder {
-        let places = rows.places(&self.discovery.links[number].columns());
-        let mut values = Vec::from_iter(version.values(&places).into_iter().flatten());
+    pub fn holder_of(&self, link_index: usize, rows: &LoggedRows, version: &RowVersion) -> Holder {
+        let indexes = rows.column_indexes(&self.discovery.links[link_index].columns());
+        let mut values = Vec::from_iter(version.values(&indexes).into_iter().flatten());
         values.dedup();
         let holders = values
             .into_iter()
-            .map(|value| self.holder(number, value, version.moment));
+            .map(|value| self.holder(link_index, value, version.moment));
         holders.max().unwrap_or(Holder::Nobody)
     }
 
     /// Checks whether a column that outlasted the link has named the person, and last another one.
-    fn was_handed_on(&self, link: &Link, rows: &LoggedRows, life: &Life) -> bool {
+    fn was_handed_on(&self, link: &Link, rows: &LoggedRows, history: &RowHistory) -> bool {
         let mut successors = self
             .links_of(rows)
             .filter(|(_, other)| other.until() > link.until());
-        successors.any(|(number, successor)| {
-            let places = rows.places(&successor.columns());
-            let mut values = life.values(&places).map(|(value, _)| value);
+        successors.any(|(link_index, successor)| {
+            let indexes = rows.column_indexes(&successor.columns());
+            let mut values = history.values(&indexes).map(|(value, _)| value);
             values
                 .next_back()
-                .is_some_and(|last| self.names_other(number, &last))
-                && values.any(|value| self.is_found(number, &value))
+                .is_some_and(|last| self.names_other(link_index, &last))
+                && values.any(|value| self.is_found(link_index, &value))
         })
     }
 
-    fn names_other(&self, number: usize, value: &Value) -> bool {
-        !self.is_found(number, value)
-            && self.stranger(&self.discovery.links[number], value) == Holder::Other
+    fn names_other(&self, link_index: usize, value: &Value) -> bool {
+        !self.is_found(link_index, value)
+            && self.stranger(&self.discovery.links[link_index], value) == Holder::Other
     }
 
     fn links_of(&self, rows: &LoggedRows) -> impl Iterator<Item = (usize, &Link)> {
@@ -126,23 +130,26 @@ impl<'a> Attribution<'a> {
         })
     }
 
-    fn is_found(&self, number: usize, value: &Value) -> bool {
-        self.values[number].contains(value)
-            || self.discovery.found[number].spellings.contains(value)
+    fn is_found(&self, link_index: usize, value: &Value) -> bool {
+        self.values[link_index].contains(value)
+            || self.discovery.found[link_index].spellings.contains(value)
     }
 
     /// Follows a value up through its parents, as they were at a time.
-    fn holder(&self, number: usize, value: Value, moment: i64) -> Holder {
+    fn holder(&self, link_index: usize, value: Value, moment: i64) -> Holder {
         let mut holder = Holder::Nobody;
         let mut seen = HashSet::new();
-        let mut open = vec![(number, value)];
-        while let Some((number, value)) = open.pop().filter(|_| holder != Holder::Person) {
+        let mut open = vec![(link_index, value)];
+        while let Some((link_index, value)) = open.pop() {
+            if holder == Holder::Person {
+                break;
+            }
             pgrx::check_for_interrupts!();
-            let link = &self.discovery.links[number];
-            let state = match self.is_found(number, &value) {
+            let link = &self.discovery.links[link_index];
+            let state = match self.is_found(link_index, &value) {
                 false => Some(ParentState::Known(self.stranger(link, &value))),
-                true if link.is_owned => self
-                    .is_shared(number, &value)
+                true if link.is_owned() => self
+                    .is_shared(link_index, &value)
                     .then_some(ParentState::Known(Holder::Other)),
                 true => self.parent_at(link, &value, moment),
             };
@@ -183,30 +190,30 @@ impl<'a> Attribution<'a> {
         rows.logs
             .iter()
             .find(|logged| is_dropped || moment <= logged.until)?;
-        let lives = rows.lives(&key_of(rows, parent, value)?);
-        let life = lives
+        let histories = rows.histories(&key_of(rows, parent, value)?);
+        let history = histories
             .iter()
-            .rfind(|life| life.versions[0].moment <= moment)
-            .or(lives.first())?;
+            .rfind(|history| history.versions[0].moment <= moment)
+            .or(histories.first())?;
         let last_end = self.links_of(rows).map(|(_, link)| link.until()).max()?;
         let mut leading = Vec::new();
         let mut others = Vec::new();
-        for (number, link) in self
+        for (link_index, link) in self
             .links_of(rows)
             .filter(|(_, link)| link.until() >= moment.min(last_end))
         {
-            let places = rows.places(&link.columns());
-            let then = life.values_at(&places, moment).into_iter();
-            match life
-                .values(&places)
+            let indexes = rows.column_indexes(&link.columns());
+            let then = history.values_at(&indexes, moment).into_iter();
+            match history
+                .values(&indexes)
                 .next_back()
-                .is_some_and(|(last, _)| self.is_found(number, &last))
+                .is_some_and(|(last, _)| self.is_found(link_index, &last))
             {
-                true if self.was_handed_on(link, rows, life) => {
+                true if self.was_handed_on(link, rows, history) => {
                     return Some(ParentState::Known(Holder::Other));
                 }
-                true => leading.push(Vec::from_iter(then.map(|value| (number, value)))),
-                false => others.extend(then.map(|value| self.names_other(number, &value))),
+                true => leading.push(Vec::from_iter(then.map(|value| (link_index, value)))),
+                false => others.extend(then.map(|value| self.names_other(link_index, &value))),
             }
         }
         match (leading.concat(), leading.is_empty()) {
@@ -218,49 +225,50 @@ impl<'a> Attribution<'a> {
         }
     }
 
-    fn is_shared(&self, number: usize, value: &Value) -> bool {
-        self.shared[number]
-            .get_or_init(|| self.read_shared(number))
+    fn is_shared(&self, link_index: usize, value: &Value) -> bool {
+        self.shared[link_index]
+            .get_or_init(|| self.read_shared(link_index))
             .contains(value)
     }
 
     /// Returns the keys of the owned rows to which a live row of another person refers.
-    fn read_shared(&self, number: usize) -> HashSet<Value> {
+    fn read_shared(&self, link_index: usize) -> HashSet<Value> {
         let links = self.discovery.links;
-        let owned = &links[number];
-        let condition = |link: &Link, number: usize| {
+        let owned = &links[link_index];
+        let condition = |link: &Link, link_index: usize| {
             search::condition(
                 link,
-                &Vec::from_iter(self.values[number].iter().cloned()),
+                &Vec::from_iter(self.values[link_index].iter().cloned()),
                 &Person::default(),
             )
         };
         let keys = ForeignKeys::read();
         let mut shared = HashSet::new();
-        for key in keys.0.iter().filter(|key| key.to == owned.place) {
+        for key in keys.iter().filter(|key| key.parent == owned.column) {
             let own = links.iter().enumerate().filter(|(_, link)| {
-                link.table.oid == key.from.0 && link.ended.is_none() && !link.is_acting()
+                link.table.oid == key.child.table && link.ended.is_none() && !link.is_acting()
             });
             let Some((_, first)) = own.clone().next() else {
                 continue;
             };
             let referring =
-                Link::of_default(first.table.clone(), &key.from.1, Holds::Parent, &keys);
+                Link::of_default(first.table.clone(), &key.child.name, Holds::Parent, &keys);
             let columns = referring
                 .columns()
                 .into_iter()
                 .map(|column| format!("t.{}::text", quote_ident(&column.name)));
-            let sql = format!(
-                "SELECT ARRAY[{}] FROM {} t WHERE {} AND ({}) AND ({}) IS NOT TRUE",
-                Vec::from_iter(columns).join(", "),
-                first.table.name,
-                condition(&referring, number),
-                search::any_of(
-                    own.clone()
-                        .map(|(_, link)| format!("t.{} IS NOT NULL", quote_ident(&link.place.1)))
-                ),
-                search::any_of(own.map(|(number, link)| condition(link, number))),
-            );
+            let sql =
+                format!(
+                    "SELECT ARRAY[{}] FROM {} t WHERE {} AND ({}) AND ({}) IS NOT TRUE",
+                    Vec::from_iter(columns).join(", "),
+                    first.table.name,
+                    condition(&referring, link_index),
+                    search::any_of(own.clone().map(|(_, link)| format!(
+                        "t.{} IS NOT NULL",
+                        quote_ident(&link.column.name)
+                    ))),
+                    search::any_of(own.map(|(link_index, link)| condition(link, link_index))),
+                );
             shared.extend(as_owner(first.table.owner, || {
                 catalog::values::<Value>(&sql, &[])
             }));

@@ -10,9 +10,10 @@ use super::job::{self, Job};
 use super::notes::{self, NoteKind};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::defaults;
-use crate::engines::person::map::foreign_keys::Place;
-use crate::engines::person::map::link::{Link, Takes};
+use crate::engines::person::map::foreign_keys::ColumnRef;
+use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Visit};
 use crate::error::person as errors;
 use crate::pg::catalog::constraints::KeyAction;
@@ -21,16 +22,22 @@ use crate::pg::transaction;
 use crate::pg::transaction::deferred::{self, Stage};
 use pgrx::pg_sys::{Oid, TimestampTz, TransactionId};
 use std::cell::RefCell;
+use std::collections::HashMap;
 use std::rc::Rc;
 
-/// The key of a table of people, and the table's OID unless it is that of the accounts.
-pub type Source = (Place, Option<Oid>);
+/// The table from which a person was deleted.
+#[derive(Clone, PartialEq)]
+pub struct DeletedFrom {
+    pub key: ColumnRef,
+    /// The declared table of people, or `None` for the accounts.
+    pub people: Option<Oid>,
+}
 
 struct Deleted {
     by: TransactionId,
     /// An engine deleted the person in a restricted context, and erases right after its DELETE.
     is_early: bool,
-    source: Source,
+    source: DeletedFrom,
     id: String,
     /// The keys of the parent rows, as far as the tables showed them.
     values: FoundKeys,
@@ -41,7 +48,8 @@ struct DeletedPeople {
     transaction: Option<TransactionId>,
     deleted: Vec<Deleted>,
     /// Reading the map is slow, so the statements of one client message share the result.
-    links: Vec<((TimestampTz, Option<Oid>), Rc<[Link]>)>,
+    links: HashMap<Option<Oid>, Rc<[Link]>>,
+    message_start: TimestampTz,
 }
 
 thread_local! {
@@ -49,7 +57,7 @@ thread_local! {
 }
 
 /// Notes a person whose row was just deleted. `old` returns a column of that row.
-pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
+pub fn note(source: DeletedFrom, old: impl Fn(&str) -> Option<String>) {
     let by = transaction::current();
     if NOTED.with_borrow(|noted| noted.transaction != transaction::id()) {
         NOTED.set(DeletedPeople {
@@ -57,8 +65,8 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
             ..DeletedPeople::default()
         });
     }
-    let links = cached_links(source.1);
-    let Some(id) = old(&source.0.1).filter(|_| !links.is_empty()) else {
+    let links = cached_links(source.people);
+    let Some(id) = old(&source.key.name).filter(|_| !links.is_empty()) else {
         return;
     };
     let person = Person {
@@ -71,7 +79,7 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
         if visit.link.action == Some(KeyAction::Reset) && visit.link.takes() == Takes::Deleted {
             return Vec::new();
         }
-        if visit.link.place != source.0 {
+        if visit.link.column != source.key {
             return search::read_table(visit, &person);
         }
         let value = |key: &[String]| key.iter().map(|column| old(column)).collect();
@@ -88,7 +96,7 @@ pub fn note(source: Source, old: impl Fn(&str) -> Option<String>) {
         false => Vec::new(),
     };
     let discovery = source
-        .1
+        .people
         .is_none()
         .then(|| Discovery::new(&links, Reason::Deletion, logs_of_parent));
     let mut discovery = discovery.filter(|discovery| !discovery.tables.is_empty());
@@ -123,21 +131,16 @@ pub fn forget_links() {
 }
 
 fn cached_links(people: Option<Oid>) -> Rc<[Link]> {
-    let key = (message_start(), people);
     let known = NOTED.with_borrow_mut(|noted| {
-        noted.links.retain(|((time, _), _)| *time == key.0);
-        Some(
-            noted
-                .links
-                .iter()
-                .find(|(other, _)| *other == key)?
-                .1
-                .clone(),
-        )
+        if noted.message_start != message_start() {
+            noted.message_start = message_start();
+            noted.links.clear();
+        }
+        noted.links.get(&people).cloned()
     });
     known.unwrap_or_else(|| {
         let links = Rc::<[Link]>::from(job::links(people));
-        NOTED.with_borrow_mut(|noted| noted.links.push((key, links.clone())));
+        NOTED.with_borrow_mut(|noted| noted.links.insert(people, links.clone()));
         links
     })
 }
@@ -154,22 +157,25 @@ fn erase_noted() {
     }
 }
 
-fn erase(source: &Source, mut deleted: Vec<Deleted>) {
+fn erase(source: &DeletedFrom, mut deleted: Vec<Deleted>) {
     // A later statement of the transaction may have renamed the key.
-    let Some(people) = source.1.map_or(Some(source.0.clone()), defaults::key_of) else {
+    let Some(people) = source
+        .people
+        .map_or(Some(source.key.clone()), defaults::key_of)
+    else {
         return errors::people_gone().report(pgrx::PgLogLevel::WARNING);
     };
     // An id has a row again after an UPDATE that moved it to another partition.
     let present = search::present(&people, deleted.iter().map(|one| one.id.clone()).collect());
     deleted.retain(|one| !present.contains(&one.id));
-    let links = job::links(source.1);
+    let links = job::links(source.people);
     let mut job = Job::new(&links, people, Reason::Deletion);
     if let Some(log) = job.log_that(LoggedTable::waits) {
         if !notes::exists() {
             crate::error::raise(errors::erasure_waits(&log));
         }
         for one in deleted {
-            notes::write(source.0.0, &one.id, one.values, NoteKind::Waiting);
+            notes::write(source.key.table, &one.id, one.values, NoteKind::Waiting);
         }
         return;
     }
@@ -183,7 +189,7 @@ fn erase(source: &Source, mut deleted: Vec<Deleted>) {
         .fold(FoundKeys::default(), FoundKeys::with);
     let added = job.run(&person, known.clone()).without(&known);
     for one in deleted {
-        notes::write(source.0.0, &one.id, one.values, NoteKind::Deleted);
+        notes::write(source.key.table, &one.id, one.values, NoteKind::Deleted);
     }
-    notes::add(source.0.0, person.ids, added);
+    notes::add(source.key.table, person.ids, added);
 }

@@ -1,12 +1,13 @@
 //! Finds the rows whose last person is the one to erase. It passes the person's ids down the links, and searches the logs
 //! once for each level of parents that only the logs still have.
 
-use super::logged_rows::{self, Fate, Life, LoggedRows};
+use super::logged_rows::{self, LoggedRows, RowHistory, RowStatus};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::row_key;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
-use crate::engines::person::map::link::{Link, Takes};
+use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Referenced, Value, Values, Visit};
 use crate::ordering::set_of;
 use crate::pg::catalog;
@@ -75,7 +76,7 @@ pub struct LinkRows {
     pub keys: BTreeSet<String>,
     /// The rows of the table that lead to the person now.
     pub live: BTreeSet<String>,
-    /// The rows that go with the person, each with the place of that life.
+    /// The rows that go with the person, each with the index of that history.
     pub going: BTreeSet<(String, usize)>,
     /// The last values of these, as entries spell them. They can differ as text from the equal ones of the search.
     pub spellings: BTreeSet<Value>,
@@ -112,10 +113,12 @@ impl<'a> Discovery<'a> {
         }
     }
 
-    /// Returns each link that has entries, with its number and its table's rows.
+    /// Returns each link that has entries, with its index and its table's rows.
     pub fn logged_links(&self) -> impl Iterator<Item = (usize, &Link, &LoggedRows)> {
         let links = self.links.iter().enumerate();
-        links.filter_map(|(number, link)| Some((number, link, self.tables.get(&link.table.name)?)))
+        links.filter_map(|(link_index, link)| {
+            Some((link_index, link, self.tables.get(&link.table.name)?))
+        })
     }
 
     /// Completes the values of the `parent` links from the logs.
@@ -161,47 +164,47 @@ impl<'a> Discovery<'a> {
         };
         keys.extend(live.iter().cloned());
         rows.read(&keys);
-        let places = rows.places(&link.columns());
+        let indexes = rows.column_indexes(&link.columns());
         let wanted = set_of(visit.values.iter().cloned());
-        let found = &mut self.found[visit.number];
+        let found = &mut self.found[visit.link_index];
         let mut referenced = vec![Vec::new(); visit.children.len()];
         let mut going = Vec::new();
         for key in &keys {
-            for (number, life) in rows.lives(key).iter().enumerate() {
-                let last = life.values(&places).next_back().map(|(value, _)| value);
+            for (history_index, history) in rows.histories(key).iter().enumerate() {
+                let last = history.values(&indexes).next_back().map(|(value, _)| value);
                 let is_last = || {
                     last.as_ref()
-                        .is_some_and(|last| is_wanted(link, &wanted, last, life))
+                        .is_some_and(|last| is_wanted(link, &wanted, last, history))
                 };
-                let goes = match (takes, life.fate) {
+                let goes = match (takes, history.status) {
                     (Takes::Nothing, _) => false,
-                    (Takes::Named | Takes::All, Fate::Live) if live.contains(key) => true,
-                    (Takes::All, _) | (_, Fate::Deleted) => is_last(),
-                    (Takes::Named, Fate::Moved) => !link.is_nullable && is_last(),
+                    (Takes::Named | Takes::All, RowStatus::Live) if live.contains(key) => true,
+                    (Takes::All, _) | (_, RowStatus::Deleted) => is_last(),
+                    (Takes::Named, RowStatus::Moved) => !link.is_nullable && is_last(),
                     _ => false,
                 };
                 if goes {
-                    going.push((key.clone(), number));
+                    going.push((key.clone(), history_index));
                     found.spellings.extend(last);
                 }
             }
         }
         let mut seen = BTreeSet::new();
-        while let Some(one) = going.pop() {
-            let life = &rows.lives(&one.0)[one.1];
-            if !seen.insert(one) {
+        while let Some((key, history_index)) = going.pop() {
+            let history = &rows.histories(&key)[history_index];
+            if !seen.insert((key, history_index)) {
                 continue;
             }
             for (child, values) in visit.children.iter().zip(&mut referenced) {
-                values.extend(values_for(&self.links[*child], rows, life, &places));
+                values.extend(values_for(&self.links[*child], rows, history, &indexes));
             }
             // The row was already the person's when it got this key.
-            if life
-                .values(&places)
+            if history
+                .values(&indexes)
                 .next()
                 .is_some_and(|(first, _)| wanted.contains(&first))
             {
-                going.extend(rows.predecessor(life));
+                going.extend(rows.predecessor(history));
             }
         }
         found.going.extend(seen);
@@ -226,14 +229,14 @@ fn live_keys(Visit { link, values, .. }: &Visit, rows: &LoggedRows) -> BTreeSet<
 }
 
 /// Checks whether a row's last value is one of `wanted`, and the row meets the link's condition.
-fn is_wanted(link: &Link, wanted: &BTreeSet<Value>, last: &Value, life: &Life) -> bool {
+fn is_wanted(link: &Link, wanted: &BTreeSet<Value>, last: &Value, history: &RowHistory) -> bool {
     let meets = |condition: &String| {
         let sql = format!(
             "SELECT true FROM jsonb_populate_record(NULL::{}, $1::jsonb) t WHERE {condition}",
             link.table.name
         );
         !as_owner(link.table.owner, || {
-            catalog::values::<bool>(&sql, &[life.last.json().into()])
+            catalog::values::<bool>(&sql, &[history.last.json().into()])
         })
         .is_empty()
     };
@@ -250,19 +253,21 @@ fn is_wanted(link: &Link, wanted: &BTreeSet<Value>, last: &Value, life: &Life) -
     (wanted.contains(last) || is_equal()) && link.entry.condition.iter().all(meets)
 }
 
-/// Returns the values by which a child refers to the row. `own` are the places of the columns that lead to the person.
-fn values_for(child: &Link, rows: &LoggedRows, life: &Life, own: &[usize]) -> Vec<Value> {
-    let places = rows.places(&logged_rows::referenced(child));
-    let last = |places| life.values(places).next_back().map(|(value, _)| value);
-    if !child.is_owned {
-        return Vec::from_iter(last(&places));
+/// Returns the values by which a child refers to the row. `own` are the indexes of the columns that lead to the person.
+fn values_for(child: &Link, rows: &LoggedRows, history: &RowHistory, own: &[usize]) -> Vec<Value> {
+    let indexes = rows.column_indexes(&logged_rows::referenced(child));
+    let last = |indexes| history.values(indexes).next_back().map(|(value, _)| value);
+    if !child.is_owned() {
+        return Vec::from_iter(last(&indexes));
     }
     // A row can have owned several rows in turn, also before it was this person's.
     let person = last(own);
-    let sides = life
-        .versions
-        .iter()
-        .flat_map(|version| version.values(own).into_iter().zip(version.values(&places)));
+    let sides = history.versions.iter().flat_map(|version| {
+        version
+            .values(own)
+            .into_iter()
+            .zip(version.values(&indexes))
+    });
     sides
         .filter(|(holder, _)| *holder == person)
         .filter_map(|(_, owned)| owned)

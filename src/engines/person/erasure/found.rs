@@ -11,7 +11,7 @@ use std::collections::{BTreeSet, HashMap};
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum KeyOrigin {
-    /// The columns at these places of the table's primary key.
+    /// The columns at these indexes of the table's primary key.
     PrimaryKey(Vec<usize>),
     UniqueKey(Vec<String>),
     /// The keys of rows that were erased and stayed. Their column is NULL, so nothing else leads from their DELETE entry to the person.
@@ -82,9 +82,9 @@ impl FoundKeys {
 fn origin(link: &Link) -> Option<(Oid, KeyOrigin)> {
     let parent = link.parent.as_ref()?;
     let key = Table::of(parent.table)?.primary_key();
-    let place = |column| key.iter().position(|name| name == column);
-    let origin = match parent.referenced.iter().map(place).collect() {
-        Some(places) => KeyOrigin::PrimaryKey(places),
+    let index = |column| key.iter().position(|name| name == column);
+    let origin = match parent.referenced.iter().map(index).collect() {
+        Some(indexes) => KeyOrigin::PrimaryKey(indexes),
         None => KeyOrigin::UniqueKey(parent.referenced.clone()),
     };
     Some((parent.table, origin))

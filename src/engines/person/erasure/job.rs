@@ -4,15 +4,16 @@
 use super::attribution::{Attribution, Holder};
 use super::discovery::{Discovery, Reason};
 use super::found::{FoundKeys, KeyOrigin};
-use super::logged_rows::{Fate, LoggedRows, RowVersion};
+use super::logged_rows::{LoggedRows, RowStatus, RowVersion};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
 use crate::engines::audit::log_copies::{Recorded, entries, warn_of_kept};
 use crate::engines::person::map;
-use crate::engines::person::map::foreign_keys::{ForeignKeys, Place};
+use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::former;
-use crate::engines::person::map::link::{Link, Takes};
+use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person};
 use crate::engines::person::spec::Holds;
 use crate::ordering::{OrderBy, map_of, set_of};
@@ -29,7 +30,7 @@ pub fn follows(link: &Link, people: Option<Oid>) -> bool {
             .is_some_and(|people| people.owner == link.table.owner)
     };
     link.serves(people)
-        && (!link.is_default || has_same_owner())
+        && (!link.is_default() || has_same_owner())
         && match link.entry.holds {
             Holds::Person => people.is_some() || search::holds_uuids(link),
             holds => holds == Holds::Parent,
@@ -53,15 +54,14 @@ pub fn links(people: Option<Oid>) -> Vec<Link> {
     // Another person's row in any table keeps the entries of an owned row that it refers to.
     for owned in links
         .iter()
-        .filter(|link| link.is_owned)
+        .filter(|link| link.is_owned())
         .filter(has_entries)
     {
         needed.extend(
             ForeignKeys::read()
-                .0
                 .iter()
-                .filter(|key| key.to == owned.place)
-                .map(|key| key.from.0),
+                .filter(|key| key.parent == owned.column)
+                .map(|key| key.child.table),
         );
     }
     // `verify_erasure` needs the keys that lead to entries and rows which the erasure leaves.
@@ -104,7 +104,7 @@ pub fn erasable_logs(table: &Table, reason: Reason) -> Vec<LoggedTable> {
     })
 }
 
-/// The entries to erase from one table, by the place of their log and by the key of their row.
+/// The entries to erase from one table, by the index of their log and by the key of their row.
 #[derive(Default)]
 struct ChosenEntries(BTreeMap<usize, BTreeMap<String, BTreeSet<String>>>);
 
@@ -138,13 +138,13 @@ impl ChosenEntries {
 pub struct Job<'a> {
     discovery: Discovery<'a>,
     /// The key of the table of people.
-    people: Place,
+    people: ColumnRef,
     /// For each table, the numbers of entries that lost their values and that keep them.
     pub counts: BTreeMap<String, (i64, i64)>,
 }
 
 impl<'a> Job<'a> {
-    pub fn new(links: &'a [Link], people: Place, reason: Reason) -> Job<'a> {
+    pub fn new(links: &'a [Link], people: ColumnRef, reason: Reason) -> Job<'a> {
         Job {
             discovery: Discovery::new(links, reason, |table| erasable_logs(table, reason)),
             people,
@@ -186,15 +186,15 @@ impl<'a> Job<'a> {
         let reason = self.discovery.reason;
         // The entries of a parent say whose its children were, so nothing is erased before all are chosen.
         let mut chosen = HashMap::<_, ChosenEntries>::new();
-        for (number, link, rows) in self.discovery.logged_links() {
+        for (link_index, link, rows) in self.discovery.logged_links() {
             let chosen = chosen.entry(&link.table.name).or_default();
             if reason.since().is_some() && link.takes() == Takes::All {
-                self.choose_outliving(&attribution, number, rows, &known, chosen);
+                self.choose_outliving(&attribution, link_index, rows, &known, chosen);
             }
-            if !self.discovery.found[number].going.is_empty() {
+            if !self.discovery.found[link_index].going.is_empty() {
                 self.counts.entry(link.table.name.to_string()).or_default();
                 reason.guard(&link.table, || {
-                    self.choose(&attribution, number, rows, &mut known, chosen)
+                    self.choose(&attribution, link_index, rows, &mut known, chosen)
                 });
             }
         }
@@ -221,22 +221,22 @@ impl<'a> Job<'a> {
     fn choose(
         &self,
         attribution: &Attribution,
-        number: usize,
+        link_index: usize,
         rows: &LoggedRows,
         known: &mut FoundKeys,
         chosen: &mut ChosenEntries,
     ) {
-        let found = &self.discovery.found[number];
-        for (key, life) in &found.going {
-            let life = &rows.lives(key)[*life];
-            let taken = attribution.taken(number, rows, life);
+        let found = &self.discovery.found[link_index];
+        for (key, history_index) in &found.going {
+            let history = &rows.histories(key)[*history_index];
+            let taken = attribution.taken(link_index, rows, history);
             if taken.is_empty() {
                 continue;
             }
             chosen.add(key, taken);
-            let origin = match life.fate {
-                Fate::Live if !found.live.contains(key) => KeyOrigin::Outliving,
-                _ if chosen.left_out(key, &life.versions) > 0 => KeyOrigin::PartlyKept,
+            let origin = match history.status {
+                RowStatus::Live if !found.live.contains(key) => KeyOrigin::Outliving,
+                _ if chosen.left_out(key, &history.versions) > 0 => KeyOrigin::PartlyKept,
                 _ => continue,
             };
             known.add((rows.table.oid, origin), [vec![key.clone()]]);
@@ -247,7 +247,7 @@ impl<'a> Job<'a> {
     fn choose_outliving(
         &self,
         attribution: &Attribution,
-        number: usize,
+        link_index: usize,
         rows: &LoggedRows,
         known: &FoundKeys,
         chosen: &mut ChosenEntries,
@@ -264,20 +264,22 @@ impl<'a> Job<'a> {
         let keys = log_search::keys(&[wanted], self.discovery.reason.since()).remove(0);
         rows.read(&keys);
         for key in &keys {
-            for life in rows
-                .lives(key)
+            for history in rows
+                .histories(key)
                 .iter()
-                .filter(|life| life.fate == Fate::Deleted)
+                .filter(|history| history.status == RowStatus::Deleted)
             {
-                let Some(erased) = life.versions.iter().rposition(|version| version.is_erased)
+                let Some(erased) = history
+                    .versions
+                    .iter()
+                    .rposition(|version| version.is_erased)
                 else {
                     continue;
                 };
-                let later = &life.versions[erased + 1..];
-                if later
-                    .iter()
-                    .all(|version| attribution.holder_of(number, rows, version) != Holder::Other)
-                {
+                let later = &history.versions[erased + 1..];
+                if later.iter().all(|version| {
+                    attribution.holder_of(link_index, rows, version) != Holder::Other
+                }) {
                     chosen.add(key, later);
                 }
             }
@@ -293,9 +295,10 @@ impl<'a> Job<'a> {
         let withheld = own.filter(|(_, link, _)| {
             link.parent.is_some() && link.takes() == Takes::Deleted && !link.is_acting()
         });
-        let keys = set_of(withheld.flat_map(|(number, ..)| &self.discovery.found[number].live));
+        let keys =
+            set_of(withheld.flat_map(|(link_index, ..)| &self.discovery.found[link_index].live));
         keys.into_iter()
-            .filter_map(|key| Some(chosen.left_out(key, &rows.lives(key).last()?.versions)))
+            .filter_map(|key| Some(chosen.left_out(key, &rows.histories(key).last()?.versions)))
             .sum()
     }
 }

@@ -1,5 +1,5 @@
-//! Groups the entries of a key into the lives of its rows, and works out the values that each entry's row had in the columns
-//! of the map. An INSERT begins a life, even under a key that an earlier row had.
+//! Groups the entries of a key into the histories of its rows, and works out the values that each entry's row had in the columns
+//! of the map. An INSERT begins a history, even under a key that an earlier row had.
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue, RowEntry};
@@ -16,7 +16,7 @@ const PORTION: usize = 200;
 
 /// One entry of a row, or the live row after its last entry.
 pub struct RowVersion {
-    /// The place of the entry's log among those of the table, and the entry's id.
+    /// The index of the entry's log among those of the table, and the entry's id.
     pub entry: Option<(usize, String)>,
     pub moment: i64,
     pub is_erased: bool,
@@ -26,11 +26,11 @@ pub struct RowVersion {
 
 impl RowVersion {
     /// Returns the value of some columns before and after the change, where all are known and none is NULL.
-    pub fn values(&self, places: &[usize]) -> [Option<Value>; 2] {
+    pub fn values(&self, indexes: &[usize]) -> [Option<Value>; 2] {
         [0, 1].map(|side| {
-            places
+            indexes
                 .iter()
-                .map(|place| self.columns[*place][side].clone().flatten())
+                .map(|index| self.columns[*index][side].clone().flatten())
                 .collect()
         })
     }
@@ -40,8 +40,9 @@ impl RowVersion {
     }
 }
 
+/// The state of a row after its last entry under a key.
 #[derive(Clone, Copy, Default, PartialEq)]
-pub enum Fate {
+pub enum RowStatus {
     #[default]
     Deleted,
     /// The last entry gave the row another key.
@@ -49,23 +50,23 @@ pub enum Fate {
     Live,
 }
 
-/// The time for which one row had a key.
+/// The versions of one row, for the time in which it had one key.
 #[derive(Default)]
-pub struct Life {
+pub struct RowHistory {
     pub versions: Vec<RowVersion>,
-    pub fate: Fate,
+    pub status: RowStatus,
     /// The key that the row had before the first entry changed it.
     former_key: Option<String>,
     /// Is filled only for a table with a condition or a foreign key of several columns.
     pub last: LastValues,
 }
 
-impl Life {
+impl RowHistory {
     /// Returns the values that some columns have had, the oldest first, each with the time of its version.
-    pub fn values(&self, places: &[usize]) -> impl DoubleEndedIterator<Item = (Value, i64)> {
+    pub fn values(&self, indexes: &[usize]) -> impl DoubleEndedIterator<Item = (Value, i64)> {
         self.versions.iter().flat_map(|version| {
             version
-                .values(places)
+                .values(indexes)
                 .into_iter()
                 .flatten()
                 .map(|value| (value, version.moment))
@@ -73,14 +74,14 @@ impl Life {
     }
 
     /// Returns the values that the versions just before and after a time show. They differ only across a gap of the recording.
-    pub fn values_at(&self, places: &[usize], moment: i64) -> Vec<Value> {
+    pub fn values_at(&self, indexes: &[usize], moment: i64) -> Vec<Value> {
         let next = self
             .versions
             .iter()
             .rposition(|version| version.moment <= moment)
             .map_or(0, |last| last + 1);
         let value =
-            |place: usize, side: usize| self.versions.get(place)?.values(places)[side].take();
+            |index: usize, side: usize| self.versions.get(index)?.values(indexes)[side].take();
         let earlier = next.checked_sub(1).and_then(|last| value(last, 1));
         earlier.into_iter().chain(value(next, 0)).collect()
     }
@@ -95,14 +96,14 @@ impl Life {
         }
         // An erased entry may have changed any column.
         for run in self.versions.split_mut(|version| version.is_erased) {
-            for place in 0..columns {
+            for index in 0..columns {
                 spread(
                     run.iter_mut()
-                        .flat_map(|version| &mut version.columns[place]),
+                        .flat_map(|version| &mut version.columns[index]),
                 );
                 spread(
                     run.iter_mut()
-                        .flat_map(|version| &mut version.columns[place])
+                        .flat_map(|version| &mut version.columns[index])
                         .rev(),
                 );
             }
@@ -117,7 +118,7 @@ pub struct LoggedRows {
     /// The columns of the table's links, and those to which its children refer.
     columns: Vec<DatedColumn>,
     needs_last_values: bool,
-    lives: RefCell<HashMap<String, Rc<[Life]>>>,
+    histories: RefCell<HashMap<String, Rc<[RowHistory]>>>,
 }
 
 /// Returns the columns of its parent to which a link refers.
@@ -160,57 +161,62 @@ impl LoggedRows {
             columns,
             needs_last_values: own()
                 .any(|link| link.entry.condition.is_some() || link.columns().len() > 1),
-            lives: RefCell::default(),
+            histories: RefCell::default(),
         }
     }
 
-    /// Returns the places that columns have in each [`RowVersion`].
-    pub fn places(&self, columns: &[DatedColumn]) -> Vec<usize> {
+    /// Returns the indexes that columns have in each [`RowVersion`].
+    pub fn column_indexes(&self, columns: &[DatedColumn]) -> Vec<usize> {
         columns
             .iter()
             .filter_map(|column| self.columns.iter().position(|known| known == column))
             .collect()
     }
 
-    /// Returns the lives of a key, the oldest first.
-    pub fn lives(&self, key: &String) -> Rc<[Life]> {
+    /// Returns the histories of a key, the oldest first.
+    pub fn histories(&self, key: &String) -> Rc<[RowHistory]> {
         self.read([key]);
-        self.lives.borrow()[key].clone()
+        self.histories.borrow()[key].clone()
     }
 
-    /// Returns the key and the place of the life that the same row had before its key changed.
-    pub fn predecessor(&self, life: &Life) -> Option<(String, usize)> {
-        let key = life.former_key.as_ref()?;
-        let first = &life.versions.first()?.entry;
-        let leads_here = |earlier: &Life| {
+    /// Returns the key and the index of the history that the same row had before its key changed.
+    pub fn predecessor(&self, history: &RowHistory) -> Option<(String, usize)> {
+        let key = history.former_key.as_ref()?;
+        let first = &history.versions.first()?.entry;
+        let leads_here = |earlier: &RowHistory| {
             earlier
                 .versions
                 .last()
                 .is_some_and(|last| last.entry == *first)
         };
-        Some((key.clone(), self.lives(key).iter().position(leads_here)?))
+        Some((
+            key.clone(),
+            self.histories(key).iter().position(leads_here)?,
+        ))
     }
 
-    /// Reads many keys together, so that [`LoggedRows::lives`] needs no query for them.
+    /// Reads many keys together, so that [`LoggedRows::histories`] needs no query for them.
     pub fn read<'a>(&self, keys: impl IntoIterator<Item = &'a String>) {
         let missing = Vec::from_iter(
             keys.into_iter()
-                .filter(|key| !self.lives.borrow().contains_key(*key))
+                .filter(|key| !self.histories.borrow().contains_key(*key))
                 .cloned(),
         );
         for keys in missing.chunks(PORTION) {
             let mut logged = Vec::from_iter(self.logs.iter().map(|log| entries::read(log, keys)));
             let mut live = entries::live_rows(&self.table, keys, &self.columns);
             for key in keys {
-                let mut histories = Vec::from_iter(
+                let mut entries_by_log = Vec::from_iter(
                     logged
                         .iter_mut()
                         .map(|log| log.remove(key).unwrap_or_default())
                         .enumerate(),
                 );
-                histories.order_by_key(|(_, entries)| entries.last().map(|last| last.moment));
-                let lives = self.split(histories, live.remove(key));
-                self.lives.borrow_mut().insert(key.clone(), lives.into());
+                entries_by_log.order_by_key(|(_, entries)| entries.last().map(|last| last.moment));
+                let histories = self.split(entries_by_log, live.remove(key));
+                self.histories
+                    .borrow_mut()
+                    .insert(key.clone(), histories.into());
             }
         }
     }
@@ -218,22 +224,22 @@ impl LoggedRows {
     /// A row counts as deleted unless the table has its key, because TRUNCATE and DROP TABLE write no entry for it.
     fn split(
         &self,
-        histories: Vec<(usize, Vec<RowEntry>)>,
+        entries_by_log: Vec<(usize, Vec<RowEntry>)>,
         live: Option<Vec<LoggedValue>>,
-    ) -> Vec<Life> {
-        let mut lives = Vec::new();
-        let mut life = Life::default();
-        for (log, entries) in histories {
+    ) -> Vec<RowHistory> {
+        let mut histories = Vec::new();
+        let mut history = RowHistory::default();
+        for (log, entries) in entries_by_log {
             let logged = &self.logs[log];
             for entry in entries {
                 if !entry.existed {
-                    lives.push(std::mem::take(&mut life));
-                    life.former_key = entry.former_key.clone();
+                    histories.push(std::mem::take(&mut history));
+                    history.former_key = entry.former_key.clone();
                 }
                 if self.needs_last_values {
-                    life.last.add(logged, &entry);
+                    history.last.add(logged, &entry);
                 }
-                life.versions.push(RowVersion {
+                history.versions.push(RowVersion {
                     moment: entry.moment.unwrap_or(i64::MIN),
                     is_erased: !entry.has_values(),
                     columns: self
@@ -244,12 +250,12 @@ impl LoggedRows {
                     entry: Some((log, entry.id)),
                 });
                 if !entry.exists {
-                    life.fate = if entry.former_key.is_some() {
-                        Fate::Moved
+                    history.status = if entry.former_key.is_some() {
+                        RowStatus::Moved
                     } else {
-                        Fate::Deleted
+                        RowStatus::Deleted
                     };
-                    lives.push(std::mem::take(&mut life));
+                    histories.push(std::mem::take(&mut history));
                 }
             }
         }
@@ -258,19 +264,19 @@ impl LoggedRows {
                 .into_iter()
                 .map(|value| [value.clone(), value])
                 .collect();
-            life.versions.push(RowVersion {
+            history.versions.push(RowVersion {
                 entry: None,
                 moment: NOW,
                 is_erased: false,
                 columns,
             });
-            life.fate = Fate::Live;
+            history.status = RowStatus::Live;
         }
-        lives.push(life);
-        lives.retain(|life| !life.versions.is_empty());
-        lives
+        histories.push(history);
+        histories.retain(|history| !history.versions.is_empty());
+        histories
             .iter_mut()
-            .for_each(|life| life.fill(self.columns.len()));
-        lives
+            .for_each(|history| history.fill(self.columns.len()));
+        histories
     }
 }

@@ -9,6 +9,7 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::person::export;
 use crate::engines::person::map::defaults;
+use crate::engines::person::map::foreign_keys::ColumnRef;
 use crate::engines::person::map::search::{self, Person};
 use crate::engines::person::spec::People;
 use crate::error::{self, person as errors};
@@ -65,7 +66,8 @@ fn search_table(noted: &[ErasureNote]) {
         None if catalog::find("auth", "users") == Some(people) => ("id".to_owned(), None),
         None => return notes::forget(people, ids),
     };
-    let present = search::present(&(people, key.clone()), ids);
+    let key = ColumnRef::new(people, &key);
+    let present = search::present(&key, ids);
     let (returned, noted): (Vec<_>, Vec<_>) = noted
         .iter()
         .partition(|note| !note.row_stays && present.contains(&note.id));
@@ -79,7 +81,7 @@ fn search_table(noted: &[ErasureNote]) {
         false => Reason::Deletion,
     };
     let links = job::links(declared);
-    let mut job = Job::new(&links, (people, key), reason);
+    let mut job = Job::new(&links, key, reason);
     if job.log_that(LoggedTable::is_held).is_some() {
         return;
     }

@@ -13,7 +13,7 @@ use pgrx::pg_sys::Oid;
 
 pub fn declare(table: Oid, mut entry: Entry) {
     let link = link_of(table, &entry);
-    if entry.exported || link.is_owned {
+    if entry.exported || link.is_owned() {
         export::rehearse(&link);
     }
     if !module_script::is_running() {
@@ -26,17 +26,16 @@ pub fn declare(table: Oid, mut entry: Entry) {
             }
         }
         warn_of_replaced(&link);
-        if link.frees_table {
+        if link.frees_table() {
             entry.known_keys = Some(
                 ForeignKeys::of_table(table)
-                    .0
-                    .into_iter()
-                    .map(|key| key.from.1)
+                    .iter()
+                    .map(|key| key.child.name.clone())
                     .collect(),
             );
         }
         if entry.stays || entry.holds == Holds::Nobody {
-            former::forget(table, (!link.frees_table).then_some(&entry.key()));
+            former::forget(table, (!link.frees_table()).then_some(&entry.key()));
         }
     }
     let (target, suspects) = (Table::existing(table), entry.suspects(table));
@@ -50,7 +49,8 @@ pub fn declare(table: Oid, mut entry: Entry) {
 
 /// Warns if the owner may have meant to add a second meaning to a polymorphic key.
 fn warn_of_replaced(link: &Link) {
-    let Some(old) = map::declared(link.table.oid, &link.place.1).filter(|_| link.action.is_none())
+    let Some(old) =
+        map::declared(link.table.oid, &link.column.name).filter(|_| link.action.is_none())
     else {
         return;
     };
@@ -60,7 +60,7 @@ fn warn_of_replaced(link: &Link) {
     let condition =
         replaced(old.condition, &link.entry.condition).filter(|_| defaults::declared().len() > 1);
     if let Some(former) = replaced(old.parent, &link.entry.parent).or(condition) {
-        errors::declaration_replaced(&link.table.name.to_string(), &link.place.1, &former)
+        errors::declaration_replaced(&link.table.name.to_string(), &link.column.name, &former)
             .report(PgLogLevel::WARNING);
     }
 }
@@ -86,7 +86,7 @@ fn link_of(table: Oid, entry: &Entry) -> Link {
         let refuse = || {
             error::raise(errors::unfit_column(
                 &link.table.name.to_string(),
-                &link.place.1,
+                &link.column.name,
                 needed,
             ))
         };

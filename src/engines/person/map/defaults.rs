@@ -1,7 +1,8 @@
 //! Works out the entries that a declared table of people implies. They are never stored, so they follow each migration.
 
+use super::case::{Declaration, LinkCase};
 use super::column_names::{model_of, only_acts, refers_to};
-use super::foreign_keys::{self, ForeignKeys, Place};
+use super::foreign_keys::{self, ColumnRef, ForeignKeys};
 use super::link::{Link, Withheld};
 use crate::attachment::secrets::table_looks_secret;
 use crate::attachment::store;
@@ -41,14 +42,15 @@ pub fn all_people() -> Vec<Option<Oid>> {
 }
 
 /// Returns the key column of a declared table of people.
-pub fn key_of(people: Oid) -> Option<Place> {
-    store::read(people).map(|People { key }| (people, key))
+pub fn key_of(people: Oid) -> Option<ColumnRef> {
+    store::read(people).map(|People { key }| ColumnRef::new(people, &key))
 }
 
 /// Returns the columns that hold the ids of each declared table, and those that hold the ids of accounts.
-fn holders(all: &[Declared], keys: &ForeignKeys) -> (Vec<HashSet<Place>>, HashSet<Place>) {
-    let holders = |people: &Declared| keys.holders((people.table.oid, people.key.clone()));
-    let accounts = catalog::find("auth", "users").map(|table| keys.holders((table, "id".into())));
+fn holders(all: &[Declared], keys: &ForeignKeys) -> (Vec<HashSet<ColumnRef>>, HashSet<ColumnRef>) {
+    let holders = |people: &Declared| keys.holders(ColumnRef::new(people.table.oid, &people.key));
+    let accounts =
+        catalog::find("auth", "users").map(|table| keys.holders(ColumnRef::new(table, "id")));
     (
         all.iter().map(holders).collect(),
         accounts.unwrap_or_default(),
@@ -65,9 +67,9 @@ pub fn assign(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
         let referring = all
             .iter()
             .zip(&holders)
-            .filter(|(_, ids)| ids.contains(&link.place));
+            .filter(|(_, ids)| ids.contains(&link.column));
         link.people = referring.map(|(people, _)| people.table.oid).collect();
-        link.is_of_accounts = link.people.is_empty() || accounts.contains(&link.place);
+        link.is_of_accounts = link.people.is_empty() || accounts.contains(&link.column);
         if let Some(action) = link.action.filter(|_| !link.people.is_empty()) {
             link.entry
                 .erasure
@@ -87,30 +89,33 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
     // A foreign key may refer to a person by another unique column, such as the name.
     let is_people = |table: Oid| all.iter().any(|people| people.table.oid == table);
     let by_name = keys
-        .0
         .iter()
-        .filter(|one| one.is_alone && is_people(one.to.0));
-    parties.extend(by_name.map(|one| one.from.clone()));
+        .filter(|one| one.is_alone && is_people(one.parent.table));
+    parties.extend(by_name.map(|one| one.child.clone()));
     // A table stops being nobody's when it gains a key to people.
     for link in links.iter_mut() {
         if let Some(known) = &link.entry.known_keys {
-            let is_new = |place: &Place| {
-                place.0 == link.table.oid && *place != link.place && !known.contains(&place.1)
+            let is_new = |column: &ColumnRef| {
+                column.table == link.table.oid
+                    && *column != link.column
+                    && !known.contains(&column.name)
             };
-            link.frees_table &= !parties.iter().any(is_new);
+            if link.frees_table() && parties.iter().any(is_new) {
+                link.case = LinkCase::Declared(Declaration::Kept);
+            }
         }
     }
     let freed = Vec::from_iter(
         links
             .iter()
-            .filter(|link| link.frees_table)
+            .filter(|link| link.frees_table())
             .map(|link| link.table.oid),
     );
     for link in links
         .iter()
         .filter(|link| link.entry.holds == Holds::Nobody)
     {
-        parties.remove(&link.place);
+        parties.remove(&link.column);
     }
     for (people, holders) in all.iter().zip(&holders) {
         let mut defaults = Defaults {
@@ -127,10 +132,10 @@ pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
 
 /// Finds the people of a column without a foreign key. Only a uuid is unique across several tables of people.
 /// Otherwise the name decides, or else the model in a condition, or else a foreign key of the same name.
-fn by_type(link: &Link, all: &[Declared], holders: &[HashSet<Place>]) -> Vec<Oid> {
+fn by_type(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec<Oid> {
     let own = link
         .table
-        .column(&link.place.1)
+        .column(&link.column.name)
         .and_then(|column| Id::of(column.base_type));
     let fits = |people: &&Declared| {
         people.table.owner == link.table.owner && (own == Some(Id::Text) || own == people.id)
@@ -148,11 +153,11 @@ fn by_type(link: &Link, all: &[Declared], holders: &[HashSet<Place>]) -> Vec<Oid
                 .iter()
                 .zip(holders)
                 .filter(|(one, _)| one.table.oid == people.table.oid);
-            own.flat_map(|(_, places)| places)
-                .any(|place| place.1 == link.place.1)
+            own.flat_map(|(_, columns)| columns)
+                .any(|column| column.name == link.column.name)
         };
         let tests: [&dyn Fn(&Declared) -> bool; 3] = [
-            &|people| refers_to(&link.place.1, &people.table.name.relation),
+            &|people| refers_to(&link.column.name, &people.table.name.relation),
             &|people| condition.contains(&format!("'{}'", model_of(&people.table.name.relation))),
             &has_namesake,
         ];
@@ -173,48 +178,56 @@ struct Defaults<'a> {
     people: &'a Declared,
     keys: &'a ForeignKeys,
     /// The columns that refer to a person of any table.
-    parties: &'a HashSet<Place>,
+    parties: &'a HashSet<ColumnRef>,
     /// The tables that are declared to have nobody's rows.
     freed: &'a [Oid],
 }
 
 impl Defaults<'_> {
-    fn add_parties(&mut self, holders: &HashSet<Place>) {
+    fn add_parties(&mut self, holders: &HashSet<ColumnRef>) {
         let people = self.people.table.oid;
         let indirect = self.through_second_identity(holders);
-        for place in self.parties {
-            let holds = match self.keys.parent(place) {
-                _ if holders.contains(place) => Holds::Person,
+        for column in self.parties {
+            let holds = match self.keys.parent(column) {
+                _ if holders.contains(column) => Holds::Person,
                 Some(parent) if parent.table == people => Holds::Parent,
                 _ => continue,
             };
-            let is_own_row =
-                || Table::of(place.0).is_some_and(|table| table.primary_key() == [place.1.clone()]);
-            let others = indirect.iter().filter(|other| other.0 == place.0).count();
-            let is_shared = self.parties_of(place.0) + others > 1 && !is_own_row();
-            self.add(place, holds, is_shared.then_some(Withheld::Several));
+            let is_own_row = || {
+                Table::of(column.table)
+                    .is_some_and(|table| table.primary_key() == [column.name.clone()])
+            };
+            let others = indirect
+                .iter()
+                .filter(|other| other.table == column.table)
+                .count();
+            let is_shared = self.parties_of(column.table) + others > 1 && !is_own_row();
+            match is_shared {
+                true => self.add(column, holds, LinkCase::OneOfSeveral),
+                false => self.add(column, holds, LinkCase::LoneKey),
+            };
         }
-        for place in &indirect {
-            if self.parties_of(place.0) > 0 {
-                self.add(place, Holds::Parent, Some(Withheld::Several));
+        for column in &indirect {
+            if self.parties_of(column.table) > 0 {
+                self.add(column, Holds::Parent, LinkCase::OneOfSeveral);
             }
         }
     }
 
     /// Finds the foreign keys to tables with at most one row for each person, such as logins. They name a person too.
-    fn through_second_identity(&self, holders: &HashSet<Place>) -> Vec<Place> {
-        let is_unique = |(table, column): &&Place| {
-            let keys = Table::of(*table).map(|table| table.unique_keys(None));
-            keys.is_some_and(|keys| keys.iter().any(|key| key.iter().eq([column])))
+    fn through_second_identity(&self, holders: &HashSet<ColumnRef>) -> Vec<ColumnRef> {
+        let is_unique = |column: &&ColumnRef| {
+            let keys = Table::of(column.table).map(|table| table.unique_keys(None));
+            keys.is_some_and(|keys| keys.iter().any(|key| key.iter().eq([&column.name])))
         };
-        let identities = Vec::from_iter(holders.iter().filter(is_unique).map(|place| place.0));
+        let identities =
+            Vec::from_iter(holders.iter().filter(is_unique).map(|column| column.table));
         let keys = self
             .keys
-            .0
             .iter()
-            .filter(|key| key.is_alone && identities.contains(&key.to.0));
-        keys.map(|key| key.from.clone())
-            .filter(|place| !self.parties.contains(place))
+            .filter(|key| key.is_alone && identities.contains(&key.parent.table));
+        keys.map(|key| key.child.clone())
+            .filter(|column| !self.parties.contains(column))
             .collect()
     }
 
@@ -240,23 +253,22 @@ impl Defaults<'_> {
         }
         for key in self
             .keys
-            .0
             .iter()
             .filter(|key| key.action != KeyAction::Reset && !key.is_temporal)
         {
             // The rows of a table that names people itself are those people's.
             let is_named = |link: &Link| {
-                link.place == key.from
-                    || link.table.oid == key.from.0
+                link.column == key.child
+                    || link.table.oid == key.child.table
                         && link.entry.holds == Holds::Person
                         && !link.is_acting()
             };
-            if reached.contains(&(key.to.0, true))
-                && !self.has_party_that_owns(key.from.0)
+            if reached.contains(&(key.parent.table, true))
+                && !self.has_party_that_owns(key.child.table)
                 && self.keys.leads(key)
                 && !self.links.iter().any(is_named)
             {
-                has_grown |= self.add(&key.from, Holds::Parent, Some(Withheld::Indirect));
+                has_grown |= self.add(&key.child, Holds::Parent, LinkCase::Child);
             }
         }
         has_grown
@@ -264,53 +276,61 @@ impl Defaults<'_> {
 
     /// Checks whether the table names a person otherwise than by acting keys.
     fn has_party_that_owns(&self, table: Oid) -> bool {
-        let acts = |place: &Place| match self.links.iter().find(|link| link.place == *place) {
+        let acts = |column: &ColumnRef| match self.links.iter().find(|link| link.column == *column)
+        {
             Some(link) => link.is_acting(),
-            None => only_acts(&place.1) && self.keys.action(place) != Some(KeyAction::Cascade),
+            None => only_acts(&column.name) && self.keys.action(column) != Some(KeyAction::Cascade),
         };
         self.parties
             .iter()
-            .any(|place| place.0 == table && !acts(place))
+            .any(|column| column.table == table && !acts(column))
     }
 
     fn parties_of(&self, table: Oid) -> usize {
-        self.parties.iter().filter(|place| place.0 == table).count()
+        self.parties
+            .iter()
+            .filter(|column| column.table == table)
+            .count()
     }
 
     /// Returns false if the column has an entry already.
-    fn add(&mut self, place: &Place, holds: Holds, withheld: Option<Withheld>) -> bool {
+    fn add(&mut self, column: &ColumnRef, holds: Holds, mut case: LinkCase) -> bool {
         let people = &self.people.table;
         if let Some(link) = self
             .links
             .iter_mut()
-            .find(|link| link.place == *place && !link.is_owned)
+            .find(|link| link.column == *column && !link.is_owned())
         {
-            if link.is_default && !link.serves(Some(people.oid)) {
+            if link.is_default() && !link.serves(Some(people.oid)) {
                 link.people.push(people.oid);
             }
             return false;
         }
-        let Some(table) = Table::of(place.0).filter(|table| !self.freed.contains(&table.oid))
+        let Some(table) = Table::of(column.table).filter(|table| !self.freed.contains(&table.oid))
         else {
             return false;
         };
-        let withheld = (table.owner != people.owner)
-            .then_some(Withheld::OtherOwner)
-            .or(withheld);
-        let mut link = Link::of_default(table, &place.1, holds, self.keys);
-        let is_key = *place == (people.oid, self.people.key.clone());
+        if table.owner != people.owner {
+            case = LinkCase::OtherOwner;
+        }
+        let mut link = Link::of_default(table, &column.name, holds, self.keys);
+        let is_key = *column == ColumnRef::new(people.oid, &self.people.key);
         let action = link
             .action
             .filter(|_| !is_key)
             .unwrap_or(KeyAction::Cascade);
-        let outlives = action != KeyAction::Cascade && withheld != Some(Withheld::Indirect);
-        link.only_acts = outlives && only_acts(&place.1);
-        link.has_company = withheld.is_some();
-        link.withheld = match withheld {
-            Some(Withheld::OtherOwner) => withheld,
-            _ if link.only_acts => Some(Withheld::Acting),
-            None if !is_key && table_looks_secret(&link.table) => Some(Withheld::Secret),
-            _ => withheld,
+        link.case = match case.with_name(&column.name, link.action) {
+            // A person does not merely act on their own row, whatever its key is called.
+            named if is_key && named.is_actor() => case,
+            named => named,
+        };
+        link.withheld = match link.case {
+            _ if case == LinkCase::OtherOwner => Some(Withheld::OtherOwner),
+            LinkCase::LoneActor | LinkCase::FurtherActor => Some(Withheld::Acting),
+            LinkCase::OneOfSeveral => Some(Withheld::Several),
+            LinkCase::Child => Some(Withheld::Indirect),
+            _ if !is_key && table_looks_secret(&link.table) => Some(Withheld::Secret),
+            _ => None,
         };
         link.entry.exported = link.withheld.is_none();
         link.entry.erasure = Some(foreign_keys::sentence(action));

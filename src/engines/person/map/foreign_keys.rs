@@ -6,13 +6,26 @@ use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
 /// A table and the name of one of its columns.
-pub type Place = (Oid, String);
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+pub struct ColumnRef {
+    pub table: Oid,
+    pub name: String,
+}
+
+impl ColumnRef {
+    pub fn new(table: Oid, name: &str) -> ColumnRef {
+        ColumnRef {
+            table,
+            name: name.to_owned(),
+        }
+    }
+}
 
 /// One column of a foreign key.
 pub struct Reference {
     constraint: Oid,
-    pub from: Place,
-    pub to: Place,
+    pub child: ColumnRef,
+    pub parent: ColumnRef,
     /// The key has no other column.
     pub is_alone: bool,
     pub action: KeyAction,
@@ -39,7 +52,7 @@ pub fn sentence(on_delete: KeyAction) -> String {
 }
 
 #[derive(Default)]
-pub struct ForeignKeys(pub Vec<Reference>);
+pub struct ForeignKeys(Vec<Reference>);
 
 impl ForeignKeys {
     pub fn read() -> ForeignKeys {
@@ -55,10 +68,10 @@ impl ForeignKeys {
         for key in constraints::declared_foreign_keys(table) {
             let pairs = key.column_names().into_iter().zip(key.referenced_names());
             let pairs = pairs.take(key.columns.len() - usize::from(key.is_temporal));
-            references.extend(pairs.map(|(from, to)| Reference {
+            references.extend(pairs.map(|(own, referenced)| Reference {
                 constraint: key.oid,
-                from: (key.table, from),
-                to: (key.referenced, to),
+                child: ColumnRef::new(key.table, &own),
+                parent: ColumnRef::new(key.referenced, &referenced),
                 is_alone: key.columns.len() == 1,
                 action: key.on_delete,
                 is_temporal: key.is_temporal,
@@ -67,36 +80,40 @@ impl ForeignKeys {
         ForeignKeys(references)
     }
 
+    pub fn iter(&self) -> impl Iterator<Item = &Reference> {
+        self.0.iter()
+    }
+
     /// Returns `key` and each column that a path of foreign keys gives its values.
-    pub fn holders(&self, key: Place) -> HashSet<Place> {
+    pub fn holders(&self, key: ColumnRef) -> HashSet<ColumnRef> {
         let (mut found, mut open) = (HashSet::new(), vec![key]);
         while let Some(next) = open.pop() {
             if found.insert(next.clone()) {
-                let references = self.0.iter().filter(|one| one.to == next);
-                open.extend(references.map(|one| one.from.clone()));
+                let references = self.iter().filter(|one| one.parent == next);
+                open.extend(references.map(|one| one.child.clone()));
             }
         }
         found
     }
 
     /// Returns `None` if the column is in no foreign key.
-    pub fn action(&self, column: &Place) -> Option<KeyAction> {
-        let references = self.0.iter().filter(|one| one.from == *column);
+    pub fn action(&self, column: &ColumnRef) -> Option<KeyAction> {
+        let references = self.iter().filter(|one| one.child == *column);
         references.map(|one| one.action).min()
     }
 
     /// Returns the foreign key that has the column. A key of this column alone comes first, and a temporal one never counts.
-    pub fn parent(&self, column: &Place) -> Option<Parent> {
-        let references = self.0.iter().filter(|one| one.from == *column);
+    pub fn parent(&self, column: &ColumnRef) -> Option<Parent> {
+        let references = self.iter().filter(|one| one.child == *column);
         let first = references
             .filter(|one| !one.is_temporal)
             .max_by_key(|one| one.is_alone)?;
-        let others = self.columns_of(first).filter(|one| one.from != *column);
+        let others = self.columns_of(first).filter(|one| one.child != *column);
         let (own, referenced) = ([first].into_iter().chain(others))
-            .map(|one| (one.from.1.clone(), one.to.1.clone()))
+            .map(|one| (one.child.name.clone(), one.parent.name.clone()))
             .unzip();
         Some(Parent {
-            table: first.to.0,
+            table: first.parent.table,
             own,
             referenced,
         })
@@ -106,15 +123,16 @@ impl ForeignKeys {
     /// the first that the fewest other keys share, as they share a tenant's id.
     pub fn leads(&self, column: &Reference) -> bool {
         let rank = |one: &&Reference| {
-            let sharing = self.0.iter().filter(|other| other.from == one.from);
-            (one.to.1 != "id", sharing.count())
+            let sharing = self.iter().filter(|other| other.child == one.child);
+            (one.parent.name != "id", sharing.count())
         };
         column.is_alone
-            || (self.columns_of(column).min_by_key(rank)).is_some_and(|one| one.from == column.from)
+            || (self.columns_of(column).min_by_key(rank))
+                .is_some_and(|one| one.child == column.child)
     }
 
     fn columns_of(&self, key: &Reference) -> impl Iterator<Item = &Reference> {
         let constraint = key.constraint;
-        (self.0.iter()).filter(move |one| one.constraint == constraint)
+        self.iter().filter(move |one| one.constraint == constraint)
     }
 }

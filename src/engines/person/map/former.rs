@@ -2,8 +2,9 @@
 //! still needs them. They consist of names, which outlast a dropped table and a dump. They hold no SQL, because the owner of the
 //! database can write the table.
 
+use super::case::{Declaration, LinkCase, Takes};
 use super::foreign_keys::{ForeignKeys, Parent};
-use super::link::{Ended, Link, Takes};
+use super::link::{Ended, Link};
 use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{EntryNames, LoggedTable};
@@ -95,7 +96,7 @@ impl FormerLink {
                 link.takes()
             },
             is_nullable: link.is_nullable,
-            is_owned: link.is_owned,
+            is_owned: link.is_owned(),
             logs: Vec::new(),
         }
     }
@@ -170,10 +171,13 @@ impl FormerLink {
             });
             ended.parent = Some(parent.name);
         }
+        if self.is_owned {
+            link.case = LinkCase::OwnedRow(Declaration::Unexported);
+        }
         Some(Link {
             ended: Some(ended),
             is_nullable: self.is_nullable,
-            is_owned: self.is_owned,
+
             ..link
         })
     }
@@ -221,7 +225,7 @@ pub fn of_people(people: Option<Oid>) -> Vec<Link> {
 /// Adds former links to the present ones. A column that is on the map again follows its present rule.
 pub fn add_to(links: &mut Vec<Link>, mut former: Vec<Link>) {
     for link in &mut former {
-        if let Some(present) = links.iter().find(|present| present.place == link.place)
+        if let Some(present) = links.iter().find(|present| present.column == link.column)
             && let Some(ended) = &mut link.ended
         {
             ended.takes = present.takes();

@@ -1,7 +1,8 @@
 //! An entry of the map together with its table, and with the people to whom it leads.
 
-use super::column_names::{is_creator, is_named_like_an_id, only_acts};
-use super::foreign_keys::{ForeignKeys, Parent, Place};
+use super::case::{Declaration, KeyRules, LinkCase, Takes};
+use super::column_names::{is_named_like_an_id, only_acts};
+use super::foreign_keys::{ColumnRef, ForeignKeys, Parent};
 use crate::attachment::secrets;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
@@ -11,19 +12,6 @@ use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::quote_literal;
 use pgrx::pg_sys::Oid;
-use serde::{Deserialize, Serialize};
-
-/// The rows of a link whose entries an erasure takes.
-#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Takes {
-    Nothing,
-    Deleted,
-    /// Deleted rows, and live ones that still name the person.
-    Named,
-    /// Also live rows that named the person last.
-    All,
-}
 
 /// The reason why a default keeps its rows from the export.
 #[derive(Clone, Copy, PartialEq)]
@@ -61,7 +49,7 @@ pub struct Link {
     pub table: Table,
     pub entry: Entry,
     /// The key column of the entry.
-    pub place: Place,
+    pub column: ColumnRef,
     /// The effect of the key column's foreign key, if it has one.
     pub action: Option<KeyAction>,
     /// The foreign key of a `parent` entry.
@@ -70,24 +58,16 @@ pub struct Link {
     pub people: Vec<Oid>,
     /// `export_person` reads the entry.
     pub is_of_accounts: bool,
-    /// `declare_people` implies the entry, and the owner has declared none for its column.
-    pub is_default: bool,
+    pub case: LinkCase,
     pub withheld: Option<Withheld>,
-    /// The key column's name says that the person only acted on the row. Only a default has this.
-    pub only_acts: bool,
+    /// Only a default knows this.
     pub is_nullable: bool,
-    /// The default is withheld for another reason than the name, too.
-    pub has_company: bool,
-    /// The entry says that its whole table has nobody's rows.
-    pub frees_table: bool,
-    /// The link is the other end of an `owned` entry: its parent is the table that has the foreign key.
-    pub is_owned: bool,
     pub ended: Option<Ended>,
 }
 
 impl Link {
     pub fn new(table: Table, entry: Entry, keys: &ForeignKeys) -> Link {
-        let place = (table.oid, entry.key());
+        let column = ColumnRef::new(table.oid, &entry.key());
         let declared = || {
             let parent = Table::parse(entry.parent.as_ref()?)?;
             let [key] = <[String; 1]>::try_from(parent.primary_key()).ok()?;
@@ -97,25 +77,27 @@ impl Link {
                 referenced: vec![key],
             })
         };
+        let case = match entry.holds {
+            Holds::Nobody if table.primary_key().first() == Some(&column.name) => {
+                LinkCase::NobodysTable
+            }
+            Holds::Nobody | Holds::Owned => LinkCase::Declared(Declaration::Kept),
+            _ => LinkCase::Declared(declaration(&entry)),
+        };
         Link {
-            action: keys.action(&place),
+            action: keys.action(&column),
             parent: (entry.holds == Holds::Parent)
-                .then(|| declared().or_else(|| keys.parent(&place)))
+                .then(|| declared().or_else(|| keys.parent(&column)))
                 .flatten(),
             is_of_accounts: !matches!(entry.holds, Holds::Nobody | Holds::Owned),
-            frees_table: entry.holds == Holds::Nobody
-                && table.primary_key().first() == Some(&place.1),
+            case,
             table,
             entry,
-            place,
+            column,
             people: Vec::new(),
-            is_default: false,
             withheld: None,
-            is_owned: false,
             ended: None,
-            only_acts: false,
             is_nullable: false,
-            has_company: false,
         }
     }
 
@@ -132,7 +114,7 @@ impl Link {
         };
         Link {
             is_of_accounts: false,
-            is_default: true,
+            case: LinkCase::Unmapped,
             is_nullable: table.column(key).is_some_and(|key| !key.not_null),
             ..Link::new(table, entry, keys)
         }
@@ -140,7 +122,7 @@ impl Link {
 
     /// Returns the link that leads from the rows of an `owned` entry to the rows that they refer to.
     pub fn to_owned_rows(&self, keys: &ForeignKeys) -> Option<Link> {
-        let key = (self.entry.holds == Holds::Owned).then(|| keys.parent(&self.place))??;
+        let key = (self.entry.holds == Holds::Owned).then(|| keys.parent(&self.column))??;
         let mut link = Link::of_default(
             Table::of(key.table)?,
             &key.referenced[0],
@@ -155,8 +137,7 @@ impl Link {
                 own: key.referenced,
                 referenced: key.own,
             }),
-            is_owned: true,
-            is_default: false,
+            case: LinkCase::OwnedRow(declaration(&self.entry)),
             is_of_accounts: true,
             ..link
         })
@@ -182,7 +163,7 @@ impl Link {
         let mut call = format!(
             "declare_personal_data({}, {}",
             self.table.literal(),
-            quote_literal(&self.place.1)
+            quote_literal(&self.column.name)
         );
         if self.entry.holds != Holds::Person {
             call += &format!(", holds => '{}'", self.entry.holds.name());
@@ -197,22 +178,26 @@ impl Link {
         if let Some(ended) = &self.ended {
             return ended.takes;
         }
-        let clears = self.action == Some(KeyAction::Reset);
-        match self.entry.exported || self.withheld == Some(Withheld::Secret) {
-            _ if self.entry.stays || matches!(self.entry.holds, Holds::Nobody | Holds::Owned) => {
-                Takes::Nothing
-            }
-            true if self.is_lone_creator() => Takes::Deleted,
-            true if clears || !self.is_default => Takes::All,
-            true => Takes::Named,
-            false if clears || self.only_acts && self.is_nullable => Takes::Nothing,
-            false => Takes::Deleted,
-        }
+        self.case.takes(KeyRules {
+            on_delete: self.action,
+            is_nullable: self.is_nullable,
+        })
     }
 
-    /// Checks for the default of a key such as `created_by` that is the only one to people, and does not cascade.
-    pub fn is_lone_creator(&self) -> bool {
-        self.is_default && !self.has_company && self.can_outlive() && is_creator(&self.place.1)
+    /// Checks that the owner has declared nothing for the column.
+    pub fn is_default(&self) -> bool {
+        !matches!(
+            self.case,
+            LinkCase::Declared(_) | LinkCase::OwnedRow(_) | LinkCase::NobodysTable
+        )
+    }
+
+    pub fn is_owned(&self) -> bool {
+        matches!(self.case, LinkCase::OwnedRow(_))
+    }
+
+    pub fn frees_table(&self) -> bool {
+        self.case == LinkCase::NobodysTable
     }
 
     pub fn can_outlive(&self) -> bool {
@@ -223,24 +208,24 @@ impl Link {
     /// Checks whether the column names a person who only acted on the row, by default or as declared.
     pub fn is_acting(&self) -> bool {
         let may_act =
-            !self.is_default && !self.entry.exported && self.action != Some(KeyAction::Cascade);
-        self.only_acts || may_act && only_acts(&self.place.1)
+            !self.is_default() && !self.entry.exported && self.action != Some(KeyAction::Cascade);
+        self.case.is_actor() || may_act && only_acts(&self.column.name)
     }
 
     /// Checks whether a declared column may hold values, such as an age, that would be taken for people's ids.
     pub fn may_hold_values(&self) -> bool {
         let is_uuid = || {
             self.table
-                .column(&self.place.1)
+                .column(&self.column.name)
                 .is_some_and(|column| Id::of(column.base_type) == Some(Id::Uuid))
         };
-        !self.is_default
+        !self.is_default()
             && self.entry.holds == Holds::Person
             && (self.entry.exported || !self.entry.stays)
             && self.action.is_none()
             && !(self.people.contains(&self.table.oid)
-                && self.table.primary_key() == [self.place.1.as_str()])
-            && !is_named_like_an_id(&self.place.1)
+                && self.table.primary_key() == [self.column.name.as_str()])
+            && !is_named_like_an_id(&self.column.name)
             && !is_uuid()
     }
 
@@ -254,7 +239,7 @@ impl Link {
         let names = self
             .parent
             .as_ref()
-            .map_or(vec![self.place.1.clone()], |parent| parent.own.clone());
+            .map_or(vec![self.column.name.clone()], |parent| parent.own.clone());
         names
             .into_iter()
             .map(|name| DatedColumn {
@@ -266,7 +251,7 @@ impl Link {
 
     /// Checks whether the children of the link's rows go with the person too.
     pub fn leads_on(&self) -> bool {
-        let stays_own = self.entry.stays && !only_acts(&self.place.1);
+        let stays_own = self.entry.stays && !only_acts(&self.column.name);
         self.takes() != Takes::Nothing || stays_own || self.parent.is_some()
     }
 
@@ -293,5 +278,13 @@ impl Link {
     /// Checks whether the foreign key keeps a row from outliving the row that it refers to.
     pub fn is_dependent(&self) -> bool {
         self.action.is_some_and(|action| action != KeyAction::Reset)
+    }
+}
+
+fn declaration(entry: &Entry) -> Declaration {
+    match (entry.stays, entry.exported) {
+        (true, _) => Declaration::Kept,
+        (false, true) => Declaration::Exported,
+        (false, false) => Declaration::Unexported,
     }
 }

@@ -101,7 +101,7 @@ pub fn after_statement(event: &Event) {
             {
                 let parent = |link: &Link| link.parent.as_ref().map(|parent| parent.table);
                 let stays = now.iter().any(|new| {
-                    new.place == link.place && parent(new) == parent(&link) && new.serves(people)
+                    new.column == link.column && parent(new) == parent(&link) && new.serves(people)
                 });
                 let table = link.table.oid;
                 match logs.get(&table) {

@@ -1,5 +1,10 @@
-//! Reads and changes the map of personal data.
+//! Reads and changes the map of personal data, which is a list of links. A `link` is a column that leads to a person.
+//!
+//! An owner stores links through `declare` and `people`, and `defaults` adds those that the `foreign_keys` imply. The `case`
+//! of a link decides which entries an erasure takes. `migrations` sees links end, and `former` remembers them.
+//! `search` passes a person's ids down the links.
 
+pub mod case;
 pub mod column_names;
 pub mod declare;
 pub mod defaults;
@@ -63,7 +68,7 @@ pub fn links() -> Vec<Link> {
         if !people.is_empty() {
             defaults::add(&mut links, &people, &keys);
         }
-        links.order_by_key(|link| (link.table.name.to_string(), link.place.1.clone()));
+        links.order_by_key(|link| (link.table.name.to_string(), link.column.name.clone()));
         links
     })
 }

@@ -1,10 +1,12 @@
 //! Declares a table of people, and reports what that puts on the map.
 
+use super::foreign_keys::ColumnRef;
 use super::former;
 use super::link::{Link, Withheld};
+use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{argument, check, store};
-use crate::engines::person::erasure::deletion;
+use crate::engines::person::erasure::deletion::{self, DeletedFrom};
 use crate::engines::person::map;
 use crate::engines::person::questions::wording;
 use crate::engines::person::spec::People;
@@ -16,7 +18,7 @@ use pgrx::pg_sys::Oid;
 use pgrx::{PgLogLevel, PgTrigger};
 
 /// Returns the entries that lead to the table's people.
-pub fn declare(table: Oid) -> Vec<Link> {
+pub fn declare(table: Oid, engines: &[&'static Engine]) -> Vec<Link> {
     let name = qualified_name(&map::open_own(table));
     let Ok([key]) = <[String; 1]>::try_from(Table::existing(table).primary_key()) else {
         error::raise(errors::no_key_of_people(&name))
@@ -25,21 +27,23 @@ pub fn declare(table: Oid) -> Vec<Link> {
     check::require(table, &people);
     store::write(table, &people);
     let mut links = map::links();
-    links.retain(|link| link.serves(Some(table)) && !link.is_owned);
-    links.iter().for_each(report_withheld);
+    links.retain(|link| link.serves(Some(table)) && !link.is_owned());
+    for link in &links {
+        report_withheld(link, engines);
+    }
     links
 }
 
 /// Tells the owner of a key to the people whose rows the export leaves out, and gives the call that adds them.
-fn report_withheld(link: &Link) {
+fn report_withheld(link: &Link, engines: &[&'static Engine]) {
     if let Some(withheld) = link
         .withheld
         .filter(|withheld| *withheld != Withheld::Indirect)
-        && !wording::is_target_of_choice(link)
+        && !wording::is_hidden_from_person(link, engines)
     {
         errors::rows_left_out(
             &link.table.name.to_string(),
-            &link.place.1,
+            &link.column.name,
             withheld.reason(),
             &link.call(true),
         )
@@ -62,7 +66,11 @@ pub fn note_deletion(trigger: &PgTrigger) {
     let Some(old) = Row::old_and_new(trigger).0 else {
         return;
     };
-    deletion::note(((table, key), Some(table)), |column| {
+    let source = DeletedFrom {
+        key: ColumnRef::new(table, &key),
+        people: Some(table),
+    };
+    deletion::note(source, |column| {
         old.text(catalog::stored(&catalog::columns::named(
             relation.oid(),
             column,

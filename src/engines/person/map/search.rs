@@ -1,6 +1,6 @@
 //! Finds a person's rows: it passes the person's ids down the `parent` entries, to any depth and around any circle.
 
-use super::foreign_keys::Place;
+use super::foreign_keys::ColumnRef;
 use super::link::Link;
 use crate::attachment::table::Table;
 use crate::engines::person::spec::{Holds, Id, Role};
@@ -37,8 +37,7 @@ pub fn start(links: &[Link], person: &Person) -> Values {
 
 /// A link with values that it has newly got.
 pub struct Visit<'a> {
-    /// The place of the link among all links.
-    pub number: usize,
+    pub link_index: usize,
     pub link: &'a Link,
     pub values: Vec<Value>,
     /// The key to which each of its children refers.
@@ -63,15 +62,19 @@ pub fn descend_by_level(
     mut read: impl FnMut(&[Visit]) -> Vec<Referenced>,
 ) {
     let mut open = map_of(values.iter().cloned().map(Vec::from_iter).enumerate());
-    open.retain(|number, own| !own.is_empty() || links[*number].entry.holds == Holds::Address);
-    let visit = |(number, values): (usize, _)| {
-        let (link, children) = (&links[number], links.iter().enumerate());
+    open.retain(|link_index, own| {
+        !own.is_empty() || links[*link_index].entry.holds == Holds::Address
+    });
+    let visit = |(link_index, values): (usize, _)| {
+        let (link, children) = (&links[link_index], links.iter().enumerate());
         let (children, keys) = children
             .filter(|(_, child)| child.is_child_of(&link.table))
-            .filter_map(|(number, child)| Some((number, &child.parent.as_ref()?.referenced[..])))
+            .filter_map(|(link_index, child)| {
+                Some((link_index, &child.parent.as_ref()?.referenced[..]))
+            })
             .unzip();
         Visit {
-            number,
+            link_index,
             link,
             values,
             keys,
@@ -127,7 +130,7 @@ pub fn read_table(visit: &Visit, person: &Person) -> Referenced {
 
 /// Returns SQL that is true for the rows `t` that the link finds by these values.
 pub fn condition(link: &Link, values: &[Value], person: &Person) -> String {
-    let key = ComparedColumn::of(&link.table, &link.place.1);
+    let key = ComparedColumn::of(&link.table, &link.column.name);
     let kind = Id::of(key.base);
     let mut ids = texts(values, 0);
     ids.retain(|id| kind.is_none_or(|kind| kind.accepts(id)));
@@ -153,12 +156,12 @@ pub fn condition(link: &Link, values: &[Value], person: &Person) -> String {
 pub fn has_whole_key(link: &Link, values: &[Value]) -> Option<String> {
     let parent = link.parent.as_ref().filter(|parent| parent.own.len() > 1)?;
     let (mut lists, mut names, mut tests) = (Vec::new(), Vec::new(), Vec::new());
-    for (place, name) in parent.own.iter().enumerate() {
+    for (index, name) in parent.own.iter().enumerate() {
         let part = ComparedColumn::of(&link.table, name);
-        let list = array(&texts(values, place));
+        let list = array(&texts(values, index));
         lists.push(format!("{list}::{}[]", part.type_name));
-        names.push(format!("part_{place}"));
-        tests.push(format!("{} {} v.part_{place}", part.column, part.equal));
+        names.push(format!("part_{index}"));
+        tests.push(format!("{} {} v.part_{index}", part.column, part.equal));
     }
     Some(format!(
         "EXISTS (SELECT FROM unnest({}) AS v ({}) WHERE {})",
@@ -169,8 +172,8 @@ pub fn has_whole_key(link: &Link, values: &[Value]) -> Option<String> {
 }
 
 /// Returns the text that each value has for one column.
-pub fn texts(values: &[Value], place: usize) -> Vec<String> {
-    let texts = values.iter().filter_map(|value| value.get(place));
+pub fn texts(values: &[Value], index: usize) -> Vec<String> {
+    let texts = values.iter().filter_map(|value| value.get(index));
     texts.cloned().collect()
 }
 
@@ -214,19 +217,19 @@ pub fn require_fit(link: &Link) {
     };
     error::raise(errors::unfit_column(
         &link.table.name.to_string(),
-        &link.place.1,
+        &link.column.name,
         needed,
     ))
 }
 
 pub fn holds_uuids(link: &Link) -> bool {
-    let column = link.table.column(&link.place.1);
+    let column = link.table.column(&link.column.name);
     column.is_none_or(|column| matches!(Id::of(column.base_type), Some(Id::Uuid | Id::Text)))
 }
 
 /// Returns those of the ids that have a row in a table of people. Returns all if the table or its key is gone.
-pub fn present((table, key): &Place, mut ids: Vec<String>) -> HashSet<String> {
-    let Some(table) = Table::of(*table).filter(|table| table.column(key).is_some()) else {
+pub fn present(key: &ColumnRef, mut ids: Vec<String>) -> HashSet<String> {
+    let Some(table) = Table::of(key.table).filter(|table| table.column(&key.name).is_some()) else {
         return HashSet::from_iter(ids);
     };
     let ComparedColumn {
@@ -234,7 +237,7 @@ pub fn present((table, key): &Place, mut ids: Vec<String>) -> HashSet<String> {
         base,
         equal,
         type_name,
-    } = ComparedColumn::of(&table, key);
+    } = ComparedColumn::of(&table, &key.name);
     ids.retain(|id| Id::of(base).is_some_and(|kind| kind.accepts(id)));
     let sql = format!(
         "SELECT id FROM unnest($1) id WHERE EXISTS (SELECT FROM {} t WHERE {column} {equal} id.id::{type_name})",

@@ -7,12 +7,13 @@ use crate::attachment::{store, trigger};
 use crate::engines::audit::log_copies::Recorded;
 use crate::engines::person::erasure::job;
 use crate::engines::person::erasure::logged_rows::LoggedRows;
+use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::column_names::{
     has_role_of_person, is_named_after, names_a_doer, refers_to,
 };
 use crate::engines::person::map::defaults::{self, Declared};
-use crate::engines::person::map::foreign_keys::{ForeignKeys, Place, Reference};
-use crate::engines::person::map::link::{Link, Takes, Withheld};
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys, Reference};
+use crate::engines::person::map::link::{Link, Withheld};
 use crate::engines::person::map::{self, as_modules_owner};
 use crate::engines::person::spec::{Holds, Id};
 use crate::ordering::OrderBy;
@@ -48,47 +49,48 @@ pub struct Gaps {
 /// Returns the application's tables, but for those that are declared to have nobody's rows.
 fn tables(links: &[Link]) -> Vec<Oid> {
     let mut tables = as_modules_owner(|| catalog::values::<Oid>(TABLES, &[]));
-    let nobodys = Vec::from_iter(links.iter().filter(|link| link.frees_table));
+    let nobodys = Vec::from_iter(links.iter().filter(|link| link.frees_table()));
     tables.retain(|table| nobodys.iter().all(|link| link.table.oid != *table));
     tables
 }
 
 /// Returns the columns without a foreign key or an entry that are named like the people, a mapped column or a person's role.
 pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
-    let is_key = |link: &Link| link.place.1 == people.key || link.place.1 == "id";
+    let is_key = |link: &Link| link.column.name == people.key || link.column.name == "id";
     let mapped = links
         .iter()
         .filter(|link| link.serves(Some(people.table.oid)));
     let mapped = mapped.filter(|link| {
         link.entry.holds == Holds::Person && !is_key(link) && !link.may_hold_values()
     });
-    let names = HashSet::<&String>::from_iter(mapped.map(|link| &link.place.1));
+    let names = HashSet::<&String>::from_iter(mapped.map(|link| &link.column.name));
     let columns = catalog::rows(WITHOUT_KEY, &[tables(links).into()], |row| {
         Ok((
-            (row.required::<Oid>(1)?, row.required::<String>(2)?),
+            ColumnRef::new(row.required(1)?, &row.required::<String>(2)?),
             row.required::<Oid>(3)?,
         ))
     });
     // Among several tables of people, a name such as owner_id does not say which one it means.
     let has_one_table = defaults::declared().len() == 1;
-    let fits = |(place, type_oid): &(Place, Oid)| {
-        let has_type =
-            || Table::of(place.0).is_some_and(|table| type_column(&table, &place.1).is_some());
+    let fits = |(column, type_oid): &(ColumnRef, Oid)| {
+        let has_type = || {
+            Table::of(column.table).is_some_and(|table| type_column(&table, &column.name).is_some())
+        };
         let id = Id::of(catalog::base_type(*type_oid));
         let has_role = || {
-            has_role_of_person(&place.1) && (id == people.id || has_type())
-                || names_a_doer(&place.1) && id == people.id
+            has_role_of_person(&column.name) && (id == people.id || has_type())
+                || names_a_doer(&column.name) && id == people.id
         };
-        (names.contains(&place.1)
+        (names.contains(&column.name)
             || has_one_table && has_role()
-            || refers_to(&place.1, &people.table.name.relation))
+            || refers_to(&column.name, &people.table.name.relation))
             && [people.id, Some(Id::Text)].contains(&id)
-            && links.iter().all(|link| link.place != *place)
+            && links.iter().all(|link| link.column != *column)
     };
-    let link = |((table, column), _): (Place, Oid)| {
+    let link = |(column, _): (ColumnRef, Oid)| {
         Some(Link::of_default(
-            Table::of(table)?,
-            &column,
+            Table::of(column.table)?,
+            &column.name,
             Holds::Person,
             &ForeignKeys::default(),
         ))
@@ -116,6 +118,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
     tables.order_by_key(|table| table.name.to_string());
     let survey = |people| MapSurvey {
         people,
+        engines,
         links: &links,
         keys: &keys,
         tables: &tables,
@@ -142,6 +145,7 @@ fn side_tables(engines: &[&'static Engine]) -> HashSet<Oid> {
 /// Looks at the map from one table of people.
 struct MapSurvey<'a> {
     people: &'a Declared,
+    engines: &'a [&'static Engine],
     links: &'a [Link],
     keys: &'a ForeignKeys,
     /// The application's tables, of any owner.
@@ -152,17 +156,15 @@ impl MapSurvey<'_> {
     fn gaps(&self) -> Gaps {
         let mut alike = look_alikes(self.people, self.links);
         alike.retain(|link| self.own(link.table.oid).is_some());
-        let mut questions = Vec::from_iter(
-            alike
-                .iter()
-                .map(|link| Question::of_look_alike(link.clone(), self.people, self.keys)),
-        );
+        let mut questions = Vec::from_iter(alike.iter().map(|link| {
+            Question::of_look_alike(link.clone(), self.people, self.keys, self.engines)
+        }));
         let own = || {
             self.mapped()
                 .filter(|link| self.own(link.table.oid).is_some())
         };
-        questions.extend(own().filter_map(Question::of_link));
-        questions.extend(self.keys.0.iter().filter_map(|key| self.unmapped_key(key)));
+        questions.extend(own().filter_map(|link| Question::of_link(link, self.engines)));
+        questions.extend(self.keys.iter().filter_map(|key| self.unmapped_key(key)));
         questions.extend(
             self.links
                 .iter()
@@ -177,7 +179,6 @@ impl MapSurvey<'_> {
         }));
         left_out.extend(
             self.keys
-                .0
                 .iter()
                 .filter_map(|key| self.key_to_surviving_row(key)),
         );
@@ -229,18 +230,18 @@ impl MapSurvey<'_> {
     /// Asks about a key to a person's row that no default follows: it is temporal, or its table names a person itself.
     fn unmapped_key(&self, key: &Reference) -> Option<Question> {
         let parent = self
-            .owning(key.to.0)
-            .find(|link| link.takes_children() && !link.is_owned)?;
+            .owning(key.parent.table)
+            .find(|link| link.takes_children() && !link.is_owned())?;
         let table = self
-            .own(key.from.0)
-            .filter(|table| ![key.to.0, self.people.table.oid].contains(&table.oid))?;
+            .own(key.child.table)
+            .filter(|table| ![key.parent.table, self.people.table.oid].contains(&table.oid))?;
         if key.action == KeyAction::Reset
             || !self.keys.leads(key)
-            || self.links.iter().any(|link| link.place == key.from)
+            || self.links.iter().any(|link| link.column == key.child)
         {
             return None;
         }
-        let link = Link::of_default(table.clone(), &key.from.1, Holds::Parent, self.keys);
+        let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, self.keys);
         let parent = &parent.table.name;
         Some(match key.is_temporal {
             true => Question::choice(
@@ -273,16 +274,16 @@ impl MapSurvey<'_> {
     /// Describes a key to a row that is a person's and outlives them. No default follows it.
     fn key_to_surviving_row(&self, key: &Reference) -> Option<String> {
         let parent = &self
-            .owning(key.to.0)
-            .find(|link| link.entry.exported && !link.is_owned)?
+            .owning(key.parent.table)
+            .find(|link| link.entry.exported && !link.is_owned())?
             .table;
         let table = self
-            .own(key.from.0)
+            .own(key.child.table)
             .filter(|table| table.oid != parent.oid)?;
         let is_known = self.owning(parent.oid).any(Link::takes_children)
-            || self.links.iter().any(|link| link.place == key.from);
+            || self.links.iter().any(|link| link.column == key.child);
         (!is_known && key.action != KeyAction::Reset && self.keys.leads(key)).then(|| {
-            let link = Link::of_default(table.clone(), &key.from.1, Holds::Parent, self.keys);
+            let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, self.keys);
             about(
                 &link,
                 &format!(
@@ -295,19 +296,19 @@ impl MapSurvey<'_> {
 
     /// Asks about a table of nobody's rows with a key to the people, if its entry does not say which keys it knew.
     fn freed_despite_key(&self, link: &Link) -> Option<Question> {
-        let is_unsure = link.frees_table
+        let is_unsure = link.frees_table()
             && link.entry.known_keys.is_none()
             && link.table.owner == self.people.table.owner;
-        is_unsure.then(|| {
-            self.keys
-                .0
-                .iter()
-                .find(|key| (key.from.0, key.to.0) == (link.table.oid, self.people.table.oid))
-        })??;
+        let is_to_people = |key: &Reference| {
+            key.child.table == link.table.oid && key.parent.table == self.people.table.oid
+        };
+        if !is_unsure || !self.keys.iter().any(is_to_people) {
+            return None;
+        }
         let undeclare = format!(
             "undeclare_personal_data({}, {})",
             link.table.literal(),
-            catalog::quote_literal(&link.place.1)
+            catalog::quote_literal(&link.column.name)
         );
         Some(Question::choice(
             format!(
@@ -317,7 +318,7 @@ impl MapSurvey<'_> {
             vec![
                 (
                     "if that still holds",
-                    holds_call(&link.table, &link.place.1, "nobody"),
+                    holds_call(&link.table, &link.column.name, "nobody"),
                 ),
                 (OTHERWISE, undeclare),
             ],
@@ -333,19 +334,23 @@ impl MapSurvey<'_> {
         let mut calls = Vec::new();
         let referring = Vec::from_iter(
             self.keys
-                .0
                 .iter()
-                .filter(|key| key.to.0 == table.oid && key.from.0 != table.oid),
+                .filter(|key| key.parent.table == table.oid && key.child.table != table.oid),
         );
         if referring
             .iter()
-            .all(|key| self.owning(key.from.0).next().is_some())
+            .all(|key| self.owning(key.child.table).next().is_some())
         {
             let keys = referring
                 .iter()
                 .filter(|key| self.keys.leads(key) && !key.is_temporal);
-            let call =
-                |key: &&Reference| Some(holds_call(self.own(key.from.0)?, &key.from.1, "owned"));
+            let call = |key: &&Reference| {
+                Some(holds_call(
+                    self.own(key.child.table)?,
+                    &key.child.name,
+                    "owned",
+                ))
+            };
             calls.extend(
                 keys.filter_map(call)
                     .map(|call| ("if each row belongs to the row that refers to it", call)),
@@ -364,7 +369,7 @@ impl MapSurvey<'_> {
                     && type_column(table, &column).is_none()
                     && self
                         .keys
-                        .parent(&(table.oid, column.clone()))
+                        .parent(&ColumnRef::new(table.oid, &column))
                         .is_none_or(|key| key.table == parent.oid)
                     && matches!(&parent.primary_key()[..], [key] if id(parent, key).is_some() && id(parent, key) == id(table, &column))
             };
@@ -377,9 +382,8 @@ impl MapSurvey<'_> {
         }
         let is_touched = self
             .keys
-            .0
             .iter()
-            .any(|key| key.from.0 == table.oid || key.to.0 == table.oid);
+            .any(|key| key.child.table == table.oid || key.parent.table == table.oid);
         if calls.is_empty() && is_touched {
             return None;
         }

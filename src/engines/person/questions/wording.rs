@@ -2,12 +2,14 @@
 //!
 //! A hint is valid SQL. Run unchanged, it changes no export and no erasure: every call that would stands in a comment.
 
+use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
-use crate::attachment::trigger;
+use crate::attachment::{store, trigger};
+use crate::engines::person::map::case::{LinkCase, Takes};
 use crate::engines::person::map::column_names::{is_type_of, model_of, only_acts};
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::ForeignKeys;
-use crate::engines::person::map::link::{Link, Takes, Withheld};
+use crate::engines::person::map::link::{Link, Withheld};
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{columns, quote_ident, quote_literal};
 
@@ -35,13 +37,13 @@ impl Question {
     }
 
     /// Returns the question about a link, unless the map is sure of it.
-    pub(super) fn of_link(link: &Link) -> Option<Question> {
+    pub(super) fn of_link(link: &Link, engines: &[&'static Engine]) -> Option<Question> {
         let doubt = match link.withheld {
             _ if link.may_hold_values() && !link.entry.confirmed => {
                 let undeclare = format!(
                     "undeclare_personal_data({}, {})",
                     link.table.literal(),
-                    quote_literal(&link.place.1)
+                    quote_literal(&link.column.name)
                 );
                 let calls = vec![
                     (
@@ -73,8 +75,10 @@ impl Question {
             Some(Withheld::Secret) => {
                 "is left out of the export, because the table seems to hold secrets"
             }
-            None if link.is_lone_creator() => "may name a person who only entered the row",
-            None if link.is_default && link.is_nullable && link.can_outlive() => {
+            None if link.case == LinkCase::LoneCreator => {
+                "may name a person who only entered the row"
+            }
+            None if link.is_default() && link.is_nullable && link.can_outlive() => {
                 "has rows that can outlive the person"
             }
             _ => return None,
@@ -83,7 +87,7 @@ impl Question {
             Some(Withheld::Secret) => "if no exported column is secret",
             _ => IS_OWN,
         };
-        let calls = match is_target_of_choice(link) {
+        let calls = match is_hidden_from_person(link, engines) {
             true => vec![("to keep each choice secret", link.call(false))],
             false => vec![(case, link.call(true)), (OTHERWISE, link.call(false))],
         };
@@ -91,16 +95,21 @@ impl Question {
     }
 
     /// Returns the question about a column that has no foreign key, and is named like a key to the people.
-    pub(super) fn of_look_alike(mut link: Link, people: &Declared, keys: &ForeignKeys) -> Question {
+    pub(super) fn of_look_alike(
+        mut link: Link,
+        people: &Declared,
+        keys: &ForeignKeys,
+        engines: &[&'static Engine],
+    ) -> Question {
         let text = about(&link, "looks like a person's id");
-        if only_acts(&link.place.1) {
+        if only_acts(&link.column.name) {
             return Question {
                 text,
                 answer: Answer::Harmless(link.call_that_keeps()),
             };
         }
         let dismissal = (OTHERWISE, dismissal(&link));
-        if let Some(kind) = type_column(&link.table, &link.place.1) {
+        if let Some(kind) = type_column(&link.table, &link.column.name) {
             let model = model_of(&people.table.name.relation);
             link.entry.condition = Some(format!(
                 "{} = {}",
@@ -116,10 +125,10 @@ impl Question {
             ],
             false => vec![(
                 IS_OWN,
-                parent_call(&link.table, &link.place.1, &people.table),
+                parent_call(&link.table, &link.column.name, &people.table),
             )],
         };
-        calls.retain(|(case, _)| *case != IS_OWN || !is_target_of_choice(&link));
+        calls.retain(|(case, _)| *case != IS_OWN || !is_hidden_from_person(&link, engines));
         calls.push(dismissal);
         Question::choice(text, calls)
     }
@@ -149,7 +158,7 @@ pub fn hint(questions: &[Question]) -> String {
 }
 
 pub(super) fn about(link: &Link, doubt: &str) -> String {
-    format!("{}.{} {doubt}", link.table.name, link.place.1)
+    format!("{}.{} {doubt}", link.table.name, link.column.name)
 }
 
 pub(super) fn holds_call(table: &Table, column: &str, holds: &str) -> String {
@@ -171,10 +180,10 @@ pub(super) fn parent_call(table: &Table, column: &str, parent: &Table) -> String
 
 /// Returns the call which says that a column leads to no person. `nobody` on the primary key would say so of the whole table.
 pub(super) fn dismissal(link: &Link) -> String {
-    let is_key = link.table.primary_key().first() == Some(&link.place.1);
+    let is_key = link.table.primary_key().first() == Some(&link.column.name);
     holds_call(
         &link.table,
-        &link.place.1,
+        &link.column.name,
         if is_key { "copy" } else { "nobody" },
     )
 }
@@ -187,10 +196,10 @@ pub(super) fn type_column(table: &Table, column: &str) -> Option<String> {
         .find(|other| is_type_of(other, column))
 }
 
-/// Checks whether the column names the chosen person of a mutual choice, who must not learn of the row.
-pub fn is_target_of_choice(link: &Link) -> bool {
-    let arguments = trigger::on(&[link.table.oid]).into_iter();
-    let mut arguments =
-        arguments.filter_map(|one| serde_json::from_str::<serde_json::Value>(&one.argument).ok());
-    arguments.any(|argument| argument["chooser"].is_string() && argument["target"] == link.place.1)
+/// Checks whether the column names a person who must not learn of the row, such as the target of a mutual choice.
+pub fn is_hidden_from_person(link: &Link, engines: &[&'static Engine]) -> bool {
+    let (attachments, _) = store::group(engines, trigger::on(&[link.table.oid]));
+    attachments
+        .iter()
+        .any(|one| one.spec.hides_rows_from(&link.column.name))
 }

@@ -7,7 +7,7 @@ use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::person::erasure::attribution::{Attribution, Holder};
 use crate::engines::person::erasure::discovery::{Discovery, Reason};
 use crate::engines::person::erasure::found::{FoundKeys, KeyOrigin};
-use crate::engines::person::erasure::logged_rows::{Fate, Life};
+use crate::engines::person::erasure::logged_rows::{RowHistory, RowStatus};
 use crate::engines::person::map::column_names::refers_to;
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::link::Link;
@@ -126,8 +126,8 @@ impl LogSearch<'_> {
     fn count_rows(&self, discovery: &Discovery, values: &Values, tally: &mut Tally) {
         let people = defaults::key_of(self.people.oid).unwrap_or_default();
         let attribution = Attribution::new(discovery, values, &people);
-        for (number, link, rows) in discovery.logged_links() {
-            let found = &discovery.found[number];
+        for (link_index, link, rows) in discovery.logged_links() {
+            let found = &discovery.found[link_index];
             let noted = [KeyOrigin::Outliving, KeyOrigin::PartlyKept]
                 .map(|origin| self.noted.rows(link.table.oid, origin));
             let noted = set_of(noted.concat().into_iter().filter(|_| link.leads_on()));
@@ -135,23 +135,29 @@ impl LogSearch<'_> {
             let table = link.table.name.to_string();
             let logs = Vec::from_iter(rows.logs.iter().map(|logged| logged.log().oid));
             for key in found.keys.union(&noted) {
-                let named_person = |life: &&Life| {
-                    life.fate == Fate::Live && found.live.contains(key)
-                        || life.versions.iter().any(|version| match version.is_erased {
-                            true => noted.contains(key),
-                            false => attribution.holder_of(number, rows, version) == Holder::Person,
-                        })
+                let named_person = |history: &&RowHistory| {
+                    history.status == RowStatus::Live && found.live.contains(key)
+                        || history
+                            .versions
+                            .iter()
+                            .any(|version| match version.is_erased {
+                                true => noted.contains(key),
+                                false => {
+                                    attribution.holder_of(link_index, rows, version)
+                                        == Holder::Person
+                                }
+                            })
                 };
-                let lives = rows.lives(key);
-                let versions = lives
+                let histories = rows.histories(key);
+                let versions = histories
                     .iter()
                     .filter(named_person)
-                    .flat_map(|life| &life.versions);
+                    .flat_map(|history| &history.versions);
                 for (log, entry) in versions
                     .filter(|version| version.keeps_values())
                     .flat_map(|version| &version.entry)
                 {
-                    tally.add_entry(logs[*log], entry, &table, &link.place.1);
+                    tally.add_entry(logs[*log], entry, &table, &link.column.name);
                 }
             }
         }
@@ -201,17 +207,17 @@ impl LogSearch<'_> {
                     logged.has_value_in_bulk(column, &texts)
                 );
                 unkeyed.push(label(&column.name, "log", &has_value));
-                let place = logged
+                let index = logged
                     .key_columns()
                     .iter()
                     .position(|part| *part == column.name);
-                if let Some(place) = place
+                if let Some(index) = index
                     .filter(|_| link.entry.holds == Holds::Person && logged.key_columns().len() > 1)
                 {
                     in_key.push(label(
                         &column.name,
                         "key",
-                        &format!("{key}::jsonb ->> {place} = {id}"),
+                        &format!("{key}::jsonb ->> {index} = {id}"),
                     ));
                 }
             }
@@ -267,7 +273,7 @@ impl LogSearch<'_> {
         let known = recorded
             .iter()
             .enumerate()
-            .map(|(place, (_, logged))| format!("WHEN {} THEN {place} ", logged.is_own));
+            .map(|(index, (_, logged))| format!("WHEN {} THEN {index} ", logged.is_own));
         let [schema, table] =
             ["schema", "table"].map(|source| any.of_entry(&[source]).unwrap_or("NULL".to_owned()));
         let number = self
@@ -289,16 +295,16 @@ impl LogSearch<'_> {
         let mapped = self
             .links
             .iter()
-            .filter(|link| link.entry.holds == Holds::Person && link.place.1 != "id");
-        let mapped = HashSet::<&String>::from_iter(mapped.map(|link| &link.place.1));
+            .filter(|link| link.entry.holds == Holds::Person && link.column.name != "id");
+        let mapped = HashSet::<&String>::from_iter(mapped.map(|link| &link.column.name));
         catalog::rows(&sql, &[self.id.as_str().into()], |row| {
             let column = row.required::<String>(2)?;
             if !mapped.contains(&column) && !refers_to(&column, &self.people.name.relation) {
                 return Ok(());
             }
             let name = match (row.get::<i32>(3)?, row.get::<String>(5)?) {
-                (Some(place), _) => {
-                    let name = &recorded[place as usize].0;
+                (Some(index), _) => {
+                    let name = &recorded[index as usize].0;
                     // The other searches cover the present columns of a recorded table, and its entries without a key.
                     if row.required(6)?
                         || Table::named(name).is_some_and(|table| table.column(&column).is_some())
@@ -335,7 +341,7 @@ fn warn_of_unknown_owners(discovery: &Discovery) {
                 .map(|logged| logged.rows_without(&link.columns()[0]))
                 .sum();
             if count > 0 {
-                errors::unknown_owners(&link.table.name.to_string(), &link.place.1, count)
+                errors::unknown_owners(&link.table.name.to_string(), &link.column.name, count)
                     .report(pgrx::PgLogLevel::WARNING);
             }
         }

@@ -187,7 +187,7 @@ fn warn_of_shared_keys(people: Oid, links: &[Link]) {
     }
     // A foreign key leaves no such row.
     let loose = links.iter().zip(values).filter(|(link, values)| {
-        link.action.is_none() && link.ended.is_none() && !link.is_owned && !values.is_empty()
+        link.action.is_none() && link.ended.is_none() && !link.is_owned() && !values.is_empty()
     });
     for (link, values) in loose {
         let (table, condition) = (
@@ -196,7 +196,7 @@ fn warn_of_shared_keys(people: Oid, links: &[Link]) {
         );
         let any = format!("SELECT true FROM {table} t WHERE {condition} LIMIT 1");
         if as_owner(link.table.owner, || catalog::values::<bool>(&any, &[])) == [true] {
-            errors::rows_of_several(&table, &link.place.1).report(PgLogLevel::WARNING);
+            errors::rows_of_several(&table, &link.column.name).report(PgLogLevel::WARNING);
         }
     }
 }
@@ -257,9 +257,9 @@ impl RemainsSearch {
             link.entry.condition = None;
             let test =
                 search::condition(&link, &Vec::from_iter(values.iter().cloned()), &self.person);
-            match tests.iter_mut().find(|(name, _)| *name == link.place.1) {
+            match tests.iter_mut().find(|(name, _)| *name == link.column.name) {
                 Some((_, other)) => *other += &format!(" OR {test}"),
-                None => tests.push((link.place.1, test)),
+                None => tests.push((link.column.name, test)),
             }
         }
         if tests.is_empty() {
