@@ -1,6 +1,8 @@
 //! The tests that connect to a throwaway cluster. They do not link the extension, so an edit in `src/` rebuilds none of them.
 //! Their files lie beside the `#[pg_test]`s of the same subject, which `mod.rs` lists.
 
+#![allow(clippy::disallowed_macros, reason = "these tests run in no backend")]
+
 #[path = "."]
 mod claims {
     pub mod clients {
@@ -64,6 +66,7 @@ mod claims {
     }
     pub mod operations {
         pub mod backup;
+        pub mod exit;
         pub mod faults;
         pub mod installation;
         pub mod monitoring;

@@ -6,7 +6,7 @@
 #                                                 and $bin; so the server of this machine never gets a test's library.
 #                                                 COMMUNITY_CORE_INSTALLED names the pg_config of such a copy to use instead
 #   require_quiet_status OWNER DATABASE           runs maintain(), and fails if status() then has a row that is not ok
-#   stop_cluster                                  stops the server and removes the cluster and the copies
+#   stop_cluster                                  stops the server and removes the cluster and the copies; exits after a crash
 # As root the server runs as user postgres, as Postgres demands.
 
 copies=()
@@ -75,7 +75,10 @@ stop_server() {
 
 stop_cluster() {
     stop_server
+    local crash=
+    [ -z "${cluster:-}" ] || crash=$(grep -as -B 20 -A 2 ') was terminated by signal' "$cluster/log") || true
     rm -rf ${cluster:+"$cluster"} "${copies[@]}"
+    [ -z "$crash" ] || { printf 'the server crashed:\n%s\n' "$crash" >&2; exit 1; }
 }
 
 require_quiet_status() {

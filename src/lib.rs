@@ -12,7 +12,14 @@
 //! - [`functions`]: native functions without state. [`text`] has their pure logic.
 //! - [`pg`]: calls to PostgreSQL's C functions. [`error`]: SQLSTATE, sentence and hint of each error.
 
+// The harness of the tests runs in no backend. Clippy heeds this exception only for a whole crate.
+#![cfg_attr(test, allow(clippy::disallowed_macros))]
+
 use pgrx::prelude::*;
+
+// First, so that the other parts see its macro.
+#[macro_use]
+mod pg;
 
 mod attachment;
 mod ddl;
@@ -21,7 +28,6 @@ mod error;
 mod functions;
 mod installer;
 mod ordering;
-mod pg;
 mod settings;
 mod sql_files;
 mod state;

@@ -189,7 +189,7 @@ fn words(setting: &GucSetting<Option<CString>>) -> Vec<String> {
 /// Warns of each unknown setting with the extension's prefix, once in a session. Reserving the prefix would make
 /// PostgreSQL refuse them, and so break an application that sets one.
 pub fn warn_of_misspelled() {
-    thread_local! {
+    backend_state! {
         static WARNED: RefCell<BTreeSet<String>> = const { RefCell::new(BTreeSet::new()) };
     }
     for setting in placeholders::misspelled("community_core.") {

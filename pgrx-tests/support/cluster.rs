@@ -13,6 +13,8 @@ use std::sync::{Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
 static NEXT: AtomicU32 = AtomicU32::new(0);
+/// The processes to which a test has sent a signal.
+static SIGNALLED: Mutex<Vec<i64>> = Mutex::new(Vec::new());
 
 pub struct Cluster {
     pub directory: PathBuf,
@@ -165,12 +167,21 @@ impl Cluster {
     }
 
     pub fn log(&self) -> String {
-        std::fs::read_to_string(self.directory.join("log")).unwrap_or_default()
+        let bytes = std::fs::read(self.directory.join("log")).unwrap_or_default();
+        String::from_utf8_lossy(&bytes).into_owned()
     }
 
+    /// Stops the server and removes its files. Fails if a process has died of a signal that no test sent.
     pub(super) fn remove(&self) {
         self.down("INT");
+        let log = self.log();
         let _ = std::fs::remove_dir_all(&self.directory);
+        let lines = Vec::from_iter(log.lines());
+        if let Some(index) = lines.iter().position(|line| reports_crash(line)) {
+            let around = &lines[index.saturating_sub(40)..lines.len().min(index + 5)];
+            eprintln!("{}", around.join("\n"));
+            assert!(std::thread::panicking(), "the server crashed");
+        }
     }
 
     pub fn config(&self, database: &str, user: &str) -> Config {
@@ -350,9 +361,18 @@ impl Drop for Database<'_> {
     }
 }
 
+fn reports_crash(line: &str) -> bool {
+    let signalled = SIGNALLED.lock().expect("the signalled processes");
+    line.contains(") was terminated by signal")
+        && !signalled
+            .iter()
+            .any(|pid| line.contains(&format!("(PID {pid})")))
+}
+
 /// Sends a signal, by the shell's own kill: a bare machine has no program of that name. False when
 /// there is no such process.
 pub fn send(signal: &str, pid: i64) -> bool {
+    SIGNALLED.lock().expect("the signalled processes").push(pid);
     Command::new("sh")
         .args(["-c", "kill -s \"$0\" \"$1\"", signal, &pid.to_string()])
         .stderr(Stdio::null())

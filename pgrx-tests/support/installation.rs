@@ -36,15 +36,20 @@ pub fn library_is_installed() {
     });
 }
 
-/// Runs `work` when the process ends.
+/// Runs `work` when the process ends. If it panics, the run fails.
 pub fn at_exit(work: impl FnOnce() + Send + 'static) {
     static WORK: Mutex<Vec<Box<dyn FnOnce() + Send>>> = Mutex::new(Vec::new());
     static REGISTERED: Once = Once::new();
     extern "C" fn run_all() {
         let mut all = WORK.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut has_failed = false;
         for work in all.drain(..) {
             // The panic has printed its message, and the other clusters must still stop.
-            let _ = std::panic::catch_unwind(std::panic::AssertUnwindSafe(work));
+            has_failed |= std::panic::catch_unwind(std::panic::AssertUnwindSafe(work)).is_err();
+        }
+        if has_failed {
+            // SAFETY: an exit handler may call `_exit`, unlike `exit`.
+            unsafe { libc::_exit(1) }
         }
     }
     // SAFETY: `run_all` does not unwind.

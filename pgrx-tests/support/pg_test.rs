@@ -17,5 +17,10 @@ pub fn setup(_options: Vec<&str>) {
 
 #[must_use]
 pub fn postgresql_conf_options() -> Vec<&'static str> {
-    vec!["max_prepared_transactions = 10", "fsync = off"]
+    vec![
+        "max_prepared_transactions = 10",
+        "fsync = off",
+        // pgrx keeps the log of this server to itself. So a crash fails the tests that follow it.
+        "restart_after_crash = off",
+    ]
 }

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-thread_local! {
+backend_state! {
     static IS_RUNNING: Cell<bool> = const { Cell::new(false) };
 }
 

@@ -58,7 +58,7 @@ impl Mentions {
     }
 }
 
-thread_local! {
+backend_state! {
     static INDEX: Cell<Option<TermIndex>> = const { Cell::new(None) };
 }
 

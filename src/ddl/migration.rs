@@ -34,7 +34,7 @@ struct MigrationState {
     former_names: Vec<(Oid, Option<Name>)>,
 }
 
-thread_local! {
+backend_state! {
     static MIGRATION: RefCell<MigrationState> = RefCell::default();
 }
 

@@ -6,7 +6,7 @@ use crate::pg::trees::ddl_command::{Action, Event, Target};
 use crate::{engines, settings};
 use std::cell::RefCell;
 
-thread_local! {
+backend_state! {
     /// The last statement that can rename tables, and these as they were before it.
     static BEFORE: RefCell<Option<(usize, Vec<Table>)>> = const { RefCell::new(None) };
 }

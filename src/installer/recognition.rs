@@ -12,7 +12,7 @@ const HAS_FUNCTION: &str =
     "SELECT true FROM pg_proc f JOIN pg_namespace n ON n.oid = f.pronamespace
                             WHERE n.nspname = $1::name AND f.proname = $2::name";
 
-thread_local! {
+backend_state! {
     /// Each module with the names of its tables, views and functions.
     static NAMES: OnceCell<Vec<(&'static Module, HashSet<String>)>> = const { OnceCell::new() };
 }

@@ -30,7 +30,7 @@ struct Object {
     columns: Vec<String>,
 }
 
-thread_local! {
+backend_state! {
     /// The objects that this session has restored and left open. A module's landmark may come after them.
     static LEFT_OPEN: RefCell<Vec<Object>> = const { RefCell::new(Vec::new()) };
 }

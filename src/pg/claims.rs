@@ -12,7 +12,7 @@ const MOST_BYTES: usize = 1024 * 1024;
 /// Returns the person who is asking: the claim `sub` if it is a uuid.
 pub fn user() -> Option<Uuid> {
     // Every policy and most functions ask, and the claims stay the same text during a request.
-    thread_local! {
+    backend_state! {
         static LAST: RefCell<(String, Option<Uuid>)> = RefCell::default();
     }
     let text = claims_text()?;

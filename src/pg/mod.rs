@@ -4,6 +4,9 @@
 //! [`catalog`] reads the catalog and caches it, [`trees`] reads parse trees, [`rows`] reads rows, [`transaction`] has locks,
 //! snapshots and the work before a commit, [`direct`] writes without an executor, and [`unwinding`] carries errors through Rust.
 
+#[macro_use]
+pub mod backend_state;
+
 pub mod aggregate;
 pub mod arguments;
 pub mod backtrace;

@@ -3,7 +3,7 @@
 use pgrx::pg_sys;
 use std::cell::RefCell;
 
-thread_local! {
+backend_state! {
     /// Only backends draw, and they do not fork, so no two processes have the same bytes.
     static UNUSED: RefCell<Vec<[u8; 16]>> = const { RefCell::new(Vec::new()) };
 }

@@ -3,7 +3,7 @@
 use pgrx::pg_sys::Oid;
 use std::cell::Cell;
 
-thread_local! {
+backend_state! {
     static TABLE: Cell<Option<Oid>> = const { Cell::new(None) };
 }
 

@@ -3,7 +3,7 @@
 use pgrx::pg_sys;
 use std::cell::Cell;
 
-thread_local! {
+backend_state! {
     /// The trigger depth at which such an update runs.
     static DEPTH: Cell<Option<i32>> = const { Cell::new(None) };
 }

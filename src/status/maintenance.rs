@@ -11,7 +11,7 @@ use pgrx::datum::Interval;
 use pgrx::prelude::*;
 use std::cell::Cell;
 
-thread_local! {
+backend_state! {
     /// The run of this session, between two of its transactions.
     static RUN: Cell<Option<Run>> = const { Cell::new(None) };
 }

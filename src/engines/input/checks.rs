@@ -33,7 +33,7 @@ impl Remembered for CheckedTable {
     }
 }
 
-thread_local! {
+backend_state! {
     static CACHE: &'static Registry<CheckedTable> = Registry::leak();
 }
 

@@ -26,7 +26,7 @@ impl Remembered for TableQuota {
     }
 }
 
-thread_local! {
+backend_state! {
     static CACHE: &'static Registry<TableQuota> = Registry::leak();
 }
 

@@ -30,7 +30,7 @@ impl Remembered for TableRules {
     }
 }
 
-thread_local! {
+backend_state! {
     static CACHE: &'static Registry<TableRules> = Registry::leak();
 }
 

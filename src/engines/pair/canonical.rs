@@ -94,7 +94,7 @@ impl Remembered for Pair {
     }
 }
 
-thread_local! {
+backend_state! {
     static PAIRS: &'static Registry<Pair> = Registry::leak();
 }
 

@@ -192,7 +192,7 @@ impl Remembered for Maintenance {
     }
 }
 
-thread_local! {
+backend_state! {
     static BY_TRIGGER: &'static Registry<Maintenance> = Registry::leak();
     static BY_TABLE: &'static Registry<Maintenance> = Registry::leak();
 }

@@ -44,7 +44,7 @@ struct DeletedPeople {
     links: Vec<((TimestampTz, Option<Oid>), Rc<[Link]>)>,
 }
 
-thread_local! {
+backend_state! {
     static NOTED: RefCell<DeletedPeople> = RefCell::default();
 }
 

@@ -42,7 +42,7 @@ struct Before {
     at: TimestampWithTimeZone,
 }
 
-thread_local! {
+backend_state! {
     /// The running statements, by the client's message and their id.
     static RUNNING: RefCell<HashMap<(TimestampTz, usize), Before>> = RefCell::default();
     static IS_WATCHING: Cell<bool> = const { Cell::new(true) };

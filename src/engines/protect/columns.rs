@@ -43,7 +43,7 @@ impl Remembered for Protected {
     }
 }
 
-thread_local! {
+backend_state! {
     static CACHE: &'static Registry<Protected> = Registry::leak();
 }
 

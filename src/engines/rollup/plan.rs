@@ -15,7 +15,7 @@ use pgrx::pg_sys::Oid;
 use pgrx::prelude::*;
 use std::rc::Rc;
 
-thread_local! {
+backend_state! {
     static BY_TRIGGER: &'static Registry<Plan> = Registry::leak();
     static BY_CHILD: &'static Registry<Plan> = Registry::leak();
 }

@@ -136,7 +136,7 @@ pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
 pub fn recent_rule(rule_type: &str, config: &str) -> Result<Rc<Rule>, String> {
     const MOST_RULES: usize = 16;
     const MOST_BYTES: usize = 32 * 1024;
-    thread_local! {
+    backend_state! {
         static RECENT: RefCell<Vec<([String; 2], Rc<Rule>)>> = RefCell::default();
     }
     let key = [rule_type, config];

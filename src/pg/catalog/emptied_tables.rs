@@ -5,7 +5,7 @@ use crate::pg::trees::ddl_command::Event;
 use pgrx::pg_sys::{self, NodeTag, Oid, OnCommitAction};
 use std::cell::RefCell;
 
-thread_local! {
+backend_state! {
     static TABLES: RefCell<Vec<Oid>> = RefCell::default();
 }
 

@@ -18,7 +18,7 @@ pub trait Watcher {
     fn changed(&self, change: Change);
 }
 
-thread_local! {
+backend_state! {
     static WATCHERS: RefCell<Vec<&'static dyn Watcher>> = {
         listen();
         RefCell::default()

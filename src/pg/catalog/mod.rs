@@ -156,7 +156,7 @@ pub trait Query {
 
 impl Query for &'static str {
     fn statement(self, arguments: &[DatumWithOid]) -> impl Deref<Target = Statement> {
-        thread_local! {
+        backend_state! {
             /// Never freed: when the process exits, the memory contexts of the plans are gone.
             static KEPT: RefCell<FxHashMap<&'static str, &'static Statement>> = RefCell::default();
         }

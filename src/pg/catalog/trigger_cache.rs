@@ -94,7 +94,7 @@ impl<T: Remembered> Watcher for Registry<T> {
     }
 }
 
-thread_local! {
+backend_state! {
     /// The number of invalidation messages that this backend has received.
     static CHANGES: Cell<u64> = const { Cell::new(0) };
 }

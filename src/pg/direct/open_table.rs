@@ -63,7 +63,7 @@ impl Remembered for Described {
     }
 }
 
-thread_local! {
+backend_state! {
     static TABLES: &'static Registry<Described> = Registry::leak();
 }
 

@@ -34,7 +34,7 @@ struct Notes {
     moved: FxHashMap<Write, FxHashSet<u64>>,
 }
 
-thread_local! {
+backend_state! {
     static NOTES: RefCell<Notes> = RefCell::default();
 }
 

@@ -12,7 +12,7 @@ use pgrx::pg_sys::{self, Oid};
 use pgrx::{PgRelation, Spi};
 use std::cell::OnceCell;
 
-thread_local! {
+backend_state! {
     static ACTIONS: &'static Registry<Actions> = Registry::leak();
 }
 

@@ -25,7 +25,7 @@ struct Failures {
     next_wait: u32,
 }
 
-thread_local! {
+backend_state! {
     static FAILURES: Cell<Option<Failures>> = const { Cell::new(None) };
 }
 

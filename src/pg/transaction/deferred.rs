@@ -45,7 +45,7 @@ const SCHEMA: &CStr = c"community_core";
 /// The name of the table and of its trigger.
 const NAME: &CStr = c"deferred_work";
 
-thread_local! {
+backend_state! {
     static REQUESTS: RefCell<Vec<DeferredWork>> = {
         rollback::tell(&Forget(forget));
         RefCell::default()
@@ -62,8 +62,7 @@ thread_local! {
 fn forget(first: SubTransactionId) {
     LAST_FIRING.set(None);
     FIRED_AT_ONCE.set(None);
-    // At the process's exit, thread-local values may be gone.
-    let _ = REQUESTS.try_with(|all| all.borrow_mut().retain(|one| one.by < first));
+    REQUESTS.with_borrow_mut(|all| all.retain(|one| one.by < first));
 }
 
 /// Has `work` run once at the commit or at PREPARE TRANSACTION, before audit entries are sealed. Call this whenever there

@@ -69,7 +69,7 @@ struct Held {
 /// Applying rows can write more of them, once for each level of a tree. A cycle would never end.
 const MOST_ROUNDS: usize = 10_000;
 
-thread_local! {
+backend_state! {
     static HELD: RefCell<Held> = {
         rollback::tell(&Forget(forget));
         RefCell::default()
@@ -77,8 +77,7 @@ thread_local! {
 }
 
 fn forget(first: SubTransactionId) {
-    // At the process's exit, thread-local values may be gone.
-    let _ = HELD.try_with(|held| {
+    HELD.with(|held| {
         let Ok(mut held) = held.try_borrow_mut() else {
             return;
         };

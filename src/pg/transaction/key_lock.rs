@@ -15,7 +15,7 @@ use std::cell::RefCell;
 /// The number of remembered keys, and of the advisory locks that stand for a table's keys before ALTER EXTENSION … UPDATE.
 const MOST_KEYS: usize = 1024;
 
-thread_local! {
+backend_state! {
     /// Some keys that the transaction has locked. Each further insertion of a key would visit all earlier ones.
     static LOCKED: RefCell<FxHashMap<(Oid, i64), SubTransactionId>> = {
         rollback::tell(&Forget(forget));
@@ -24,8 +24,7 @@ thread_local! {
 }
 
 fn forget(first: SubTransactionId) {
-    // At the process's exit, thread-local values may be gone.
-    let _ = LOCKED.try_with(|all| all.borrow_mut().retain(|_, by| *by < first));
+    LOCKED.with_borrow_mut(|all| all.retain(|_, by| *by < first));
 }
 
 /// Locks keys of a table exclusively, in ascending order.

@@ -15,7 +15,7 @@ pub fn is_needed() -> bool {
     unsafe { pg_sys::XactIsoLevel >= pg_sys::XACT_REPEATABLE_READ as i32 }
 }
 
-thread_local! {
+backend_state! {
     static IS_ACTIVE: Cell<bool> = const { Cell::new(false) };
 }
 

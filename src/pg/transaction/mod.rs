@@ -67,7 +67,7 @@ pub fn start() -> pg_sys::TimestampTz {
     unsafe { unguarded::GetCurrentTransactionStartTimestamp() }
 }
 
-thread_local! {
+backend_state! {
     /// The work that is left before the commit.
     static WAITING: RefCell<VecDeque<fn()>> = {
         // SAFETY: the callback lives as long as the library, which is never unloaded.
@@ -84,8 +84,7 @@ unsafe extern "C-unwind" fn at_end(event: pg_sys::XactEvent::Type, _argument: *m
     if is_ending() {
         run_waiting();
     } else {
-        // At the process's exit, thread-local values may be gone.
-        let _ = WAITING.try_with(|waiting| waiting.borrow_mut().clear());
+        WAITING.with_borrow_mut(|waiting| waiting.clear());
     }
 }
 

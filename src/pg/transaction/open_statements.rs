@@ -20,7 +20,7 @@ struct Open {
     command: CommandId,
 }
 
-thread_local! {
+backend_state! {
     static OPEN: RefCell<Vec<Open>> = {
         rollback::tell(&Forget(forget));
         RefCell::default()
@@ -28,8 +28,7 @@ thread_local! {
 }
 
 fn forget(first: SubTransactionId) {
-    // At the process's exit, thread-local values may be gone.
-    let _ = OPEN.try_with(|open| open.borrow_mut().retain(|one| one.by < first));
+    OPEN.with_borrow_mut(|open| open.retain(|one| one.by < first));
 }
 
 fn push(engine: &'static str, table: Oid, statement: Option<(Oid, u32)>) {

@@ -9,7 +9,7 @@ pub enum Garbage {
     Memory(pg_sys::MemoryContext),
 }
 
-thread_local! {
+backend_state! {
     static WAITING: RefCell<Vec<Garbage>> = const { RefCell::new(Vec::new()) };
 }
 

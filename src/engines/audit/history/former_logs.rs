@@ -22,7 +22,7 @@ impl Remembered for FormerLogs {
     }
 }
 
-thread_local! {
+backend_state! {
     static KNOWN: &'static Registry<FormerLogs> = Registry::leak();
 }
 

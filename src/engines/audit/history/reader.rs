@@ -102,7 +102,7 @@ impl Remembered for RefCell<Rc<Reader>> {
     }
 }
 
-thread_local! {
+backend_state! {
     static READERS: &'static Registry<RefCell<Rc<Reader>>> = Registry::leak();
 }
 

@@ -177,7 +177,7 @@ impl Remembered for Found {
     }
 }
 
-thread_local! {
+backend_state! {
     static LOGS: &'static Registry<Found> = Registry::leak();
 }
 

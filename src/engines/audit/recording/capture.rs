@@ -57,7 +57,7 @@ impl Remembered for Recorder {
     }
 }
 
-thread_local! {
+backend_state! {
     static RECORDERS: &'static Registry<Recorder> = Registry::leak();
     /// The session has had its warning about malformed claims.
     static IS_WARNED: Cell<bool> = const { Cell::new(false) };

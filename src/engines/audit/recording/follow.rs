@@ -34,7 +34,7 @@ struct FormerRecording {
     types: Vec<Oid>,
 }
 
-thread_local! {
+backend_state! {
     static BEFORE: RefCell<HashMap<Oid, FormerRecording>> = RefCell::default();
 }
 

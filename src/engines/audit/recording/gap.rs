@@ -16,7 +16,7 @@ use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::cell::Cell;
 
-thread_local! {
+backend_state! {
     /// The engine itself is replacing triggers, and seals notes of its own.
     static IS_QUIET: Cell<bool> = const { Cell::new(false) };
 }

@@ -14,7 +14,7 @@ struct UndoneTransactions {
     by: HashMap<(Oid, TransactionName), TransactionId>,
 }
 
-thread_local! {
+backend_state! {
     static UNDONE: RefCell<UndoneTransactions> = RefCell::default();
 }
 

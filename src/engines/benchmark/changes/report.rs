@@ -85,7 +85,7 @@ type Noted = (
     FxHashMap<(pg_sys::Oid, BenchmarkName, IdType), Vec<Subject>>,
 );
 
-thread_local! {
+backend_state! {
     static ATTACHMENTS: &'static Registry<CachedTrigger> = Registry::leak();
     static NOTED: RefCell<Noted> = RefCell::default();
 }

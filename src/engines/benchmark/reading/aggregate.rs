@@ -25,7 +25,7 @@ struct People {
 /// Looks for free memory after every so many rows, of whichever group. A `numeric` has at most 72 kB.
 fn require_room_for_next_rows() {
     const ROWS: usize = 512;
-    thread_local! {
+    backend_state! {
         static ADDED: Cell<usize> = const { Cell::new(0) };
     }
     if ADDED.replace(ADDED.get() + 1).is_multiple_of(ROWS) {

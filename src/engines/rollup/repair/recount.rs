@@ -15,7 +15,7 @@ use std::cell::RefCell;
 /// A child and a timing, with the start of the period in which they were recounted.
 type Mark = (pg_sys::Oid, bool, pg_sys::TimestampTz);
 
-thread_local! {
+backend_state! {
     static COUNTED: RefCell<Vec<Mark>> = RefCell::default();
 }
 

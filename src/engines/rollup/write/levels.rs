@@ -61,7 +61,7 @@ struct TableLevel {
     tables: Vec<Oid>,
 }
 
-thread_local! {
+backend_state! {
     static LEVELS: &'static Registry<TableLevel> = Registry::leak();
     /// The children that the innermost call of [`apply`] is responsible for.
     static CHILDREN: RefCell<Option<Vec<Oid>>> = const { RefCell::new(None) };

@@ -22,7 +22,7 @@ use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
 use std::cell::Cell;
 
-thread_local! {
+backend_state! {
     static PLANS: &'static Registry<ParentRollups> = Registry::leak();
 }
 

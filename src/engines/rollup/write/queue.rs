@@ -11,7 +11,7 @@ use pgrx::datum::DatumWithOid;
 use pgrx::pg_sys::{ExclusiveLock, INT8OID, TransactionId};
 use std::cell::Cell;
 
-thread_local! {
+backend_state! {
     /// The last transaction that has kept a turn. Each keeps at most one, since the lock table is small.
     static LAST_TO_KEEP: Cell<Option<TransactionId>> = const { Cell::new(None) };
 }

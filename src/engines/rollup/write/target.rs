@@ -46,7 +46,7 @@ const MOST_JOINT_LOCKS: usize = 32;
 /// Locking parents fails after other sessions have replaced one so many times in a row.
 const MOST_LOCK_ATTEMPTS: usize = 100;
 
-thread_local! {
+backend_state! {
     static LAST_ID: Cell<u64> = const { Cell::new(0) };
 }
 

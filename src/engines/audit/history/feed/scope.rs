@@ -43,7 +43,7 @@ impl Remembered for RefCell<Rc<FeedScope>> {
     }
 }
 
-thread_local! {
+backend_state! {
     static SCOPES: &'static Registry<RefCell<Rc<FeedScope>>> = Registry::leak();
 }
 

@@ -101,7 +101,7 @@ fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
 
 /// Warns that a log on hold loses values, once for each message of the client.
 fn warn_of_hold(log: &Log) {
-    thread_local! {
+    backend_state! {
         static CHECKED: Cell<Option<(TimestampTz, Oid)>> = const { Cell::new(None) };
     }
     let now = Some((message_start(), log.table));

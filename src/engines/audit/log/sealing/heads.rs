@@ -33,7 +33,7 @@ pub struct Heads {
     chains: Vec<(String, Vec<Head>)>,
 }
 
-thread_local! {
+backend_state! {
     /// The chains whose first lane was busy lately, at the place of their hashes. Each has that hash, the lane that this
     /// backend took last, and the number of its commits since it had the first lane.
     static CONTENDED: [Cell<(u64, u8, u8)>; 16] = const { [const { Cell::new((0, 1, 0)) }; 16] };

@@ -20,7 +20,7 @@ use crate::pg::transaction::{self, latest_snapshot, rewrite};
 use pgrx::pg_sys::{Oid, TimestampTz};
 use std::cell::RefCell;
 
-thread_local! {
+backend_state! {
     /// The tables that the engine itself is changing.
     static CHANGING: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }

@@ -79,7 +79,7 @@ struct Noted {
     chains: FxHashMap<Oid, Wanted>,
 }
 
-thread_local! {
+backend_state! {
     static NOTED: RefCell<Noted> = RefCell::default();
 }
 

@@ -45,7 +45,7 @@ struct FormerLog {
     types: Vec<Oid>,
 }
 
-thread_local! {
+backend_state! {
     static BEFORE: RefCell<HashMap<Oid, FormerLog>> = RefCell::default();
 }
 
