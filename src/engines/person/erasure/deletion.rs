@@ -52,7 +52,7 @@ struct DeletedPeople {
     message_start: TimestampTz,
 }
 
-thread_local! {
+backend_state! {
     static NOTED: RefCell<DeletedPeople> = RefCell::default();
 }
 
