@@ -26,7 +26,7 @@ SELECT status FROM spaces.join_waitlist(:'event');
 
 -- The server has charged the card.
 SET ROLE service_role;
-SELECT status FROM spaces.pay_ticket(:'ticket', 'pi_apples');
+SELECT status FROM spaces.report_ticket_payment(:'ticket', 'pi_apples');
 SET ROLE authenticated;
 SET request.jwt.claims = :'guest';
 SELECT meeting_link FROM spaces.event_links(:'event');
@@ -46,7 +46,7 @@ SET request.jwt.claims = :'late_guest';
 SELECT status FROM spaces.event_tickets;
 SELECT id AS ticket, qr_code AS code FROM spaces.book_ticket(:'event', ticket_type => 'regular') \gset
 SET ROLE service_role;
-SELECT status FROM spaces.pay_ticket(:'ticket', 'pi_pears');
+SELECT status FROM spaces.report_ticket_payment(:'ticket', 'pi_pears');
 
 -- At the door, the code of the ticket opens once.
 SET ROLE authenticated;

@@ -326,6 +326,9 @@ fn people_who_left_are_erased_again_from_an_older_state() {
     client
         .batch_execute("SELECT linkup.delete_user('00000000-0000-4000-8000-0000000000d2')")
         .expect("leave linkup alone");
+    // A user who is only hidden must keep the phone number.
+    let hide = "UPDATE linkup.users SET deleted_at = now() WHERE right(id::text, 2) = 'd3' AND state <> 'deleted'";
+    assert_eq!(client.execute(hide, &[]).expect(hide), 1);
     play("## Erase again", &present.name, "");
     play("After going back", &older.name, "");
     let people = "SELECT id::text FROM auth.users UNION ALL SELECT phone_e164 FROM linkup.users";
