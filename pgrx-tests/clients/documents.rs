@@ -29,7 +29,7 @@ fn is_guide(page: &str) -> bool {
 
 #[test]
 fn a_guide_fails_if_it_needs_a_superuser_or_leaves_a_complaint() {
-    assert!(is_guide("docs/tutorial.md") && !is_guide("docs/details/pairs.md"));
+    assert!(is_guide("docs/tutorial.md") && !is_guide("docs/details/linkup.md"));
     let page = "```sql
         CREATE TABLE p (id int PRIMARY KEY, n int);
         CREATE TABLE c (id int REFERENCES p);

@@ -1,5 +1,5 @@
 //! Checks that each backup method preserves rows, counters, chains, published figures and the user's own objects.
-//! `docs/backup.md` and `docs/operations.md` document the commands.
+//! `docs/backup.md` documents the commands.
 
 use crate::claims::support::cluster::{Cluster, Database, server_user, wait_until};
 use crate::claims::support::populated::{
@@ -9,7 +9,6 @@ use crate::claims::support::populated::{
 use postgres::Client;
 
 const PAGE: &str = include_str!("../../docs/backup.md");
-const RECOVERY: &str = include_str!("../../docs/details/recovery.md");
 const PSQL: &[&str] = &["-qX", "-o", "/dev/null", "-v", "ON_ERROR_STOP=1"];
 
 /// A populated database, with a snapshot of its contents and an audit checkpoint.
@@ -285,7 +284,7 @@ fn every_row_is_restored_without_the_extension() {
 fn consents_that_were_withdrawn_are_withdrawn_again_in_an_older_state() {
     let (present, older) = (lived_in(), lived_in());
     let run = |words: &str, database: &str| {
-        let commands = commands_after(RECOVERY, words)
+        let commands = commands_after(PAGE, words)
             .replace("/backup/", &format!("{}-", present.name))
             .replace("-d community", &format!("-d {database}"));
         present.cluster.shell(&commands);
@@ -313,7 +312,7 @@ fn consents_that_were_withdrawn_are_withdrawn_again_in_an_older_state() {
 fn people_who_left_are_erased_again_from_an_older_state() {
     let (present, older) = (lived_in(), lived_in());
     let play = |words: &str, database: &str, prefix: &str| {
-        let commands = commands_after(RECOVERY, words)
+        let commands = commands_after(PAGE, words)
             .replace("/backup/", &format!("{}-", present.name))
             .replace("-d community", &format!("-d {database}"));
         present.cluster.shell(&format!("{prefix}\n{commands}true"));

@@ -1,4 +1,4 @@
-//! Arguments with a limit, for the functions that app roles can reach. `docs/details/argument-limits.md` lists them.
+//! Arguments with a limit, for the functions that app roles can reach. `docs/security.md` lists them.
 //!
 //! Rust aborts the backend when an allocation fails, and PostgreSQL then restarts all sessions. So the size of an argument
 //! is read from its header, before it is decompressed or copied.

@@ -15,7 +15,7 @@ const MODULE: &str = "WITH RECURSIVE module AS (SELECT schema, schema::regnamesp
 
 /// Exactly `allowed` offend, as far as their modules are installed, and the page on security names each.
 fn offenders(query: &str, allowed: &[&str]) {
-    let page = include_str!("../../../docs/details/security.md");
+    let page = include_str!("../../../docs/security.md");
     for exception in allowed {
         // Arguments, roles and commands are left out.
         let words = exception
@@ -26,7 +26,7 @@ fn offenders(query: &str, allowed: &[&str]) {
         for name in words.filter(|word| word.contains(['.', '_'])) {
             assert!(
                 page.contains(&format!("`{name}`")),
-                "docs/details/security.md does not justify {name}"
+                "docs/security.md does not justify {name}"
             );
         }
     }
