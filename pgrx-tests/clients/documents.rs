@@ -104,7 +104,9 @@ fn the_page_of_linkup_shows_its_workflow() {
         let path = Path::new(env!("CHECKOUT")).join(name);
         std::fs::read_to_string(path).expect(name)
     };
-    let shown: String = (blocks(&read("docs/linkup.md")).iter())
+    let page = read("docs/linkup.md");
+    let (steps, _) = page.split_once("## Tasks of the server").expect("tasks");
+    let shown: String = (blocks(steps).iter())
         .map(|block| block.sql.as_str())
         .collect();
     let script = read("examples/linkup/invitation_to_contact.sql");
@@ -120,18 +122,14 @@ fn the_page_of_linkup_shows_its_workflow() {
 }
 
 #[test]
-fn the_pages_of_spaces_show_its_workflows() {
+fn the_pages_of_spaces_link_to_its_workflows() {
     let read = |path: PathBuf| std::fs::read_to_string(path).expect("a file");
     let shown: String = pages().into_iter().map(read).collect();
     let folder = Path::new(env!("CHECKOUT")).join("examples/spaces");
     for script in std::fs::read_dir(folder).expect("the folder") {
-        let script = script.expect("an entry").path();
-        let text = read(script.clone());
-        assert!(
-            shown.contains(&format!("```sql\n{text}```")),
-            "{}",
-            script.display()
-        );
+        let name = script.expect("an entry").file_name();
+        let link = format!("](../examples/spaces/{})", name.display());
+        assert!(shown.contains(&link), "{link}");
     }
 }
 

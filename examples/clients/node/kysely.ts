@@ -13,7 +13,8 @@ const db = new Kysely<Database>({ dialect: new PostgresDialect({ pool: new pg.Po
 function as<T>(person: string, work: (trx: Transaction<Database>) => Promise<T>): Promise<T> {
   const claims = JSON.stringify({ sub: person, role: "authenticated" });
   return db.transaction().execute(async (trx) => {
-    await sql`SELECT set_config('role', 'authenticated', true), set_config('request.jwt.claims', ${claims}, true)`.execute(trx);
+    await sql`SELECT set_config('role', 'authenticated', true),
+      set_config('request.jwt.claims', ${claims}, true)`.execute(trx);
     return work(trx);
   });
 }

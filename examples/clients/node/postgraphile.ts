@@ -15,7 +15,11 @@ const server = postgraphile({
   grafast: {
     // A web server reads the person from the request, such as from the token in `requestContext.node.req.headers`.
     context: ({ person }: { person?: string }) => ({
-      pgSettings: { role: "authenticated", "request.jwt.claims": JSON.stringify({ sub: person, role: "authenticated" }) },
+      pgSettings: {
+        role: "authenticated",
+        "request.jwt.claims":
+          JSON.stringify({ sub: person, role: "authenticated" }),
+      },
     }),
   },
 } as GraphileConfig.Preset);

@@ -6,10 +6,12 @@ import type { Database } from "../../../types/supabase.js";
 const ben = "00000000-0000-4000-8000-000000000002";
 const { SUPABASE_URL = "", SUPABASE_KEY = "", ADA_TOKEN = "" } = process.env;
 
-const supabase = createClient<Database, "founders">(SUPABASE_URL, SUPABASE_KEY, { accessToken: async () => ADA_TOKEN });
+const supabase = createClient<Database, "founders">(SUPABASE_URL, SUPABASE_KEY,
+  { accessToken: async () => ADA_TOKEN });
 const founders = supabase.schema("founders");
 
-const post = await founders.from("social_feed_posts").insert({ content: "Hello" }).select().single().throwOnError();
+const post = await founders.from("social_feed_posts")
+  .insert({ content: "Hello" }).select().single().throwOnError();
 console.log(`Ada posts: "${post.data.content}" (${post.data.reaction_count} reactions)`);
 
 const whole = { ...post.data, content: "Hello again" };
