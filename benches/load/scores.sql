@@ -22,7 +22,7 @@ ALTER TABLE consent_preferences ADD FOREIGN KEY (user_id) REFERENCES auth.users 
 ALTER TABLE investor_readiness_scores ADD FOREIGN KEY (user_id) REFERENCES auth.users ON DELETE CASCADE;
 VACUUM ANALYZE;
 
--- The document's own view.
+-- The rival: a plain materialized view.
 CREATE MATERIALIZED VIEW benchmark_stage_aggregates AS
 SELECT p.stage, COUNT(*) AS founder_count, AVG(irs.overall_score)::numeric(5,2) AS avg_irs_score,
        PERCENTILE_CONT(0.5) WITHIN GROUP (ORDER BY irs.overall_score) AS median_irs_score

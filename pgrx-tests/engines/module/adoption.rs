@@ -168,7 +168,7 @@ mod tests {
         }
     }
 
-    /// The documents give such lists as examples, so an application may have more values.
+    /// A module's lists of values are only a start, so an application may have more values.
     #[pg_test]
     fn a_longer_list_of_values_stays_and_a_shorter_one_gets_its_values_back() {
         let definition = || {
@@ -231,7 +231,7 @@ mod tests {
         assert_eq!(found("journey"), Vec::<String>::new());
     }
 
-    /// An id whose type is neither of the document's two: bigint, and one with a sequence behind it.
+    /// The adopted id is a bigint with a sequence behind it.
     #[pg_test]
     fn milestones_numbered_by_a_bigint_are_adopted_and_referenced_as_such() {
         run(

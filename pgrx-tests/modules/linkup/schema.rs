@@ -1,4 +1,4 @@
-//! Claims about what the module makes: the document's tables, enums and indexes.
+//! Claims about the module's tables, enums and indexes.
 
 #[pgrx::pg_schema]
 mod tests {

@@ -1,4 +1,4 @@
-//! Claims about people who have just signed up, and about the columns that the documents give.
+//! Claims about people who have just signed up, and about the columns that applications expect.
 
 #[pgrx::pg_schema]
 mod tests {

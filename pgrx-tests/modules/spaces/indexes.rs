@@ -1,4 +1,4 @@
-//! Claims about indexes and ids: what the document wants found quickly is found by an index, in its order.
+//! Claims about indexes and ids: each frequent query reads an index, in the order of its result.
 
 use super::*;
 use pgrx::prelude::*;

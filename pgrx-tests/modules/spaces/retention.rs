@@ -1,4 +1,4 @@
-//! How long what is kept: section 3 of the document, line by line.
+//! Claims about how long each kind of data is kept.
 
 #[pgrx::pg_schema]
 mod tests {

@@ -54,7 +54,7 @@ pub mod tests {
              GROUP BY i.indrelid, i.indkey::text, i.indclass::text, i.indoption::text, i.indcollation::text,
                       pg_get_expr(i.indpred, i.indrelid), pg_get_expr(i.indexprs, i.indrelid)
              HAVING count(*) > 1",
-            // The document names both.
+            // Applications may refer to either name.
             &["linkup.profiles_user_uniq, linkup.profiles_user_idx"],
         );
     }

@@ -1,4 +1,4 @@
--- Objects in schema $2 that the document of module $1 defines and that cannot work beside the module, as facts: each with
+-- Objects in schema $2 that a plain SQL version of module $1 defines and that cannot work beside the module, as facts: each with
 -- the words that DROP takes and the statements that create it again. Its name and a pattern of its definition are listed below.
 WITH relation AS (
     SELECT c.oid::regclass AS id, c.* FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
