@@ -19,12 +19,12 @@ fn pages() -> Vec<PathBuf> {
     pages
 }
 
-/// Checks whether a page is README.md or in the first part of the manual.
+/// Checks whether a page is in the first part of the manual.
 fn is_guide(page: &str) -> bool {
     let summary = Path::new(env!("CHECKOUT")).join("docs/SUMMARY.md");
     let summary = std::fs::read_to_string(summary).expect("the list of pages");
     let (first_part, _) = summary.split_once("# Part 2").expect("a second part");
-    page == "README.md" || first_part.contains(&format!("]({})", page.trim_start_matches("docs/")))
+    first_part.contains(&format!("]({})", page.trim_start_matches("docs/")))
 }
 
 #[test]
@@ -207,6 +207,14 @@ fn programs_on_a_page_are_quoted_from_the_examples() {
         }
     }
     assert!(quotes > 0, "no page quotes an example");
+}
+
+#[test]
+fn the_rules_of_the_readme_need_no_module_and_no_superuser() {
+    let readme = Path::new(env!("CHECKOUT")).join("README.md");
+    let text = std::fs::read_to_string(readme).expect("the readme");
+    let (_, rules) = text.split_once("## The four rules").expect("the rules");
+    assert_eq!(run_guide("README.md", rules), "");
 }
 
 #[test]
