@@ -61,6 +61,9 @@ errors! {
     unindexed_feed(log: &str, time: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} cannot be paged, because its key is no number and no index begins with {time}",
         "CREATE INDEX CONCURRENTLY ON {log} ({time})";
+    empty_filter(argument: &str) ERRCODE_WARNING,
+        "argument \"{argument}\" is an empty text, which matches only entries with an empty {argument}",
+        "Pass NULL to list the entries of every {argument}.";
     unrecorded_filter(log: &str, argument: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {log} has no column by which argument \"{argument}\" could choose entries",
         "Leave out \"{argument}\".";

@@ -10,6 +10,9 @@ errors! {
     no_transaction(log: &str, entry: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "entry {entry} of audit log {log} has no transaction_id",
         "Put single rows back with community_core.restore_row.";
+    undated(log: &str, column: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "an entry of audit log {log} has no time, and two columns of its table have had the name \"{column}\"",
+        "Read the entry in the log, and write the values that should return.";
     other_mapping(log: &str, table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot tell which entries of audit log {log} a transaction wrote about table {table}",
         "Map transaction, table, schema, operation, old and new to the same columns for each table of the log. Until then, use community_core.restore_row.";

@@ -1,10 +1,10 @@
 //! Finds recordings that have lost all their triggers, and auditors whose role is gone.
 
 use super::access;
-use super::history::names;
 use super::log::note::{self, Event, Note, Privacy};
 use super::log::setup::{auditor, create};
 use super::log::{Log, OpenLog, table_name};
+use super::reading::names;
 use super::spec::Recording;
 use crate::attachment::lapse::Lapse;
 use crate::attachment::store;

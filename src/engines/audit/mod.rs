@@ -17,7 +17,7 @@
 //!
 //! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
 //! reads the past of a row from them, and `undo` takes a transaction back. `log_copies` serves the engines that remove data.
-//! `tables` sets up the recordings of a whole schema.
+//! These three share the reader in `reading`. `tables` sets up the recordings of a whole schema.
 //!
 //! # How one write goes through
 //!
@@ -43,6 +43,7 @@ mod history;
 pub mod lapses;
 pub mod log;
 pub mod log_copies;
+mod reading;
 pub mod recording;
 pub mod slices;
 mod source;

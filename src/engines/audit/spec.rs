@@ -24,6 +24,12 @@ pub struct AuditLog {
 /// The source of each column of a log.
 pub type Mapping = BTreeMap<String, Source>;
 
+/// Returns the first log column that one of the sources fills.
+pub fn column_of<'a>(mapping: &'a Mapping, sources: &[Source]) -> Option<&'a String> {
+    let filled = |wanted| mapping.iter().find(|(_, source)| *source == wanted);
+    sources.iter().find_map(filled).map(|(column, _)| column)
+}
+
 /// The argument of the triggers that record the changes of a table.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Recording {
@@ -54,8 +60,7 @@ pub struct Recording {
 impl Recording {
     /// Returns the first log column that one of the sources fills.
     pub fn column_of(&self, sources: &[Source]) -> Option<&String> {
-        let filled = |wanted| self.mapping.iter().find(|(_, source)| *source == wanted);
-        sources.iter().find_map(filled).map(|(column, _)| column)
+        column_of(&self.mapping, sources)
     }
 
     /// Checks whether the values of a column of the table reach the log, in an image or in a column of their own.

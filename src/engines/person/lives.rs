@@ -4,7 +4,8 @@
 use super::link::Link;
 use super::search::Value;
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue, RowEntry};
+use crate::engines::audit::log_copies::Entry;
+use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::ordering::OrderBy;
 use std::cell::RefCell;
@@ -218,7 +219,7 @@ impl LoggedRows {
     /// A row counts as deleted unless the table has its key, because TRUNCATE and DROP TABLE write no entry for it.
     fn split(
         &self,
-        histories: Vec<(usize, Vec<RowEntry>)>,
+        histories: Vec<(usize, Vec<Entry>)>,
         live: Option<Vec<LoggedValue>>,
     ) -> Vec<Life> {
         let mut lives = Vec::new();

@@ -11,8 +11,8 @@ use super::lives::{Fate, Life};
 use super::search::{self, Values};
 use super::spec::{Holds, Id};
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::Recorded;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::{Recorded, Source};
 use crate::error::person as errors;
 use crate::ordering::set_of;
 use crate::pg::catalog::lookup::Name;
@@ -182,7 +182,7 @@ impl LogSearch<'_> {
         for (name, logged) in recorded {
             let is_own = &logged.is_own;
             table += &format!("WHEN {is_own} THEN {} ", quote_literal(&name.to_string()));
-            actors.extend(logged.filled(&["user"]));
+            actors.extend(logged.layout.filled(&[Source::User]));
             let key = logged.logged_key().unwrap_or("NULL::text".to_owned());
             let mut unkeyed = vec!["NULL".to_owned()];
             let mut in_key = unkeyed.clone();
@@ -268,8 +268,7 @@ impl LogSearch<'_> {
             .iter()
             .enumerate()
             .map(|(place, (_, logged))| format!("WHEN {} THEN {place} ", logged.is_own));
-        let [schema, table] =
-            ["schema", "table"].map(|source| any.of_entry(&[source]).unwrap_or("NULL".to_owned()));
+        let [schema, table] = ["<schema>", "<table>"].map(|hole| any.layout.sql(hole));
         let number = self
             .id
             .parse::<i64>()

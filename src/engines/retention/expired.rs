@@ -2,8 +2,8 @@
 
 use super::policy::{self, Policy, safely};
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::Recorded;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::{NEW, OLD, Recorded, Source};
 use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, lookup, operators, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
@@ -119,17 +119,14 @@ fn keys(policies: &[&Policy], table: &Table, logged: &LoggedTable, sample: &str)
 /// The entries of a policy's statement lack the old values that it removed. That shows a cascade without its parent's
 /// entries, and does not depend on today's settings.
 fn was_removed(table: &Table, logged: &LoggedTable, live: &str) -> Option<String> {
-    let image = |sources| Some(logged.of_entry(sources)? + "::jsonb");
-    let (old, new) = (
-        image(&["old", "old.changed"])?,
-        image(&["new", "new.changed"])?,
-    );
+    let image = |sources| Some(logged.layout.find(sources)? + "::jsonb");
+    let (old, new) = (image(&OLD)?, image(&NEW)?);
     let key = Vec::from_iter(table.primary_key().iter().map(|name| quote_literal(name))).join(", ");
     Some(format!(
         "NOT EXISTS ({live}) AND EXISTS (SELECT FROM (SELECT {id}, image) own (id, image), {log} l, jsonb_each(own.image) v \
          WHERE {id} = own.id AND {is_named} AND v.value <> 'null' AND NOT {old} ? v.key \
          AND CASE WHEN {new} IS NULL THEN {old} - ARRAY[{key}] = '{{}}' ELSE {new} -> v.key <> v.value END)",
-        id = logged.of_entry(&["key"])?,
+        id = logged.layout.find(&[Source::Key])?,
         log = logged.log().name,
         is_named = logged.is_own
     ))
@@ -197,7 +194,7 @@ fn would_be_due(
     logged: &LoggedTable,
     cutoff: &str,
 ) -> Option<String> {
-    let id = logged.of_entry(&["key"])?;
+    let id = logged.layout.find(&[Source::Key])?;
     let age = format!(
         "(image ->> {})::timestamptz",
         quote_literal(&policy.spec.age_column)
@@ -206,9 +203,7 @@ fn would_be_due(
     if let Some(condition) = &policy.spec.condition {
         // The entry of the DELETE has the last version. Without its values, every version has to meet the condition.
         let meets = format!("bool_and({})", image_meets(table, condition));
-        let new = logged
-            .of_entry(&["new", "new.changed"])
-            .unwrap_or("NULL".to_owned());
+        let new = logged.layout.column(&NEW);
         verdict += &format!(" AND coalesce({meets} FILTER (WHERE {new} IS NULL), {meets})");
     }
     Some(format!(

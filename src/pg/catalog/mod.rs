@@ -305,3 +305,10 @@ pub fn trigger_identity(trigger: &PgTrigger) -> TriggerIdentity {
         is_before: data.tg_event & pg_sys::TRIGGER_EVENT_TIMINGMASK == pg_sys::TRIGGER_EVENT_BEFORE,
     }
 }
+
+/// Checks whether row security applies to the current user, as `row_security_active` does.
+pub fn is_filtered(table: pg_sys::Oid) -> bool {
+    // SAFETY: check_enable_rls only reads the catalog, and answers RLS_NONE for an unknown relation.
+    let state = unsafe { pg_sys::check_enable_rls(table, pg_sys::InvalidOid, true) };
+    state == pg_sys::CheckEnableRlsResult::RLS_ENABLED as i32
+}

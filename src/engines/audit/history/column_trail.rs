@@ -1,7 +1,7 @@
 //! Orders the changes of one row and transaction whose images hold only some columns. A nested statement writes its entries
 //! before the statement around it, so their numbers do not tell the order. Contains no calls to PostgreSQL.
 
-use super::image::Image;
+use crate::engines::audit::reading::image::Image;
 use crate::ordering::set_of;
 use std::collections::BTreeMap;
 

@@ -1,11 +1,12 @@
 //! Erases the values of one row from its entries, in the table's log and in those that it used before.
 
-use super::reader::{self, Reader};
+use super::reader::Reader;
 use super::record::Record;
 use super::{former_logs, spelling};
 use crate::engines::audit::log::removal::{erase::erase_subject, postponed};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, personal};
+use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::{access, recording};
 use crate::ordering::set_of;
 use crate::pg::catalog;
@@ -71,7 +72,7 @@ pub fn all_readers(table: Oid) -> Vec<Rc<Reader>> {
     // A log that cannot be read stops no erasure from the others. A locked one does, since it may hold the values.
     let has_left = |log: &Oid| {
         attempt_unless_locked(|| {
-            reader::timeline(&Log::open(*log), &tables, &names)
+            Timeline::read(&Log::open(*log), &tables, &names)
                 .left
                 .is_some()
         })
@@ -94,7 +95,7 @@ fn own_entries(record: &Record) -> BTreeSet<String> {
     record
         .changes()
         .into_iter()
-        .map(|change| change.entry)
+        .map(|change| change.id)
         .collect()
 }
 
@@ -116,6 +117,6 @@ fn erase(record: &Record) -> (i64, i64) {
             .changes()
             .into_iter()
             .filter(|change| change.old.is_some() || change.new.is_some());
-        (erased, set_of(kept.map(|change| change.entry)).len() as i64)
+        (erased, set_of(kept.map(|change| change.id)).len() as i64)
     })
 }

@@ -1,7 +1,8 @@
 //! Decides which entries count at a time. Those of one transaction count together, from the last of them.
 
-use super::reader::{Change, Reader};
+use super::reader::Reader;
 use super::statements;
+use crate::engines::audit::reading::entry::{Entry, timestamp};
 use crate::pg::context::with_settings;
 use crate::pg::statement::each_row;
 use crate::pg::transaction;
@@ -20,7 +21,7 @@ impl Instant {
     /// Finds all transactions that were open.
     pub fn of_log(reader: &Reader, time: TimestampWithTimeZone) -> Instant {
         let mut open = BTreeSet::new();
-        if reader.has_exact_times() {
+        if reader.layout.has_exact_times() {
             let sql = reader.sql(statements::OPEN, None);
             reader.log.owner_switch().run(|| {
                 each_row(&sql, &[time.into()], |row| {
@@ -33,16 +34,16 @@ impl Instant {
     }
 
     /// Finds the transaction that was open among those of one row. The row's lock leaves only the last one in doubt.
-    pub fn of_row(reader: &Reader, time: TimestampWithTimeZone, changes: &[Change]) -> Instant {
+    pub fn of_row(reader: &Reader, time: TimestampWithTimeZone, changes: &[Entry]) -> Instant {
         let open = BTreeSet::new();
         let mut instant = Instant { time, open };
         if let Some(last) = changes[..instant.count(changes)].last()
-            && let Some(start) = last.time
-            && wrote_after(reader, time, start, last.transaction.as_deref())
+            && let Some(start) = timestamp(last.origin.time)
+            && wrote_after(reader, time, start, last.origin.transaction.as_deref())
         {
             instant
                 .open
-                .insert((start.into_inner(), last.transaction.clone()));
+                .insert((start.into_inner(), last.origin.transaction.clone()));
         }
         instant
     }
@@ -60,10 +61,13 @@ impl Instant {
     }
 
     /// Returns how many of a row's changes had happened.
-    pub fn count(&self, changes: &[Change]) -> usize {
-        let counts = |change: &&Change| {
-            let start = change.time.map(TimestampWithTimeZone::into_inner);
-            let is_open = |start| self.open.contains(&(start, change.transaction.clone()));
+    pub fn count(&self, changes: &[Entry]) -> usize {
+        let counts = |change: &&Entry| {
+            let start = change.origin.time;
+            let is_open = |start| {
+                self.open
+                    .contains(&(start, change.origin.transaction.clone()))
+            };
             self.has_own(start)
                 || change.moment <= Some(self.microseconds()) && !start.is_some_and(is_open)
         };
@@ -119,7 +123,7 @@ fn wrote_after(
     id: Option<&str>,
 ) -> bool {
     let mut is_found = false;
-    if reader.has_exact_times() {
+    if reader.layout.has_exact_times() {
         let read = || {
             reader
                 .is_open

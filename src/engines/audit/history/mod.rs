@@ -1,15 +1,10 @@
 //! Reads the past of a recorded table from its entries. This file has the SQL functions.
 
-pub(super) mod column_trail;
-pub(super) mod columns;
-pub(super) mod entry_columns;
+mod column_trail;
 pub(super) mod erase;
 mod feed;
 mod former_logs;
-pub(super) mod image;
 mod instant;
-mod key;
-pub(super) mod names;
 pub(super) mod order;
 #[cfg(test)]
 mod properties;
@@ -21,10 +16,11 @@ mod row;
 pub(super) mod spelling;
 mod statements;
 mod table;
-pub(super) mod timeline;
 mod trail;
 pub(super) mod version;
 
+use super::reading::entry::timestamp;
+use super::reading::image::{self, Image};
 use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::limited::Short;
@@ -32,7 +28,6 @@ use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::utf8::Utf8;
 use feed::{Feed, FeedRequest};
-use image::Image;
 use pgrx::prelude::*;
 use reader::Reader;
 use record::Record;
@@ -58,18 +53,21 @@ fn audit_history(
 > {
     let changes = order::stored_changes(&find(target, key, log));
     TableIterator::new(changes.into_iter().map(|change| {
-        let columns = StoredJsonb::differing_keys(&change.stored);
-        let [old, new] = change.stored;
+        let word = change.word().to_owned();
+        let images = [change.old, change.new];
+        let columns = StoredJsonb::differing_keys(&images);
+        let [old, new] = images;
+        let origin = change.origin;
         (
-            change.entry,
-            change.time,
-            change.actor,
-            change.word,
+            change.id,
+            timestamp(origin.time),
+            origin.actor.clone(),
+            word,
             columns,
             old,
             new,
-            change.transaction,
-            change.context,
+            origin.transaction.clone(),
+            origin.context.clone(),
         )
     }))
 }
@@ -112,17 +110,18 @@ fn audit_feed(
     };
     let feed = Feed::open(required(target, "target").oid(), request);
     TableIterator::new(feed.map(|line| {
-        let entry = &line.entry;
+        let word = line.entry.word().to_owned();
+        let origin = line.entry.origin;
         (
-            entry.id.clone(),
-            entry.start,
-            entry.version_at,
-            entry.actor.clone().map(Utf8),
-            entry.context.clone().map(Utf8),
-            entry.transaction.clone(),
+            line.entry.id,
+            timestamp(origin.time),
+            timestamp(line.version_at),
+            origin.actor.clone().map(Utf8),
+            origin.context.clone().map(Utf8),
+            origin.transaction.clone(),
             line.table,
-            line.key.map(Utf8),
-            line.operation,
+            line.entry.key.map(Utf8),
+            word,
             line.changes.map(JsonbText),
         )
     }))

@@ -1,27 +1,31 @@
 //! Puts the changes of a row in order.
 
 use super::column_trail::{ImagePair, column_trail, state_before};
-use super::image::{self, Image};
-use super::reader::{Change, Reader};
+use super::reader::{Reader, parsed};
 use super::record::Record;
 use super::trail::trail;
 use crate::engines::audit::log::{KeyType, table_name};
+use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::recording::operation::Operation;
 use crate::pg::catalog::lookup;
+use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::{catalog, owner_rights};
 use pgrx::prelude::*;
+use std::collections::HashMap;
+use std::rc::Rc;
 
 /// Returns the changes of the row, the oldest first.
-pub fn changes(record: &Record) -> Vec<Change> {
+pub fn changes(record: &Record) -> Vec<Entry> {
     in_order(record, record.changes())
 }
 
 /// As [`changes`], for a caller that needs the stored images only. Parses them only if their values can decide the order.
-pub fn stored_changes(record: &Record) -> Vec<Change> {
+pub fn stored_changes(record: &Record) -> Vec<Entry<StoredJsonb>> {
     let mut changes = record.unparsed_changes();
     if record.reader.log.key_type() == KeyType::Integer {
-        changes.sort_by_cached_key(|change| change.entry.parse::<i64>().ok());
-        let are_apart = changes.is_sorted_by(|one, next| microseconds(one) != microseconds(next));
+        changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok());
+        let are_apart = changes.is_sorted_by(|one, next| !one.shares_transaction(next));
         if are_apart
             && changes
                 .iter()
@@ -30,20 +34,27 @@ pub fn stored_changes(record: &Record) -> Vec<Change> {
             return changes;
         }
     }
-    changes.iter_mut().for_each(Change::parse_images);
-    in_order(record, changes)
+    let ordered = in_order(record, changes.iter().cloned().map(parsed).collect());
+    // Each change shares its origin with its parsed copy alone. The parts of a bulk entry have equal ids.
+    let by_origin = changes
+        .into_iter()
+        .map(|one| (Rc::as_ptr(&one.origin), one));
+    let mut stored = HashMap::<_, _>::from_iter(by_origin);
+    let origins = ordered.iter().map(|one| Rc::as_ptr(&one.origin));
+    origins.filter_map(|one| stored.remove(&one)).collect()
 }
 
-fn in_order(record: &Record, mut changes: Vec<Change>) -> Vec<Change> {
+fn in_order(record: &Record, mut changes: Vec<Entry>) -> Vec<Entry> {
     order(&record.reader, &mut changes, None);
-    let (reader, mut listed) = (&record.reader, Vec::<Change>::new());
+    let (reader, mut listed) = (&record.reader, Vec::<Entry>::new());
     for change in changes {
-        let removes = |last: &Change| {
+        let removes = |last: &Entry| {
             let row = last.new.as_ref().map(|new| {
                 let moment = last.moment.unwrap_or(i64::MAX);
                 reader.timeline.columns.translate(new, moment, i64::MAX)
             });
-            last.exists && is_in(reader, change.table, row.as_ref())
+            let table = reader.table_of(&change);
+            last.exists && table.is_some_and(|table| is_in(reader, table, row.as_ref()))
         };
         if change.operation != Operation::Truncate || listed.last().is_some_and(removes) {
             listed.push(change);
@@ -54,15 +65,15 @@ fn in_order(record: &Record, mut changes: Vec<Change>) -> Vec<Change> {
 
 /// Sorts the changes of one row, the oldest first. A transaction that ends with the values that it found has several
 /// possible orders. Earlier changes decide, or else `end`, the row after the last change.
-pub fn order(reader: &Reader, changes: &mut [Change], end: Option<Option<&Image>>) {
+pub fn order(reader: &Reader, changes: &mut [Entry], end: Option<Option<&Image>>) {
     // A sequence numbers an entry while the row is locked. A time can be only the start of a transaction.
     let is_numbered = reader.log.key_type() == KeyType::Integer;
     match is_numbered {
-        true => changes.sort_by_cached_key(|change| change.entry.parse::<i64>().ok()),
-        false => changes.sort_by_key(microseconds),
+        true => changes.sort_by_cached_key(|change| change.id.parse::<i64>().ok()),
+        false => changes.sort_by_key(|change| change.origin.time),
     }
     // Partial images cannot link transactions. The numbers or exact times of their entries order those.
-    if reader.partial_until().is_some() && (is_numbered || reader.has_exact_times()) {
+    if reader.partial_until().is_some() && (is_numbered || reader.layout.has_exact_times()) {
         if !is_numbered {
             changes.sort_by_key(|change| change.moment);
         }
@@ -73,7 +84,7 @@ pub fn order(reader: &Reader, changes: &mut [Change], end: Option<Option<&Image>
         Some(steps[trail(&steps, Some(end))?[0]][0].cloned())
     });
     let mut state = start.as_ref().map(Option::as_ref);
-    for transaction in changes.chunk_by_mut(|a, b| microseconds(a) == microseconds(b)) {
+    for transaction in changes.chunk_by_mut(Entry::shares_transaction) {
         link(transaction, state);
         state = transaction
             .last()
@@ -85,19 +96,15 @@ pub fn order(reader: &Reader, changes: &mut [Change], end: Option<Option<&Image>
 }
 
 /// Checks whether a change can have followed one of another row or of the whole table.
-pub fn may_follow(reader: &Reader, change: &Change, other: &Change) -> bool {
+pub fn may_follow(reader: &Reader, change: &Entry, other: &Entry) -> bool {
     match reader.log.key_type() {
-        KeyType::Integer => change.entry.parse::<i64>().ok() > other.entry.parse().ok(),
+        KeyType::Integer => change.id.parse::<i64>().ok() > other.id.parse().ok(),
         _ => change.moment >= other.moment,
     }
 }
 
-fn microseconds(change: &Change) -> Option<i64> {
-    change.time.map(TimestampWithTimeZone::into_inner)
-}
-
 /// Orders the changes so that each starts with the row that the one before has left, if their images allow it.
-fn link(changes: &mut [Change], start: Option<Option<&Image>>) {
+fn link(changes: &mut [Entry], start: Option<Option<&Image>>) {
     if changes.len() < 2 {
         return;
     }
@@ -107,8 +114,8 @@ fn link(changes: &mut [Change], start: Option<Option<&Image>>) {
 }
 
 /// Orders the changes of each transaction so that each replaces the values that the ones before have left.
-fn link_columns(changes: &mut [Change], end: Option<Option<&Image>>) {
-    let transactions = changes.chunk_by(|a, b| microseconds(a) == microseconds(b));
+pub fn link_columns(changes: &mut [Entry], end: Option<Option<&Image>>) {
+    let transactions = changes.chunk_by(Entry::shares_transaction);
     if transactions
         .clone()
         .all(|transaction| transaction.len() < 2)
@@ -134,12 +141,12 @@ fn link_columns(changes: &mut [Change], end: Option<Option<&Image>>) {
     rearrange(changes, order);
 }
 
-fn all_images(changes: &[Change]) -> Option<Vec<ImagePair<'_>>> {
+fn all_images(changes: &[Entry]) -> Option<Vec<ImagePair<'_>>> {
     changes.iter().map(images).collect()
 }
 
 /// Returns the row before and after a change, unless the entry lacks one of them.
-fn images(change: &Change) -> Option<ImagePair<'_>> {
+fn images(change: &Entry) -> Option<ImagePair<'_>> {
     let old = if change.existed {
         Some(change.old.as_ref()?)
     } else {
@@ -153,7 +160,7 @@ fn images(change: &Change) -> Option<ImagePair<'_>> {
     Some([old, new])
 }
 
-fn rearrange(changes: &mut [Change], order: Vec<usize>) {
+fn rearrange(changes: &mut [Entry], order: Vec<usize>) {
     if !order.is_sorted() {
         let ordered = Vec::from_iter(order.into_iter().map(|place| changes[place].clone()));
         changes.clone_from_slice(&ordered);

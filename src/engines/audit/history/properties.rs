@@ -1,9 +1,9 @@
 //! Seeded property tests that compare the history of columns and the order of partial images with plain models.
 
 use super::column_trail::{RowState, column_trail, state_before};
-use super::columns::{ColumnHistory, Migration};
-use super::image::Image;
 use crate::engines::audit::log::note::ColumnChange;
+use crate::engines::audit::reading::columns::{ColumnHistory, Migration};
+use crate::engines::audit::reading::image::Image;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

@@ -1,17 +1,18 @@
 //! Per-backend cache of what reading a table's entries needs: its names, the columns of its log, and prepared statements.
 
-use super::entry_columns::{EntryColumns, IS, of_log};
-use super::image::{self, Image};
-use super::key::KeyReader;
-use super::names::{Alias, EntryName};
 use super::statements;
-use super::timeline::Timeline;
 use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::note;
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, OpenLog, table_name};
+use crate::engines::audit::reading::entry::{Entry, IMAGE_COLUMNS, OWN_COLUMNS};
+use crate::engines::audit::reading::image;
+use crate::engines::audit::reading::key::KeyReader;
+use crate::engines::audit::reading::layout::EntryLayout;
+use crate::engines::audit::reading::names::Alias;
+use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::recording::entry_sql::BULK_IDS;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::recording::{self, mapping};
@@ -31,46 +32,12 @@ use pgrx::prelude::*;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-/// An entry about a row, or the row's part of a bulk entry.
-#[derive(Clone)]
-pub struct Change {
-    pub entry: String,
-    /// The start of its transaction.
-    pub time: Option<TimestampWithTimeZone>,
-    /// The time at which it was written, in microseconds. It is never before `time`.
-    pub moment: Option<i64>,
-    pub actor: Option<String>,
-    pub operation: Operation,
-    /// The entry's own word for the operation.
-    pub word: String,
-    pub transaction: Option<String>,
-    pub context: Option<String>,
-    pub old: Option<Image>,
-    pub new: Option<Image>,
-    /// `old` and `new` as the log has them.
-    pub stored: [Option<StoredJsonb>; 2],
-    /// A row had this key before the change, and after it.
-    pub existed: bool,
-    pub exists: bool,
-    /// The table or partition that the statement named.
-    pub table: Oid,
-}
-
-impl Change {
-    /// Fills `old` and `new` from the stored images.
-    pub fn parse_images(&mut self) {
-        [self.old, self.new] = self
-            .stored
-            .each_ref()
-            .map(|stored| image::parse(&jsonb_text(stored.as_ref()?)?));
-    }
-}
-
 pub struct Reader {
     pub table: Oid,
     pub owner: Oid,
     tables: Vec<Oid>,
     pub log: OpenLog,
+    pub layout: EntryLayout,
     pub recording: Recording,
     /// The table is recorded in this log now.
     pub is_present: bool,
@@ -134,7 +101,7 @@ impl Reader {
         };
         let tables = recording::with_partitions(table);
         let last_note = note::last(&log);
-        let timeline = timeline(&log, &tables, former);
+        let timeline = Timeline::read(&log, &tables, former);
         let is_present = present == Some(log.table);
         let recording = store::read::<Recording>(table)
             .filter(|_| is_present)
@@ -172,6 +139,7 @@ impl Reader {
             table,
             owner: catalog::owner(&relation),
             tables,
+            layout: EntryLayout::new(log.clone(), vec![recording.mapping.clone()]),
             log,
             recording,
             is_present,
@@ -210,7 +178,7 @@ impl Reader {
         self.timeline.columns.names(version, &self.columns)
     }
 
-    pub fn version_of(&self, change: &Change) -> usize {
+    pub fn version_of(&self, change: &Entry) -> usize {
         self.timeline
             .columns
             .version(change.moment.unwrap_or(i64::MAX))
@@ -224,13 +192,8 @@ impl Reader {
             .or(self.timeline.partial_until)
     }
 
-    /// Checks whether entries have the time at which they were written, beside the start of their transaction.
-    pub fn has_exact_times(&self) -> bool {
-        self.entry_columns().has_exact_times()
-    }
-
     pub fn require_time(&self) {
-        if self.time_column().is_none() {
+        if self.layout.time_column().is_none() {
             self.lacks(
                 "when an entry was written",
                 "created_at timestamptz DEFAULT now()",
@@ -252,89 +215,53 @@ impl Reader {
         self.recording.column_of(&[source]).is_some()
     }
 
-    /// Returns the log's column with the time of an entry.
-    pub fn time_column(&self) -> Option<&String> {
-        self.entry_columns().time_column()
-    }
-
-    fn entry_columns(&self) -> EntryColumns<'_> {
-        EntryColumns {
-            log: &self.log,
-            recordings: std::slice::from_ref(&self.recording),
-        }
-    }
-
     /// Fills the holes of one of the [`statements`].
     pub fn sql(&self, statement: &str, images: Option<&str>) -> String {
-        let columns = self.entry_columns();
-        let [old, new] = columns.images();
-        let is_array = |image| format!("pg_catalog.jsonb_typeof({image}) {IS} 'array'");
-        let id = |source| {
-            self.id(source)
-                .map_or("NULL".to_owned(), |(column, _)| column)
-        };
+        let layout = &self.layout;
         holes::fill(statement, |hole| {
             Some(match hole {
-                "log" => self.log.name(),
-                "facts" => columns.facts(),
-                "time" => columns.time(),
-                "happened_at" => columns.happened_at(),
-                "transaction" => columns.column(&[Source::Transaction]),
-                "operation" => columns.column(&[Source::Operation]),
-                "id" => id(Source::Key),
-                "old_id" => id(Source::OldKey),
+                "id" if self.can_compare(Source::Key) => layout.column(&[Source::Key]),
+                "old_id" if self.can_compare(Source::OldKey) => layout.column(&[Source::OldKey]),
+                "id" | "old_id" => "NULL".to_owned(),
                 "bulk_ids"
                     if self.log.type_of(BULK_IDS) == Some("text[]")
-                        && columns.is_clock(BULK_IDS) =>
+                        && layout.is_clock(BULK_IDS) =>
                 {
                     format!("l.{BULK_IDS}::pg_catalog.text[]")
                 }
                 "bulk_ids" => "NULL::pg_catalog.text[]".to_owned(),
                 "is_wanted" => self.is_wanted(),
-                "is_of_table" => self.is_of_table(),
-                "old" => old.clone(),
-                "new" => new.clone(),
-                "old_is_array" => is_array(&old),
-                "new_is_array" => is_array(&new),
+                "is_of_table" => layout.is_named(&self.timeline.aliases),
                 "had_key" => self.has_key("r.before", ""),
                 "has_key" => self.has_key("r.after", ""),
                 "is_in_bulk" => {
-                    let [old, new] = [&old, &new]
-                        .map(|image| self.has_key(image, "pg_catalog.jsonb_build_array"));
+                    let [old, new] = ["<old>", "<new>"].map(|hole| {
+                        self.has_key(&layout.sql(hole), "pg_catalog.jsonb_build_array")
+                    });
                     format!("({old} OR {new})")
                 }
                 "key_before" => self.key_of("r.before"),
                 "key_after" => self.key_of("r.after"),
                 "images" => images?.to_owned(),
-                _ => return None,
+                _ => layout.hole(hole)?,
             })
         })
     }
 
-    /// Returns the log's column for a key, if it can be compared with one, and a type that holds every such key.
-    fn id(&self, source: Source) -> Option<(String, &'static str)> {
-        let name = self.recording.column_of(&[source])?;
-        let type_name = match (self.log.kind(name)?, self.key.columns.len()) {
-            (ValueFormat::Text, _) => "text",
-            (ValueFormat::Uuid, 1) => "uuid",
-            (ValueFormat::Integer, 1) => "int8",
-            _ => return None,
-        };
-        Some((of_log(name), type_name))
+    /// Checks whether the log's column for a key can be compared with one.
+    fn can_compare(&self, source: Source) -> bool {
+        match self.layout.format_of(source) {
+            Some(ValueFormat::Uuid | ValueFormat::Integer) => self.key.columns.len() == 1,
+            other => other == Some(ValueFormat::Text),
+        }
     }
 
     fn is_wanted(&self) -> String {
-        let test = |source| match self.id(source) {
-            Some((column, type_name)) => {
-                format!("{column} {IS} ANY ($1::pg_catalog.{type_name}[])")
-            }
-            None => "false".to_owned(),
+        let test = |source: Source| match self.can_compare(source.clone()) {
+            true => self.layout.is_among(source),
+            false => "false".to_owned(),
         };
         [Source::Key, Source::OldKey].map(test).join(" OR ")
-    }
-
-    pub fn is_of_table(&self) -> String {
-        self.entry_columns().is_named(&self.timeline.aliases)
     }
 
     /// Returns SQL that checks whether an image has the key under its present or former names. `wrap` is applied to the key.
@@ -364,68 +291,31 @@ impl Reader {
     }
 
     /// Reads a row of the statements, unless it is about another table that had the name.
-    pub fn change(&self, row: &Record) -> Option<Change> {
-        let mut change = self.unparsed_change(row)?;
-        change.parse_images();
-        Some(change)
-    }
-
-    /// As [`Reader::change`], but leaves `old` and `new` empty.
-    pub fn unparsed_change(&self, row: &Record) -> Option<Change> {
-        let time = row.get::<TimestampWithTimeZone>(2);
-        let start = time.map(TimestampWithTimeZone::into_inner);
-        let (name, schema) = (row.text(8), row.text(9));
-        let name = EntryName {
-            schema: schema.as_ref(),
-            table: name.as_ref(),
-            start,
-        };
-        let alias = name.among(&self.timeline.aliases)?;
-        let [old, new] = [10, 11].map(|place| {
-            let image = row.jsonb(place).filter(StoredJsonb::has_members)?;
+    pub fn change(&self, row: &Record) -> Option<Entry<StoredJsonb>> {
+        let images = IMAGE_COLUMNS.map(|column| {
+            let image = row.jsonb(column).filter(StoredJsonb::has_members)?;
             Some(image.without_nulls(&self.virtual_columns))
         });
-        let is_about_row = row.get(12) == Some(true);
-        let inferred = match is_about_row {
-            true => Operation::between(old.as_ref(), new.as_ref()),
-            false => Operation::Truncate,
-        };
-        let word = row.text(5).map_or(inferred.name().to_owned(), |text| {
-            text.trim_end().to_owned()
-        });
-        let operation = Operation::parse(&word);
-        let is_moved =
-            |from: usize, to: usize| row.get(from) == Some(true) && row.get(to) == Some(false);
-        (is_about_row || operation == Operation::Truncate && alias.table != Oid::INVALID).then(
-            || Change {
-                entry: row.text(1).unwrap_or_default(),
-                time,
-                moment: start.max(row.get(3).map(TimestampWithTimeZone::into_inner)),
-                actor: row.text(4),
-                transaction: row.text(6),
-                context: row.text(7),
-                existed: operation != Operation::Insert && !is_moved(14, 13),
-                exists: is_about_row && operation != Operation::Delete && !is_moved(13, 14),
-                operation,
-                word,
-                stored: [old, new],
-                old: None,
-                new: None,
-                table: alias.table,
-            },
-        )
+        let mut change = Entry::with_images(&self.layout, row, images);
+        let table = self.table_of(&change)?;
+        let is_about_row: bool = row.value(OWN_COLUMNS);
+        let has_key = [1, 2].map(|offset| row.get(OWN_COLUMNS + offset));
+        if change.origin.word.is_none() && !is_about_row {
+            change.operation = Operation::Truncate;
+        }
+        let operation = change.operation;
+        change.existed = operation != Operation::Insert && has_key != [Some(false), Some(true)];
+        change.exists &= is_about_row && has_key != [Some(true), Some(false)];
+        (is_about_row || operation == Operation::Truncate && table != Oid::INVALID)
+            .then_some(change)
+    }
+
+    /// Returns the table or partition that the entry's statement named.
+    pub fn table_of<I>(&self, change: &Entry<I>) -> Option<Oid> {
+        Some(change.origin.among(&self.timeline.aliases)?.table)
     }
 }
 
-/// Reads the timeline of a table and its partitions. `former` are names that they had when they were in another log.
-pub fn timeline(log: &Log, tables: &[Oid], former: &[Alias]) -> Timeline {
-    let present = |&table: &Oid| Alias::present(&Table::existing(catalog::open(table).oid()));
-    let former = former
-        .iter()
-        .filter(|alias| alias.until < i64::MAX)
-        .cloned();
-    Timeline::of(
-        note::all(log),
-        tables.iter().map(present).chain(former).collect(),
-    )
+pub fn parsed(change: Entry<StoredJsonb>) -> Entry {
+    change.map(|stored| image::parse(&jsonb_text(&stored)?))
 }

@@ -1,10 +1,12 @@
 //! Finds the entries about one row of a recorded table.
 
-use super::key::RowKey;
-use super::reader::{Change, Reader};
+use super::reader::{Reader, parsed};
+use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::key::RowKey;
 use crate::pg::context::preferring_indexes;
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::record::Record as Row;
+use crate::pg::rows::stored_jsonb::StoredJsonb;
 use crate::pg::transaction::rewrite;
 use pgrx::datum::DatumWithOid;
 use serde_json::{Map, Value};
@@ -24,14 +26,12 @@ impl Record {
     }
 
     /// Returns the changes that the current user may read, and each TRUNCATE of the table, in no order.
-    pub fn changes(&self) -> Vec<Change> {
-        let mut changes = self.unparsed_changes();
-        changes.iter_mut().for_each(Change::parse_images);
-        changes
+    pub fn changes(&self) -> Vec<Entry> {
+        self.unparsed_changes().into_iter().map(parsed).collect()
     }
 
     /// As [`Record::changes`], with the stored images only.
-    pub fn unparsed_changes(&self) -> Vec<Change> {
+    pub fn unparsed_changes(&self) -> Vec<Entry<StoredJsonb>> {
         let changes = self.read();
         // A log that was rewritten after the snapshot looks empty, so only an empty result is in doubt.
         match changes.is_empty() {
@@ -74,11 +74,11 @@ impl Record {
         )
     }
 
-    fn read(&self) -> Vec<Change> {
+    fn read(&self) -> Vec<Entry<StoredJsonb>> {
         let reader = &self.reader;
         let arguments = self.arguments();
         let mut changes = Vec::new();
-        let mut add = |row: &Row| changes.extend(reader.unparsed_change(row));
+        let mut add = |row: &Row| changes.extend(reader.change(row));
         // A log of few rows can hold huge bulk entries, which the planner does not expect a scan to read.
         preferring_indexes(|| {
             reader.keyed.read(&arguments, &mut add);

@@ -1,9 +1,10 @@
 //! Checks whether a TRUNCATE, or a partition that left the table, explains that a row is gone.
 
-use super::image::{self, Image};
 use super::order;
-use super::reader::{Change, Reader};
-use super::timeline::RemovalExtent;
+use super::reader::Reader;
+use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::timeline::RemovalExtent;
 use crate::engines::audit::recording::bounds;
 use crate::pg::catalog::{self, Column, quote_ident};
 use crate::pg::owner_rights::as_owner;
@@ -20,7 +21,7 @@ type Area = (RemovalExtent, usize);
 pub struct Removals {
     reader: Rc<Reader>,
     /// The entries of the TRUNCATEs.
-    pub truncations: Vec<Change>,
+    pub truncations: Vec<Entry>,
     tests: HashMap<Area, Statement>,
 }
 
@@ -34,13 +35,14 @@ impl Removals {
     }
 
     /// Checks whether the row was removed after the change that left it as `row`.
-    pub fn explain(&mut self, latest: &Change, row: &Image) -> bool {
+    pub fn explain(&mut self, latest: &Entry, row: &Image) -> bool {
         let (reader, columns) = (&self.reader, &self.reader.timeline.columns);
         let truncated = self
             .truncations
             .iter()
-            .filter(|one| order::may_follow(reader, one, latest));
-        let truncated = truncated.map(|one| (RemovalExtent::Table(one.table), columns.present()));
+            .filter(|one| order::may_follow(reader, one, latest))
+            .filter_map(|one| reader.table_of(one));
+        let truncated = truncated.map(|one| (RemovalExtent::Table(one), columns.present()));
         let noted = reader
             .timeline
             .removals

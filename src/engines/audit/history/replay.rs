@@ -3,9 +3,10 @@
 //! An image is whole, or has only the columns that an UPDATE changed. The earlier changes are applied in their order. A
 //! column that they leave unknown has the old value of the first later change that holds it, or else that of the live row.
 
-use super::image::Image;
-use super::reader::{Change, Reader};
-use super::timeline::ChangeKind;
+use super::reader::Reader;
+use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::image::Image;
+use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use std::collections::BTreeSet;
@@ -37,7 +38,7 @@ impl<'a> Replay<'a> {
 
     /// Applies changes, the oldest first. Returns false if the last one removed the row, or was erased. With
     /// `forgets_at_gaps`, a partial image does not build on what lies before a gap.
-    pub fn apply(&mut self, changes: &[Change], forgets_at_gaps: bool) -> bool {
+    pub fn apply(&mut self, changes: &[Entry], forgets_at_gaps: bool) -> bool {
         let cut = self.reader.timeline.last_cut().map(|cut| cut.at);
         let is_start = |place: &usize| {
             let change = &changes[*place];
@@ -65,7 +66,7 @@ impl<'a> Replay<'a> {
     /// Takes unknown columns from the changes after `since`, and then from the live row. Stops at a gap.
     pub fn undo(
         &mut self,
-        later: &[Change],
+        later: &[Entry],
         mut since: Option<i64>,
         live: impl FnOnce() -> Option<Image>,
     ) {
@@ -105,7 +106,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Takes the unknown columns that were added after a change from the notes of their migrations.
-    pub fn add_columns_since(&mut self, change: &Change) {
+    pub fn add_columns_since(&mut self, change: &Entry) {
         let from = self.reader.version_of(change);
         self.fill(self.reader.timeline.columns.fills(from, self.version));
     }
@@ -127,13 +128,13 @@ impl<'a> Replay<'a> {
         }
     }
 
-    fn convert(&self, image: Image, change: &Change) -> Image {
+    fn convert(&self, image: Image, change: &Entry) -> Image {
         let columns = &self.reader.timeline.columns;
         columns.convert(image, self.reader.version_of(change), self.version)
     }
 
     /// Returns the columns of the replay's version that still existed at a change.
-    fn lasting(&self, change: &Change) -> Vec<String> {
+    fn lasting(&self, change: &Entry) -> Vec<String> {
         let (columns, to) = (
             &self.reader.timeline.columns,
             self.reader.version_of(change),
@@ -143,7 +144,7 @@ impl<'a> Replay<'a> {
         names
     }
 
-    pub fn holds_whole(&self, change: &Change, image: &Option<Image>) -> bool {
+    pub fn holds_whole(&self, change: &Entry, image: &Option<Image>) -> bool {
         let has_all = |image: &Image| {
             let names = self.reader.names(self.reader.version_of(change));
             names.iter().all(|name| image.contains_key(name))
@@ -168,6 +169,6 @@ impl<'a> Replay<'a> {
 }
 
 /// Returns the image with which a change left the row under its key.
-fn left_by(change: &Change) -> Option<&Image> {
+fn left_by(change: &Entry) -> Option<&Image> {
     change.new.as_ref().filter(|_| change.exists)
 }

@@ -1,14 +1,14 @@
 //! Reads one row as it was at a time.
 
-use super::image::{self, Image};
 use super::instant::Instant;
-use super::reader::Change;
 use super::record::Record;
 use super::replay::Replay;
-use super::timeline::ChangeKind;
 use super::{order, spelling, table};
 use crate::engines::audit::compat;
 use crate::engines::audit::log::table_name;
+use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
 use crate::error;
@@ -35,8 +35,8 @@ pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
 fn rebuild(
     record: &Record,
     instant: &Instant,
-    earlier: &[Change],
-    later: &[Change],
+    earlier: &[Entry],
+    later: &[Entry],
 ) -> Option<Image> {
     let reader = &record.reader;
     let version = instant.version(reader);
@@ -60,7 +60,7 @@ fn rebuild(
     }
     // Earlier releases noted no columns. Where the names of that time are unknown, a whole image has the last word.
     let columns_since = reader.timeline.columns_since;
-    let is_partial = |last: &Change| !replay.holds_whole(last, &last.new);
+    let is_partial = |last: &Entry| !replay.holds_whole(last, &last.new);
     let knows_names = match columns_since {
         Some(known) => known <= instant.microseconds(),
         None => version > 0 || earlier.last().is_some_and(is_partial),
@@ -95,7 +95,7 @@ fn rebuild(
     Some(replay.values)
 }
 
-fn warn_of_breaks(record: &Record, changes: &[Change], earlier: usize, time: i64) {
+fn warn_of_breaks(record: &Record, changes: &[Entry], earlier: usize, time: i64) {
     let reader = &record.reader;
     let table = || table_name(reader.table);
     let known = changes

@@ -35,11 +35,7 @@ WHERE <is_of_table> AND (<had_key> OR <has_key> OR <old> IS NULL AND <new> IS NU
 pub const BY_KEY: &str = "
 SELECT <facts>, r.before, r.after, k.key IS NOT NULL OR <operation>::text <> 'TRUNCATE',
        keys.old = k.key, keys.new = k.key, convert_to(k.key, 'UTF8') AS sorted
-FROM ONLY <log> l
-LEFT JOIN LATERAL ROWS FROM (
-    jsonb_array_elements(CASE WHEN <old_is_array> THEN <old> END),
-    jsonb_array_elements(CASE WHEN <new_is_array> THEN <new> END)) bulk (before, after) ON true,
-LATERAL (SELECT coalesce(bulk.before, <old>), coalesce(bulk.after, <new>)) r (before, after),
+FROM ONLY <log> l <join_rows>,
 LATERAL (SELECT coalesce(<key_before>, <old_id>::text, <id>::text) COLLATE \"C\",
                 coalesce(<key_after>, <id>::text) COLLATE \"C\" OFFSET 0) keys (old, new),
 LATERAL (SELECT coalesce(keys.old, keys.new) UNION ALL SELECT keys.new WHERE keys.new <> keys.old) k (key)

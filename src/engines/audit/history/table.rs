@@ -3,15 +3,16 @@
 //! PostgreSQL sorts the live rows and the changes by key, each as the owner of its table. This file merges both, and holds
 //! the changes of one key at a time.
 
-use super::image::{self, Image};
 use super::instant::{self, Instant};
-use super::reader::{Change, Reader};
+use super::reader::{Reader, parsed};
 use super::removals::Removals;
 use super::replay::Replay;
-use super::timeline::ChangeKind;
 use super::{order, statements};
 use crate::engines::audit::log::sealing::lane;
 use crate::engines::audit::log::{self, ENTRY_SETTINGS, table_name};
+use crate::engines::audit::reading::entry::{Entry, OWN_COLUMNS};
+use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::recording::{self, images};
 use crate::engines::audit::source::Source;
@@ -43,7 +44,7 @@ struct LiveRow {
 struct Keyed {
     key: SortKey,
     live: Option<LiveRow>,
-    changes: Vec<Change>,
+    changes: Vec<Entry>,
 }
 
 struct Merge {
@@ -51,7 +52,7 @@ struct Merge {
     live_cursor: Cursor,
     live: VecDeque<(SortKey, Option<LiveRow>)>,
     changes_cursor: Cursor,
-    changes: VecDeque<(SortKey, Change)>,
+    changes: VecDeque<(SortKey, Entry)>,
     /// The earlier changes are not read, so the live row helps to order the later ones.
     lacks_start: bool,
 }
@@ -115,7 +116,8 @@ impl Merge {
                 .under(&READING)
                 .run(|| {
                     self.changes_cursor.fetch(PORTION, |row| {
-                        changes.extend(reader.change(row).map(|change| (row.get(15), change)))
+                        let key = row.get(OWN_COLUMNS + 3);
+                        changes.extend(reader.change(row).map(|change| (key, parsed(change))))
                     })
                 });
         }
@@ -335,7 +337,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                 _ => return None,
             };
             let key = String::from_utf8_lossy(&key).into_owned();
-            (!columns.is_empty()).then(|| (key, latest.entry.clone(), columns))
+            (!columns.is_empty()).then(|| (key, latest.id.clone(), columns))
         },
     )
 }

@@ -1,12 +1,12 @@
 //! Reads one row as an entry found it or left it, under the present names of its columns.
 
-use super::image::Image;
 use super::order;
-use super::reader::Change;
 use super::record::Record;
 use super::replay::Replay;
-use super::timeline::ChangeKind;
 use crate::engines::audit::log::table_name;
+use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::image::Image;
+use crate::engines::audit::reading::timeline::ChangeKind;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::ordering::map_of;
@@ -30,7 +30,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     let row = format!("row {} of {}", record.key.ids[0], table_name(reader.table));
     let changes = order::changes(record);
     // A bulk entry that swaps keys has two changes for one of them.
-    let own = (0..changes.len()).filter(|place| changes[*place].entry == entry);
+    let own = (0..changes.len()).filter(|place| changes[*place].id == entry);
     let has_side = |place: &usize| match side {
         Side::Old => changes[*place].existed,
         Side::New => changes[*place].exists,
@@ -51,7 +51,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     if is_before && !change.existed {
         error::raise(errors::no_earlier_version(&row, entry));
     }
-    let moment = change.moment.unwrap_or(i64::MIN);
+    let moment = reader.timeline.date(&reader.log, change.moment);
     let timeline = &reader.timeline;
     let mut later_breaks = timeline.breaks.iter().filter(|one| one.at > moment);
     if let Some(gap) = later_breaks
@@ -63,7 +63,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     let mut earlier = earlier.to_vec();
     if is_before && change.operation != Operation::Truncate {
         // The entry's own old values outrank those that earlier entries left.
-        earlier.push(Change {
+        earlier.push(Entry {
             new: change.old.clone(),
             exists: true,
             ..change.clone()

@@ -148,6 +148,9 @@ pub const LANES: &str = "lanes";
 /// The column with the time at which an entry was written, where other times are the start of its transaction.
 pub const HAPPENED_AT: &str = "happened_at";
 
+/// The defaults that return the start of the transaction.
+pub const STARTS: [&str; 3] = ["now()", "CURRENT_TIMESTAMP", "transaction_timestamp()"];
+
 /// Send functions write text in the encoding of the client.
 pub const UTF8_CLIENT: (&CStr, &str) = (c"client_encoding", "UTF8");
 

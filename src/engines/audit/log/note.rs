@@ -143,7 +143,7 @@ pub struct Privacy {
 
 /// The recorded columns of a table before and after a migration. A number pairs a column's two names within this note only,
 /// because a restore renumbers columns.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct ColumnChange {
     pub before: Vec<(i16, String)>,
     pub after: Vec<(i16, String)>,

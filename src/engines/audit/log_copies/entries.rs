@@ -2,13 +2,14 @@
 
 use super::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::attachment::table::Table;
-use crate::engines::audit::history::column_trail::{RowState, column_trail};
-use crate::engines::audit::history::image::{self, Image};
-use crate::engines::audit::log::personal::{self, ValueFormat};
+use crate::engines::audit::history::order;
+use crate::engines::audit::log::personal;
 use crate::engines::audit::log::removal::erase::erase_subject;
 use crate::engines::audit::log::{ENTRY_SETTINGS, KeyType};
+use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::recording::entry_sql::hashed_if;
-use crate::engines::audit::recording::operation::Operation;
+use crate::engines::audit::source::Source;
 use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, Required, operators, quote_ident};
 use crate::pg::context::{preferring_indexes, with_settings};
@@ -17,23 +18,7 @@ use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use crate::pg::transaction;
 use crate::pg::transaction::subtransaction::{attempt, is_about_values};
-use pgrx::datum::TimestampWithTimeZone;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-
-/// An entry about one row. An entry that changes the key appears under both keys.
-#[derive(Clone)]
-pub struct RowEntry {
-    pub id: String,
-    /// The start of its transaction, and the time at which it was written, in microseconds.
-    began: Option<i64>,
-    pub moment: Option<i64>,
-    /// A row had this key before the change, and after it.
-    pub existed: bool,
-    pub exists: bool,
-    /// The key before the change, if that was another one.
-    pub former_key: Option<String>,
-    images: [Option<Image>; 2],
-}
 
 /// The value of a column as `->>` returns it. The outer `None` means that the value is unknown.
 pub type LoggedValue = Option<Option<String>>;
@@ -43,8 +28,8 @@ pub type LoggedValue = Option<Option<String>>;
 pub struct LastValues(Image);
 
 impl LastValues {
-    pub fn add(&mut self, logged: &LoggedTable, entry: &RowEntry) {
-        for mut image in entry.images.iter().flatten().cloned() {
+    pub fn add(&mut self, logged: &LoggedTable, entry: &Entry) {
+        for mut image in entry.old.iter().chain(&entry.new).cloned() {
             image.retain(|_, value| value != "null");
             let renamed =
                 logged
@@ -60,11 +45,7 @@ impl LastValues {
     }
 }
 
-impl RowEntry {
-    pub fn has_values(&self) -> bool {
-        self.images.iter().any(Option::is_some)
-    }
-
+impl Entry {
     /// Returns a column's value before and after the change.
     pub fn values(&self, logged: &LoggedTable, column: &DatedColumn) -> [LoggedValue; 2] {
         if self.moment > Some(column.at) {
@@ -73,7 +54,7 @@ impl RowEntry {
         let columns = &logged.timeline().columns;
         let version = columns.version(self.moment.unwrap_or(column.at));
         let name = columns.name(column.name.clone(), columns.version(column.at), version);
-        self.images.each_ref().map(|image| {
+        [&self.old, &self.new].map(|image| {
             // The same name counts too, because a migration may have given it to a copy of the column.
             let names = name.iter().chain([&column.name]);
             let values = names
@@ -88,34 +69,25 @@ fn text(json: &str) -> Option<String> {
     serde_json::from_str(json).unwrap_or_else(|_| Some(json.to_owned()))
 }
 
-/// Returns the entries of each key, the oldest first. Bulk entries name no key, and are left out.
-pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<RowEntry>> {
-    let mut found = HashMap::<String, Vec<RowEntry>>::new();
+/// Returns the entries of each key, the oldest first. An entry that changes the key appears under both keys. Bulk entries
+/// name no key, and are left out.
+pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<Entry>> {
+    let mut found = HashMap::<String, Vec<Entry>>::new();
+    let layout = &logged.layout;
+    let sql = format!(
+        "{} WHERE ({} OR {}) AND {}",
+        layout.sql("SELECT <facts>, <old>, <new> FROM ONLY <log> l"),
+        layout.is_among(Source::Key),
+        layout.is_among(Source::OldKey),
+        logged.is_own
+    );
     let add = |row: &Record| {
-        let Some(key) = row.text(2) else {
+        let entry = Entry::read(layout, row, image::parse);
+        let Some(key) = entry.key.clone() else {
             return;
         };
-        let former_key = row.text(3).filter(|former| *former != key);
-        let images = [4, 5].map(|place| image::parse(&row.text(place)?));
-        let operation = match (row.text(6), &images) {
-            (Some(word), _) => Operation::parse(&word),
-            (None, [None, Some(_)]) => Operation::Insert,
-            (None, [Some(_), None]) => Operation::Delete,
-            _ => Operation::Update,
-        };
-        let [began, happened] =
-            [7, 8].map(|place| row.get(place).map(TimestampWithTimeZone::into_inner));
-        let entry = RowEntry {
-            id: row.text(1).unwrap_or_default(),
-            began,
-            moment: began.max(happened),
-            existed: operation != Operation::Insert && former_key.is_none(),
-            exists: operation != Operation::Delete,
-            former_key: former_key.clone(),
-            images,
-        };
-        if let Some(former) = former_key {
-            found.entry(former).or_default().push(RowEntry {
+        if let Some(former) = entry.former_key.clone() {
+            found.entry(former).or_default().push(Entry {
                 existed: true,
                 exists: false,
                 ..entry.clone()
@@ -124,72 +96,17 @@ pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<RowEnt
         found.entry(key).or_default().push(entry);
     };
     as_owner(logged.role, || {
-        preferring_indexes(|| each_row(&query(logged), &[keys.to_vec().into()], add))
+        preferring_indexes(|| each_row(&sql, &[keys.to_vec().into()], add))
     });
     for entries in found.values_mut() {
-        match logged.log.key_type() {
+        match logged.layout.log.key_type() {
             KeyType::Integer => entries.order_by_key(|entry| entry.id.parse::<i64>().ok()),
             _ => entries.order_by_key(|entry| entry.moment),
         }
-        *entries = in_order_of_changes(entries);
+        // A trigger's statement writes its entries before the statement that fired it, so only the values tell their order.
+        order::link_columns(entries, None);
     }
     found
-}
-
-fn query(logged: &LoggedTable) -> String {
-    let is_wanted = |source| {
-        let name = logged.filled(&[source]).pop()?;
-        let column = quote_ident(&name);
-        Some(match logged.log.kind(&name)? {
-            ValueFormat::Uuid => format!("l.{column} = ANY ($1::uuid[])"),
-            ValueFormat::Integer => format!("l.{column} = ANY ($1::int8[])"),
-            ValueFormat::Text => format!("l.{column} = ANY ($1)"),
-            _ => format!("to_jsonb(l.{column}) #>> '{{}}' = ANY ($1)"),
-        })
-    };
-    let or_null = |sql: Option<String>| sql.unwrap_or("NULL".to_owned());
-    format!(
-        "SELECT {}, {}::text, {}::text, {}::jsonb, {}::jsonb, {}::text, {}::timestamptz, {}::timestamptz
-         FROM ONLY {} l WHERE ({} OR {}) AND {}",
-        logged.entry_id(),
-        or_null(logged.logged_key()),
-        or_null(logged.of_entry(&["old.key"])),
-        or_null(logged.of_entry(&["old", "old.changed"])),
-        or_null(logged.of_entry(&["new", "new.changed"])),
-        or_null(logged.of_entry(&["operation"])),
-        logged.entry_columns().time(),
-        logged.entry_columns().happened_at(),
-        logged.log.name(),
-        or_null(is_wanted("key")),
-        or_null(is_wanted("old.key")),
-        logged.is_own
-    )
-}
-
-/// A trigger's statement writes its entries before the statement that fired it, so only the values tell their order.
-fn in_order_of_changes(entries: &[RowEntry]) -> Vec<RowEntry> {
-    let mut state = RowState::new();
-    let mut ordered = Vec::new();
-    for transaction in entries.chunk_by(|one, other| one.began == other.began) {
-        if !transaction.iter().all(RowEntry::has_values) {
-            state.clear();
-            ordered.extend_from_slice(transaction);
-            continue;
-        }
-        let pairs = Vec::from_iter(transaction.iter().map(|entry| {
-            let [old, new] = &entry.images;
-            [
-                old.as_ref().filter(|_| entry.existed),
-                new.as_ref().filter(|_| entry.exists),
-            ]
-        }));
-        ordered.extend(
-            column_trail(&pairs, &mut state)
-                .into_iter()
-                .map(|place| transaction[place].clone()),
-        );
-    }
-    ordered
 }
 
 /// Returns, for each key that a row of the table has now, the values of the columns as an entry would spell them.
@@ -273,7 +190,7 @@ pub fn live_rows(
 /// Erases the values of the entries, which are listed by their rows' keys. Returns the numbers of entries that lost their values
 /// and that keep them.
 pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) -> (i64, i64) {
-    let log = &logged.log;
+    let log = &logged.layout.log;
     as_owner(logged.role, || {
         catalog::require_owner(&catalog::open(log.table));
         let erased = rows

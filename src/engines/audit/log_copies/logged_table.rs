@@ -1,16 +1,18 @@
-//! Describes the entries of one table in one log, and writes SQL over them. It needs only names, so it outlasts the table.
+//! Describes the entries of one table in one log, and searches their values. It needs only names, so it outlasts the table.
 
 use crate::attachment::table::Table;
 use crate::engines::audit::access;
-use crate::engines::audit::history::entry_columns::{EntryColumns, of_log};
-use crate::engines::audit::history::names::Alias;
-use crate::engines::audit::history::reader::{self, Reader};
-use crate::engines::audit::history::timeline::Timeline;
-use crate::engines::audit::log::note::{self, Event, Identity};
+use crate::engines::audit::history::reader::Reader;
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::note::{self, Identity};
 use crate::engines::audit::log::personal::ValueFormat;
 use crate::engines::audit::log::removal::postponed;
-use crate::engines::audit::log::{Log, OpenLog};
-use crate::engines::audit::recording::{self, mapping};
+use crate::engines::audit::reading::layout::{EntryLayout, of_log};
+use crate::engines::audit::reading::names::Alias;
+use crate::engines::audit::reading::notes;
+use crate::engines::audit::reading::timeline::Timeline;
+use crate::engines::audit::recording;
+use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
 use crate::pg::catalog::{self, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
@@ -19,7 +21,12 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-const IMAGES: [&str; 4] = ["old", "new", "old.changed", "new.changed"];
+const IMAGES: [Source; 4] = [
+    Source::Old,
+    Source::New,
+    Source::OldChanged,
+    Source::NewChanged,
+];
 
 /// The time, in microseconds, that stands for the present.
 pub const NOW: i64 = i64::MAX;
@@ -51,9 +58,7 @@ enum KnownBy {
 
 #[derive(Clone)]
 pub struct LoggedTable {
-    pub(super) log: OpenLog,
-    /// Has only the mapping.
-    recording: Recording,
+    pub layout: EntryLayout,
     known_by: KnownBy,
     /// SQL that is true if entry `l` is one of the table's.
     pub is_own: String,
@@ -64,14 +69,9 @@ pub struct LoggedTable {
 }
 
 impl LoggedTable {
-    fn new(log: OpenLog, mut mapping: Mapping, known_by: KnownBy, until: i64) -> LoggedTable {
-        mapping.retain(|column, _| log.place(column).is_some());
+    fn new(layout: EntryLayout, known_by: KnownBy, until: i64) -> LoggedTable {
         let mut logged = LoggedTable {
-            log,
-            recording: Recording {
-                mapping,
-                ..Recording::default()
-            },
+            layout,
             known_by,
             is_own: String::new(),
             role: catalog::current_user(),
@@ -82,49 +82,29 @@ impl LoggedTable {
     }
 
     pub(super) fn of(reader: Rc<Reader>) -> LoggedTable {
-        LoggedTable::new(
-            reader.log.clone(),
-            reader.recording.mapping.clone(),
-            KnownBy::Recording(reader),
-            NOW,
-        )
+        LoggedTable::new(reader.layout.clone(), KnownBy::Recording(reader), NOW)
     }
 
     pub(super) fn by_name(table: &Table, spec: &Recording) -> Option<LoggedTable> {
         let log = Log::look_up(table.beside(&spec.schema, &spec.log).find()?).ok()?;
-        let timeline = reader::timeline(&log, &recording::with_partitions(table.oid), &[]);
-        Some(LoggedTable::new(
-            log,
-            spec.mapping.clone(),
-            KnownBy::Names(timeline.into()),
-            NOW,
-        ))
+        let timeline = Timeline::read(&log, &recording::with_partitions(table.oid), &[]);
+        let layout = EntryLayout::new(log, vec![spec.mapping.clone()]);
+        let known_by = KnownBy::Names(timeline.into());
+        Some(LoggedTable::new(layout, known_by, NOW))
     }
 
     /// Describes no table, but has the columns that the log's last stopped recording filled, or else the usual ones.
     pub fn of_unknown_table(log: Oid) -> Option<LoggedTable> {
         let log = Log::look_up(log).ok()?;
-        let stopped = note::all(&log)
-            .into_iter()
-            .rev()
-            .find_map(|note| match note.event {
-                Event::RecordingStopped { mapping, .. } => mapping,
-                _ => None,
-            });
-        let mapping =
-            stopped.unwrap_or_else(|| mapping::usual(&catalog::open(log.table), &log, &[]));
-        Some(LoggedTable::new(
-            log,
-            mapping,
-            KnownBy::Names(Rc::default()),
-            NOW,
-        ))
+        let stopped = notes::former_mappings(&notes::of(&log)).last();
+        let layout = EntryLayout::new(log, Vec::from_iter(stopped));
+        Some(LoggedTable::new(layout, KnownBy::Names(Rc::default()), NOW))
     }
 
     pub fn names(&self) -> EntryNames {
         let aliases = self.timeline().aliases.iter();
         EntryNames {
-            mapping: self.recording.mapping.clone(),
+            mapping: self.layout.mappings[0].clone(),
             names: aliases
                 .map(|alias| (alias.identity.clone(), alias.until))
                 .collect(),
@@ -134,20 +114,17 @@ impl LoggedTable {
     /// Finds the entries that had these names at a time. Returns `None` if the table is no longer a log.
     pub fn remembered(log: Oid, names: &EntryNames, until: i64) -> Option<LoggedTable> {
         let log = Log::look_up(log).ok()?;
-        let mut notes = note::all(&log);
-        notes.retain(|note| note.at <= until);
+        let notes = notes::of(&log);
+        let earlier = &notes[..notes.partition_point(|note| note.at <= until)];
         let alias = |(identity, end): &(Identity, i64)| Alias {
             table: Oid::INVALID,
             identity: identity.clone(),
             until: until.min(*end),
         };
-        let timeline = Timeline::of(notes, names.names.iter().map(alias).collect());
-        Some(LoggedTable::new(
-            log,
-            names.mapping.clone(),
-            KnownBy::Names(timeline.into()),
-            until,
-        ))
+        let timeline = Timeline::of(earlier, names.names.iter().map(alias).collect());
+        let layout = EntryLayout::new(log, vec![names.mapping.clone()]);
+        let known_by = KnownBy::Names(timeline.into());
+        Some(LoggedTable::new(layout, known_by, until))
     }
 
     pub(super) fn reader(&self) -> Option<&Reader> {
@@ -165,24 +142,24 @@ impl LoggedTable {
     }
 
     pub fn log(&self) -> Table {
-        Table::existing(self.log.table)
+        Table::existing(self.layout.log.table)
     }
 
     pub fn is_held(&self) -> bool {
-        note::is_held(&self.log)
+        note::is_held(&self.layout.log)
     }
 
     /// Checks whether erasures wait for the end of the log's hold.
     pub fn waits(&self) -> bool {
-        postponed::must_wait(&self.log)
+        postponed::must_wait(&self.layout.log)
     }
 
     /// Returns false, with a warning, for a former log of another owner.
     pub fn is_in_reach(&self) -> bool {
-        let is_in_reach =
-            self.reader().is_some_and(|reader| reader.is_present) || access::owns(self.log.table);
+        let is_in_reach = self.reader().is_some_and(|reader| reader.is_present)
+            || access::owns(self.layout.log.table);
         if !is_in_reach {
-            access::warn_of_erasure(self.log.table);
+            access::warn_of_erasure(self.layout.log.table);
         }
         is_in_reach
     }
@@ -201,39 +178,15 @@ impl LoggedTable {
             .map_or_else(|| vec![key.to_owned()], |reader| reader.key.read(key).ids)
     }
 
-    /// Returns the log's columns that one of the sources fills.
-    pub fn filled(&self, sources: &[&str]) -> Vec<String> {
-        let columns = self.recording.mapping.iter();
-        let columns = columns.filter(|(_, source)| sources.contains(&source.to_string().as_str()));
-        columns.map(|(name, _)| name.clone()).collect()
-    }
-
-    /// Returns SQL for the column of entry `l` that the first of the sources fills.
-    pub fn of_entry(&self, sources: &[&str]) -> Option<String> {
-        sources
-            .iter()
-            .find_map(|source| self.filled(&[source]).pop())
-            .map(|name| of_log(&name))
-    }
-
     /// Returns SQL for the id of entry `l`, as text.
     pub fn entry_id(&self) -> String {
-        format!("{}::text", self.log.key())
+        format!("{}::text", self.layout.log.key())
     }
 
     /// Returns SQL for the key that entry `l` names, as `erase_audit_record` takes it.
     pub fn logged_key(&self) -> Option<String> {
-        Some(format!(
-            "(to_jsonb({}) #>> '{{}}')",
-            self.of_entry(&["key"])?
-        ))
-    }
-
-    pub(super) fn entry_columns(&self) -> EntryColumns<'_> {
-        EntryColumns {
-            log: &self.log,
-            recordings: std::slice::from_ref(&self.recording),
-        }
+        self.layout.find(&[Source::Key])?;
+        self.layout.hole("key")
     }
 
     /// Returns each image of the log with each name that the column has had.
@@ -241,7 +194,8 @@ impl LoggedTable {
         let names = self.timeline().columns.all_names(&column.name, column.at);
         let with_names =
             |image: String| names.iter().map(move |name| (image.clone(), name.clone()));
-        self.filled(&IMAGES)
+        self.layout
+            .filled(&IMAGES)
             .into_iter()
             .flat_map(with_names)
             .collect()
@@ -249,13 +203,15 @@ impl LoggedTable {
 
     /// Returns SQL for the key of entry `l`, if it has the same text as this column in the images.
     pub(super) fn key_field(&self, column: &DatedColumn) -> Option<String> {
-        let field = self.filled(&["key"]).pop()?;
+        let field = self.layout.filled(&[Source::Key]).pop()?;
         let [key] = &self.reader()?.key.columns[..] else {
             return None;
         };
         let is_plain = [pg_sys::INT4OID, pg_sys::INT8OID, pg_sys::UUIDOID].contains(&key.type_oid);
-        (key.name == column.name && is_plain && self.log.kind(&field) == Some(ValueFormat::Text))
-            .then(|| of_log(&field))
+        (key.name == column.name
+            && is_plain
+            && self.layout.log.kind(&field) == Some(ValueFormat::Text))
+        .then(|| of_log(&field))
     }
 
     /// Returns SQL that is true if an image of entry `l` has one of the texts in the array `values`.
@@ -281,7 +237,7 @@ impl LoggedTable {
 
     /// Returns SQL that is true if entry `l` has an image.
     pub fn has_values(&self) -> String {
-        let images = self.filled(&IMAGES).into_iter();
+        let images = self.layout.filled(&IMAGES).into_iter();
         images.fold("false".to_owned(), |all, image| {
             format!("{all} OR {} IS NOT NULL", of_log(&image))
         })
@@ -297,7 +253,7 @@ impl LoggedTable {
         });
         let sql = format!(
             "SELECT count(key) FROM (SELECT {key} FROM ONLY {} l WHERE {} AND ({}) GROUP BY 1 HAVING bool_or(false{}) IS NOT TRUE) r (key)",
-            self.log.name(),
+            self.layout.log.name(),
             self.is_own,
             self.has_values(),
             String::from_iter(tests)
@@ -309,7 +265,7 @@ impl LoggedTable {
 
     /// Returns SQL for the images of entry `l`, as rows `image`.
     pub fn images(&self) -> String {
-        let images = Vec::from_iter(self.filled(&IMAGES).iter().map(|name| of_log(name)));
+        let images = Vec::from_iter(self.layout.filled(&IMAGES).iter().map(|name| of_log(name)));
         format!("unnest(ARRAY[{}]::jsonb[]) image", images.join(", "))
     }
 
@@ -327,16 +283,16 @@ impl LoggedTable {
         let mut alternatives = vec!["false".to_owned()];
         for ((until, schema), names) in groups {
             let names = Vec::from_iter(names).join(", ");
-            let began = self.entry_columns().time_column().filter(|_| until != NOW);
+            let began = self.layout.time_column().filter(|_| until != NOW);
             let tests = [
-                self.of_entry(&["table"])
+                self.layout
+                    .find(&[Source::Table])
                     .map(|column| format!("{column}::text IN ({names})")),
-                self.of_entry(&["schema"]).map(|column| {
+                self.layout.find(&[Source::Schema]).map(|column| {
                     format!("({column}::text = {}) IS NOT FALSE", quote_literal(schema))
                 }),
-                began.map(|time| {
-                    format!("{} <= timestamptz '{}'", of_log(time), note::moment(until))
-                }),
+                began
+                    .map(|_| format!("{} <= '{}'", self.layout.sql("<time>"), note::moment(until))),
             ];
             let tests = tests
                 .into_iter()
@@ -354,13 +310,13 @@ impl LoggedTable {
         }
         let is_missing = |(image, name): &(String, String)| {
             let arguments = [
-                self.log.table.into(),
+                self.layout.log.table.into(),
                 image.as_str().into(),
                 name.as_str().into(),
             ];
             catalog::values::<bool>(HAS_INDEX, &arguments).is_empty()
         };
-        let log = self.log.name();
+        let log = self.layout.log.name();
         let statement = |(image, name): (String, String)| {
             let text = format!("({})", text_of(&image, &name));
             format!("CREATE INDEX CONCURRENTLY ON {log} ({text}) WHERE {text} IS NOT NULL")
@@ -377,8 +333,8 @@ impl LoggedTable {
         Some(format!(
             "EXISTS (SELECT FROM {} s WHERE s.personal IS NOT NULL AND s.entry = {} \
              AND jsonb_path_query_array(s.personal, '$[*].person') ? ('record:' || {}))",
-            self.log.seal,
-            self.log.key(),
+            self.layout.log.seal,
+            self.layout.log.key(),
             self.logged_key()?
         ))
     }

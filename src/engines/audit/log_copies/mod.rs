@@ -8,6 +8,9 @@ pub mod logged_table;
 pub mod search;
 
 pub use super::log::removal::postponed;
+pub use super::reading::entry::Entry;
+pub use super::reading::layout::{NEW, OLD};
+pub use super::source::Source;
 
 use self::logged_table::LoggedTable;
 use super::history::erase;

@@ -40,7 +40,9 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
         for logged in one.logs {
             if latest_snapshot::is_needed() {
                 let table = logged.reader().map(|reader| reader.table);
-                rewrite::refuse(&Vec::from_iter(table.into_iter().chain([logged.log.table])));
+                rewrite::refuse(&Vec::from_iter(
+                    table.into_iter().chain([logged.layout.log.table]),
+                ));
             }
             let Some(key) = logged.logged_key() else {
                 continue;
@@ -56,13 +58,15 @@ pub fn keys(wanted: &[EntrySearch], since: Option<TimestampWithTimeZone>) -> Vec
                 Some((_, Some(field))) => has_key(&field),
                 None => has_key(&key),
             };
-            let scan = scans.entry((logged.log.name(), logged.role)).or_default();
+            let scan = scans
+                .entry((logged.layout.log.name(), logged.role))
+                .or_default();
             let table = logged.is_own.clone();
             scan.hits.push(format!(
                 "({number}, CASE WHEN {table} AND ({test}) THEN {key} END)"
             ));
             scan.filters.entry(test).or_default().insert(table);
-            scan.time_column = since.and(logged.log.spec.times.first().cloned());
+            scan.time_column = since.and(logged.layout.log.spec.times.first().cloned());
         }
     }
     let lists = lists

@@ -1,10 +1,10 @@
 //! Seals notes where a table changes in a way that its entries do not show.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::history::names::{self, Alias};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{self, Cause, Event, Identity, Privacy};
 use crate::engines::audit::log::sealing::{seal, unsealed};
+use crate::engines::audit::reading::names::{self, Alias};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error;

@@ -3,10 +3,10 @@
 use super::shared_log;
 use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::engines::audit::history::names::{self, Alias};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{self, Event};
 use crate::engines::audit::log::sealing::seal;
+use crate::engines::audit::reading::names::{self, Alias};
 use crate::engines::audit::spec::Recording;
 use crate::ordering::set_of;
 use crate::pg::transaction::latest_snapshot;

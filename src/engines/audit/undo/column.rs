@@ -1,6 +1,6 @@
 //! Describes a column that an undo writes, and says which of its logged values cannot be written back.
 
-use crate::engines::audit::history::image;
+use crate::engines::audit::reading::image;
 use crate::engines::audit::recording::images::ImageColumn;
 use crate::text::secret::words;
 use pgrx::pg_sys::{self, Oid};

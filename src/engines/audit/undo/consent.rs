@@ -1,9 +1,9 @@
 //! Refuses writes that give a consent back. The engines say who consents, before the writes and afterwards.
 
-use super::packed_row::plain_text;
 use super::target::UndoTarget;
 use super::write::{UndoWrite, by_table};
 use crate::attachment::store::Attachment;
+use crate::engines::audit::reading::image::plain_text;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use std::cell::RefCell;

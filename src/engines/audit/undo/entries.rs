@@ -1,59 +1,36 @@
 //! Reads the entries of one transaction, with the caller's grants and policies.
 
 use super::packed_row::PackedRow;
-use crate::engines::audit::log::{HAPPENED_AT, KeyType, Log};
+use crate::engines::audit::log::{KeyType, OpenLog};
+use crate::engines::audit::reading::entry::{Entry, EntryOrigin, timestamp};
+use crate::engines::audit::reading::layout::{EntryLayout, IS, NEW, OLD, of_log};
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
 use crate::error::{self, undo as errors};
-use crate::pg::catalog::{self, quote_ident};
-use crate::pg::claims;
+use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::limited::{MB, require_room};
-use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use crate::text::holes;
 use pgrx::datum::DatumWithOid;
-use pgrx::prelude::*;
-use std::rc::Rc;
 
-/// An entry, or one row's part of a bulk entry.
-pub struct UndoEntry {
-    pub origin: Rc<EntryOrigin>,
-    /// The caller has named this entry.
-    pub is_named: bool,
-    pub operation: Operation,
-    /// The time at which it was written, in microseconds.
-    pub moment: i64,
-    pub record_id: Option<String>,
-    pub old: Option<PackedRow>,
-    pub new: Option<PackedRow>,
-}
-
-/// The name that an entry has for its table, and the start of its transaction in microseconds.
-#[derive(PartialEq, Eq, Hash)]
-pub struct EntryOrigin {
-    pub schema: Option<String>,
-    pub table: Option<String>,
-    pub start: i64,
-}
-
-impl EntryOrigin {
-    /// Reads the first three columns of a statement.
-    fn read(row: &Record) -> EntryOrigin {
-        EntryOrigin {
-            schema: row.text(1),
-            table: row.text(2),
-            start: microseconds(row.get(3)),
-        }
-    }
-}
+pub type UndoEntry = Entry<PackedRow>;
 
 /// A restored log meets its transaction ids again, so the start is part of a transaction's name.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct TransactionName {
     pub id: String,
-    pub start: i64,
+    pub start: Option<i64>,
+}
+
+impl TransactionName {
+    pub fn of(origin: &EntryOrigin) -> Option<TransactionName> {
+        Some(TransactionName {
+            id: origin.transaction.clone()?,
+            start: origin.start,
+        })
+    }
 }
 
 /// The most memory that an undo may need. It takes about `ROW_BYTES` for each changed row, and `TEXT_FACTOR` times the text
@@ -62,40 +39,28 @@ const MOST_BYTES: i64 = 4096 * MB as i64;
 const ROW_BYTES: i64 = 1024;
 const TEXT_FACTOR: i64 = 3;
 
-/// The columns of a log, as the recording of the caller's table fills them.
-pub struct Layout<'a> {
-    pub log: &'a Log,
-    pub recording: &'a Recording,
-}
-
 /// The sources that an undo reads. Those in one list can stand for each other.
 const SOURCES: [&[Source]; 6] = [
     &[Source::Transaction],
     &[Source::Operation],
-    &[Source::Old, Source::OldChanged],
-    &[Source::New, Source::NewChanged],
+    &OLD,
+    &NEW,
     &[Source::Table],
     &[Source::Schema],
 ];
 
 // These statements qualify every name: they run under the caller's search path, which the log's policies may need.
-const NAMED: &str =
-    "SELECT <schema>, <table>, <start>, <transaction> FROM ONLY <log> l WHERE <is_named>";
+const NAMED: &str = "SELECT <facts>, NULL, NULL FROM ONLY <log> l WHERE <is_named>";
 
 const OF_TRANSACTION: &str = "
-SELECT <schema>, <table>, <start>, <operation>, <moment>, <id>, coalesce(bulk.before, <old>), coalesce(bulk.after, <new>), <is_named>
-FROM ONLY <log> l LEFT JOIN LATERAL ROWS FROM (
-    pg_catalog.jsonb_array_elements(CASE WHEN pg_catalog.jsonb_typeof(<old>) <is> 'array' THEN <old> END),
-    pg_catalog.jsonb_array_elements(CASE WHEN pg_catalog.jsonb_typeof(<new>) <is> 'array' THEN <new> END))
-    WITH ORDINALITY bulk (before, after, place) ON true
-WHERE <is_of_transaction> ORDER BY <order>, bulk.place";
+SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows> WHERE <is_of_transaction> ORDER BY <order>, bulk.place";
 
 const COUNT: &str = "SELECT pg_catalog.count(*) FROM ONLY <log> l WHERE <is_of_transaction>";
 
 const LATER_CHANGE_OF_KEY: &str = "
 SELECT true FROM ONLY <log> l
-WHERE <id>::pg_catalog.text <is> $1 AND <table>::pg_catalog.text <is> $2 AND NOT <operation>::pg_catalog.text <is> 'INSERT'
-  AND <start> OPERATOR(pg_catalog.>) $3 AND <start> OPERATOR(pg_catalog.<) pg_catalog.now() LIMIT 1";
+WHERE <key> <is> $1 AND <table>::pg_catalog.text <is> $2 AND NOT <operation>::pg_catalog.text <is> 'INSERT'
+  AND <time> OPERATOR(pg_catalog.>) $3 AND <time> OPERATOR(pg_catalog.<) pg_catalog.now() LIMIT 1";
 
 // These run as the log's owner, under the safe search path.
 const SIZE: &str = "
@@ -104,231 +69,168 @@ SELECT sum(coalesce(CASE jsonb_typeof(coalesce(<old>, <new>)) WHEN 'array' THEN 
 FROM ONLY <log> l WHERE <is_of_transaction>";
 
 const WITHOUT_KEY: &str = "
-SELECT <schema>, <table>, <start>, <moment> FROM ONLY <log> l
-WHERE <id> IS NULL AND <operation>::text = $2 AND (<moment> >= $1) IS NOT FALSE";
+SELECT <facts>, NULL, NULL FROM ONLY <log> l
+WHERE <lacks_key> AND <operation>::text = $2 AND (greatest(<happened_at>, <time>) >= $1) IS NOT FALSE";
 
 const DELETIONS: &str = "
-SELECT <schema>, <table>, <start>, <operation>, <moment>, <id>, <old>, <new>, false FROM ONLY <log> l
-WHERE <id>::text = ANY ($1) AND <operation>::text = 'DELETE' ORDER BY <order>";
+SELECT <facts>, <old>, <new> FROM ONLY <log> l WHERE <key> = ANY ($1) AND <operation>::text = 'DELETE' ORDER BY <order>";
 
 const HAS_TRANSACTION: &str = "
-SELECT true FROM ONLY <log> l WHERE <start> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
+SELECT true FROM ONLY <log> l WHERE <time> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
 
-const IS: &str = "OPERATOR(pg_catalog.=)";
+/// Returns the layout of the columns that an undo reads. The caller needs no privilege on the others.
+pub fn layout(log: OpenLog, recording: &Recording) -> EntryLayout {
+    let mut mapping = recording.mapping.clone();
+    mapping.retain(|_, source| !matches!(source, Source::User | Source::Context | Source::OldKey));
+    EntryLayout::new(log, vec![mapping])
+}
 
-impl Layout<'_> {
-    /// Raises 55000 unless the log has the columns that an undo reads.
-    pub fn require_columns(&self) {
-        let columns = [
-            "transaction_id xid8",
-            "operation text",
-            "old_data jsonb",
-            "new_data jsonb",
-        ];
-        for (sources, column) in SOURCES.into_iter().zip(columns) {
-            if self.recording.column_of(sources).is_none() {
-                let source = sources[0].to_string();
-                error::raise(errors::missing_source(&self.log.name(), &source, column));
-            }
+/// Raises 55000 unless the log has the columns that an undo reads.
+pub fn require_columns(layout: &EntryLayout) {
+    let columns = [
+        "transaction_id xid8",
+        "operation text",
+        "old_data jsonb",
+        "new_data jsonb",
+    ];
+    for (sources, column) in SOURCES.into_iter().zip(columns) {
+        if layout.find(sources).is_none() {
+            let source = sources[0].to_string();
+            error::raise(errors::missing_source(&layout.log.name(), &source, column));
         }
-    }
-
-    /// Checks whether another recording fills these columns in the same way.
-    pub fn fits(&self, other: &Recording) -> bool {
-        let is_shared =
-            |sources: &&[Source]| other.column_of(sources) == self.recording.column_of(sources);
-        SOURCES.iter().all(is_shared)
-    }
-
-    /// Returns the origin of an entry, and the id of its transaction.
-    pub fn named(&self, entry: &str) -> Option<(EntryOrigin, Option<String>)> {
-        let is_key = match self.log.key_type() {
-            KeyType::Integer => entry.parse::<i64>().is_ok(),
-            KeyType::Uuid => claims::uuid(entry).is_some(),
-            KeyType::Text => true,
-        };
-        let mut named = None;
-        if is_key {
-            each_row(&self.sql(NAMED), &[entry.into()], |row| {
-                named = Some((EntryOrigin::read(row), row.text(4)))
-            });
-        }
-        named
-    }
-
-    /// Checks whether the entry's id is also the key of a row that its transaction left alone, and a later one changed.
-    pub fn may_be_meant_as_key(
-        &self,
-        entry: &str,
-        origin: &EntryOrigin,
-        all: &[UndoEntry],
-    ) -> bool {
-        let may_touch = |one: &UndoEntry| {
-            *one.origin == *origin && one.record_id.as_ref().is_none_or(|key| key == entry)
-        };
-        let mut is_found = false;
-        if matches!(self.log.key_type(), KeyType::Integer) && !all.iter().any(may_touch) {
-            let start = TimestampWithTimeZone::try_from(origin.start).ok();
-            let arguments = [entry.into(), origin.table.as_deref().into(), start.into()];
-            each_row(&self.sql(LATER_CHANGE_OF_KEY), &arguments, |_| {
-                is_found = true
-            });
-        }
-        is_found
-    }
-
-    /// Returns the entries of the named entry's transaction. Raises 42501 if row security hides one.
-    pub fn of_transaction(&self, entry: &str) -> Vec<UndoEntry> {
-        let arguments = [DatumWithOid::from(entry)];
-        let is_filtered = "SELECT row_security_active($1)";
-        if catalog::values::<bool>(is_filtered, &[self.log.table.into()]) == [true] {
-            let (count, mut visible) = (self.sql(COUNT), 0);
-            each_row(&count, &arguments, |row| visible = row.value(1));
-            if self
-                .log
-                .owner_switch()
-                .run(|| catalog::values::<i64>(&count, &arguments))
-                != [visible]
-            {
-                error::raise(errors::hidden_entries(&self.log.name(), "transaction"));
-            }
-        }
-        with_settings(&[(c"jit", "off")], || {
-            self.require_memory(entry);
-            self.read(OF_TRANSACTION, &arguments)
-        })
-    }
-
-    /// Raises 54000 for a transaction that is too large, before any of it is in memory.
-    fn require_memory(&self, entry: &str) {
-        let (mut rows, mut text) = (0_i64, 0_i64);
-        self.log.owner_switch().run(|| {
-            each_row(&self.sql(SIZE), &[entry.into()], |row| {
-                (rows, text) = (row.value(1), row.value(2))
-            })
-        });
-        let bytes = ROW_BYTES * rows + TEXT_FACTOR * text;
-        if bytes > MOST_BYTES {
-            error::raise(errors::too_large(
-                entry,
-                rows,
-                bytes / MB as i64,
-                MOST_BYTES / MB as i64,
-            ));
-        }
-        require_room(bytes as usize);
-    }
-
-    fn read(&self, statement: &str, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {
-        let mut entries = Vec::<UndoEntry>::new();
-        each_row(&self.sql(statement), arguments, |row| {
-            let word = row.text(4).unwrap_or_default();
-            let operation = Operation::parse(word.trim_end());
-            // Other words are those of entries that the application writes itself.
-            if operation.name() != word.trim_end() {
-                return;
-            }
-            let origin = EntryOrigin::read(row);
-            let [old, new] = [7, 8].map(|place| PackedRow::parse(&row.text(place)?));
-            entries.push(UndoEntry {
-                origin: match entries.last() {
-                    Some(last) if *last.origin == origin => last.origin.clone(),
-                    _ => origin.into(),
-                },
-                is_named: row.value(9),
-                operation,
-                moment: microseconds(row.get(5)),
-                record_id: row.text(6),
-                old,
-                new,
-            });
-        });
-        entries
-    }
-
-    /// Returns the DELETE entries of all tables that have one of these keys, the oldest first.
-    pub fn deletions(&self, ids: Vec<String>) -> Vec<UndoEntry> {
-        self.log
-            .owner_switch()
-            .run(|| self.read(DELETIONS, &[ids.into()]))
-    }
-
-    /// Passes each entry of an operation that names no row, from a time on, to `read` with the time at which it was written.
-    pub fn each_without_key(
-        &self,
-        operation: Operation,
-        since: i64,
-        read: &mut dyn FnMut(EntryOrigin, i64),
-    ) {
-        let arguments = [
-            TimestampWithTimeZone::try_from(since).ok().into(),
-            operation.name().into(),
-        ];
-        self.log.owner_switch().run(|| {
-            each_row(&self.sql(WITHOUT_KEY), &arguments, |row| {
-                read(EntryOrigin::read(row), microseconds(row.get(4)))
-            })
-        });
-    }
-
-    pub fn has_transaction(&self, name: &TransactionName) -> bool {
-        let arguments = [
-            TimestampWithTimeZone::try_from(name.start).ok().into(),
-            name.id.as_str().into(),
-        ];
-        let sql = self.sql(HAS_TRANSACTION);
-        self.log
-            .owner_switch()
-            .run(|| catalog::values::<bool>(&sql, &arguments))
-            == [true]
-    }
-
-    fn sql(&self, statement: &str) -> String {
-        let of_log = |name: Option<&String>| {
-            name.map_or("NULL".to_owned(), |name| format!("l.{}", quote_ident(name)))
-        };
-        let [transaction, operation, old, new, table, schema] =
-            SOURCES.map(|sources| of_log(self.recording.column_of(sources)));
-        let (log, key, time) = (self.log.name(), self.log.key(), self.log.spec.times.first());
-        let start = format!("{}::pg_catalog.timestamptz", of_log(time));
-        let moment = match self.log.has_exact_times() {
-            true => format!("greatest(l.{HAPPENED_AT}, {start})"),
-            false => start.clone(),
-        };
-        let is_named = match self.log.key_type() {
-            KeyType::Integer => format!("{key} {IS} $1::pg_catalog.int8"),
-            other => format!("{key} {IS} $1::pg_catalog.{}", other.sql()),
-        };
-        let is_shared = |column: &str| {
-            format!("{column} {IS} (SELECT {column} FROM ONLY {log} l WHERE {is_named})")
-        };
-        holes::fill(statement, |hole| {
-            Some(match hole {
-                "log" => log.clone(),
-                "is" => IS.to_owned(),
-                "schema" => schema.clone(),
-                "table" => table.clone(),
-                "transaction" => transaction.clone(),
-                "operation" => operation.clone(),
-                "id" => of_log(self.recording.column_of(&[Source::Key])),
-                "old" => format!("{old}::pg_catalog.jsonb"),
-                "new" => format!("{new}::pg_catalog.jsonb"),
-                "start" => start.clone(),
-                "moment" => moment.clone(),
-                "is_named" => is_named.clone(),
-                "is_of_transaction" if time.is_some() => {
-                    format!("{} AND {}", is_shared(&start), is_shared(&transaction))
-                }
-                "is_of_transaction" => is_shared(&transaction),
-                "order" if self.log.key_type() == KeyType::Integer => key.clone(),
-                "order" => format!("{moment}, l.ctid"),
-                _ => return None,
-            })
-        })
     }
 }
 
-/// An entry without a time counts as older than every note.
-fn microseconds(time: Option<TimestampWithTimeZone>) -> i64 {
-    time.map_or(i64::MIN, TimestampWithTimeZone::into_inner)
+/// Checks whether another recording fills these columns in the same way.
+pub fn fits(layout: &EntryLayout, other: &Recording) -> bool {
+    let is_shared = |sources| other.column_of(sources) == layout.names(sources).pop();
+    SOURCES.into_iter().all(is_shared)
+}
+
+/// Returns an entry without its images.
+pub fn named(layout: &EntryLayout, id: &str) -> Option<UndoEntry> {
+    if !layout.is_entry_id(id) {
+        return None;
+    }
+    read(layout, NAMED, &[id.into()]).pop()
+}
+
+/// Checks whether the entry's id is also the key of a row that its transaction left alone, and a later one changed.
+pub fn may_be_meant_as_key(layout: &EntryLayout, named: &UndoEntry, all: &[UndoEntry]) -> bool {
+    let Entry { id, origin, .. } = named;
+    let may_touch = |one: &UndoEntry| {
+        one.origin.schema == origin.schema
+            && one.origin.table == origin.table
+            && one.key.iter().all(|key| key == id)
+    };
+    let mut is_found = false;
+    if layout.log.key_type() == KeyType::Integer && !all.iter().any(may_touch) {
+        let table = origin.table.as_deref();
+        let arguments = [
+            id.as_str().into(),
+            table.into(),
+            timestamp(origin.time).into(),
+        ];
+        each_row(&layout.sql(LATER_CHANGE_OF_KEY), &arguments, |_| {
+            is_found = true
+        });
+    }
+    is_found
+}
+
+/// Returns the entries of the named entry's transaction. Raises 42501 if row security hides one.
+pub fn of_transaction(layout: &EntryLayout, entry: &str) -> Vec<UndoEntry> {
+    let log = &layout.log;
+    let arguments = [DatumWithOid::from(entry)];
+    if catalog::is_filtered(log.table) {
+        let count = sql(layout, COUNT);
+        let mut visible = 0;
+        each_row(&count, &arguments, |row| visible = row.value(1));
+        let count_all = || catalog::values::<i64>(&count, &arguments);
+        if log.owner_switch().run(count_all) != [visible] {
+            error::raise(errors::hidden_entries(&log.name(), "transaction"));
+        }
+    }
+    let mut entries = with_settings(&[(c"jit", "off")], || {
+        require_memory(layout, entry);
+        read(layout, OF_TRANSACTION, &arguments)
+    });
+    // Other words are those of entries that the application writes itself.
+    entries.retain(|one| one.origin.word.as_deref() == Some(one.operation.name()));
+    entries
+}
+
+/// Raises 54000 for a transaction that is too large, before any of it is in memory.
+fn require_memory(layout: &EntryLayout, entry: &str) {
+    let (mut rows, mut text) = (0_i64, 0_i64);
+    layout.log.owner_switch().run(|| {
+        each_row(&sql(layout, SIZE), &[entry.into()], |row| {
+            (rows, text) = (row.value(1), row.value(2))
+        })
+    });
+    let bytes = ROW_BYTES * rows + TEXT_FACTOR * text;
+    if bytes > MOST_BYTES {
+        let [needed, limit] = [bytes, MOST_BYTES].map(|bytes| bytes / MB as i64);
+        error::raise(errors::too_large(entry, rows, needed, limit));
+    }
+    require_room(bytes as usize);
+}
+
+/// Returns the DELETE entries of all tables that have one of these keys, the oldest first.
+pub fn deletions(layout: &EntryLayout, ids: Vec<String>) -> Vec<UndoEntry> {
+    let as_owner = layout.log.owner_switch();
+    as_owner.run(|| read(layout, DELETIONS, &[ids.into()]))
+}
+
+/// Passes each entry of an operation that names no row, from a time on, to `take`.
+pub fn each_without_key(
+    layout: &EntryLayout,
+    operation: Operation,
+    since: Option<i64>,
+    take: &mut dyn FnMut(UndoEntry),
+) {
+    let arguments = [timestamp(since).into(), operation.name().into()];
+    layout.log.owner_switch().run(|| {
+        each_row(&layout.sql(WITHOUT_KEY), &arguments, |row| {
+            take(Entry::read(layout, row, PackedRow::parse))
+        })
+    });
+}
+
+pub fn has_transaction(layout: &EntryLayout, name: &TransactionName) -> bool {
+    let arguments = [timestamp(name.start).into(), name.id.as_str().into()];
+    let find = || catalog::values::<bool>(&layout.sql(HAS_TRANSACTION), &arguments);
+    layout.is_dated_by_start && layout.log.owner_switch().run(find) == [true]
+}
+
+fn read(layout: &EntryLayout, statement: &str, arguments: &[DatumWithOid]) -> Vec<UndoEntry> {
+    let mut entries = Vec::<UndoEntry>::new();
+    each_row(&sql(layout, statement), arguments, |row| {
+        let mut entry = Entry::read(layout, row, PackedRow::parse);
+        // A million entries of one statement keep one copy of their origin.
+        if let Some(last) = entries.last().filter(|last| last.origin == entry.origin) {
+            entry.origin = last.origin.clone();
+        }
+        entries.push(entry);
+    });
+    entries
+}
+
+/// Fills the holes of a statement about the entry $1.
+fn sql(layout: &EntryLayout, statement: &str) -> String {
+    let log = layout.log.name();
+    let is_named = layout.sql("<entry_id> <is> $1::<id_type>");
+    let is_shared =
+        |column| format!("{column} {IS} (SELECT {column} FROM ONLY {log} l WHERE {is_named})");
+    let mut tests = vec![is_shared(layout.sql("<transaction>"))];
+    if layout.is_dated_by_start {
+        tests.extend(layout.time_column().map(|name| is_shared(of_log(name))));
+    }
+    holes::fill(statement, |hole| match hole {
+        "is_named" => Some(is_named.clone()),
+        "is_of_transaction" => Some(tests.join(" AND ")),
+        "order" if layout.log.key_type() == KeyType::Integer => Some(layout.log.key()),
+        "order" => Some(layout.sql("greatest(<happened_at>, <time>), l.ctid")),
+        _ => layout.hole(hole),
+    })
 }

@@ -4,20 +4,22 @@
 //! to an erased row can lead through rows that other transactions deleted, so their last entries are read too.
 
 use super::constraints::TargetLink;
-use super::entries::Layout;
+use super::entries;
 use super::guards;
-use super::log_tables::{self, RecordedTable};
 use super::packed_row::PackedRow;
 use super::target::UndoTarget;
 use super::write::{UndoWrite, by_table};
 use super::writer::UndoWriter;
 use crate::engines::audit::history::order::has_pseudonym;
+use crate::engines::audit::reading::layout::EntryLayout;
+use crate::engines::audit::reading::scope::{ListedTable, bearer};
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::pg::catalog::constraints::KeyAction;
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use std::collections::{HashMap, HashSet};
+use std::rc::Rc;
 
 /// A deleted row that no write inserts. An erased one has only its key.
 struct GoneRow {
@@ -30,8 +32,8 @@ struct GoneRow {
 /// A key that was erased too is empty.
 pub fn leave_out(
     writer: &mut UndoWriter,
-    layout: &Layout,
-    tables: &[RecordedTable],
+    layout: &EntryLayout,
+    tables: &[Rc<ListedTable>],
     erased: &[Vec<PackedRow>],
 ) {
     let mut gone = gone_rows(writer, layout, tables);
@@ -105,7 +107,11 @@ fn new_parent(key: &TargetLink, write: &UndoWrite) -> Option<PackedRow> {
 }
 
 /// Finds the rows that the writes need and that are gone, and then those of their parents that are gone too.
-fn gone_rows(writer: &UndoWriter, layout: &Layout, tables: &[RecordedTable]) -> Vec<GoneRow> {
+fn gone_rows(
+    writer: &UndoWriter,
+    layout: &EntryLayout,
+    tables: &[Rc<ListedTable>],
+) -> Vec<GoneRow> {
     let mut needed = Vec::<(Oid, HashSet<PackedRow>)>::new();
     for (place, own) in by_table(&writer.writes) {
         let target = &writer.targets[place];
@@ -160,8 +166,8 @@ fn gone_rows(writer: &UndoWriter, layout: &Layout, tables: &[RecordedTable]) -> 
 
 /// Returns those of the rows that are gone, each as its last DELETE found it. A person who is gone without an entry is lost.
 fn look_up(
-    layout: &Layout,
-    tables: &[RecordedTable],
+    layout: &EntryLayout,
+    tables: &[Rc<ListedTable>],
     table: Oid,
     keys: &HashSet<PackedRow>,
 ) -> Vec<GoneRow> {
@@ -188,12 +194,13 @@ fn look_up(
         }
     }
     if let Some(place) = place.filter(|_| !gone.is_empty()) {
-        for entry in layout.deletions(gone.keys().cloned().collect()) {
-            if log_tables::find(tables, &entry.origin) == Some(place)
-                && let Some(one) = entry.record_id.and_then(|id| gone.get_mut(&id))
+        for entry in entries::deletions(layout, gone.keys().cloned().collect()) {
+            if bearer(tables, &entry.origin) == Some(place)
+                && let Some(one) = entry.key.and_then(|id| gone.get_mut(&id))
             {
                 one.is_lost = entry.old.is_none();
-                let old = tables[place].as_of_today(entry.old.unwrap_or_default(), entry.moment);
+                let moment = tables[place].timeline().date(&layout.log, entry.moment);
+                let old = tables[place].as_of_today(entry.old.unwrap_or_default(), moment);
                 one.row = one.row.with(&old);
             }
         }

@@ -34,6 +34,8 @@ mod write;
 mod writer;
 
 use super::log::table_name;
+use super::reading::layout::EntryLayout;
+use super::reading::scope::{ListedTable, bearer};
 use super::recording::operation::Operation;
 use crate::attachment::kind::{Derived, Engine};
 use crate::error::{self, undo as errors};
@@ -41,13 +43,13 @@ use crate::ordering::set_of;
 use crate::pg::catalog::{self, lookup::Name};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::table_lock;
-use entries::{Layout, TransactionName, UndoEntry};
-use log_tables::RecordedTable;
+use entries::{TransactionName, UndoEntry};
 use packed_row::PackedRow;
 use pgrx::pg_sys::{self, Oid};
 use rustc_hash::FxBuildHasher;
 use std::collections::{BTreeMap, HashMap};
 use std::hash::BuildHasher;
+use std::rc::Rc;
 use target::UndoTarget;
 use write::UndoWrite;
 use writer::UndoWriter;
@@ -59,11 +61,8 @@ pub fn undo(
     engines: &[&'static Engine],
 ) -> Vec<(String, Option<String>, &'static str)> {
     let (log, recording) = guards::open_log(table);
-    let layout = Layout {
-        log: &log,
-        recording: &recording,
-    };
-    layout.require_columns();
+    let layout = entries::layout(log, &recording);
+    entries::require_columns(&layout);
     let Some((undo, entries)) = Undo::read(&layout, table, entry) else {
         return Vec::new();
     };
@@ -76,7 +75,7 @@ pub fn undo(
         undo.warn(&writer);
         order
     });
-    repeat::remember(log.table, undo.transaction);
+    repeat::remember(layout.log.table, undo.transaction);
     let row = |place: usize| {
         let write = &writer.writes[place];
         let target = &writer.targets[write.table];
@@ -87,10 +86,14 @@ pub fn undo(
 }
 
 struct Undo<'a> {
-    layout: &'a Layout<'a>,
+    layout: &'a EntryLayout,
     /// All tables of the log.
-    tables: Vec<RecordedTable>,
+    tables: Vec<Rc<ListedTable>>,
     transaction: TransactionName,
+    /// The id of the entry that the caller has named.
+    named: String,
+    /// The time of the transaction's earliest entry.
+    time: Option<i64>,
 }
 
 /// The entries of a transaction, by the place of their table.
@@ -98,32 +101,28 @@ type GroupedEntries = BTreeMap<usize, Vec<UndoEntry>>;
 
 impl<'a> Undo<'a> {
     /// Reads the entry's transaction and locks its tables, unless the running transaction has undone it.
-    fn read(layout: &'a Layout, table: Oid, entry: &str) -> Option<(Undo<'a>, GroupedEntries)> {
-        let log = layout.log;
-        let named = layout.named(entry);
-        let transaction = named.as_ref().and_then(|(origin, id)| {
-            Some(TransactionName {
-                id: id.clone()?,
-                start: origin.start,
-            })
-        });
-        let origin = named.map(|(origin, _)| origin);
+    fn read(
+        layout: &'a EntryLayout,
+        table: Oid,
+        entry: &str,
+    ) -> Option<(Undo<'a>, GroupedEntries)> {
+        let log = &layout.log;
+        let named = entries::named(layout, entry);
+        let origin = named.as_ref().map(|named| &*named.origin);
+        let transaction = origin.and_then(TransactionName::of);
         let is_undone = transaction
             .as_ref()
             .is_some_and(|name| repeat::is_undone(log.table, name));
         // A query can pass each of a million entries. Those that have the table's present name need no reading of the notes.
-        if is_undone && origin.as_ref()?.table == Name::of(table).map(|name| name.relation) {
+        if is_undone && origin?.table == Name::of(table).map(|name| name.relation) {
             return None;
         }
         let tables = log_tables::all(log);
-        let own = tables.iter().position(|one| one.family.contains(&table));
-        let origin = match (origin, own.and_then(|own| tables[own].cut())) {
-            (Some(origin), _)
-                if log_tables::find(&tables, &origin) == own || origin.table.is_none() =>
-            {
-                origin
-            }
-            (None, Some((_, reason))) => error::raise(errors::cut(entry, &reason)),
+        let own = tables.iter().position(|one| one.includes(table));
+        let is_own = origin.is_some_and(|one| one.table.is_none() || bearer(&tables, one) == own);
+        let named = match (named, own.and_then(|own| tables[own].timeline().last_cut())) {
+            (Some(named), _) if is_own => named,
+            (None, Some(cut)) => error::raise(errors::cut(entry, &cut.reason())),
             _ => error::raise(errors::no_entry(&log.name(), entry, &table_name(table))),
         };
         if is_undone {
@@ -136,8 +135,8 @@ impl<'a> Undo<'a> {
             Of::Row(log.table, FxBuildHasher.hash_one(&transaction.id) as u32),
             pg_sys::ExclusiveLock,
         );
-        let entries = layout.of_transaction(entry);
-        if layout.may_be_meant_as_key(entry, &origin, &entries) {
+        let entries = entries::of_transaction(layout, entry);
+        if entries::may_be_meant_as_key(layout, &named, &entries) {
             errors::entry_or_key(entry, &table_name(table)).report(pgrx::PgLogLevel::WARNING);
         }
         let concerned = set_of(places(&tables, &entries)).into_iter();
@@ -149,26 +148,32 @@ impl<'a> Undo<'a> {
         })));
         // A migration or a cut may have ended meanwhile.
         let tables = log_tables::all(log);
+        let times = entries.iter().map(|one| one.origin.time);
+        let time = times.fold(named.origin.time, Ord::min);
         for one in &tables {
-            if !layout.fits(&one.recording) || tables.len() > 1 && origin.table.is_none() {
-                error::raise(errors::other_mapping(&log.name(), &table_name(one.oid)));
+            let fits = one.recording.iter().all(|own| entries::fits(layout, own));
+            if !fits || tables.len() > 1 && named.origin.table.is_none() {
+                error::raise(errors::other_mapping(&log.name(), &one.name));
             }
-            if let Some((_, reason)) = one.cut().filter(|(before, _)| *before > origin.start) {
-                error::raise(errors::cut(entry, &reason));
-            }
+        }
+        // Each timeline has all cuts of the log.
+        if let Some(cut) = tables.first().and_then(|any| any.timeline().last_cut())
+            && Some(cut.at) > time
+        {
+            error::raise(errors::cut(entry, &cut.reason()));
         }
         let mut grouped = GroupedEntries::new();
         for (place, entry) in places(&tables, &entries).into_iter().zip(entries) {
             grouped.entry(place).or_default().push(entry);
         }
-        Some((
-            Undo {
-                layout,
-                tables,
-                transaction,
-            },
-            grouped,
-        ))
+        let undo = Undo {
+            layout,
+            tables,
+            transaction,
+            named: named.id,
+            time,
+        };
+        Some((undo, grouped))
     }
 
     /// Gives the writer its targets and writes. Returns the keys of each target's erased rows.
@@ -192,10 +197,10 @@ impl<'a> Undo<'a> {
                 continue;
             }
             guards::refuse_module(table.oid);
-            let target = UndoTarget::of(table.oid, &table.recording, &writer.derived);
+            let recording = table.recording.clone().unwrap_or_default();
+            let target = UndoTarget::of(table.oid, &recording, &writer.derived);
             let moments = || entries.iter().map(|entry| entry.moment);
-            let [first, last] = [moments().min(), moments().max()]
-                .map(|moment| moment.unwrap_or(self.transaction.start));
+            let [first, last] = [moments().min(), moments().max()].map(Option::flatten);
             if truncated.get(&place) >= Some(&first) {
                 error::raise(errors::refused_table(
                     &target.name,
@@ -205,11 +210,12 @@ impl<'a> Undo<'a> {
             if let Some(reason) = table.gap_since(first) {
                 error::raise(errors::gap(&target.name, &reason));
             }
-            if let Some(reason) = table.drop_by(self.transaction.start) {
+            let first = table.timeline().date(&self.layout.log, first);
+            if let Some(reason) = table.drop_by(self.transaction.start, first) {
                 error::raise(errors::refused_table(&target.name, &reason));
             }
-            erased.push(plan::take_erased(&target, &mut entries));
-            let mut writes = plan::writes(writer.targets.len(), &target, table, entries);
+            erased.push(plan::take_erased(&target, &mut entries, &self.named));
+            let mut writes = plan::writes(writer.targets.len(), &target, table, entries, first);
             if writer.derived_tables.contains(&table.oid) {
                 // The engine never takes a row back. It would make a deleted one again, but with a new key and time.
                 let may_write = may_insert(&target);
@@ -240,15 +246,14 @@ impl<'a> Undo<'a> {
     }
 
     /// Returns the time of each table's last entry of an operation that names no row, unless it precedes the transaction.
-    fn latest_without_key(&self, operation: Operation) -> HashMap<usize, i64> {
+    fn latest_without_key(&self, operation: Operation) -> HashMap<usize, Option<i64>> {
         let mut latest = HashMap::new();
-        self.layout
-            .each_without_key(operation, self.transaction.start, &mut |origin, moment| {
-                if let Some(place) = log_tables::find(&self.tables, &origin) {
-                    let known = latest.entry(place).or_insert(moment);
-                    *known = moment.max(*known);
-                }
-            });
+        entries::each_without_key(self.layout, operation, self.time, &mut |entry| {
+            if let Some(place) = bearer(&self.tables, &entry.origin) {
+                let known = latest.entry(place).or_default();
+                *known = entry.moment.max(*known);
+            }
+        });
         latest
     }
 
@@ -258,15 +263,14 @@ impl<'a> Undo<'a> {
         }
         let log = self.layout.log.table;
         warnings::of_cascades(&writer.keys, &writer.targets, &writer.writes, |child| {
-            let is_whole = |table: &RecordedTable| {
+            let is_whole = |table: &Rc<ListedTable>| {
                 let is_target = || {
                     writer
                         .targets
                         .iter()
                         .any(|target| target.table.oid == table.oid)
                 };
-                table.family.contains(&child)
-                    && (is_target() || table.gap_since(self.transaction.start).is_none())
+                table.includes(child) && (is_target() || table.gap_since(self.time).is_none())
             };
             child == log
                 || writer.derived_tables.contains(&child)
@@ -278,11 +282,11 @@ impl<'a> Undo<'a> {
 }
 
 /// Returns the place of each entry's table.
-fn places(tables: &[RecordedTable], entries: &[UndoEntry]) -> Vec<usize> {
+fn places(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
     let mut known = HashMap::new();
     let places = entries.iter().map(|UndoEntry { origin, .. }| {
         *known.entry(origin).or_insert_with(|| {
-            log_tables::find(tables, origin).unwrap_or_else(|| {
+            bearer(tables, origin).unwrap_or_else(|| {
                 let name = origin.table.as_deref().unwrap_or("without a name");
                 error::raise(errors::refused_table(name, "the log no longer records it"))
             })

@@ -1,6 +1,6 @@
 //! Holds an image in two allocations, because an undo keeps all its rows in memory. Contains no calls to PostgreSQL.
 
-use crate::engines::audit::history::image::{self, Image};
+use crate::engines::audit::reading::image::{self, Image};
 
 /// The JSON text of some columns of a row, ordered by their names. An [`Image`] takes about five times the room.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -101,9 +101,4 @@ impl PackedRow {
     pub fn set(&mut self, name: &str, value: &str) {
         *self = self.with(&PackedRow::pack(vec![(name, value)]));
     }
-}
-
-/// Returns a JSON value as the operator `->>` does.
-pub fn plain_text(value: &str) -> String {
-    serde_json::from_str(value).unwrap_or_else(|_| value.to_owned())
 }

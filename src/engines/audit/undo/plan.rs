@@ -2,12 +2,12 @@
 
 use super::bookkeeping;
 use super::entries::UndoEntry;
-use super::log_tables::RecordedTable;
 use super::net::{self, NetChange, Tallies};
 use super::packed_row::PackedRow;
 use super::target::UndoTarget;
 use super::write::{self, UndoWrite};
 use crate::engines::audit::history::order::has_pseudonym;
+use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::error::{self, undo as errors};
@@ -17,43 +17,44 @@ use std::collections::{BTreeSet, HashSet};
 
 /// Removes the entries of the rows whose values were erased, and returns the keys of these rows. A key that was erased too is
 /// empty. Refuses if the caller has named an erased entry.
-pub fn take_erased(target: &UndoTarget, entries: &mut Vec<UndoEntry>) -> Vec<PackedRow> {
-    let is_erased = |entry: &UndoEntry| entry.old.is_none() && entry.new.is_none();
+pub fn take_erased(
+    target: &UndoTarget,
+    entries: &mut Vec<UndoEntry>,
+    named: &str,
+) -> Vec<PackedRow> {
+    let is_erased = |entry: &UndoEntry| !entry.has_values();
     let mut ids = HashSet::new();
     let mut keys = Vec::new();
     for entry in entries.iter().filter(|entry| is_erased(entry)) {
         let key = entry
-            .record_id
+            .key
             .as_ref()
             .map(|id| key_of_id(target, id))
             .unwrap_or_default();
-        if entry.is_named {
+        if entry.id == named {
             target.refuse(
                 errors::erased_row,
                 &key,
                 "its values were erased from the log",
             );
         }
-        if entry
-            .record_id
-            .as_ref()
-            .is_none_or(|id| ids.insert(id.clone()))
-        {
+        if entry.key.as_ref().is_none_or(|id| ids.insert(id.clone())) {
             let is_known = !key.iter().any(|(_, value)| has_pseudonym(value));
             keys.push(if is_known { key } else { PackedRow::default() });
         }
     }
-    entries.retain(|entry| {
-        !is_erased(entry) && entry.record_id.as_ref().is_none_or(|id| !ids.contains(id))
-    });
+    entries
+        .retain(|entry| !is_erased(entry) && entry.key.as_ref().is_none_or(|id| !ids.contains(id)));
     keys
 }
 
+/// `first` is the time of the earliest entry.
 pub fn writes(
     place: usize,
     target: &UndoTarget,
-    table: &RecordedTable,
+    table: &ListedTable,
     entries: Vec<UndoEntry>,
+    first: i64,
 ) -> Vec<UndoWrite> {
     let recorded = target.recorded();
     let lacks_key =
@@ -61,19 +62,16 @@ pub fn writes(
     if !target.key.iter().all(|name| recorded.contains(name)) {
         lacks_key("it has no recorded primary key");
     }
-    let moments = || entries.iter().map(|entry| entry.moment);
-    let [fills, later_fills] = [moments().min(), moments().max()].map(|moment| {
-        table
-            .fills_since(moment.unwrap_or(i64::MAX))
-            .part(&recorded)
-    });
+    let last = entries.iter().filter_map(|entry| entry.moment).max();
+    let [fills, later_fills] =
+        [first, last.unwrap_or(first)].map(|moment| table.fills_since(moment).part(&recorded));
     // A required `updated_at` needs a value also if it is excluded.
     let stamps = bookkeeping::next_stamps(target, &PackedRow::default())
         .filter(|name, _| target.columns[name].is_required);
     let fills = stamps.with(&fills.filter(|_, value| value != "null"));
     let images = entries
         .into_iter()
-        .map(|entry| images(target, table, &recorded, entry));
+        .map(|entry| images(target, table, &recorded, entry, first));
     let mut lists = HashSet::new();
     let plan = |mut change: NetChange| {
         pgrx::check_for_interrupts!();
@@ -134,30 +132,29 @@ fn tally(target: &UndoTarget, images: impl Iterator<Item = [Option<PackedRow>; 2
 /// Returns the old and the new image of an entry, each with the key and with the present names of the columns.
 fn images(
     target: &UndoTarget,
-    table: &RecordedTable,
+    table: &ListedTable,
     recorded: &[String],
     entry: UndoEntry,
+    first: i64,
 ) -> [Option<PackedRow>; 2] {
     let UndoEntry {
         operation,
-        moment,
-        record_id,
+        key: record_id,
         old,
         new,
         ..
     } = entry;
+    let moment = entry.moment.unwrap_or(first);
+    let sources = table.recording.iter().flat_map(|one| one.mapping.values());
+    let is_mapped = |wanted| sources.clone().any(|source| *source == wanted);
     let lacks_key = operation == Operation::Update
-        && table
-            .recording
-            .column_of(&[Source::OldChanged, Source::NewChanged])
-            .is_some();
+        && (is_mapped(Source::OldChanged) || is_mapped(Source::NewChanged));
     let has_lost_value = |old: &PackedRow| {
         new.iter()
             .flat_map(PackedRow::names)
             .any(|name| !old.has(name))
     };
-    let is_uneven = table.recording.column_of(&[Source::Old]).is_none()
-        && table.recording.column_of(&[Source::New]).is_some();
+    let is_uneven = !is_mapped(Source::Old) && is_mapped(Source::New);
     let is_removal = !is_uneven && old.as_ref().is_some_and(has_lost_value);
     let [old, new] = [old, new].map(|image| {
         let mut image = table.as_of_today(image?, moment);

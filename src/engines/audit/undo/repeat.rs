@@ -31,7 +31,8 @@ pub fn remember(log: Oid, name: TransactionName) {
         .id
         .parse::<u64>()
         .map(|id| TransactionId::from(id as u32));
-    let is_running = name.start == transaction::start() && id.ok() == transaction::id();
+    let is_running = name.start.is_none_or(|start| start == transaction::start())
+        && id.ok() == transaction::id();
     UNDONE.with_borrow_mut(|undone| {
         if std::mem::replace(&mut undone.start, transaction::start()) != transaction::start() {
             undone.by.clear();

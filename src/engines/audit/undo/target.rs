@@ -1,11 +1,11 @@
 //! Describes a table that an undo writes, and finds its rows by their keys.
 
 use super::column::{Bookkeeping, TargetColumn, is_hash};
-use super::packed_row::{PackedRow, plain_text};
+use super::packed_row::PackedRow;
 use crate::attachment::kind::Derived;
 use crate::attachment::table::Table;
-use crate::engines::audit::history::image;
 use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::reading::{image, key};
 use crate::engines::audit::recording::images::{self, ImageColumn};
 use crate::engines::audit::spec::Recording;
 use crate::error;
@@ -102,10 +102,7 @@ impl UndoTarget {
     /// Returns the key in an image as `audit_history` takes it.
     pub fn key_text(&self, image: &PackedRow) -> String {
         let values = self.key.iter().filter_map(|name| image.get(name));
-        match &Vec::from_iter(values)[..] {
-            [one] => plain_text(one),
-            values => format!("[{}]", values.join(", ")),
-        }
+        key::text_of(&Vec::from_iter(values))
     }
 
     /// Returns the words that follow "cannot" in an error about the row whose key the image has.
@@ -301,8 +298,7 @@ impl UndoTarget {
 
     /// Checks whether row security applies to the caller.
     pub fn is_filtered(&self) -> bool {
-        catalog::values::<bool>("SELECT row_security_active($1)", &[self.table.oid.into()])
-            == [true]
+        catalog::is_filtered(self.table.oid)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Warns of what an undo could not bring back.
 
 use super::constraints::TargetLink;
-use super::entries::{Layout, TransactionName};
+use super::entries::{self, TransactionName};
 use super::packed_row::PackedRow;
 use super::repeat;
 use super::target::UndoTarget;
@@ -87,11 +87,8 @@ pub fn of_other_logs(attachments: &[Attachment], own: Oid, transaction: &Transac
         {
             seen.push(log);
             let has_entries = || {
-                Layout {
-                    log: &Log::open(log),
-                    recording,
-                }
-                .has_transaction(transaction)
+                let layout = entries::layout(Log::open(log), recording);
+                entries::has_transaction(&layout, transaction)
             };
             // The rollback releases the locks, and a damaged log does not stop the undo in another.
             if attempt_unless_locked(|| rehearse(has_entries)) == Ok(true) {

@@ -1,18 +1,19 @@
 //! Lists the changes of a table or of a whole log, the newest first.
 //!
-//! [`scope`] knows the tables and their former names. [`query`] reads a portion of entries from an index. This file turns
+//! A [`LogScope`] knows the tables and their former names. [`query`] reads a portion of entries from an index. This file turns
 //! each entry into lines, one for each changed row, and reads further portions until the page is full.
 
 mod query;
-mod scope;
 
-use super::image::{self, Image};
-use super::names::EntryName;
 use super::reader::Reader;
 use super::record::Record;
 use super::spelling;
 use crate::attachment::kind::Kind;
 use crate::engines::audit::log::Log;
+use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::key;
+use crate::engines::audit::reading::scope::{ListedTable, LogScope};
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::AuditLog;
@@ -20,12 +21,11 @@ use crate::error::{self, audit as errors};
 use crate::pg::catalog::quote_qualified;
 use crate::pg::context::preferring_indexes;
 use crate::pg::transaction::{latest_snapshot, rewrite};
+use pgrx::PgLogLevel;
 use pgrx::datum::TimestampWithTimeZone;
 use pgrx::pg_sys::Oid;
-use query::{FeedEntry, FeedQuery, Images};
-use scope::{FeedScope, ListedTable};
+use query::{FeedItem, FeedQuery};
 use std::collections::VecDeque;
-use std::rc::Rc;
 
 /// The most entries that are in memory at once.
 const PORTION: usize = 200;
@@ -44,10 +44,9 @@ pub struct FeedRequest<'a> {
 
 /// The change of one row.
 pub struct FeedLine {
-    pub entry: Rc<FeedEntry>,
+    pub entry: Entry,
+    pub version_at: Option<i64>,
     pub table: Option<String>,
-    pub key: Option<String>,
-    pub operation: String,
     /// An object with the old and the new value of each changed column, as JSON text.
     pub changes: Option<String>,
 }
@@ -61,7 +60,7 @@ pub struct Feed {
     /// The last entry that was read.
     before: Option<String>,
     has_more: bool,
-    entries: VecDeque<FeedEntry>,
+    entries: VecDeque<FeedItem>,
     lines: Vec<FeedLine>,
 }
 
@@ -72,9 +71,11 @@ impl Feed {
             Some(size @ 1..) => size as usize,
             Some(size) => error::raise(errors::wrong_page_size(size)),
         };
-        let scope = FeedScope::of(target);
+        let scope = LogScope::of(target);
         let mut query = FeedQuery::new(scope.clone(), request.since);
-        let operation = request.operation.map(|word| spelled(&scope.log, word));
+        let operation = request
+            .operation
+            .map(|word| spelled(&scope.layout.log, word));
         for (argument, source, value) in [
             ("actor", Source::User, request.actor),
             ("context", Source::Context, request.context),
@@ -83,18 +84,21 @@ impl Feed {
         ] {
             if let Some(value) = value {
                 query.require(argument, source, value);
+                warn_if_empty(argument, value);
             }
         }
         let key = request.key.map(|key| {
             if scope.is_whole_log {
-                error::raise(errors::key_without_table(&scope.log.name()));
+                error::raise(errors::key_without_table(&scope.layout.log.name()));
             }
+            warn_if_empty("key", key);
             let record = spelling::as_in_table(Record::new(Reader::of(target, None), key));
             preferring_indexes(|| query.require_row(&record));
-            key_text(record.key.values.iter().map(ToString::to_string).collect())
+            let values = record.key.values.iter().map(ToString::to_string);
+            key::text_of(&Vec::from_iter(values))
         });
         if let Some(entry) = request.before.filter(|entry| !query.can_place(entry)) {
-            error::raise(errors::wrong_cursor(&scope.log.name(), entry));
+            error::raise(errors::wrong_cursor(&scope.layout.log.name(), entry));
         }
         Feed {
             query,
@@ -109,12 +113,12 @@ impl Feed {
 
     /// Runs a query under the snapshot of the calling statement, so that all portions show one state.
     fn reading<T>(&self, read: impl FnOnce() -> T) -> T {
-        rewrite::reading(&[self.query.scope.log.table], || {
+        rewrite::reading(&[self.query.scope.layout.log.table], || {
             latest_snapshot::keeping_active(|| preferring_indexes(read))
         })
     }
 
-    fn next_entry(&mut self) -> Option<FeedEntry> {
+    fn next_entry(&mut self) -> Option<FeedItem> {
         if self.entries.is_empty() && self.has_more {
             // Entries of a namesake in another schema yield no line, so a tiny portion could take many queries.
             let count = self.room.clamp(10, PORTION);
@@ -122,72 +126,52 @@ impl Feed {
                 .reading(|| self.query.entries(self.before.as_deref(), count))
                 .into();
             self.has_more = self.entries.len() == count;
-            self.before = self.entries.back().map(|last| last.id.clone());
+            self.before = self.entries.back().map(|last| last.entry.id.clone());
         }
         self.entries.pop_front()
     }
 
-    fn lines_of(&self, mut entry: FeedEntry) -> Vec<FeedLine> {
+    fn lines_of(&self, item: FeedItem) -> Vec<FeedLine> {
         let scope = &self.query.scope;
-        let table = scope.table_of(EntryName {
-            schema: entry.schema.as_ref(),
-            table: entry.table.as_ref(),
-            start: entry.start.map(TimestampWithTimeZone::into_inner),
-        });
-        if table.is_none() && !scope.is_whole_log {
-            return Vec::new();
-        }
-        let keys = |images: &Images| {
-            images
-                .each_ref()
-                .map(|image| key_in(table?, image.as_ref()?))
+        let origin = &item.entry.origin;
+        let table = scope.table_of(origin);
+        let schema = origin.schema.as_ref().unwrap_or(&scope.layout.log.schema);
+        let name = match table {
+            Some(table) => Some(table.name.clone()),
+            None if !scope.is_whole_log => return Vec::new(),
+            None => origin
+                .table
+                .as_ref()
+                .map(|name| quote_qualified(schema, name)),
         };
-        let rows = entry
-            .images
-            .take()
-            .map(|images| vec![images])
-            .unwrap_or_else(|| {
-                let mut rows = self.reading(|| self.query.bulk_rows(&entry.id));
-                rows.retain(|images| self.key.is_none() || keys(images).contains(&self.key));
-                rows
-            });
-        let recorded_name = || {
-            Some(quote_qualified(
-                entry.schema.as_ref().unwrap_or(&scope.log.schema),
-                entry.table.as_ref()?,
-            ))
+        let entries = match item.is_bulk {
+            true => self.reading(|| self.query.bulk_rows(&item.entry.id)),
+            false => vec![item.entry],
         };
-        let name = table.map(|table| table.name.clone()).or_else(recorded_name);
-        let entry = Rc::new(entry);
-        let is_virtual =
-            |name: &String| table.is_some_and(|table| table.virtual_columns.contains(name));
-        let line = |mut images: Images| {
+        let virtual_columns = table.map_or(&[][..], |table| &table.virtual_columns);
+        let mut lines = Vec::new();
+        for mut entry in entries {
+            let mut images = [entry.old.take(), entry.new.take()];
+            let keys = images.each_ref().map(|one| key_in(table?, one.as_ref()?));
+            if item.is_bulk && self.key.is_some() && !keys.contains(&self.key) {
+                continue;
+            }
             for image in images.iter_mut().flatten() {
-                image.retain(|name, value| value != "null" || !is_virtual(name));
+                image.retain(|name, value| value != "null" || !virtual_columns.contains(name));
             }
-            let [old_key, new_key] = keys(&images);
-            // The log has the hash of a long key, and a jsonb column has a string in quotes.
-            let stored = entry
-                .key
-                .clone()
-                .filter(|key| !key.starts_with("sha256:") && !key.starts_with('"'));
-            let key = stored.or(new_key).or(old_key).or(entry.key.clone());
-            let inferred = match (&key, &images) {
-                (None, [None, None]) => Operation::Truncate,
-                (_, [old, new]) => Operation::between(old.as_ref(), new.as_ref()),
-            };
-            FeedLine {
-                entry: entry.clone(),
+            // The log has the hash of a long key.
+            if entry.key.iter().all(|key| key.starts_with("sha256:")) {
+                let [old_key, new_key] = keys;
+                entry.key = new_key.or(old_key).or(entry.key);
+            }
+            lines.push(FeedLine {
+                entry,
+                version_at: item.version_at,
                 table: name.clone(),
-                key,
-                operation: entry
-                    .operation
-                    .clone()
-                    .unwrap_or(inferred.name().to_owned()),
                 changes: changes(images),
-            }
-        };
-        rows.into_iter().map(line).collect()
+            });
+        }
+        lines
     }
 }
 
@@ -201,6 +185,13 @@ impl Iterator for Feed {
             self.room = self.room.saturating_sub(self.lines.len());
         }
         self.lines.pop()
+    }
+}
+
+/// A form sends its blank field as an empty text. That never means all entries, because feeds drive undos.
+fn warn_if_empty(argument: &str, value: &str) {
+    if value.is_empty() {
+        errors::empty_filter(argument).report(PgLogLevel::WARNING);
     }
 }
 
@@ -227,18 +218,10 @@ fn key_in(table: &ListedTable, image: &Image) -> Option<String> {
     let values = |names: &Vec<String>| names.iter().map(|name| image.get(name).cloned()).collect();
     keys.filter(|names| !names.is_empty())
         .find_map(values)
-        .map(key_text)
+        .map(|values: Vec<String>| key::text_of(&values))
 }
 
-/// Spells the JSON values of a key as the readers take it.
-fn key_text(values: Vec<String>) -> String {
-    match &values[..] {
-        [value] => serde_json::from_str(value).unwrap_or_else(|_| value.clone()),
-        _ => format!("[{}]", values.join(", ")),
-    }
-}
-
-fn changes(images: Images) -> Option<String> {
+fn changes(images: [Option<Image>; 2]) -> Option<String> {
     images.iter().flatten().next()?;
     let [old, new] = images.map(Option::unwrap_or_default);
     let changed = old

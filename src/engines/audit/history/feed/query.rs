@@ -1,16 +1,18 @@
 //! Builds and runs the queries of a feed. They qualify every name, because they run with the caller's rights and under the
 //! caller's search path, which the log's policies may need. Each is planned for its values, which decide about the index.
 
-use super::scope::FeedScope;
-use crate::engines::audit::history::entry_columns::{IS, of_log};
-use crate::engines::audit::history::image::{self, Image};
 use crate::engines::audit::history::order;
 use crate::engines::audit::history::record::Record;
 use crate::engines::audit::log::KeyType;
+use crate::engines::audit::reading::entry::{Entry, OWN_COLUMNS, microseconds, timestamp};
+use crate::engines::audit::reading::image;
+use crate::engines::audit::reading::key;
+use crate::engines::audit::reading::layout::{EntryLayout, IS, of_log};
+use crate::engines::audit::reading::scope::LogScope;
 use crate::engines::audit::source::Source;
 use crate::error::{self, audit as errors};
 use crate::ordering::set_of;
-use crate::pg::catalog::quote_literal;
+use crate::pg::catalog::{self, lookup, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::rows::record::Record as Row;
 use crate::pg::statement::each_row;
@@ -19,27 +21,34 @@ use pgrx::datum::{DatumWithOid, TimestampWithTimeZone};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// The old and the new image of one row.
-pub type Images = [Option<Image>; 2];
+const LEADS_INDEX: &str = "
+SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = $2 AND indisvalid AND indpred IS NULL
+   AND pg_index_column_has_property(indexrelid, 1, 'orderable')";
 
-pub struct FeedEntry {
-    pub id: String,
-    pub start: Option<TimestampWithTimeZone>,
+/// Reads the images of all but bulk entries, which [`BULK_ROWS`] reads one at a time.
+const COLUMNS: &str = "<facts>, CASE WHEN NOT b.is_bulk THEN <old> END, CASE WHEN NOT b.is_bulk THEN <new> END, b.is_bulk";
+const IS_BULK: &str = "(<lacks_key> AND coalesce(<old_is_array>, <new_is_array>)) IS TRUE";
+
+const ONE_ENTRY: &str = "FROM ONLY <log> l WHERE <entry_id> <is> $2::<id_type>";
+const BULK_ROWS: &str = "SELECT <facts>, pg_catalog.jsonb_array_elements(<old>), pg_catalog.jsonb_array_elements(<new>)";
+
+/// With an equality, the planner could walk an index on the second time alone, back from the log's end.
+const LAST_MOMENTS: &str = "
+SELECT t.start, t.id, (
+    SELECT <happened_at> FROM ONLY <log> l
+    WHERE <time> BETWEEN t.start AND t.start AND <happened_at> IS NOT NULL AND <transaction>::text IS NOT DISTINCT FROM t.id
+    ORDER BY <time> DESC, <happened_at> DESC LIMIT 1)
+FROM unnest($1, $2) t (start, id)";
+
+pub struct FeedItem {
+    pub entry: Entry,
     /// The time of the last entry of its transaction.
-    pub version_at: Option<TimestampWithTimeZone>,
-    pub actor: Option<String>,
-    pub operation: Option<String>,
-    pub transaction: Option<String>,
-    pub context: Option<String>,
-    pub table: Option<String>,
-    pub schema: Option<String>,
-    pub key: Option<String>,
-    /// `None` for a bulk entry, whose rows [`FeedQuery::bulk_rows`] reads.
-    pub images: Option<Images>,
+    pub version_at: Option<i64>,
+    pub is_bulk: bool,
 }
 
 pub struct FeedQuery {
-    pub scope: Rc<FeedScope>,
+    pub scope: Rc<LogScope>,
     order: Vec<String>,
     /// An entry meets all of these.
     conditions: Vec<String>,
@@ -52,18 +61,18 @@ pub struct FeedQuery {
 }
 
 impl FeedQuery {
-    pub fn new(scope: Rc<FeedScope>, since: Option<TimestampWithTimeZone>) -> FeedQuery {
-        let order = scope.order();
-        let columns = scope.columns();
+    pub fn new(scope: Rc<LogScope>, since: Option<TimestampWithTimeZone>) -> FeedQuery {
+        let layout = &scope.layout;
+        let order = page_order(layout);
         let mut conditions = vec![format!("{} IS NOT NULL", order[0])];
         if !scope.is_whole_log {
-            conditions.push(columns.is_named(&scope.tables[0].aliases));
+            conditions.push(layout.is_named(&scope.tables[0].aliases));
         }
         if since.is_some() {
-            if columns.time_column().is_none() {
-                error::raise(errors::unrecorded_filter(&scope.log.name(), "since"));
+            if layout.time_column().is_none() {
+                error::raise(errors::unrecorded_filter(&scope.layout.log.name(), "since"));
             }
-            conditions.push(format!("{} OPERATOR(pg_catalog.>=) $1", columns.time()));
+            conditions.push(layout.sql("<time> OPERATOR(pg_catalog.>=) $1"));
         }
         FeedQuery {
             scope,
@@ -78,11 +87,21 @@ impl FeedQuery {
     /// Keeps the entries in which a source has the value of the feed's `argument`.
     pub fn require(&mut self, argument: &str, source: Source, value: &str) {
         let scope = self.scope.clone();
-        let columns = scope.columns().names(&[source]);
+        let spellings = match source {
+            Source::User => key::actor_spellings(value),
+            _ => vec![value.to_owned()],
+        };
+        let columns = scope.layout.names(&[source]);
         if columns.is_empty() {
-            error::raise(errors::unrecorded_filter(&scope.log.name(), argument));
+            error::raise(errors::unrecorded_filter(
+                &scope.layout.log.name(),
+                argument,
+            ));
         }
-        let tests = Vec::from_iter(columns.iter().map(|column| self.equals(column, value)));
+        let mut tests = Vec::new();
+        for column in columns {
+            tests.extend(spellings.iter().map(|text| self.equals(column, text)));
+        }
         self.conditions.push(format!("({})", tests.join(" OR ")));
     }
 
@@ -94,12 +113,11 @@ impl FeedQuery {
             let entries = Vec::from_iter(
                 order::changes(record)
                     .iter()
-                    .map(|change| quote_literal(&change.entry)),
+                    .map(|change| quote_literal(&change.id)),
             );
-            let log = &self.scope.log;
-            let list = format!("ARRAY[{}]::{}[]", entries.join(", "), self.key_type());
-            self.branches
-                .push(format!("{} {IS} ANY ({list})", log.key()));
+            let [id, id_type] = ["<entry_id>", "<id_type>"].map(|hole| self.scope.layout.sql(hole));
+            let list = format!("ARRAY[{}]::{id_type}[]", entries.join(", "));
+            self.branches.push(format!("{id} {IS} ANY ({list})"));
             return;
         }
         for source in [Source::Key, Source::OldKey] {
@@ -113,7 +131,7 @@ impl FeedQuery {
 
     /// Compares a column in its own type, so that a plain index serves.
     fn equals(&mut self, column: &str, value: &str) -> String {
-        let (cast, type_name, is_valid) = match self.scope.log.type_of(column) {
+        let (cast, type_name, is_valid) = match self.scope.layout.log.type_of(column) {
             Some("uuid") => ("", "uuid", claims::uuid(value).is_some()),
             Some("integer") => ("", "int8", value.parse::<i64>().is_ok()),
             Some("xid8") => (
@@ -134,25 +152,6 @@ impl FeedQuery {
         )
     }
 
-    fn key_type(&self) -> &'static str {
-        match self.scope.log.key_type() {
-            KeyType::Integer => "pg_catalog.int8",
-            KeyType::Uuid => "pg_catalog.uuid",
-            KeyType::Text => "pg_catalog.text",
-        }
-    }
-
-    /// Returns the FROM and WHERE clauses for the entry $2.
-    fn one_entry(&self) -> String {
-        let log = &self.scope.log;
-        format!(
-            "FROM ONLY {} l WHERE {} {IS} $2::{}",
-            log.name(),
-            log.key(),
-            self.key_type()
-        )
-    }
-
     fn run(&self, sql: &str, entry: Option<&str>, read: impl FnMut(&Row)) {
         let text = |text: &str| Utf8(text.to_owned());
         let mut arguments: Vec<DatumWithOid> = vec![self.since.into(), entry.map(text).into()];
@@ -162,59 +161,49 @@ impl FeedQuery {
 
     /// Checks whether a page can begin before this entry. A number can, even if its entry was cut.
     pub fn can_place(&self, entry: &str) -> bool {
-        match self.scope.log.key_type() {
-            KeyType::Integer => entry.parse::<i64>().is_ok(),
-            KeyType::Uuid if claims::uuid(entry).is_none() => false,
-            _ => {
-                let mut exists = false;
-                self.run(
-                    &format!("SELECT true {}", self.one_entry()),
-                    Some(entry),
-                    |_| exists = true,
-                );
-                exists
-            }
+        let layout = &self.scope.layout;
+        if !layout.is_entry_id(entry) {
+            return false;
         }
+        let mut is_known = layout.log.key_type() == KeyType::Integer;
+        if !is_known {
+            let sql = layout.sql(&format!("SELECT true {ONE_ENTRY}"));
+            self.run(&sql, Some(entry), |_| is_known = true);
+        }
+        is_known
     }
 
     /// Reads at most `count` entries before another one, the newest first.
-    pub fn entries(&self, before: Option<&str>, count: usize) -> Vec<FeedEntry> {
+    pub fn entries(&self, before: Option<&str>, count: usize) -> Vec<FeedItem> {
         let mut entries = Vec::new();
         self.run(&self.portion(before, count), before, |row| {
-            entries.push(FeedEntry {
-                id: row.text(1).unwrap_or_default(),
-                start: row.get(2),
-                version_at: row.get::<TimestampWithTimeZone>(2).max(row.get(3)),
-                actor: row.text(4),
-                operation: row.text(5).map(|word| word.trim_end().to_owned()),
-                transaction: row.text(6),
-                context: row.text(7),
-                table: row.text(8),
-                schema: row.text(9),
-                key: row.text(10),
-                images: (row.get(11) != Some(true)).then(|| images(row, 12)),
+            let entry = Entry::read(&self.scope.layout, row, image::parse);
+            entries.push(FeedItem {
+                version_at: entry.moment,
+                is_bulk: row.value(OWN_COLUMNS),
+                entry,
             })
         });
-        if self.scope.columns().has_exact_times() && !entries.is_empty() {
+        if self.scope.layout.has_exact_times() && !entries.is_empty() {
             self.find_versions(&mut entries);
         }
         entries
     }
 
     fn portion(&self, before: Option<&str>, count: usize) -> String {
-        let columns = self.scope.columns();
+        let layout = &self.scope.layout;
         let mut conditions = self.conditions.clone();
         conditions.extend(before.map(|_| match &self.order[..] {
             [number] => format!("{number} OPERATOR(pg_catalog.<) $2::pg_catalog.int8"),
             order => format!(
                 "({0}) OPERATOR(pg_catalog.<) (SELECT {0} {1})",
                 order.join(", "),
-                self.one_entry()
+                layout.sql(ONE_ENTRY)
             ),
         }));
         let conditions = conditions.join(" AND ");
         let newest = format!("ORDER BY {} DESC LIMIT {count}", self.order.join(" DESC, "));
-        let log = self.scope.log.name();
+        let log = self.scope.layout.log.name();
         let scan = |test: &String| {
             format!("(SELECT * FROM ONLY {log} l WHERE {test} AND {conditions} {newest})")
         };
@@ -223,63 +212,62 @@ impl FeedQuery {
             .iter()
             .map(scan)
             .reduce(|all, one| all + " UNION ALL " + &one);
-        let [old, new] = columns.images();
         format!(
-            "SELECT {facts}, {key}, b.is_bulk, CASE WHEN NOT b.is_bulk THEN {old} END, CASE WHEN NOT b.is_bulk THEN {new} END
-             FROM ({scans}) l,
-                  LATERAL (SELECT ({key} IS NULL AND pg_catalog.jsonb_typeof(coalesce({old}, {new})) {IS} 'array') IS TRUE) b (is_bulk)
-             {newest}",
-            facts = columns.facts(),
-            key = columns.column(&[Source::Key]),
-            scans = scans.unwrap_or_else(|| scan(&"false".to_owned())),
+            "SELECT {} FROM ({}) l, LATERAL (SELECT {}) b (is_bulk) {newest}",
+            layout.sql(COLUMNS),
+            scans.unwrap_or_else(|| scan(&"false".to_owned())),
+            layout.sql(IS_BULK)
         )
     }
 
     /// Reads the rows of a bulk entry.
-    pub fn bulk_rows(&self, entry: &str) -> Vec<Images> {
-        let [old, new] = self.scope.columns().images();
-        let sql = format!(
-            "SELECT pg_catalog.jsonb_array_elements({old}), pg_catalog.jsonb_array_elements({new}) {}",
-            self.one_entry()
-        );
+    pub fn bulk_rows(&self, entry: &str) -> Vec<Entry> {
+        let layout = &self.scope.layout;
+        let sql = layout.sql(&format!("{BULK_ROWS} {ONE_ENTRY}"));
         let mut rows = Vec::new();
-        self.run(&sql, Some(entry), |row| rows.push(images(row, 1)));
+        self.run(&sql, Some(entry), |row| {
+            rows.push(Entry::read(layout, row, image::parse))
+        });
         rows
     }
 
     /// Moves each `version_at` to the last entry of its transaction. The readers of the past also count the entries that a
     /// policy hides, so this query alone runs as the log's owner.
-    fn find_versions(&self, entries: &mut [FeedEntry]) {
-        let columns = self.scope.columns();
-        // With an equality, the planner could walk an index on the second time alone, back from the log's end.
-        let sql = format!(
-            "SELECT t.start, t.id, (
-                 SELECT {moment} FROM ONLY {log} l
-                 WHERE {time} BETWEEN t.start AND t.start AND {moment} IS NOT NULL AND {id}::text IS NOT DISTINCT FROM t.id
-                 ORDER BY {time} DESC, {moment} DESC LIMIT 1)
-             FROM unnest($1, $2) t (start, id)",
-            log = self.scope.log.name(),
-            time = columns.time(),
-            moment = columns.happened_at(),
-            id = columns.column(&[Source::Transaction]),
-        );
-        let transaction = |entry: &FeedEntry| (entry.start, entry.transaction.clone());
+    fn find_versions(&self, items: &mut [FeedItem]) {
+        let layout = &self.scope.layout;
+        let transaction = |item: &FeedItem| {
+            let origin = &item.entry.origin;
+            (timestamp(origin.time), origin.transaction.clone())
+        };
         let (starts, ids): (Vec<_>, Vec<_>) =
-            set_of(entries.iter().map(transaction)).into_iter().unzip();
+            set_of(items.iter().map(transaction)).into_iter().unzip();
+        let sql = layout.sql(LAST_MOMENTS);
         let mut ends = BTreeMap::new();
-        self.scope.log.owner_switch().run(|| {
+        layout.log.owner_switch().run(|| {
             each_row(&sql, &[starts.into(), ids.into()], |row| {
-                ends.insert((row.get(1), row.text(2)), row.get(3));
+                ends.insert((row.get(1), row.text(2)), microseconds(row, 3));
             })
         });
-        for entry in entries {
-            entry.version_at = entry
-                .version_at
-                .max(ends.get(&transaction(entry)).copied().flatten());
+        for item in items {
+            let end = ends.get(&transaction(item)).copied().flatten();
+            item.version_at = item.version_at.max(end);
         }
     }
 }
 
-fn images(row: &Row, first: usize) -> Images {
-    [first, first + 1].map(|column| image::parse(&row.text(column)?))
+/// Returns SQL for the values that order the entries, or raises 55000 if no index begins with the first.
+fn page_order(layout: &EntryLayout) -> Vec<String> {
+    let log = &layout.log;
+    if log.key_type() == KeyType::Integer {
+        return vec![log.key()];
+    }
+    let Some(time) = layout.time_column() else {
+        error::raise(errors::unordered_log(&log.name()))
+    };
+    let number = lookup::column_number(log.table, time);
+    if catalog::latest::<bool>(LEADS_INDEX, &[log.table.into(), number.into()]).is_empty() {
+        error::raise(errors::unindexed_feed(&log.name(), &quote_ident(time)));
+    }
+    let moment = layout.sql("coalesce(<happened_at>, '-infinity')");
+    vec![of_log(time), moment, log.key()]
 }

@@ -9,7 +9,7 @@ use crate::engines::audit::log::proof::verify;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::sealing::seal_shape;
 use crate::engines::audit::log::sealing::unsealed;
-use crate::engines::audit::log::{Log, Row};
+use crate::engines::audit::log::{Log, Row, STARTS};
 use crate::engines::audit::log::{find, options, statements};
 use crate::engines::audit::spec::AuditLog;
 use crate::error;
@@ -312,8 +312,7 @@ FROM pg_class c WHERE c.oid = $1";
 
 /// Returns the columns that the database fills with the time at which the transaction began.
 fn times(table: Oid) -> Vec<String> {
-    let is_start =
-        |sql: String| ["now()", "CURRENT_TIMESTAMP", "transaction_timestamp()"].contains(&&*sql);
+    let is_start = |sql: String| STARTS.contains(&&*sql);
     let mut all = catalog::columns::all(table);
     all.retain(|column| {
         column.type_oid == pg_sys::TIMESTAMPTZOID

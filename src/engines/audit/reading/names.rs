@@ -30,37 +30,6 @@ impl Alias {
     }
 }
 
-/// The table of an entry, and the start of its transaction, as far as the log records them.
-#[derive(Clone, Copy)]
-pub struct EntryName<'a> {
-    pub schema: Option<&'a String>,
-    pub table: Option<&'a String>,
-    pub start: Option<i64>,
-}
-
-impl EntryName<'_> {
-    /// Returns the first of a table's aliases that has the name, and that ended after the entry.
-    pub fn among(self, aliases: &[Alias]) -> Option<&Alias> {
-        aliases.iter().find(
-            |Alias {
-                 identity, until, ..
-             }| {
-                self.table.is_none_or(|name| *name == identity.name)
-                    && self.schema.is_none_or(|schema| *schema == identity.schema)
-                    && self.start.is_none_or(|start| start <= *until)
-            },
-        )
-    }
-
-    /// Returns the place of the table that had the name at the entry's time, given the aliases of each table.
-    pub fn bearer<'t>(self, tables: impl Iterator<Item = &'t [Alias]>) -> Option<usize> {
-        let ends = tables
-            .enumerate()
-            .filter_map(|(place, aliases)| Some((self.among(aliases)?.until, place)));
-        ends.min().map(|(_, place)| place)
-    }
-}
-
 /// The names of a table and its partitions, during a walk from the latest note to the first.
 pub struct NameTrail {
     /// The names at the time of the next note. The first is the table's own.

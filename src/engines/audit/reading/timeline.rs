@@ -2,9 +2,14 @@
 
 use super::columns::{ColumnHistory, Migration};
 use super::names::{Alias, NameTrail};
+use super::notes;
+use crate::attachment::table::Table;
+use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::{self, Cause, Event, Identity, Note};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Mapping;
+use crate::error;
+use crate::pg::catalog;
 use pgrx::pg_sys::Oid;
 
 #[derive(Clone, Copy, PartialEq)]
@@ -69,12 +74,30 @@ impl Timeline {
         cuts.max_by_key(|cut| cut.at)
     }
 
+    /// Returns an entry's time. One without a time counts as older than each note, unless that could confuse two columns.
+    pub fn date(&self, log: &Log, moment: Option<i64>) -> i64 {
+        if moment.is_none()
+            && let Some(column) = self.columns.reused_name()
+        {
+            error::raise(error::undo::undated(&log.name(), column));
+        }
+        moment.unwrap_or(i64::MIN)
+    }
+
+    /// Reads the timeline of a table and its partitions. `former` are names that they had when they were in another log.
+    pub fn read(log: &Log, tables: &[Oid], former: &[Alias]) -> Timeline {
+        let present = |&table: &Oid| Alias::present(&Table::existing(catalog::open(table).oid()));
+        let former = former.iter().filter(|alias| alias.until < i64::MAX);
+        let known = tables.iter().map(present).chain(former.cloned()).collect();
+        Timeline::of(&notes::of(log), known)
+    }
+
     /// Follows the notes back from the names that the table and its partitions are `known` by.
-    pub fn of(notes: Vec<Note>, known: Vec<Alias>) -> Timeline {
+    pub fn of(notes: &[Note], known: Vec<Alias>) -> Timeline {
         let mut trail = NameTrail::new(known);
         let mut timeline = Timeline::default();
-        for note in notes.into_iter().rev() {
-            let changes_own_names = trail.pass(&note);
+        for note in notes.iter().rev() {
+            let changes_own_names = trail.pass(note);
             let earliest = &trail.earliest;
             let is_own = |table: &Identity| trail.has(table);
             timeline.notes.push((note.at, note.began));
@@ -99,16 +122,16 @@ impl Timeline {
                     extent,
                 });
             };
-            let (at, kind, what) = match note.event {
+            let (at, kind, what) = match &note.event {
                 Event::TableRenamed { former, .. } => {
                     // Another table had this name, and took its rows along.
                     if !changes_own_names {
-                        remove(&former, None);
+                        remove(former, None);
                     }
                     continue;
                 }
                 Event::DefaultTruncated { table, bounds } => {
-                    remove(&table, Some(bounds));
+                    remove(table, Some(bounds.clone()));
                     continue;
                 }
                 Event::PartitionLeft {
@@ -116,15 +139,15 @@ impl Timeline {
                     table,
                     bounds,
                     was_empty,
-                } if is_own(&table) => {
-                    remove(&table, bounds);
-                    if was_empty {
+                } if is_own(table) => {
+                    remove(table, bounds.clone());
+                    if *was_empty {
                         continue;
                     }
                     let what = format!("partition {} left the table", partition.name);
                     (note.at, ChangeKind::Gap, what)
                 }
-                Event::RecordingStarted { table } if is_own(&table) => (
+                Event::RecordingStarted { table } if is_own(table) => (
                     note.at,
                     ChangeKind::Start,
                     "the recording started".to_owned(),
@@ -132,7 +155,7 @@ impl Timeline {
                 Event::RecordSwitched {
                     table,
                     changes_only: false,
-                } if is_own(&table) => {
+                } if is_own(table) => {
                     timeline.partial_until.get_or_insert(note.at);
                     continue;
                 }
@@ -140,20 +163,20 @@ impl Timeline {
                     table,
                     mapping,
                     changes_only,
-                } if is_own(&table) => {
+                } if is_own(table) => {
                     let mut sources = mapping.iter().flat_map(Mapping::values);
-                    if changes_only || sources.any(|source| *source == Source::NewChanged) {
+                    if *changes_only || sources.any(|source| *source == Source::NewChanged) {
                         timeline.partial_until.get_or_insert(note.at);
                     }
-                    timeline.left.get_or_insert(mapping);
+                    timeline.left.get_or_insert(mapping.clone());
                     (
                         note.at,
                         ChangeKind::Gap,
                         "the recording was stopped".to_owned(),
                     )
                 }
-                Event::TableTruncated { table } if is_own(&table) => {
-                    remove(&table, None);
+                Event::TableTruncated { table } if is_own(table) => {
+                    remove(table, None);
                     (
                         note.at,
                         ChangeKind::Gap,
@@ -166,9 +189,11 @@ impl Timeline {
                     detail,
                     columns,
                     ..
-                } if is_own(&table) => {
+                } if is_own(table) => {
                     let (at, began, is_followed) = (note.at, note.began, columns.is_some());
-                    let migration = columns.map(|change| Migration { at, began, change });
+                    let migration = columns
+                        .clone()
+                        .map(|change| Migration { at, began, change });
                     timeline.columns.0.extend(migration);
                     if !is_followed && matches!(cause, Cause::ColumnsChanged) {
                         timeline.columns_since.get_or_insert(at);
@@ -176,21 +201,21 @@ impl Timeline {
                     match cause {
                         Cause::ColumnsChanged if is_followed => continue,
                         Cause::ColumnsChanged | Cause::PartitionAttached => {
-                            (at, ChangeKind::Border, detail)
+                            (at, ChangeKind::Border, detail.clone())
                         }
                         Cause::MappingChanged => {
                             timeline.partial_until.get_or_insert(at);
-                            (at, ChangeKind::Gap, detail)
+                            (at, ChangeKind::Gap, detail.clone())
                         }
                         Cause::TableDropped => {
-                            remove(&table, None);
-                            (at, ChangeKind::Gap, detail)
+                            remove(table, None);
+                            (at, ChangeKind::Gap, detail.clone())
                         }
-                        _ => (at, ChangeKind::Gap, detail),
+                        _ => (at, ChangeKind::Gap, detail.clone()),
                     }
                 }
                 Event::Cut { before, .. } => (
-                    before,
+                    *before,
                     ChangeKind::Cut,
                     "the cut part of the log ends".to_owned(),
                 ),

@@ -69,6 +69,14 @@ impl ColumnHistory {
             .collect()
     }
 
+    /// Returns a name that two columns have had in turn.
+    pub fn reused_name(&self) -> Option<&String> {
+        (1..).zip(&self.0).find_map(|(version, migration)| {
+            let mut names = migration.change.after.iter().map(|(_, name)| name);
+            names.find(|name| self.name((*name).clone(), 0, version).as_ref() != Some(name))
+        })
+    }
+
     /// Returns the names of a version, given the present ones.
     pub fn names(&self, version: usize, present: &[String]) -> Vec<String> {
         match self.0.get(version) {

@@ -48,6 +48,11 @@ pub fn json(image: &Image) -> String {
     format!("{{{}}}", Vec::from_iter(pairs).join(","))
 }
 
+/// Returns a JSON value as the operator `->>` does.
+pub fn plain_text(value: &str) -> String {
+    serde_json::from_str(value).unwrap_or_else(|_| value.to_owned())
+}
+
 #[cfg(test)]
 mod images {
     use super::*;

@@ -1,5 +1,6 @@
-//! Reads the key of a row from the caller's text, and spells it as entries do.
+//! Spells the keys of rows, and actors, as entries do.
 
+use super::image;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::Identity;
 use crate::engines::audit::recording::entry_sql::{HASH_LENGTH, hashed_if};
@@ -11,6 +12,7 @@ use crate::pg::{claims, owner_rights};
 use pgrx::PgRelation;
 use pgrx::pg_sys::{self, Oid};
 use serde_json::Value;
+use std::borrow::Borrow;
 
 pub struct RowKey {
     /// The caller's text for each column.
@@ -172,4 +174,20 @@ fn conversion(columns: &[Column]) -> String {
     };
     let hashed = hashed_if(&format!("length(({id})::text) > {HASH_LENGTH}"), id);
     format!("SELECT ({id})::text, {hashed}, {array}::text")
+}
+
+/// Spells the JSON values of a key as the readers take it.
+pub fn text_of<S: Borrow<str>>(values: &[S]) -> String {
+    match values {
+        [value] => image::plain_text(value.borrow()),
+        _ => format!("[{}]", values.join(", ")),
+    }
+}
+
+/// Returns the texts that entries can have for an actor. A recording writes a uuid in lower case.
+pub fn actor_spellings(actor: &str) -> Vec<String> {
+    let mut texts = vec![actor.to_owned()];
+    texts.extend(claims::uuid(actor).map(|_| actor.to_ascii_lowercase()));
+    texts.dedup();
+    texts
 }

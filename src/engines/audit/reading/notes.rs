@@ -1,0 +1,46 @@
+//! Per-backend cache of the notes of each log.
+
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::note::{self, Event, Note};
+use crate::engines::audit::spec::Mapping;
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use pgrx::pg_sys::Oid;
+use std::cell::RefCell;
+use std::rc::Rc;
+
+struct KnownNotes {
+    tables: Vec<Oid>,
+    notes: RefCell<Rc<[Note]>>,
+}
+
+impl Remembered for KnownNotes {
+    fn depends_on(&self, table: Oid) -> bool {
+        self.tables.contains(&table)
+    }
+}
+
+backend_state! {
+    static KNOWN: &'static Registry<KnownNotes> = Registry::leak();
+}
+
+/// Returns the notes that the caller's snapshot shows, the oldest first.
+pub fn of(log: &Log) -> Rc<[Note]> {
+    let empty = || KnownNotes {
+        tables: log.tables(),
+        notes: RefCell::default(),
+    };
+    let last = note::last(log);
+    let known = KNOWN.with(|all| all.get(log.table, empty));
+    if known.notes.borrow().last().map_or(0, |note| note.sequence) != last {
+        known.notes.replace(note::all(log).into());
+    }
+    known.notes.borrow().clone()
+}
+
+/// Returns the mappings of the stopped recordings, the oldest first.
+pub fn former_mappings(notes: &[Note]) -> impl Iterator<Item = Mapping> {
+    notes.iter().filter_map(|note| match &note.event {
+        Event::RecordingStopped { mapping, .. } => mapping.clone(),
+        _ => None,
+    })
+}

@@ -1,0 +1,173 @@
+//! Per-backend cache of the tables that a log records or has recorded. Reading it locks none of them.
+
+use super::entry::EntryOrigin;
+use super::layout::EntryLayout;
+use super::names::{self, Alias};
+use super::notes;
+use super::timeline::Timeline;
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::audit::log::note::{self, Note};
+use crate::engines::audit::log::{Log, table_name};
+use crate::engines::audit::recording;
+use crate::engines::audit::source::Source;
+use crate::engines::audit::spec::Recording;
+use crate::error::{self, audit as errors};
+use crate::ordering::OrderBy;
+use crate::pg::catalog::trigger_cache::{Registry, Remembered};
+use crate::pg::catalog::{self, lookup};
+use crate::pg::transaction::latest_snapshot;
+use pgrx::pg_sys::Oid;
+use std::cell::{OnceCell, RefCell};
+use std::collections::HashSet;
+use std::rc::Rc;
+
+pub struct ListedTable {
+    pub oid: Oid,
+    /// The present name, as SQL writes it.
+    pub name: String,
+    pub aliases: Vec<Alias>,
+    /// `None` if the table has left the log.
+    pub recording: Option<Recording>,
+    /// Earlier releases sealed null for these.
+    pub virtual_columns: Vec<String>,
+    /// The present names of the table and its partitions.
+    family: Vec<Alias>,
+    notes: Rc<[Note]>,
+    timeline: OnceCell<Timeline>,
+}
+
+impl ListedTable {
+    fn new(table: Table, recording: Option<Recording>, notes: &Rc<[Note]>) -> Rc<ListedTable> {
+        let members = recording::with_partitions(table.oid).into_iter();
+        let family = Vec::from_iter(
+            members
+                .filter_map(Table::of)
+                .map(|one| Alias::present(&one)),
+        );
+        Rc::new(ListedTable {
+            oid: table.oid,
+            name: table.name.to_string(),
+            aliases: names::aliases(notes, family.clone()),
+            recording,
+            virtual_columns: table.virtual_columns(),
+            family,
+            notes: notes.clone(),
+            timeline: OnceCell::new(),
+        })
+    }
+
+    /// Checks whether a relation is the table or one of its partitions.
+    pub fn includes(&self, relation: Oid) -> bool {
+        self.family.iter().any(|alias| alias.table == relation)
+    }
+
+    pub fn timeline(&self) -> &Timeline {
+        self.timeline
+            .get_or_init(|| Timeline::of(&self.notes, self.family.clone()))
+    }
+}
+
+/// Returns the index of the table that had an entry's name at the entry's time.
+pub fn bearer(tables: &[Rc<ListedTable>], origin: &EntryOrigin) -> Option<usize> {
+    let indexed = tables.iter().enumerate();
+    let ends = indexed.filter_map(|(index, one)| Some((origin.among(&one.aliases)?.until, index)));
+    ends.min().map(|(_, index)| index)
+}
+
+pub struct LogScope {
+    pub layout: EntryLayout,
+    /// The recorded ones come first, in the order of their age. Has one element unless the whole log is listed.
+    pub tables: Vec<Rc<ListedTable>>,
+    pub is_whole_log: bool,
+    /// Logical replication may bring further notes, which invalidates no cache.
+    last_note: i64,
+}
+
+impl Remembered for RefCell<Rc<LogScope>> {
+    fn depends_on(&self, table: Oid) -> bool {
+        let scope = self.borrow();
+        table == scope.layout.log.table || scope.tables.iter().any(|one| one.includes(table))
+    }
+}
+
+backend_state! {
+    static SCOPES: &'static Registry<RefCell<Rc<LogScope>>> = Registry::leak();
+}
+
+impl LogScope {
+    /// `target` is a log or a recorded table.
+    pub fn of(target: Oid) -> Rc<LogScope> {
+        // Opening the table takes in the news of its changes.
+        drop(catalog::open(target));
+        let new = || Rc::new(LogScope::new(target));
+        let cached = SCOPES.with(|scopes| scopes.get(target, || RefCell::new(new())));
+        let known = cached.borrow().clone();
+        if latest_snapshot::reading(|| note::last(&known.layout.log)) != known.last_note {
+            cached.replace(latest_snapshot::reading(new));
+        }
+        cached.borrow().clone()
+    }
+
+    fn new(target: Oid) -> LogScope {
+        let log = Log::look_up(target)
+            .ok()
+            .or_else(|| recording::present_log(target).map(Log::open));
+        let log = log.unwrap_or_else(|| error::raise(errors::not_recorded(&table_name(target))));
+        let is_whole_log = log.table == target;
+        let last_note = note::last(&log);
+        let notes = notes::of(&log);
+        let tables = match is_whole_log {
+            true => all_tables(&log, &notes),
+            false => vec![ListedTable::new(
+                Table::existing(target),
+                store::read(target),
+                &notes,
+            )],
+        };
+        let recordings = tables.iter().filter_map(|one| one.recording.as_ref());
+        let mut mappings = Vec::from_iter(recordings.map(|one| one.mapping.clone()));
+        if is_whole_log {
+            mappings.extend(notes::former_mappings(&notes));
+        } else if let Some(recording) = &tables[0].recording {
+            recording::require_own_entries(&log, recording, &recording::with_partitions(target));
+        }
+        mappings.dedup();
+        LogScope {
+            layout: EntryLayout::new(log, mappings),
+            tables,
+            is_whole_log,
+            last_note,
+        }
+    }
+
+    /// Returns the table of an entry, unless that was dropped or is not listed.
+    pub fn table_of(&self, origin: &EntryOrigin) -> Option<&ListedTable> {
+        let is_alone = || self.tables.len() == 1 && self.layout.names(&[Source::Table]).is_empty();
+        let index = bearer(&self.tables, origin)?;
+        (origin.table.is_some() || is_alone()).then(|| &*self.tables[index])
+    }
+}
+
+/// Returns the tables that a log records or has recorded, without the partitions of recorded ones.
+fn all_tables(log: &Log, notes: &Rc<[Note]>) -> Vec<Rc<ListedTable>> {
+    let mut recorded = recording::tables_of(log.table);
+    recorded.order_by_key(|(oid, _)| oid.to_u32());
+    let oids = HashSet::<Oid>::from_iter(recorded.iter().map(|(oid, _)| *oid));
+    let mut tables = Vec::new();
+    for (oid, recording) in recorded {
+        tables.extend(Table::of(oid).map(|table| ListedTable::new(table, Some(recording), notes)));
+    }
+    for table in names::noted_tables(notes) {
+        if !oids.contains(&table.oid) {
+            tables.push(ListedTable::new(table, None, notes));
+        }
+    }
+    tables.retain(|table| {
+        !lookup::is_partition(table.oid)
+            || !lookup::ancestors(table.oid)
+                .iter()
+                .any(|above| oids.contains(above))
+    });
+    tables
+}
