@@ -2,7 +2,8 @@
 //! of the map. An INSERT begins a history, even under a key that an earlier row had.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue, RowEntry};
+use crate::engines::audit::log_copies::Entry;
+use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::Value;
@@ -224,7 +225,7 @@ impl LoggedRows {
     /// A row counts as deleted unless the table has its key, because TRUNCATE and DROP TABLE write no entry for it.
     fn split(
         &self,
-        entries_by_log: Vec<(usize, Vec<RowEntry>)>,
+        entries_by_log: Vec<(usize, Vec<Entry>)>,
         live: Option<Vec<LoggedValue>>,
     ) -> Vec<RowHistory> {
         let mut histories = Vec::new();

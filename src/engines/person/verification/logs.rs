@@ -2,8 +2,8 @@
 //! that can name the person, and in recordings that are not erasable too.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::Recorded;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::{Recorded, Source};
 use crate::engines::person::erasure::attribution::{Attribution, Holder};
 use crate::engines::person::erasure::discovery::{Discovery, Reason};
 use crate::engines::person::erasure::found::{FoundKeys, KeyOrigin};
@@ -188,7 +188,7 @@ impl LogSearch<'_> {
         for (name, logged) in recorded {
             let is_own = &logged.is_own;
             table += &format!("WHEN {is_own} THEN {} ", quote_literal(&name.to_string()));
-            actors.extend(logged.filled(&["user"]));
+            actors.extend(logged.layout.filled(&[Source::User]));
             let key = logged.logged_key().unwrap_or("NULL::text".to_owned());
             let mut unkeyed = vec!["NULL".to_owned()];
             let mut in_key = unkeyed.clone();
@@ -274,8 +274,7 @@ impl LogSearch<'_> {
             .iter()
             .enumerate()
             .map(|(index, (_, logged))| format!("WHEN {} THEN {index} ", logged.is_own));
-        let [schema, table] =
-            ["schema", "table"].map(|source| any.of_entry(&[source]).unwrap_or("NULL".to_owned()));
+        let [schema, table] = ["<schema>", "<table>"].map(|hole| any.layout.sql(hole));
         let number = self
             .id
             .parse::<i64>()
