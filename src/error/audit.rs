@@ -199,9 +199,15 @@ errors! {
     unfit_type(table: &str, reason: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "the changes of table {table} could no longer be recorded: {reason}",
         "Call community_core.stop_audit_changes('{table}') first.";
-    erasable_key(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
-        "cannot drop or replace the primary key of {table}: erase_audit_record finds its entries by that key",
-        "Erase the records that must go, then call community_core.audit_changes('{table}', erasable => false).";
+    undated_key(table: &str, log: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
+        "cannot replace the primary key of {table}, because audit log {log} does not record when each entry was written",
+        "ALTER TABLE {log} ADD happened_at timestamptz DEFAULT clock_timestamp()";
+    missing_key(table: &str, columns: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot record a change of {table}, which has lost its primary key ({columns}) and a column of it",
+        "Add a primary key.";
+    null_key(table: &str, column: &str) ERRCODE_NOT_NULL_VIOLATION,
+        "cannot record a row of \"{table}\" with NULL in \"{column}\", which names its rows until it has a primary key again",
+        "Give the column a value.";
     exclusion_ended(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is no longer excluded: its values now reach the audit log",
         "To keep it out, call community_core.audit_changes again with the column in exclude.";

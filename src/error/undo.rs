@@ -28,6 +28,9 @@ errors! {
     refused_table(table: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot undo the changes of table {table}: {reason}",
         "Put single rows of recorded tables with a primary key back with community_core.restore_row.";
+    dropped_key(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot put rows of {table} back while its primary key is dropped",
+        "Add the primary key again.";
     changed_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
         "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row.";

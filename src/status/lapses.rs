@@ -6,8 +6,9 @@ use crate::engines::{audit, benchmark, input, protect};
 
 type Find = fn() -> Vec<Lapse>;
 
-pub const CHECKS: [(&str, Find); 5] = [
+pub const CHECKS: [(&str, Find); 6] = [
     ("recording_lost", audit::lapses::recordings),
+    ("audit_key", audit::lapses::dropped_keys),
     ("auditor", audit::lapses::auditors),
     ("column_unprotected", protect::lapses::columns),
     ("column_without_rule", input::lapses::columns),

@@ -1,5 +1,7 @@
 //! Finds recordings that have lost all their triggers, and auditors whose role is gone.
 
+pub use super::recording::key::lapses as dropped_keys;
+
 use super::access;
 use super::log::note::{self, Event, Note, Privacy};
 use super::log::setup::{auditor, create};

@@ -1,7 +1,8 @@
 //! The arguments of the triggers of logs and recordings.
 
 use super::source::Source;
-use crate::pg::catalog::{Column, columns};
+use crate::attachment::store;
+use crate::pg::catalog::{Column, columns, constraints, lookup};
 use pgrx::pg_sys::Oid;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -55,6 +56,9 @@ pub struct Recording {
     /// The option `record` is `changes`: the images of an UPDATE that keeps the key hold the key and the changed columns.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changes_only: bool,
+    /// The columns of the last primary key, while the table has none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub dropped_key: Vec<String>,
 }
 
 impl Recording {
@@ -88,4 +92,18 @@ impl Recording {
             .chain(&self.absent)
             .any(|name| name == column)
     }
+}
+
+/// Returns the columns by which new entries name the rows of a table: its primary key, or a dropped one whose columns exist.
+pub fn key_columns(table: Oid) -> Vec<String> {
+    let key = constraints::key_columns(table);
+    if key.is_empty()
+        && let Some(Recording { dropped_key, .. }) = store::read(table)
+        && dropped_key
+            .iter()
+            .all(|name| lookup::column_number(table, name).is_some())
+    {
+        return dropped_key;
+    }
+    key
 }

@@ -19,7 +19,7 @@ pub enum Target {
 
 #[derive(Default, PartialEq)]
 pub enum Action {
-    /// Adds columns, or changes defaults or NOT NULL.
+    /// Adds columns or a primary key, or changes defaults or NOT NULL.
     Adjust,
     #[default]
     Alter,
@@ -208,6 +208,12 @@ unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<Command> {
                 | Alter::AT_DropIdentity
                 | Alter::AT_DropExpression
                 | Alter::AT_SetUnLogged => (),
+                Alter::AT_AddConstraint
+                    if (*part.def.cast::<pg_sys::Constraint>()).contype
+                        == pg_sys::ConstrType::CONSTR_PRIMARY =>
+                {
+                    ()
+                }
                 Alter::AT_ColumnDefault => command.defaulted.extend(text(part.name)),
                 Alter::AT_DropColumn | Alter::AT_DropConstraint | Alter::AT_ChangeOwner => {
                     command.action = Action::Alter

@@ -3,6 +3,7 @@
 use super::reader::{Reader, parsed};
 use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::key::RowKey;
+use crate::ordering::OrderBy;
 use crate::pg::context::preferring_indexes;
 use crate::pg::rows::jsonb_text::JsonbText;
 use crate::pg::rows::record::Record as Row;
@@ -86,6 +87,29 @@ impl Record {
                 reader.unkeyed.read(&arguments, &mut add);
             }
         });
+        for period in 0..reader.timeline.former_keys.len() {
+            self.drop_other_row(&mut changes, period);
+        }
         changes
+    }
+
+    /// Drops the entries that have the same text under a former primary key, unless they show that they are this row's.
+    fn drop_other_row(&self, changes: &mut Vec<Entry<StoredJsonb>>, period: usize) {
+        let Reader { timeline, key, .. } = &*self.reader;
+        let is_older = |change: &Entry<_>| {
+            change.key.is_some() && timeline.key_period(change.moment) == period
+        };
+        let mut older = Vec::from_iter(
+            changes
+                .iter()
+                .filter(|one| is_older(one))
+                .cloned()
+                .map(parsed),
+        );
+        older.order_by_key(|change| change.moment);
+        let columns = Vec::from_iter(key.columns.iter().map(|column| column.name.clone()));
+        if !timeline.kept_key(&older, &columns) {
+            changes.retain(|change| !is_older(change));
+        }
     }
 }

@@ -262,6 +262,14 @@ fn obstacle(reader: &Reader, at: TimestampWithTimeZone) -> Option<String> {
     if let Some(name) = key.find(|name| !reader.timeline.columns.existed(name, settled)) {
         return Some(format!("column {name} of its primary key was added later"));
     }
+    // Whole rows are paired by the names of the present key, which the former key's columns may have had.
+    let columns = &reader.timeline.columns;
+    let is_renamed = |name: &str| columns.all_names(name, i64::MAX).len() > 1;
+    if reader.timeline.has_former_key(Some(settled))
+        && reader.key.columns.iter().any(|one| is_renamed(&one.name))
+    {
+        return Some("its primary key was changed later".to_owned());
+    }
     if !recording::is_on(reader.table) {
         return Some("a trigger of the recording is missing or disabled".to_owned());
     }
@@ -311,6 +319,7 @@ pub fn differences(table: Oid) -> impl Iterator<Item = (String, String, Vec<Stri
                 removals.truncations = changes;
                 return None;
             };
+            changes.retain(|change| !reader.timeline.has_former_key(change.moment));
             // A cut can leave an entry in one lane, and remove the row's next one from another.
             let latest = changes
                 .last()

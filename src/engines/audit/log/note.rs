@@ -2,9 +2,8 @@
 
 use super::Log;
 use crate::attachment::options;
-use crate::engines::audit::spec::{AuditLog, Mapping};
+use crate::engines::audit::spec::{AuditLog, Mapping, key_columns};
 use crate::pg::catalog;
-use crate::pg::catalog::constraints;
 use crate::pg::statement::each_row;
 use crate::pg::transaction::latest_snapshot;
 use pgrx::PgRelation;
@@ -82,6 +81,13 @@ pub enum Event {
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         changes_only: bool,
     },
+    /// Later entries name their rows by another primary key. `table` has the former columns.
+    KeyEnded {
+        table: Identity,
+        /// The statement computed one of them anew.
+        is_rewritten: bool,
+        changes_only: bool,
+    },
     /// The option `record` was changed.
     RecordSwitched {
         table: Identity,
@@ -131,6 +137,7 @@ pub enum Cause {
     TableDropped,
     MappingChanged,
     InheritanceChanged,
+    /// Releases up to 0.6.0 sealed this in the place of [`Event::KeyEnded`].
     KeyChanged,
 }
 
@@ -182,7 +189,7 @@ impl Identity {
         Identity {
             schema: table.namespace().to_owned(),
             name: table.name().to_owned(),
-            key: constraints::key_columns(table.oid()),
+            key: key_columns(table.oid()),
         }
     }
 }

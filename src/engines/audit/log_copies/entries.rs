@@ -1,23 +1,21 @@
 //! Reads the entries of rows by their keys, and erases chosen ones. Erasure and verification both read through this file.
 
+use super::live;
 use super::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::attachment::table::Table;
 use crate::engines::audit::history::order;
+use crate::engines::audit::log::KeyType;
 use crate::engines::audit::log::personal;
 use crate::engines::audit::log::removal::erase::erase_subject;
-use crate::engines::audit::log::{ENTRY_SETTINGS, KeyType};
 use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::{self, Image};
-use crate::engines::audit::recording::entry_sql::hashed_if;
 use crate::engines::audit::source::Source;
 use crate::ordering::OrderBy;
-use crate::pg::catalog::{self, Required, operators, quote_ident};
-use crate::pg::context::{preferring_indexes, with_settings};
+use crate::pg::catalog;
+use crate::pg::context::preferring_indexes;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
-use crate::pg::transaction;
-use crate::pg::transaction::subtransaction::{attempt, is_about_values};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 /// The value of a column as `->>` returns it. The outer `None` means that the value is unknown.
@@ -59,14 +57,10 @@ impl Entry {
             let names = name.iter().chain([&column.name]);
             let values = names
                 .filter_map(|name| image.as_ref()?.get(name))
-                .map(|json| text(json));
+                .map(|json| image::text(json));
             values.reduce(Option::or)
         })
     }
-}
-
-fn text(json: &str) -> Option<String> {
-    serde_json::from_str(json).unwrap_or_else(|_| Some(json.to_owned()))
 }
 
 /// Returns the entries of each key, the oldest first. An entry that changes the key appears under both keys. Bulk entries
@@ -115,76 +109,19 @@ pub fn live_rows(
     keys: &[String],
     columns: &[DatedColumn],
 ) -> HashMap<String, Vec<LoggedValue>> {
-    let key = Vec::from_iter(
-        table
-            .primary_key()
+    let present = columns.iter().filter(|column| column.at == NOW);
+    let mut rows = HashMap::new();
+    for (key, row) in live::rows(
+        table,
+        keys,
+        present.map(|column| column.name.clone()).collect(),
+    ) {
+        let values = columns
             .iter()
-            .filter_map(|name| table.column(name)),
-    );
-    if key.is_empty() || keys.is_empty() {
-        return HashMap::new();
+            .map(|column| row.get(&column.name).filter(|_| column.at == NOW));
+        rows.insert(key, values.map(|json| Some(image::text(json?))).collect());
     }
-    let of_row = |name: &str| format!("t.{}", quote_ident(name));
-    let values = columns.iter().map(|column| {
-        match column.at == NOW && table.column(&column.name).is_some() {
-            true => format!("coalesce(to_jsonb({})::text, 'null')", of_row(&column.name)),
-            false => "NULL".to_owned(),
-        }
-    });
-    let values = Vec::from_iter(values).join(", ");
-    let read = |test: &str| {
-        let sql = format!(
-            "SELECT k.key, ARRAY[{values}]::text[] FROM unnest($1) k (key) JOIN {} t ON {test}",
-            table.name
-        );
-        catalog::rows(&sql, &[keys.to_vec().into()], |row| {
-            let values = row.required::<Vec<Option<String>>>(2)?;
-            Ok((
-                row.required(1)?,
-                values
-                    .iter()
-                    .map(|json| json.as_deref().map(text))
-                    .collect(),
-            ))
-        })
-    };
-    let by_type = key.iter().enumerate().map(|(place, column)| {
-        let part = match key.len() {
-            1 => "k.key".to_owned(),
-            _ => format!("(k.key::jsonb ->> {place})"),
-        };
-        let equal = operators::equal(column.base_type, column.base_type).unwrap_or("=".to_owned());
-        format!(
-            "{} {equal} {part}::{}",
-            of_row(&column.name),
-            catalog::type_name(column.base_type, -1)
-        )
-    });
-    let by_type = Vec::from_iter(by_type).join(" AND ");
-    let whole = match &Vec::from_iter(key.iter().map(|column| of_row(&column.name)))[..] {
-        [one] => one.clone(),
-        parts => format!("jsonb_build_array({})", parts.join(", ")),
-    };
-    // No index finds the hash of a long key, or a key of the type that an earlier table of this name had.
-    let by_text = format!("k.key IN ({whole}::text, {})", hashed_if("true", &whole));
-    let rows = || {
-        if keys.iter().any(|key| key.starts_with("sha256:")) {
-            return read(&by_text);
-        }
-        let is_writing = transaction::id().is_some();
-        let typed = attempt(|| {
-            // Until a subtransaction has an id, its queries do not see the earlier changes of this statement.
-            is_writing.then(transaction::current);
-            read(&by_type)
-        });
-        typed.unwrap_or_else(|failure| match is_about_values(&failure) {
-            true => read(&by_text),
-            false => failure.rethrow(),
-        })
-    };
-    HashMap::from_iter(as_owner(table.owner, || {
-        with_settings(&ENTRY_SETTINGS, rows)
-    }))
+    rows
 }
 
 /// Erases the values of the entries, which are listed by their rows' keys. Returns the numbers of entries that lost their values

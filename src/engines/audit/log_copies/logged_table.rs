@@ -81,7 +81,7 @@ impl LoggedTable {
         logged
     }
 
-    pub(super) fn of(reader: Rc<Reader>) -> LoggedTable {
+    pub fn of(reader: Rc<Reader>) -> LoggedTable {
         LoggedTable::new(reader.layout.clone(), KnownBy::Recording(reader), NOW)
     }
 
@@ -134,7 +134,7 @@ impl LoggedTable {
         }
     }
 
-    pub(super) fn timeline(&self) -> &Timeline {
+    pub fn timeline(&self) -> &Timeline {
         match &self.known_by {
             KnownBy::Recording(reader) => &reader.timeline,
             KnownBy::Names(timeline) => timeline,
@@ -210,6 +210,7 @@ impl LoggedTable {
         let is_plain = [pg_sys::INT4OID, pg_sys::INT8OID, pg_sys::UUIDOID].contains(&key.type_oid);
         (key.name == column.name
             && is_plain
+            && self.timeline().former_keys.is_empty()
             && self.layout.log.kind(&field) == Some(ValueFormat::Text))
         .then(|| of_log(&field))
     }

@@ -3,7 +3,9 @@
 //! This file describes a recording. [`logged_table`] describes the entries of one table in one log, also after the table or
 //! its recording is gone. [`search`] finds their keys by values, and [`entries`] reads and erases them by keys.
 
+pub mod earlier;
 pub mod entries;
+pub mod live;
 pub mod logged_table;
 pub mod search;
 
@@ -11,6 +13,7 @@ pub use super::log::removal::postponed;
 pub use super::reading::entry::Entry;
 pub use super::reading::layout::{NEW, OLD};
 pub use super::source::Source;
+pub use super::spec::key_columns;
 
 use self::logged_table::LoggedTable;
 use super::history::erase;
@@ -114,7 +117,7 @@ impl Recorded {
 
 /// Returns SQL for the key of row `t`, as `erase_audit_record` takes it.
 pub fn row_key(table: &Table) -> String {
-    let key = table.primary_key();
+    let key = key_columns(table.oid);
     let columns = Vec::from_iter(key.iter().map(|name| format!("t.{}", quote_ident(name))));
     match &columns[..] {
         [] => "NULL::text".to_owned(),

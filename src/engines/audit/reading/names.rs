@@ -2,6 +2,7 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log::note::{Cause, Event, Identity, Note};
+use crate::engines::audit::spec::key_columns;
 use crate::ordering::{OrderBy, set_of};
 use crate::pg::catalog::lookup::Name;
 use pgrx::pg_sys::Oid;
@@ -23,7 +24,7 @@ impl Alias {
             identity: Identity {
                 schema: table.name.schema.clone(),
                 name: table.name.relation.clone(),
-                key: table.primary_key(),
+                key: key_columns(table.oid),
             },
             until: i64::MAX,
         }

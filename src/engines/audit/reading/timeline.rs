@@ -1,6 +1,8 @@
 //! Reads from a log's notes which names a table had, and when its entries stopped showing all that happened to it.
 
 use super::columns::{ColumnHistory, Migration};
+use super::entry::Entry;
+use super::image;
 use super::names::{Alias, NameTrail};
 use super::notes;
 use crate::attachment::table::Table;
@@ -50,12 +52,22 @@ pub struct Removal {
     pub extent: RemovalExtent,
 }
 
+/// A primary key that has ended. Its *period* is its index among them, and the present key has the next one.
+pub struct FormerKey {
+    pub until: i64,
+    /// The names at that time. Releases up to 0.6.0 sealed none.
+    pub columns: Vec<String>,
+    pub is_rewritten: bool,
+}
+
 #[derive(Default)]
 pub struct Timeline {
     /// An entry belongs to the first alias that has its name, and that ended after it.
     pub aliases: Vec<Alias>,
     pub breaks: Vec<Break>,
     pub columns: ColumnHistory,
+    /// The oldest first.
+    pub former_keys: Vec<FormerKey>,
     /// The last migration whose note does not name the columns, as those of release 0.4.0. Earlier columns are unknown.
     pub columns_since: Option<i64>,
     /// Entries of UPDATEs from before this time may hold only the changed columns.
@@ -68,6 +80,39 @@ pub struct Timeline {
 }
 
 impl Timeline {
+    /// Returns the period of the key that an entry of this time has.
+    pub fn key_period(&self, moment: Option<i64>) -> usize {
+        self.former_keys
+            .partition_point(|key| moment.is_none_or(|moment| key.until < moment))
+    }
+
+    pub fn has_former_key(&self, moment: Option<i64>) -> bool {
+        self.key_period(moment) < self.former_keys.len()
+    }
+
+    /// Checks whether a row's entries of one period show that the present `columns` got its key of that time, as a copy does.
+    pub fn kept_key(&self, entries: &[Entry], columns: &[String]) -> bool {
+        for entry in entries.iter().rev() {
+            let (Some(values), Some(moment)) =
+                (entry.new.as_ref().or(entry.old.as_ref()), entry.moment)
+            else {
+                return false;
+            };
+            if let Some(key) =
+                image::key(&self.columns.translate(values, moment, i64::MAX), columns)
+            {
+                return entry.key == Some(key) && !self.is_key_rewritten_since(moment);
+            }
+        }
+        false
+    }
+
+    pub fn is_key_rewritten_since(&self, moment: i64) -> bool {
+        self.former_keys
+            .iter()
+            .any(|key| key.is_rewritten && moment <= key.until)
+    }
+
     /// Returns the cut that reaches furthest. Of the entries before its time, any may be gone.
     pub fn last_cut(&self) -> Option<&Break> {
         let cuts = self.breaks.iter().filter(|one| one.kind == ChangeKind::Cut);
@@ -96,8 +141,12 @@ impl Timeline {
     pub fn of(notes: &[Note], known: Vec<Alias>) -> Timeline {
         let mut trail = NameTrail::new(known);
         let mut timeline = Timeline::default();
+        let mut started_key = None;
         for note in notes.iter().rev() {
             let changes_own_names = trail.pass(note);
+            timeline
+                .former_keys
+                .extend(ended_key(note, &trail, &mut started_key));
             let earliest = &trail.earliest;
             let is_own = |table: &Identity| trail.has(table);
             timeline.notes.push((note.at, note.began));
@@ -175,6 +224,16 @@ impl Timeline {
                         "the recording was stopped".to_owned(),
                     )
                 }
+                // Entries with only the changed columns lack the columns of a later key.
+                Event::KeyEnded {
+                    table,
+                    changes_only: true,
+                    ..
+                } if is_own(table) => (
+                    note.at,
+                    ChangeKind::Gap,
+                    "the primary key was changed".to_owned(),
+                ),
                 Event::TableTruncated { table } if is_own(table) => {
                     remove(table, None);
                     (
@@ -224,7 +283,51 @@ impl Timeline {
             timeline.breaks.push(Break { at, kind, what });
         }
         timeline.columns.0.reverse();
+        timeline.former_keys.reverse();
         timeline.aliases = trail.into_aliases();
         timeline
     }
+}
+
+/// Returns the key that ends with a note. `started_key` carries the key of a recording's start back to the stop before it.
+fn ended_key(
+    note: &Note,
+    trail: &NameTrail,
+    started_key: &mut Option<Vec<String>>,
+) -> Option<FormerKey> {
+    let (table, is_rewritten) = match &note.event {
+        Event::KeyEnded {
+            table,
+            is_rewritten,
+            ..
+        } => (table, *is_rewritten),
+        Event::Gap {
+            table,
+            cause: Cause::KeyChanged,
+            ..
+        } => (table, false),
+        Event::RecordingStarted { table } if trail.has(table) => {
+            *started_key = Some(table.key.clone());
+            return None;
+        }
+        Event::RecordingStopped { table, .. } if trail.has(table) => {
+            let own = &trail.earliest[0];
+            let next = started_key.as_ref().unwrap_or(&own.identity.key);
+            // No note tells of the migrations during a stop. A column whose name is gone counts as renamed.
+            let is_gone = |name: &str| catalog::lookup::column_number(own.table, name).is_none();
+            let mut pairs = table.key.iter().zip(next);
+            let is_same = table.key.len() == next.len()
+                && pairs.all(|(then, now)| then == now || is_gone(then));
+            if is_same || table.key.is_empty() {
+                return None;
+            }
+            (table, false)
+        }
+        _ => return None,
+    };
+    trail.has(table).then(|| FormerKey {
+        until: note.at,
+        columns: table.key.clone(),
+        is_rewritten,
+    })
 }

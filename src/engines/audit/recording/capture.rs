@@ -14,7 +14,7 @@ use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::setup::key_sequence;
 use crate::engines::audit::log::{DATE_SETTINGS, ENTRY_SETTINGS, Log};
 use crate::engines::audit::source::Source;
-use crate::engines::audit::spec::Recording;
+use crate::engines::audit::spec::{Recording, key_columns};
 use crate::error;
 use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, columns};
@@ -194,13 +194,22 @@ impl Recorder {
         {
             error::raise(error::audit::missing_excluded(&name, missing));
         }
+        if !recording.dropped_key.is_empty()
+            && key_columns(table.oid()).is_empty()
+            && operation != Operation::Truncate
+        {
+            error::raise(error::audit::missing_key(
+                &name,
+                &recording.dropped_key.join(", "),
+            ));
+        }
         let log = super::log_of(table, &recording)
             .unwrap_or_else(|| error::raise(error::audit::not_a_log(&recording.log)));
         let log = Log::open(log);
         key_sequence::advance_unused(&log);
         let people = PersonColumns::of(table, &recording, &log);
         let entries = Entries::new(table, &recording, &people.owners, &log, operation);
-        let inputs = RowInputs::new(table, entries, recording.changes_only);
+        let inputs = RowInputs::new(table, entries, &recording);
         let shared = arguments(None, false).map(|argument| argument.oid());
         let with_row = [&shared[..], &inputs.types].concat();
         let insert_one = inputs.entries.insert(Variant {

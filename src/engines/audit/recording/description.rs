@@ -6,9 +6,8 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::log::note::{Cause, ColumnChange, Event};
 use crate::engines::audit::source::Source;
-use crate::engines::audit::spec::{Mapping, Recording};
+use crate::engines::audit::spec::{Mapping, Recording, key_columns};
 use crate::ordering::{map_of, set_of};
-use crate::pg::catalog::constraints;
 use crate::pg::catalog::defaults;
 use crate::pg::catalog::types::{self, PgType};
 use crate::pg::catalog::{self, Column, column_value, lookup};
@@ -24,7 +23,8 @@ pub struct Description {
     nested: BTreeSet<(i16, types::NestedFact)>,
     /// The numbers of all columns, the excluded ones too.
     numbers: Vec<i16>,
-    pub key: Vec<i16>,
+    /// The numbers and names of the columns by which entries name their rows.
+    pub key: Vec<(i16, String)>,
     /// It names a copied column by its number, and lacks the defaults that the recording has taken over.
     mapping: Mapping,
     changes_only: bool,
@@ -64,7 +64,10 @@ impl Description {
             columns: recording.image_columns(table),
             nested: set_of(all.iter().flat_map(facts)),
             numbers: all.iter().map(|column| column.number).collect(),
-            key: constraints::primary_key(table).map_or_else(Vec::new, |key| key.columns),
+            key: key_columns(table)
+                .into_iter()
+                .filter_map(|name| Some((lookup::column_number(table, &name)?, name)))
+                .collect(),
             mapping: map_of(recording.mapping.iter().filter_map(numbered)),
             changes_only: recording.changes_only,
             relatives: lookup::inheritance_relatives(table),
@@ -74,6 +77,17 @@ impl Description {
     /// Seals how this description differs from an earlier one. A statement has computed the columns `rewritten` anew.
     pub fn note(&self, table: Oid, recording: &Recording, before: &Self, rewritten: &[String]) {
         let target = Table::existing(table);
+        // This note comes first, so that it names the columns as the entries before it do.
+        if !before.key.is_empty() && !self.has_key_of(before, rewritten) {
+            let mut table = gap::identity(&target);
+            table.key = before.key.iter().map(|(_, name)| name.clone()).collect();
+            let event = Event::KeyEnded {
+                is_rewritten: table.key.iter().any(|name| rewritten.contains(name)),
+                changes_only: before.changes_only,
+                table,
+            };
+            gap::try_to_seal(&target, recording, event, "the primary key was changed");
+        }
         if self.changes_only != before.changes_only {
             let event = Event::RecordSwitched {
                 table: gap::identity(&target),
@@ -100,6 +114,12 @@ impl Description {
             };
             gap::try_to_seal(&target, recording, event, &detail);
         }
+    }
+
+    /// Checks whether each row has kept its key, under whichever names.
+    pub fn has_key_of(&self, before: &Self, rewritten: &[String]) -> bool {
+        let [now, former] = [self, before].map(|one| one.key.iter().map(|(number, _)| number));
+        now.eq(former) && !self.key.iter().any(|(_, name)| rewritten.contains(name))
     }
 
     fn column(&self, number: i16) -> Option<&Column> {
@@ -137,10 +157,6 @@ impl Description {
         if self.relatives != before.relatives {
             let detail = "the table's inheritance was changed";
             gaps.push((Cause::InheritanceChanged, detail.to_owned()));
-        }
-        // Entries with only the changed columns lack the columns of a later key.
-        if self.changes_only && self.key != before.key {
-            gaps.push((Cause::KeyChanged, "the primary key was changed".to_owned()));
         }
         gaps
     }

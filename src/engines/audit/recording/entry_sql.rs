@@ -7,7 +7,7 @@ use crate::engines::audit::log::Log;
 use crate::engines::audit::log::note::Identity;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
-use crate::pg::catalog::{quote_ident, quote_literal};
+use crate::pg::catalog::{lookup, quote_ident, quote_literal};
 use crate::pg::claims;
 use crate::pg::rows::changed_rows::Side;
 use crate::pg::writer::{self, ServerText};
@@ -109,7 +109,12 @@ impl Entries {
                 && field.base_type == pg_sys::TEXTARRAYOID
                 && !recording.mapping.contains_key(BULK_IDS)
         };
-        let (identity, columns) = (Identity::of(table), images::columns(table.oid(), recording));
+        let columns = images::columns(table.oid(), recording);
+        let mut identity = Identity::of(table);
+        // A partition can get the next key before its table does.
+        if !recording.dropped_key.is_empty() && lookup::is_partition(table.oid()) {
+            identity.key.clone_from(&recording.dropped_key);
+        }
         Entries {
             inputs: inputs(recording, &identity.key, &columns, operation),
             bulk_ids: fields.iter().find(is_bulk_ids).map(Field::of_elements),

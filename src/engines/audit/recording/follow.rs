@@ -2,7 +2,7 @@
 //! could not be recorded.
 
 use super::description::Description;
-use super::{bounds, gap, mapping, setup};
+use super::{bounds, gap, key, mapping, setup};
 use crate::attachment::kind::Step;
 use crate::attachment::partitions::is_empty;
 use crate::attachment::store;
@@ -121,16 +121,22 @@ pub fn step(recording: &Recording, step: &Step) {
 pub fn after(table: Oid) {
     let before = BEFORE.with_borrow_mut(|all| all.remove(&table));
     let before = before.filter(|before| before.message == message_start());
-    let (Some(before), Some(found)) = (before, store::read::<Recording>(table)) else {
+    let (Some(before), Some(mut found)) = (before, store::read::<Recording>(table)) else {
         return;
     };
     let relation = catalog::open(table);
+    let had_key = !before.description.key.is_empty() || !found.dropped_key.is_empty();
+    key::remember(table, &mut found, &before.description.key);
     if is_retyped(&before.types, &types(&relation)) {
         require_casts(&relation);
         require_room_for_strings(&relation, &before.types);
     }
     let now = Description::of(table, &found);
-    follow_recording(&relation, &found, &before, &now.key);
+    if found.erasable && had_key && !now.has_key_of(&before.description, &before.rewritten) {
+        key::require_erasable(&relation, &found);
+        require_casts(&relation);
+    }
+    follow_recording(&relation, &found, &before, &now);
     now.note(table, &found, &before.description, &before.rewritten);
 }
 
@@ -141,34 +147,18 @@ pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {
         .any(|(before, now)| now != before && *now != Oid::INVALID)
 }
 
-/// Seals the former names of a recorded table and its partitions. Refuses another key for erasable entries.
+/// Seals the former names of a recorded table and its partitions.
 fn follow_recording(
     relation: &PgRelation,
     found: &Recording,
     before: &FormerRecording,
-    key: &[i16],
+    now: &Description,
 ) {
     let used_log = || {
         let log = Log::look_up(super::log_of(relation, found)?).ok()?;
         log.has_entries().then_some(log)
     };
     let table = latest_snapshot::reading(|| Identity::of(relation));
-    let former_key = &before.description.key;
-    let types = types(relation);
-    let is_converted = |number: &i16| {
-        let place = usize::from(number.unsigned_abs()) - 1;
-        before
-            .types
-            .get(place)
-            .zip(types.get(place))
-            .is_some_and(|(former, now)| former != now && !keeps_text(*former, *now))
-    };
-    let is_key_lost = !former_key.is_empty() && (key != former_key || key.iter().any(is_converted));
-    if found.erasable && is_key_lost && (key.is_empty() || used_log().is_some()) {
-        error::raise(error::audit::erasable_key(&catalog::qualified_name(
-            relation,
-        )));
-    }
     let former = before.identity.clone();
     let identity = |name: &Name| Identity {
         schema: name.schema.clone(),
@@ -195,7 +185,8 @@ fn follow_recording(
             }),
         }
     }
-    let is_renamed = key == former_key && former.key != table.key || !former.has_name_of(&table);
+    let is_renamed = now.has_key_of(&before.description, &[]) && former.key != table.key
+        || !former.has_name_of(&table);
     events.extend(is_renamed.then_some(Event::TableRenamed { former, table }));
     for event in events {
         match event {
@@ -220,12 +211,6 @@ fn follow_recording(
             }
         }
     }
-}
-
-/// Checks whether a value can have the same text in its new type, as a wider number or a string has.
-fn keeps_text(former: Oid, now: Oid) -> bool {
-    let sql = "SELECT true FROM pg_type f, pg_type n WHERE (f.oid, n.oid) = ($1, $2) AND n.typcategory IN (f.typcategory, 'S')";
-    !catalog::values::<bool>(sql, &[former.into(), now.into()]).is_empty()
 }
 
 fn partitions(table: Oid) -> Vec<(Oid, Name)> {

@@ -10,6 +10,7 @@ pub mod follow;
 pub mod gap;
 pub mod geometry;
 pub mod images;
+pub mod key;
 mod kind;
 pub mod mapping;
 pub mod operation;

@@ -5,6 +5,8 @@ use super::images::LARGE;
 use super::operation::Operation;
 use super::unfit_json::{self, Probe};
 use crate::engines::audit::source::Source;
+use crate::engines::audit::spec::Recording;
+use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
 use crate::pg::rows::changed_rows::{ChangedRow, Side, each_changed_row};
@@ -28,10 +30,12 @@ pub struct RowInputs {
     shorten: Vec<Option<Statement>>,
     probes: Vec<Probe>,
     changes_only: bool,
+    /// The column of a dropped key that no erasure could find if it were NULL.
+    required: Option<usize>,
 }
 
 impl RowInputs {
-    pub fn new(table: &pgrx::PgRelation, entries: Entries, changes_only: bool) -> RowInputs {
+    pub fn new(table: &pgrx::PgRelation, entries: Entries, recording: &Recording) -> RowInputs {
         let columns = &entries.columns;
         let stored = Vec::from_iter(
             columns
@@ -56,8 +60,13 @@ impl RowInputs {
         RowInputs {
             types: types.collect(),
             shorten: shorten.collect(),
-            // Without the key, changed columns would belong to no row.
-            changes_only: changes_only && recorded_keys == entries.table.key.len().max(1),
+            // Without a unique key, changed columns would belong to no row, or to several.
+            changes_only: recording.changes_only
+                && recording.dropped_key.is_empty()
+                && recorded_keys == entries.table.key.len().max(1),
+            required: columns.iter().position(|column| {
+                recording.erasable && recording.dropped_key == [column.name.as_str()]
+            }),
             is_owner: are_among(&entries.owners),
             probes: unfit_json::probes(&entries),
             is_key,
@@ -89,6 +98,9 @@ impl RowInputs {
             if is_update && !changed.contains(&true) {
                 return;
             }
+            if let Some(index) = self.required {
+                self.require_value(row, index);
+            }
             let mut largest = 0;
             let inputs = self.entries.inputs.iter().map(|input| match input {
                 Input::Value(side, place) => row.argument(*side, *place),
@@ -107,6 +119,17 @@ impl RowInputs {
             let inputs = inputs.collect();
             take(inputs, largest);
         });
+    }
+
+    fn require_value(&self, row: &ChangedRow, index: usize) {
+        let side = match self.entries.operation {
+            Operation::Delete => Side::Old,
+            _ => Side::New,
+        };
+        if row.argument(side, index).datum().is_none() {
+            let Entries { table, columns, .. } = &self.entries;
+            error::raise(error::audit::null_key(&table.name, &columns[index].name));
+        }
     }
 
     /// Returns the columns that the image of a source holds. Owner columns stay, so that erasure finds the person's entries.

@@ -96,6 +96,10 @@ pub fn attach(table: Oid, request: RecordingRequest) {
             |erasable| !erasable,
         ),
         changes_only: super::options::changes_only(table),
+        dropped_key: match &before {
+            Some(before) if erasable != Some(false) => before.dropped_key.clone(),
+            _ => Vec::new(),
+        },
     };
     let kept = before
         .as_ref()

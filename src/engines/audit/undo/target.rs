@@ -47,6 +47,9 @@ impl UndoTarget {
     pub fn of(oid: Oid, recording: &Recording, derived: &[Derived]) -> UndoTarget {
         let table = Table::existing(oid);
         let key = table.primary_key();
+        if key.is_empty() && !recording.dropped_key.is_empty() {
+            crate::error::raise(crate::error::undo::dropped_key(&table.name.to_string()));
+        }
         let relatives = [vec![oid], lookup::partitions(oid), lookup::ancestors(oid)].concat();
         let all = columns::all(oid);
         let describe = |image: ImageColumn| {

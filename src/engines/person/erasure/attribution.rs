@@ -5,7 +5,7 @@ use super::discovery::Discovery;
 use super::logged_rows::{LoggedRows, RowHistory, RowVersion};
 use crate::attachment::argument;
 use crate::engines::person::map::case::Takes;
-use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys, Parent};
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::{self, Person, Value, Values};
 use crate::engines::person::spec::{Holds, Id};
@@ -70,6 +70,13 @@ impl<'a> Attribution<'a> {
             .is_some_and(|(value, moment)| self.holder(link_index, value, moment) == Holder::Other);
         if is_others || self.was_handed_on(link, rows, history) {
             return Vec::new();
+        }
+        // The person's own row was the person's under each former primary key too.
+        if link.column == *self.people
+            && link.ended.is_none()
+            && history.versions[0].earlier_key.is_some()
+        {
+            return history.versions.iter().collect();
         }
         // While a new column was still empty, the column that it replaced said whose the row was.
         let replaced = |version: &RowVersion| {
@@ -148,6 +155,9 @@ impl<'a> Attribution<'a> {
             let link = &self.discovery.links[link_index];
             let state = match self.is_found(link_index, &value) {
                 false => Some(ParentState::Known(self.stranger(link, &value))),
+                true if self.meant_another_row(link, &value, moment) => {
+                    Some(ParentState::Known(Holder::Other))
+                }
                 true if link.is_owned() => self
                     .is_shared(link_index, &value)
                     .then_some(ParentState::Known(Holder::Other)),
@@ -161,6 +171,15 @@ impl<'a> Attribution<'a> {
             }
         }
         holder
+    }
+
+    /// Checks whether a new primary key of the parent or the people may have given the value to another row since a time.
+    fn meant_another_row(&self, link: &Link, value: &Value, moment: i64) -> bool {
+        let rows = self.discovery.rows_above(link, self.people.table);
+        rows.filter(|rows| rows.has_new_key_since(moment))
+            .is_some_and(|rows| {
+                key_of(rows, link, value).is_some_and(|key| rows.was_another_rows(&key, moment))
+            })
     }
 
     /// Judges a value that does not lead to the person.
@@ -179,18 +198,14 @@ impl<'a> Attribution<'a> {
 
     /// Returns `None` if the logs say nothing of the parent at that time. It then counts as its last person's.
     fn parent_at(&self, link: &Link, value: &Value, moment: i64) -> Option<ParentState> {
-        let parent = link.parent.as_ref()?;
-        let rows = self
-            .discovery
-            .tables
-            .values()
-            .find(|rows| link.is_child_of(&rows.table))?;
+        link.parent.as_ref()?;
+        let rows = self.discovery.rows_above(link, self.people.table)?;
         // The last entries of a dropped table are still its last state. Those of a stopped recording are not.
         let is_dropped = rows.table.oid == pgrx::pg_sys::InvalidOid;
         rows.logs
             .iter()
             .find(|logged| is_dropped || moment <= logged.until)?;
-        let histories = rows.histories(&key_of(rows, parent, value)?);
+        let histories = rows.histories(&key_of(rows, link, value)?);
         let history = histories
             .iter()
             .rfind(|history| history.versions[0].moment <= moment)
@@ -277,8 +292,11 @@ impl<'a> Attribution<'a> {
     }
 }
 
-/// Returns the key that the parent's entries have, if the link refers to the primary key.
-fn key_of(rows: &LoggedRows, parent: &Parent, value: &Value) -> Option<String> {
+/// Returns the key that the entries of the person or the parent have, if the link refers to the primary key.
+pub fn key_of(rows: &LoggedRows, link: &Link, value: &Value) -> Option<String> {
+    let Some(parent) = &link.parent else {
+        return Some(value.concat());
+    };
     let logged = rows.logs.first()?;
     let part = |name: &String| {
         let text = value.get(parent.referenced.iter().position(|other| other == name)?)?;

@@ -17,6 +17,7 @@ use crate::pg::transaction;
 use crate::pg::transaction::subtransaction::{attempt, message, sql_error_code};
 use pgrx::PgSqlErrorCode;
 use pgrx::datum::TimestampWithTimeZone;
+use pgrx::pg_sys::Oid;
 use std::collections::{BTreeSet, HashMap};
 
 /// The reason for a search.
@@ -121,6 +122,14 @@ impl<'a> Discovery<'a> {
         })
     }
 
+    /// Returns the rows to which a link refers: its parent's, or those of the table of people.
+    pub fn rows_above(&self, link: &Link, people: Oid) -> Option<&LoggedRows> {
+        self.tables.values().find(|rows| match link.parent {
+            Some(_) => link.is_child_of(&rows.table),
+            None => rows.table.oid == people,
+        })
+    }
+
     /// Completes the values of the `parent` links from the logs.
     pub fn descend(&mut self, values: &mut Values) {
         search::descend_by_level(self.links, values, |visits| self.read_logs(visits));
@@ -169,6 +178,7 @@ impl<'a> Discovery<'a> {
         let found = &mut self.found[visit.link_index];
         let mut referenced = vec![Vec::new(); visit.children.len()];
         let mut going = Vec::new();
+        let continued = rows.continued(&keys);
         for key in &keys {
             for (history_index, history) in rows.histories(key).iter().enumerate() {
                 let last = history.values(&indexes).next_back().map(|(value, _)| value);
@@ -178,6 +188,13 @@ impl<'a> Discovery<'a> {
                 };
                 let goes = match (takes, history.status) {
                     (Takes::Nothing, _) => false,
+                    // A row that continues the history decides about it. A later search does not read the live ones.
+                    (_, RowStatus::Unpaired) => {
+                        let mut first = history.versions[0].entry.iter();
+                        self.reason.since().is_none()
+                            && !first.any(|entry| continued.contains(entry))
+                            && is_last()
+                    }
                     (Takes::Named | Takes::All, RowStatus::Live) if live.contains(key) => true,
                     (Takes::All, _) | (_, RowStatus::Deleted) => is_last(),
                     (Takes::Named, RowStatus::Moved) => !link.is_nullable && is_last(),

@@ -110,11 +110,14 @@ struct ChosenEntries(BTreeMap<usize, BTreeMap<String, BTreeSet<String>>>);
 
 impl ChosenEntries {
     fn add<'a>(&mut self, key: &str, versions: impl IntoIterator<Item = &'a RowVersion>) {
-        for (log, id) in versions.into_iter().flat_map(|version| &version.entry) {
+        for version in versions {
+            let Some((log, id)) = &version.entry else {
+                continue;
+            };
             self.0
                 .entry(*log)
                 .or_default()
-                .entry(key.to_owned())
+                .entry(version.key_or(key).to_owned())
                 .or_default()
                 .insert(id.clone());
         }
@@ -122,15 +125,13 @@ impl ChosenEntries {
 
     /// Counts the versions that keep their values.
     fn left_out(&self, key: &str, versions: &[RowVersion]) -> i64 {
-        let is_chosen = |(log, id): &(usize, String)| {
-            self.0
-                .get(log)
-                .and_then(|rows| rows.get(key))
-                .is_some_and(|ids| ids.contains(id))
+        let is_chosen = |version: &RowVersion| {
+            let (log, id) = version.entry.as_ref()?;
+            self.0.get(log)?.get(version.key_or(key))?.get(id)
         };
         versions
             .iter()
-            .filter(|version| version.keeps_values() && !version.entry.iter().any(is_chosen))
+            .filter(|version| version.keeps_values() && is_chosen(version).is_none())
             .count() as i64
     }
 }

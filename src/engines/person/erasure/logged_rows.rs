@@ -2,14 +2,14 @@
 //! of the map. An INSERT begins a history, even under a key that an earlier row had.
 
 use crate::attachment::table::Table;
-use crate::engines::audit::log_copies::Entry;
 use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue};
 use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
+use crate::engines::audit::log_copies::{Entry, earlier};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::Value;
 use crate::ordering::OrderBy;
 use std::cell::RefCell;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::rc::Rc;
 
 /// The whole images of this many rows are in memory at a time.
@@ -19,6 +19,8 @@ const PORTION: usize = 200;
 pub struct RowVersion {
     /// The index of the entry's log among those of the table, and the entry's id.
     pub entry: Option<(usize, String)>,
+    /// The key that the entry has, if that is one of a former primary key.
+    pub earlier_key: Option<String>,
     pub moment: i64,
     pub is_erased: bool,
     /// For each column of [`LoggedRows`], its value before and after the change.
@@ -36,6 +38,11 @@ impl RowVersion {
         })
     }
 
+    /// Returns the key under which the entry is sealed, given that of its history.
+    pub fn key_or<'a>(&'a self, key: &'a str) -> &'a str {
+        self.earlier_key.as_deref().unwrap_or(key)
+    }
+
     pub fn keeps_values(&self) -> bool {
         self.entry.is_some() && !self.is_erased
     }
@@ -48,6 +55,8 @@ pub enum RowStatus {
     Deleted,
     /// The last entry gave the row another key.
     Moved,
+    /// The table got another primary key. The history of one of its rows may repeat these versions, and continue them.
+    Unpaired,
     Live,
 }
 
@@ -63,6 +72,11 @@ pub struct RowHistory {
 }
 
 impl RowHistory {
+    /// Returns the time of the last version.
+    pub fn end(&self) -> i64 {
+        self.versions.last().map_or(NOW, |last| last.moment)
+    }
+
     /// Returns the values that some columns have had, the oldest first, each with the time of its version.
     pub fn values(&self, indexes: &[usize]) -> impl DoubleEndedIterator<Item = (Value, i64)> {
         self.versions.iter().flat_map(|version| {
@@ -206,6 +220,10 @@ impl LoggedRows {
         for keys in missing.chunks(PORTION) {
             let mut logged = Vec::from_iter(self.logs.iter().map(|log| entries::read(log, keys)));
             let mut live = entries::live_rows(&self.table, keys, &self.columns);
+            let mut earlier = self
+                .logs
+                .first()
+                .map_or_else(HashMap::new, |log| earlier::entries(log, &self.table, keys));
             for key in keys {
                 let mut entries_by_log = Vec::from_iter(
                     logged
@@ -214,7 +232,11 @@ impl LoggedRows {
                         .enumerate(),
                 );
                 entries_by_log.order_by_key(|(_, entries)| entries.last().map(|last| last.moment));
-                let histories = self.split(entries_by_log, live.remove(key));
+                let histories = self.split_periods(
+                    entries_by_log,
+                    earlier.remove(key).unwrap_or_default(),
+                    live.remove(key),
+                );
                 self.histories
                     .borrow_mut()
                     .insert(key.clone(), histories.into());
@@ -222,44 +244,127 @@ impl LoggedRows {
         }
     }
 
-    /// A row counts as deleted unless the table has its key, because TRUNCATE and DROP TABLE write no entry for it.
-    fn split(
+    /// Checks whether the table has got another primary key since a time.
+    pub fn has_new_key_since(&self, moment: i64) -> bool {
+        self.logs
+            .iter()
+            .any(|log| log.timeline().has_former_key(Some(moment)))
+    }
+
+    /// Returns the entries from under former primary keys that the rows of these present keys continue.
+    pub fn continued<'a>(
+        &self,
+        keys: impl IntoIterator<Item = &'a String>,
+    ) -> HashSet<(usize, String)> {
+        let mut entries = HashSet::new();
+        for key in keys
+            .into_iter()
+            .filter(|_| self.has_new_key_since(i64::MIN))
+        {
+            for history in self
+                .histories(key)
+                .iter()
+                .filter(|one| !self.has_new_key_since(one.end()))
+            {
+                let earlier = history
+                    .versions
+                    .iter()
+                    .filter(|one| one.earlier_key.is_some());
+                entries.extend(earlier.filter_map(|version| version.entry.clone()));
+            }
+        }
+        entries
+    }
+
+    /// Checks whether a row's present key may have meant another row at a time, under a former primary key.
+    pub fn was_another_rows(&self, key: &String, moment: i64) -> bool {
+        let histories = self.histories(key);
+        let (older, newer): (Vec<_>, Vec<_>) = histories
+            .iter()
+            .partition(|history| self.has_new_key_since(history.end()));
+        let Some(first) = newer.first() else {
+            return false;
+        };
+        let timeline = self.logs[0].timeline();
+        let mut columns = self.logs[0].key_columns().iter();
+        let is_new = timeline.is_key_rewritten_since(moment)
+            || columns.any(|name| !timeline.columns.existed(name, moment));
+        let is_kept = first
+            .versions
+            .iter()
+            .any(|version| version.earlier_key.as_ref() == Some(key));
+        !is_kept && (is_new || !older.is_empty())
+    }
+
+    /// Keeps the periods of the table's primary keys apart. The present one begins with the row's `earlier` entries.
+    fn split_periods(
         &self,
         entries_by_log: Vec<(usize, Vec<Entry>)>,
+        earlier: Vec<Entry>,
         live: Option<Vec<LoggedValue>>,
     ) -> Vec<RowHistory> {
-        let mut histories = Vec::new();
-        let mut history = RowHistory::default();
+        let continued = HashSet::<&String>::from_iter(earlier.iter().map(|entry| &entry.id));
+        let mut present = Vec::from_iter(earlier.iter().map(|entry| (0, entry.clone())));
+        let mut periods = BTreeMap::<_, Vec<_>>::new();
         for (log, entries) in entries_by_log {
-            let logged = &self.logs[log];
             for entry in entries {
-                if !entry.existed {
-                    histories.push(std::mem::take(&mut history));
-                    history.former_key = entry.former_key.clone();
-                }
-                if self.needs_last_values {
-                    history.last.add(logged, &entry);
-                }
-                history.versions.push(RowVersion {
-                    moment: entry.moment.unwrap_or(i64::MIN),
-                    is_erased: !entry.has_values(),
-                    columns: self
-                        .columns
-                        .iter()
-                        .map(|column| entry.values(logged, column))
-                        .collect(),
-                    entry: Some((log, entry.id)),
-                });
-                if !entry.exists {
-                    history.status = if entry.former_key.is_some() {
-                        RowStatus::Moved
-                    } else {
-                        RowStatus::Deleted
-                    };
-                    histories.push(std::mem::take(&mut history));
+                if !self.has_new_key_since(entry.moment.unwrap_or(NOW)) {
+                    present.push((log, entry));
+                } else if log > 0 || !continued.contains(&entry.id) {
+                    let period = self.logs[log].timeline().key_period(entry.moment);
+                    periods.entry((log, period)).or_default().push((log, entry));
                 }
             }
         }
+        let older = periods
+            .into_values()
+            .flat_map(|entries| self.split(entries, None, RowStatus::Unpaired));
+        // A row counts as deleted unless the table has its key, because TRUNCATE and DROP TABLE write no entry for it.
+        older
+            .chain(self.split(present, live, RowStatus::Deleted))
+            .collect()
+    }
+
+    /// A last history that neither an entry ends nor the live row continues gets the status `open`.
+    fn split(
+        &self,
+        entries: Vec<(usize, Entry)>,
+        live: Option<Vec<LoggedValue>>,
+        open: RowStatus,
+    ) -> Vec<RowHistory> {
+        let mut histories = Vec::new();
+        let mut history = RowHistory::default();
+        for (log, entry) in entries {
+            let logged = &self.logs[log];
+            let is_earlier = entry.exists && self.has_new_key_since(entry.moment.unwrap_or(NOW));
+            if !entry.existed {
+                histories.push(std::mem::take(&mut history));
+                history.former_key = entry.former_key.clone();
+            }
+            if self.needs_last_values {
+                history.last.add(logged, &entry);
+            }
+            history.versions.push(RowVersion {
+                earlier_key: entry.key.as_ref().filter(|_| is_earlier).cloned(),
+                moment: entry.moment.unwrap_or(i64::MIN),
+                is_erased: !entry.has_values(),
+                columns: self
+                    .columns
+                    .iter()
+                    .map(|column| entry.values(logged, column))
+                    .collect(),
+                entry: Some((log, entry.id)),
+            });
+            if !entry.exists {
+                history.status = if entry.former_key.is_some() {
+                    RowStatus::Moved
+                } else {
+                    RowStatus::Deleted
+                };
+                histories.push(std::mem::take(&mut history));
+            }
+        }
+        history.status = open;
         if let Some(values) = live {
             let columns = values
                 .into_iter()
@@ -267,6 +372,7 @@ impl LoggedRows {
                 .collect();
             history.versions.push(RowVersion {
                 entry: None,
+                earlier_key: None,
                 moment: NOW,
                 is_erased: false,
                 columns,

@@ -108,8 +108,8 @@ impl FeedQuery {
     /// Keeps the entries that `audit_history` lists for a row.
     pub fn require_row(&mut self, record: &Record) {
         self.branches.clear();
-        if record.has_unkeyed() {
-            // Only the row's whole history tells which bulk entries and TRUNCATEs concern it.
+        if record.has_unkeyed() || !record.reader.timeline.former_keys.is_empty() {
+            // Only the row's whole history tells which bulk entries, TRUNCATEs and entries under a former key concern it.
             let entries = Vec::from_iter(
                 order::changes(record)
                     .iter()

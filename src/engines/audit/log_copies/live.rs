@@ -1,0 +1,140 @@
+//! Looks up the keys of entries in their table, as its owner.
+
+use crate::attachment::table::Table;
+use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::reading::image::Image;
+use crate::engines::audit::recording::entry_sql::hashed_if;
+use crate::engines::audit::recording::mapping::greatest_number;
+use crate::engines::audit::spec::key_columns;
+use crate::pg::catalog::{self, operators, quote_ident};
+use crate::pg::context::with_settings;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::rows::record::Record;
+use crate::pg::statement::each_row;
+use crate::pg::transaction;
+use crate::pg::transaction::subtransaction::{attempt, is_about_values};
+use pgrx::pg_sys::{self, Oid};
+use std::collections::HashMap;
+
+/// Returns, for each key that a row of the table has now, those of the columns that exist.
+pub fn rows(table: &Table, keys: &[String], mut columns: Vec<String>) -> HashMap<String, Image> {
+    columns.retain(|name| table.column(name).is_some());
+    let values = columns
+        .iter()
+        .map(|name| format!(", to_jsonb(t.{})::text", quote_ident(name)));
+    let mut rows = HashMap::new();
+    join(
+        table,
+        &key_columns(table.oid),
+        keys,
+        &String::from_iter(values),
+        &mut |index, row| {
+            let values =
+                (2..2 + columns.len()).map(|column| row.text(column).unwrap_or("null".to_owned()));
+            rows.insert(
+                keys[index].clone(),
+                columns.iter().cloned().zip(values).collect(),
+            );
+        },
+    );
+    rows
+}
+
+/// Checks for each key whether a row has it in these columns. A key of several columns is a JSON array.
+pub fn has_keys(table: &Table, columns: &[String], keys: &[String]) -> Vec<bool> {
+    let mut found = vec![false; keys.len()];
+    join(table, columns, keys, "", &mut |index, _| {
+        found[index] = true
+    });
+    found
+}
+
+/// Returns SQL for a key of row `t`, as entries spell it.
+pub(super) fn spelled(columns: &[String]) -> String {
+    match &Vec::from_iter(
+        columns
+            .iter()
+            .map(|name| format!("t.{}", quote_ident(name))),
+    )[..]
+    {
+        [one] => format!("{one}::text"),
+        parts => format!("jsonb_build_array({})::text", parts.join(", ")),
+    }
+}
+
+/// Passes the index of each key that a row `t` has to `read`, with the further `values`.
+fn join(
+    table: &Table,
+    columns: &[String],
+    keys: &[String],
+    values: &str,
+    read: &mut dyn FnMut(usize, &Record),
+) {
+    let types = Vec::from_iter(
+        columns
+            .iter()
+            .filter_map(|name| Some(table.column(name)?.base_type)),
+    );
+    if keys.is_empty() || types.len() < columns.len().max(1) {
+        return;
+    }
+    let mut tests = Vec::new();
+    for (index, (name, &base_type)) in columns.iter().zip(&types).enumerate() {
+        let part = match columns.len() {
+            1 => "k.key".to_owned(),
+            _ => format!("(k.key::jsonb ->> {index})"),
+        };
+        let equal = operators::equal(base_type, base_type).unwrap_or("=".to_owned());
+        let type_name = catalog::type_name(base_type, -1);
+        tests.push(format!(
+            "t.{} {equal} {part}::{type_name}",
+            quote_ident(name)
+        ));
+    }
+    let by_type = format!(" WHERE {}", tests.join(" AND "));
+    // No index finds the hash of a long key, or a key of the type that an earlier table of this name had.
+    let whole = spelled(columns);
+    let by_text = format!(
+        ", unnest(ARRAY[{whole}, {}]) s (key) WHERE k.key = s.key",
+        hashed_if("true", &whole)
+    );
+    let mut run = |test: &str| {
+        let keys = Vec::from_iter(
+            keys.iter()
+                .map(|key| may_fit(key, &types).then_some(key.as_str())),
+        );
+        let sql = format!(
+            "SELECT k.number{values} FROM unnest($1) WITH ORDINALITY k (key, number), {} t{test}",
+            table.name
+        );
+        each_row(&sql, &[keys.into()], |row| {
+            read(row.required::<i64>(1) as usize - 1, row)
+        });
+    };
+    let look_up = || {
+        if keys.iter().any(|key| key.starts_with("sha256:")) {
+            return run(&by_text);
+        }
+        let is_writing = transaction::id().is_some();
+        let typed = attempt(|| {
+            // Until a subtransaction has an id, its queries do not see the earlier changes of this statement.
+            is_writing.then(transaction::current);
+            run(&by_type)
+        });
+        match typed {
+            Err(failure) if is_about_values(&failure) => run(&by_text),
+            Err(failure) => failure.rethrow(),
+            Ok(()) => (),
+        }
+    };
+    as_owner(table.owner, || with_settings(&ENTRY_SETTINGS, look_up));
+}
+
+/// Sorts out most texts of a former primary key, whose cast would fail and cost a scan of the table.
+fn may_fit(key: &str, types: &[Oid]) -> bool {
+    match *types {
+        [pg_sys::UUIDOID] => uuid::Uuid::try_parse(key).is_ok(),
+        [one] => greatest_number(one).is_none() || key.parse::<i64>().is_ok(),
+        _ => key.starts_with('[') || key.starts_with("sha256:"),
+    }
+}

@@ -1,0 +1,87 @@
+//! Follows the primary key of a recorded table, by which entries name their rows.
+//!
+//! A dropped key stays in force: the recording remembers its columns. A key ends when one of them is dropped or rewritten, or
+//! another key is added. The recording's description then seals a note, from which readers learn the former columns.
+
+use super::mapping;
+use crate::attachment::lapse::Lapse;
+use crate::attachment::{partitions, store};
+use crate::engines::audit::log::Log;
+use crate::engines::audit::reading::layout::EntryLayout;
+use crate::engines::audit::spec::{Recording, key_columns};
+use crate::error::{self, audit as errors};
+use crate::pg::catalog::{self, constraints, lookup, qualified_name, quote_ident};
+use pgrx::PgRelation;
+use pgrx::pg_sys::Oid;
+
+/// Brings `dropped_key` up to date after a statement. `former` has the numbers and names of the key's columns before it.
+pub fn remember(table: Oid, recording: &mut Recording, former: &[(i16, String)]) {
+    let mut columns = recording.dropped_key.clone();
+    if !former.is_empty() {
+        let names = former
+            .iter()
+            .map(|(number, name)| lookup::column_name(table, *number).unwrap_or(name.clone()));
+        columns = names.collect();
+    }
+    let lacks_column = columns
+        .iter()
+        .any(|name| lookup::column_number(table, name).is_none());
+    if constraints::primary_key(table).is_some() || lacks_column && !recording.erasable {
+        columns.clear();
+    }
+    if columns != recording.dropped_key {
+        recording.dropped_key = columns;
+        for mut attachment in store::attachments::<Recording>(table) {
+            attachment.spec = Box::new(recording.clone());
+            partitions::write(&attachment);
+        }
+    }
+}
+
+/// Refuses another key if an erasure could not find the entries under it, or not tell them from the older ones.
+pub fn require_erasable(table: &PgRelation, recording: &Recording) {
+    let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up) else {
+        return;
+    };
+    if !key_columns(table.oid()).is_empty() {
+        mapping::check(table, &log, recording);
+        mapping::check_lengths(table, &log, recording, &Default::default());
+    }
+    let layout = EntryLayout::new(log.clone(), vec![recording.mapping.clone()]);
+    // The start of a transaction can place an entry before the migration. A whole row still names its own person.
+    let is_dated =
+        layout.has_exact_times() || layout.time_column().is_some() && !recording.changes_only;
+    if !is_dated && log.has_entries() {
+        error::raise(errors::undated_key(&qualified_name(table), &log.name()));
+    }
+}
+
+/// Returns the current user's recorded tables that have lost their primary key.
+pub fn lapses() -> Vec<Lapse> {
+    let mut lapses = Vec::new();
+    for attachment in store::all::<Recording>() {
+        let table = &attachment.table;
+        let had_key = attachment
+            .typed::<Recording>()
+            .is_some_and(|one| one.erasable || !one.dropped_key.is_empty());
+        if !had_key || table.owner != catalog::current_user() || !table.primary_key().is_empty() {
+            continue;
+        }
+        let columns =
+            Vec::from_iter(key_columns(table.oid).iter().map(|name| quote_ident(name))).join(", ");
+        let add = format!("ALTER TABLE {} ADD PRIMARY KEY", table.name);
+        let (effect, hint) = match columns.is_empty() {
+            true => (
+                "its entries cannot name their rows",
+                "SELECT 'Add a primary key.'".to_owned(),
+            ),
+            false => ("its changes cannot be undone", format!("{add} ({columns})")),
+        };
+        lapses.push(Lapse {
+            object: table.name.to_string(),
+            detail: format!("the recorded table has lost its primary key, so {effect}"),
+            hint,
+        });
+    }
+    lapses
+}
