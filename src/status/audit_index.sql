@@ -1,13 +1,20 @@
--- Large logs in which audit_table_at reads every entry, because no B-tree begins with happened_at. Columns as in engines.sql.
+-- The indexes that a large log lacks, one in each row. Columns as in engines.sql.
 
-SELECT 'index', a.log, 'warn', 1::numeric, 'indexes',
-       format('audit_table_at reads all of about %s entries, because no index begins with happened_at', c.reltuples::bigint),
-       format('CREATE INDEX CONCURRENTLY ON %s (happened_at)', a.log)
-FROM pg_class c
-JOIN pg_attribute h ON (h.attrelid, h.attname, h.atttypid) = (c.oid, 'happened_at', 'timestamptz'::regtype),
-     format('%s.%I', c.relnamespace::regnamespace, c.relname) AS a (log)
-WHERE c.oid IN (SELECT table_id FROM @triggers@ t WHERE own_function = 'audit_append')
-  AND c.reltuples >= 100000 AND pg_has_role(c.relowner, 'USAGE')
+SELECT 'index', a.name, 'warn', 1::numeric, 'indexes', format(wanted.detail, l.reltuples::bigint),
+       format('CREATE INDEX CONCURRENTLY ON %s (%s)%s', a.name, wanted.columns, ' WHERE ' || wanted.predicate)
+FROM (SELECT table_id, spec FROM @triggers@ t WHERE own_function = 'audit_append' OFFSET 0) t
+JOIN pg_class l ON l.oid = t.table_id
+CROSS JOIN LATERAL (VALUES
+    (l.relname, 'happened_at', 'timestamptz'::regtype, NULL,
+     'audit_table_at reads all of about %s entries, because no index begins with happened_at'),
+    ((t.spec #>> '{side_tables,0}')::name, 'chain, sequence', 'text', 'erasure IS NOT NULL',
+     'after an erasure, each cut and each slice of verification reads up to %s seals, because no index finds the orders')
+) wanted (relation, columns, first_type, predicate, detail)
+JOIN pg_class c ON (c.relnamespace, c.relname) = (l.relnamespace, wanted.relation)
+JOIN pg_attribute f ON (f.attrelid, f.attname, f.atttypid) = (c.oid, split_part(wanted.columns, ',', 1), wanted.first_type),
+     format('%s.%I', c.relnamespace::regnamespace, c.relname) AS a (name)
+WHERE l.reltuples >= 100000 AND pg_has_role(l.relowner, 'USAGE')
   AND NOT EXISTS (SELECT FROM pg_index i JOIN pg_class x ON x.oid = i.indexrelid JOIN pg_am m ON m.oid = x.relam
-                  WHERE i.indrelid = c.oid AND i.indkey[0] = h.attnum AND i.indisvalid AND i.indpred IS NULL AND m.amname = 'btree')
-ORDER BY a.log;
+                  WHERE i.indrelid = c.oid AND i.indkey[0] = f.attnum AND i.indisvalid AND m.amname = 'btree'
+                    AND pg_get_expr(i.indpred, i.indrelid, true) IS NOT DISTINCT FROM wanted.predicate)
+ORDER BY a.name;

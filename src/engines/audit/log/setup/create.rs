@@ -330,6 +330,7 @@ fn create_side_tables(log: &Log) {
     let (seal, head, key_type) = (&log.seal, &log.head, log.key_type().sql());
     let [seal_name, head_name] = &log.spec.side_tables;
     let name = |table: &str, suffix: &str| quote_ident(&format!("{table}_{suffix}"));
+    let is_new = !exists(seal);
     catalog::run(&format!(
         "CREATE TABLE IF NOT EXISTS {seal} (
              chain text COLLATE \"C\" NOT NULL, sequence bigint NOT NULL, entry {key_type}, written_at timestamptz,
@@ -348,6 +349,12 @@ fn create_side_tables(log: &Log) {
             "CREATE INDEX IF NOT EXISTS {} ON {seal} USING gin (jsonb_path_query_array(personal, '$[*].person'))
                  WHERE personal IS NOT NULL",
             name(seal_name, "person_idx")
+        ));
+    }
+    // Finds the orders of a chain. To build it on existing seals would stop their writers, so `status()` offers it there.
+    if is_new {
+        catalog::run(&format!(
+            "CREATE INDEX ON {seal} (chain, sequence) WHERE erasure IS NOT NULL"
         ));
     }
     for table in [seal, head] {
