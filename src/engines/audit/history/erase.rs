@@ -3,16 +3,18 @@
 use super::reader::Reader;
 use super::record::Record;
 use super::{former_logs, spelling};
-use crate::engines::audit::log::removal::{erase::erase_subject, postponed};
+use crate::engines::audit::log::removal::subjects::Subjects;
+use crate::engines::audit::log::removal::{erase::erase_subjects, postponed};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, personal};
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::{access, recording};
 use crate::ordering::set_of;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// Returns the number of entries that lost their values, and of those that keep them. `log` limits this to one log.
@@ -43,19 +45,16 @@ pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
             access::warn_of_erasure(reader.log.table);
             continue;
         }
-        let waits = postponed::must_wait(&reader.log);
         let records = keys.iter().map(|key| Record::new(reader.clone(), key));
-        for record in records
+        let records = records
             .map(spelling::as_in_table)
-            .flat_map(spelling::as_in_log)
-        {
-            if waits {
-                postpone(&record);
-                continue;
-            }
-            let (erased, kept) = erase(&record);
-            sum = (sum.0 + erased, sum.1 + kept);
+            .flat_map(spelling::as_in_log);
+        if postponed::must_wait(&reader.log) {
+            records.for_each(|record| postpone(&record));
+            continue;
         }
+        let (erased, kept) = erase(reader, &Vec::from_iter(records));
+        sum = (sum.0 + erased, sum.1 + kept);
     }
     sum
 }
@@ -106,17 +105,26 @@ fn postpone(record: &Record) {
     }
 }
 
-fn erase(record: &Record) -> (i64, i64) {
-    let log = &record.reader.log;
+fn erase(reader: &Rc<Reader>, rows: &[Record]) -> (i64, i64) {
+    let log = &reader.log;
     seal::changing(log, || {
-        let own = own_entries(record);
-        let subjects = record.key.ids.iter().map(|id| personal::record(id));
-        let erased = subjects.map(|subject| erase_subject(log, &subject, Some(&own)));
-        let erased = erased.sum();
-        let kept = record
-            .changes()
-            .into_iter()
-            .filter(|change| change.old.is_some() || change.new.is_some());
+        let mut records = BTreeMap::new();
+        for row in rows {
+            let own = own_entries(row);
+            for id in &row.key.ids {
+                records.insert(personal::record(id), own.clone());
+            }
+        }
+        let is_of_table = &LoggedTable::of(reader.clone()).is_own;
+        let erased = erase_subjects(
+            log,
+            &Subjects::Chosen {
+                records,
+                is_of_table,
+            },
+        );
+        let changes = rows.iter().flat_map(Record::changes);
+        let kept = changes.filter(|change| change.old.is_some() || change.new.is_some());
         (erased, set_of(kept.map(|change| change.id)).len() as i64)
     })
 }

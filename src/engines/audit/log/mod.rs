@@ -39,7 +39,7 @@ use crate::text::holes;
 use columns::Bytes;
 use hash::{Hash, typed};
 use personal::{Erasable, PersonalColumn, Secret, ValueFormat, Values};
-use pgrx::pg_sys::{Oid, REGCLASSOID, TEXTOID};
+use pgrx::pg_sys::{Oid, REGCLASSOID, TEXTARRAYOID};
 use removal::pack;
 use sealing::lane;
 use std::cell::{Cell, OnceCell};
@@ -81,8 +81,8 @@ pub struct Log {
     pub is_attached: Cell<bool>,
     /// Reads the rows that a statement inserted.
     pub inserted: Statement,
-    /// Reads the row with a key.
-    pub by_key: Statement,
+    /// Reads the rows with some keys.
+    pub by_keys: Statement,
     pub last_note: Statement,
 }
 
@@ -279,12 +279,12 @@ impl Log {
             stamps: OnceCell::new(),
             is_attached: Cell::new(false),
             inserted: Statement::new(String::new(), &[]),
-            by_key: Statement::new(String::new(), &[]),
+            by_keys: Statement::new(String::new(), &[]),
             last_note: Statement::new(String::new(), &[]),
         };
         log.last_note = Statement::new(log.sql(statements::LAST_NOTE), &[]);
         log.inserted = Statement::new(log.sql(statements::INSERTED), &[]);
-        log.by_key = Statement::new(log.sql(statements::ENTRY), &[TEXTOID]);
+        log.by_keys = Statement::new(log.sql(statements::ENTRIES_BY_KEYS), &[TEXTARRAYOID]);
         log
     }
 

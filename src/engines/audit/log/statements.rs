@@ -4,9 +4,10 @@
 /// Reads the rows that a statement inserted.
 pub const INSERTED: &str = "SELECT <key>::text, <chain>, <values> FROM entries l";
 
-/// Reads the entry with key $1.
-pub const ENTRY: &str =
-    "SELECT <key>::text, <chain>, <values> FROM ONLY <log> l WHERE <key> = $1::<key_type>";
+/// Reads the entries with the keys $1, each with the index of its key.
+pub const ENTRIES_BY_KEYS: &str = "
+SELECT k.number - 1, <values> FROM unnest($1::<key_type>[]) WITH ORDINALITY k (id, number)
+LEFT JOIN LATERAL (SELECT * FROM ONLY <log> l WHERE <key> = k.id LIMIT 1) l ON true";
 
 pub const LAST_NOTE: &str = "SELECT max(sequence) FROM <seal> WHERE chain = '~notes'";
 
@@ -80,16 +81,15 @@ SELECT s.digest, s.personal::text, <values> FROM (
     ORDER BY s.written_at NULLS FIRST, s.sequence LIMIT 100) s,
 LATERAL (SELECT * FROM ONLY <log> l WHERE <key> = s.entry OFFSET 0) l";
 
-/// Locks the seals with values of person $1.
+/// Locks the seals of the chains $1 with the numbers $2, in this order. Returns each with its index in the arrays.
 pub const LOCK_PERSONAL: &str = "
-SELECT chain, sequence, entry::text, personal::text FROM <seal>
-WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? $1
-ORDER BY chain, sequence FOR NO KEY UPDATE";
+SELECT k.number - 1, s.personal::text FROM unnest($1, $2) WITH ORDINALITY k (chain, sequence, number),
+LATERAL (SELECT personal FROM <seal> WHERE chain = k.chain AND sequence = k.sequence FOR NO KEY UPDATE) s";
 
-pub const FIND_PERSONAL: &str = "SELECT 1 FROM <seal> WHERE personal IS NOT NULL AND jsonb_path_query_array(personal, '$[*].person') ? $1";
-
-pub const STORE_PERSONAL: &str =
-    "UPDATE <seal> SET personal = $3::jsonb WHERE chain = $1 AND sequence = $2";
+/// Gives these seals the secrets $3. A NULL leaves its seal alone.
+pub const STORE_PERSONAL: &str = "
+UPDATE <seal> s SET personal = k.personal::jsonb FROM unnest($1, $2, $3) k (chain, sequence, personal)
+WHERE s.chain = k.chain AND s.sequence = k.sequence AND k.personal IS NOT NULL";
 
 /// Reads the row of chain $1 that has seal $2 and the next 1,000, with their entries.
 pub const EXPORT: &str = "

@@ -4,13 +4,14 @@ use super::logged_table::{DatedColumn, LoggedTable, NOW};
 use crate::attachment::table::Table;
 use crate::engines::audit::history::order;
 use crate::engines::audit::log::personal;
-use crate::engines::audit::log::removal::erase::erase_subject;
+use crate::engines::audit::log::removal::erase::erase_subjects;
+use crate::engines::audit::log::removal::subjects::Subjects;
 use crate::engines::audit::log::{ENTRY_SETTINGS, KeyType};
 use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::{self, Image};
 use crate::engines::audit::recording::entry_sql::hashed_if;
 use crate::engines::audit::source::Source;
-use crate::ordering::OrderBy;
+use crate::ordering::{OrderBy, map_of};
 use crate::pg::catalog::{self, Required, operators, quote_ident};
 use crate::pg::context::{preferring_indexes, with_settings};
 use crate::pg::owner_rights::as_owner;
@@ -193,10 +194,14 @@ pub fn erase(logged: &LoggedTable, rows: &BTreeMap<String, BTreeSet<String>>) ->
     let log = &logged.layout.log;
     as_owner(logged.role, || {
         catalog::require_owner(&catalog::open(log.table));
-        let erased = rows
+        let records = rows
             .iter()
-            .map(|(key, entries)| erase_subject(log, &personal::record(key), Some(entries)))
-            .sum();
+            .map(|(key, entries)| (personal::record(key), entries.clone()));
+        let chosen = Subjects::Chosen {
+            records: map_of(records),
+            is_of_table: &logged.is_own,
+        };
+        let erased = erase_subjects(log, &chosen);
         let kept = format!(
             "SELECT count(*) FROM ONLY {} l WHERE {} = ANY ($1::{}[]) AND ({})",
             log.name(),

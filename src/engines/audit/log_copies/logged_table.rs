@@ -81,7 +81,7 @@ impl LoggedTable {
         logged
     }
 
-    pub(super) fn of(reader: Rc<Reader>) -> LoggedTable {
+    pub fn of(reader: Rc<Reader>) -> LoggedTable {
         LoggedTable::new(reader.layout.clone(), KnownBy::Recording(reader), NOW)
     }
 

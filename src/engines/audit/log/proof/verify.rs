@@ -111,7 +111,7 @@ fn has_chain(log: &Log, chain: &str) -> bool {
     !log.owner_switch()
         .run(|| catalog::values::<bool>(&sql, &[lane::with_lanes(chain).into()]))
         .is_empty()
-        || unsealed::portions(log.table, None)
+        || unsealed::portions(log.table)
             .flatten()
             .any(|item| item.chain == chain)
 }
@@ -243,7 +243,7 @@ fn links(log: &Log, scope: &Scope, cuts: &Cuts, matched: &mut Matched) -> Vec<Fa
             .map(|(name, head)| (Some(head), start(name))),
     );
     let waiting = Vec::from_iter(
-        unsealed::portions(log.table, None)
+        unsealed::portions(log.table)
             .flatten()
             .filter(|item| item.order.is_some()),
     );

@@ -1,102 +1,121 @@
-//! Erases a person or a record from logs. The values and their salts are deleted. The commitments stay, so every hash
-//! still verifies, and without the salts they reveal nothing. A sealed order records what was erased.
+//! Erases a person or records from a log. The values and their salts are deleted. The commitments stay, so every hash
+//! still verifies, and without the salts they reveal nothing. One sealed order in each lane records what was erased.
+//!
+//! Each statement serves a portion of entries. Only the seals of these entries are locked.
 
+use super::subjects::{FoundSeal, Subjects};
 use crate::attachment::argument;
-use crate::engines::audit::log::note;
-use crate::engines::audit::log::personal::{Secret, Values, erase};
+use crate::engines::audit::log::personal::{self, Secret, Values};
 use crate::engines::audit::log::proof::chain::Order;
 use crate::engines::audit::log::sealing::seal;
-use crate::engines::audit::log::sealing::unsealed;
-use crate::engines::audit::log::statements;
-use crate::engines::audit::log::{Log, Row};
+use crate::engines::audit::log::sealing::unsealed::{self, Item, PORTION};
+use crate::engines::audit::log::{Log, note, statements};
 use crate::error;
-use crate::pg::catalog::{Required, quote_ident, quote_literal};
-use crate::pg::context::message_start;
-use crate::pg::rows::record::Record;
-use crate::pg::transaction::latest_snapshot;
-use pgrx::datum::DatumWithOid;
+use crate::pg::catalog::{quote_ident, quote_literal, written};
+use crate::pg::context::{message_start, with_settings};
+use crate::pg::statement::each_row;
+use crate::pg::transaction::{self, latest_snapshot};
 use pgrx::pg_sys::{Oid, TimestampTz};
 use pgrx::prelude::*;
-use pgrx::spi::{self, SpiHeapTupleData};
 use std::cell::Cell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::ffi::CStr;
 use std::rc::Rc;
 
-/// The keys of the entries to which an erasure is limited, if it is.
-type Only<'a> = Option<&'a BTreeSet<String>>;
+/// With any other plan, each portion would read the whole log or all seals.
+const BY_INDEX: [(&CStr, &str); 4] = [
+    (c"enable_seqscan", "off"),
+    (c"enable_hashjoin", "off"),
+    (c"enable_mergejoin", "off"),
+    (c"jit", "off"),
+];
 
-fn is_among(entry: &Option<String>, only: Only) -> bool {
-    only.is_none_or(|only| entry.as_ref().is_some_and(|entry| only.contains(entry)))
+/// An entry from which a subject is to be erased.
+struct ErasedEntry {
+    id: String,
+    subject: String,
+    secrets: Vec<Secret>,
 }
 
-/// Erases a person or a record from sealed and unsealed entries, and returns their number.
-pub fn erase_subject(log: &Log, subject: &str, only: Only) -> i64 {
+impl ErasedEntry {
+    fn of(subjects: &Subjects, id: &str, secrets: &[Secret]) -> Option<ErasedEntry> {
+        Some(ErasedEntry {
+            subject: subjects.of_entry(id, secrets)?,
+            id: id.to_owned(),
+            secrets: secrets.to_vec(),
+        })
+    }
+}
+
+/// Erases the subjects from sealed and unsealed entries, and returns the number of these.
+pub fn erase_subjects(log: &Log, subjects: &Subjects) -> i64 {
+    // Statements can lock rows only in a transaction that has an id.
+    transaction::current();
     seal::changing(log, || {
-        erase_sealed(log, subject, only) + erase_unsealed(log, subject, only)
+        with_settings(&BY_INDEX, || {
+            erase_sealed(log, subjects) + erase_unsealed(log, subjects)
+        })
     })
 }
 
-/// Erases the person from the entries that are sealed, and has the orders sealed.
-fn erase_sealed(log: &Log, person: &str, only: Only) -> i64 {
-    let store = log.sql(statements::STORE_PERSONAL);
-    let found = write(
-        &log.sql(statements::LOCK_PERSONAL),
-        &[person.into()],
-        |row| {
-            Ok((
-                row.required::<String>(1)?,
-                row.required::<i64>(2)?,
-                row.get::<String>(3)?,
-                row.get::<String>(4)?,
-            ))
-        },
-    );
-    let (found, others): (Vec<_>, Vec<_>) = found
-        .into_iter()
-        .partition(|(_, _, entry, _)| is_among(entry, only));
-    let mut orders: BTreeMap<String, Order> = BTreeMap::new();
-    let count = found.len() as i64;
-    if count > 0 {
-        warn_of_hold(log);
+/// Erases the subjects from the entries that are sealed, and has the orders sealed.
+fn erase_sealed(log: &Log, subjects: &Subjects) -> i64 {
+    let visible = subjects.seals(log);
+    let mut chosen = Vec::from_iter(&visible);
+    chosen.retain(|seal| subjects.includes(&seal.subject, &seal.entry));
+    chosen.dedup_by(|one, other| one.chain == other.chain && one.sequence == other.sequence);
+    let mut orders = BTreeMap::new();
+    for portion in chosen.chunks(PORTION) {
+        erase_portion(log, subjects, portion, &mut orders);
     }
-    for (chain, sequence, entry, secrets) in found {
-        let mut secrets = Secret::list(secrets);
-        let before = secrets.clone();
-        erase_entry(log, entry.as_deref(), &mut secrets, person);
-        let gone = secrets
-            .iter()
-            .zip(&before)
-            .filter(|(after, before)| after != before);
-        let gone = gone
-            .filter_map(|(after, _)| after.commitment.clone())
-            .collect();
-        write(
-            &store,
-            &[
-                chain.as_str().into(),
-                sequence.into(),
-                argument::write(&secrets).into(),
-            ],
-            |_| Ok(()),
-        );
-        let order = orders.entry(chain).or_insert_with(|| Order {
+    if latest_snapshot::is_needed() && subjects.has_newer_entry(log, &visible) {
+        error::raise(error::audit::conflict(&log.name()));
+    }
+    let mut count = 0;
+    for (lane, order) in orders {
+        warn_of_hold(log);
+        count += order.erased.len() as i64;
+        seal::later(log, [seal::text_item(log, lane, argument::write(&order))]);
+    }
+    count
+}
+
+/// Locks the seals, erases their entries, and adds the commitments to the order of each lane.
+fn erase_portion<'a>(
+    log: &Log,
+    subjects: &Subjects,
+    seals: &[&'a FoundSeal],
+    orders: &mut BTreeMap<&'a str, Order>,
+) {
+    let chains = Vec::from_iter(seals.iter().map(|seal| seal.chain.as_str()));
+    let sequences = Vec::from_iter(seals.iter().map(|seal| seal.sequence));
+    let mut arguments = vec![chains.into(), sequences.into()];
+    let mut locked = Vec::new();
+    let mut entries = Vec::new();
+    each_row(&log.sql(statements::LOCK_PERSONAL), &arguments, |row| {
+        let index = row.required::<i64>(1) as usize;
+        let secrets = Secret::list(row.get(2));
+        // The lock may have waited for a transaction that erased the same values.
+        if let Some(entry) = ErasedEntry::of(subjects, &seals[index].entry, &secrets) {
+            entries.push(entry);
+            locked.push((index, secrets));
+        }
+    });
+    erase_values(log, &mut entries);
+    let mut texts = vec![None; seals.len()];
+    for ((index, before), entry) in locked.into_iter().zip(entries) {
+        texts[index] = Some(argument::write(&entry.secrets));
+        let pairs = entry.secrets.into_iter().zip(before);
+        let changed = pairs.filter(|(after, before)| after != before);
+        let gone = changed.filter_map(|(after, _)| after.commitment).collect();
+        let order = orders.entry(&seals[index].chain).or_insert_with(|| Order {
             by: note::role(),
             erased: BTreeMap::new(),
         });
-        order.erased.insert(sequence, gone);
+        order.erased.insert(seals[index].sequence, gone);
     }
-    // The transaction's snapshot hides entries that were committed after it began.
-    let left = || latest_snapshot::execute(&log.sql(statements::FIND_PERSONAL), &[person.into()]);
-    if latest_snapshot::is_needed() && Spi::connect_mut(|_| left()) > others.len() {
-        error::raise(error::audit::conflict(&log.name()));
-    }
-    seal::later(
-        log,
-        orders
-            .into_iter()
-            .map(|(chain, order)| seal::text_item(log, &chain, argument::write(&order))),
-    );
-    count
+    arguments.push(texts.into());
+    written::<bool>(&log.sql(statements::STORE_PERSONAL), &arguments);
 }
 
 /// Warns that a log on hold loses values, once for each message of the client.
@@ -113,73 +132,73 @@ fn warn_of_hold(log: &Log) {
     }
 }
 
-/// Erases the person from the entries that this transaction wrote. Nothing of the person was sealed, so they need no
-/// order.
-pub fn erase_unsealed(log: &Log, person: &str, only: Only) -> i64 {
-    let named = unsealed::portions(log.table, Some(person)).flatten();
+/// Erases the subjects from the entries that this transaction wrote. Nothing of these was sealed, so they need no order.
+pub fn erase_unsealed(log: &Log, subjects: &Subjects) -> i64 {
     let mut count = 0;
-    for mut item in named
-        .filter(|item| is_among(&item.entry, only))
-        .map(Rc::unwrap_or_clone)
-    {
-        let left = erase_entry(log, item.entry.as_deref(), &mut item.secrets, person);
-        item.secrets.retain(|secret| secret.salt.is_some());
-        if let Some(values) = left {
-            item.digest = log.digest(&values, &item.secrets);
+    for items in unsealed::portions_naming(log.table, &subjects.names()) {
+        for portion in items.chunks(PORTION) {
+            count += erase_items(log, subjects, portion);
         }
-        unsealed::replace(item);
-        count += 1;
     }
     count
 }
 
-/// Takes the person's values out of an entry. Returns what is left of it.
-fn erase_entry(
-    log: &Log,
-    entry: Option<&str>,
-    secrets: &mut [Secret],
-    person: &str,
-) -> Option<Values<'static>> {
-    let read = || {
-        let mut found = None;
-        let read = |row: &Record| {
-            let values = Row::read(log, row, 1).values.into_iter();
-            found = Some(
-                values
-                    .map(|value| Some(value?.into_owned().into()))
-                    .collect(),
-            );
-        };
-        Spi::connect_mut(|client| log.by_key.each(client, &[entry.into()], read));
-        found
-    };
-    let values = read().unwrap_or_default();
-    let changes = erase(&log.columns, &values, secrets, person);
-    if changes.is_empty() {
-        return None;
+fn erase_items(log: &Log, subjects: &Subjects, candidates: &[Rc<Item>]) -> i64 {
+    let mut items = Vec::new();
+    let mut entries = Vec::new();
+    for item in candidates {
+        if let Some(id) = &item.entry
+            && let Some(entry) = ErasedEntry::of(subjects, id, &item.secrets)
+        {
+            items.push(Item::clone(item));
+            entries.push(entry);
+        }
     }
-    let set = changes.iter().map(|(column, value)| {
-        let value = value.as_deref().map_or("NULL".to_owned(), quote_literal);
-        format!("{} = {value}", quote_ident(column))
+    erase_values(log, &mut entries);
+    each_entry(log, &mut entries, |index, entry, values| {
+        let item = &mut items[index];
+        item.secrets = std::mem::take(&mut entry.secrets);
+        item.secrets.retain(|secret| secret.salt.is_some());
+        item.digest = log.digest(values, &item.secrets);
     });
-    let update = format!(
-        "UPDATE ONLY {} l SET {} WHERE {} = $1::{}",
-        log.name(),
-        set.collect::<Vec<_>>().join(", "),
-        log.key(),
-        log.key_type().sql(),
-    );
-    write(&update, &[entry.into()], |_| Ok(()));
-    read()
+    items.into_iter().for_each(unsealed::replace);
+    entries.len() as i64
 }
 
-fn write<T>(
-    sql: &str,
-    arguments: &[DatumWithOid],
-    read: impl FnMut(SpiHeapTupleData) -> spi::Result<T>,
-) -> Vec<T> {
-    let rows = Spi::connect_mut(|client| -> spi::Result<Vec<T>> {
-        client.update(sql, None, arguments)?.map(read).collect()
+/// Takes each subject's values out of its entry, and their salts out of the secrets. Entries that change alike share an UPDATE.
+fn erase_values(log: &Log, entries: &mut [ErasedEntry]) {
+    let mut groups = BTreeMap::<_, Vec<String>>::new();
+    each_entry(log, entries, |_, entry, values| {
+        let changes = personal::erase(&log.columns, values, &mut entry.secrets, &entry.subject);
+        if !changes.is_empty() {
+            groups.entry(changes).or_default().push(entry.id.clone());
+        }
     });
-    rows.unwrap_or_else(|failure| error::spi(failure))
+    for (changes, ids) in groups {
+        let set = changes.iter().map(|(column, value)| {
+            let value = value.as_deref().map_or("NULL".to_owned(), quote_literal);
+            format!("{} = {value}", quote_ident(column))
+        });
+        let update = format!(
+            "UPDATE ONLY {} l SET {} WHERE {} = ANY ($1::{}[])",
+            log.name(),
+            Vec::from_iter(set).join(", "),
+            log.key(),
+            log.key_type().sql(),
+        );
+        written::<bool>(&update, &[ids.into()]);
+    }
+}
+
+/// Passes each entry to `read`, with its index and its present values. An entry that is gone has only NULLs.
+fn each_entry(
+    log: &Log,
+    entries: &mut [ErasedEntry],
+    mut read: impl FnMut(usize, &mut ErasedEntry, &Values),
+) {
+    let ids = Vec::from_iter(entries.iter().map(|entry| entry.id.clone()));
+    log.by_keys.read(&[ids.into()], |row| {
+        let index = row.required::<i64>(1) as usize;
+        read(index, &mut entries[index], &log.values(row, 2));
+    });
 }

@@ -1,7 +1,8 @@
 //! Erases an account or an actor from several logs.
 
-use super::erase::erase_subject;
+use super::erase::erase_subjects;
 use super::postponed;
+use super::subjects::Subjects;
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, table_name};
 use crate::pg::catalog;
@@ -21,7 +22,7 @@ pub fn erase_from(logs: Vec<Oid>, person: &str) -> Vec<(String, i64)> {
             let log = Log::open(table);
             let entries = match log.spec.erasable.is_empty() {
                 true => 0,
-                false => erase_subject(&log, person, None),
+                false => erase_subjects(&log, &Subjects::Everywhere(person)),
             };
             (log.name(), entries)
         });

@@ -5,3 +5,4 @@ pub mod erase;
 pub mod everywhere;
 pub mod pack;
 pub mod postponed;
+pub mod subjects;

@@ -1,6 +1,7 @@
 //! Keeps the erasures that a log with `on_hold = wait` puts off, and carries them out after its hold.
 
-use super::erase::erase_subject;
+use super::erase::erase_subjects;
+use super::subjects::Subjects;
 use crate::engines::audit::access;
 use crate::engines::audit::log::options::ON_HOLD;
 use crate::engines::audit::log::{Log, note};
@@ -9,7 +10,7 @@ use crate::pg::catalog::{self, Required, written};
 use crate::pg::claims;
 use crate::{error, state};
 use pgrx::pg_sys::Oid;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 const TABLE: &str = "postponed_erasure";
 
@@ -56,18 +57,36 @@ pub fn carry_out() {
                 Ok((row.required::<String>(1)?, row.get::<Vec<String>>(2)?))
             })
         };
-        let mut done = Vec::new();
-        for (subject, entries) in state::as_owner_of(TABLE, read).unwrap_or_default() {
+        let mut next = state::as_owner_of(TABLE, read).unwrap_or_default();
+        let done = Vec::from_iter(next.iter().map(|(subject, _)| subject.clone()));
+        if let Ok(log) = Log::look_up(table) {
             // The owner of the database can write these rows. In another owner's log, that role may only erase accounts.
-            if let Ok(log) = Log::look_up(table)
-                && (access::owns(table) || claims::uuid(&subject).is_some())
-            {
-                erase_subject(&log, &subject, entries.map(set_of).as_ref());
-            }
-            done.push(subject);
+            next.retain(|(subject, _)| access::owns(table) || claims::uuid(subject).is_some());
+            erase_all(&log, next);
         }
         state::as_owner_of(TABLE, || {
             written::<bool>(DONE, &[table.into(), done.into()])
         });
     }
+}
+
+/// Erases each person from all entries, and then the records together.
+fn erase_all(log: &Log, postponed: Vec<(String, Option<Vec<String>>)>) {
+    let mut records = BTreeMap::new();
+    for (subject, entries) in postponed {
+        if let Some(entries) = entries {
+            records.insert(subject, set_of(entries));
+        } else {
+            erase_subjects(log, &Subjects::Everywhere(&subject));
+        }
+    }
+    // These entries were chosen during the hold, so no newer one belongs to them.
+    let is_of_table = "false";
+    erase_subjects(
+        log,
+        &Subjects::Chosen {
+            records,
+            is_of_table,
+        },
+    );
 }

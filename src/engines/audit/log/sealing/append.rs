@@ -4,6 +4,7 @@ use super::{seal, stamps, unsealed};
 use crate::attachment::trigger;
 use crate::engines::audit::log::personal::Erasable;
 use crate::engines::audit::log::removal::erase;
+use crate::engines::audit::log::removal::subjects::Subjects;
 use crate::engines::audit::log::{Log, Row, UTF8_CLIENT};
 use crate::pg::context::with_settings;
 use crate::pg::direct::direct_insert::DirectInsert;
@@ -30,7 +31,9 @@ pub fn seal_rows(log: &Log, erasable: &Erasable, each_row: impl FnOnce(&mut dyn 
     });
     seal::later(log, items);
     for person in named {
-        seal::changing(log, || erase::erase_unsealed(log, person, None));
+        seal::changing(log, || {
+            erase::erase_unsealed(log, &Subjects::Everywhere(person))
+        });
     }
 }
 

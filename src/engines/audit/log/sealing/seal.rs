@@ -152,7 +152,7 @@ fn begin() {
 pub fn seal_waiting(log: &Log) {
     begin();
     sealing(log, unsealed::wanted(log.table), |heads| {
-        for item in unsealed::portions(log.table, None).flatten() {
+        for item in unsealed::portions(log.table).flatten() {
             heads.append(&item, Some(transaction::start()));
         }
     });

@@ -8,6 +8,7 @@ use crate::attachment::argument;
 use crate::engines::audit::log::hash::Hash;
 use crate::engines::audit::log::personal::Secret;
 use crate::error;
+use crate::ordering::set_of;
 use crate::pg::rows::spool::{self, Extent, Spool};
 use crate::pg::transaction;
 use pgrx::pg_sys::{Oid, TransactionId};
@@ -46,8 +47,9 @@ impl Item {
         }
     }
 
-    pub fn names(&self, person: &str) -> bool {
-        self.secrets.iter().any(|secret| secret.is_of(person))
+    fn hashes(&self) -> impl Iterator<Item = u32> {
+        let secrets = self.secrets.iter();
+        secrets.filter_map(|secret| secret.person.as_deref().map(short_hash))
     }
 }
 
@@ -144,11 +146,7 @@ impl Noted {
             let mut people = BTreeSet::new();
             for (_, item) in self.items.drain(..PORTION) {
                 item.add_to(self.chains.entry(item.log).or_default());
-                people.extend(
-                    item.secrets
-                        .iter()
-                        .filter_map(|secret| secret.person.as_deref().map(short_hash)),
-                );
+                people.extend(item.hashes());
             }
             self.spilled.push(Spilled {
                 extent,
@@ -163,14 +161,13 @@ impl Noted {
         own.map(|(_, length)| *length).max().unwrap_or(0)
     }
 
-    /// Returns the log's items in a spilled portion, or behind the last one.
-    fn portion(&self, number: usize, log: Oid, person: Option<&str>) -> Vec<Rc<Item>> {
+    /// Returns the log's items in a spilled portion, or behind the last one. `wanted` keeps those that name a subject with
+    /// one of these sorted hashes.
+    fn portion(&self, number: usize, log: Oid, wanted: Option<&[u32]>) -> Vec<Rc<Item>> {
         let items = match self.spilled.get(number).zip(self.spool.as_ref()) {
             None => &self.items,
             Some((spilled, _))
-                if person.is_some_and(|person| {
-                    spilled.people.binary_search(&short_hash(person)).is_err()
-                }) =>
+                if wanted.is_some_and(|wanted| !overlap(wanted, &spilled.people)) =>
             {
                 return Vec::new();
             }
@@ -190,7 +187,9 @@ impl Noted {
         standing(items.get(start..).unwrap_or_default())
             .filter(|item| item.log == log)
             .map(|item| latest(item).unwrap_or(item))
-            .filter(|item| person.is_none_or(|person| item.names(person)))
+            .filter(|item| {
+                wanted.is_none_or(|wanted| item.hashes().any(|hash| overlap(&[hash], wanted)))
+            })
             .cloned()
             .collect()
     }
@@ -202,6 +201,14 @@ fn insert_sorted<T: Ord>(set: &mut Vec<T>, value: T) {
     }
 }
 
+/// Checks whether two sorted lists share a value.
+fn overlap(one: &[u32], other: &[u32]) -> bool {
+    if one.len() > other.len() {
+        return overlap(other, one);
+    }
+    one.iter().any(|hash| other.binary_search(hash).is_ok())
+}
+
 fn short_hash(person: &str) -> u32 {
     FxBuildHasher.hash_one(person) as u32
 }
@@ -211,11 +218,17 @@ pub fn logs() -> Vec<u32> {
     read(|noted| noted.logs.clone())
 }
 
-/// Returns the items of a log that still have to be sealed, in their order; those that name `person` if there is one.
-pub fn portions(log: Oid, person: Option<&str>) -> impl Iterator<Item = Vec<Rc<Item>>> {
+/// Returns the items of a log that still have to be sealed, in their order.
+pub fn portions(log: Oid) -> impl Iterator<Item = Vec<Rc<Item>>> {
     let numbers = 0..=read(|noted| noted.spilled.len());
-    let portions = numbers.map(move |number| read(|noted| noted.portion(number, log, person)));
-    portions.filter(|items| !items.is_empty())
+    numbers.map(move |number| read(|noted| noted.portion(number, log, None)))
+}
+
+/// As [`portions`], with the items that name one of the subjects. Rarely, another item is among them.
+pub fn portions_naming(log: Oid, subjects: &[&str]) -> impl Iterator<Item = Vec<Rc<Item>>> {
+    let hashes = Vec::from_iter(set_of(subjects.iter().copied().map(short_hash)));
+    let numbers = 0..=read(|noted| noted.spilled.len());
+    numbers.map(move |number| read(|noted| noted.portion(number, log, Some(&hashes))))
 }
 
 /// Returns the chains of the log's items.
@@ -237,7 +250,7 @@ pub fn wanted(log: Oid) -> Wanted {
 
 /// Returns the log's entries that wait for their seals, by key.
 pub fn entries(log: Oid) -> FxHashMap<String, Rc<Item>> {
-    portions(log, None)
+    portions(log)
         .flatten()
         .filter_map(|item| Some((item.entry.clone()?, item)))
         .collect()
