@@ -76,6 +76,9 @@ errors! {
     no_note(id: &str) ERRCODE_WARNING,
         "no erasure of person {id} is noted, so rows behind deleted parents are not found",
         "Pass texts of the person to find such rows.";
+    deleted_together(id: &str, tables: &str) ERRCODE_WARNING,
+        "rows of {tables} were deleted in the transaction of person {id} and keep their values in the log; they may be other people's",
+        "Read their entries, and call community_core.erase_audit_record for each row that was this person's.";
     rows_of_several(table: &str, column: &str) ERRCODE_WARNING,
         "table {table} has rows of one of several people who were erased together",
         "Delete its rows whose column \"{column}\" names a deleted parent.";

@@ -22,6 +22,8 @@ pub struct ErasureNote {
     pub people: Oid,
     pub id: String,
     pub row_stays: bool,
+    /// The start of the transaction that wrote the note last.
+    pub erased_at: TimestampWithTimeZone,
     pub parents: FoundKeys,
     /// Keys that belong to one of several people who shared a search.
     pub shared: FoundKeys,
@@ -38,7 +40,7 @@ struct StoredKeys {
 }
 
 const READ: &str = "
-SELECT people::oid, id, row_stays, coalesce(searched_at, erased_at) - interval '1 day', tables::oid[], keys::text
+SELECT people::oid, id, row_stays, coalesce(searched_at, erased_at) - interval '1 day', tables::oid[], keys::text, erased_at
 FROM community_state.erasure WHERE $1::oid IS NULL OR (people::oid, id) = ($1, $2) ORDER BY 1, 4";
 
 const WRITE: &str = "
@@ -135,6 +137,7 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
                 id: row.required(2)?,
                 row_stays: row.required(3)?,
                 since: row.required(4)?,
+                erased_at: row.required(7)?,
                 parents,
                 shared,
             })

@@ -1,6 +1,7 @@
 //! Counts the entries that still have something of a person. It finds their rows as an erasure does, but through every column
 //! that can name the person, and in recordings that are not erasable too.
 
+use super::deleted_together;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::{Recorded, Source};
@@ -8,6 +9,7 @@ use crate::engines::person::erasure::attribution::{Attribution, Holder};
 use crate::engines::person::erasure::discovery::{Discovery, Reason};
 use crate::engines::person::erasure::found::{FoundKeys, KeyOrigin};
 use crate::engines::person::erasure::logged_rows::{RowHistory, RowStatus};
+use crate::engines::person::erasure::notes::ErasureNote;
 use crate::engines::person::map::column_names::refers_to;
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::link::Link;
@@ -19,7 +21,7 @@ use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The table, the column, the kind of place, and the number of rows.
 pub type Finding = (String, String, String, i64);
@@ -33,11 +35,28 @@ pub struct SearchedLog {
     pub text_tests: Vec<(String, String)>,
 }
 
+impl SearchedLog {
+    fn as_reader<T>(&self, work: impl FnOnce() -> T) -> T {
+        match self.owner {
+            Some(owner) => as_owner(owner, work),
+            None => work(),
+        }
+    }
+
+    /// Returns those of the recordings that have entries in this log.
+    fn own<'a>(&self, recorded: &'a [(Name, LoggedTable)]) -> Vec<&'a (Name, LoggedTable)> {
+        let all = recorded.iter();
+        all.filter(|(_, logged)| logged.log().oid == self.table.oid)
+            .collect()
+    }
+}
+
 pub struct LogSearch<'a> {
     pub people: Table,
     pub id: String,
     pub links: &'a [Link],
     pub noted: FoundKeys,
+    pub note: Option<ErasureNote>,
     pub logs: &'a [SearchedLog],
 }
 
@@ -98,28 +117,47 @@ impl LogSearch<'_> {
         });
         discovery.descend(values);
         warn_of_unknown_owners(&discovery);
+        self.warn_of_deleted_together(&recorded);
         let mut tally = Tally::default();
         self.count_rows(&discovery, values, &mut tally);
         for log in self.logs {
-            let own = Vec::from_iter(
-                recorded
-                    .iter()
-                    .filter(|(_, logged)| logged.log().oid == log.table.oid),
-            );
-            let mut count = || {
+            let own = log.own(&recorded);
+            log.as_reader(|| {
                 self.count_single_entries(log, &own, values, &mut tally);
                 self.count_by_column_names(log, &own, &mut tally);
-            };
-            match log.owner {
-                Some(owner) => as_owner(owner, count),
-                None => count(),
-            }
+            });
         }
         tally
             .counts
             .into_iter()
             .map(|([table, column, kind], count)| (table, column, kind, count))
             .collect()
+    }
+
+    fn warn_of_deleted_together(&self, recorded: &[(Name, LoggedTable)]) {
+        // An erasure that waits for the end of a hold has left all values on purpose.
+        if self.note.iter().any(|note| !note.since.is_finite()) {
+            return;
+        }
+        // `erase_person` moves the time of the note, so the person's own entry counts too.
+        let mut starts = Vec::from_iter(self.note.iter().map(|note| note.erased_at));
+        for log in self.logs {
+            for (name, logged) in log.own(recorded) {
+                if *name == self.people.name {
+                    starts.extend(
+                        log.as_reader(|| deleted_together::time_of_deletion(logged, &self.id)),
+                    );
+                }
+            }
+        }
+        let mut tables = BTreeSet::new();
+        for log in self.logs {
+            tables.extend(log.as_reader(|| deleted_together::tables(&log.own(recorded), &starts)));
+        }
+        if !tables.is_empty() {
+            errors::deleted_together(&self.id, &Vec::from_iter(tables).join(", "))
+                .report(pgrx::PgLogLevel::WARNING);
+        }
     }
 
     /// Counts the entries with values of each row that ever named the person.

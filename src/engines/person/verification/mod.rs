@@ -1,5 +1,6 @@
 //! Searches the data for what is left of a person. It counts with the caller's rights.
 
+mod deleted_together;
 mod logs;
 
 use self::logs::{Finding, LogSearch, SearchedLog};
@@ -64,9 +65,8 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
     let person = export::person_of(people, id);
     let pattern = pattern(texts);
     let (logs, tables) = readable_tables();
-    let noted = notes::read(Some((people, &person.ids.concat())))
-        .pop()
-        .map(|note| note.parents);
+    let note = notes::read(Some((people, &person.ids.concat()))).pop();
+    let noted = note.as_ref().map(|note| note.parents.clone());
     let (links, values) = columns(people, &person, noted.as_ref());
     let mut search = RemainsSearch {
         person,
@@ -84,6 +84,7 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
         id: search.person.ids.concat(),
         links: &search.links,
         noted: noted.unwrap_or_default(),
+        note,
         logs: &logs,
     };
     let locked = Vec::from_iter(logs.iter().map(|log| log.table.oid));

@@ -1,0 +1,48 @@
+//! Finds the tables that lost rows in a person's transaction, and whose entries keep the values. This needs no link, so it
+//! finds what the map lacks. It is a lead and no proof: the transaction may also have deleted other people's rows.
+
+use crate::engines::audit::log_copies::Source;
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::{self, quote_literal};
+use pgrx::datum::TimestampWithTimeZone;
+
+const DELETIONS: &str =
+    "FROM ONLY <log> l WHERE coalesce(<operation>::text = 'DELETE', <new> IS NULL)";
+
+/// Returns the start of the last transaction that deleted the person's row.
+pub fn time_of_deletion(people: &LoggedTable, id: &str) -> Option<TimestampWithTimeZone> {
+    let layout = &people.layout;
+    let deletions = layout.sql(&format!("SELECT max(<time>) {DELETIONS}"));
+    let sql = format!(
+        "{deletions} AND {} AND {}",
+        layout.is_among(Source::Key),
+        people.is_own
+    );
+    catalog::values(&sql, &[people.spellings(id).into()]).pop()
+}
+
+/// Returns the tables of one log that keep values of rows which a transaction with one of these starts has deleted.
+pub fn tables(recorded: &[&(Name, LoggedTable)], starts: &[TimestampWithTimeZone]) -> Vec<String> {
+    let mut found = Vec::new();
+    for alike in
+        recorded.chunk_by(|(_, one), (_, other)| one.layout.mappings == other.layout.mappings)
+    {
+        let (_, first) = alike[0];
+        let names = alike.iter().map(|(name, logged)| {
+            format!(
+                "WHEN {} THEN {} ",
+                logged.is_own,
+                quote_literal(&name.to_string())
+            )
+        });
+        let kept = format!("{DELETIONS} AND <time> = ANY ($1) AND <old> IS NOT NULL");
+        let sql = format!(
+            "SELECT DISTINCT CASE {} END {}",
+            String::from_iter(names),
+            first.layout.sql(&kept)
+        );
+        found.extend(catalog::values::<String>(&sql, &[starts.to_vec().into()]));
+    }
+    found
+}
