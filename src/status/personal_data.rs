@@ -35,7 +35,7 @@ pub fn gaps() -> Vec<Row> {
 
 /// Returns one row for each large log that an erasure would read whole.
 pub fn indexes() -> Vec<Row> {
-    let rows = person::questions::gaps::missing_indexes()
+    let rows = person::erasure::indexes::missing_indexes()
         .into_iter()
         .map(|(log, statements)| {
             let detail = "each erasure of a person reads the whole log".to_owned();

@@ -8,7 +8,7 @@
 //! logs. `verification` searches both for the rest. `questions` asks in `status()` about what the map cannot know.
 
 pub mod compat;
-mod erasure;
+pub mod erasure;
 mod export;
 mod kind;
 pub mod map;

@@ -12,6 +12,7 @@ pub mod deletion;
 pub mod discovery;
 pub mod due;
 pub mod found;
+pub mod indexes;
 pub mod job;
 pub mod logged_rows;
 pub mod notes;

@@ -1,12 +1,13 @@
 //! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
 
-use super::wording::{OTHERWISE, Question, about, dismissal, holds_call, parent_call, type_column};
+use super::wording::{
+    IS_CHILD, OTHERWISE, Question, about, dismissal, holds_call, parent_call, type_column,
+};
+use super::{accounts, paths};
 use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::engines::audit::log_copies::Recorded;
-use crate::engines::person::erasure::job;
-use crate::engines::person::erasure::logged_rows::LoggedRows;
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::column_names::{
     has_role_of_person, is_named_after, names_a_doer, refers_to,
@@ -14,13 +15,13 @@ use crate::engines::person::map::column_names::{
 use crate::engines::person::map::defaults::{self, Declared};
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys, Reference};
 use crate::engines::person::map::link::{Link, Withheld};
-use crate::engines::person::map::{self, as_modules_owner};
+use crate::engines::person::map::{self, as_modules_owner, former};
 use crate::engines::person::spec::{Holds, Id};
 use crate::ordering::OrderBy;
 use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{self, Required, columns};
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::HashSet;
 
 /// Lists the application's tables. The map of a module is complete, and the engines' own tables belong to no person.
 const TABLES: &str = "
@@ -98,12 +99,13 @@ pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
     columns.into_iter().filter(fits).filter_map(link).collect()
 }
 
-/// Returns the gaps of each table of people that the caller owns.
+/// Returns the gaps of each table of people that the caller owns, and those of the caller's tables behind the accounts.
 pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
     let mut declared = defaults::declared();
     declared
         .retain(|people| catalog::has_privileges_of(catalog::current_user(), people.table.owner));
-    if declared.is_empty() {
+    let accounts = accounts::table().filter(|_| records_own_table());
+    if declared.is_empty() && accounts.is_none() {
         return Vec::new();
     }
     let links = map::links();
@@ -123,10 +125,26 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
         keys: &keys,
         tables: &tables,
     };
-    declared
-        .iter()
-        .map(|people| survey(people).gaps())
-        .collect()
+    let mut all = Vec::from_iter(declared.iter().map(|people| survey(people).gaps()));
+    if let Some(accounts) = accounts {
+        let people = accounts.name.to_string();
+        let questions = accounts::questions(&accounts, tables, &links, &keys, engines);
+        match all.iter_mut().find(|gaps| gaps.people == people) {
+            Some(gaps) => gaps.questions.extend(questions),
+            None => all.push(Gaps {
+                people,
+                questions,
+                left_out: Vec::new(),
+            }),
+        }
+    }
+    all
+}
+
+/// Checks whether a table of the application has an erasable recording, without the slow reading of the map.
+fn records_own_table() -> bool {
+    let recorded = Recorded::tables();
+    crate::state::has("module_object") && tables(&[]).iter().any(|table| recorded.contains(table))
 }
 
 fn side_tables(engines: &[&'static Engine]) -> HashSet<Oid> {
@@ -170,6 +188,13 @@ impl MapSurvey<'_> {
                 .iter()
                 .filter_map(|link| self.freed_despite_key(link)),
         );
+        let links = Vec::from_iter(own());
+        let people = self.people.table.oid;
+        questions.extend(paths::unrecorded_parents(&links, people));
+        questions.extend(paths::lost_exports(
+            &links,
+            &former::of_people(Some(people)),
+        ));
         let children = own().filter(|link| link.withheld == Some(Withheld::Indirect));
         let mut left_out = Vec::from_iter(children.map(|link| {
             about(
@@ -253,7 +278,7 @@ impl MapSurvey<'_> {
                 ),
                 vec![(
                     "add a plain key for a person's rows, and then",
-                    dismissal(&link),
+                    dismissal(&link.table, &link.column.name),
                 )],
             ),
             false => Question::choice(
@@ -264,8 +289,8 @@ impl MapSurvey<'_> {
                     ),
                 ),
                 vec![
-                    ("if the rows belong to that parent", link.call(true)),
-                    (OTHERWISE, dismissal(&link)),
+                    (IS_CHILD, link.call(true)),
+                    (OTHERWISE, dismissal(&link.table, &link.column.name)),
                 ],
             ),
         })
@@ -337,25 +362,33 @@ impl MapSurvey<'_> {
                 .iter()
                 .filter(|key| key.parent.table == table.oid && key.child.table != table.oid),
         );
-        if referring
+        let mut joining = referring.clone();
+        joining.retain(|key| {
+            self.owning(key.child.table)
+                .any(|link| paths::is_in_link_table(link, self.keys))
+        });
+        let is_only_peoples = referring
             .iter()
-            .all(|key| self.owning(key.child.table).next().is_some())
-        {
-            let keys = referring
-                .iter()
-                .filter(|key| self.keys.leads(key) && !key.is_temporal);
-            let call = |key: &&Reference| {
-                Some(holds_call(
-                    self.own(key.child.table)?,
-                    &key.child.name,
-                    "owned",
-                ))
-            };
-            calls.extend(
-                keys.filter_map(call)
-                    .map(|call| ("if each row belongs to the row that refers to it", call)),
-            );
-        }
+            .all(|key| self.owning(key.child.table).next().is_some());
+        let owners = if is_only_peoples {
+            &referring
+        } else {
+            &joining
+        };
+        let keys = owners
+            .iter()
+            .filter(|key| self.keys.leads(key) && !key.is_temporal);
+        let call = |key: &&Reference| {
+            Some(holds_call(
+                self.own(key.child.table)?,
+                &key.child.name,
+                "owned",
+            ))
+        };
+        calls.extend(
+            keys.filter_map(call)
+                .map(|call| ("if each row belongs to the row that refers to it", call)),
+        );
         let id = |table: &Table, column: &str| Id::of(table.column(column)?.base_type);
         let parents = self.mapped().filter(|link| !link.is_acting()).chain(alike);
         let parents = Vec::from_iter(parents.filter_map(|link| self.own(link.table.oid)));
@@ -373,12 +406,12 @@ impl MapSurvey<'_> {
                         .is_none_or(|key| key.table == parent.oid)
                     && matches!(&parent.primary_key()[..], [key] if id(parent, key).is_some() && id(parent, key) == id(table, &column))
             };
-            calls.extend(parents.iter().find(fits).map(|parent| {
-                (
-                    "if the rows belong to that parent",
-                    parent_call(table, &column, parent),
-                )
-            }));
+            calls.extend(
+                parents
+                    .iter()
+                    .find(fits)
+                    .map(|parent| (IS_CHILD, parent_call(table, &column, parent))),
+            );
         }
         let is_touched = self
             .keys
@@ -387,40 +420,12 @@ impl MapSurvey<'_> {
         if calls.is_empty() && is_touched {
             return None;
         }
-        calls.push((
-            "if no row is a person's",
-            holds_call(table, table.primary_key().first()?, "nobody"),
-        ));
+        let nobody = holds_call(table, table.primary_key().first()?, "nobody");
+        match joining.is_empty() {
+            true => calls.push(("if no row is a person's", nobody)),
+            // `owned` would export a shared row to each of its people.
+            false => calls.insert(0, ("if people share the rows", nobody)),
+        }
         Some(calls)
     }
-}
-
-const HAS_LARGE: &str = "
-SELECT true FROM pg_class c JOIN @triggers@ t ON table_id = c.oid AND trigger_name = 'audit_append' WHERE reltuples >= 100000 LIMIT 1";
-
-const IS_LARGE: &str = "SELECT true FROM pg_class WHERE oid = $1 AND pg_has_role(relowner, 'USAGE') AND reltuples >= 100000";
-
-/// Returns the large logs of the caller, each with the statements that create the indexes which an erasure lacks.
-pub fn missing_indexes() -> BTreeMap<String, BTreeSet<String>> {
-    let mut missing = BTreeMap::<_, BTreeSet<_>>::new();
-    if catalog::values::<bool>(HAS_LARGE, &[]).is_empty() {
-        return missing;
-    }
-    for people in defaults::all_people() {
-        let links = job::links(people);
-        for link in &links {
-            let recorded = Recorded::erasable(link.table.oid).map(|one| one.searchable());
-            for logged in LoggedRows::new(&link.table, recorded.unwrap_or_default(), &links).logs {
-                let log = logged.log();
-                if !catalog::values::<bool>(IS_LARGE, &[log.oid.into()]).is_empty() {
-                    missing
-                        .entry(log.name.to_string())
-                        .or_default()
-                        .extend(logged.missing_indexes(&link.columns()[0]));
-                }
-            }
-        }
-    }
-    missing.retain(|_, statements| !statements.is_empty());
-    missing
 }

@@ -14,26 +14,56 @@ use crate::pg::catalog::constraints::KeyAction;
 use crate::pg::catalog::{columns, quote_ident, quote_literal};
 
 const IS_OWN: &str = "if the rows are the person's";
+const ONLY_MENTIONS: &str = "if the rows only mention the person";
+pub(super) const IS_CHILD: &str = "if the rows belong to that parent";
 pub(super) const OTHERWISE: &str = "otherwise";
 
 pub struct Question {
     pub text: String,
-    answer: Answer,
-}
-
-enum Answer {
     /// A call that only confirms the default.
-    Harmless(String),
+    harmless: Option<String>,
     /// Calls of which the owner chooses one, each with its case.
-    Choice(Vec<(&'static str, String)>),
+    choices: Vec<(&'static str, String)>,
 }
 
 impl Question {
-    pub(super) fn choice(text: String, calls: Vec<(&'static str, String)>) -> Question {
+    pub(super) fn choice(text: String, choices: Vec<(&'static str, String)>) -> Question {
         Question {
             text,
-            answer: Answer::Choice(calls),
+            harmless: None,
+            choices,
         }
+    }
+
+    /// Returns the question about an acting key. As a table's only key to people, it may well say whose the rows are.
+    fn of_actor(link: &Link, harmless: String, engines: &[&'static Engine]) -> Question {
+        let mut choices = Vec::new();
+        if link.case == LinkCase::LoneActor && !is_hidden_from_person(link, engines) {
+            choices.push(("if the rows are the person's after all", link.call(true)));
+        }
+        Question {
+            text: about(link, "names a person who may only have acted on the row"),
+            harmless: Some(harmless),
+            choices,
+        }
+    }
+
+    /// Returns the question about a key to `auth.users` that no erasure follows.
+    pub(super) fn of_account_key(link: &Link, engines: &[&'static Engine]) -> Question {
+        if link.case.is_actor() {
+            return Question::of_actor(link, link.call_that_keeps(), engines);
+        }
+        let mut calls = vec![
+            (ONLY_MENTIONS, link.call(false)),
+            (OTHERWISE, dismissal(&link.table, &link.column.name)),
+        ];
+        if !is_hidden_from_person(link, engines) {
+            calls.insert(0, (IS_OWN, link.call(true)));
+        }
+        Question::choice(
+            about(link, "refers to an account, but is not declared"),
+            calls,
+        )
     }
 
     /// Returns the question about a link, unless the map is sure of it.
@@ -62,14 +92,11 @@ impl Question {
             }
             Some(Withheld::Acting) => {
                 let keeps = link.takes() == Takes::Nothing && link.action != Some(KeyAction::Reset);
-                return Some(Question {
-                    text: about(link, "names a person who may only have acted on the row"),
-                    answer: Answer::Harmless(if keeps {
-                        link.call_that_keeps()
-                    } else {
-                        link.call(false)
-                    }),
-                });
+                let harmless = match keeps {
+                    true => link.call_that_keeps(),
+                    false => link.call(false),
+                };
+                return Some(Question::of_actor(link, harmless, engines));
             }
             Some(Withheld::Several) => "names one of several parties",
             Some(Withheld::Secret) => {
@@ -105,10 +132,11 @@ impl Question {
         if only_acts(&link.column.name) {
             return Question {
                 text,
-                answer: Answer::Harmless(link.call_that_keeps()),
+                harmless: Some(link.call_that_keeps()),
+                choices: Vec::new(),
             };
         }
-        let dismissal = (OTHERWISE, dismissal(&link));
+        let dismissal = (OTHERWISE, dismissal(&link.table, &link.column.name));
         if let Some(kind) = type_column(&link.table, &link.column.name) {
             let model = model_of(&people.table.name.relation);
             link.entry.condition = Some(format!(
@@ -119,10 +147,7 @@ impl Question {
         }
         defaults::assign(std::slice::from_mut(&mut link), &defaults::declared(), keys);
         let mut calls = match link.serves(Some(people.table.oid)) {
-            true => vec![
-                (IS_OWN, link.call(true)),
-                ("if the rows only mention the person", link.call(false)),
-            ],
+            true => vec![(IS_OWN, link.call(true)), (ONLY_MENTIONS, link.call(false))],
             false => vec![(
                 IS_OWN,
                 parent_call(&link.table, &link.column.name, &people.table),
@@ -138,17 +163,19 @@ impl Question {
 pub fn hint(questions: &[Question]) -> String {
     let mut statements = Vec::new();
     let mut comments = String::new();
-    for Question { text, answer } in questions {
-        match answer {
-            Answer::Harmless(call) => statements.push(format!("SELECT community_core.{call}")),
-            Answer::Choice(calls) => {
-                let calls = calls
-                    .iter()
-                    .map(|(case, call)| format!(" {case}: SELECT community_core.{call};"));
-                // No name of a table or column may open or close a comment.
-                let words = format!("{text};{}", String::from_iter(calls)).replace('*', " * ");
-                comments += &format!("\n/* {words} */");
-            }
+    for question in questions {
+        if let Some(call) = &question.harmless {
+            statements.push(format!("SELECT community_core.{call}"));
+        }
+        if !question.choices.is_empty() {
+            let text = &question.text;
+            let calls = question
+                .choices
+                .iter()
+                .map(|(case, call)| format!(" {case}: SELECT community_core.{call};"));
+            // No name of a table or column may open or close a comment.
+            let words = format!("{text};{}", String::from_iter(calls)).replace('*', " * ");
+            comments += &format!("\n/* {words} */");
         }
     }
     if statements.is_empty() {
@@ -179,13 +206,9 @@ pub(super) fn parent_call(table: &Table, column: &str, parent: &Table) -> String
 }
 
 /// Returns the call which says that a column leads to no person. `nobody` on the primary key would say so of the whole table.
-pub(super) fn dismissal(link: &Link) -> String {
-    let is_key = link.table.primary_key().first() == Some(&link.column.name);
-    holds_call(
-        &link.table,
-        &link.column.name,
-        if is_key { "copy" } else { "nobody" },
-    )
+pub(super) fn dismissal(table: &Table, column: &str) -> String {
+    let is_key = table.primary_key().first().is_some_and(|key| key == column);
+    holds_call(table, column, if is_key { "copy" } else { "nobody" })
 }
 
 /// Returns the column that says to which table a polymorphic key refers.

@@ -1,0 +1,25 @@
+-- modules: none
+\ir ../answers.sql
+CREATE TABLE users (id int PRIMARY KEY);
+CREATE TABLE rooms (id int PRIMARY KEY);
+CREATE TABLE talks (id int PRIMARY KEY, room_id int REFERENCES rooms, body text);
+CREATE TABLE slots (id int PRIMARY KEY, talk_id int REFERENCES talks);
+CREATE TABLE speakers (id int PRIMARY KEY, talk_id int REFERENCES talks, user_id int NOT NULL REFERENCES users, created_at timestamp);
+CREATE TABLE complaints (id int PRIMARY KEY, room_id int REFERENCES rooms, user_id int NOT NULL REFERENCES users, body text);
+SELECT audit_tables();
+SELECT declare_people('users');
+SELECT hint FROM test.asked \gexec
+SELECT test.equal(detail, 'no erasure reaches the recording of public.talks'), test.holds(hint ~ 'nobody.*owned', hint) FROM test.asked;
+BEGIN;
+SELECT test.answer('nobody');
+SELECT test.equal(detail, '') FROM test.asked;
+ROLLBACK;
+
+SELECT test.answer('owned');
+SELECT test.holds(detail !~ 'talks', detail) FROM test.asked;
+INSERT INTO users VALUES (1), (2);
+INSERT INTO talks VALUES (1, NULL, 'hers'), (2, NULL, 'shared');
+INSERT INTO speakers VALUES (1, 1, 1), (2, 2, 1), (3, 2, 2);
+DELETE FROM speakers WHERE user_id = 1;
+DELETE FROM users WHERE id = 1;
+SELECT test.equal(string_agg(new_data ->> 'body', ' '), 'shared') FROM public_audit.audit_log;

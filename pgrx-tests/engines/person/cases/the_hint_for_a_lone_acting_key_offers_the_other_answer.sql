@@ -1,0 +1,13 @@
+-- modules: none
+\ir ../answers.sql
+CREATE TABLE users (id int PRIMARY KEY);
+CREATE TABLE leaves (id int PRIMARY KEY, requested_by int NOT NULL REFERENCES users, body text);
+\ir ../logged.sql
+INSERT INTO users VALUES (1);
+INSERT INTO leaves VALUES (1, 1, 'surgery');
+BEGIN;
+SELECT hint FROM test.asked \gexec
+SELECT test.equal(detail, ''), test.equal(test.exported('1'), NULL) FROM test.asked;
+ROLLBACK;
+SELECT test.answer('requested_by''\)');
+SELECT test.equal(detail, ''), test.equal(test.exported('1'), 'surgery') FROM test.asked;

@@ -1,0 +1,115 @@
+//! Asks about the keys to `auth.users`, and then about their tables' children. The accounts imply no defaults in an
+//! application's tables, so deleting one follows only declared columns.
+
+use super::paths;
+use super::wording::{IS_CHILD, OTHERWISE, Question, about, dismissal};
+use crate::attachment::kind::Engine;
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::Recorded;
+use crate::engines::person::erasure::job;
+use crate::engines::person::map::case::{LinkCase, Takes};
+use crate::engines::person::map::defaults;
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
+use crate::engines::person::map::link::{Link, Withheld};
+use crate::engines::person::spec::Holds;
+use crate::pg::catalog::{self, constraints::KeyAction};
+use pgrx::pg_sys::{Oid, UUIDOID};
+use std::collections::HashSet;
+
+/// Returns `auth.users`, if its ids are uuids.
+pub fn table() -> Option<Table> {
+    let table = Table::of(catalog::find("auth", "users")?)?;
+    (table.column("id")?.base_type == UUIDOID).then_some(table)
+}
+
+/// Returns the questions about those of the application's tables that the caller owns.
+pub fn questions(
+    accounts: &Table,
+    mut tables: Vec<Table>,
+    links: &[Link],
+    keys: &ForeignKeys,
+    engines: &[&'static Engine],
+) -> Vec<Question> {
+    // As a declared table of people, the accounts have their own survey of their owner's tables.
+    let surveyed_owner = defaults::key_of(accounts.oid).map(|_| accounts.owner);
+    let relevant = recorded_with_ancestors(keys);
+    tables.retain(|table| {
+        relevant.contains(&table.oid)
+            && Some(table.owner) != surveyed_owner
+            && catalog::has_privileges_of(catalog::current_user(), table.owner)
+    });
+    let followed = followed_links(accounts.oid, &tables, links);
+    let holders = keys.holders(ColumnRef::new(accounts.oid, "id"));
+    let decided = links
+        .iter()
+        .filter(|link| link.withheld != Some(Withheld::OtherOwner));
+    let mut known = HashSet::<&ColumnRef>::from_iter(decided.map(|link| &link.column));
+    let mut questions = paths::unrecorded_parents(&followed, accounts.oid);
+    for table in &tables {
+        let case = match holders.iter().filter(|one| one.table == table.oid).count() {
+            1 => LinkCase::LoneKey,
+            _ => LinkCase::OneOfSeveral,
+        };
+        for key in keys.iter().filter(|key| key.child.table == table.oid) {
+            let parent = followed
+                .iter()
+                .find(|link| link.table.oid == key.parent.table && !link.is_owned());
+            if holders.contains(&key.child) && known.insert(&key.child) {
+                let mut link =
+                    Link::of_default(table.clone(), &key.child.name, Holds::Person, keys);
+                link.case = case.with_name(&key.child.name, link.action);
+                questions.push(Question::of_account_key(&link, engines));
+            } else if let Some(Link { table: parent, .. }) = parent
+                && parent.oid != table.oid
+                && parent.owner == table.owner
+                && key.action != KeyAction::Reset
+                && !key.is_temporal
+                && keys.leads(key)
+                && known.insert(&key.child)
+            {
+                let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, keys);
+                let doubt = format!("refers to an account's row of {}", parent.name);
+                let calls = vec![
+                    (IS_CHILD, link.call(true)),
+                    (OTHERWISE, dismissal(table, &key.child.name)),
+                ];
+                questions.push(Question::choice(about(&link, &doubt), calls));
+            }
+        }
+    }
+    questions
+}
+
+/// Returns the recorded tables, and those whose rows a recorded row cannot outlive.
+fn recorded_with_ancestors(keys: &ForeignKeys) -> HashSet<Oid> {
+    let mut found = HashSet::new();
+    let mut open = Recorded::tables();
+    while let Some(table) = open.pop() {
+        if found.insert(table) {
+            let own = keys
+                .iter()
+                .filter(|key| key.child.table == table && key.action != KeyAction::Reset);
+            open.extend(own.map(|key| key.parent.table));
+        }
+    }
+    found
+}
+
+/// Returns the links that make rows of the tables an account's, but for those that another table of people surveys.
+fn followed_links<'a>(accounts: Oid, tables: &[Table], links: &'a [Link]) -> Vec<&'a Link> {
+    let erasing = links.iter().filter(|link| {
+        job::follows(link, None)
+            && link.takes() != Takes::Nothing
+            && !link.is_acting()
+            && link.people.iter().all(|people| *people == accounts)
+            && tables.iter().any(|table| table.oid == link.table.oid)
+    });
+    let (mut open, mut children): (Vec<_>, Vec<_>) =
+        erasing.partition(|link| link.entry.holds == Holds::Person);
+    let mut followed = Vec::new();
+    while let Some(link) = open.pop() {
+        open.extend(children.extract_if(.., |child| child.is_child_of(&link.table)));
+        followed.push(link);
+    }
+    followed
+}

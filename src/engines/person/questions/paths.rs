@@ -1,0 +1,108 @@
+//! Finds the places where the path from a person to their rows breaks, although the foreign keys go on.
+
+use super::wording::{IS_CHILD, OTHERWISE, Question, about, dismissal};
+use crate::engines::audit::log_copies::{Recorded, is_unerasable_by_default};
+use crate::engines::person::map::case::{LinkCase, Takes};
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
+use crate::engines::person::map::link::Link;
+use crate::engines::person::spec::Holds;
+use crate::pg::catalog::types::PgType;
+use crate::pg::catalog::{columns, quote_literal};
+use pgrx::pg_sys::Oid;
+
+/// Asks about each recorded child of an unrecorded parent. Once such a parent is deleted, nothing says whose the child was.
+pub fn unrecorded_parents(links: &[&Link], people: Oid) -> Vec<Question> {
+    let recorded = Recorded::tables();
+    let mut erasing = links.to_vec();
+    erasing.retain(|link| link.takes() != Takes::Nothing && !link.is_acting());
+    let mut questions = Vec::new();
+    for child in &erasing {
+        let Some(key) = &child.parent else {
+            continue;
+        };
+        let Some(parent) = erasing.iter().find(|link| link.table.oid == key.table) else {
+            continue;
+        };
+        // A deletion has the person's own row. Another check names a recording that is not erasable by default.
+        if !recorded.contains(&child.table.oid)
+            || recorded.contains(&key.table)
+            || key.table == people
+            || is_unerasable_by_default(key.table)
+        {
+            continue;
+        }
+        let parent = &parent.table;
+        let record = match Recorded::of(parent.oid) {
+            Some(_) => (
+                "to erase them, add your former arguments to this call",
+                format!("audit_changes({}, erasable => true)", parent.literal()),
+            ),
+            None => (
+                "if the parent's key is no secret",
+                format!(
+                    "audit_tables(ARRAY[{}], {})",
+                    quote_literal(&parent.name.relation),
+                    quote_literal(&parent.name.schema)
+                ),
+            ),
+        };
+        let dismissal = match child.is_owned() {
+            true => dismissal(parent, &key.referenced[0]),
+            false => dismissal(&child.table, &child.column.name),
+        };
+        let doubt = format!(
+            "leads to its person through {}, which has no erasable recording, so entries behind a deleted parent stay",
+            parent.name
+        );
+        let calls = vec![record, ("if the entries may stay", dismissal)];
+        questions.push(Question::choice(about(child, &doubt), calls));
+    }
+    questions
+}
+
+/// Asks about the children that a migration took out of the export. Each other withheld default has a question of its own.
+pub fn lost_exports(links: &[&Link], former: &[Link]) -> Vec<Question> {
+    let mut questions = Vec::new();
+    for own in links.chunk_by(|one, other| one.table.oid == other.table.oid) {
+        let table = &own[0].table;
+        let is_withheld = own
+            .iter()
+            .all(|link| link.withheld.is_some() || link.is_acting());
+        let lost = former
+            .iter()
+            .rfind(|link| link.table.oid == table.oid && named_the_owner(link));
+        let children = Vec::from_iter(own.iter().filter(|link| link.case == LinkCase::Child));
+        if is_withheld
+            && let Some(lost) = lost
+            && let Some(first) = children.first()
+        {
+            let mut calls = Vec::from_iter(children.iter().map(|link| (IS_CHILD, link.call(true))));
+            calls.push((OTHERWISE, first.call(false)));
+            let doubt = "once led to a person, and now no column exports the rows";
+            questions.push(Question::choice(about(lost, doubt), calls));
+        }
+    }
+    questions
+}
+
+/// Checks whether a former link said whose the rows were. That of a withheld child or an acting key did not.
+fn named_the_owner(former: &Link) -> bool {
+    match former.takes() {
+        Takes::All | Takes::Named => true,
+        Takes::Deleted => former.parent.is_none() && !former.is_acting(),
+        Takes::Nothing => false,
+    }
+}
+
+/// Checks whether the link names a person in a pure link table: one with only foreign keys, its primary key and times.
+pub fn is_in_link_table(link: &Link, keys: &ForeignKeys) -> bool {
+    let table = link.table.oid;
+    let primary_key = link.table.primary_key();
+    link.entry.holds == Holds::Person
+        && primary_key != [link.column.name.as_str()]
+        && columns::all(table).iter().all(|column| {
+            primary_key == [column.name.as_str()]
+                || keys.action(&ColumnRef::new(table, &column.name)).is_some()
+                || PgType::of(column.type_oid).category == b'D'
+        })
+}
