@@ -134,23 +134,28 @@ pub fn rule(rule_type: &str, config: &str) -> Result<Rule, String> {
 
 /// As [`rule`], but remembers the latest rules. Each new text of a space would otherwise parse its whole list of domains.
 pub fn recent_rule(rule_type: &str, config: &str) -> Result<Rc<Rule>, String> {
+    backend_state! {
+        static RECENT: RefCell<RecentRules> = RefCell::default();
+    }
+    RECENT.with_borrow_mut(|recent| rule_among(recent, rule_type, config))
+}
+
+/// Rules with their type and config, the latest first.
+type RecentRules = Vec<([String; 2], Rc<Rule>)>;
+
+fn rule_among(recent: &mut RecentRules, rule_type: &str, config: &str) -> Result<Rc<Rule>, String> {
     const MOST_RULES: usize = 16;
     const MOST_BYTES: usize = 32 * 1024;
-    backend_state! {
-        static RECENT: RefCell<Vec<([String; 2], Rc<Rule>)>> = RefCell::default();
-    }
     let key = [rule_type, config];
-    RECENT.with_borrow_mut(|recent| {
-        if let Some((_, known)) = recent.iter().find(|(known, _)| *known == key) {
-            return Ok(Rc::clone(known));
-        }
-        let new = Rc::new(rule(rule_type, config)?);
-        if config.len() <= MOST_BYTES {
-            recent.insert(0, (key.map(str::to_owned), Rc::clone(&new)));
-            recent.truncate(MOST_RULES);
-        }
-        Ok(new)
-    })
+    if let Some((_, known)) = recent.iter().find(|(known, _)| *known == key) {
+        return Ok(Rc::clone(known));
+    }
+    let new = Rc::new(rule(rule_type, config)?);
+    if config.len() <= MOST_BYTES {
+        recent.insert(0, (key.map(str::to_owned), Rc::clone(&new)));
+        recent.truncate(MOST_RULES);
+    }
+    Ok(new)
 }
 
 const FIELDS: &str = "a rule of type rate_limit has count and seconds, first_post count, banned_domain domains, and trust_score minimum";
@@ -397,11 +402,12 @@ mod rules {
 
     #[test]
     fn a_remembered_rule_is_the_one_of_its_type_and_config() {
+        let mut recent = RecentRules::new();
         for count in (0..40).chain((0..40).rev()) {
             let config = format!(r#"{{"count": {count}}}"#);
             for rule_type in ["first_post", "rate_limit"] {
                 assert_eq!(
-                    recent_rule(rule_type, &config),
+                    rule_among(&mut recent, rule_type, &config),
                     rule(rule_type, &config).map(Rc::new)
                 );
             }
