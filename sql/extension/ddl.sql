@@ -43,3 +43,24 @@ Errors: None.
 Example:
 SELECT engine, name, undo, problem FROM community_core.attachments('likes');
 $$;
+
+COMMENT ON FUNCTION forget_rules(regclass) IS
+$$Ends the warning `rule_lost` of a table that does not need the rules of an earlier table with its name.
+
+It detaches nothing. The rules that the table has stay remembered, and so do those that a renamed table took along.
+
+Arguments:
+- target: A table of the caller.
+
+Returns: The number of rules that the table lacked.
+
+Errors:
+- 22004: The argument is NULL.
+- 42501: The caller does not own the table.
+- 42809: The relation is no table.
+
+Example:
+DROP TABLE likes;
+CREATE TABLE likes (food text);
+SELECT community_core.forget_rules('likes');
+$$;

@@ -104,6 +104,23 @@ pub trait Hooks: Argument {
         None
     }
 
+    /// Returns the column or policy that tells a part from others with the same table and partner.
+    fn rule_name(&self) -> String {
+        String::new()
+    }
+
+    /// Returns the second table of a part, which can be swapped like the first.
+    fn partner(&self, _table: &Table) -> Option<Name> {
+        None
+    }
+
+    fn set_partner(&mut self, _partner: &Name) {}
+
+    /// Returns the call of the extension that creates a part, if the argument holds all that it needs.
+    fn create_call(&self, _table: &Table) -> Option<String> {
+        None
+    }
+
     /// Takes what the argument leaves to the name of its trigger.
     fn read_name(&mut self, _trigger: &str) {}
 

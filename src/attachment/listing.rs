@@ -7,7 +7,7 @@ use super::store::{self, Attachment, Unreadable};
 use super::table::Table;
 use super::trigger;
 use crate::ordering::OrderBy;
-use crate::pg::catalog::{self, quote_ident};
+use crate::pg::catalog::quote_ident;
 
 pub struct Listed {
     pub table: String,
@@ -27,7 +27,7 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Listed> {
 }
 
 pub fn of(parts: Vec<Attachment>, unreadable: Vec<Unreadable>) -> Vec<Listed> {
-    let parts = parts.into_iter().filter(|part| is_callers(&part.table));
+    let parts = parts.into_iter().filter(|part| part.table.is_callers());
     let mut all = Vec::from_iter(parts.map(|part| Listed {
         table: part.table.name.to_string(),
         engine: part.engine.name,
@@ -49,7 +49,9 @@ pub fn of(parts: Vec<Attachment>, unreadable: Vec<Unreadable>) -> Vec<Listed> {
 }
 
 fn invalid(found: Unreadable) -> Option<Listed> {
-    let table = Table::of(found.trigger.table).filter(is_callers)?.name;
+    let table = Table::of(found.trigger.table)
+        .filter(Table::is_callers)?
+        .name;
     let name = found.trigger.name;
     Some(Listed {
         table: table.to_string(),
@@ -62,8 +64,4 @@ fn invalid(found: Unreadable) -> Option<Listed> {
         name: Some(name),
         part: None,
     })
-}
-
-fn is_callers(table: &Table) -> bool {
-    catalog::has_privileges_of(catalog::current_user(), table.owner)
 }

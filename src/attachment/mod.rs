@@ -1,22 +1,27 @@
 //! The parts that all engines share. An attachment is one engine on one table.
 //!
-//! Triggers are the only record of an attachment. Their one [`argument`] is a JSON text, whose type implements
+//! Triggers are the only definition of an attachment. Their one [`argument`] is a JSON text, whose type implements
 //! [`kind::Kind`]. Through that trait an engine describes itself once: its triggers, its [`names`], its [`problem`]s, and
 //! the call that detaches it. The [`store`] reads and writes the triggers. Create calls, migrations and `status()` all
 //! [`check`] the same description.
+//!
+//! Two parts depend on no trigger: [`lost`] finds the [`remembered`] rules that a table lacks, and [`daily`] checks read the data.
 
 pub mod argument;
 pub mod cause;
 pub mod check;
 pub mod compat;
+pub mod daily;
 pub mod kind;
 pub mod lapse;
 pub mod listing;
+pub mod lost;
 pub mod module_script;
 pub mod names;
 pub mod options;
 pub mod partitions;
 pub mod problem;
+pub mod remembered;
 pub mod secrets;
 pub mod side_tables;
 pub mod store;

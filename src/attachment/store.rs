@@ -3,9 +3,10 @@
 use super::kind::{Engine, Kind};
 use super::names::{Memory, Names, Uses};
 use super::options;
+use super::remembered::{self, RuleKey};
 use super::table::Table;
 use super::trigger::{self, Trigger};
-use crate::pg::catalog::{self, lookup};
+use crate::pg::catalog::{self, lookup, view_columns};
 use pgrx::pg_sys::Oid;
 use std::any::Any;
 
@@ -119,6 +120,7 @@ pub fn write<K: Kind>(table: Oid, spec: &K) {
 
 fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn Kind) {
     let (table, definitions) = (Table::existing(table), spec.triggers());
+    remember(engine, &table, spec);
     drop_triggers(engine, &table, spec, &|trigger| {
         !definitions.iter().any(|wanted| wanted.name == trigger.name)
     });
@@ -134,11 +136,42 @@ fn write_triggers(engine: &'static Engine, table: Oid, spec: &dyn Kind) {
     }
 }
 
+/// Remembers the parts of `spec`, and forgets those that it is about to replace.
+fn remember(engine: &'static Engine, table: &Table, spec: &dyn Kind) {
+    if !remembered::covers(table) {
+        return;
+    }
+    let mut replaced = rules_replaced_by(engine, table, spec);
+    for part in spec
+        .parts()
+        .iter()
+        .filter(|part| !part.triggers().is_empty())
+    {
+        let key = RuleKey::of(engine, table, &**part);
+        replaced.retain(|other| *other != key);
+        remembered::keep(engine, table, &**part);
+    }
+    replaced.iter().for_each(RuleKey::forget);
+}
+
+fn rules_replaced_by(engine: &'static Engine, table: &Table, spec: &dyn Kind) -> Vec<RuleKey> {
+    let mut present = on(&[engine], &[table.oid]);
+    present.retain(|one| one.is_replaced_by(engine, spec));
+    let parts = present.iter().flat_map(Attachment::parts);
+    parts.map(|part| part.rule_key()).collect()
+}
+
 /// Drops the triggers that a table of the caller's has for the purpose of `spec`. The engine's options go with its last
 /// attachment.
 pub fn remove<K: Kind>(table: Oid, spec: &K) {
     catalog::require_owner(&catalog::open(table));
-    drop_triggers(K::engine(), &Table::existing(table), spec, &|_| true);
+    let target = Table::existing(table);
+    let detached = rules_replaced_by(K::engine(), &target, spec);
+    detached.iter().for_each(RuleKey::forget);
+    if detached.is_empty() {
+        remembered::forget(&target, spec);
+    }
+    drop_triggers(K::engine(), &target, spec, &|_| true);
     if !K::engine().options.is_empty() && !has::<K>(table) {
         options::forget(table, K::engine().options);
     }
@@ -244,6 +277,15 @@ impl Attachment {
         (spec, names.uses)
     }
 
+    /// Checks whether the attachment uses a column: by name, in an expression, or through its view.
+    pub fn uses_column(&self, table: Oid, number: i16) -> bool {
+        let (_, uses) = self.follow(&self.table, &mut Memory::default());
+        let view = self.spec.source_view(&self.table);
+        let mut read = view.into_iter().flat_map(view_columns::of);
+        uses.columns.contains(&(table, number))
+            || read.any(|column| column.relation == table && column.number == number)
+    }
+
     /// Returns the number of names without an object.
     pub fn missing(&self) -> usize {
         let uses = self.follow(&self.table, &mut Memory::default()).1;
@@ -256,9 +298,11 @@ impl Attachment {
 
     /// Names a part in a message.
     pub fn title(&self) -> String {
-        let label = self.label().map(|label| format!(" ({label})"));
-        let (engine, table) = (self.engine.noun, &self.table.name);
-        format!("{engine} on {table}{}", label.unwrap_or_default())
+        title(self.engine, &self.table, &*self.spec)
+    }
+
+    pub fn rule_key(&self) -> RuleKey {
+        RuleKey::of(self.engine, &self.table, &*self.spec)
     }
 
     /// Returns the statement that removes a part and leaves the rows.
@@ -268,4 +312,14 @@ impl Attachment {
             self.spec.detach_call(&self.table)
         )
     }
+}
+
+pub fn title(engine: &Engine, table: &Table, part: &dyn Kind) -> String {
+    let label = part.label(table).map(|label| format!(" ({label})"));
+    format!(
+        "{} on {}{}",
+        engine.noun,
+        table.name,
+        label.unwrap_or_default()
+    )
 }

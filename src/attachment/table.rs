@@ -135,6 +135,15 @@ impl Table {
         !lookup::inheritance_relatives(self.oid).is_empty()
     }
 
+    pub fn is_temporary(&self) -> bool {
+        self.name.schema.starts_with("pg_temp")
+    }
+
+    /// Checks whether the current user has the owner's privileges.
+    pub fn is_callers(&self) -> bool {
+        catalog::has_privileges_of(catalog::current_user(), self.owner)
+    }
+
     pub fn survives_a_crash(&self) -> bool {
         self.has(IS_LOGGED)
     }

@@ -1,8 +1,8 @@
 //! The work of the event triggers at the start and the end of a statement, and before the commit.
 
-use super::detach;
 use super::scope::Scope;
 use super::watch::{Watch, refuse};
+use super::{detach, remembered_rules};
 use crate::attachment::kind::Unseen;
 use crate::attachment::problem::Problem;
 use crate::attachment::store::Attachment;
@@ -141,6 +141,9 @@ pub fn end(event: &Event) {
             if let Some(now) = attachment.reload() {
                 as_owner(now.table.owner, || now.spec.after_ddl(&now.table));
             }
+        }
+        for attachment in &scope.attachments {
+            remembered_rules::follow(attachment, &command);
         }
         // Later statements of the transaction see correct figures, unless an engine waits for one of them.
         if migration.is_behind() && migration.all().all(|watch| watch.new_problem().is_none()) {

@@ -9,6 +9,7 @@ mod detach;
 mod mentions;
 mod migration;
 mod options;
+mod remembered_rules;
 mod renames;
 mod scope;
 mod source_view;
@@ -16,8 +17,10 @@ mod switches;
 mod watch;
 
 use crate::attachment::store::{self};
-use crate::attachment::{cause, listing, trigger};
+use crate::attachment::table::Table;
+use crate::attachment::{cause, listing, lost, trigger};
 use crate::engines;
+use crate::error::required;
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::invalidation;
 use crate::pg::catalog::{self};
@@ -90,8 +93,15 @@ fn attachments(
     TableIterator::new(Vec::from_iter(rows))
 }
 
+#[pg_extern]
+fn forget_rules(target: Option<Regclass>) -> i64 {
+    let target = catalog::open(required(target, "target").oid());
+    catalog::require_owner(&target);
+    lost::forget(&engines::all(), &Table::existing(target.oid()))
+}
+
 extension_sql_file!(
     "../../sql/extension/ddl.sql",
     name = "event_triggers",
-    requires = [before_ddl, after_ddl, attachments]
+    requires = [before_ddl, after_ddl, attachments, forget_rules]
 );

@@ -1,14 +1,16 @@
 //! Tells the engines that a statement has renamed tables. These need no attachment: an engine may remember a table that it has left.
 
+use crate::attachment::remembered;
 use crate::attachment::table::Table;
 use crate::pg::catalog::lookup;
 use crate::pg::trees::ddl_command::{Action, Event, Target};
 use crate::{engines, settings};
 use std::cell::RefCell;
+use std::collections::HashMap;
 
 backend_state! {
-    /// The last statement that can rename tables, and these as they were before it.
-    static BEFORE: RefCell<Option<(usize, Vec<Table>)>> = const { RefCell::new(None) };
+    /// The statements that can rename tables, and these as they were before. A side table moves within its table's statement.
+    static BEFORE: RefCell<HashMap<usize, Vec<Table>>> = RefCell::default();
 }
 
 pub fn start(event: &Event) {
@@ -26,7 +28,8 @@ pub fn start(event: &Event) {
     let tables = relations
         .filter(|relation| lookup::is_table(*relation))
         .filter_map(Table::of);
-    BEFORE.set(Some((event.id(), tables.collect())));
+    let tables = tables.collect();
+    BEFORE.with_borrow_mut(|before| before.insert(event.id(), tables));
 }
 
 pub fn end(event: &Event) {
@@ -35,12 +38,15 @@ pub fn end(event: &Event) {
         Some([former, now])
     });
     let renamed = Vec::from_iter(renamed);
+    for [former, now] in &renamed {
+        remembered::follow_rename(&former.name, &now.name);
+    }
     if !renamed.is_empty() {
         engines::follow_renames(renamed);
     }
 }
 
 fn take(event: &Event) -> Vec<Table> {
-    let before = BEFORE.with_borrow_mut(|before| before.take_if(|(id, _)| *id == event.id()));
-    before.map_or_else(Vec::new, |(_, tables)| tables)
+    let before = BEFORE.with_borrow_mut(|before| before.remove(&event.id()));
+    before.unwrap_or_default()
 }

@@ -1,13 +1,14 @@
-//! Watches the tables behind a view through which an engine reads.
+//! Watches the tables behind a view through which an engine reads, and behind the views that this one reads.
 
 use crate::attachment::store::Attachment;
-use crate::pg::catalog::latest;
 use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::catalog::view_columns::{self, ReadColumn};
 use pgrx::pg_sys::Oid;
 use std::collections::HashSet;
 
 #[derive(Clone, Default)]
 pub struct SourceView {
+    view: Option<Oid>,
     columns: Vec<ViewColumn>,
     /// The partitions of the view's tables.
     partitions: HashSet<Oid>,
@@ -18,27 +19,27 @@ struct ViewColumn {
     object: (Oid, i16),
     table: Name,
     name: String,
+    /// The view that reads the column.
+    reader: Oid,
 }
-
-const COLUMNS: &str = "
-SELECT ARRAY[d.refobjid, d.refobjsubid::oid] FROM pg_rewrite r JOIN pg_depend d ON (d.classid, d.objid) = ('pg_rewrite'::regclass, r.oid)
-WHERE r.ev_class = $1 AND d.refobjsubid > 0";
 
 impl SourceView {
     pub fn of(attachment: &Attachment) -> SourceView {
         let Some(view) = attachment.spec.source_view(&attachment.table) else {
             return SourceView::default();
         };
-        let column = |found: Vec<Oid>| {
-            let (table, number) = (found[0], found[1].to_u32() as i16);
+        let column = |found: ReadColumn| {
+            let (table, number) = (found.relation, found.number);
             Some(ViewColumn {
                 object: (table, number),
                 table: Name::of(table)?,
                 name: lookup::column_name(table, number)?,
+                reader: found.reader,
             })
         };
-        let columns = latest(COLUMNS, &[view.into()]).into_iter();
+        let columns = view_columns::of(view).into_iter();
         let mut source = SourceView {
+            view: Some(view),
             columns: columns.filter_map(column).collect(),
             partitions: HashSet::new(),
         };
@@ -54,13 +55,40 @@ impl SourceView {
         !former.is_subset(&self.partitions)
     }
 
-    /// Names a column of the view whose name now belongs to another one.
+    /// Names a column of the engine's own view whose name now belongs to another one.
     pub fn replaced_column(&self) -> Option<String> {
-        self.columns.iter().find_map(|column| {
-            let table = column.table.find_table()?;
-            let present = (table, lookup::column_number(table, &column.name)?);
-            let title = || format!("column \"{}\" of {}", column.name, column.table);
-            (present != column.object).then(title)
-        })
+        let mut own = self
+            .columns
+            .iter()
+            .filter(|column| Some(column.reader) == self.view);
+        own.find(|column| column.is_replaced())
+            .map(ViewColumn::title)
+    }
+
+    /// Names a view of the application that still reads a replaced column, and that column. No create call mends this.
+    pub fn outdated_view(&self, now: &Attachment) -> Option<(Name, String)> {
+        for column in self.columns.iter().filter(|column| column.is_replaced()) {
+            let present = SourceView::of(now);
+            for other in &present.columns {
+                if other.object == column.object && Some(other.reader) != present.view {
+                    return Some((Name::of(other.reader)?, column.title()));
+                }
+            }
+        }
+        None
+    }
+}
+
+impl ViewColumn {
+    fn is_replaced(&self) -> bool {
+        let Some(table) = self.table.find_table() else {
+            return false;
+        };
+        lookup::column_number(table, &self.name)
+            .is_some_and(|number| (table, number) != self.object)
+    }
+
+    fn title(&self) -> String {
+        format!("column \"{}\" of {}", self.name, self.table)
     }
 }

@@ -30,6 +30,8 @@ pub struct Watch {
     uses: Uses,
     partitions: Vec<Oid>,
     source: SourceView,
+    /// The source of `first`. A create call replaces none of the application's views.
+    first_source: SourceView,
     pub unseen: Unseen,
     /// The table was dropped with the attachment on it.
     is_dropped: bool,
@@ -78,9 +80,11 @@ impl Watch {
     pub fn new(now: Attachment) -> Watch {
         let mut memory = Memory::default();
         let uses = now.follow(&now.table, &mut memory).1;
+        let source = SourceView::of(&now);
         Watch {
             tolerated: problems(&now, Problem::refuses_migration).0,
-            source: SourceView::of(&now),
+            first_source: source.clone(),
+            source,
             base_uses: uses.clone(),
             uses,
             memory,
@@ -100,6 +104,7 @@ impl Watch {
             let fresh = Watch::new(now);
             *self = Watch {
                 first: self.first.clone(),
+                first_source: self.first_source.clone(),
                 tolerated: self.tolerated.min(fresh.tolerated),
                 unseen: self.unseen,
                 detached: self.detached.clone(),
@@ -264,6 +269,13 @@ impl Watch {
                 first,
                 &format!("its source still reads the former {column}"),
             );
+        }
+        if let Some(now) = self.last.reload()
+            && now.table.name == first.table.name
+            && let Some((view, column)) = self.first_source.outdated_view(&now)
+        {
+            let view = view.to_string();
+            error::raise(errors::outdated_view(&first.title(), &view, &column));
         }
         for part in &self.detached {
             let is_back = || {

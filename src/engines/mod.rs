@@ -12,10 +12,13 @@ pub mod rollup;
 // The event triggers call these around every statement, for what no attachment stores.
 pub use person::migrations::{after_statement, before_statement};
 
+use crate::attachment::daily::DailyCheck;
 use crate::attachment::kind::{Engine, Kind};
 use crate::attachment::table::Table;
+use crate::attachment::{lost, remembered};
 use crate::error::required;
 use crate::pg::arguments::{Appended, Document, Regclass, Texts};
+use crate::pg::catalog::lookup::Name;
 use crate::pg::limited::{MB, Short};
 use crate::pg::rows::changed_rows::Side;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
@@ -44,6 +47,30 @@ pub fn all() -> Vec<&'static Engine> {
         retention::spec::Retention::engine(),
     ]
 }
+
+/// Returns the checks that `maintain` runs once a day.
+pub fn daily_checks() -> Vec<&'static DailyCheck> {
+    vec![
+        &benchmark::publish::daily::CHECK,
+        &pair::missing::CHECK,
+        &NEW_RULES,
+    ]
+}
+
+/// A schema that is loaded from a file brings triggers, but no rows of `community_state`.
+static NEW_RULES: DailyCheck = DailyCheck {
+    name: "remember_rules",
+    subjects: || {
+        Vec::from_iter(Table::named(&Name::new(
+            "community_state",
+            remembered::TABLE,
+        )))
+    },
+    run: |table| {
+        lost::remember_existing(&all());
+        NEW_RULES.remember(table, &());
+    },
+};
 
 /// Makes the writes that wait for the commit, before a statement changes what they would do.
 pub fn apply_waiting_writes() {

@@ -103,4 +103,7 @@ errors! {
     changing_fraction() ERRCODE_INVALID_PARAMETER_VALUE,
         "argument \"fraction\" of k_anonymous_percentile must be the same in every row",
         "Pass a constant between 0 and 1.";
+    needs_search_path(name: &str, reason: &str, remedy: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "a function in the consent view or the source of benchmark {name} needs a search path, so writes would fail: {reason}",
+        "{remedy}";
 }

@@ -45,6 +45,7 @@ mod upgrading;
 pub use topics::definition::VERSION;
 
 use crate::attachment::compat::add_later_triggers;
+use crate::attachment::lost;
 use crate::engines;
 use crate::error::{self, required};
 use crate::pg::catalog;
@@ -250,6 +251,7 @@ fn migrate_modules() -> TableIterator<
             add_later_triggers(&engines::all());
         }
         is_earlier.then(compat::run);
+        lost::remember_existing(&engines::all());
         TableIterator::new(rows)
     })
 }
@@ -308,7 +310,10 @@ fn upgrade_modules() {
         !crate::pg::context::is_extension_script() || migration::outdated_extension().is_none();
     with_ordinary_objects(|| {
         compat::pass_on_extension_grants();
-        is_last.then(upgrade::upgrade);
+        if is_last {
+            upgrade::upgrade();
+            lost::remember_existing(&engines::all());
+        }
     });
 }
 

@@ -54,6 +54,12 @@ pub fn create() {
     if !has("postponed_erasure") {
         catalog::run(include_str!("postponed_erasure.sql"));
     }
+    if !has("daily_check") {
+        catalog::run(include_str!("daily_check.sql"));
+    }
+    if !has("rule") {
+        catalog::run(include_str!("rule.sql"));
+    }
     create_progress();
 }
 

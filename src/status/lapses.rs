@@ -2,7 +2,8 @@
 
 use super::row::Row;
 use crate::attachment::lapse::Lapse;
-use crate::engines::{audit, benchmark, input, protect};
+use crate::attachment::lost;
+use crate::engines::{self, audit, benchmark, input, pair, protect};
 
 type Find = fn() -> Vec<Lapse>;
 
@@ -21,4 +22,17 @@ pub fn rows(check: &str, lapses: Vec<Lapse>) -> Vec<Row> {
             .with_hint(lapse.hint)
     };
     lapses.into_iter().map(row).collect()
+}
+
+pub fn lost_rules() -> Vec<Row> {
+    rows("rule_lost", lost::lapses(&engines::all()))
+}
+
+pub fn missing_matches() -> Vec<Row> {
+    let row = |(lapse, pairs): (Lapse, i64)| {
+        Row::warning("match_missing", lapse.object, lapse.detail)
+            .with_value(pairs, "pairs")
+            .with_hint(lapse.hint)
+    };
+    pair::missing::lapses().into_iter().map(row).collect()
 }

@@ -20,7 +20,7 @@ SELECT 'maintenance', 'tables of ' || quote_ident(o.rolname), 'warn', count(*)::
 FROM (SELECT DISTINCT c.oid::regclass::text, c.relowner
       FROM @triggers@ t JOIN pg_class c ON c.oid = t.table_id
       WHERE NOT t.is_inherited AND c.relpersistence <> 't'
-        AND t.own_function IN ('maintain_new_parent', 'audit_append', 'benchmark_changed', 'retention_policy')
+        AND t.own_function IN ('maintain_new_parent', 'audit_append', 'benchmark_changed', 'maintain_mutual_choice', 'retention_policy')
         AND NOT pg_has_role(c.relowner, 'USAGE')
         AND (t.own_function <> 'retention_policy' OR NOT EXISTS (
             SELECT FROM community_state.maintenance m

@@ -78,6 +78,8 @@ fn status() -> TableIterator<
             lapses::rows("audit_erasable", crate::engines::person::unerasable::all())
         }));
         rows.extend(guarded("erasure_index", personal_data::indexes));
+        rows.extend(guarded("rule_lost", lapses::lost_rules));
+        rows.extend(guarded("match_missing", lapses::missing_matches));
         for owner in engine_owners() {
             rows.extend(as_owner(owner, || {
                 guarded("audit_protection", faults::logs)

@@ -3,8 +3,10 @@
 use super::outcome::Outcome;
 use super::verification::{self, chains::Chains, pages::Pages};
 use super::{progress, recurring, validation};
-use crate::engines::audit;
+use crate::attachment::daily::DailyCheck;
+use crate::attachment::table::Table;
 use crate::engines::rollup::repair::validate;
+use crate::engines::{self, audit};
 use crate::error;
 use crate::ordering::OrderBy;
 use crate::pg::catalog::{self, Required, quote_literal};
@@ -44,6 +46,7 @@ enum Work {
         children: Vec<String>,
     },
     Log(Oid),
+    Daily(&'static DailyCheck, Oid),
 }
 
 /// The facts that all steps of a run share.
@@ -55,6 +58,8 @@ pub struct Occasion {
 
 const RETENTION_BATCH: i64 = 10_000;
 const AFTER_CATCH_UP: (i32, i32) = (1, 1000);
+/// The daily checks come after the erasures, and so find only what these have left.
+const DAILY_PHASE: (i32, i32) = (4, 0);
 const LAST_PHASE: (i32, i32) = (i32::MAX, 0);
 
 const PARENTS: &str = "
@@ -78,6 +83,9 @@ impl Task {
         };
         for query in parser::split(&recurring::task_queries()) {
             add(&|| statements(&query.text));
+        }
+        for check in engines::daily_checks() {
+            add(&|| due_checks(check));
         }
         add(&validations);
         add(&counter_verifications);
@@ -106,8 +114,16 @@ impl Task {
         })
     }
 
-    /// Finds the task with this statement. Any other statement runs once.
+    /// Finds the task with this statement. A daily check is also found by its title, even if it is not due. Any other
+    /// statement runs once.
     pub fn named(statement: &str) -> Task {
+        for check in engines::daily_checks() {
+            for table in check.own_subjects() {
+                if daily_title(check, &table) == statement {
+                    return daily_task(check, &table);
+                }
+            }
+        }
         let mut failure = None;
         let mut all = Task::all(|skipped| failure = Some(skipped)).into_iter();
         match (all.find(|task| task.statement == statement), failure) {
@@ -124,6 +140,10 @@ impl Task {
     pub fn run_statement(&self) -> Outcome {
         if matches!(self.work, Work::Rollups { .. } | Work::Log(_)) {
             return verify_whole(&self.statement);
+        }
+        if let Work::Daily(check, table) = self.work {
+            Table::of(table).inspect(check.run);
+            return Outcome::Done;
         }
         match (&self.work, count_rows(&self.statement)) {
             (Work::Batches | Work::CatchUp, 1..) => Outcome::HasMore,
@@ -144,9 +164,11 @@ impl Task {
         let statement = self.statement.as_str();
         let verify = |sliced: Option<Outcome>| sliced.unwrap_or_else(|| verify_whole(statement));
         match &mut self.work {
-            Work::Statement | Work::Batches | Work::CatchUp | Work::AllRetention => {
-                as_state_owner(|| self.run_statement())
-            }
+            Work::Statement
+            | Work::Batches
+            | Work::CatchUp
+            | Work::AllRetention
+            | Work::Daily(..) => as_state_owner(|| self.run_statement()),
             Work::Retention {
                 table,
                 policy,
@@ -177,6 +199,25 @@ fn statements(query: &String) -> Vec<Placed> {
         let place = (row.required(1)?, row.required(2)?);
         Ok((place, Task { statement, work }))
     })
+}
+
+fn due_checks(check: &'static DailyCheck) -> Vec<Placed> {
+    let tables = check.due_subjects().into_iter();
+    tables
+        .map(|table| (DAILY_PHASE, daily_task(check, &table)))
+        .collect()
+}
+
+fn daily_title(check: &DailyCheck, table: &Table) -> String {
+    format!("{} {}", check.name, table.name)
+}
+
+fn daily_task(check: &'static DailyCheck, table: &Table) -> Task {
+    let title = quote_literal(&daily_title(check, table));
+    Task {
+        statement: format!("SELECT community_core.run_maintenance_task({title})"),
+        work: Work::Daily(check, table.oid),
+    }
 }
 
 fn validations() -> Vec<Placed> {

@@ -1,7 +1,7 @@
 -- The tasks of maintain(). Columns: phase, step, statement, and a kind unless the statement simply runs once.
 -- A statement of the kinds 'batches' and 'catch_up' is committed and repeated while it returns a row. It cannot commit itself.
 -- Each query runs by itself, so that one that meets a lock hides no other.
--- task.rs adds the validation of rollups, and the verifications as the last phase.
+-- task.rs adds the validation of rollups, the daily checks that are due, and the verifications as the last phase.
 
 -- Functions of the modules that are for a job. A part that is not installed has none. One that returns boolean works in batches.
 SELECT 1, w.step, format(CASE WHEN is_batch THEN 'SELECT FROM %I.%s WHERE has_more' ELSE 'SELECT count(*) FROM %I.%s' END, m.schema, w.call),

@@ -139,6 +139,10 @@ impl Kind for Benchmark {
 }
 
 impl Hooks for Benchmark {
+    fn partner(&self, table: &Table) -> Option<Name> {
+        Some(part(&self.view(table), "benchmark"))
+    }
+
     fn label(&self, table: &Table) -> Option<String> {
         Some(self.view(table).to_string())
     }

@@ -3,12 +3,15 @@
 use super::rule::Rule;
 use super::spec::{Quota, Sentences, ValueRules};
 use crate::attachment::kind::{Engine, Hooks, Kind};
+use crate::attachment::lapse::{document, nullable};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
+use crate::attachment::remembered::definitions;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::error::input as errors;
 use crate::pg::rows::value::Family;
+use std::collections::BTreeMap;
 
 const NAME: &str = "value rules";
 const WRITES: &str = "BEFORE INSERT OR UPDATE";
@@ -61,6 +64,10 @@ impl Kind for ValueRules {
 }
 
 impl Hooks for ValueRules {
+    fn create_call(&self, table: &Table) -> Option<String> {
+        Some(create_call(table))
+    }
+
     fn label(&self, _table: &Table) -> Option<String> {
         Some(VALUES.to_owned())
     }
@@ -91,6 +98,10 @@ impl Kind for Sentences {
 }
 
 impl Hooks for Sentences {
+    fn create_call(&self, table: &Table) -> Option<String> {
+        Some(create_call(table))
+    }
+
     fn label(&self, _table: &Table) -> Option<String> {
         Some(SENTENCES.to_owned())
     }
@@ -122,7 +133,31 @@ impl Kind for Quota {
 }
 
 impl Hooks for Quota {
+    fn create_call(&self, table: &Table) -> Option<String> {
+        Some(create_call(table))
+    }
+
     fn label(&self, _table: &Table) -> Option<String> {
         Some(QUOTA.to_owned())
     }
+}
+
+/// One call creates all three attachments, so it is written from the remembered ones.
+fn create_call(table: &Table) -> String {
+    let rules = definitions::<ValueRules>(&table.name).into_iter().next();
+    let sentences = definitions::<Sentences>(&table.name).into_iter().next();
+    let quotas = definitions::<Quota>(&table.name);
+    let mut checks = BTreeMap::new();
+    for (column, requirements) in sentences.unwrap_or_default().columns {
+        for (constraint, requirement) in requirements {
+            checks.insert(constraint, format!("{column} {requirement}"));
+        }
+    }
+    format!(
+        "create_value_rules({}, {}, {}, {})",
+        table.literal(),
+        document(&rules.unwrap_or_default().columns),
+        document(&checks),
+        nullable(quotas.first().map(|one| &one.quota))
+    )
 }

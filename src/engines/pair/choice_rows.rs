@@ -139,6 +139,33 @@ pub fn unseen_pairs(names: &ChoiceNames, side: &str) -> String {
     )
 }
 
+/// Returns the [`unseen_pairs`] that have no match.
+pub fn unmatched_pairs(names: &ChoiceNames) -> String {
+    format!(
+        "{} EXCEPT SELECT {} FROM {}",
+        unseen_pairs(names, &names.state),
+        names.match_key.join(", "),
+        names.matches
+    )
+}
+
+/// Returns the pairs for which the side table has a yes that the choices lack.
+pub fn withdrawn_choices(names: &ChoiceNames) -> String {
+    let [scope @ .., low, high] = &names.key[..] else {
+        return String::new();
+    };
+    let scope = String::from_iter(scope.iter().map(|column| format!("{column}, ")));
+    let key = names.key.join(", ");
+    let side = format!("{} AS s ({key})", names.state);
+    format!(
+        "SELECT DISTINCT {scope}LEAST({low}, {high}), GREATEST({low}, {high})
+         FROM (SELECT {key}, true FROM {side} WHERE low_yes
+               UNION ALL SELECT {scope}{high}, {low}, true FROM {side} WHERE high_yes
+               EXCEPT {}) AS withdrawn",
+        source(names, &names.choices, "true")
+    )
+}
+
 /// Inserts the matches of the query `pairs` that do not exist yet.
 pub fn insert_matches(names: &ChoiceNames, pairs: &str) -> String {
     let key = names.match_key.join(", ");

@@ -6,11 +6,13 @@ use super::{canonical, checks, mutual_choice};
 use crate::attachment::kind::{
     ColumnTexts, Consent, Derived, Engine, Hooks, Kind, Loss, Shape, Unseen,
 };
+use crate::attachment::lapse::text_array;
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::quote_literal;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
@@ -47,6 +49,14 @@ impl Kind for CanonicalPair {
 }
 
 impl Hooks for CanonicalPair {
+    fn create_call(&self, table: &Table) -> Option<String> {
+        let [low, high] = [&self.low, &self.high].map(|column| quote_literal(column));
+        Some(format!(
+            "create_canonical_pair({}, {low}, {high})",
+            table.literal()
+        ))
+    }
+
     /// The CHECK and NOT NULL belong to the former columns, and the rows may be out of order.
     fn adopt_columns(&self, table: &Table, former: &[(Oid, i16)]) -> Result<(), String> {
         let former = Vec::from_iter(former.iter().map(|(_, number)| *number));
@@ -106,6 +116,30 @@ impl Kind for MutualChoice {
 }
 
 impl Hooks for MutualChoice {
+    fn partner(&self, table: &Table) -> Option<Name> {
+        Some(table.beside(&self.schema, &self.matches))
+    }
+
+    fn set_partner(&mut self, partner: &Name) {
+        self.schema = Some(partner.schema.clone());
+        self.matches.clone_from(&partner.relation);
+    }
+
+    fn create_call(&self, table: &Table) -> Option<String> {
+        let names = [
+            &self.chooser,
+            &self.target,
+            &self.choice,
+            &self.label(table)?,
+        ];
+        Some(format!(
+            "create_mutual_choice({}, {}, {})",
+            table.literal(),
+            text_array(&self.scope),
+            names.map(|name| quote_literal(name)).join(", ")
+        ))
+    }
+
     fn label(&self, table: &Table) -> Option<String> {
         Some(table.beside(&self.schema, &self.matches).to_string())
     }

@@ -6,6 +6,7 @@ mod checks;
 mod choice_rows;
 mod existing_rows;
 mod kind;
+pub mod missing;
 mod mutual_choice;
 mod setup;
 mod sides;

@@ -1,9 +1,9 @@
 //! Creates mutual choices. Each call builds the side table anew from the choices, so that a second call repairs it.
 
-use super::checks;
 use super::choice_rows::{ChoiceNames, insert_matches, set_flags, source, unseen_pairs, upsert};
 use super::setup::{add_order_check, altering_tables, is_ordered, open};
 use super::spec::MutualChoice;
+use super::{checks, missing};
 use crate::attachment::kind::ColumnTexts;
 use crate::attachment::problem::are_comparable;
 use crate::attachment::table::Table;
@@ -250,6 +250,7 @@ const SIDE_COMMENT: &str = "The choices of each pair, while one of the two says 
 /// Only its owner may read the side table: it says who chose whom.
 fn create_side_table(choices: pg_sys::Oid, choice: &MutualChoice, names: &ChoiceNames) {
     let table = Table::existing(choices);
+    missing::CHECK.forget(&table);
     // It may have outlived its triggers, which go with the extension. After a restore, only its comment identifies it.
     let is_ours = |side: &SideTable| {
         let comment = "SELECT obj_description($1, 'pg_class')";

@@ -2,15 +2,18 @@
 
 use super::foreign_keys::ForeignKeys;
 use super::link::Link;
+use super::spec::Role;
 use super::spec::{Entry, Holds, Id, People};
 use super::{defaults, map};
 use crate::attachment::kind::{Engine, Hooks, Kind};
+use crate::attachment::lapse::{nullable, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level, are_comparable};
 use crate::attachment::secrets;
 use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::trigger::Definition;
 use crate::error::person as errors;
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_literal};
 use pgrx::pg_sys::{self, Oid};
 
@@ -121,6 +124,44 @@ impl Entry {
 }
 
 impl Hooks for Entry {
+    fn rule_name(&self) -> String {
+        self.key()
+    }
+
+    fn partner(&self, _table: &Table) -> Option<Name> {
+        Name::parse(self.parent.as_ref()?)
+    }
+
+    fn set_partner(&mut self, partner: &Name) {
+        self.parent = Some(partner.to_string());
+    }
+
+    fn create_call(&self, table: &Table) -> Option<String> {
+        let column = format!(
+            "{}, {}",
+            table.literal(),
+            quote_literal(&self.label(table)?)
+        );
+        if let Some(parent) = &self.parent {
+            return Some(format!(
+                "declare_parent({column}, {})",
+                quote_literal(parent)
+            ));
+        }
+        let arguments = [
+            column,
+            nullable(self.erasure.as_ref()),
+            quote_literal(&self.holds.name()),
+            self.exported.to_string(),
+            text_array(&self.columns_with(Role::Excluded)),
+            nullable(self.condition.as_ref()),
+            text_array(&self.columns_with(Role::Covered)),
+            self.stays.to_string(),
+            nullable(self.columns_with(Role::Date).first()),
+        ];
+        Some(format!("declare_personal_data({})", arguments.join(", ")))
+    }
+
     fn after_ddl(&self, table: &Table) {
         secrets::warn(self.unaccepted(table));
     }
@@ -237,4 +278,8 @@ impl Kind for People {
     }
 }
 
-impl Hooks for People {}
+impl Hooks for People {
+    fn create_call(&self, table: &Table) -> Option<String> {
+        Some(format!("declare_people({})", table.literal()))
+    }
+}

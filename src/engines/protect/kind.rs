@@ -2,6 +2,7 @@
 
 use super::spec::Protection;
 use crate::attachment::kind::{Engine, Hooks, Kind};
+use crate::attachment::lapse::{document, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level};
 use crate::attachment::table::Table;
@@ -77,4 +78,19 @@ impl Kind for Protection {
     }
 }
 
-impl Hooks for Protection {}
+impl Hooks for Protection {
+    fn create_call(&self, table: &Table) -> Option<String> {
+        let lists = [
+            &self.maintained,
+            &self.immutable,
+            &self.server,
+            &self.initial,
+        ];
+        Some(format!(
+            "protect_columns({}, {}, {})",
+            table.literal(),
+            lists.map(text_array).join(", "),
+            document(&self.functions)
+        ))
+    }
+}

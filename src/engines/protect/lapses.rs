@@ -1,10 +1,10 @@
 //! Finds protected columns that were dropped and added again.
 
 use super::spec::Protection;
+use crate::attachment::kind::Hooks;
 use crate::attachment::lapse::Lapse;
 use crate::attachment::store::{self, Attachment};
-use crate::pg::catalog::{self, lookup, quote_literal};
-use serde_json::json;
+use crate::pg::catalog::{self, lookup};
 
 pub fn columns() -> Vec<Lapse> {
     store::all::<Protection>()
@@ -25,26 +25,12 @@ fn lapse(attachment: &Attachment) -> Option<Lapse> {
     }
     let mut whole = spec.clone();
     whole.copy_from(dropped, is_back);
-    let lists = [
-        whole.maintained,
-        whole.immutable,
-        whole.server,
-        whole.initial,
-    ]
-    .map(|list| {
-        catalog::values::<String>("SELECT quote_literal($1::text)", &[list.into()]).concat()
-    });
-    let functions = quote_literal(&json!(whole.functions).to_string());
     Some(Lapse {
         object: table.name.to_string(),
         detail: format!(
             "dropped and added again, so clients can write them: {}",
             back.join(", ")
         ),
-        hint: format!(
-            "SELECT community_core.protect_columns({}, {}, {functions})",
-            table.literal(),
-            lists.join(", ")
-        ),
+        hint: format!("SELECT community_core.{}", whole.create_call(table)?),
     })
 }

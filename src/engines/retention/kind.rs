@@ -3,12 +3,14 @@
 use super::copies::ERASE_LOG;
 use super::spec::{LOGGED, Retention, TRIGGER};
 use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Shape};
+use crate::attachment::lapse::{document, nullable};
 use crate::attachment::names::Names;
 use crate::attachment::names::parse;
 use crate::attachment::problem::{Check, Level, accepts};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::error::retention as errors;
+use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::catalog::{self, quote_literal};
 use crate::pg::owner_rights::as_owner;
@@ -75,6 +77,38 @@ impl Kind for Retention {
 }
 
 impl Hooks for Retention {
+    fn rule_name(&self) -> String {
+        self.name.clone()
+    }
+
+    fn partner(&self, _table: &Table) -> Option<Name> {
+        Name::parse(self.summary.as_ref()?)
+    }
+
+    fn set_partner(&mut self, partner: &Name) {
+        self.summary = Some(partner.to_string());
+    }
+
+    fn create_call(&self, table: &Table) -> Option<String> {
+        let columns = match self.action.as_str() {
+            "delete" => nullable(None),
+            "null" => document(&Vec::from_iter(self.columns.keys())),
+            _ => document(&self.columns),
+        };
+        let arguments = [
+            table.literal(),
+            quote_literal(&self.age_column),
+            quote_literal(&self.keep),
+            quote_literal(&self.action),
+            columns,
+            nullable(self.summary.as_ref()),
+            nullable(self.condition.as_ref()),
+            quote_literal(&self.log),
+            quote_literal(&self.name),
+        ];
+        Some(format!("create_retention_policy({})", arguments.join(", ")))
+    }
+
     fn read_name(&mut self, trigger: &str) {
         let name = trigger.strip_prefix(TRIGGER).unwrap_or(trigger);
         name.clone_into(&mut self.name);

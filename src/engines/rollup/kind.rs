@@ -87,6 +87,27 @@ impl Kind for Rollups {
 }
 
 impl Hooks for Rollups {
+    fn rule_name(&self) -> String {
+        self.counters
+            .iter()
+            .map(|one| one.column.as_str())
+            .collect()
+    }
+
+    fn partner(&self, _table: &Table) -> Option<Name> {
+        Name::parse(&self.counters.first()?.parent)
+    }
+
+    fn set_partner(&mut self, partner: &Name) {
+        for counter in &mut self.counters {
+            counter.parent = partner.to_string();
+        }
+    }
+
+    fn create_call(&self, table: &Table) -> Option<String> {
+        Some(self.counters.first()?.create_call(&table.name.to_string()))
+    }
+
     fn label(&self, _table: &Table) -> Option<String> {
         Some(self.counters.first()?.title())
     }

@@ -146,7 +146,10 @@ fn rollups(
     TableIterator::new(attached.map(|one| {
         let (aggregate, definition) = (
             one.counter.aggregate(),
-            definition(&one.counter, &one.child),
+            format!(
+                "SELECT community_core.{}",
+                one.counter.create_call(&one.child)
+            ),
         );
         let Rollup {
             parent,
@@ -174,43 +177,6 @@ fn rollups(
             definition,
         )
     }))
-}
-
-/// Returns the statement that creates a rollup as it is.
-fn definition(counter: &Rollup, child: &str) -> String {
-    let names = [
-        &counter.parent,
-        &counter.column,
-        &counter.aggregate(),
-        child,
-    ]
-    .map(quote_literal);
-    let keys = counter
-        .key
-        .iter()
-        .map(|(child, parent)| (quote_literal(child), quote_literal(parent)));
-    let (child_key, parent_key): (Vec<_>, Vec<_>) = keys.unzip();
-    let filter = counter
-        .filter
-        .as_ref()
-        .map(|sql| format!(", filter => {}", quote_literal(sql)));
-    let options = [
-        (!counter.protect, ", protect => false"),
-        (counter.at_commit, ", at_commit => true"),
-        (counter.pending, ", validate => false"),
-    ];
-    let options = options
-        .iter()
-        .filter(|(is_set, _)| *is_set)
-        .map(|(_, text)| *text);
-    format!(
-        "SELECT community_core.create_rollup({}, ARRAY[{}], ARRAY[{}]{}{})",
-        names.join(", "),
-        child_key.join(", "),
-        parent_key.join(", "),
-        filter.unwrap_or_default(),
-        String::from_iter(options)
-    )
 }
 
 extension_sql_file!(

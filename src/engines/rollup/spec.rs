@@ -1,6 +1,6 @@
 //! The arguments of the triggers on a child and on a parent.
 
-use crate::pg::catalog::quote_ident;
+use crate::pg::catalog::{quote_ident, quote_literal};
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 
@@ -184,6 +184,37 @@ impl Rollup {
             keys => format!(" ORDER BY {keys}"),
         };
         format!("{}({distinct}{argument}{order})", self.kind.function())
+    }
+
+    /// Returns the call that creates the rollup as it is.
+    pub fn create_call(&self, child: &str) -> String {
+        let names = [&self.parent, &self.column, &self.aggregate(), child].map(quote_literal);
+        let keys = self
+            .key
+            .iter()
+            .map(|(child, parent)| (quote_literal(child), quote_literal(parent)));
+        let (child_key, parent_key): (Vec<_>, Vec<_>) = keys.unzip();
+        let filter = self
+            .filter
+            .as_ref()
+            .map(|sql| format!(", filter => {}", quote_literal(sql)));
+        let options = [
+            (!self.protect, ", protect => false"),
+            (self.at_commit, ", at_commit => true"),
+            (self.pending, ", validate => false"),
+        ];
+        let options = options
+            .iter()
+            .filter(|(is_set, _)| *is_set)
+            .map(|(_, text)| *text);
+        format!(
+            "create_rollup({}, ARRAY[{}], ARRAY[{}]{}{})",
+            names.join(", "),
+            child_key.join(", "),
+            parent_key.join(", "),
+            filter.unwrap_or_default(),
+            String::from_iter(options)
+        )
     }
 
     /// Returns the column with its table, for messages.

@@ -15,6 +15,7 @@ pub mod trigger_cache;
 pub mod triggers;
 pub mod types;
 pub mod unpinned;
+pub mod view_columns;
 
 pub use columns::Column;
 

@@ -49,6 +49,8 @@ pub struct Command {
     pub rewritten: Vec<String>,
     /// Columns whose default is set or dropped.
     pub defaulted: Vec<String>,
+    /// The old and the new name of a column.
+    pub renamed_column: Option<[String; 2]>,
 }
 
 /// The call of an event trigger.
@@ -104,13 +106,18 @@ impl Event {
                 NodeTag::T_AlterTableStmt => alter_table(&*node.cast())?,
                 NodeTag::T_RenameStmt => {
                     let rename = &*node.cast::<pg_sys::RenameStmt>();
-                    renaming(match rename.renameType {
+                    let mut command = renaming(match rename.renameType {
                         Object::OBJECT_SCHEMA => Target::Schema(text(rename.subname)?),
                         Object::OBJECT_TABCONSTRAINT => return None,
                         kind => {
                             relation(rename.relation).or_else(|| object(kind, rename.object))?
                         }
-                    })
+                    });
+                    if rename.renameType == Object::OBJECT_COLUMN {
+                        command.renamed_column =
+                            Some([text(rename.subname)?, text(rename.newname)?]);
+                    }
+                    command
                 }
                 NodeTag::T_AlterObjectSchemaStmt => {
                     let moved = &*node.cast::<pg_sys::AlterObjectSchemaStmt>();

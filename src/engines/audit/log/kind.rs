@@ -5,6 +5,7 @@ use super::options::OPTIONS;
 use super::setup::follow;
 use super::setup::protection::CHANGES;
 use crate::attachment::kind::{Engine, Hooks, Kind, Shape};
+use crate::attachment::lapse::text_array;
 use crate::attachment::names::Names;
 use crate::attachment::problem::Check;
 use crate::attachment::table::Table;
@@ -83,6 +84,11 @@ impl Kind for AuditLog {
 }
 
 impl Hooks for AuditLog {
+    fn create_call(&self, table: &Table) -> Option<String> {
+        let lists = [&self.chain_by, &self.erasable].map(text_array).join(", ");
+        Some(format!("create_audit_log({}, {lists})", table.literal()))
+    }
+
     fn side_tables(&self) -> &[String] {
         &self.side_tables
     }

@@ -2,6 +2,7 @@
 
 use super::{follow, gap, mapping};
 use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Step, Unseen};
+use crate::attachment::lapse::{document, nullable, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, are_comparable};
 use crate::attachment::secrets;
@@ -101,6 +102,26 @@ impl Kind for Recording {
 }
 
 impl Hooks for Recording {
+    fn create_call(&self, table: &Table) -> Option<String> {
+        let target = table.literal();
+        let excluded = self.exclude.iter().chain(&self.absent);
+        let mut call = format!(
+            "audit_changes({target}, {}, {}, exclude => {}{})",
+            nullable(self.label(table).as_ref()),
+            document(&self.mapping),
+            text_array(excluded.filter(|name| table.column(name).is_some())),
+            if self.erasable {
+                ", erasable => true"
+            } else {
+                ""
+            }
+        );
+        if self.changes_only {
+            call += &format!("; SELECT community_core.set_option({target}, 'record', 'changes')");
+        }
+        Some(call)
+    }
+
     fn label(&self, table: &Table) -> Option<String> {
         Some(table.beside(&self.schema, &self.log).to_string())
     }

@@ -1,6 +1,7 @@
 //! The refresh, which retires, renews and forms blocks.
 
 pub mod blocks;
+pub mod daily;
 pub mod deal;
 pub mod first;
 pub mod form;

@@ -3,8 +3,8 @@
 use super::definition::Definition;
 use super::source::{FIXED, SourceColumns};
 use super::triggers::{self, Watched};
-use super::{checks, tenant, views};
-use crate::attachment::{check, side_tables, table::Table};
+use super::{checks, search_path, tenant, views};
+use crate::attachment::{check, remembered, side_tables, table::Table};
 use crate::engines::benchmark::changes::report;
 use crate::engines::benchmark::compat::{Layout, MIGRATIONS};
 use crate::engines::benchmark::consent;
@@ -101,6 +101,7 @@ pub fn create(definition: &Definition) {
             if let Some(former) = &former_schemas {
                 tenant::require_same(&name.view(), former, &schemas());
             }
+            search_path::require_none(&name);
             views::keep_private(name.tables().chain(name.oid(SOURCE)).collect());
             if is_new {
                 // The next refresh reads everything again.
@@ -284,6 +285,8 @@ pub fn drop(name: &str) {
     name.tables().for_each(side_table::release);
     name.owner_switch().run(|| {
         triggers::drop_all(&name, |_| true);
+        let definition = format!("{}_benchmark", name.table);
+        remembered::forget_partner(&lookup::Name::new(&name.schema, &definition));
         run(&name.sql("DROP VIEW IF EXISTS <view>, <source>"));
         run(&name.sql(&format!("DROP TABLE IF EXISTS <{}>", TABLES.join(">, <"))));
     });

@@ -1,0 +1,30 @@
+-- modules: none
+\ir ../../ddl/session.sql
+CREATE TABLE users AS SELECT n AS id, 100 + 10 * n AS salary, true AS shares, true AS shares_new FROM generate_series(1, 5) n;
+CREATE FUNCTION is_member(person int) RETURNS boolean STABLE LANGUAGE plpgsql AS 'BEGIN RETURN person IN (SELECT id FROM users); END';
+\set answers 'CREATE OR REPLACE VIEW answers AS SELECT id, shares FROM users'
+:answers;
+CREATE VIEW agreed AS SELECT id AS user_id, 'benchmarks' AS category, shares AND is_member(id) AS enabled FROM answers;
+SELECT $$SELECT community_core.create_benchmark('pay', 'SELECT id AS subject, salary AS value, now() AS observed_at FROM users',
+    consent => 'agreed', watch => '{"users": "id"}')$$ AS create \gset
+
+SELECT test.fails(:'create', '22023', 'ALTER FUNCTION public.is_member\(integer\) SET search_path FROM CURRENT$');
+ALTER FUNCTION public.is_member(integer) SET search_path FROM CURRENT;
+:create;
+INSERT INTO users VALUES (6, 106, true, true);
+SELECT community_core.refresh_benchmark('pay');
+
+\set swap 'ALTER TABLE users RENAME shares TO shares_old; ALTER TABLE users RENAME shares_new TO shares;'
+SELECT test.is_refused(:'swap', 'view public.answers still reads the former column "shares"');
+SELECT test.is_refused(:'swap' || :'create', 'CREATE OR REPLACE VIEW public.answers');
+SELECT test.commits(:'swap' || :'answers');
+SELECT test.equal(count(*), 1) FROM pay;
+UPDATE users SET shares = false WHERE id = 1;
+SELECT test.equal(count(*), 0) FROM pay;
+
+-- In two transactions, the swap cannot be refused.
+ALTER TABLE users RENAME shares TO shares_older;
+ALTER TABLE users ADD shares boolean;
+SELECT test.equal(count(*), 1) FROM community_core.status() WHERE check_name = 'rule_lost';
+:answers;
+SELECT test.equal(count(*), 0) FROM community_core.status() WHERE check_name = 'rule_lost';

@@ -1,0 +1,91 @@
+//! Checks that compare the data with a promise. Triggers miss bulk loads and restores, so `maintain` runs each check in its
+//! first call and then daily. `status` reads no data for them, and reports what they have remembered.
+
+use super::table::Table;
+use crate::pg::catalog;
+use crate::state;
+use pgrx::JsonB;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::collections::HashSet;
+
+const TABLE: &str = "daily_check";
+
+/// An hour less than a day, so that a job that runs daily at one time never skips a day.
+const RECENT: &str = "
+SELECT object FROM community_state.daily_check WHERE name = $1 AND checked_at > now() - interval '23 hours'";
+
+const REMEMBER: &str = "
+INSERT INTO community_state.daily_check VALUES ($1, $2, now(), $3)
+ON CONFLICT (name, object) DO UPDATE SET checked_at = excluded.checked_at, finding = excluded.finding RETURNING true";
+
+const FINDING: &str =
+    "SELECT finding FROM community_state.daily_check WHERE (name, object) = ($1, $2)";
+
+const FORGET: &str =
+    "DELETE FROM community_state.daily_check WHERE (name, object) = ($1, $2) RETURNING true";
+
+pub struct DailyCheck {
+    pub name: &'static str,
+    /// Lists the tables to check. Every call of `maintain` runs this, so it reads the catalog alone.
+    pub subjects: fn() -> Vec<Table>,
+    /// Checks one table, starting as the state's owner. The check stays due until it calls [`DailyCheck::remember`].
+    pub run: fn(&Table),
+}
+
+impl DailyCheck {
+    /// Returns the subjects whose owner's privileges the current user has.
+    pub fn own_subjects(&self) -> Vec<Table> {
+        let mut subjects = (self.subjects)();
+        subjects.retain(|table| table.is_callers() && !table.is_temporary());
+        subjects
+    }
+
+    /// Returns the subjects whose check is due. Before the extension's update, none is.
+    pub fn due_subjects(&self) -> Vec<Table> {
+        let mut subjects = self.own_subjects();
+        if subjects.is_empty() {
+            return subjects;
+        }
+        let read = || catalog::values(RECENT, &[self.name.into()]);
+        let Some(recent) = state::as_owner_of(TABLE, read) else {
+            return Vec::new();
+        };
+        let recent: HashSet<String> = HashSet::from_iter(recent);
+        subjects.retain(|table| !recent.contains(&table.name.to_string()));
+        subjects
+    }
+
+    pub fn remember(&self, table: &Table, finding: &impl Serialize) {
+        let finding = JsonB(serde_json::json!(finding));
+        let arguments = [
+            self.name.into(),
+            table.name.to_string().into(),
+            finding.into(),
+        ];
+        state::as_owner_of(TABLE, || catalog::written::<bool>(REMEMBER, &arguments));
+    }
+
+    /// Drops the finding, which makes the check due.
+    pub fn forget(&self, table: &Table) {
+        let arguments = [self.name.into(), table.name.to_string().into()];
+        state::as_owner_of(TABLE, || catalog::written::<bool>(FORGET, &arguments));
+    }
+
+    pub fn finding<T: DeserializeOwned>(&self, table: &Table) -> Option<T> {
+        let arguments = [self.name.into(), table.name.to_string().into()];
+        let stored = state::as_owner_of(TABLE, || catalog::latest::<JsonB>(FINDING, &arguments));
+        serde_json::from_value(stored?.pop()?.0).ok()
+    }
+
+    /// Returns the findings of [`DailyCheck::own_subjects`].
+    pub fn findings<T: DeserializeOwned>(&self) -> Vec<(Table, T)> {
+        let mut findings = Vec::new();
+        for table in self.own_subjects() {
+            if let Some(finding) = self.finding(&table) {
+                findings.push((table, finding));
+            }
+        }
+        findings
+    }
+}

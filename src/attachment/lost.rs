@@ -1,0 +1,274 @@
+//! Compares the [`remembered`] rules with the triggers. A rule is lost where a table of its present or a former name lacks it,
+//! or where it leaves out a column that has the former name of one of its own.
+
+use super::kind::{Engine, Kind};
+use super::lapse::{CHOOSE, Lapse, offer};
+use super::remembered::{self, RememberedRule, RuleKey};
+use super::store::{self, Attachment};
+use super::table::Table;
+use super::trigger;
+use crate::pg::catalog::lookup;
+use std::collections::{BTreeMap, HashSet};
+
+/// A rule that a table lacks.
+struct LostRule {
+    table: Table,
+    sentence: String,
+    /// The statements that create or move the rule, if they are known.
+    calls: Vec<String>,
+}
+
+/// A column with the former name of one that a rule uses.
+struct BareColumn {
+    table: Table,
+    name: String,
+    title_of_rule: String,
+}
+
+/// The tables that have the names of a remembered rule now.
+struct Namesakes {
+    tables: Vec<Table>,
+    partners: Vec<Table>,
+    /// The instances of the rule among these tables.
+    found: Vec<Attachment>,
+}
+
+impl Namesakes {
+    fn of(engine: &'static Engine, rule: &RememberedRule) -> Namesakes {
+        let tables = existing(&rule.key.table, &rule.other_names);
+        let oids = Vec::from_iter(tables.iter().map(|table| table.oid));
+        // A partition has the rule through the copies of its table's triggers.
+        let (attachments, _) = store::group(&[engine], trigger::on(&oids));
+        let mut found = Vec::from_iter(attachments.iter().flat_map(Attachment::parts));
+        found.retain(|part| {
+            let RuleKey { name, partner, .. } = part.rule_key();
+            name == rule.key.name
+                && (partner == rule.key.partner || rule.other_partners.contains(&partner))
+        });
+        Namesakes {
+            tables,
+            partners: existing(&rule.key.partner, &rule.other_partners),
+            found,
+        }
+    }
+
+    fn bare_tables(&self) -> Vec<&Table> {
+        let has_rule = |table: &Table| self.found.iter().any(|part| part.table.oid == table.oid);
+        self.tables
+            .iter()
+            .filter(|table| !has_rule(table))
+            .collect()
+    }
+
+    fn bare_partners(&self) -> Vec<&Table> {
+        let served = Vec::from_iter(
+            self.found
+                .iter()
+                .filter_map(|part| part.spec.partner(&part.table)),
+        );
+        self.partners
+            .iter()
+            .filter(|table| !served.contains(&table.name))
+            .collect()
+    }
+
+    fn bare_columns(&self, rule: &RememberedRule) -> Vec<BareColumn> {
+        let Some(part) = self.found.iter().find(|part| part.rule_key() == rule.key) else {
+            return Vec::new();
+        };
+        let mut bare = Vec::new();
+        for (table, names) in [
+            (&rule.key.table, &rule.former_columns),
+            (&rule.key.partner, &rule.former_partner_columns),
+        ] {
+            for name in names {
+                if let Some(table) = Table::parse(table)
+                    && let Some(number) = lookup::column_number(table.oid, name)
+                    && !part.uses_column(table.oid, number)
+                {
+                    bare.push(BareColumn {
+                        table,
+                        name: name.clone(),
+                        title_of_rule: part.title(),
+                    });
+                }
+            }
+        }
+        bare
+    }
+}
+
+fn existing(name: &String, others: &[String]) -> Vec<Table> {
+    let names = std::iter::once(name).chain(others);
+    names.filter_map(|name| Table::parse(name)).collect()
+}
+
+/// Returns the tables that lack a rule. While its table or its partner is gone, no table does.
+fn lost_on_tables(
+    engine: &Engine,
+    rule: &RememberedRule,
+    namesakes: &Namesakes,
+) -> Option<Vec<LostRule>> {
+    let bare_partner = namesakes.bare_partners().first().copied();
+    let mut spec = (engine.read)(&rule.argument).ok()?;
+    spec.read_name(&rule.trigger);
+    if !rule.key.partner.is_empty() {
+        spec.set_partner(&bare_partner.or(namesakes.partners.first())?.name);
+    }
+    let lost_on = |table: &Table| lost_on_table(engine, table, &*spec, namesakes.found.first());
+    let bare_tables = namesakes.bare_tables();
+    if bare_tables.is_empty() {
+        let table = bare_partner?.clone();
+        return Some(vec![LostRule {
+            table,
+            ..lost_on(namesakes.tables.first()?)
+        }]);
+    }
+    Some(bare_tables.into_iter().map(lost_on).collect())
+}
+
+/// `elsewhere` is the rule where it still is, on tables that were renamed.
+fn lost_on_table(
+    engine: &Engine,
+    table: &Table,
+    spec: &dyn Kind,
+    elsewhere: Option<&Attachment>,
+) -> LostRule {
+    let mut sentence = format!("the {} is missing", store::title(engine, table, spec));
+    if let Some(part) = elsewhere {
+        sentence += &format!(", and has stayed as the {}", part.title());
+    }
+    let mut calls = Vec::new();
+    match spec.create_call(table) {
+        Some(create_call) => {
+            calls.extend(elsewhere.map(Attachment::detach_call));
+            calls.push(format!("SELECT community_core.{create_call}"));
+        }
+        None => sentence += ", so repeat its create call",
+    }
+    LostRule {
+        table: table.clone(),
+        sentence,
+        calls,
+    }
+}
+
+fn lost_on_column(column: BareColumn) -> LostRule {
+    let BareColumn {
+        table,
+        name,
+        title_of_rule,
+    } = column;
+    LostRule {
+        table,
+        sentence: format!(
+            "the {title_of_rule} still uses the former column \"{name}\", so create it, and any view that it reads, for the present one"
+        ),
+        calls: Vec::new(),
+    }
+}
+
+/// Pairs the remembered rules with their engines, in the order of the engines.
+fn with_engines<'a>(
+    engines: &[&'static Engine],
+    rules: &'a [RememberedRule],
+) -> Vec<(&'static Engine, &'a RememberedRule)> {
+    let mut pairs = Vec::new();
+    for engine in engines {
+        let own = rules
+            .iter()
+            .filter(|rule| rule.key.kind == remembered::kind_of(engine));
+        pairs.extend(own.map(|rule| (*engine, rule)));
+    }
+    pairs
+}
+
+/// Returns a warning for each table of the caller that lacks rules.
+pub fn lapses(engines: &[&'static Engine]) -> Vec<Lapse> {
+    let mut by_table = BTreeMap::<String, Vec<LostRule>>::new();
+    for (engine, rule) in with_engines(engines, &remembered::all()) {
+        let namesakes = Namesakes::of(engine, rule);
+        let mut losses = lost_on_tables(engine, rule, &namesakes).unwrap_or_default();
+        losses.extend(namesakes.bare_columns(rule).into_iter().map(lost_on_column));
+        losses.retain(|lost| lost.table.is_callers() && remembered::covers(&lost.table));
+        for lost in losses {
+            by_table
+                .entry(lost.table.name.to_string())
+                .or_default()
+                .push(lost);
+        }
+    }
+    by_table
+        .values()
+        .map(|lost| lapse(&lost[0].table, lost))
+        .collect()
+}
+
+fn lapse(table: &Table, lost: &[LostRule]) -> Lapse {
+    let sentences = Vec::from_iter(lost.iter().map(|rule| rule.sentence.clone()));
+    let calls = Vec::from_iter(lost.iter().flat_map(|rule| rule.calls.clone()));
+    let mut hint = CHOOSE.to_owned();
+    if lost.iter().any(|rule| rule.calls.is_empty()) {
+        hint = "SELECT 'Repeat the create calls that the detail asks for, or run the calls of one comment.'".to_owned();
+    }
+    if !calls.is_empty() {
+        hint += &offer(
+            "to create the rules here, or move them here",
+            &joined(calls),
+        );
+    }
+    let forget = format!("SELECT community_core.forget_rules({})", table.literal());
+    Lapse {
+        object: table.name.to_string(),
+        detail: joined(sentences),
+        hint: hint + &offer("if the table needs none of them", &forget),
+    }
+}
+
+/// Joins texts by semicolons, without repeats.
+fn joined(mut texts: Vec<String>) -> String {
+    let mut seen = HashSet::new();
+    texts.retain(|text| seen.insert(text.clone()));
+    texts.join("; ")
+}
+
+/// Forgets the rules that a table lacks, and returns their number.
+pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
+    let name = target.name.to_string();
+    let mut forgotten = 0;
+    for (engine, rule) in with_engines(engines, &remembered::all()) {
+        let namesakes = Namesakes::of(engine, rule);
+        for column in namesakes.bare_columns(rule) {
+            if column.table.oid == target.oid {
+                remembered::forget_column(rule, &column.name);
+                forgotten += 1;
+            }
+        }
+        let bare = [namesakes.bare_tables(), namesakes.bare_partners()].concat();
+        if !bare.iter().any(|table| table.oid == target.oid) {
+            continue;
+        }
+        if rule.key.table == name || rule.key.partner == name {
+            remembered::forget_row(rule);
+        } else {
+            remembered::forget_name(rule, &name);
+        }
+        forgotten += 1;
+    }
+    forgotten
+}
+
+/// Remembers the rules that came without a create call: from an earlier release, or from a dump without rows.
+pub fn remember_existing(engines: &[&'static Engine]) {
+    let known: HashSet<RuleKey> = remembered::all().into_iter().map(|rule| rule.key).collect();
+    let mut tables = trigger::tables();
+    tables.retain(|table| Table::of(*table).is_some_and(|table| remembered::covers(&table)));
+    for part in store::on(engines, &tables)
+        .iter()
+        .flat_map(Attachment::parts)
+    {
+        if !known.contains(&part.rule_key()) {
+            remembered::keep(part.engine, &part.table, &*part.spec);
+        }
+    }
+}

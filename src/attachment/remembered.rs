@@ -1,0 +1,226 @@
+//! Remembers each rule of the application until its detach call, in `community_state.rule`.
+//!
+//! A rule is one part of an attachment. It lives in its triggers, so a table that is swapped or created again loses it.
+//! The store reports each create and detach call here, and the event triggers report renames. [`super::lost`] then compares
+//! these rows with the triggers. The registry describes the rules of modules, so those are left out.
+
+use super::kind::{Engine, Kind};
+use super::module_script;
+use super::table::Table;
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::{self, Required};
+use crate::pg::transaction::latest_snapshot;
+use crate::state;
+use pgrx::datum::DatumWithOid;
+use pgrx::{Spi, Uuid};
+use serde::de::DeserializeOwned;
+
+pub const TABLE: &str = "rule";
+
+/// Tells a rule from all others. The fields are those of `community_state.rule`.
+#[derive(PartialEq, Eq, Hash)]
+pub struct RuleKey {
+    pub kind: String,
+    pub name: String,
+    pub table: String,
+    pub partner: String,
+}
+
+/// A row of `community_state.rule`.
+pub struct RememberedRule {
+    pub id: Uuid,
+    pub key: RuleKey,
+    pub other_names: Vec<String>,
+    pub other_partners: Vec<String>,
+    pub trigger: String,
+    pub argument: String,
+    pub former_columns: Vec<String>,
+    pub former_partner_columns: Vec<String>,
+}
+
+const ALL: &str = "
+SELECT id, kind, name, table_name, partner, other_names, other_partners, trigger_name, argument, former_columns, former_partner_columns
+FROM community_state.rule ORDER BY table_name, name, partner";
+
+const DEFINITIONS: &str = "
+SELECT argument FROM community_state.rule
+WHERE kind = $1 AND (table_name = $2 OR other_names || other_partners <> '{}' AND $2 = ANY (other_names))
+ORDER BY table_name <> $2";
+
+// In the next statements, $1 to $4 are a key.
+const KEEP: &str = "
+WITH known AS (
+    UPDATE community_state.rule SET trigger_name = $5, argument = $6
+    WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4) RETURNING id)
+INSERT INTO community_state.rule (kind, name, table_name, partner, trigger_name, argument)
+SELECT $1, $2, $3, $4, $5, $6 WHERE NOT EXISTS (TABLE known)";
+
+const REWRITE: &str = "
+UPDATE community_state.rule SET name = $5, argument = $6 WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
+
+/// Adds the former name $6 of a column of the table $5.
+const NOTE_COLUMN: &str = "
+UPDATE community_state.rule
+SET former_columns = former_columns || ARRAY(SELECT $6 WHERE table_name = $5),
+    former_partner_columns = former_partner_columns || ARRAY(SELECT $6 WHERE partner = $5)
+WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
+
+const DELETE: &str = "
+DELETE FROM community_state.rule WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
+
+/// A call has decided about these tables, so the rule of their predecessors no longer claims their names.
+const SETTLE: &str = "
+UPDATE community_state.rule SET other_names = array_remove(other_names, $3), other_partners = array_remove(other_partners, $4)
+WHERE (kind, name) = ($1, $2) AND other_names || other_partners <> '{}' AND (table_name, partner) <> ($3, $4)
+  AND $3 = ANY (other_names || table_name) AND $4 = ANY (other_partners || partner)";
+
+impl RuleKey {
+    pub fn of(engine: &Engine, table: &Table, part: &dyn Kind) -> RuleKey {
+        let partner = part.partner(table).map(|name| name.to_string());
+        RuleKey {
+            kind: kind_of(engine).to_owned(),
+            name: part.rule_name(),
+            table: table.name.to_string(),
+            partner: partner.unwrap_or_default(),
+        }
+    }
+
+    fn write(&self, statement: &str, more: &[&str]) {
+        let key = [self.kind.as_str(), &self.name, &self.table, &self.partner];
+        let texts = key.iter().chain(more);
+        write(statement, &Vec::from_iter(texts.map(|text| (*text).into())));
+    }
+
+    /// Forgets the rule, after its detach call.
+    pub fn forget(&self) {
+        if !module_script::is_running() {
+            self.write(DELETE, &[]);
+            self.write(SETTLE, &[]);
+        }
+    }
+
+    pub fn note_former_column(&self, table: &Name, column: &str) {
+        self.write(NOTE_COLUMN, &[&table.to_string(), column]);
+    }
+
+    /// Stores the rule as a migration has left it. The tables keep their names until [`follow_rename`].
+    pub fn rewrite(&self, part: &dyn Kind) {
+        self.write(REWRITE, &[&part.rule_name(), &part.text()]);
+    }
+}
+
+/// Engines share their names, but no trigger function.
+pub fn kind_of(engine: &Engine) -> &'static str {
+    engine.functions[0]
+}
+
+/// Checks whether the rules of a table are remembered.
+pub fn covers(table: &Table) -> bool {
+    !module_script::is_running()
+        && !table.is_temporary()
+        && state::has(TABLE)
+        && state::module_tables::installed_module(&table.name).is_none()
+}
+
+/// Remembers a rule of a table that [`covers`] accepts.
+pub fn keep(engine: &Engine, table: &Table, part: &dyn Kind) {
+    if let Some(trigger) = part.triggers().first() {
+        let key = RuleKey::of(engine, table, part);
+        key.write(KEEP, &[&trigger.name, &part.text()]);
+        key.write(SETTLE, &[]);
+    }
+}
+
+/// Forgets a rule, even if the table has lost it.
+pub fn forget<K: Kind>(table: &Table, part: &K) {
+    RuleKey::of(K::engine(), table, part).forget();
+}
+
+pub fn forget_row(rule: &RememberedRule) {
+    write(
+        "DELETE FROM community_state.rule WHERE id = $1",
+        &[rule.id.into()],
+    );
+}
+
+/// Ends a rule's claim on one of its other names.
+pub fn forget_name(rule: &RememberedRule, name: &str) {
+    write(
+        "UPDATE community_state.rule SET other_names = array_remove(other_names, $2), other_partners = array_remove(other_partners, $2)
+         WHERE id = $1",
+        &[rule.id.into(), name.into()],
+    );
+}
+
+/// Ends a rule's claim on the former name of a column.
+pub fn forget_column(rule: &RememberedRule, column: &str) {
+    write(
+        "UPDATE community_state.rule
+         SET former_columns = array_remove(former_columns, $2), former_partner_columns = array_remove(former_partner_columns, $2)
+         WHERE id = $1",
+        &[rule.id.into(), column.into()],
+    );
+}
+
+/// Forgets all rules with this partner, those of dropped tables included.
+pub fn forget_partner(partner: &Name) {
+    write(
+        "DELETE FROM community_state.rule WHERE partner = $1",
+        &[partner.to_string().into()],
+    );
+}
+
+/// Gives the rules that know a table's former name its present one too.
+pub fn follow_rename(former: &Name, now: &Name) {
+    for (present, others) in [("table_name", "other_names"), ("partner", "other_partners")] {
+        let statement = format!(
+            "UPDATE community_state.rule SET {present} = CASE {present} WHEN $1 THEN $2 ELSE {present} END,
+                 {others} = ARRAY(SELECT unnest({others} || ARRAY[$1, $2]) EXCEPT SELECT CASE {present} WHEN $1 THEN $2 ELSE {present} END)
+             WHERE $1 = ANY ({others} || {present})"
+        );
+        write(
+            &statement,
+            &[former.to_string().into(), now.to_string().into()],
+        );
+    }
+}
+
+pub fn all() -> Vec<RememberedRule> {
+    let read = || {
+        catalog::rows(ALL, &[], |row| {
+            Ok(RememberedRule {
+                id: row.required(1)?,
+                key: RuleKey {
+                    kind: row.required(2)?,
+                    name: row.required(3)?,
+                    table: row.required(4)?,
+                    partner: row.required(5)?,
+                },
+                other_names: row.required(6)?,
+                other_partners: row.required(7)?,
+                trigger: row.required(8)?,
+                argument: row.required(9)?,
+                former_columns: row.required(10)?,
+                former_partner_columns: row.required(11)?,
+            })
+        })
+    };
+    state::as_owner_of(TABLE, || latest_snapshot::reading(read)).unwrap_or_default()
+}
+
+/// Returns the rules of one kind whose table has this name, and then those whose table had it.
+pub fn definitions<K: Kind + DeserializeOwned>(table: &Name) -> Vec<K> {
+    let arguments = [kind_of(K::engine()).into(), table.to_string().into()];
+    let texts = state::as_owner_of(TABLE, || catalog::latest::<String>(DEFINITIONS, &arguments));
+    let texts = texts.into_iter().flatten();
+    texts
+        .filter_map(|text| serde_json::from_str(&text).ok())
+        .collect()
+}
+
+/// The rows follow the catalog, so no older snapshot applies to them.
+fn write(statement: &str, arguments: &[DatumWithOid]) {
+    state::as_owner_of(TABLE, || {
+        Spi::connect_mut(|_| latest_snapshot::execute(statement, arguments))
+    });
+}

@@ -1,0 +1,35 @@
+//! Brings the remembered rules up to date with a statement. [`super::renames`] does so for the names of tables.
+
+use crate::attachment::store::Attachment;
+use crate::pg::catalog::lookup::{self, Name};
+use crate::pg::trees::ddl_command::{Command, Target};
+
+/// `before` is the attachment before the statement. The parts that CASCADE has removed stay remembered.
+pub fn follow(before: &Attachment, command: &Command) {
+    let Some(now) = before.reload() else {
+        return;
+    };
+    let former_parts = before.parts();
+    let parts = now.parts();
+    if former_parts.len() != parts.len() {
+        return;
+    }
+    for (former, part) in former_parts.iter().zip(parts) {
+        note_renamed_column(former, &part, command);
+        if former.spec.text() != part.spec.text() {
+            former.rule_key().rewrite(&*part.spec);
+        }
+    }
+}
+
+/// A later transaction may give the column's former name to its replacement.
+fn note_renamed_column(former: &Attachment, part: &Attachment, command: &Command) {
+    if let Some([old_name, new_name]) = &command.renamed_column
+        && let Some(Target::Relation(table)) = command.targets.first()
+        && let Some(table_name) = Name::of(*table)
+        && let Some(number) = lookup::column_number(*table, new_name)
+        && part.uses_column(*table, number)
+    {
+        former.rule_key().note_former_column(&table_name, old_name);
+    }
+}

@@ -1,0 +1,26 @@
+//! Reads each benchmark's consents and source in full once a day, which finds the withdrawals that no trigger saw.
+
+use super::refresh::refresh;
+use crate::attachment::daily::DailyCheck;
+use crate::attachment::table::Table;
+use crate::engines::benchmark::setup::triggers;
+use crate::ordering::set_of;
+
+pub static CHECK: DailyCheck = DailyCheck {
+    name: "benchmark_in_full",
+    subjects: views,
+    run: |view| {
+        if refresh(&view.name.to_string(), true) {
+            CHECK.remember(view, &());
+        }
+    },
+};
+
+fn views() -> Vec<Table> {
+    let mut names = set_of(triggers::benchmarks());
+    names.retain(|name| name.is_complete());
+    names
+        .iter()
+        .filter_map(|name| Table::of(name.oid("")?))
+        .collect()
+}

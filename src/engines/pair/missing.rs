@@ -1,0 +1,108 @@
+//! Compares the choices with the side table once a day. It makes no match, which could reveal a contact that had ended.
+
+use super::choice_rows::{ChoiceNames, unmatched_pairs, withdrawn_choices};
+use super::spec::MutualChoice;
+use crate::attachment::daily::DailyCheck;
+use crate::attachment::kind::Hooks;
+use crate::attachment::lapse::{CHOOSE, Lapse, offer};
+use crate::attachment::table::Table;
+use crate::attachment::{check, store};
+use crate::pg::catalog::{self, Required};
+use crate::pg::owner_rights::as_owner;
+use crate::pg::transaction::rewrite;
+use serde::{Deserialize, Serialize};
+
+pub static CHECK: DailyCheck = DailyCheck {
+    name: "match_missing",
+    subjects: || {
+        Vec::from_iter(
+            store::all::<MutualChoice>()
+                .into_iter()
+                .map(|one| one.table),
+        )
+    },
+    run: |choices| CHECK.remember(choices, &count(choices).unwrap_or_default()),
+};
+
+/// The choices that the triggers have missed.
+#[derive(Default, Serialize, Deserialize)]
+struct MissedChoices {
+    /// The pairs with two yeses that neither the side table nor the matches know.
+    unmatched: i64,
+    /// The pairs in which the side table has a yes that the choices no longer have.
+    withdrawn: i64,
+}
+
+/// Returns `None` for a damaged mutual choice, which `status()` names anyway.
+fn count(choices: &Table) -> Option<MissedChoices> {
+    let relation = catalog::open(choices.oid);
+    let attachment = store::attachments::<MutualChoice>(choices.oid).pop()?;
+    let choice = attachment.typed::<MutualChoice>()?;
+    if check::damage(&attachment, None)
+        .iter()
+        .any(|problem| problem.refuses_migration())
+    {
+        return None;
+    }
+    let side = choice.side(choices)?;
+    let tables = [choices.oid, side.oid, choice.partner(choices)?.find()?];
+    let names = ChoiceNames::new(choice, &relation, side.name);
+    let query = format!(
+        "SELECT (SELECT count(*) FROM ({}) AS unmatched), (SELECT count(*) FROM ({}) AS withdrawn)",
+        unmatched_pairs(&names),
+        withdrawn_choices(&names)
+    );
+    let read = || {
+        catalog::rows(&query, &[], |row| {
+            Ok(MissedChoices {
+                unmatched: row.required(1)?,
+                withdrawn: row.required(2)?,
+            })
+        })
+    };
+    as_owner(choices.owner, || rewrite::reading(&tables, read)).pop()
+}
+
+/// Returns each warning with its number of pairs.
+pub fn lapses() -> Vec<(Lapse, i64)> {
+    let findings = CHECK.findings().into_iter();
+    findings
+        .filter_map(|(choices, missed)| lapse(&choices, &missed))
+        .collect()
+}
+
+fn lapse(choices: &Table, missed: &MissedChoices) -> Option<(Lapse, i64)> {
+    let MissedChoices {
+        unmatched,
+        withdrawn,
+    } = *missed;
+    let choice = store::read::<MutualChoice>(choices.oid)?;
+    let mut sentences = Vec::new();
+    if unmatched > 0 {
+        let matches = choice.partner(choices)?;
+        sentences.push(format!(
+            "in {unmatched} pairs both people say yes, but {matches} has no match"
+        ));
+    }
+    if withdrawn > 0 {
+        sentences.push(format!(
+            "in {withdrawn} pairs a yes was taken back unseen, and could still make a match"
+        ));
+    }
+    if sentences.is_empty() {
+        return None;
+    }
+    let create = format!("SELECT community_core.{}", choice.create_call(choices)?);
+    let rebuild = format!(
+        "SELECT community_core.rebuild_mutual_choice({}, make_matches => false)",
+        choices.literal()
+    );
+    let lapse = Lapse {
+        object: choices.name.to_string(),
+        detail: sentences.join("; "),
+        hint: CHOOSE.to_owned()
+            + &offer("to make the missing matches", &create)
+            + &offer("to make none", &rebuild),
+    };
+    Some((lapse, unmatched + withdrawn))
+}
