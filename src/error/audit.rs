@@ -96,7 +96,7 @@ errors! {
         "Run the transaction again, or use READ COMMITTED.";
     missing_side_table(table: &str, log: &str) ERRCODE_UNDEFINED_TABLE,
         "table {table} of audit log {log} does not exist",
-        "Call community_core.create_audit_log('{log}') again.";
+        "Call community_core.create_audit_log({log}) again." quoting log;
     large_image(most: u32) ERRCODE_PROGRAM_LIMIT_EXCEEDED,
         "the recorded values of a row exceed the {most} bytes that jsonb can hold",
         "Leave out its largest columns with the argument exclude of community_core.audit_changes.";
@@ -126,16 +126,16 @@ errors! {
         "Repair the log, then describe the gap with community_core.seal_audit_note.";
     cut_without_keep(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} has no sealed keep, so its entries stay",
-        "Set one, as in community_core.set_option('{log}', 'keep', '7 years').";
+        "Set one, as in community_core.set_option({log}, 'keep', '7 years')." quoting log;
     cut_on_hold(log: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} is on hold: {reason}",
-        "When the reason has ended, call community_core.set_option('{log}', 'hold', NULL).";
+        "When the reason has ended, call community_core.set_option({log}, 'hold', NULL)." quoting log;
     cut_too_recent(log: &str, keep: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "audit log {log} keeps its entries for {keep}, and argument \"before\" is more recent",
         "Pass an earlier time, or NULL for the latest that keep allows.";
     cut_of_fault(log: &str, fault: &str, detail: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot cut audit log {log}, because it has the fault \"{fault}\": {detail}",
-        "List the faults with community_core.verify_audit('{log}').";
+        "List the faults with community_core.verify_audit({log})." quoting log;
     cut_in_snapshot() ERRCODE_INVALID_TRANSACTION_STATE,
         "an audit log can only be cut under READ COMMITTED",
         "Set default_transaction_isolation to 'read committed' for this call.";
@@ -144,7 +144,7 @@ errors! {
         "Ask for a later time, or list the changes of one row with community_core.audit_history.";
     doubtful_past(table: &str, reason: &str) ERRCODE_WARNING,
         "the row of {table} may have had other values at that time: {reason}",
-        "Compare the live rows with their entries by community_core.verify_recording('{table}').";
+        "Compare the live rows with their entries by community_core.verify_recording({table})." quoting table;
     cut_past(table: &str, reason: &str) ERRCODE_WARNING,
         "entries about this row of {table} may be gone: {reason}",
         "Read a later time with community_core.audit_table_at, and an earlier one in an export from before the cut.";
@@ -171,7 +171,7 @@ errors! {
         "Map columns of the log to operation, table, schema, old, new, old.changed, new.changed, user, role, key, old.key, transaction, context or row.<column>.";
     switch_while_off(table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot change the option record of {table} while a trigger of its recording is missing or disabled",
-        "Call community_core.audit_changes('{table}') first.";
+        "Call community_core.audit_changes({table}) first." quoting table;
     malformed_claims(table: &str) ERRCODE_WARNING,
         "the entries about {table} have no actor, because request.jwt.claims is not a JSON object with the key \"sub\"",
         "Set it to an object such as {{\"sub\": \"7\"}}. This session gets no further warning.";
@@ -189,22 +189,22 @@ errors! {
         "Run the transaction again, or use READ COMMITTED.";
     refused_change(log: &str, reason: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "cannot change audit log {log} in this way: {reason}",
-        "Add a new column instead. The change passes after community_core.drop_audit_log('{log}'), which ends the log.";
+        "Add a new column instead. The change passes after community_core.drop_audit_log({log}), which ends the log." quoting log;
     unfilled_column(log: &str, column: &str, table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "column {column} of audit log {log} would be NOT NULL without a default, and the recording of {table} does not fill it",
-        "Give it a default, or call community_core.stop_audit_changes('{table}') first.";
+        "Give it a default, or call community_core.stop_audit_changes({table}) first." quoting table;
     unfit_type(table: &str, reason: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "the changes of table {table} could no longer be recorded: {reason}",
-        "Call community_core.stop_audit_changes('{table}') first.";
+        "Call community_core.stop_audit_changes({table}) first." quoting table;
     erasable_key(table: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "cannot drop or replace the primary key of {table}: erase_audit_record finds its entries by that key",
-        "Erase the records that must go, then call community_core.audit_changes('{table}', erasable => false).";
+        "Erase the records that must go, then call community_core.audit_changes({table}, erasable => false)." quoting table;
     exclusion_ended(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is no longer excluded: its values now reach the audit log",
         "To keep it out, call community_core.audit_changes again with the column in exclude.";
     still_recording(log: &str, table: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "audit log {log} still records table {table}",
-        "Call community_core.stop_audit_changes('{table}') first.";
+        "Call community_core.stop_audit_changes({table}) first." quoting table;
     not_recorded(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
         "the changes of table {table} are not recorded",
         "Start a recording by naming the table in community_core.audit_tables.";

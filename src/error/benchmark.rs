@@ -37,9 +37,9 @@ errors! {
     unreadable_source(name: &str, reason: &str) ERRCODE_WARNING,
         "benchmark {name} publishes nothing until its next refresh, because its consents could not be checked: {reason}",
         "Correct the source, and call refresh_benchmark.";
-    source_is_no_query(source: &str) ERRCODE_SYNTAX_ERROR,
+    source_is_no_query(source: &str, query: &str) ERRCODE_SYNTAX_ERROR,
         "argument \"source\" must be a query, not the name {source}",
-        "Pass 'SELECT ... AS subject, ... AS value, ... AS observed_at FROM {source}', with a further column for each dimension.";
+        "Pass {query}, with a further column for each dimension." quoting query;
     source_lacks_columns(missing: &str, found: &str, label: &str) ERRCODE_UNDEFINED_COLUMN,
         "the query in argument \"source\" returns the columns ({found}), and lacks {missing}",
         "Name its columns with AS. It needs subject (the person's id), value (a number), observed_at (a time, or now()){label}.";

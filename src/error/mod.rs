@@ -5,12 +5,15 @@ use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
 /// Defines errors: a function for each, whose arguments the sentence and the hint name in braces.
+/// The hint shows the arguments after `quoting` as string literals of SQL.
 macro_rules! errors {
-    ($($(#[$doc:meta])* $name:ident($($argument:ident: $type:ty),*) $code:ident, $message:literal, $hint:literal;)*) => {$(
+    ($($(#[$doc:meta])* $name:ident($($argument:ident: $type:ty),*) $code:ident,
+       $message:literal, $hint:literal $(quoting $($quoted:ident),+)?;)*) => {$(
         $(#[$doc])*
         #[cold]
         pub fn $name($($argument: $type),*) -> pgrx::pg_sys::panic::ErrorReport {
-            crate::error::report(pgrx::PgSqlErrorCode::$code, format!($message), format!($hint))
+            let hint = format!($hint $($(, $quoted = pgrx::spi::quote_literal($quoted))+)?);
+            crate::error::report(pgrx::PgSqlErrorCode::$code, format!($message), hint)
         }
     )*};
 }

@@ -61,7 +61,7 @@ errors! {
         "Check your application against this. plan_module lists all effects before an installation.";
     own_change_kept(object: &str, module: &str, schema: &str) ERRCODE_WARNING,
         "{object} in schema \"{schema}\" stays as you left it, although this release changes it",
-        "Compare both with verify_module; install_module('{module}', '{schema}') undoes all changes that it lists.";
+        "Compare both with verify_module; install_module({module}, {schema}) undoes all changes that it lists." quoting module, schema;
     own_change_replaced(object: &str, schema: &str) ERRCODE_WARNING,
         "your change of {object} in schema \"{schema}\" is undone, because this release needs its own definition",
         "Make the change again if you still need it.";

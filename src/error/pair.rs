@@ -16,7 +16,7 @@ errors! {
         "First ALTER TABLE {table} ADD UNIQUE ({columns}).";
     no_pair(table: &str, scope: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "table {table} has no two columns that are in order and, together with ({scope}), unique",
-        "First add a UNIQUE constraint, and CHECK (a < b) or community_core.create_canonical_pair('{table}', a, b).";
+        "First add a UNIQUE constraint, and CHECK (a < b) or community_core.create_canonical_pair({table}, a, b)." quoting table;
     not_a_choice(table: &str, column: &str, type_name: &str) ERRCODE_DATATYPE_MISMATCH,
         "column \"{column}\" of table {table} has type {type_name}, not boolean",
         "Name a boolean column: true is yes.";

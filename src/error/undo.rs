@@ -112,7 +112,7 @@ errors! {
         "Call community_core.undo_transaction with one of these entries too.";
     entry_or_key(entry: &str, table: &str) ERRCODE_WARNING,
         "argument \"entry\" names entry {entry} of the log, which is not about row {entry} of {table}",
-        "If you meant that row, take its entry from community_core.audit_feed with key => '{entry}'.";
+        "If you meant that row, take its entry from community_core.audit_feed with key => {entry}." quoting entry;
     unknown_bounds(table: &str, column: &str) ERRCODE_WARNING,
         "the log does not hold the subscripts of the arrays in column \"{column}\" of {table}, and a restored array starts at 1",
         "If these arrays started at another subscript, set it with an UPDATE.";

@@ -35,7 +35,9 @@ impl SourceColumns {
             .is_some();
         let is_syntax = |failure| sql_error_code(&failure) == PgSqlErrorCode::ERRCODE_SYNTAX_ERROR;
         if is_name && attempt(describe).is_err_and(is_syntax) {
-            error::raise(errors::source_is_no_query(source));
+            let query =
+                format!("SELECT ... AS subject, ... AS value, ... AS observed_at FROM {source}");
+            error::raise(errors::source_is_no_query(source, &query));
         }
         SourceColumns(describe())
     }
