@@ -26,6 +26,10 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      # Debian 12 has Node.js 18, on which Prisma does not run.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
       - name: Prepare the container
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"

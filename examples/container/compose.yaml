@@ -5,6 +5,8 @@ services:
   database:
     build: { context: ../.., dockerfile: examples/container/Dockerfile, target: database }
     environment:
+      # The image of PostgreSQL 18 has another default, and would refuse the volume below.
+      PGDATA: /var/lib/postgresql/data
       POSTGRES_PASSWORD: change-me
       POSTGRES_DB: community
       API_PASSWORD: change-me-too

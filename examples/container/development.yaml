@@ -6,6 +6,8 @@ services:
   database:
     build: { context: ../.., dockerfile: examples/container/Dockerfile, target: server }
     environment:
+      # The image of PostgreSQL 18 has another default, and would refuse the volume below.
+      PGDATA: /var/lib/postgresql/data
       POSTGRES_PASSWORD: development
     ports: ["127.0.0.1:5432:5432"]
     healthcheck:
