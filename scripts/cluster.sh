@@ -24,7 +24,7 @@ private_postgres() {
     config=$(scripts/copy-postgres "$(scripts/pg-config "$1")" "$copy")
     bin=$(dirname "$config")
     echo "building the extension for PostgreSQL $1 (a few minutes the first time)" >&2
-    scripts/install "$config" "${@:2}" >"$copy/build" 2>&1 || { cat "$copy/build" >&2; return 1; }
+    scripts/install "$config" "${@:2}" >&2
 }
 
 start_cluster() {

@@ -46,6 +46,30 @@ SELECT operation, actor, changed_columns, new_data FROM community_core.audit_his
 SELECT community_core.audit_row_at('accounts', '42', :'before_upgrade') AS "the row before that change";
 
 \echo
+\echo '== Undo a deletion'
+DELETE FROM accounts;
+\echo 'A DELETE without WHERE empties the table. One call takes back its transaction:'
+\set ECHO queries
+SELECT * FROM community_core.undo_transaction('accounts', entry => (
+    SELECT entry FROM community_core.audit_feed('accounts') LIMIT 1)) \g /dev/null
+\set ECHO none
+TABLE accounts;
+
+\echo
+\echo '== Erase a person, also from the log'
+\set ECHO queries
+SELECT community_core.declare_people('accounts') \g /dev/null
+\set ECHO none
+PREPARE traces AS
+SELECT count(*) AS "entries in the log", count(*) FILTER (WHERE entry::text LIKE '%Ada%') AS "entries that name Ada",
+       (SELECT count(*) FROM community_core.verify_audit('public_audit.audit_log')) AS "faults of the log"
+FROM public_audit.audit_log AS entry;
+EXECUTE traces;
+\echo 'Ada deletes her account. The commit erases her from the entries, and the log still verifies:'
+DELETE FROM accounts WHERE id = 42;
+EXECUTE traces;
+
+\echo
 \echo '== The module founders: 2,000 founders arrive'
 SELECT setseed(0.2026) \g /dev/null
 INSERT INTO auth.users (id, email)
@@ -85,7 +109,7 @@ SELECT * FROM founders.benchmark_stage_aggregates WHERE stage = 'orbit';
 INSERT INTO founders.consent_preferences (user_id, category, enabled)
 SELECT id, 'benchmarks', true FROM auth.users ORDER BY id OFFSET 4 LIMIT 1;
 SELECT founders.refresh_benchmark_aggregates() \g /dev/null
-\echo 'The fifth consents:'
+\echo 'The fifth consents. Counts are rounded down to a multiple of five, so that they do not show when one person joins:'
 SELECT * FROM founders.benchmark_stage_aggregates ORDER BY stage;
 \echo 'The fifth withdraws. In the same transaction, before it commits:'
 BEGIN;
@@ -95,15 +119,13 @@ SELECT * FROM founders.benchmark_stage_aggregates WHERE stage = 'orbit';
 COMMIT;
 
 \echo
-\echo '== Counters that equal a recount: 100,000 reactions in one statement (in a debug build)'
+\echo '== Counters that equal a recount: 10,000 reactions in one statement'
 INSERT INTO founders.social_feed_posts (author_id, title, content)
-SELECT id, 'Milestone', 'We shipped.' FROM auth.users ORDER BY id LIMIT 500;
-\timing on
+SELECT id, 'Milestone', 'We shipped.' FROM auth.users ORDER BY id LIMIT 50;
 INSERT INTO founders.social_feed_reactions (post_id, user_id, reaction_type)
 SELECT p.id, u.id, 'encourage'
 FROM (SELECT id, row_number() OVER (ORDER BY author_id) AS n FROM founders.social_feed_posts) p
 JOIN (SELECT id, row_number() OVER (ORDER BY id) AS n FROM auth.users) u ON (u.n * 7 + p.n * 13) % 2000 < 200;
-\timing off
 SELECT count(*) AS posts, sum(reaction_count) AS "sum of reaction_count",
        (SELECT count(*) FROM founders.social_feed_reactions) AS "rows counted"
 FROM founders.social_feed_posts;
@@ -115,11 +137,17 @@ SELECT * FROM community_core.verify_counters();
 SELECT count(*) AS "consent changes logged" FROM founders.consent_audit_log;
 \echo 'What the verifier finds (nothing):'
 SELECT * FROM community_core.verify_audit();
-\echo 'No role may change an entry, not even the owner. This error is the right answer:'
-\set ON_ERROR_STOP off
-UPDATE founders.consent_audit_log SET new_value = true
-WHERE user_id = '00000000-0000-4000-8000-000000000005' AND NOT new_value;
-\set ON_ERROR_STOP on
+\echo 'No role may change an entry, not even the owner:'
+CREATE FUNCTION pg_temp.forge_consent() RETURNS text LANGUAGE plpgsql AS $$
+BEGIN
+    UPDATE founders.consent_audit_log SET new_value = true
+    WHERE user_id = '00000000-0000-4000-8000-000000000005' AND NOT new_value;
+    RAISE 'the log accepted a change';
+EXCEPTION WHEN insufficient_privilege THEN
+    RETURN SQLERRM;
+END
+$$;
+SELECT pg_temp.forge_consent() AS "the answer to an UPDATE";
 \echo 'A superuser does it behind the log''s back, with its triggers off:'
 ALTER TABLE founders.consent_audit_log DISABLE TRIGGER USER;
 UPDATE founders.consent_audit_log SET new_value = true
@@ -143,18 +171,21 @@ FROM founders.founder_connections;
 INSERT INTO founders.founder_messages (sender_id, recipient_id, content)
 VALUES ('00000000-0000-4000-8000-000000000002', '00000000-0000-4000-8000-000000000001', 'Shall we talk?');
 RESET ROLE;
-CREATE TEMP TABLE sight (who text, consents bigint, messages bigint, connections bigint, posts bigint, "consent log" bigint);
+\echo 'Founder 2 writes to founder 1. The same queries then count the rows that each reader sees:'
+CREATE TEMP TABLE sight (reader text, "own consents" bigint, "consents of others" bigint, messages bigint, connections bigint, posts bigint);
 GRANT INSERT ON sight TO authenticated, service_role;
 PREPARE look (text) AS INSERT INTO sight SELECT $1,
-    (SELECT count(*) FROM founders.consent_preferences), (SELECT count(*) FROM founders.founder_messages),
-    (SELECT count(*) FROM founders.founder_connections), (SELECT count(*) FROM founders.social_feed_posts),
-    (SELECT count(*) FROM founders.consent_audit_log);
+    (SELECT count(*) FROM founders.consent_preferences WHERE user_id = auth.uid()),
+    (SELECT count(*) FROM founders.consent_preferences WHERE user_id IS DISTINCT FROM auth.uid()),
+    (SELECT count(*) FROM founders.founder_messages), (SELECT count(*) FROM founders.founder_connections),
+    (SELECT count(*) FROM founders.social_feed_posts);
 SELECT set_config('request.jwt.claims', '{"sub":"00000000-0000-4000-8000-000000000001","role":"authenticated"}', false) \g /dev/null
 SET ROLE authenticated;
 EXECUTE look('founder 1');
 SELECT set_config('request.jwt.claims', '{"sub":"00000000-0000-4000-8000-000000000003","role":"authenticated"}', false) \g /dev/null
-EXECUTE look('a stranger');
+EXECUTE look('founder 3');
 RESET ROLE;
+RESET request.jwt.claims;
 SET ROLE service_role;
 EXECUTE look('service_role');
 RESET ROLE;
