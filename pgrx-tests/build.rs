@@ -1,6 +1,12 @@
-//! Writes a named test for each SQL case, each page of the manual, and each page of a stored release's manual.
+//! Writes a named test for each SQL case, and for the pages with SQL of the manual and of stored manuals.
 //! Tells the tests where the checkout is, and which optional things this machine has.
 
+#[path = "support/blocks.rs"]
+mod blocks;
+#[path = "support/long.rs"]
+mod long;
+
+use blocks::Block;
 use std::path::{Path, PathBuf};
 
 const STORED_MANUALS: &str = "pgrx-tests/releases/manual";
@@ -11,11 +17,13 @@ fn main() {
     println!("cargo::rustc-env=CHECKOUT={}", checkout.display());
     println!("cargo::rustc-env=EXTENSION_VERSION={}", extension_version());
     println!("cargo::rerun-if-changed=../Cargo.toml");
-    // `scripts/test` passes a checksum of the files' names, so that an edited case or page needs no build.
+    println!("cargo::rerun-if-env-changed=COMMUNITY_CORE_LONG");
+    // `scripts/test` passes a checksum of the cases' names and the pages' blocks, so that other edits need no build.
     println!("cargo::rerun-if-env-changed=COMMUNITY_CORE_TEST_FILES");
     if std::env::var_os("COMMUNITY_CORE_TEST_FILES").is_none() {
         println!("cargo::rerun-if-changed=.");
         println!("cargo::rerun-if-changed=../docs");
+        println!("cargo::rerun-if-changed=../README.md");
     }
     declare_optional_things();
     let out = PathBuf::from(std::env::var_os("OUT_DIR").expect("cargo sets OUT_DIR"));
@@ -40,7 +48,7 @@ fn extension_version() -> String {
 fn sql_cases(folder: &Path) -> String {
     let inner = entries(folder).filter(|path| path.is_dir());
     let tests = inner.map(|path| match stem(&path) {
-        "cases" => test_per_file(&path, "sql"),
+        "cases" => test_per_file(files(&path, "sql")),
         name => module(name, &sql_cases(&path)),
     });
     tests.collect()
@@ -48,30 +56,58 @@ fn sql_cases(folder: &Path) -> String {
 
 fn pages() -> String {
     test("readme", &["README.md"])
-        + &test_per_file(Path::new("docs"), "md")
-        + &module("details", &test_per_file(Path::new("docs/details"), "md"))
+        + &test_per_file(pages_with_sql("docs"))
+        + &module("details", &test_per_file(pages_with_sql("docs/details")))
 }
 
-/// A stored manual is one file, in which a line `# Page <path>` begins each page.
+/// Includes malformed pages, whose tests then report the fault.
+fn pages_with_sql(folder: &str) -> Vec<PathBuf> {
+    let mut pages = files(Path::new(folder), "md");
+    pages.retain(|page| !blocks_of(page).is_ok_and(|blocks| blocks.is_empty()));
+    pages
+}
+
+fn blocks_of(page: &Path) -> Result<Vec<Block>, String> {
+    blocks::parse(&std::fs::read_to_string(page).expect("a page"))
+}
+
+/// Leaves out each page whose statements and outputs are tested already, as a page of today or of a later release.
 fn stored_pages() -> String {
-    let manuals = entries(Path::new(STORED_MANUALS)).filter(|path| path.is_file());
-    let tests = manuals.map(|manual| {
-        let version = stem(&manual);
-        let text = std::fs::read_to_string(&manual).expect(version);
-        let pages = text.lines().filter_map(|line| line.strip_prefix("# Page "));
-        let tests = pages.map(|page| {
-            let name = page.trim_start_matches("docs/").trim_end_matches(".md");
-            test(name, &[version, page])
-        });
-        module(&format!("v{version}"), &tests.collect::<String>())
-    });
-    tests.collect()
+    let today = [
+        vec!["README.md".into()],
+        pages_with_sql("docs"),
+        pages_with_sql("docs/details"),
+    ]
+    .concat();
+    let mut tested = Vec::from_iter(today.iter().flat_map(|page| blocks_of(page)));
+    let manuals = files(Path::new(STORED_MANUALS), "md");
+    let releases = manuals.iter().map(|manual| stem(manual).to_owned());
+    let version = extension_version();
+    let mut modules = String::new();
+    for release in long::chosen_releases(releases.collect(), &version) {
+        let mut tests = String::new();
+        for (path, page) in blocks::stored_pages(Path::new("."), &release, &version) {
+            if !tested.iter().any(|other| blocks::begins_with(other, &page)) {
+                let name = path.trim_start_matches("docs/").trim_end_matches(".md");
+                tests += &test(name, &[&release, &path]);
+                tested.push(page);
+            }
+        }
+        modules += &module(&format!("v{release}"), &tests);
+    }
+    modules
 }
 
-fn test_per_file(folder: &Path, extension: &str) -> String {
+fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     entries(folder)
         .filter(|path| path.extension().is_some_and(|found| found == extension))
-        .map(|path| test(stem(&path), &[&path.to_string_lossy()]))
+        .collect()
+}
+
+fn test_per_file(files: Vec<PathBuf>) -> String {
+    files
+        .iter()
+        .map(|path| test(stem(path), &[&path.to_string_lossy()]))
         .collect()
 }
 

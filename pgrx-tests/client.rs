@@ -77,9 +77,11 @@ mod claims {
     }
     pub mod sql_cases;
     pub mod support {
+        pub mod blocks;
         pub mod client;
         pub mod cluster;
         pub mod installation;
+        pub mod long;
         pub mod pages;
         pub mod pool;
         pub mod populated;

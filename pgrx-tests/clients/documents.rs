@@ -72,6 +72,17 @@ fn a_wrong_output_and_a_failing_block_are_reported() {
     assert!(wrong.contains("page:7: the block fails"), "{wrong}");
 }
 
+#[test]
+fn a_page_that_runs_no_statement_fails() {
+    for page in ["Only words.", "```sql\n-- SELECT 1;\n\\set n 1\n```\n"] {
+        assert_eq!(
+            run_blocks("page", &blocks(page)),
+            "page: runs no statement\n"
+        );
+        assert_eq!(run_guide("page", page), "page: runs no statement\n");
+    }
+}
+
 /// The workflows of a module, `examples/<module>/*.sql`, are scripts to copy: each runs on a new database.
 #[test]
 fn every_workflow_in_the_examples_runs() {

@@ -3,6 +3,7 @@
 use super::upgrade::{definitions, queries_of_rows, rows};
 use crate::claims::support::client::run;
 use crate::claims::support::cluster::{Cluster, Database};
+use crate::claims::support::long::chosen_releases;
 use crate::claims::support::populated::{ADDITIONS, assert_same, faults, live_on, texts};
 use crate::claims::support::stored::{FOLDER, loaded, not_updated, unpacked};
 
@@ -27,7 +28,7 @@ fn versions() -> Vec<String> {
     for first in ["0.2.0", "0.3.0"] {
         assert!(versions.iter().any(|version| version == first), "{first}");
     }
-    versions
+    chosen_releases(versions, env!("EXTENSION_VERSION"))
 }
 
 /// `upgrade` is a statement that returns its errors.

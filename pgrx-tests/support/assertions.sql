@@ -35,6 +35,10 @@ BEGIN
 END
 $$;
 
+-- Returns the number of rounds, seeds or rows for this run. scripts/test-sql passes COMMUNITY_CORE_LONG as a setting.
+CREATE FUNCTION test.short_or_long(short anycompatible, long anycompatible) RETURNS anycompatible
+LANGUAGE sql STABLE AS $$ SELECT CASE current_setting('test.long', true) WHEN '1' THEN long ELSE short END $$;
+
 CREATE FUNCTION test.id(number bigint) RETURNS uuid
 LANGUAGE sql IMMUTABLE RETURN ('00000000-0000-4000-8000-' || lpad(number::text, 12, '0'))::uuid;
 

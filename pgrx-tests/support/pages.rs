@@ -2,6 +2,7 @@
 //! A `text` block must match psql's output for the block before it.
 //! The database has the extension, unless the page creates it. A guide for one's own tables has stricter rules: [`run_guide`].
 
+use super::blocks::{Block, parse};
 use super::client::{run, texts};
 use super::cluster::{Cluster, Database};
 use std::path::Path;
@@ -17,53 +18,15 @@ pub const OWNER: &str = "guide_owner";
 
 const COMPLAINTS: &str = "SELECT concat_ws(' | ', check_name, object, detail, hint) FROM community_core.status() WHERE level <> 'ok'";
 
-/// The allowed languages of code blocks. Without this list, the test would silently skip a misspelled one.
-const FENCES: [&str; 12] = [
-    "sql", "text", "sh", "json", "mermaid", "ini", "python", "rust", "ts", "ruby", "yaml", "pgsql",
-];
-
-pub struct Block {
-    pub line: usize,
-    pub sql: String,
-    pub output: Option<String>,
+/// Returns the `sql` blocks of a page, which must be well formed.
+pub fn blocks(page: &str) -> Vec<Block> {
+    parse(page).unwrap_or_else(|fault| panic!("{fault}"))
 }
 
-/// The ```sql blocks of a page, each with the ```text block that follows it at once, if one does.
-pub fn blocks(page: &str) -> Vec<Block> {
-    let mut found: Vec<Block> = Vec::new();
-    let mut lines = page.lines().enumerate();
-    // True if only blank lines have followed the last `sql` block.
-    let mut follows = false;
-    while let Some((number, line)) = lines.next() {
-        let Some(fence) = line.trim_start().strip_prefix("```") else {
-            follows = follows && line.trim().is_empty();
-            continue;
-        };
-        let line = number + 1;
-        assert!(FENCES.contains(&fence), "line {line}: a fence {fence:?}");
-        let mut body = String::new();
-        loop {
-            match lines.next() {
-                Some((_, text)) if text.trim() == "```" => break,
-                Some((_, text)) => body += &format!("{text}\n"),
-                None => panic!("line {line}: the block does not end"),
-            }
-        }
-        match fence {
-            "sql" => found.push(Block {
-                line,
-                sql: body,
-                output: None,
-            }),
-            "text" => match found.last_mut() {
-                Some(block) if follows => block.output = Some(body),
-                _ => panic!("line {line}: a text block is what the SQL block before it prints"),
-            },
-            _ => {}
-        }
-        follows = fence == "sql";
-    }
-    found
+/// Checks whether a block has more than comments and psql's own commands.
+fn has_statement(block: &Block) -> bool {
+    let mut lines = block.sql.lines().map(str::trim);
+    lines.any(|line| line.starts_with(char::is_alphabetic) || line.starts_with("\\i "))
 }
 
 /// Trailing blanks are lost in editors, and mean nothing.
@@ -112,8 +75,8 @@ fn prepare(blocks: &[Block]) -> (Database<'static>, String) {
 
 /// Runs the blocks of the page `name`, and returns its errors and output differences. A page that passes has none.
 pub fn run_blocks(name: &str, blocks: &[Block]) -> String {
-    if blocks.is_empty() {
-        return String::new();
+    if !blocks.iter().any(has_statement) {
+        return format!("{name}: runs no statement\n");
     }
     let (database, script) = prepare(blocks);
     run_script(name, blocks, &database, "postgres", &script).wrong
@@ -134,8 +97,8 @@ pub fn owned_database() -> Database<'static> {
 /// speaks of one. So is each complaint of `status()` after the page and one `maintain()`.
 pub fn run_guide(name: &str, page: &str) -> String {
     let blocks = blocks(page);
-    if blocks.is_empty() {
-        return String::new();
+    if !blocks.iter().any(has_statement) {
+        return format!("{name}: runs no statement\n");
     }
     let database = owned_database();
     let script = script(&blocks).replacen(CREATE_WITHOUT_MODULES, "", 1);
