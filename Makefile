@@ -10,9 +10,11 @@ KEEP ?=
 CHECK ?=
 SINCE ?= HEAD
 ROUNDS ?= 50
+BUILT = target/built
+SOURCES = src sql scripts .cargo Cargo.toml Cargo.lock community_core.control
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo app screenshots clients check check-deep test coverage faults types docs upgrade install package bench clean
+.PHONY: help setup setup-build demo app screenshots clients check check-deep test test-long coverage faults types docs upgrade all install package bench clean
 
 help: ## list these targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
@@ -21,10 +23,13 @@ help: ## list these targets
 setup: ## install what building and testing need; nothing the second time
 	@scripts/setup $(PG)
 
-demo: setup ## build, start a throwaway cluster, run a story, stop it; DUMP=folder loads a Stack Exchange dump
+setup-build:
+	@scripts/setup $(PG) --build
+
+demo: setup-build ## build, start a throwaway cluster, run a story, stop it; DUMP=folder loads a Stack Exchange dump
 	@KEEP=$(KEEP) scripts/demo $(PG) $(DUMP)
 
-app: setup ## build, start a throwaway cluster with lively data, and a web application on it
+app: setup-build ## build, start a throwaway cluster with lively data, and a web application on it
 	@scripts/app $(PG)
 
 screenshots: setup ## click through the web application in headless Chromium, and write docs/pictures
@@ -42,6 +47,9 @@ check-deep: setup ## run the checks for a release or a change in src/pg, on a se
 test: setup ## run every test; TEST=name runs those whose name contains it
 	@scripts/test $(PG) $(TEST)
 
+test-long: setup ## run every test in its long form: all seeds, rounds and stored releases
+	@COMMUNITY_CORE_LONG=1 scripts/test $(PG) $(TEST)
+
 coverage: setup ## run the tests, and print which share of src/ they reach, in the backends too
 	@scripts/coverage $(PG) $(TEST)
 
@@ -57,10 +65,17 @@ docs: setup ## write docs/reference from the catalogue of a database; CHECK=1 on
 upgrade: setup ## write the script of ALTER EXTENSION UPDATE from the last release; CHECK=1 only compares
 	@scripts/write-upgrades $(PG) $(if $(CHECK),--check)
 
-install: setup ## install a release build into the PostgreSQL of PG_CONFIG=/path/pg_config
-	@scripts/install $(PG_CONFIG)
+all: setup-build ## make a release build for the PostgreSQL of PG_CONFIG=/path/pg_config, and install nothing
+	@rm -rf $(BUILT) $(BUILT).for
+	@scripts/build $(PG_CONFIG) $(BUILT)
+	@echo $(PG_CONFIG) >$(BUILT).for
 
-package: setup ## make a Debian package for PostgreSQL 15, or a tar of the files for another (PG=18)
+# pgxn runs `make all` and then `sudo make install`, and root may have no cargo. So a build that is up to date is only copied.
+install: ## install a release build into the PostgreSQL of PG_CONFIG=/path/pg_config
+	@grep -qsxF $(PG_CONFIG) $(BUILT).for && [ -z "$$(find $(SOURCES) -newer $(BUILT).for)" ] || $(MAKE) --no-print-directory all
+	@scripts/install "$$(cat $(BUILT).for)" --built $(BUILT)
+
+package: setup-build ## make a Debian package for PostgreSQL 15, or a tar of the files for another (PG=18)
 	@scripts/package $(PG)
 
 bench: setup ## measure the engines beside their plain alternatives, and write benches/RESULTS.md
