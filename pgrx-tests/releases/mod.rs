@@ -1,6 +1,7 @@
 //! Tests of the two promises of a release: programs keep working, and data opens whole.
 
 mod api;
+mod checks;
 mod former;
 mod frozen;
 mod manual;
