@@ -64,13 +64,15 @@ report_heading
 
 without_jit "$((size / 2)) comments of a post" 'SELECT body FROM spaces.comments WHERE post_id = test.id(2) ORDER BY path' authenticated
 without_jit 'a guest lists 1,000 profiles' 'SELECT * FROM spaces.profiles ORDER BY id LIMIT 1000' anon
-page='spaces ORDER BY name LIMIT 20'
-compare "20 of $size spaces by name" 'the policy of 0.2.0' "SELECT * FROM spaces.$page" "SELECT * FROM earlier.$page" 6 '<= 0.0333'
-page='events WHERE start_at > now() ORDER BY start_at LIMIT 20'
-compare "the next 20 events of $size spaces" 'the policy of 0.2.0' "SELECT * FROM spaces.$page" "SELECT * FROM earlier.$page" 6 '<= 0.0333'
-member_request $((size / 10)) 'SELECT * FROM spaces.front_page()' >"$cluster/front.sql"
-front_page() { PGDATABASE=$1 request_time front authenticated 100; }
-in_turns "front_page() at $size spaces" "at $((size / 10))" us '<= 1.5' front_page large small
+page_time() { PGDATABASE=$1 request_time page authenticated 100; }
+# beside_small_site WORK STATEMENT
+beside_small_site() {
+    member_request $((size / 10)) "$2" >"$cluster/page.sql"
+    in_turns "$1 at $size spaces" "at $((size / 10))" us '<= 1.5' page_time large small
+}
+beside_small_site '20 spaces by name' 'SELECT * FROM spaces.spaces ORDER BY name LIMIT 20'
+beside_small_site 'the next 20 events' 'SELECT * FROM spaces.events WHERE start_at > now() ORDER BY start_at LIMIT 20'
+beside_small_site 'front_page()' 'SELECT * FROM spaces.front_page()'
 vote_reads() {
     psql -d "$1" -c 'BEGIN; SELECT test.be(5); INSERT INTO spaces.votes (post_id, value) VALUES (test.id(1000030), 1)' \
         -c 'SELECT sum(seq_tup_read + idx_tup_fetch) FROM pg_stat_xact_user_tables' | tail -n 1
@@ -108,7 +110,7 @@ for write in "a comment in spaces:$comment" "a reply:INSERT INTO forum.$reply"; 
     in_turns "${write%%:*}, with the pooler's reset" 'without a reset' us '<= 1.4' pooled reset kept
 done
 
-# As in the demo: each post gets 200 reactions.
+# Each post gets 200 reactions.
 reactions() {
     psql -c "VACUUM $1.social_feed_reactions, $1.social_feed_posts" -c BEGIN -c '\timing on' \
         -c "INSERT INTO $1.social_feed_reactions (post_id, user_id, reaction_type) SELECT test.id(post), test.id(person), 'celebrate'

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Measures the longest wait of a request during the updates from 0.3.0 and 0.4.0, with 100,000 rows in each table and with
-# 10,000. Then counts the deadlocks of an update under the load of benches/deadlocks.sh.
+# Measures the longest wait of a request during the update from each release since 0.3.0, with 100,000 rows in each table
+# and with 10,000. The wait must not grow with the rows. Its length has a limit only for the update from the previous release.
+# Also counts the deadlocks of each update under the load of benches/deadlocks.sh.
 # usage: benches/upgrade.sh        PG_CONFIG says which PostgreSQL; ROWS and ROUNDS scale it
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -13,6 +14,8 @@ start_cluster "$bin" fsync=off full_page_writes=off max_wal_size=8GB shared_buff
 export PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -qX -o /dev/null -v ON_ERROR_STOP=1 "$@"; }
 stored() { tar -xzOf "pgrx-tests/releases/$1.tar.gz" "./$2"; }
+version=$(sed -n 's/^version = "\(.*\)"/\1/p' Cargo.toml | head -n 1)
+mapfile -t releases < <(basename -s .tar.gz pgrx-tests/releases/*.tar.gz | grep -vxF -e 0.2.0 -e "$version" | sort -V)
 
 # The rival is the update from 0.3.0 with the library of 0.4.0, which is built from its commit once.
 checkout=${XDG_CACHE_HOME:-$HOME/.cache}/community_core/release-0.4.0
@@ -85,7 +88,7 @@ deadlocks() {
 
 PGDATABASE=postgres report_heading
 failed=0
-for release in 0.3.0 0.4.0; do
+for release in "${releases[@]}"; do
     load_site "$release"
     count=$(deadlocks)
     report_row upgrade "update from $release under the mixed load" 'one update' deadlocks "$count" 1 '' '<= 0' || failed=1
@@ -103,5 +106,5 @@ for release in 0.3.0 0.4.0; do
     work="longest wait of a request, update from $release"
     report_rounds upgrade "$work" 'a tenth of the rows' ms "$cluster/site-$release" "$cluster/tenth-$release" '<= 1.5' || failed=1
 done
-report_rounds upgrade "$work" 'the update to 0.4.0' ms "$cluster/site-0.4.0" "$cluster/former-waits" '<= 0.5' '<= 0.1' || failed=1
+report_rounds upgrade "$work" 'the update to 0.4.0' ms "$cluster/site-${releases[-1]}" "$cluster/former-waits" '<= 0.5' '<= 0.1' || failed=1
 exit "$failed"

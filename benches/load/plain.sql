@@ -31,21 +31,3 @@ SELECT format($$CREATE FUNCTION plain.count_%1$s() RETURNS trigger LANGUAGE plpg
                 CREATE TRIGGER count AFTER INSERT OR UPDATE ON plain.%1$I FOR EACH ROW EXECUTE FUNCTION plain.count_%1$s()$$,
               name, parent, key, counter)
 FROM copied WHERE parent IS NOT NULL \gexec
-
--- Spaces and events with the policies of release 0.2.0, and without the indexes that it lacked.
-CREATE SCHEMA earlier;
-CREATE TABLE earlier.spaces (LIKE spaces.spaces INCLUDING ALL);
-CREATE TABLE earlier.events (LIKE spaces.events INCLUDING ALL);
-SELECT format('DROP INDEX earlier.%I', indexname) FROM pg_indexes
-WHERE schemaname = 'earlier' AND indexdef ~ '\((name|start_at)\)$|visibility' \gexec
-INSERT INTO earlier.spaces TABLE spaces.spaces;
-INSERT INTO earlier.events TABLE spaces.events;
-ALTER TABLE earlier.spaces ENABLE ROW LEVEL SECURITY;
-ALTER TABLE earlier.events ENABLE ROW LEVEL SECURITY;
-CREATE POLICY visible ON earlier.spaces
-    USING (id = ANY (ARRAY(SELECT spaces.visible_space_ids())) OR (created_by = (SELECT auth.uid()) AND created_at = now()));
-CREATE POLICY readable ON earlier.events
-    USING ((status <> 'draft' AND space_id = ANY (ARRAY(SELECT spaces.readable_space_ids())))
-           OR space_id = ANY (ARRAY(SELECT spaces.moderated_space_ids())));
-GRANT USAGE ON SCHEMA earlier TO authenticated;
-GRANT SELECT ON ALL TABLES IN SCHEMA earlier TO authenticated;
