@@ -19,17 +19,17 @@ fn pages() -> Vec<PathBuf> {
     pages
 }
 
-/// Checks whether a page is README.md or in the first part of the manual.
+/// Checks whether a page is in the first part of the manual.
 fn is_guide(page: &str) -> bool {
     let summary = Path::new(env!("CHECKOUT")).join("docs/SUMMARY.md");
     let summary = std::fs::read_to_string(summary).expect("the list of pages");
     let (first_part, _) = summary.split_once("# Part 2").expect("a second part");
-    page == "README.md" || first_part.contains(&format!("]({})", page.trim_start_matches("docs/")))
+    first_part.contains(&format!("]({})", page.trim_start_matches("docs/")))
 }
 
 #[test]
 fn a_guide_fails_if_it_needs_a_superuser_or_leaves_a_complaint() {
-    assert!(is_guide("docs/tutorial.md") && !is_guide("docs/details/pairs.md"));
+    assert!(is_guide("docs/tutorial.md") && !is_guide("docs/details/linkup.md"));
     let page = "```sql
         CREATE TABLE p (id int PRIMARY KEY, n int);
         CREATE TABLE c (id int REFERENCES p);
@@ -115,7 +115,9 @@ fn the_page_of_linkup_shows_its_workflow() {
         let path = Path::new(env!("CHECKOUT")).join(name);
         std::fs::read_to_string(path).expect(name)
     };
-    let shown: String = (blocks(&read("docs/linkup.md")).iter())
+    let page = read("docs/linkup.md");
+    let (steps, _) = page.split_once("## Tasks of the server").expect("tasks");
+    let shown: String = (blocks(steps).iter())
         .map(|block| block.sql.as_str())
         .collect();
     let script = read("examples/linkup/invitation_to_contact.sql");
@@ -131,18 +133,14 @@ fn the_page_of_linkup_shows_its_workflow() {
 }
 
 #[test]
-fn the_pages_of_spaces_show_its_workflows() {
+fn the_pages_of_spaces_link_to_its_workflows() {
     let read = |path: PathBuf| std::fs::read_to_string(path).expect("a file");
     let shown: String = pages().into_iter().map(read).collect();
     let folder = Path::new(env!("CHECKOUT")).join("examples/spaces");
     for script in std::fs::read_dir(folder).expect("the folder") {
-        let script = script.expect("an entry").path();
-        let text = read(script.clone());
-        assert!(
-            shown.contains(&format!("```sql\n{text}```")),
-            "{}",
-            script.display()
-        );
+        let name = script.expect("an entry").file_name();
+        let link = format!("](../examples/spaces/{})", name.display());
+        assert!(shown.contains(&link), "{link}");
     }
 }
 
@@ -220,6 +218,14 @@ fn programs_on_a_page_are_quoted_from_the_examples() {
         }
     }
     assert!(quotes > 0, "no page quotes an example");
+}
+
+#[test]
+fn the_rules_of_the_readme_need_no_module_and_no_superuser() {
+    let readme = Path::new(env!("CHECKOUT")).join("README.md");
+    let text = std::fs::read_to_string(readme).expect("the readme");
+    let (_, rules) = text.split_once("## The four rules").expect("the rules");
+    assert_eq!(run_guide("README.md", rules), "");
 }
 
 #[test]
