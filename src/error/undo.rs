@@ -43,6 +43,9 @@ errors! {
     lost_value(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
         "Call community_core.restore_row, and write the values that the log lacks into its argument overrides.";
+    converted(action: &str, column: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot {action}, whose value of column \"{column}\" lies before a gap: {reason}",
+        "Call community_core.restore_row, and write the converted value into its argument overrides.";
     required_value(action: &str, column: &str) ERRCODE_NOT_NULL_VIOLATION,
         "cannot {action}: the log has no value for column \"{column}\", which is NOT NULL and has no default",
         "Call community_core.restore_row, and write the values that the log lacks into its argument overrides.";
@@ -101,6 +104,9 @@ errors! {
     live_value_kept(table: &str, reason: &str) ERRCODE_WARNING,
         "a column of the restored row of {table} keeps its present value, because {reason}",
         "Pass the former value in the argument overrides.";
+    version_before_pause(row: &str, reason: &str) ERRCODE_WARNING,
+        "{row} returns as it was deleted, and the log may lack later versions: {reason}",
+        "Check that the row still fits what was written while the triggers were disabled.";
     json_normalized(table: &str, column: &str) ERRCODE_WARNING,
         "the json in column \"{column}\" of {table} returns as jsonb prints it, without its spacing, its order of keys and any repeated key",
         "If these matter, set the values with an UPDATE. Otherwise give the column the type jsonb.";

@@ -14,3 +14,16 @@ DROP TYPE stage_old;
 COMMIT;
 SELECT community_core.undo_transaction('pages', (SELECT entry FROM community_core.audit_feed('pages') LIMIT 1));
 SELECT test.equal((SELECT pages::text FROM pages), '(1,draft,{draft},good)');
+
+-- Drizzle goes by way of text.
+\set undo 'SELECT community_core.undo_transaction(''pages'', (SELECT entry FROM community_core.audit_feed(''pages'') LIMIT 1))'
+DELETE FROM pages;
+ALTER TABLE pages ALTER stage TYPE text, ALTER stages TYPE text[];
+DROP TYPE stage;
+CREATE TYPE stage AS ENUM ('live', 'draft');
+ALTER TABLE pages ALTER stage TYPE stage USING stage::stage, ALTER stages TYPE stage[] USING stages::stage[];
+:undo;
+SELECT test.equal((SELECT pages::text FROM pages), '(1,draft,{draft},good)');
+DELETE FROM pages;
+SELECT test.fails(format('ALTER TABLE pages ALTER %s; %s', change, :'undo'), '55000', 'converted')
+FROM unnest(ARRAY['stage TYPE text USING upper(stage::text)', 'stage TYPE varchar(2) USING stage::varchar(2)', 'stages TYPE text']) change;

@@ -22,6 +22,8 @@ pub struct Replay<'a> {
     lost: BTreeSet<String>,
     /// A later change was erased, so any unknown column may be lost.
     is_erased: bool,
+    /// The caller discards the converted columns, so a conversion is no gap.
+    pub skips_conversions: bool,
 }
 
 impl<'a> Replay<'a> {
@@ -33,6 +35,7 @@ impl<'a> Replay<'a> {
             is_whole: false,
             lost: BTreeSet::new(),
             is_erased: false,
+            skips_conversions: false,
         }
     }
 
@@ -161,6 +164,7 @@ impl<'a> Replay<'a> {
         from.zip(to).is_some_and(|(from, to)| {
             breaks.any(|one| {
                 matches!(one.kind, ChangeKind::Gap | ChangeKind::Cut)
+                    && (one.converted.is_empty() || !self.skips_conversions)
                     && from < one.at
                     && one.at < to
             })

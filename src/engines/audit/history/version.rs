@@ -1,16 +1,21 @@
 //! Reads one row as an entry found it or left it, under the present names of its columns.
 
 use super::order;
+use super::reader::Reader;
 use super::record::Record;
 use super::replay::Replay;
+use crate::engines::audit::log::note::Cause;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::Image;
-use crate::engines::audit::reading::timeline::ChangeKind;
+use crate::engines::audit::reading::timeline::{Break, ChangeKind};
+use crate::engines::audit::recording;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::ordering::map_of;
 use crate::pg::rows::changed_rows::Side;
+use pgrx::PgLogLevel;
+use std::collections::BTreeMap;
 
 pub struct RowVersion {
     /// The recorded columns that existed then.
@@ -21,6 +26,8 @@ pub struct RowVersion {
     pub fills: Image,
     /// The last value that an entry has for each column.
     pub latest: Image,
+    /// The columns that were converted since, each with its conversion. Their `values` no longer fit.
+    pub conversions: BTreeMap<String, String>,
 }
 
 /// An entry that removed the row has only the old side. Refuses an erased version, and one from before a gap.
@@ -53,11 +60,17 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     }
     let moment = reader.timeline.date(&reader.log, change.moment);
     let timeline = &reader.timeline;
-    let mut later_breaks = timeline.breaks.iter().filter(|one| one.at > moment);
-    if let Some(gap) = later_breaks
-        .find(|one| one.kind == ChangeKind::Gap || Some(one.at) == timeline.columns_since)
-    {
-        error::raise(errors::version_before_gap(&row, entry, &gap.reason()));
+    let may_return = change.operation == Operation::Delete && live.is_none();
+    let mut pause = None;
+    for gap in timeline.breaks_since(change.moment) {
+        if may_return && is_pause(reader, gap) {
+            pause = Some(gap);
+        } else if gap.kind == ChangeKind::Gap || Some(gap.at) == timeline.columns_since {
+            error::raise(errors::version_before_gap(&row, entry, &gap.reason()));
+        }
+    }
+    if let Some(gap) = pause {
+        errors::version_before_pause(&row, &gap.reason()).report(PgLogLevel::WARNING);
     }
     let (earlier, later) = changes.split_at(place + usize::from(!is_before));
     let mut earlier = earlier.to_vec();
@@ -74,6 +87,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     if !replay.apply(&earlier, true) {
         error::raise(errors::erased_version(&row, entry));
     }
+    replay.skips_conversions = true;
     replay.undo(later, change.moment, || live);
     let mut names = reader.names(columns.present());
     names.retain(|name| columns.existed(name, moment));
@@ -85,6 +99,15 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
         names,
         values: replay.values,
         fills: columns.fills(columns.version(moment), columns.present()),
+        conversions: timeline.conversions_since(moment),
         latest: map_of(images.flatten()),
     }
+}
+
+/// Checks whether a break only switched triggers, which fire again. Once all are dropped, migrations leave no notes.
+fn is_pause(reader: &Reader, gap: &Break) -> bool {
+    let mut later = reader.timeline.breaks_since(Some(gap.at));
+    matches!(gap.cause, Some(Cause::TriggersOff | Cause::TriggersOn))
+        && later.all(|one| one.kind != ChangeKind::Start)
+        && recording::is_on(reader.table)
 }

@@ -95,6 +95,9 @@ pub enum Event {
         /// With these, a change of the columns alone does not end the past. Release 0.4.0 sealed none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         columns: Option<ColumnChange>,
+        /// The converted columns, if these are the only cause and none is part of the key. Release 0.6.0 sealed none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        converted: Vec<String>,
         /// Outlasts the recording's last trigger.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         privacy: Option<Privacy>,

@@ -9,8 +9,10 @@ use crate::engines::audit::log::note::{self, Cause, Event, Identity, Note};
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Mapping;
 use crate::error;
+use crate::ordering::map_of;
 use crate::pg::catalog;
 use pgrx::pg_sys::Oid;
+use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum ChangeKind {
@@ -26,6 +28,9 @@ pub enum ChangeKind {
 pub struct Break {
     pub at: i64,
     pub kind: ChangeKind,
+    pub cause: Option<Cause>,
+    /// The columns that it converted, under their names of that time. If it lists any, it left all others alone.
+    pub converted: Vec<String>,
     what: String,
 }
 
@@ -72,6 +77,26 @@ impl Timeline {
     pub fn last_cut(&self) -> Option<&Break> {
         let cuts = self.breaks.iter().filter(|one| one.kind == ChangeKind::Cut);
         cuts.max_by_key(|cut| cut.at)
+    }
+
+    /// Returns the breaks after a time that concern whole rows, the latest first.
+    pub fn breaks_since(&self, moment: Option<i64>) -> impl Iterator<Item = &Break> {
+        let whole = self.breaks.iter().filter(|one| one.converted.is_empty());
+        whole.filter(move |one| Some(one.at) > moment)
+    }
+
+    /// Returns the present name of each column that was converted after a time, with the reason of its break.
+    pub fn conversions_since(&self, moment: i64) -> BTreeMap<String, String> {
+        let mut reasons = BTreeMap::new();
+        for one in self.breaks.iter().filter(|one| one.at > moment) {
+            let own = map_of(
+                one.converted
+                    .iter()
+                    .map(|name| (name.clone(), one.reason())),
+            );
+            reasons.extend(self.columns.translate(&own, one.at, i64::MAX));
+        }
+        reasons
     }
 
     /// Returns an entry's time. One without a time counts as older than each note, unless that could confuse two columns.
@@ -221,7 +246,19 @@ impl Timeline {
                 ),
                 _ => continue,
             };
-            timeline.breaks.push(Break { at, kind, what });
+            let (cause, converted) = match &note.event {
+                Event::Gap {
+                    cause, converted, ..
+                } => (Some(*cause), converted.clone()),
+                _ => (None, Vec::new()),
+            };
+            timeline.breaks.push(Break {
+                at,
+                kind,
+                cause,
+                converted,
+                what,
+            });
         }
         timeline.columns.0.reverse();
         timeline.aliases = trail.into_aliases();

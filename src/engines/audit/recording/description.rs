@@ -88,6 +88,12 @@ impl Description {
             after: self.names(),
             fills: self.fills(table, before),
         });
+        let converted = Vec::from_iter(self.conversions(before, rewritten).into_keys());
+        let is_key = |number| self.key.contains(number) || before.key.contains(number);
+        let converted = match converted.len() == gaps.len() && !converted.iter().any(is_key) {
+            true => lookup::column_names(table, &converted),
+            false => Vec::new(),
+        };
         let details = gaps.into_iter().map(|(_, detail)| detail).chain(renames);
         let detail = Vec::from_iter(details).join(", ");
         if !detail.is_empty() {
@@ -96,6 +102,7 @@ impl Description {
                 cause: cause.unwrap_or(Cause::ColumnsChanged),
                 detail: detail.clone(),
                 columns,
+                converted,
                 privacy: None,
             };
             gap::try_to_seal(&target, recording, event, &detail);
@@ -117,11 +124,27 @@ impl Description {
         if self.mapping != before.mapping {
             gaps.push((Cause::MappingChanged, "the mapping was changed".to_owned()));
         }
+        let conversions = self.conversions(before, rewritten).into_values();
+        gaps.extend(conversions.map(|detail| (Cause::ValuesRewritten, detail)));
+        if self.relatives != before.relatives {
+            let detail = "the table's inheritance was changed";
+            gaps.push((Cause::InheritanceChanged, detail.to_owned()));
+        }
+        // Entries with only the changed columns lack the columns of a later key.
+        if self.changes_only && self.key != before.key {
+            gaps.push((Cause::KeyChanged, "the primary key was changed".to_owned()));
+        }
+        gaps
+    }
+
+    /// Says for the number of each converted column what happened to its values.
+    fn conversions(&self, before: &Self, rewritten: &[String]) -> BTreeMap<i16, String> {
+        let mut conversions = BTreeMap::new();
         for former in &before.columns {
             let (Some(now), name) = (self.column(former.number), &former.name) else {
                 continue;
             };
-            if is_replaced_enum(former, now) && !rewritten.contains(name) {
+            if keeps_labels(former, now) && !rewritten.contains(name) {
                 continue;
             }
             let mut lost = before.nested.difference(&self.nested);
@@ -132,17 +155,9 @@ impl Description {
             } else {
                 continue;
             };
-            gaps.push((Cause::ValuesRewritten, detail));
+            conversions.insert(now.number, detail);
         }
-        if self.relatives != before.relatives {
-            let detail = "the table's inheritance was changed";
-            gaps.push((Cause::InheritanceChanged, detail.to_owned()));
-        }
-        // Entries with only the changed columns lack the columns of a later key.
-        if self.changes_only && self.key != before.key {
-            gaps.push((Cause::KeyChanged, "the primary key was changed".to_owned()));
-        }
-        gaps
+        conversions
     }
 
     /// Says which columns have another name, have left the entries, or have joined them.
@@ -206,8 +221,16 @@ fn keeps_values(former: &Column, now: &Column) -> bool {
     }
 }
 
-/// Checks whether an enum, or its array, has given way to another, as Prisma drops a label. The cast keeps each row's label.
-fn is_replaced_enum(former: &Column, now: &Column) -> bool {
-    let is_enum = |oid| PgType::of(PgType::of(oid).element.unwrap_or(oid)).kind == b'e';
-    former.type_oid != now.type_oid && is_enum(former.type_oid) && is_enum(now.type_oid)
+/// Checks whether a cast keeps each row's label: between two enums as in Prisma, or between an enum and a string as in Drizzle.
+fn keeps_labels(former: &Column, now: &Column) -> bool {
+    let [(from, _), (to, limit)] =
+        [former, now].map(|column| column_value::base_type(column.type_oid, column.type_mod));
+    let types = match [from, to].map(|oid| PgType::of(oid).element) {
+        [Some(from), Some(to)] => [from, to],
+        _ => [from, to],
+    };
+    let is_enum = |oid: &Oid| PgType::of(*oid).kind == pg_sys::TYPTYPE_ENUM;
+    let is_label = |oid| is_enum(oid) || [pg_sys::TEXTOID, pg_sys::VARCHAROID].contains(oid);
+    let may_cut = (0..(pg_sys::NAMEDATALEN as i32 + pg_sys::VARHDRSZ as i32)).contains(&limit);
+    from != to && types.iter().any(is_enum) && types.iter().all(is_label) && !may_cut
 }

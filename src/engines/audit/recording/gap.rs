@@ -42,6 +42,7 @@ pub fn seal(table: &Table, recording: &Recording, cause: Cause, detail: &str) {
         cause,
         detail: detail.to_owned(),
         columns: None,
+        converted: Vec::new(),
         privacy: matches!(cause, Cause::TriggersOff).then(|| Privacy {
             exclude: recording.exclude.clone(),
             erasable: recording.erasable,

@@ -90,7 +90,10 @@ pub fn require_unchanged(target: &UndoTarget, writes: &mut [UndoWrite]) {
                 "it was deleted since, or has another key",
             );
         }
-        compare(target, write, &mut stamps);
+        match write.operation {
+            Operation::Insert => renew_converted(target, write, &mut stamps),
+            _ => compare(target, write, &mut stamps),
+        }
     }
     if !target.key.is_empty() {
         require_free_keys(target, writes);
@@ -98,15 +101,28 @@ pub fn require_unchanged(target: &UndoTarget, writes: &mut [UndoWrite]) {
     probe_deleted(target, writes);
 }
 
+/// Refuses to insert a value from before its column was converted. A bookkeeping time becomes the present instead.
+fn renew_converted(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stamps) {
+    for name in write.columns.iter().filter(|one| target.is_converted(one)) {
+        let column = &target.columns[name];
+        if column.bookkeeping == Some(Bookkeeping::SaveTime) {
+            write.wanted.set(name, &stamps.next(column, None));
+        } else if !column.is_computed() {
+            target.refuse_if_converted(&write.wanted, name);
+        }
+    }
+}
+
 fn compare(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stamps) {
     for (name, value) in write.expected.iter() {
         let column = &target.columns[name];
         let live = write.live.get(name);
-        if column.is_computed() || live == Some(value) {
+        let is_comparable = !target.is_converted(name);
+        if column.is_computed() || is_comparable && live == Some(value) {
             continue;
         }
         let next = match column.bookkeeping {
-            None if target.has_value(&write.live, name, value) => continue,
+            None if is_comparable && target.has_value(&write.live, name, value) => continue,
             None => refuse_later_change(target, write, name),
             Some(Bookkeeping::SaveTime | Bookkeeping::LockVersion) => {
                 Some(stamps.next(column, live))
@@ -124,6 +140,9 @@ fn compare(target: &UndoTarget, write: &mut UndoWrite, stamps: &mut Stamps) {
 }
 
 fn refuse_later_change(target: &UndoTarget, write: &UndoWrite, column: &str) -> ! {
+    if write.operation == Operation::Update {
+        target.refuse_if_converted(write.row(), column);
+    }
     target.refuse(
         errors::changed_row,
         &write.expected,

@@ -4,6 +4,7 @@ use super::packed_row::PackedRow;
 use crate::engines::audit::log::{KeyType, OpenLog};
 use crate::engines::audit::reading::entry::{Entry, EntryOrigin, timestamp};
 use crate::engines::audit::reading::layout::{EntryLayout, IS, NEW, OLD, of_log};
+use crate::engines::audit::reading::scope::ListedTable;
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::Recording;
@@ -14,6 +15,7 @@ use crate::pg::limited::{MB, require_room};
 use crate::pg::statement::each_row;
 use crate::text::holes;
 use pgrx::datum::DatumWithOid;
+use std::collections::HashSet;
 
 pub type UndoEntry = Entry<PackedRow>;
 
@@ -74,6 +76,9 @@ WHERE <lacks_key> AND <operation>::text = $2 AND (greatest(<happened_at>, <time>
 
 const DELETIONS: &str = "
 SELECT <facts>, <old>, <new> FROM ONLY <log> l WHERE <key> = ANY ($1) AND <operation>::text = 'DELETE' ORDER BY <order>";
+
+const OF_ROWS: &str = "
+SELECT <facts>, r.before, r.after FROM ONLY <log> l <join_rows> WHERE (<key> = ANY ($1) OR <lacks_key>) AND ";
 
 const HAS_TRANSACTION: &str = "
 SELECT true FROM ONLY <log> l WHERE <time> = $1 AND coalesce(<transaction>::text = $2, true) LIMIT 1";
@@ -193,6 +198,25 @@ pub fn each_without_key(
     layout.log.owner_switch().run(|| {
         each_row(&layout.sql(WITHOUT_KEY), &arguments, |row| {
             take(Entry::read(layout, row, PackedRow::parse))
+        })
+    });
+}
+
+/// Passes the entries about some rows of a table to `take`, and all parts of its bulk entries.
+pub fn each_of_rows(
+    layout: &EntryLayout,
+    table: &ListedTable,
+    keys: &HashSet<String>,
+    take: &mut dyn FnMut(UndoEntry),
+) {
+    let sql = layout.sql(OF_ROWS) + &layout.is_named(&table.aliases);
+    let keys = Vec::from_iter(keys.iter().cloned());
+    layout.log.owner_switch().run(|| {
+        each_row(&sql, &[keys.into()], |row| {
+            let entry = Entry::read(layout, row, PackedRow::parse);
+            if entry.origin.among(&table.aliases).is_some() {
+                take(entry);
+            }
         })
     });
 }

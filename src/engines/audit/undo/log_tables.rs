@@ -16,10 +16,8 @@ pub fn all(log: &Log) -> Vec<Rc<ListedTable>> {
 impl ListedTable {
     /// Returns the reason why the entries from a time on may not show all that happened to the table.
     pub fn gap_since(&self, moment: Option<i64>) -> Option<String> {
-        let mut breaks = self.timeline().breaks.iter();
-        let reason = breaks
-            .find(|one| Some(one.at) > moment)
-            .map(|one| one.reason());
+        let gap = self.timeline().breaks_since(moment).next();
+        let reason = gap.map(|one| one.reason());
         let is_off = || !recording::is_on(self.oid);
         reason.or_else(|| {
             is_off().then(|| "a trigger of the recording is missing or disabled".to_owned())

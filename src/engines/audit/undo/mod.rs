@@ -14,6 +14,7 @@ mod checks;
 mod column;
 mod consent;
 mod constraints;
+mod converted;
 mod entries;
 mod erased;
 mod guards;
@@ -43,6 +44,7 @@ use crate::ordering::set_of;
 use crate::pg::catalog::{self, lookup::Name};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::table_lock;
+use converted::ConvertedTable;
 use entries::{TransactionName, UndoEntry};
 use packed_row::PackedRow;
 use pgrx::pg_sys::{self, Oid};
@@ -198,7 +200,7 @@ impl<'a> Undo<'a> {
             }
             guards::refuse_module(table.oid);
             let recording = table.recording.clone().unwrap_or_default();
-            let target = UndoTarget::of(table.oid, &recording, &writer.derived);
+            let mut target = UndoTarget::of(table.oid, &recording, &writer.derived);
             let moments = || entries.iter().map(|entry| entry.moment);
             let [first, last] = [moments().min(), moments().max()].map(Option::flatten);
             if truncated.get(&place) >= Some(&first) {
@@ -214,8 +216,21 @@ impl<'a> Undo<'a> {
             if let Some(reason) = table.drop_by(self.transaction.start, first) {
                 error::raise(errors::refused_table(&target.name, &reason));
             }
+            target.set_conversions(table.timeline().conversions_since(first));
             erased.push(plan::take_erased(&target, &mut entries, &self.named));
+            let keys = entries.iter().filter_map(|entry| entry.key.clone());
+            let keys = (!target.conversions.is_empty()).then(|| keys.collect());
             let mut writes = plan::writes(writer.targets.len(), &target, table, entries, first);
+            if let Some(keys) = keys {
+                let converted = ConvertedTable {
+                    layout: self.layout,
+                    table,
+                    target: &target,
+                    transaction: &self.transaction,
+                    first,
+                };
+                converted.exempt_unchanged(&mut writes, keys);
+            }
             if writer.derived_tables.contains(&table.oid) {
                 // The engine never takes a row back. It would make a deleted one again, but with a new key and time.
                 let may_write = may_insert(&target);

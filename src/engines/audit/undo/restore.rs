@@ -68,6 +68,9 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
             request.side,
             live.as_ref().map(PackedRow::unpack),
         );
+        let mut conversions = version.conversions.clone();
+        conversions.retain(|name, _| !overrides.has(name));
+        target.set_conversions(conversions);
         let values = known_values(&target, &key, &version, &overrides, live.as_ref());
         writer.writes.extend(match &live {
             Some(live) => update(&target, live, &values, &overrides),
@@ -139,6 +142,12 @@ fn known_values(
             }
             continue;
         };
+        if live.is_some() && target.is_converted(name) {
+            if !is_renewed(target, key, name, value) {
+                target.refuse_if_converted(key, name);
+            }
+            continue;
+        }
         match (column.loss(value).filter(|_| !column.is_computed()), live) {
             (None, _) => known.push((name, value)),
             (Some(reason), None) => target.refuse(errors::lost_value, key, &reason),
@@ -149,6 +158,16 @@ fn known_values(
         }
     }
     known.into_iter().collect()
+}
+
+/// Checks whether an UPDATE of a row gives a column a new value, whatever the version has.
+fn is_renewed(target: &UndoTarget, key: &PackedRow, name: &str, value: &str) -> bool {
+    let column = &target.columns[name];
+    if column.bookkeeping != Some(Bookkeeping::TriggerTime) || column.is_computed() {
+        return column.is_computed() || column.is_stamp();
+    }
+    let trial = key.with(&PackedRow::from_iter([(name, value)]));
+    bookkeeping::probe(target, &[&trial], &[name.to_owned()], name) == [true]
 }
 
 /// Returns the write of the columns that differ, if any does.

@@ -41,6 +41,8 @@ pub struct UndoTarget {
     /// All columns but the virtual ones.
     pub columns: BTreeMap<String, TargetColumn>,
     pub purpose: Purpose,
+    /// The columns whose logged values no longer fit, each with its conversion.
+    pub conversions: BTreeMap<String, String>,
 }
 
 impl UndoTarget {
@@ -76,6 +78,7 @@ impl UndoTarget {
             columns: map_of(images.into_iter().filter_map(describe)),
             name: table.name.to_string(),
             purpose: Purpose::Undo,
+            conversions: BTreeMap::new(),
             key,
             relatives,
             table,
@@ -89,6 +92,25 @@ impl UndoTarget {
             .iter()
             .filter(|(_, column)| !column.is_excluded);
         recorded.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Refuses a converted column that has become part of the key since.
+    pub fn set_conversions(&mut self, conversions: BTreeMap<String, String>) {
+        if let Some(reason) = self.key.iter().find_map(|name| conversions.get(name)) {
+            error::raise(error::undo::gap(&self.name, reason));
+        }
+        self.conversions = conversions;
+    }
+
+    pub fn is_converted(&self, column: &str) -> bool {
+        self.conversions.contains_key(column)
+    }
+
+    /// Refuses to write the logged value of a converted column.
+    pub fn refuse_if_converted(&self, row: &PackedRow, column: &str) {
+        if let Some(reason) = self.conversions.get(column) {
+            error::raise(error::undo::converted(&self.action(row), column, reason));
+        }
     }
 
     pub fn has_deferrable_key(&self) -> bool {

@@ -1,0 +1,19 @@
+-- modules: none
+\ir ../undoing.sql
+CREATE TABLE articles (id int PRIMARY KEY, title text);
+INSERT INTO articles VALUES (11, 'Harbour'), (12, 'Tides');
+SELECT audit_changes('articles');
+UPDATE articles SET title = 'Port' WHERE id = 11;
+DELETE FROM articles WHERE id = 11;
+DELETE FROM articles WHERE id = 12;
+\set restore 'SELECT community_core.restore_row(''articles'', ''11'', ''2'')'
+ALTER TABLE articles DISABLE TRIGGER USER;
+INSERT INTO articles VALUES (12, 'Imported');
+SELECT test.fails(:'restore', '55000', 'switched off');
+ALTER TABLE articles ENABLE TRIGGER USER;
+SELECT test.fails('SELECT ' || call, '55000', 'switched on') FROM unnest(ARRAY[
+    $$undo_transaction('articles', '2')$$, $$restore_row('articles', '11', '1')$$, $$restore_row('articles', '12', '3')$$]) call;
+SELECT test.fails($$SELECT stop_audit_changes('articles'); SELECT audit_changes('articles'); $$ || :'restore', '55000', 'stopped');
+\set said `psql -XAtqc :'restore' 2>&1`
+SELECT test.holds(:'said' ~ '^WARNING.*returns as it was deleted', :'said');
+SELECT test.equal(string_agg(title, ' ' ORDER BY id), 'Port Imported') FROM articles;
