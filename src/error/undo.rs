@@ -30,7 +30,7 @@ errors! {
         "Put single rows of recorded tables with a primary key back with community_core.restore_row.";
     changed_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
-        "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row.";
+        "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row. If the table is a queue or a cache, the argument skip of community_core.audit_tables keeps it from blocking the undo of later requests.";
     referred_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
         "Delete or change these rows first, or undo the transaction that wrote them.";
@@ -107,6 +107,12 @@ errors! {
     version_before_pause(row: &str, reason: &str) ERRCODE_WARNING,
         "{row} returns as it was deleted, and the log may lack later versions: {reason}",
         "Check that the row still fits what was written while the triggers were disabled.";
+    secrets_kept(table: &str, columns: &str) ERRCODE_WARNING,
+        "the updated rows of {table} keep their present secrets, which are excluded from the recording: {columns}",
+        "If an intruder may have changed them, set new ones.";
+    uncommitted_version(table: &str, key: &str) ERRCODE_WARNING,
+        "this version of row {key} of {table} was never committed, because its transaction changed the row again",
+        "Restore the transaction's last entry for this row. If that is a DELETE, restore its first one with before => true.";
     json_normalized(table: &str, column: &str) ERRCODE_WARNING,
         "the json in column \"{column}\" of {table} returns as jsonb prints it, without its spacing, its order of keys and any repeated key",
         "If these matter, set the values with an UPDATE. Otherwise give the column the type jsonb.";

@@ -3,7 +3,7 @@
 use super::instant::Instant;
 use super::record::Record;
 use super::replay::Replay;
-use super::{order, spelling, table};
+use super::{order, spelling, table, version};
 use crate::engines::audit::compat;
 use crate::engines::audit::log::table_name;
 use crate::engines::audit::reading::entry::Entry;
@@ -25,6 +25,7 @@ pub fn row_at(record: &Record, time: TimestampWithTimeZone) -> Option<Image> {
     // The entries and the live row must stem from one snapshot.
     latest_snapshot::keeping_active(|| {
         let changes = order::changes(record);
+        version::require_all_visible(record, &changes);
         let instant = Instant::of_row(reader, time, &changes);
         let (earlier, later) = changes.split_at(instant.count(&changes));
         warn_of_breaks(record, &changes, earlier.len(), instant.microseconds());

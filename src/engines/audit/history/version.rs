@@ -13,9 +13,10 @@ use crate::engines::audit::recording;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::ordering::map_of;
+use crate::pg::catalog;
 use crate::pg::rows::changed_rows::Side;
 use pgrx::PgLogLevel;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub struct RowVersion {
     /// The recorded columns that existed then.
@@ -26,6 +27,8 @@ pub struct RowVersion {
     pub fills: Image,
     /// The last value that an entry has for each column.
     pub latest: Image,
+    /// The columns that the entry's transaction changed before it reached this version, and afterwards.
+    pub changed_around: [BTreeSet<String>; 2],
     /// The columns that were converted since, each with its conversion. Their `values` no longer fit.
     pub conversions: BTreeMap<String, String>,
 }
@@ -45,14 +48,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     let Some(place) = own.max_by_key(has_side) else {
         error::raise(errors::no_version(&row, entry))
     };
-    if reader
-        .log
-        .owner_switch()
-        .run(|| order::changes(record).len())
-        > changes.len()
-    {
-        error::raise(errors::hidden_entries(&reader.log.name(), "row"));
-    }
+    require_all_visible(record, &changes);
     let change = &changes[place];
     let is_before = side == Side::Old || !change.exists;
     if is_before && !change.existed {
@@ -73,6 +69,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
         errors::version_before_pause(&row, &gap.reason()).report(PgLogLevel::WARNING);
     }
     let (earlier, later) = changes.split_at(place + usize::from(!is_before));
+    let changed_around = [earlier, later].map(|part| changed_with(reader, change, part));
     let mut earlier = earlier.to_vec();
     if is_before && change.operation != Operation::Truncate {
         // The entry's own old values outrank those that earlier entries left.
@@ -100,6 +97,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
         values: replay.values,
         fills: columns.fills(columns.version(moment), columns.present()),
         conversions: timeline.conversions_since(moment),
+        changed_around,
         latest: map_of(images.flatten()),
     }
 }
@@ -110,4 +108,38 @@ fn is_pause(reader: &Reader, gap: &Break) -> bool {
     matches!(gap.cause, Some(Cause::TriggersOff | Cause::TriggersOn))
         && later.all(|one| one.kind != ChangeKind::Start)
         && recording::is_on(reader.table)
+}
+
+/// Raises 42501 if row security shows the caller only some of a row's changes. Those would add up to a wrong row.
+pub fn require_all_visible(record: &Record, visible: &[Entry]) {
+    let log = &record.reader.log;
+    if !visible.is_empty()
+        && catalog::is_filtered(log.table)
+        && log.owner_switch().run(|| order::changes(record).len()) > visible.len()
+    {
+        error::raise(errors::hidden_entries(&log.name(), "row"));
+    }
+}
+
+/// Returns the present names of the columns that an entry's transaction wrote in some of the row's changes.
+fn changed_with(reader: &Reader, entry: &Entry, changes: &[Entry]) -> BTreeSet<String> {
+    let columns = &reader.timeline.columns;
+    let mut names = BTreeSet::new();
+    let is_known = entry.origin.transaction.is_some() || entry.origin.time.is_some();
+    for change in changes
+        .iter()
+        .filter(|one| is_known && one.shares_transaction(entry))
+    {
+        let mut image = change
+            .new
+            .clone()
+            .or(change.old.clone())
+            .unwrap_or_default();
+        if let (Some(old), Some(_)) = (&change.old, &change.new) {
+            image.retain(|name, value| old.get(name) != Some(value));
+        }
+        let renamed = columns.convert(image, reader.version_of(change), columns.present());
+        names.extend(renamed.into_keys());
+    }
+    names
 }

@@ -275,6 +275,9 @@ impl<'a> Undo<'a> {
     fn warn(&self, writer: &UndoWriter) {
         for (place, own) in write::by_table(&writer.writes) {
             warnings::of_fills(&writer.targets[place], own, &PackedRow::default());
+            if own.iter().any(|write| write.operation == Operation::Update) {
+                warnings::of_secrets(&writer.targets[place], &PackedRow::default());
+            }
         }
         let log = self.layout.log.table;
         warnings::of_cascades(&writer.keys, &writer.targets, &writer.writes, |child| {

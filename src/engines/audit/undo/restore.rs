@@ -79,8 +79,13 @@ pub fn restore(request: &RestoreRequest, engines: &[&'static Engine]) -> String 
         writer.targets.push(target);
         writer.lock();
         writer.write();
-        warnings::of_fills(&writer.targets[0], &writer.writes, &overrides);
-        readable_row(&writer.targets[0], &key)
+        let target = &writer.targets[0];
+        warnings::of_fills(target, &writer.writes, &overrides);
+        warnings::of_uncommitted(target, &key, &version, &overrides);
+        if live.is_some() {
+            warnings::of_secrets(target, &overrides);
+        }
+        readable_row(target, &key)
     })
 }
 

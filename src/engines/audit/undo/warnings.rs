@@ -6,7 +6,9 @@ use super::packed_row::PackedRow;
 use super::repeat;
 use super::target::UndoTarget;
 use super::write::UndoWrite;
+use crate::attachment::secrets;
 use crate::attachment::store::Attachment;
+use crate::engines::audit::history::version::RowVersion;
 use crate::engines::audit::log::{Log, table_name};
 use crate::engines::audit::recording::operation::Operation;
 use crate::engines::audit::spec::Recording;
@@ -39,6 +41,36 @@ pub fn of_fills(target: &UndoTarget, writes: &[UndoWrite], overrides: &PackedRow
         } else if column.is_excluded && !column.is_stamp() && inserts().next().is_some() {
             errors::random_taken(&target.name, name).report(PgLogLevel::WARNING);
         }
+    }
+}
+
+/// Names the excluded columns of an updated table that look secret. After a takeover, they hold the intruder's password.
+pub fn of_secrets(target: &UndoTarget, overrides: &PackedRow) {
+    let mut names = secrets::suspects(target.table.oid, &[]);
+    names.retain(|name| {
+        let column = target.columns.get(name);
+        column.is_some_and(|one| one.is_excluded && !one.is_computed()) && !overrides.has(name)
+    });
+    if !names.is_empty() {
+        errors::secrets_kept(&target.name, &names.join(", ")).report(PgLogLevel::WARNING);
+    }
+}
+
+/// Warns of a version that differs both from what its transaction found and from what it left.
+pub fn of_uncommitted(
+    target: &UndoTarget,
+    key: &PackedRow,
+    version: &RowVersion,
+    overrides: &PackedRow,
+) {
+    let is_restored = |name: &String| {
+        let column = target.columns.get(name);
+        column.is_some_and(|one| !one.is_computed() && !one.is_stamp()) && !overrides.has(name)
+    };
+    let [before, after] = &version.changed_around;
+    if before.iter().any(is_restored) && after.iter().any(is_restored) {
+        errors::uncommitted_version(&target.name, &target.key_text(key))
+            .report(PgLogLevel::WARNING);
     }
 }
 

@@ -1,0 +1,14 @@
+-- modules: none
+\ir ../undoing.sql
+CREATE TABLE members (id int PRIMARY KEY, email text, password text, api_token text, bio text);
+INSERT INTO members VALUES (11, 'ada'), (12, 'bob');
+SELECT audit_changes('members', exclude => '{password, api_token, bio}');
+UPDATE members SET email = 'eve', password = 'taken';
+SELECT undo() || $$; SELECT community_core.restore_row('members', '11', '1', before => true)$$ AS calls \gset
+\set said `psql -XAtqc :'calls' 2>&1`
+SELECT test.equal(regexp_count(:'said', 'members keep their present secrets[^\n]*: password, api_token\n'), 2, :'said');
+
+INSERT INTO members VALUES (13, 'cy');
+SELECT undo() || $$; SELECT community_core.restore_row('members', '11', '1', '{"password": "new", "api_token": null}')$$ AS calls \gset
+\set said `psql -XAtqc :'calls' 2>&1`
+SELECT test.holds(:'said' !~ 'WARNING|ERROR', :'said');
