@@ -144,6 +144,11 @@ pub trait Hooks: Argument {
         Vec::new()
     }
 
+    /// Checks whether deleting a row of the table erases a person. An undo deletes no such row.
+    fn has_people(&self) -> bool {
+        false
+    }
+
     /// Returns a view through which the engine reads. A view keeps its column when another one takes the name.
     fn source_view(&self, _table: &Table) -> Option<Oid> {
         None

@@ -237,4 +237,8 @@ impl Kind for People {
     }
 }
 
-impl Hooks for People {}
+impl Hooks for People {
+    fn has_people(&self) -> bool {
+        true
+    }
+}

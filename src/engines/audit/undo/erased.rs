@@ -69,7 +69,7 @@ fn require_gone(writer: &UndoWriter, place: usize, keys: &[PackedRow]) -> Vec<Go
     let resets = writer.keys.iter().filter(|key| {
         key.child_target == Some(place)
             && key.constraint.on_delete == KeyAction::Reset
-            && guards::has_people(key.constraint.referenced)
+            && guards::has_people(&writer.attachments, key.constraint.referenced)
     });
     let mut columns = target.key.clone();
     columns.extend(resets.flat_map(|key| key.child_columns.clone()));
@@ -148,7 +148,7 @@ fn gone_rows(
         if keys.is_empty() {
             continue;
         }
-        let found = look_up(layout, tables, table, &keys);
+        let found = look_up(writer, layout, tables, table, &keys);
         for key in writer
             .keys
             .iter()
@@ -166,13 +166,14 @@ fn gone_rows(
 
 /// Returns those of the rows that are gone, each as its last DELETE found it. A person who is gone without an entry is lost.
 fn look_up(
+    writer: &UndoWriter,
     layout: &EntryLayout,
     tables: &[Rc<ListedTable>],
     table: Oid,
     keys: &HashSet<PackedRow>,
 ) -> Vec<GoneRow> {
     let place = tables.iter().position(|one| one.oid == table);
-    let has_people = guards::has_people(table);
+    let has_people = guards::has_people(&writer.attachments, table);
     if place.is_none() && !has_people {
         return Vec::new();
     }

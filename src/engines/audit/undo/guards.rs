@@ -1,6 +1,7 @@
 //! Refuses the callers and the tables that neither an undo nor `restore_row` serves.
 
-use crate::attachment::{store, trigger};
+use crate::attachment::store;
+use crate::engines::audit::log::setup::create;
 use crate::engines::audit::log::{Log, OpenLog, table_name};
 use crate::engines::audit::recording;
 use crate::engines::audit::spec::Recording;
@@ -32,11 +33,11 @@ pub fn has_privilege(table: Oid, privileges: &str) -> bool {
 }
 
 /// Checks whether deleting a row of the table erases a person.
-pub fn has_people(table: Oid) -> bool {
-    let erases = |one: &trigger::Trigger| {
-        ["person_deleted", "audit_erase_person"].contains(&one.function.as_str())
-    };
-    trigger::on(&[table]).iter().any(erases)
+pub fn has_people(attachments: &[store::Attachment], table: Oid) -> bool {
+    let tables = [vec![table], lookup::ancestors(table)].concat();
+    let is_declared =
+        |one: &store::Attachment| one.spec.has_people() && tables.contains(&one.table.oid);
+    attachments.iter().any(is_declared) || create::erases_accounts(table)
 }
 
 pub fn refuse_module(table: Oid) {

@@ -239,7 +239,7 @@ impl<'a> Undo<'a> {
                     other => other == Operation::Update,
                 });
             }
-            refuse_erasure(&target, &writes);
+            refuse_erasure(writer, &target, &writes);
             // Without a key, a second undo would insert the rows once more.
             if target.key.is_empty()
                 && !writes.is_empty()
@@ -319,11 +319,11 @@ fn may_insert(target: &UndoTarget) -> bool {
 }
 
 /// Refuses to delete a person: that starts an erasure, which nothing can undo.
-fn refuse_erasure(target: &UndoTarget, writes: &[UndoWrite]) {
+fn refuse_erasure(writer: &UndoWriter, target: &UndoTarget, writes: &[UndoWrite]) {
     if let Some(write) = writes
         .iter()
         .find(|write| write.operation == Operation::Delete)
-        && guards::has_people(target.table.oid)
+        && guards::has_people(&writer.attachments, target.table.oid)
     {
         error::raise(errors::person(&target.name, &target.key_text(write.row())));
     }

@@ -310,6 +310,14 @@ SELECT CASE WHEN relkind = 'p' OR relispartition THEN 'is partitioned'
             WHEN octet_length(relname::text) > 56 THEN 'has a name of more than 56 bytes' END
 FROM pg_class c WHERE c.oid = $1";
 
+/// Checks whether a table has the trigger that erases a deleted account from the logs.
+pub fn erases_accounts(table: Oid) -> bool {
+    let triggers = catalog::triggers::on(&[table]);
+    triggers
+        .iter()
+        .any(|one| one.function == "audit_erase_person")
+}
+
 /// Returns the columns that the database fills with the time at which the transaction began.
 fn times(table: Oid) -> Vec<String> {
     let is_start = |sql: String| STARTS.contains(&&*sql);
