@@ -94,6 +94,9 @@ errors! {
     not_a_condition(oid: u32) ERRCODE_INVALID_PARAMETER_VALUE,
         "the function with OID {oid} is not a condition on a uuid",
         "Name a STABLE function that takes one uuid and returns boolean.";
+    too_many_digits(limit: usize) ERRCODE_STRING_DATA_RIGHT_TRUNCATION,
+        "the numbers in a jsonb argument have more than {limit} digits when they are written out",
+        "Pass numbers with smaller exponents.";
     argument_too_large(size: usize, limit: usize, unit: &str) ERRCODE_STRING_DATA_RIGHT_TRUNCATION,
         "an argument has {size} {unit}, and the limit is {limit}",
         "Pass a shorter value.";

@@ -1,13 +1,14 @@
 //! Types of SQL arguments. An invalid value raises a clear error, where pgrx would raise an internal one.
 
 use crate::error;
+use crate::pg::limited::MB;
+use crate::pg::rows::jsonb_argument::JsonbArgument;
 use pgrx::callconv::{Arg, ArgAbi};
 use pgrx::pgrx_sql_entity_graph::metadata::{
     ArgumentError, ReturnsError, ReturnsRef, SqlMappingRef, SqlTranslatable, TypeOrigin,
 };
 use pgrx::{FromDatum, PgRelation, pg_sys};
 use serde_json::Value;
-use std::ffi::CStr;
 
 /// An existing relation: `regclass`. It is neither opened nor locked.
 #[derive(Clone, Copy)]
@@ -65,7 +66,7 @@ impl FromDatum for Texts {
     }
 }
 
-/// A `jsonb` value.
+/// A `jsonb` value whose text has at most 16 MB.
 pub struct Document(pub Value);
 
 impl FromDatum for Document {
@@ -74,14 +75,10 @@ impl FromDatum for Document {
         is_null: bool,
         _type: pg_sys::Oid,
     ) -> Option<Document> {
-        if is_null {
-            return None;
-        }
-        // SAFETY: the datum is a jsonb, and jsonb_out gives its text.
-        let text =
-            unsafe { pgrx::direct_function_call::<&CStr>(pg_sys::jsonb_out, &[Some(datum)]) }?;
+        // SAFETY: the datum is a jsonb.
+        let text = unsafe { JsonbArgument::from_datum(datum, is_null) }?.text(16 * MB);
         // The text is well-formed JSON. serde_json refuses only documents that are nested too deep.
-        let value = serde_json::from_slice(text.to_bytes());
+        let value = serde_json::from_str(&text);
         Some(Document(
             value.unwrap_or_else(|_| error::raise(error::too_deep())),
         ))

@@ -20,6 +20,9 @@ impl JsonbArgument {
         if size > limit {
             error::raise(error::argument_too_large(size, limit, "bytes"));
         }
+        if !self.is_within(usize::MAX, limit) {
+            error::raise(error::too_many_digits(limit));
+        }
         // SAFETY: without a buffer, the function returns a NUL-terminated string in the current memory context.
         let text = unsafe {
             CStr::from_ptr(pg_sys::JsonbToCString(
@@ -36,6 +39,33 @@ impl JsonbArgument {
             ));
         }
         utf8::from_server(text.to_bytes())
+    }
+
+    /// Checks the levels of nesting, and the digits that all numbers print. `1e131071` takes only a few bytes until then.
+    pub fn is_within(&self, levels: usize, digits: usize) -> bool {
+        use pg_sys::JsonbIteratorToken::*;
+        let mut depth = 0;
+        let mut printed = 0;
+        let mut item = pg_sys::JsonbValue::default();
+        // SAFETY: the document is detoasted. The iterator fills `item` for each scalar, and its type tells the union's member.
+        unsafe {
+            let mut items = pg_sys::JsonbIteratorInit(&raw mut (*self.0).root);
+            while depth <= levels && printed <= digits {
+                match pg_sys::JsonbIteratorNext(&mut items, &mut item, false) {
+                    WJB_DONE => return true,
+                    WJB_BEGIN_ARRAY | WJB_BEGIN_OBJECT => depth += 1,
+                    WJB_END_ARRAY | WJB_END_OBJECT => depth -= 1,
+                    _ if item.type_ == pg_sys::jbvType::jbvNumeric => {
+                        let number = [Some(item.val.numeric.into())];
+                        let text =
+                            pgrx::direct_function_call::<&CStr>(pg_sys::numeric_out, &number);
+                        printed += text.map_or(0, CStr::count_bytes);
+                    }
+                    _ => {}
+                }
+            }
+        }
+        false
     }
 
     /// Returns the string under an ASCII key of an object, in the database's encoding.

@@ -1,6 +1,7 @@
 //! Measures the values of a row. A value's size is known without reading or decompressing it.
 
 use crate::pg::catalog::{self, Column};
+use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::rows::row::{Row, Stored, is_same};
 use crate::pg::utf8::Utf8;
 use pgrx::{FromDatum, pg_sys};
@@ -106,32 +107,12 @@ impl Field {
 
     /// Checks the depth of a document, and the digits of all its numbers: `1e100000` is stored in a few bytes.
     pub fn is_document_within(self, row: &Row, levels: usize, digits: usize) -> bool {
-        use pg_sys::JsonbIteratorToken::*;
         let Some(document) = self.value(row, Family::Jsonb) else {
             return true;
         };
-        let (mut depth, mut printed, mut item) = (0, 0, pg_sys::JsonbValue::default());
-        // SAFETY: the value is a jsonb. The iterator fills `item` for each scalar, and its type tells the union's member.
-        unsafe {
-            let document =
-                pg_sys::pg_detoast_datum(document.cast_mut_ptr()).cast::<pg_sys::Jsonb>();
-            let mut items = pg_sys::JsonbIteratorInit(&raw mut (*document).root);
-            while depth <= levels && printed <= digits {
-                match pg_sys::JsonbIteratorNext(&mut items, &mut item, false) {
-                    WJB_DONE => return true,
-                    WJB_BEGIN_ARRAY | WJB_BEGIN_OBJECT => depth += 1,
-                    WJB_END_ARRAY | WJB_END_OBJECT => depth -= 1,
-                    _ if item.type_ == pg_sys::jbvType::jbvNumeric => {
-                        let number = [Some(item.val.numeric.into())];
-                        let text =
-                            pgrx::direct_function_call::<&CStr>(pg_sys::numeric_out, &number);
-                        printed += text.map_or(0, CStr::count_bytes);
-                    }
-                    _ => {}
-                }
-            }
-        }
-        false
+        // SAFETY: the value is a jsonb.
+        let document = unsafe { JsonbArgument::from_datum(document, false) };
+        document.is_none_or(|document| document.is_within(levels, digits))
     }
 
     /// Checks whether a number or a time is neither NaN nor infinite. NULL is finite.

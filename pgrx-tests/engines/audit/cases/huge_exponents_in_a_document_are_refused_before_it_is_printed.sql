@@ -1,0 +1,9 @@
+-- modules: none
+SET search_path = public, community_core;
+CREATE TABLE stars (id int PRIMARY KEY, mass numeric);
+SELECT audit_changes('stars');
+INSERT INTO stars VALUES (1, 1);
+SELECT test.fails(format(call, '{"mass": [' || repeat(number || ', ', 1100) || '1]}'), '22001', 'exponents')
+FROM unnest(ARRAY[$$SELECT restore_row('stars', '1', '1', %L)$$, $$SELECT audit_changes('stars', mapping => %L)$$]) call,
+     unnest(ARRAY['1e20000', '1e-16000']) number;
+SELECT test.equal(restore_row('stars', '1', '1', '{"mass": 2e30}') -> 'mass', '2e30');
