@@ -282,4 +282,8 @@ impl Hooks for People {
     fn create_call(&self, table: &Table) -> Option<String> {
         Some(format!("declare_people({})", table.literal()))
     }
+
+    fn has_people(&self) -> bool {
+        true
+    }
 }

@@ -1,16 +1,22 @@
 //! Reads one row as an entry found it or left it, under the present names of its columns.
 
-use super::image::Image;
 use super::order;
-use super::reader::Change;
+use super::reader::Reader;
 use super::record::Record;
 use super::replay::Replay;
-use super::timeline::ChangeKind;
+use crate::engines::audit::log::note::Cause;
 use crate::engines::audit::log::table_name;
+use crate::engines::audit::reading::entry::Entry;
+use crate::engines::audit::reading::image::Image;
+use crate::engines::audit::reading::timeline::{Break, ChangeKind};
+use crate::engines::audit::recording;
 use crate::engines::audit::recording::operation::Operation;
 use crate::error::{self, undo as errors};
 use crate::ordering::map_of;
+use crate::pg::catalog;
 use crate::pg::rows::changed_rows::Side;
+use pgrx::PgLogLevel;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub struct RowVersion {
     /// The recorded columns that existed then.
@@ -21,6 +27,10 @@ pub struct RowVersion {
     pub fills: Image,
     /// The last value that an entry has for each column.
     pub latest: Image,
+    /// The columns that the entry's transaction changed before it reached this version, and afterwards.
+    pub changed_around: [BTreeSet<String>; 2],
+    /// The columns that were converted since, each with its conversion. Their `values` no longer fit.
+    pub conversions: BTreeMap<String, String>,
 }
 
 /// An entry that removed the row has only the old side. Refuses an erased version, and one from before a gap.
@@ -30,7 +40,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     let row = format!("row {} of {}", record.key.ids[0], table_name(reader.table));
     let changes = order::changes(record);
     // A bulk entry that swaps keys has two changes for one of them.
-    let own = (0..changes.len()).filter(|place| changes[*place].entry == entry);
+    let own = (0..changes.len()).filter(|place| changes[*place].id == entry);
     let has_side = |place: &usize| match side {
         Side::Old => changes[*place].existed,
         Side::New => changes[*place].exists,
@@ -38,32 +48,32 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     let Some(place) = own.max_by_key(has_side) else {
         error::raise(errors::no_version(&row, entry))
     };
-    if reader
-        .log
-        .owner_switch()
-        .run(|| order::changes(record).len())
-        > changes.len()
-    {
-        error::raise(errors::hidden_entries(&reader.log.name(), "row"));
-    }
+    require_all_visible(record, &changes);
     let change = &changes[place];
     let is_before = side == Side::Old || !change.exists;
     if is_before && !change.existed {
         error::raise(errors::no_earlier_version(&row, entry));
     }
-    let moment = change.moment.unwrap_or(i64::MIN);
+    let moment = reader.timeline.date(&reader.log, change.moment);
     let timeline = &reader.timeline;
-    let mut later_breaks = timeline.breaks.iter().filter(|one| one.at > moment);
-    if let Some(gap) = later_breaks
-        .find(|one| one.kind == ChangeKind::Gap || Some(one.at) == timeline.columns_since)
-    {
-        error::raise(errors::version_before_gap(&row, entry, &gap.reason()));
+    let may_return = change.operation == Operation::Delete && live.is_none();
+    let mut pause = None;
+    for gap in timeline.breaks_since(change.moment) {
+        if may_return && is_pause(reader, gap) {
+            pause = Some(gap);
+        } else if gap.kind == ChangeKind::Gap || Some(gap.at) == timeline.columns_since {
+            error::raise(errors::version_before_gap(&row, entry, &gap.reason()));
+        }
+    }
+    if let Some(gap) = pause {
+        errors::version_before_pause(&row, &gap.reason()).report(PgLogLevel::WARNING);
     }
     let (earlier, later) = changes.split_at(place + usize::from(!is_before));
+    let changed_around = [earlier, later].map(|part| changed_with(reader, change, part));
     let mut earlier = earlier.to_vec();
     if is_before && change.operation != Operation::Truncate {
         // The entry's own old values outrank those that earlier entries left.
-        earlier.push(Change {
+        earlier.push(Entry {
             new: change.old.clone(),
             exists: true,
             ..change.clone()
@@ -74,6 +84,7 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
     if !replay.apply(&earlier, true) {
         error::raise(errors::erased_version(&row, entry));
     }
+    replay.skips_conversions = true;
     replay.undo(later, change.moment, || live);
     let mut names = reader.names(columns.present());
     names.retain(|name| columns.existed(name, moment));
@@ -85,6 +96,50 @@ pub fn at_entry(record: &Record, entry: &str, side: Side, live: Option<Image>) -
         names,
         values: replay.values,
         fills: columns.fills(columns.version(moment), columns.present()),
+        conversions: timeline.conversions_since(moment),
+        changed_around,
         latest: map_of(images.flatten()),
     }
+}
+
+/// Checks whether a break only switched triggers, which fire again. Once all are dropped, migrations leave no notes.
+fn is_pause(reader: &Reader, gap: &Break) -> bool {
+    let mut later = reader.timeline.breaks_since(Some(gap.at));
+    matches!(gap.cause, Some(Cause::TriggersOff | Cause::TriggersOn))
+        && later.all(|one| one.kind != ChangeKind::Start)
+        && recording::is_on(reader.table)
+}
+
+/// Raises 42501 if row security shows the caller only some of a row's changes. Those would add up to a wrong row.
+pub fn require_all_visible(record: &Record, visible: &[Entry]) {
+    let log = &record.reader.log;
+    if !visible.is_empty()
+        && catalog::is_filtered(log.table)
+        && log.owner_switch().run(|| order::changes(record).len()) > visible.len()
+    {
+        error::raise(errors::hidden_entries(&log.name(), "row"));
+    }
+}
+
+/// Returns the present names of the columns that an entry's transaction wrote in some of the row's changes.
+fn changed_with(reader: &Reader, entry: &Entry, changes: &[Entry]) -> BTreeSet<String> {
+    let columns = &reader.timeline.columns;
+    let mut names = BTreeSet::new();
+    let is_known = entry.origin.transaction.is_some() || entry.origin.time.is_some();
+    for change in changes
+        .iter()
+        .filter(|one| is_known && one.shares_transaction(entry))
+    {
+        let mut image = change
+            .new
+            .clone()
+            .or(change.old.clone())
+            .unwrap_or_default();
+        if let (Some(old), Some(_)) = (&change.old, &change.new) {
+            image.retain(|name, value| old.get(name) != Some(value));
+        }
+        let renamed = columns.convert(image, reader.version_of(change), columns.present());
+        names.extend(renamed.into_keys());
+    }
+    names
 }

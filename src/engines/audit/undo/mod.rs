@@ -14,6 +14,7 @@ mod checks;
 mod column;
 mod consent;
 mod constraints;
+mod converted;
 mod entries;
 mod erased;
 mod guards;
@@ -34,6 +35,8 @@ mod write;
 mod writer;
 
 use super::log::table_name;
+use super::reading::layout::EntryLayout;
+use super::reading::scope::{ListedTable, bearer};
 use super::recording::operation::Operation;
 use crate::attachment::kind::{Derived, Engine};
 use crate::error::{self, undo as errors};
@@ -41,13 +44,14 @@ use crate::ordering::set_of;
 use crate::pg::catalog::{self, lookup::Name};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::table_lock;
-use entries::{Layout, TransactionName, UndoEntry};
-use log_tables::RecordedTable;
+use converted::ConvertedTable;
+use entries::{TransactionName, UndoEntry};
 use packed_row::PackedRow;
 use pgrx::pg_sys::{self, Oid};
 use rustc_hash::FxBuildHasher;
 use std::collections::{BTreeMap, HashMap};
 use std::hash::BuildHasher;
+use std::rc::Rc;
 use target::UndoTarget;
 use write::UndoWrite;
 use writer::UndoWriter;
@@ -59,11 +63,8 @@ pub fn undo(
     engines: &[&'static Engine],
 ) -> Vec<(String, Option<String>, &'static str)> {
     let (log, recording) = guards::open_log(table);
-    let layout = Layout {
-        log: &log,
-        recording: &recording,
-    };
-    layout.require_columns();
+    let layout = entries::layout(log, &recording);
+    entries::require_columns(&layout);
     let Some((undo, entries)) = Undo::read(&layout, table, entry) else {
         return Vec::new();
     };
@@ -76,7 +77,7 @@ pub fn undo(
         undo.warn(&writer);
         order
     });
-    repeat::remember(log.table, undo.transaction);
+    repeat::remember(layout.log.table, undo.transaction);
     let row = |place: usize| {
         let write = &writer.writes[place];
         let target = &writer.targets[write.table];
@@ -87,10 +88,14 @@ pub fn undo(
 }
 
 struct Undo<'a> {
-    layout: &'a Layout<'a>,
+    layout: &'a EntryLayout,
     /// All tables of the log.
-    tables: Vec<RecordedTable>,
+    tables: Vec<Rc<ListedTable>>,
     transaction: TransactionName,
+    /// The id of the entry that the caller has named.
+    named: String,
+    /// The time of the transaction's earliest entry.
+    time: Option<i64>,
 }
 
 /// The entries of a transaction, by the place of their table.
@@ -98,32 +103,28 @@ type GroupedEntries = BTreeMap<usize, Vec<UndoEntry>>;
 
 impl<'a> Undo<'a> {
     /// Reads the entry's transaction and locks its tables, unless the running transaction has undone it.
-    fn read(layout: &'a Layout, table: Oid, entry: &str) -> Option<(Undo<'a>, GroupedEntries)> {
-        let log = layout.log;
-        let named = layout.named(entry);
-        let transaction = named.as_ref().and_then(|(origin, id)| {
-            Some(TransactionName {
-                id: id.clone()?,
-                start: origin.start,
-            })
-        });
-        let origin = named.map(|(origin, _)| origin);
+    fn read(
+        layout: &'a EntryLayout,
+        table: Oid,
+        entry: &str,
+    ) -> Option<(Undo<'a>, GroupedEntries)> {
+        let log = &layout.log;
+        let named = entries::named(layout, entry);
+        let origin = named.as_ref().map(|named| &*named.origin);
+        let transaction = origin.and_then(TransactionName::of);
         let is_undone = transaction
             .as_ref()
             .is_some_and(|name| repeat::is_undone(log.table, name));
         // A query can pass each of a million entries. Those that have the table's present name need no reading of the notes.
-        if is_undone && origin.as_ref()?.table == Name::of(table).map(|name| name.relation) {
+        if is_undone && origin?.table == Name::of(table).map(|name| name.relation) {
             return None;
         }
         let tables = log_tables::all(log);
-        let own = tables.iter().position(|one| one.family.contains(&table));
-        let origin = match (origin, own.and_then(|own| tables[own].cut())) {
-            (Some(origin), _)
-                if log_tables::find(&tables, &origin) == own || origin.table.is_none() =>
-            {
-                origin
-            }
-            (None, Some((_, reason))) => error::raise(errors::cut(entry, &reason)),
+        let own = tables.iter().position(|one| one.includes(table));
+        let is_own = origin.is_some_and(|one| one.table.is_none() || bearer(&tables, one) == own);
+        let named = match (named, own.and_then(|own| tables[own].timeline().last_cut())) {
+            (Some(named), _) if is_own => named,
+            (None, Some(cut)) => error::raise(errors::cut(entry, &cut.reason())),
             _ => error::raise(errors::no_entry(&log.name(), entry, &table_name(table))),
         };
         if is_undone {
@@ -136,8 +137,8 @@ impl<'a> Undo<'a> {
             Of::Row(log.table, FxBuildHasher.hash_one(&transaction.id) as u32),
             pg_sys::ExclusiveLock,
         );
-        let entries = layout.of_transaction(entry);
-        if layout.may_be_meant_as_key(entry, &origin, &entries) {
+        let entries = entries::of_transaction(layout, entry);
+        if entries::may_be_meant_as_key(layout, &named, &entries) {
             errors::entry_or_key(entry, &table_name(table)).report(pgrx::PgLogLevel::WARNING);
         }
         let concerned = set_of(places(&tables, &entries)).into_iter();
@@ -149,26 +150,32 @@ impl<'a> Undo<'a> {
         })));
         // A migration or a cut may have ended meanwhile.
         let tables = log_tables::all(log);
+        let times = entries.iter().map(|one| one.origin.time);
+        let time = times.fold(named.origin.time, Ord::min);
         for one in &tables {
-            if !layout.fits(&one.recording) || tables.len() > 1 && origin.table.is_none() {
-                error::raise(errors::other_mapping(&log.name(), &table_name(one.oid)));
+            let fits = one.recording.iter().all(|own| entries::fits(layout, own));
+            if !fits || tables.len() > 1 && named.origin.table.is_none() {
+                error::raise(errors::other_mapping(&log.name(), &one.name));
             }
-            if let Some((_, reason)) = one.cut().filter(|(before, _)| *before > origin.start) {
-                error::raise(errors::cut(entry, &reason));
-            }
+        }
+        // Each timeline has all cuts of the log.
+        if let Some(cut) = tables.first().and_then(|any| any.timeline().last_cut())
+            && Some(cut.at) > time
+        {
+            error::raise(errors::cut(entry, &cut.reason()));
         }
         let mut grouped = GroupedEntries::new();
         for (place, entry) in places(&tables, &entries).into_iter().zip(entries) {
             grouped.entry(place).or_default().push(entry);
         }
-        Some((
-            Undo {
-                layout,
-                tables,
-                transaction,
-            },
-            grouped,
-        ))
+        let undo = Undo {
+            layout,
+            tables,
+            transaction,
+            named: named.id,
+            time,
+        };
+        Some((undo, grouped))
     }
 
     /// Gives the writer its targets and writes. Returns the keys of each target's erased rows.
@@ -192,10 +199,10 @@ impl<'a> Undo<'a> {
                 continue;
             }
             guards::refuse_module(table.oid);
-            let target = UndoTarget::of(table.oid, &table.recording, &writer.derived);
+            let recording = table.recording.clone().unwrap_or_default();
+            let mut target = UndoTarget::of(table.oid, &recording, &writer.derived);
             let moments = || entries.iter().map(|entry| entry.moment);
-            let [first, last] = [moments().min(), moments().max()]
-                .map(|moment| moment.unwrap_or(self.transaction.start));
+            let [first, last] = [moments().min(), moments().max()].map(Option::flatten);
             if truncated.get(&place) >= Some(&first) {
                 error::raise(errors::refused_table(
                     &target.name,
@@ -205,11 +212,25 @@ impl<'a> Undo<'a> {
             if let Some(reason) = table.gap_since(first) {
                 error::raise(errors::gap(&target.name, &reason));
             }
-            if let Some(reason) = table.drop_by(self.transaction.start) {
+            let first = table.timeline().date(&self.layout.log, first);
+            if let Some(reason) = table.drop_by(self.transaction.start, first) {
                 error::raise(errors::refused_table(&target.name, &reason));
             }
-            erased.push(plan::take_erased(&target, &mut entries));
-            let mut writes = plan::writes(writer.targets.len(), &target, table, entries);
+            target.set_conversions(table.timeline().conversions_since(first));
+            erased.push(plan::take_erased(&target, &mut entries, &self.named));
+            let keys = entries.iter().filter_map(|entry| entry.key.clone());
+            let keys = (!target.conversions.is_empty()).then(|| keys.collect());
+            let mut writes = plan::writes(writer.targets.len(), &target, table, entries, first);
+            if let Some(keys) = keys {
+                let converted = ConvertedTable {
+                    layout: self.layout,
+                    table,
+                    target: &target,
+                    transaction: &self.transaction,
+                    first,
+                };
+                converted.exempt_unchanged(&mut writes, keys);
+            }
             if writer.derived_tables.contains(&table.oid) {
                 // The engine never takes a row back. It would make a deleted one again, but with a new key and time.
                 let may_write = may_insert(&target);
@@ -218,7 +239,7 @@ impl<'a> Undo<'a> {
                     other => other == Operation::Update,
                 });
             }
-            refuse_erasure(&target, &writes);
+            refuse_erasure(writer, &target, &writes);
             // Without a key, a second undo would insert the rows once more.
             if target.key.is_empty()
                 && !writes.is_empty()
@@ -240,33 +261,34 @@ impl<'a> Undo<'a> {
     }
 
     /// Returns the time of each table's last entry of an operation that names no row, unless it precedes the transaction.
-    fn latest_without_key(&self, operation: Operation) -> HashMap<usize, i64> {
+    fn latest_without_key(&self, operation: Operation) -> HashMap<usize, Option<i64>> {
         let mut latest = HashMap::new();
-        self.layout
-            .each_without_key(operation, self.transaction.start, &mut |origin, moment| {
-                if let Some(place) = log_tables::find(&self.tables, &origin) {
-                    let known = latest.entry(place).or_insert(moment);
-                    *known = moment.max(*known);
-                }
-            });
+        entries::each_without_key(self.layout, operation, self.time, &mut |entry| {
+            if let Some(place) = bearer(&self.tables, &entry.origin) {
+                let known = latest.entry(place).or_default();
+                *known = entry.moment.max(*known);
+            }
+        });
         latest
     }
 
     fn warn(&self, writer: &UndoWriter) {
         for (place, own) in write::by_table(&writer.writes) {
             warnings::of_fills(&writer.targets[place], own, &PackedRow::default());
+            if own.iter().any(|write| write.operation == Operation::Update) {
+                warnings::of_secrets(&writer.targets[place], &PackedRow::default());
+            }
         }
         let log = self.layout.log.table;
         warnings::of_cascades(&writer.keys, &writer.targets, &writer.writes, |child| {
-            let is_whole = |table: &RecordedTable| {
+            let is_whole = |table: &Rc<ListedTable>| {
                 let is_target = || {
                     writer
                         .targets
                         .iter()
                         .any(|target| target.table.oid == table.oid)
                 };
-                table.family.contains(&child)
-                    && (is_target() || table.gap_since(self.transaction.start).is_none())
+                table.includes(child) && (is_target() || table.gap_since(self.time).is_none())
             };
             child == log
                 || writer.derived_tables.contains(&child)
@@ -278,11 +300,11 @@ impl<'a> Undo<'a> {
 }
 
 /// Returns the place of each entry's table.
-fn places(tables: &[RecordedTable], entries: &[UndoEntry]) -> Vec<usize> {
+fn places(tables: &[Rc<ListedTable>], entries: &[UndoEntry]) -> Vec<usize> {
     let mut known = HashMap::new();
     let places = entries.iter().map(|UndoEntry { origin, .. }| {
         *known.entry(origin).or_insert_with(|| {
-            log_tables::find(tables, origin).unwrap_or_else(|| {
+            bearer(tables, origin).unwrap_or_else(|| {
                 let name = origin.table.as_deref().unwrap_or("without a name");
                 error::raise(errors::refused_table(name, "the log no longer records it"))
             })
@@ -297,11 +319,11 @@ fn may_insert(target: &UndoTarget) -> bool {
 }
 
 /// Refuses to delete a person: that starts an erasure, which nothing can undo.
-fn refuse_erasure(target: &UndoTarget, writes: &[UndoWrite]) {
+fn refuse_erasure(writer: &UndoWriter, target: &UndoTarget, writes: &[UndoWrite]) {
     if let Some(write) = writes
         .iter()
         .find(|write| write.operation == Operation::Delete)
-        && guards::has_people(target.table.oid)
+        && guards::has_people(&writer.attachments, target.table.oid)
     {
         error::raise(errors::person(&target.name, &target.key_text(write.row())));
     }

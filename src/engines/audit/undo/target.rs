@@ -1,11 +1,11 @@
 //! Describes a table that an undo writes, and finds its rows by their keys.
 
 use super::column::{Bookkeeping, TargetColumn, is_hash};
-use super::packed_row::{PackedRow, plain_text};
+use super::packed_row::PackedRow;
 use crate::attachment::kind::Derived;
 use crate::attachment::table::Table;
-use crate::engines::audit::history::image;
 use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::reading::{image, key};
 use crate::engines::audit::recording::images::{self, ImageColumn};
 use crate::engines::audit::spec::Recording;
 use crate::error;
@@ -41,6 +41,8 @@ pub struct UndoTarget {
     /// All columns but the virtual ones.
     pub columns: BTreeMap<String, TargetColumn>,
     pub purpose: Purpose,
+    /// The columns whose logged values no longer fit, each with its conversion.
+    pub conversions: BTreeMap<String, String>,
 }
 
 impl UndoTarget {
@@ -76,6 +78,7 @@ impl UndoTarget {
             columns: map_of(images.into_iter().filter_map(describe)),
             name: table.name.to_string(),
             purpose: Purpose::Undo,
+            conversions: BTreeMap::new(),
             key,
             relatives,
             table,
@@ -91,6 +94,25 @@ impl UndoTarget {
         recorded.map(|(name, _)| name.clone()).collect()
     }
 
+    /// Refuses a converted column that has become part of the key since.
+    pub fn set_conversions(&mut self, conversions: BTreeMap<String, String>) {
+        if let Some(reason) = self.key.iter().find_map(|name| conversions.get(name)) {
+            error::raise(error::undo::gap(&self.name, reason));
+        }
+        self.conversions = conversions;
+    }
+
+    pub fn is_converted(&self, column: &str) -> bool {
+        self.conversions.contains_key(column)
+    }
+
+    /// Refuses to write the logged value of a converted column.
+    pub fn refuse_if_converted(&self, row: &PackedRow, column: &str) {
+        if let Some(reason) = self.conversions.get(column) {
+            error::raise(error::undo::converted(&self.action(row), column, reason));
+        }
+    }
+
     pub fn has_deferrable_key(&self) -> bool {
         constraints::primary_key(self.table.oid).is_some_and(|key| key.is_deferrable)
     }
@@ -102,10 +124,7 @@ impl UndoTarget {
     /// Returns the key in an image as `audit_history` takes it.
     pub fn key_text(&self, image: &PackedRow) -> String {
         let values = self.key.iter().filter_map(|name| image.get(name));
-        match &Vec::from_iter(values)[..] {
-            [one] => plain_text(one),
-            values => format!("[{}]", values.join(", ")),
-        }
+        key::text_of(&Vec::from_iter(values))
     }
 
     /// Returns the words that follow "cannot" in an error about the row whose key the image has.
@@ -301,8 +320,7 @@ impl UndoTarget {
 
     /// Checks whether row security applies to the caller.
     pub fn is_filtered(&self) -> bool {
-        catalog::values::<bool>("SELECT row_security_active($1)", &[self.table.oid.into()])
-            == [true]
+        catalog::is_filtered(self.table.oid)
     }
 }
 
