@@ -5,12 +5,15 @@ use pgrx::pg_sys::panic::ErrorReport;
 use pgrx::prelude::*;
 
 /// Defines errors: a function for each, whose arguments the sentence and the hint name in braces.
+/// The hint shows the arguments after `quoting` as string literals of SQL.
 macro_rules! errors {
-    ($($(#[$doc:meta])* $name:ident($($argument:ident: $type:ty),*) $code:ident, $message:literal, $hint:literal;)*) => {$(
+    ($($(#[$doc:meta])* $name:ident($($argument:ident: $type:ty),*) $code:ident,
+       $message:literal, $hint:literal $(quoting $($quoted:ident),+)?;)*) => {$(
         $(#[$doc])*
         #[cold]
         pub fn $name($($argument: $type),*) -> pgrx::pg_sys::panic::ErrorReport {
-            crate::error::report(pgrx::PgSqlErrorCode::$code, format!($message), format!($hint))
+            let hint = format!($hint $($(, $quoted = pgrx::spi::quote_literal($quoted))+)?);
+            crate::error::report(pgrx::PgSqlErrorCode::$code, format!($message), hint)
         }
     )*};
 }
@@ -94,6 +97,9 @@ errors! {
     not_a_condition(oid: u32) ERRCODE_INVALID_PARAMETER_VALUE,
         "the function with OID {oid} is not a condition on a uuid",
         "Name a STABLE function that takes one uuid and returns boolean.";
+    too_many_digits(limit: usize) ERRCODE_STRING_DATA_RIGHT_TRUNCATION,
+        "the numbers in a jsonb argument have more than {limit} digits when they are written out",
+        "Pass numbers with smaller exponents.";
     argument_too_large(size: usize, limit: usize, unit: &str) ERRCODE_STRING_DATA_RIGHT_TRUNCATION,
         "an argument has {size} {unit}, and the limit is {limit}",
         "Pass a shorter value.";

@@ -33,7 +33,7 @@ errors! {
         "Add the primary key again.";
     changed_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
-        "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row.";
+        "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row. If the table is a queue or a cache, the argument skip of community_core.audit_tables keeps it from blocking the undo of later requests.";
     referred_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
         "Delete or change these rows first, or undo the transaction that wrote them.";
@@ -46,6 +46,9 @@ errors! {
     lost_value(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
         "Call community_core.restore_row, and write the values that the log lacks into its argument overrides.";
+    converted(action: &str, column: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot {action}, whose value of column \"{column}\" lies before a gap: {reason}",
+        "Call community_core.restore_row, and write the converted value into its argument overrides.";
     required_value(action: &str, column: &str) ERRCODE_NOT_NULL_VIOLATION,
         "cannot {action}: the log has no value for column \"{column}\", which is NOT NULL and has no default",
         "Call community_core.restore_row, and write the values that the log lacks into its argument overrides.";
@@ -104,6 +107,15 @@ errors! {
     live_value_kept(table: &str, reason: &str) ERRCODE_WARNING,
         "a column of the restored row of {table} keeps its present value, because {reason}",
         "Pass the former value in the argument overrides.";
+    version_before_pause(row: &str, reason: &str) ERRCODE_WARNING,
+        "{row} returns as it was deleted, and the log may lack later versions: {reason}",
+        "Check that the row still fits what was written while the triggers were disabled.";
+    secrets_kept(table: &str, columns: &str) ERRCODE_WARNING,
+        "the updated rows of {table} keep their present secrets, which are excluded from the recording: {columns}",
+        "If an intruder may have changed them, set new ones.";
+    uncommitted_version(table: &str, key: &str) ERRCODE_WARNING,
+        "this version of row {key} of {table} was never committed, because its transaction changed the row again",
+        "Restore the transaction's last entry for this row. If that is a DELETE, restore its first one with before => true.";
     json_normalized(table: &str, column: &str) ERRCODE_WARNING,
         "the json in column \"{column}\" of {table} returns as jsonb prints it, without its spacing, its order of keys and any repeated key",
         "If these matter, set the values with an UPDATE. Otherwise give the column the type jsonb.";
@@ -118,7 +130,7 @@ errors! {
         "Call community_core.undo_transaction with one of these entries too.";
     entry_or_key(entry: &str, table: &str) ERRCODE_WARNING,
         "argument \"entry\" names entry {entry} of the log, which is not about row {entry} of {table}",
-        "If you meant that row, take its entry from community_core.audit_feed with key => '{entry}'.";
+        "If you meant that row, take its entry from community_core.audit_feed with key => {entry}." quoting entry;
     unknown_bounds(table: &str, column: &str) ERRCODE_WARNING,
         "the log does not hold the subscripts of the arrays in column \"{column}\" of {table}, and a restored array starts at 1",
         "If these arrays started at another subscript, set it with an UPDATE.";

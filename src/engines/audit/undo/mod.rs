@@ -14,6 +14,7 @@ mod checks;
 mod column;
 mod consent;
 mod constraints;
+mod converted;
 mod entries;
 mod erased;
 mod guards;
@@ -43,6 +44,7 @@ use crate::ordering::set_of;
 use crate::pg::catalog::{self, lookup::Name};
 use crate::pg::transaction::advisory_lock::{self, Of};
 use crate::pg::transaction::table_lock;
+use converted::ConvertedTable;
 use entries::{TransactionName, UndoEntry};
 use packed_row::PackedRow;
 use pgrx::pg_sys::{self, Oid};
@@ -198,7 +200,7 @@ impl<'a> Undo<'a> {
             }
             guards::refuse_module(table.oid);
             let recording = table.recording.clone().unwrap_or_default();
-            let target = UndoTarget::of(table.oid, &recording, &writer.derived);
+            let mut target = UndoTarget::of(table.oid, &recording, &writer.derived);
             let moments = || entries.iter().map(|entry| entry.moment);
             let [first, last] = [moments().min(), moments().max()].map(Option::flatten);
             if truncated.get(&place) >= Some(&first) {
@@ -214,8 +216,21 @@ impl<'a> Undo<'a> {
             if let Some(reason) = table.drop_by(self.transaction.start, first) {
                 error::raise(errors::refused_table(&target.name, &reason));
             }
+            target.set_conversions(table.timeline().conversions_since(first));
             erased.push(plan::take_erased(&target, &mut entries, &self.named));
+            let keys = entries.iter().filter_map(|entry| entry.key.clone());
+            let keys = (!target.conversions.is_empty()).then(|| keys.collect());
             let mut writes = plan::writes(writer.targets.len(), &target, table, entries, first);
+            if let Some(keys) = keys {
+                let converted = ConvertedTable {
+                    layout: self.layout,
+                    table,
+                    target: &target,
+                    transaction: &self.transaction,
+                    first,
+                };
+                converted.exempt_unchanged(&mut writes, keys);
+            }
             if writer.derived_tables.contains(&table.oid) {
                 // The engine never takes a row back. It would make a deleted one again, but with a new key and time.
                 let may_write = may_insert(&target);
@@ -224,7 +239,7 @@ impl<'a> Undo<'a> {
                     other => other == Operation::Update,
                 });
             }
-            refuse_erasure(&target, &writes);
+            refuse_erasure(writer, &target, &writes);
             // Without a key, a second undo would insert the rows once more.
             if target.key.is_empty()
                 && !writes.is_empty()
@@ -260,6 +275,9 @@ impl<'a> Undo<'a> {
     fn warn(&self, writer: &UndoWriter) {
         for (place, own) in write::by_table(&writer.writes) {
             warnings::of_fills(&writer.targets[place], own, &PackedRow::default());
+            if own.iter().any(|write| write.operation == Operation::Update) {
+                warnings::of_secrets(&writer.targets[place], &PackedRow::default());
+            }
         }
         let log = self.layout.log.table;
         warnings::of_cascades(&writer.keys, &writer.targets, &writer.writes, |child| {
@@ -301,11 +319,11 @@ fn may_insert(target: &UndoTarget) -> bool {
 }
 
 /// Refuses to delete a person: that starts an erasure, which nothing can undo.
-fn refuse_erasure(target: &UndoTarget, writes: &[UndoWrite]) {
+fn refuse_erasure(writer: &UndoWriter, target: &UndoTarget, writes: &[UndoWrite]) {
     if let Some(write) = writes
         .iter()
         .find(|write| write.operation == Operation::Delete)
-        && guards::has_people(target.table.oid)
+        && guards::has_people(&writer.attachments, target.table.oid)
     {
         error::raise(errors::person(&target.name, &target.key_text(write.row())));
     }
