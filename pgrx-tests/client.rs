@@ -69,8 +69,10 @@ mod claims {
         pub mod exit;
         pub mod faults;
         pub mod installation;
+        pub mod lives;
         pub mod monitoring;
         pub mod replication;
+        pub mod switching;
     }
     pub mod releases;
     pub mod security {

@@ -278,6 +278,12 @@ fn every_row_is_restored_without_the_extension() {
         ["plpgsql"]
     );
     assert_same(&rows(&mut original.connect()), &rows(&mut client));
+    let keys = "SELECT format('%s %s', conrelid::regclass, conname) FROM pg_constraint
+                WHERE contype IN ('p', 'u', 'f') AND connamespace <> 'community_core'::regnamespace";
+    assert_same(
+        &texts(&mut original.connect(), keys),
+        &texts(&mut client, keys),
+    );
 }
 
 #[test]

@@ -12,7 +12,7 @@ use crate::error::attachment::owners_differ;
 use crate::error::{self, required, rollup as errors};
 use crate::pg::arguments::{Regclass, Texts};
 use crate::pg::catalog::lookup;
-use crate::pg::catalog::{self, open, quote_literal};
+use crate::pg::catalog::{self, open};
 use crate::pg::owner_rights::as_owner;
 use pgrx::prelude::*;
 
