@@ -10,7 +10,7 @@ pub mod retention;
 pub mod rollup;
 
 // The event triggers call these around every statement, for what no attachment stores.
-pub use person::migrations::{after_statement, before_statement};
+pub use person::map::migrations::{after_statement, before_statement};
 
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::kind::{Engine, Kind};
@@ -26,6 +26,8 @@ use crate::pg::rows::jsonb_text::JsonbText;
 use audit::recording::setup::{self, RecordingRequest};
 use audit::tables::selection::TablesRequest;
 use audit::undo::restore::{self, RestoreRequest};
+use person::map::link::Link;
+use person::spec::Role;
 use pgrx::prelude::*;
 
 /// Returns every kind of attachment.
@@ -79,7 +81,7 @@ pub fn apply_waiting_writes() {
 
 /// Runs after a statement has renamed tables. Each element has a table before and after it.
 pub fn follow_renames(renamed: Vec<[Table; 2]>) {
-    person::migrations::follow_renames(&renamed);
+    person::map::migrations::follow_renames(&renamed);
     audit::tables::stopped::follow_renames(renamed);
 }
 
@@ -89,7 +91,7 @@ pub fn create(name: &str, columns: &[String]) -> bool {
     shapes.any(|shape| shape.fits(name, columns))
 }
 
-// These functions of the audit engine lie here, because they ask other engines about the tables.
+// These functions lie here, because they ask other engines about the tables.
 
 #[pg_extern]
 fn audit_changes(
@@ -108,7 +110,7 @@ fn audit_changes(
     };
     setup::attach(target.oid, request);
     setup::warn_of_choices(&target);
-    person::unerasable::warn_of_table(target.oid);
+    person::questions::unerasable::warn_of_table(target.oid);
 }
 
 #[pg_extern]
@@ -182,4 +184,31 @@ fn restore_row(
         },
     };
     JsonbText(restore::restore(&request, &all()))
+}
+
+#[pg_extern]
+fn declare_people(
+    table: Option<Regclass>,
+) -> TableIterator<
+    'static,
+    (
+        name!(table_name, String),
+        name!(column_name, String),
+        name!(exported, bool),
+        name!(exclude, Vec<String>),
+        name!(erasure, Option<String>),
+    ),
+> {
+    let table = required(table, "table").oid();
+    let links = person::map::people::declare(table, &all());
+    person::questions::unerasable::warn_of_map(table);
+    TableIterator::new(links.into_iter().map(|Link { table, entry, .. }| {
+        (
+            table.name.to_string(),
+            entry.key(),
+            entry.exported,
+            entry.columns_with(Role::Excluded),
+            entry.erasure,
+        )
+    }))
 }

@@ -1,11 +1,17 @@
 //! Searches the data for what is left of a person. It counts with the caller's rights.
 
-use super::found::FoundKeys;
-use super::link::Link;
-use super::search::{self, Person, Values};
+mod deleted_together;
+mod logs;
+
+use self::logs::{Finding, LogSearch, SearchedLog};
+use super::erasure::found::FoundKeys;
+use super::erasure::notes;
+use super::map::link::Link;
+use super::map::search::{self, Person, Values};
+use super::map::{defaults, former};
+use super::questions::gaps;
 use super::spec::Holds;
-use super::verify_logs::{Finding, LogSearch, SearchedLog};
-use super::{defaults, export, former, gaps, map, notes};
+use super::{export, map};
 use crate::attachment::table::Table;
 use crate::error::{self, person as errors};
 use crate::ordering::OrderBy;
@@ -59,9 +65,8 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
     let person = export::person_of(people, id);
     let pattern = pattern(texts);
     let (logs, tables) = readable_tables();
-    let noted = notes::read(Some((people, &person.ids.concat())))
-        .pop()
-        .map(|note| note.parents);
+    let note = notes::read(Some((people, &person.ids.concat()))).pop();
+    let noted = note.as_ref().map(|note| note.parents.clone());
     let (links, values) = columns(people, &person, noted.as_ref());
     let mut search = RemainsSearch {
         person,
@@ -79,6 +84,7 @@ pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
         id: search.person.ids.concat(),
         links: &search.links,
         noted: noted.unwrap_or_default(),
+        note,
         logs: &logs,
     };
     let locked = Vec::from_iter(logs.iter().map(|log| log.table.oid));
@@ -182,7 +188,7 @@ fn warn_of_shared_keys(people: Oid, links: &[Link]) {
     }
     // A foreign key leaves no such row.
     let loose = links.iter().zip(values).filter(|(link, values)| {
-        link.action.is_none() && link.ended.is_none() && !link.is_owned && !values.is_empty()
+        link.action.is_none() && link.ended.is_none() && !link.is_owned() && !values.is_empty()
     });
     for (link, values) in loose {
         let (table, condition) = (
@@ -191,7 +197,7 @@ fn warn_of_shared_keys(people: Oid, links: &[Link]) {
         );
         let any = format!("SELECT true FROM {table} t WHERE {condition} LIMIT 1");
         if as_owner(link.table.owner, || catalog::values::<bool>(&any, &[])) == [true] {
-            errors::rows_of_several(&table, &link.place.1).report(PgLogLevel::WARNING);
+            errors::rows_of_several(&table, &link.column.name).report(PgLogLevel::WARNING);
         }
     }
 }
@@ -252,9 +258,9 @@ impl RemainsSearch {
             link.entry.condition = None;
             let test =
                 search::condition(&link, &Vec::from_iter(values.iter().cloned()), &self.person);
-            match tests.iter_mut().find(|(name, _)| *name == link.place.1) {
+            match tests.iter_mut().find(|(name, _)| *name == link.column.name) {
                 Some((_, other)) => *other += &format!(" OR {test}"),
-                None => tests.push((link.place.1, test)),
+                None => tests.push((link.column.name, test)),
             }
         }
         if tests.is_empty() {

@@ -1,25 +1,27 @@
 //! Counts the entries that still have something of a person. It finds their rows as an erasure does, but through every column
 //! that can name the person, and in recordings that are not erasable too.
 
-use super::attribution::{Attribution, Holder};
-use super::column_names::refers_to;
-use super::defaults;
-use super::discovery::{Discovery, Reason};
-use super::found::{FoundKeys, KeyOrigin};
-use super::link::Link;
-use super::lives::{Fate, Life};
-use super::search::{self, Values};
-use super::spec::{Holds, Id};
+use super::deleted_together;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::{Recorded, Source};
+use crate::engines::person::erasure::attribution::{Attribution, Holder};
+use crate::engines::person::erasure::discovery::{Discovery, Reason};
+use crate::engines::person::erasure::found::{FoundKeys, KeyOrigin};
+use crate::engines::person::erasure::logged_rows::{RowHistory, RowStatus};
+use crate::engines::person::erasure::notes::ErasureNote;
+use crate::engines::person::map::column_names::refers_to;
+use crate::engines::person::map::defaults;
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::search::{self, Values};
+use crate::engines::person::spec::{Holds, Id};
 use crate::error::person as errors;
 use crate::ordering::set_of;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The table, the column, the kind of place, and the number of rows.
 pub type Finding = (String, String, String, i64);
@@ -33,11 +35,28 @@ pub struct SearchedLog {
     pub text_tests: Vec<(String, String)>,
 }
 
+impl SearchedLog {
+    fn as_reader<T>(&self, work: impl FnOnce() -> T) -> T {
+        match self.owner {
+            Some(owner) => as_owner(owner, work),
+            None => work(),
+        }
+    }
+
+    /// Returns those of the recordings that have entries in this log.
+    fn own<'a>(&self, recorded: &'a [(Name, LoggedTable)]) -> Vec<&'a (Name, LoggedTable)> {
+        let all = recorded.iter();
+        all.filter(|(_, logged)| logged.log().oid == self.table.oid)
+            .collect()
+    }
+}
+
 pub struct LogSearch<'a> {
     pub people: Table,
     pub id: String,
     pub links: &'a [Link],
     pub noted: FoundKeys,
+    pub note: Option<ErasureNote>,
     pub logs: &'a [SearchedLog],
 }
 
@@ -98,22 +117,15 @@ impl LogSearch<'_> {
         });
         discovery.descend(values);
         warn_of_unknown_owners(&discovery);
+        self.warn_of_deleted_together(&recorded);
         let mut tally = Tally::default();
         self.count_rows(&discovery, values, &mut tally);
         for log in self.logs {
-            let own = Vec::from_iter(
-                recorded
-                    .iter()
-                    .filter(|(_, logged)| logged.log().oid == log.table.oid),
-            );
-            let mut count = || {
+            let own = log.own(&recorded);
+            log.as_reader(|| {
                 self.count_single_entries(log, &own, values, &mut tally);
                 self.count_by_column_names(log, &own, &mut tally);
-            };
-            match log.owner {
-                Some(owner) => as_owner(owner, count),
-                None => count(),
-            }
+            });
         }
         tally
             .counts
@@ -122,12 +134,38 @@ impl LogSearch<'_> {
             .collect()
     }
 
+    fn warn_of_deleted_together(&self, recorded: &[(Name, LoggedTable)]) {
+        // An erasure that waits for the end of a hold has left all values on purpose.
+        if self.note.iter().any(|note| !note.since.is_finite()) {
+            return;
+        }
+        // `erase_person` moves the time of the note, so the person's own entry counts too.
+        let mut starts = Vec::from_iter(self.note.iter().map(|note| note.erased_at));
+        for log in self.logs {
+            for (name, logged) in log.own(recorded) {
+                if *name == self.people.name {
+                    starts.extend(
+                        log.as_reader(|| deleted_together::time_of_deletion(logged, &self.id)),
+                    );
+                }
+            }
+        }
+        let mut tables = BTreeSet::new();
+        for log in self.logs {
+            tables.extend(log.as_reader(|| deleted_together::tables(&log.own(recorded), &starts)));
+        }
+        if !tables.is_empty() {
+            errors::deleted_together(&self.id, &Vec::from_iter(tables).join(", "))
+                .report(pgrx::PgLogLevel::WARNING);
+        }
+    }
+
     /// Counts the entries with values of each row that ever named the person.
     fn count_rows(&self, discovery: &Discovery, values: &Values, tally: &mut Tally) {
         let people = defaults::key_of(self.people.oid).unwrap_or_default();
         let attribution = Attribution::new(discovery, values, &people);
-        for (number, link, rows) in discovery.logged_links() {
-            let found = &discovery.found[number];
+        for (link_index, link, rows) in discovery.logged_links() {
+            let found = &discovery.found[link_index];
             let noted = [KeyOrigin::Outliving, KeyOrigin::PartlyKept]
                 .map(|origin| self.noted.rows(link.table.oid, origin));
             let noted = set_of(noted.concat().into_iter().filter(|_| link.leads_on()));
@@ -135,23 +173,29 @@ impl LogSearch<'_> {
             let table = link.table.name.to_string();
             let logs = Vec::from_iter(rows.logs.iter().map(|logged| logged.log().oid));
             for key in found.keys.union(&noted) {
-                let named_person = |life: &&Life| {
-                    life.fate == Fate::Live && found.live.contains(key)
-                        || life.versions.iter().any(|version| match version.is_erased {
-                            true => noted.contains(key),
-                            false => attribution.holder_of(number, rows, version) == Holder::Person,
-                        })
+                let named_person = |history: &&RowHistory| {
+                    history.status == RowStatus::Live && found.live.contains(key)
+                        || history
+                            .versions
+                            .iter()
+                            .any(|version| match version.is_erased {
+                                true => noted.contains(key),
+                                false => {
+                                    attribution.holder_of(link_index, rows, version)
+                                        == Holder::Person
+                                }
+                            })
                 };
-                let lives = rows.lives(key);
-                let versions = lives
+                let histories = rows.histories(key);
+                let versions = histories
                     .iter()
                     .filter(named_person)
-                    .flat_map(|life| &life.versions);
+                    .flat_map(|history| &history.versions);
                 for (log, entry) in versions
                     .filter(|version| version.keeps_values())
                     .flat_map(|version| &version.entry)
                 {
-                    tally.add_entry(logs[*log], entry, &table, &link.place.1);
+                    tally.add_entry(logs[*log], entry, &table, &link.column.name);
                 }
             }
         }
@@ -201,17 +245,17 @@ impl LogSearch<'_> {
                     logged.has_value_in_bulk(column, &texts)
                 );
                 unkeyed.push(label(&column.name, "log", &has_value));
-                let place = logged
+                let index = logged
                     .key_columns()
                     .iter()
                     .position(|part| *part == column.name);
-                if let Some(place) = place
+                if let Some(index) = index
                     .filter(|_| link.entry.holds == Holds::Person && logged.key_columns().len() > 1)
                 {
                     in_key.push(label(
                         &column.name,
                         "key",
-                        &format!("{key}::jsonb ->> {place} = {id}"),
+                        &format!("{key}::jsonb ->> {index} = {id}"),
                     ));
                 }
             }
@@ -267,7 +311,7 @@ impl LogSearch<'_> {
         let known = recorded
             .iter()
             .enumerate()
-            .map(|(place, (_, logged))| format!("WHEN {} THEN {place} ", logged.is_own));
+            .map(|(index, (_, logged))| format!("WHEN {} THEN {index} ", logged.is_own));
         let [schema, table] = ["<schema>", "<table>"].map(|hole| any.layout.sql(hole));
         let number = self
             .id
@@ -288,16 +332,16 @@ impl LogSearch<'_> {
         let mapped = self
             .links
             .iter()
-            .filter(|link| link.entry.holds == Holds::Person && link.place.1 != "id");
-        let mapped = HashSet::<&String>::from_iter(mapped.map(|link| &link.place.1));
+            .filter(|link| link.entry.holds == Holds::Person && link.column.name != "id");
+        let mapped = HashSet::<&String>::from_iter(mapped.map(|link| &link.column.name));
         catalog::rows(&sql, &[self.id.as_str().into()], |row| {
             let column = row.required::<String>(2)?;
             if !mapped.contains(&column) && !refers_to(&column, &self.people.name.relation) {
                 return Ok(());
             }
             let name = match (row.get::<i32>(3)?, row.get::<String>(5)?) {
-                (Some(place), _) => {
-                    let name = &recorded[place as usize].0;
+                (Some(index), _) => {
+                    let name = &recorded[index as usize].0;
                     // The other searches cover the present columns of a recorded table, and its entries without a key.
                     if row.required(6)?
                         || Table::named(name).is_some_and(|table| table.column(&column).is_some())
@@ -334,7 +378,7 @@ fn warn_of_unknown_owners(discovery: &Discovery) {
                 .map(|logged| logged.rows_without(&link.columns()[0]))
                 .sum();
             if count > 0 {
-                errors::unknown_owners(&link.table.name.to_string(), &link.place.1, count)
+                errors::unknown_owners(&link.table.name.to_string(), &link.column.name, count)
                     .report(pgrx::PgLogLevel::WARNING);
             }
         }
