@@ -4,7 +4,7 @@ COMMENT ON FUNCTION protect_columns(regclass, text[], text[], text[], text[], js
 $$Protects columns of a table from clients, which may still send whole rows.
 
 Calling it again replaces the lists, and a call without lists removes the protection. Roles with the owner's privileges,
-superusers included, can write every column.
+superusers included, can write every column. On a module's table, a warning names the module's columns that lose their protection.
 
 A primary key of one column keeps its value on UPDATE without being listed, so an upsert by another unique key can send
 it. A generated column may be listed; PostgreSQL itself keeps clients from writing it.
@@ -18,7 +18,7 @@ Arguments:
 - initial: Columns that start at their default, except for `service_role`, and may change later.
 - functions: An object from columns to the calls that change them. `service_role` may change them directly; other roles
   get an error whose hint names the call. A client's new row must have the default. If a trigger chooses the first
-  value, list the column in `server` too.
+  value, list the column in `server` too. An upsert may send the default, which is ignored.
 
 Errors:
 - 22004: A required argument is NULL.

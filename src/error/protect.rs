@@ -13,6 +13,12 @@ errors! {
     has_function(column: &str, table: &str, function: &str) ERRCODE_INSUFFICIENT_PRIVILEGE,
         "column \"{column}\" of {table} cannot be changed directly",
         "Call {function}.";
+    not_a_trigger() ERRCODE_FEATURE_NOT_SUPPORTED,
+        "protect_row can only be called as a trigger",
+        "Call protect_columns.";
+    module_columns_lost(columns: &str, table: &str, repair: &str) ERRCODE_WARNING,
+        "clients can now write these columns of {table}, which its module protected: {columns}",
+        "{repair}";
     starts_at_default(column: &str, table: &str) ERRCODE_CHECK_VIOLATION,
         "a new row of {table} starts with the default of column \"{column}\"",
         "Insert the row without {column}, then change it.";

@@ -27,3 +27,11 @@ pub fn has(table: &Name) -> bool {
 pub fn installed_module(table: &Name) -> Option<String> {
     module(table, false)
 }
+
+/// Returns the columns that a module defines in the table.
+pub fn columns(table: &Name) -> Vec<String> {
+    let query = "SELECT name FROM community_state.module_object
+                 WHERE (schema, origin, kind, relation) = ($1, 'module', 'column', $2) ORDER BY name";
+    let arguments = [table.schema.as_str().into(), table.relation.as_str().into()];
+    as_owner_of("module_object", || latest(query, &arguments)).unwrap_or_default()
+}

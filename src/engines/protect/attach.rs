@@ -1,9 +1,12 @@
 //! Checks the lists of a protection, and creates its triggers.
 
 use super::spec::Protection;
-use crate::attachment::{check, store};
+use crate::attachment::{check, module_script, store};
 use crate::error;
-use crate::pg::catalog;
+use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::{self, quote_literal};
+use crate::state::module_tables;
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use serde_json::Value;
 use std::collections::{BTreeMap, HashSet};
@@ -25,5 +28,41 @@ pub fn attach(table: Oid, protection: &Protection) {
             error::raise(error::protect::listed_twice(name));
         }
     }
+    if !module_script::is_running()
+        && let Some(former) = store::read(table)
+    {
+        warn_of_module_columns(table, &former, protection);
+    }
     store::write(table, protection);
+}
+
+/// Returns false if the table had no protection.
+pub fn detach(table: Oid) -> bool {
+    let Some(former) = store::take(table) else {
+        return false;
+    };
+    warn_of_module_columns(table, &former, &Protection::default());
+    true
+}
+
+/// Names the columns of a module that lose a protection. The module's policies rely on them.
+fn warn_of_module_columns(table: Oid, former: &Protection, new: &Protection) {
+    let name = Name::of(table).unwrap_or_default();
+    let Some(module) = module_tables::installed_module(&name) else {
+        return;
+    };
+    let mut lost = module_tables::columns(&name);
+    lost.retain(|column| {
+        former.guards_insert(column) && !new.guards_insert(column)
+            || former.guards_update(column) && !new.guards_update(column)
+    });
+    if !lost.is_empty() {
+        let repair = format!(
+            "SELECT community_core.install_module({}, {})",
+            quote_literal(&module),
+            quote_literal(&name.schema)
+        );
+        error::protect::module_columns_lost(&lost.join(", "), &name.to_string(), &repair)
+            .report(PgLogLevel::WARNING);
+    }
 }

@@ -8,6 +8,7 @@ use crate::pg::catalog::trigger_cache::{Registry, Remembered};
 use crate::pg::catalog::{self, lookup};
 use crate::pg::rows::column_default::{ColumnDefault, Evaluator, OwnMemory};
 use crate::pg::rows::row::{Row, Stored, is_same};
+use crate::pg::rows::upsert::WriteKind;
 use pgrx::prelude::*;
 use pgrx::{AllocatedByPostgres, PgRelation};
 
@@ -47,7 +48,10 @@ backend_state! {
     static CACHE: &'static Registry<Protected> = Registry::leak();
 }
 
-pub fn protect<'a>(trigger: &'a PgTrigger<'a>) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
+pub fn protect<'a>(
+    trigger: &'a PgTrigger<'a>,
+    kind: WriteKind,
+) -> Option<PgHeapTuple<'a, AllocatedByPostgres>> {
     let identity = catalog::trigger_identity(trigger);
     let protected =
         CACHE.with(|cache| cache.get(identity.oid, || Protected::of(trigger, &identity)));
@@ -62,7 +66,7 @@ pub fn protect<'a>(trigger: &'a PgTrigger<'a>) -> Option<PgHeapTuple<'a, Allocat
         .is_some_and(|role| catalog::has_privileges_of(user, role));
     match (identity.is_before, old) {
         (true, None) => protected.reset_to_defaults(&mut new, is_server),
-        (true, Some(old)) => protected.keep_old_values(&old, &mut new, is_server),
+        (true, Some(old)) => protected.keep_old_values(&old, &mut new, is_server, kind),
         (false, _) if !is_server => protected.require_defaults(&new),
         (false, _) => (),
     }
@@ -122,7 +126,7 @@ impl Protected {
         new.replace(&changed);
     }
 
-    fn keep_old_values(&self, old: &Row, new: &mut Row, is_server: bool) {
+    fn keep_old_values(&self, old: &Row, new: &mut Row, is_server: bool, kind: WriteKind) {
         let is_changed = |column: &&ProtectedColumn| {
             !is_same(
                 column.stored,
@@ -147,11 +151,8 @@ impl Protected {
                     continue;
                 }
                 // An upsert that names every column sends the default: that is no attempt to change it.
-                let evaluator = Evaluator::new();
-                let default = evaluator.value(&column.default);
-                if !is_same(column.stored, new.value(column.stored), default)
-                    && !column.is_cut_to_milliseconds(old, new)
-                {
+                let is_filler = kind == WriteKind::Upsert && column.has_default(new);
+                if !is_filler && !column.is_cut_to_milliseconds(old, new) {
                     error::raise(errors::has_function(&column.name, &self.name, function));
                 }
                 kept.push(column);
@@ -191,6 +192,15 @@ impl ProtectedColumn {
             stored: catalog::stored(&column),
             name,
         })
+    }
+
+    fn has_default(&self, row: &Row) -> bool {
+        let evaluator = Evaluator::new();
+        is_same(
+            self.stored,
+            row.value(self.stored),
+            evaluator.value(&self.default),
+        )
     }
 
     /// Checks whether a client sent the old time as its dates hold it, without the microseconds.

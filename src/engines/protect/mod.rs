@@ -9,10 +9,9 @@ mod kind;
 pub mod lapses;
 pub mod spec;
 
-use crate::attachment::store;
 use crate::error::required;
 use crate::pg::arguments::{Document, Regclass, Texts};
-use pgrx::AllocatedByPostgres;
+use crate::pg::rows::upsert;
 use pgrx::prelude::*;
 
 #[pg_extern]
@@ -39,15 +38,15 @@ fn protect_columns(
 
 #[pg_extern]
 fn unprotect_columns(table: Option<Regclass>) -> bool {
-    store::take::<spec::Protection>(required(table, "table").oid()).is_some()
+    attach::detach(required(table, "table").oid())
 }
 
 /// Row trigger of `protect_columns`.
-#[pg_trigger]
-fn protect_row<'a>(
-    trigger: &'a PgTrigger<'a>,
-) -> Result<Option<PgHeapTuple<'a, AllocatedByPostgres>>, PgTriggerError> {
-    Ok(columns::protect(trigger))
+#[pg_extern(
+    sql = "CREATE FUNCTION protect_row() RETURNS trigger LANGUAGE c AS 'MODULE_PATHNAME', '@FUNCTION_NAME@';"
+)]
+fn protect_row(call: pg_sys::FunctionCallInfo) -> pgrx::Internal {
+    upsert::run_trigger(call, columns::protect)
 }
 
 extension_sql_file!(

@@ -34,6 +34,16 @@ impl Protection {
             .extend(functions.filter(|(name, _)| is_meant(name)));
     }
 
+    /// Checks whether an app role is kept from choosing the column's first value.
+    pub fn guards_insert(&self, column: &String) -> bool {
+        self.columns().any(|own| own == column) && !self.immutable.contains(column)
+    }
+
+    /// Checks whether an app role is kept from changing the column.
+    pub fn guards_update(&self, column: &String) -> bool {
+        self.columns().any(|own| own == column) && !self.initial.contains(column)
+    }
+
     pub fn columns(&self) -> impl Iterator<Item = &String> {
         let lists = [
             &self.maintained,

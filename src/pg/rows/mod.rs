@@ -20,5 +20,6 @@ pub mod spool;
 pub mod stored_jsonb;
 pub mod transition_tables;
 pub mod typed_datum;
+pub mod upsert;
 pub mod value;
 pub(super) mod varlena_bytes;
