@@ -36,7 +36,7 @@ fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str
     let (relation, name) = (required(relation, "relation"), required(name, "name"));
     catalog::require_owner(&relation.open());
     // The installer takes all of its locks together.
-    if name == MODULE_ACCESS.name && (MODULE_ACCESS.applies)(relation.oid()) {
+    if name == MODULE_ACCESS.name && adopted::takes_access(relation.oid()) {
         return adopted::set_access(relation.oid(), value);
     }
     lock_all(&[(relation.oid(), ShareRowExclusiveLock as LOCKMODE)]);

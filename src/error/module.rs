@@ -56,6 +56,9 @@ pub fn still_referenced(schema: &str, by: &[String]) -> ErrorReport {
 }
 
 errors! {
+    always_open(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "module_access of table {table} cannot be off, because its module created the table",
+        "Move your private columns to a separate table.";
     danger(detail: &str) ERRCODE_WARNING,
         "{detail}",
         "Check your application against this. plan_module lists all effects before an installation.";

@@ -1,8 +1,9 @@
-//! The option `module_access` and the checks of adopted tables. `set_option` and `status()` import only this file of the installer.
+//! The option `module_access` and the checks of adopted or extended tables. `set_option` and `status()` import only this file of the installer.
 
-use super::adoption::addresses;
 use super::adoption::table_access::{self, Access};
 use super::adoption::usage::TableUsage;
+use super::adoption::{addresses, open_columns, superseded};
+use super::compare::describe::FactKey;
 use super::compare::kind::ObjectKind;
 use super::registry::{self, Origin, objects, record_objects};
 use super::upgrading::migration;
@@ -10,8 +11,9 @@ use super::upgrading::upgrade::Upgrade;
 use crate::attachment::options::Known;
 use crate::error;
 use crate::pg::catalog::lookup::Name;
-use crate::pg::catalog::{self, quote_ident, quote_qualified, unpinned};
+use crate::pg::catalog::{self, Required, columns, quote_ident, quote_qualified, unpinned};
 use crate::pg::owner_rights::{as_state_owner, is_state_owner};
+use crate::state::module_tables;
 use pgrx::pg_sys::Oid;
 
 /// The registry stores this option, so [`set_access`] and [`access`] take the place of the methods of [`Known`].
@@ -19,7 +21,7 @@ pub static MODULE_ACCESS: Known = Known {
     name: table_access::OPTION,
     accepts: "on or off",
     default: None,
-    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption starts with `off`.",
+    description: "With `on`, app roles get the module's policies, grants and functions for an adopted table, which cover your own columns too. A table that has such columns at its adoption starts with `off`. A table that the module created takes only `on`, which accepts that the columns you add to it are open.",
     applies: |table| access(table).is_some(),
     parse: |value| parse(value).map(|access| access.name().to_owned()),
     changed: |_, _| (),
@@ -31,10 +33,26 @@ fn parse(value: &str) -> Option<Access> {
         .find(|access| value.eq_ignore_ascii_case(access.name()))
 }
 
-/// Returns `None` unless a module of the caller has adopted the table.
-pub fn access(table: Oid) -> Option<Access> {
+/// Returns the name of a table that a module of the caller has created or adopted.
+fn module_table(table: Oid) -> Option<Name> {
     let name = Name::of(table).filter(|_| crate::state::has("module_run") && is_state_owner())?;
-    as_state_owner(|| Access::recorded(&objects(&name.schema, Origin::Before), &name.relation))
+    (!module_tables::columns(&name).is_empty()).then_some(name)
+}
+
+/// Checks whether the option can be set. A migration may set it before it adds a column.
+pub fn takes_access(table: Oid) -> bool {
+    module_table(table).is_some()
+}
+
+/// Returns `None` unless the table is adopted, or is a module's table with a choice or with columns of the application.
+pub fn access(table: Oid) -> Option<Access> {
+    let name = module_table(table)?;
+    let before = as_state_owner(|| objects(&name.schema, Origin::Before));
+    let defined = module_tables::columns(&name);
+    let is_extended = columns::all(table)
+        .iter()
+        .any(|column| !defined.contains(&column.name));
+    Access::recorded(&before, &name.relation).or(is_extended.then_some(Access::Given))
 }
 
 /// Stores the choice, and carries it out as an upgrade does, which keeps the owner's other changes.
@@ -53,6 +71,20 @@ pub fn set_access(table: Oid, value: Option<&str>) {
         if Access::recorded(&before, relation).filter(|former| former.is_chosen()) == chosen {
             return;
         }
+        if before
+            .get(&FactKey::of(ObjectKind::Table, relation, ""))
+            .is_none()
+        {
+            let accepted = FactKey::of(ObjectKind::Access, relation, Access::On.name());
+            match chosen {
+                Some(Access::On) => before.facts.push((accepted, String::new())),
+                Some(_) => error::raise(error::module::always_open(&quote_qualified(
+                    schema, relation,
+                ))),
+                None => before.facts.retain(|(key, _)| *key != accepted),
+            }
+            return record_objects(schema, Origin::Before, &before);
+        }
         let definition = &objects(schema, Origin::Module);
         let usage = TableUsage {
             schema,
@@ -65,12 +97,19 @@ pub fn set_access(table: Oid, value: Option<&str>) {
                 key.name = access.name().to_owned();
             }
         }
+        if access.is_open() {
+            let module = registry::require(schema).module.name;
+            let dropped = superseded::drop_at_opening(module, schema, relation);
+            superseded::announce(module, &dropped, &before);
+            before = before.without(&dropped);
+            before.facts.extend(dropped.facts);
+        }
         record_objects(schema, Origin::Before, &before);
         Upgrade::plan(schema).lock_and_run();
     });
 }
 
-/// A row of `status()` about an adopted table.
+/// A row of `status()` about an adopted or extended table.
 pub struct Observation {
     pub check: &'static str,
     pub object: String,
@@ -79,10 +118,44 @@ pub struct Observation {
     pub remedy: Option<String>,
 }
 
-/// Checks the adopted tables of all modules. The caller acts as the state's owner.
+/// Names the open columns that the application has added to tables which a module created.
+fn added_columns() -> Vec<Observation> {
+    let tables: Vec<(Name, Vec<String>)> =
+        catalog::rows(include_str!("adoption/added_columns.sql"), &[], |row| {
+            let name = Name {
+                schema: row.required(1)?,
+                relation: row.required(2)?,
+            };
+            Ok((name, row.required(3)?))
+        });
+    let mut all = Vec::new();
+    for of_schema in tables.chunk_by(|(one, _), (other, _)| one.schema == other.schema) {
+        let (Name { schema, .. }, _) = &of_schema[0];
+        let definition = &objects(schema, Origin::Module);
+        for (name, own) in of_schema {
+            let usage = TableUsage {
+                schema,
+                table: &name.relation,
+                definition,
+            };
+            all.extend(open_columns::describe(usage, own).map(|detail| Observation {
+                check: MODULE_ACCESS.name,
+                object: quote_qualified(schema, usage.table),
+                detail,
+                remedy: Some(format!(
+                    "/* Move private and server-only columns to a separate table. Then accept the others: */ {}",
+                    table_access::choice(usage, Access::On)
+                )),
+            }));
+        }
+    }
+    all
+}
+
+/// Checks the adopted and extended tables of all modules. The caller acts as the state's owner.
 pub fn observations() -> Vec<Observation> {
     let schemas = "SELECT schema FROM community_state.module WHERE adopted <> '{}' AND removed_at IS NULL ORDER BY schema";
-    let mut all = Vec::new();
+    let mut all = added_columns();
     for schema in &catalog::values::<String>(schemas, &[]) {
         let module = registry::require(schema).module;
         let before = objects(schema, Origin::Before);
@@ -102,7 +175,7 @@ pub fn observations() -> Vec<Observation> {
             };
             match Access::recorded(&before, usage.table) {
                 Some(Access::Given) => {
-                    if let Some(detail) = table_access::exposure(usage) {
+                    if let Some(detail) = table_access::exposure(usage, &before) {
                         add(
                             MODULE_ACCESS.name,
                             table.clone(),
@@ -115,7 +188,12 @@ pub fn observations() -> Vec<Observation> {
                     if table_access::with_openings(&before).contains(&usage.table) =>
                 {
                     let detail = "the table has columns of your own, so the module gives app roles no access until its option module_access is on";
-                    add(MODULE_ACCESS.name, table.clone(), detail.to_owned(), None);
+                    add(
+                        MODULE_ACCESS.name,
+                        table.clone(),
+                        detail.to_owned() + table_access::admin_warning(usage),
+                        None,
+                    );
                 }
                 _ => (),
             }

@@ -16,7 +16,7 @@ use crate::installer::registry::{Origin, objects, run};
 use crate::installer::topics::definition::Module;
 use crate::installer::topics::placeholders::in_schema;
 use crate::pg::catalog::{self, quote_ident};
-use crate::pg::transaction::subtransaction::{attempt, attempt_unless_locked, message};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::prelude::*;
 use std::collections::HashSet;
 
@@ -95,7 +95,7 @@ impl Former {
         });
         for usage in table_access::adopted(schema, &self.facts, expected) {
             findings.extend(self.open_addresses(module, usage, found));
-            findings.extend(self.own_columns(usage));
+            findings.extend(self.access_warnings(usage));
         }
         findings.extend(obstacles::in_auth(module, parts));
         if self.known.is_empty() {
@@ -156,19 +156,39 @@ impl Former {
         Some(effect.of(&column, format!("{leak}. {}", addresses::REMEDY)))
     }
 
-    /// Says what a new adoption leaves out, or which of the application's columns an earlier one has opened.
-    fn own_columns(&self, usage: TableUsage) -> Vec<Finding> {
+    /// Says what a new adoption leaves out, what an upgrade takes from a closed table, or what an open table exposes.
+    fn access_warnings(&self, usage: TableUsage) -> Vec<Finding> {
         match Access::recorded(&self.facts, usage.table) {
             Some(Access::Withheld) if self.is_new(usage) => table_access::omissions(usage),
-            Some(Access::Given) => Vec::from_iter(table_access::exposure(usage).map(|exposure| {
-                let detail = format!(
-                    "{exposure}; close it: {}",
-                    table_access::both_choices(usage)
-                );
-                Effect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail)
-            })),
+            Some(Access::Withheld | Access::Off) => Vec::from_iter(self.lost_functions(usage)),
+            Some(Access::Given) => {
+                Vec::from_iter(table_access::exposure(usage, &self.facts).map(|exposure| {
+                    let detail = format!(
+                        "{exposure}; close it: {}",
+                        table_access::both_choices(usage)
+                    );
+                    Effect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail)
+                }))
+            }
             _ => Vec::new(),
         }
+    }
+
+    /// Names the functions that an earlier release granted although the table was closed.
+    fn lost_functions(&self, usage: TableUsage) -> Option<Finding> {
+        let mut grants = usage.openings();
+        grants.retain(|key| key.kind == ObjectKind::FunctionGrant && self.made.contains(key));
+        if grants.is_empty() {
+            return None;
+        }
+        let detail = format!(
+            "table {} is closed, so app roles can no longer call {}{}; to open it, run {}",
+            usage.table,
+            Vec::from_iter(grants.iter().map(|key| key.bare_name())).join(", "),
+            table_access::admin_warning(usage),
+            table_access::choice(usage, Access::On)
+        );
+        Some(Effect::Warn.of(&FactKey::of(ObjectKind::Access, usage.table, ""), detail))
     }
 
     fn is_new(&self, usage: TableUsage) -> bool {
@@ -209,26 +229,6 @@ impl Former {
             facts: facts
                 .filter(|(key, definition)| !is_theirs(key, definition))
                 .collect(),
-        }
-    }
-}
-
-/// Drops the objects that `superseded.sql` lists. Returns the statements that create them again.
-pub fn supersede(module: &str, schema: &str) -> Description {
-    let query = include_str!("superseded.sql");
-    let facts = catalog::rows(query, &[module.into(), schema.into()], FactKey::read);
-    for (key, _) in &facts {
-        notice!("module {module} replaces {} until it is removed", key.name);
-        run(&format!("DROP {}", key.name), &[]);
-    }
-    Description { facts }
-}
-
-/// Creates again what [`supersede`] dropped. The application may have dropped what an object needs.
-pub fn restore_superseded(schema: &str) {
-    for (key, definition) in objects(schema, Origin::Before).of_kind(ObjectKind::Superseded) {
-        if let Err(failure) = attempt(|| run(definition, &[])) {
-            warning!("{} is not restored: {}", key.name, message(&failure));
         }
     }
 }

@@ -13,22 +13,69 @@ use crate::installer::compare::wording::mentions;
 use crate::pg::catalog::{self, quote_ident, unpinned};
 use std::collections::HashSet;
 
-/// Tables whose secret column a module keeps in a second table: the table, the column, the second table, and the
-/// statement that brings the values back.
-pub const MOVED_COLUMNS: [(&str, &str, &str, &str); 2] = [
-    (
-        "community_resources",
-        "file_url",
-        "resource_files",
-        "UPDATE community_resources r SET file_url = f.file_url FROM resource_files f WHERE f.resource_id = r.id",
-    ),
-    (
-        "linkup_invites",
-        "explainability",
-        "linkup_invite_explanations",
-        "UPDATE linkup_invites i SET explainability = e.explainability FROM linkup_invite_explanations e WHERE e.invite_id = i.id",
-    ),
+/// A secret column whose values a module keeps in a second table, under the same name.
+pub struct MovedColumn {
+    pub table: &'static str,
+    column: &'static str,
+    pub store: &'static str,
+    /// The column of `store` that refers to the id of `table`.
+    key: &'static str,
+}
+
+pub const MOVED_COLUMNS: [MovedColumn; 7] = [
+    MovedColumn {
+        table: "community_resources",
+        column: "file_url",
+        store: "resource_files",
+        key: "resource_id",
+    },
+    MovedColumn {
+        table: "linkup_invites",
+        column: "explainability",
+        store: "linkup_invite_explanations",
+        key: "invite_id",
+    },
+    MovedColumn {
+        table: "events",
+        column: "meeting_link",
+        store: "event_access",
+        key: "event_id",
+    },
+    MovedColumn {
+        table: "events",
+        column: "recording_url",
+        store: "event_access",
+        key: "event_id",
+    },
+    MovedColumn {
+        table: "payout_accounts",
+        column: "kyc_metadata",
+        store: "payout_account_checks",
+        key: "payout_account_id",
+    },
+    MovedColumn {
+        table: "webhooks",
+        column: "secret",
+        store: "webhook_secrets",
+        key: "webhook_id",
+    },
+    MovedColumn {
+        table: "workshop_sessions",
+        column: "meeting_link",
+        store: "workshop_session_links",
+        key: "session_id",
+    },
 ];
+
+impl MovedColumn {
+    /// Returns the statement that brings the values back.
+    pub fn reversal(&self) -> String {
+        format!(
+            "UPDATE {0} t SET {1} = s.{1} FROM {2} s WHERE s.{3} = t.id",
+            self.table, self.column, self.store, self.key
+        )
+    }
+}
 
 /// Tables that a module adopts.
 pub struct Adoption<'a> {
@@ -208,9 +255,10 @@ impl Adoption<'_> {
     }
 
     fn moved(&self) -> Vec<Finding> {
-        let moved = |(table, column, secrets, _): (&str, &str, &str, &str)| {
-            self.expected
-                .get(&FactKey::of(ObjectKind::Table, secrets, ""))?;
+        let moved = |moved: MovedColumn| {
+            let (table, column, secrets) = (moved.table, moved.column, moved.store);
+            let mut tables = self.expected.of_kind(ObjectKind::Table);
+            tables.find(|(key, _)| key.relation == secrets)?;
             let key = FactKey::of(ObjectKind::Column, table, column);
             let rows = self.rows_with(&key, "::text <> '{}'")?;
             let detail = format!(

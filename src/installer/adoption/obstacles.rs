@@ -21,7 +21,8 @@ use std::collections::HashSet;
 const UPDATED_AT: &str = "_set_updated_at";
 
 /// Columns that a topic file writes in an adopted table before the rules apply.
-const FILLED: [(&str, &str); 6] = [
+const FILLED: [(&str, &str); 7] = [
+    ("ai_usage_log", "month_id"),
     ("profiles", "email"),
     ("comments", "path"),
     ("comments", "thread_root_id"),

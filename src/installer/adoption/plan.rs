@@ -1,8 +1,8 @@
 //! Lists what an installation would do, and changes nothing.
 
-use super::adopt::{self, Former};
+use super::adopt::Former;
 use super::finding::{Effect, Finding};
-use super::obstacles;
+use super::{obstacles, superseded};
 use crate::installer::apply::install::{
     check_schema_name, defined, prepare, schema_exists, wanted_parts,
 };
@@ -46,10 +46,10 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     let parts = wanted_parts(module, installed, wanted);
     let expected = defined(module, schema, parts);
     // The inner rollback gives the locks back before rows are read.
-    let (superseded, found) = rehearse(|| {
+    let (mut superseded, found) = rehearse(|| {
         let superseded = installed
             .is_none()
-            .then(|| adopt::supersede(module.name, schema));
+            .then(|| superseded::drop_all(module.name, schema));
         (superseded.unwrap_or_default(), describe(schema))
     });
     let former = Former::of(schema, &expected, &found);
@@ -76,6 +76,9 @@ fn findings(module: &'static Module, schema: &str, wanted: Option<usize>) -> Vec
     let until_removal = |(key, _): &(FactKey, String)| {
         Effect::Replace.of(key, "until the module is removed".to_owned())
     };
+    superseded
+        .facts
+        .retain(|(key, _)| !superseded::stays(key, &former.facts));
     findings.extend(superseded.facts.iter().map(until_removal));
     findings.extend(new_schemas);
     findings.extend(differences.into_iter().map(|difference| {

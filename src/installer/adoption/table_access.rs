@@ -1,9 +1,11 @@
 //! Decides whether a module opens an adopted table to app roles, and words that decision.
 //!
 //! The registry has one fact of the kind `access` for each adopted table. Its name is the [`Access`], and its definition lists
-//! the table's openings. So the choice outlasts a repair, an upgrade, a dump and `DROP EXTENSION`.
+//! the table's openings. So the choice outlasts a repair, an upgrade, a dump and `DROP EXTENSION`. A table that the
+//! module created is always open. It has such a fact, without openings, only if the owner has accepted its added columns.
 
 use super::finding::{Effect, Finding};
+use super::open_columns;
 use super::usage::TableUsage;
 use crate::installer::compare::describe::{Description, FactKey};
 use crate::installer::compare::kind::ObjectKind;
@@ -153,16 +155,37 @@ pub fn both_choices(usage: TableUsage) -> String {
     )
 }
 
-/// Describes the application's columns that the module opens, for a table whose access is [`Access::Given`].
-pub fn exposure(usage: TableUsage) -> Option<String> {
-    let own = own_columns(usage);
-    (!own.is_empty() && !usage.openings().is_empty()).then(|| {
-        let table = quote_qualified(usage.schema, usage.table);
-        format!(
-            "the module's policies and grants open your columns {} of table {table} to app roles",
-            own.join(", ")
-        )
-    })
+/// Describes the application's columns and private rows that the module opens, for a table whose access is [`Access::Given`].
+pub fn exposure(usage: TableUsage, before: &Description) -> Option<String> {
+    let openings = usage.openings();
+    if openings.is_empty() {
+        return None;
+    }
+    let mut details = Vec::from_iter(open_columns::describe(usage, &own_columns(usage)));
+    let row_security = FactKey::of(ObjectKind::RowSecurity, usage.table, "");
+    if before.get(&row_security).is_some() {
+        let ways = set_of(openings.iter().filter_map(|key| match key.kind {
+            ObjectKind::Policy => Some(key.name.as_str()),
+            ObjectKind::FunctionGrant => Some(key.bare_name()),
+            _ => None,
+        }));
+        details.push(format!(
+            "table {} had row security, and the module opens it to app roles beyond your own policies, through {}",
+            quote_qualified(usage.schema, usage.table),
+            Vec::from_iter(ways).join(", ")
+        ));
+    }
+    (!details.is_empty()).then(|| details.join("; ") + admin_warning(usage))
+}
+
+/// Returns the end of a sentence about tenancy's `profiles`, whose column `role` the application may use for its own admins.
+pub fn admin_warning(usage: TableUsage) -> &'static str {
+    match usage.table == "profiles" && usage.is_of_tenancy() {
+        true => {
+            "; while the table is open, anybody can get the role admin in it by creating an organization"
+        }
+        false => "",
+    }
 }
 
 /// Returns a warning that says what does not work while the table is closed, and a finding for each object that is left out.
@@ -193,6 +216,7 @@ pub fn omissions(usage: TableUsage) -> Vec<Finding> {
             detail += &format!("; {consequence} {}", Vec::from_iter(names).join(", "));
         }
     }
+    detail += admin_warning(usage);
     detail += &format!(
         "; if they may read and write your columns too, run {}",
         choice(usage, Access::On)

@@ -23,12 +23,28 @@ const COPYING: [(&str, &str); 3] = [
     ("record_staff_action", "audit_logs"),
 ];
 
-/// The modules' SECURITY DEFINER functions that return the content of a table's rows as another type, each with that table.
-const QUOTING: [(&str, &str); 4] = [
+/// The forum's readers, each with a table that it shows. They rely on the module's policies, and most look into it as the owner.
+const READING: [(&str, &str); 7] = [
     ("download_resource", "community_resources"),
+    ("feed", "community_posts"),
     ("search_forum", "community_post_replies"),
     ("search_forum", "community_posts"),
+    ("search_posts", "community_posts"),
     ("search_resources", "community_resources"),
+    ("unread_posts", "community_posts"),
+];
+
+/// The functions of tenancy that write a table from which the application may derive rights of its own, each with that table.
+const WRITING: [(&str, &str); 9] = [
+    ("accept_invitation", "profiles"),
+    ("close_organization", "organizations"),
+    ("close_organization", "profiles"),
+    ("create_organization", "organizations"),
+    ("create_organization", "profiles"),
+    ("hand_over_organization", "profiles"),
+    ("remove_member", "profiles"),
+    ("set_member_role", "profiles"),
+    ("switch_organization", "profiles"),
 ];
 
 #[derive(Clone, Copy)]
@@ -49,16 +65,17 @@ impl<'a> TableUsage<'a> {
     /// Returns the policies and grants through which app roles reach all columns, those of the application included.
     pub fn openings(self) -> Vec<&'a FactKey> {
         let logs = self.logs();
-        let returning = self
+        let functions = self
             .definition
             .of_kind(ObjectKind::Function)
             .filter(|(key, text)| {
                 let head = FunctionHead::decode(text);
-                head.is_definer
-                    && (head.returns(self.table)
-                        || QUOTING.contains(&(key.bare_name(), self.table)))
+                let used = (key.bare_name(), self.table);
+                head.is_definer && head.returns(self.table)
+                    || READING.contains(&used)
+                    || WRITING.contains(&used) && self.is_of_tenancy()
             });
-        let returning = Vec::from_iter(returning.map(|(key, _)| &key.name));
+        let functions = Vec::from_iter(functions.map(|(key, _)| &key.name));
         let is_for_app_role = |key: &FactKey| Grant::decode(&key.name).is_for_app_role();
         let openings = self
             .definition
@@ -71,11 +88,16 @@ impl<'a> TableUsage<'a> {
                 }
                 ObjectKind::Grant => key.relation == self.table && is_for_app_role(key),
                 ObjectKind::FunctionGrant => {
-                    returning.contains(&&key.relation) && is_for_app_role(key)
+                    functions.contains(&&key.relation) && is_for_app_role(key)
                 }
                 _ => false,
             });
         openings.map(|(key, _)| key).collect()
+    }
+
+    pub fn is_of_tenancy(self) -> bool {
+        let members = FactKey::of(ObjectKind::Table, "organization_members", "");
+        self.definition.get(&members).is_some()
     }
 
     /// Returns the logs that get copies of all columns.
@@ -101,6 +123,8 @@ impl<'a> TableUsage<'a> {
     pub fn dependents(self) -> BTreeSet<&'a str> {
         let grants = self.definition.of_kind(ObjectKind::FunctionGrant);
         let grants = grants.filter(|(key, _)| Grant::decode(&key.name).is_for_app_role());
+        let openings = self.openings();
+        let grants = grants.filter(|(key, _)| !openings.contains(&key));
         let callable = set_of(grants.map(|(key, _)| &key.relation));
         let mut others =
             Vec::from_iter(

@@ -5,6 +5,7 @@ use super::statements;
 use crate::error;
 use crate::installer::adoption::adopt::{self, Former};
 use crate::installer::adoption::finding::{self, Finding, refuse_obstacles};
+use crate::installer::adoption::superseded;
 use crate::installer::compare::comments::Comments;
 use crate::installer::compare::describe::{Description, FactKey, Touched};
 use crate::installer::compare::difference::Difference;
@@ -79,6 +80,11 @@ impl ModuleChange {
         let former = Former::of(schema, expected, &found);
         let mut findings = former.survey(module, schema, parts, expected, &found);
         findings.retain(|finding| scope.is_concerned_by(&finding.key));
+        let is_current = scope.is_upgrade && registry::is_of_this_release(module, schema, parts);
+        if is_current {
+            // The choice for one table does not repeat the warnings about all others.
+            findings.retain(|finding| finding.key.kind != ObjectKind::Access);
+        }
         let ours = former.without_theirs(expected.clone());
         let obsolete = obsolete(goal, &ours, &found, &former);
         let differences = scope.differences(&ours, &after_first_drops(&found, &obsolete));
@@ -93,10 +99,7 @@ impl ModuleChange {
         script
             .statements
             .retain(|one| !existing.has(one) && !unchanged.contains(one));
-        if scope.is_upgrade
-            && repairs.is_empty()
-            && registry::is_of_this_release(module, schema, parts)
-        {
+        if is_current && repairs.is_empty() {
             script.statements.clear();
         }
         let record = Some(scope.recorded(ours.clone()));
@@ -167,6 +170,7 @@ impl ModuleChange {
             repair(schema, &self.ours, scope, look);
         }
         self.former.withdraw(schema, &self.found);
+        superseded::restore_on_closed_table(schema, &self.former.facts);
         scope.queue_validations(schema);
         scope.own.warn(module.name, schema);
         if let Some(record) = &self.record {

@@ -4,7 +4,7 @@
 
 use super::change::{Goal, ModuleChange, grant_usage};
 use crate::installer::adoption::finding::refuse_obstacles;
-use crate::installer::adoption::{adopt, clashes, obstacles, table_access};
+use crate::installer::adoption::{adopt, clashes, obstacles, superseded, table_access};
 use crate::installer::compare::comments::Comments;
 use crate::installer::compare::describe::{Description, FactKey, Touched, describe};
 use crate::installer::compare::difference::compare;
@@ -96,7 +96,7 @@ fn require_usable_auth() {
 pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
     let mut was_there = Description::default();
     if schema_exists(schema) && registry::installed(schema).is_none_or(|found| found.is_removed) {
-        was_there = adopt::supersede(module.name, schema);
+        was_there = superseded::drop_all(module.name, schema);
     }
     let found = describe(schema);
     if !schema_exists(schema) {
@@ -127,6 +127,7 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
         grant_usage(schema);
         record_objects(schema, Origin::Module, &describe(schema));
         record_objects(schema, Origin::Before, &was_there);
+        superseded::announce(module.name, &was_there, &was_there);
         defaults::apply(module, schema, &found);
         return;
     }
@@ -140,6 +141,7 @@ pub fn bring_about(module: &'static Module, schema: &str, parts: usize) {
     };
     let found = migration::migrate(schema, goal.expected, found);
     let mut change = ModuleChange::plan(goal, found);
+    superseded::announce(module.name, &was_there, &change.former.facts);
     change.former.facts.facts.extend(was_there.facts);
     change.apply(goal, &Touched::All);
 }

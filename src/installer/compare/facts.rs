@@ -67,6 +67,11 @@ pub fn admits_app_role(policy: &str) -> bool {
     words.next() == Some("permissive") && words.any(is_app_role)
 }
 
+/// Checks whether a policy applies to SELECT.
+pub fn applies_to_reads(policy: &str) -> bool {
+    matches!(policy.split(' ').nth(1), Some("select" | "all"))
+}
+
 /// A fact of the kind `function`, of a module's function.
 pub struct FunctionHead<'a> {
     result: &'a str,

@@ -3,7 +3,7 @@
 
 use super::leave;
 use crate::error;
-use crate::installer::adoption::{adopt, dangers};
+use crate::installer::adoption::{adopt, dangers, superseded};
 use crate::installer::apply::install::{bring_about, rehearsed, schema_exists};
 use crate::installer::apply::statements;
 use crate::installer::compare::describe::{Description, FactKey, describe};
@@ -71,7 +71,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         own.facts.extend(set_aside.clone());
         drop_objects(schema, &own, drop_data);
         let left = describe(schema);
-        adopt::restore_superseded(schema);
+        superseded::restore_all(schema);
         if staying == 0 && drop_data {
             drop_schema(schema);
             registry::forget(schema);
@@ -133,9 +133,11 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy])
             .iter()
             .for_each(|statement| run(statement, &[]));
-        for (table, _, secrets, statement) in dangers::MOVED_COLUMNS {
-            if adopted.contains(&table) && tables.iter().any(|(key, _)| key.relation == secrets) {
-                run(statement, &[]);
+        for moved in dangers::MOVED_COLUMNS {
+            if adopted.contains(&moved.table)
+                && tables.iter().any(|(key, _)| key.relation == moved.store)
+            {
+                run(&moved.reversal(), &[]);
             }
         }
         leave::drop_options(schema, own);

@@ -1,0 +1,39 @@
+//! Names the application's columns in an open table of a module, with the app roles that can read and write them.
+
+use super::usage::TableUsage;
+use crate::attachment::store;
+use crate::engines::protect::spec::Protection;
+use crate::installer::compare::kind::ObjectKind;
+use crate::pg::catalog::{self, quote_qualified};
+
+/// Returns `None` if app roles reach none of the columns `own`, whose names are quoted.
+pub fn describe(usage: TableUsage, own: &[String]) -> Option<String> {
+    let openings = usage.openings();
+    if own.is_empty() || openings.is_empty() {
+        return None;
+    }
+    let table = catalog::find(usage.schema, usage.table)?;
+    let protection = store::read::<Protection>(table).unwrap_or_default();
+    let listed = || protection.columns().cloned();
+    let arguments = [
+        table.into(),
+        own.to_vec().into(),
+        Vec::from_iter(listed().filter(|name| protection.guards_insert(name))).into(),
+        Vec::from_iter(listed().filter(|name| protection.guards_update(name))).into(),
+    ];
+    let mut ways = catalog::values::<String>(include_str!("open_columns.sql"), &arguments);
+    if ways.is_empty() {
+        let other = openings.iter().find(|key| key.relation != usage.table)?;
+        let verb = match other.kind {
+            ObjectKind::FunctionGrant => "call",
+            _ => "read their copies in",
+        };
+        ways.push(format!("they can {verb} {}", other.bare_name()));
+    }
+    Some(format!(
+        "the module's policies and grants open your columns {} of table {} to app roles: {}",
+        own.join(", "),
+        quote_qualified(usage.schema, usage.table),
+        ways.join("; ")
+    ))
+}
