@@ -105,12 +105,18 @@ Example:
 SELECT pin_post(:'post');$$;
 GRANT EXECUTE ON FUNCTION pin_post(uuid, boolean) TO authenticated, service_role;
 
--- As the owner, so that a page goes on from a post that has been deleted since.
-CREATE OR REPLACE FUNCTION feed(before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
+-- Runs as the owner, so that a page goes on from a post that has been deleted since.
+CREATE OR REPLACE FUNCTION @private@.feed_position(post_id uuid, OUT is_pinned boolean, OUT created_at timestamptz)
+LANGUAGE plpgsql STABLE STRICT SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    SELECT p.is_pinned, p.created_at INTO is_pinned, created_at FROM @schema@.community_posts p WHERE p.id = post_id;
+END;
+$$;
+COMMENT ON FUNCTION @private@.feed_position(uuid) IS 'Internal. Returns the sort keys of a post, or NULLs. Stable. For feed.';
+
+CREATE OR REPLACE FUNCTION @private@.visible_feed(before_pinned boolean, before_time timestamptz, before_id uuid, page_size integer)
 RETURNS SETOF community_posts
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
-DECLARE
-    last record;
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 BEGIN
     IF NOT @schema@.is_member() THEN
         RETURN;
@@ -120,19 +126,30 @@ BEGIN
         WHERE p.deleted_at IS NULL
         ORDER BY p.is_pinned DESC, p.created_at DESC, p.id DESC LIMIT LEAST(page_size, 100);
         RETURN;
-    END IF;
-    SELECT p.is_pinned, p.created_at, p.id INTO last FROM @schema@.community_posts p WHERE p.id = before_id;
-    IF NOT FOUND THEN
+    ELSIF before_time IS NULL THEN
         RAISE EXCEPTION 'the feed cannot go on from post %, which does not exist', before_id
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Read the feed from the top.';
     END IF;
     RETURN QUERY
     SELECT p.* FROM @schema@.community_posts p
-    WHERE p.deleted_at IS NULL
-      AND (p.is_pinned, p.created_at, p.id) < (last.is_pinned, last.created_at, last.id)
+    WHERE p.deleted_at IS NULL AND (p.is_pinned, p.created_at, p.id) < (before_pinned, before_time, before_id)
     ORDER BY p.is_pinned DESC, p.created_at DESC, p.id DESC LIMIT LEAST(page_size, 100);
 END;
 $$;
+COMMENT ON FUNCTION @private@.visible_feed(boolean, timestamptz, uuid, integer) IS
+    'Internal. Reads the page after a position, with the caller''s rights. Stable. For feed.';
+GRANT EXECUTE ON FUNCTION @private@.feed_position(uuid), @private@.visible_feed(boolean, timestamptz, uuid, integer)
+    TO authenticated, service_role;
+
+-- The body is parsed when the function is created, because callers cannot name a private function. It returns each row as
+-- one value, so that it survives an added column.
+CREATE OR REPLACE FUNCTION feed(before_id uuid DEFAULT NULL, page_size integer DEFAULT 50)
+RETURNS SETOF community_posts
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp
+BEGIN ATOMIC
+    SELECT @private@.visible_feed(previous.is_pinned, previous.created_at, feed.before_id, feed.page_size)
+    FROM @private@.feed_position(feed.before_id) AS previous;
+END;
 COMMENT ON FUNCTION feed(uuid, integer) IS
 $$Returns a page of the feed: the pinned posts, then the others, newest first.
 

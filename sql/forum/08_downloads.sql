@@ -115,7 +115,7 @@ $$;
 COMMENT ON FUNCTION limit_guest(text, inet) IS
     'Raises P0001 when this email, or this address (an IPv6 /64 counts as one), has had its downloads of the last 24 hours: community_core.downloads_per_email and community_core.downloads_per_address. For download_resource.';
 
-CREATE OR REPLACE FUNCTION download_resource(resource_id uuid, email text DEFAULT NULL) RETURNS text
+CREATE OR REPLACE FUNCTION @private@.record_download(resource_id uuid, email text, reads_resource boolean, reads_file boolean) RETURNS text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
     member   CONSTANT uuid := auth.uid();
@@ -126,9 +126,9 @@ DECLARE
     failed   text;
 BEGIN
     SELECT r.* INTO resource FROM @schema@.community_resources r
-    WHERE r.id = download_resource.resource_id AND r.deleted_at IS NULL AND r.published_at <= pg_catalog.now();
-    IF NOT FOUND THEN
-        RAISE EXCEPTION 'there is no resource %', coalesce(download_resource.resource_id::text, 'NULL')
+    WHERE r.id = record_download.resource_id AND r.deleted_at IS NULL AND r.published_at <= pg_catalog.now();
+    IF NOT FOUND OR NOT reads_resource THEN
+        RAISE EXCEPTION 'there is no resource %', coalesce(record_download.resource_id::text, 'NULL')
             USING ERRCODE = 'foreign_key_violation', HINT = 'Choose one of resource_catalog.';
     ELSIF resource.access = 'member-only' AND (NOT @schema@.is_member() OR community_core.is_anonymous_guest()) THEN
         RAISE EXCEPTION 'resource "%" is for members', resource.title
@@ -138,6 +138,9 @@ BEGIN
     IF file IS NULL THEN
         RAISE EXCEPTION 'resource "%" has no file', resource.title
             USING ERRCODE = 'check_violation', HINT = 'Ask staff to set file_url of the resource.';
+    ELSIF member IS NOT NULL AND NOT reads_file THEN
+        RAISE EXCEPTION 'you may not read the file of resource "%"', resource.title
+            USING ERRCODE = 'insufficient_privilege', HINT = 'Ask staff for access to it.';
     ELSIF member IS NULL AND guest IS NULL THEN
         RAISE EXCEPTION 'a guest downloads for an email address'
             USING ERRCODE = 'invalid_parameter_value', HINT = 'Give an email address, or sign in.';
@@ -168,6 +171,18 @@ BEGIN
     RETURN file;
 END;
 $$;
+COMMENT ON FUNCTION @private@.record_download(uuid, text, boolean, boolean) IS
+    'Internal. Does the work of download_resource, which tells it whether the policies show the resource and its file. Volatile.';
+GRANT EXECUTE ON FUNCTION @private@.record_download(uuid, text, boolean, boolean) TO anon, authenticated, service_role;
+
+-- Asks the policies as the caller. The body is parsed when the function is created, because callers cannot name record_download.
+CREATE OR REPLACE FUNCTION download_resource(resource_id uuid, email text DEFAULT NULL) RETURNS text
+LANGUAGE sql SET search_path = pg_catalog, pg_temp
+BEGIN ATOMIC
+    SELECT @private@.record_download(download_resource.resource_id, download_resource.email,
+        EXISTS (SELECT FROM community_resources r WHERE r.id = download_resource.resource_id),
+        EXISTS (SELECT FROM resource_files f WHERE f.resource_id = download_resource.resource_id));
+END;
 COMMENT ON FUNCTION download_resource(uuid, text) IS
 $$Records a download, and returns the address of the file.
 
@@ -177,9 +192,9 @@ Arguments:
 - email: A guest's e-mail address. It is ignored if the caller is signed in.
 Errors:
 - 22023: A guest passed no valid e-mail address.
-- 23503: The resource does not exist, or is not published.
+- 23503: The resource does not exist, is not published, or is hidden by a policy.
 - 23514: The resource has no file.
-- 42501: The resource is for members only.
+- 42501: The resource is for members only, or a policy hides its file from the member.
 - P0001: A guest has reached the limit of downloads, or calls under REPEATABLE READ.
 Example:
 -- As a guest:

@@ -17,9 +17,9 @@ CREATE POLICY last_visits_update_own ON last_visits
     USING (user_id = (SELECT auth.uid())) WITH CHECK (user_id = (SELECT auth.uid()));
 SELECT community_core.protect_columns('last_visits');
 
--- As the owner, like the feed. The newest thousand of each are enough: a page has at most a hundred posts.
+-- The newest thousand of each are enough: a page has at most a hundred posts.
 CREATE OR REPLACE FUNCTION unread_posts(page_size integer DEFAULT 50) RETURNS SETOF community_posts
-LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan AS $$
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET plan_cache_mode = force_generic_plan SET jit = off AS $$
 BEGIN
     RETURN QUERY
     WITH visit AS (

@@ -135,29 +135,38 @@ COMMENT ON FUNCTION complete_profile() IS
 CREATE OR REPLACE TRIGGER community_profiles_complete
     BEFORE INSERT ON community_profiles FOR EACH ROW EXECUTE FUNCTION complete_profile();
 
-CREATE OR REPLACE FUNCTION keep_directory_entry() RETURNS trigger
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+CREATE OR REPLACE FUNCTION @private@.write_directory_entry(profile record) RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-    shows  CONSTANT jsonb := NEW.visibility_settings;
+    shows  CONSTANT jsonb := profile.visibility_settings;
     listed boolean;
 BEGIN
     -- FOR SHARE waits for a withdrawal that is not committed yet. An existing entry keeps is_listed, and needs no lock.
     SELECT c.enabled INTO listed FROM @schema@.consent_preferences c
-    WHERE c.user_id = NEW.user_id AND c.category = 'directory'
-      AND NOT EXISTS (SELECT FROM @schema@.directory_entries d WHERE d.user_id = NEW.user_id) FOR SHARE;
+    WHERE c.user_id = profile.user_id AND c.category = 'directory'
+      AND NOT EXISTS (SELECT FROM @schema@.directory_entries d WHERE d.user_id = profile.user_id) FOR SHARE;
     INSERT INTO @schema@.directory_entries
         (user_id, is_listed, hides_nothing, display_name, avatar_url, stage, industry, bio, achievements)
-    VALUES (NEW.user_id, coalesce(listed, false),
+    VALUES (profile.user_id, coalesce(listed, false),
             shows @> '{"show_name":true,"show_stage":true,"show_industry":true,"show_bio":true,"show_achievements":true}',
-            CASE WHEN shows @> '{"show_name": true}' THEN NEW.display_name END,
-            CASE WHEN shows @> '{"show_name": true}' THEN NEW.avatar_url END,
-            CASE WHEN shows @> '{"show_stage": true}' THEN NEW.stage END,
-            CASE WHEN shows @> '{"show_industry": true}' THEN NEW.industry END,
-            CASE WHEN shows @> '{"show_bio": true}' THEN NEW.bio END,
-            CASE WHEN shows @> '{"show_achievements": true}' THEN NEW.achievements END)
+            CASE WHEN shows @> '{"show_name": true}' THEN profile.display_name END,
+            CASE WHEN shows @> '{"show_name": true}' THEN profile.avatar_url END,
+            CASE WHEN shows @> '{"show_stage": true}' THEN profile.stage END,
+            CASE WHEN shows @> '{"show_industry": true}' THEN profile.industry END,
+            CASE WHEN shows @> '{"show_bio": true}' THEN profile.bio END,
+            CASE WHEN shows @> '{"show_achievements": true}' THEN profile.achievements END)
     ON CONFLICT (user_id) DO UPDATE SET hides_nothing = excluded.hides_nothing, is_automatic = false,
         display_name = excluded.display_name, avatar_url = excluded.avatar_url, stage = excluded.stage,
         industry = excluded.industry, bio = excluded.bio, achievements = excluded.achievements;
+END;
+$$;
+COMMENT ON FUNCTION @private@.write_directory_entry(record) IS
+    'Internal. Copies the shown values of a profile to directory_entries. Volatile.';
+
+CREATE OR REPLACE FUNCTION keep_directory_entry() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+    PERFORM @private@.write_directory_entry(NEW);
     RETURN NULL;
 END;
 $$;
@@ -208,47 +217,3 @@ FROM auth.users u
 WHERE (SELECT may_act_as()) AND NOT EXISTS (SELECT FROM directory_entries d WHERE d.user_id = u.id);
 COMMENT ON VIEW member_names IS
     'Name and picture of every member who shows them, in the directory or not. For the functions that embed a person.';
-
--- Immutable as a whole, unlike the cast of an array to text that it contains; an index needs that.
-CREATE OR REPLACE FUNCTION member_words(display_name text, bio text, achievements text[]) RETURNS tsvector
-LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE SET search_path = pg_catalog, pg_temp AS $$
-BEGIN
-    RETURN community_core.search_vector('simple', display_name,
-        pg_catalog.concat_ws(' ', bio, pg_catalog.array_to_string(achievements, ' ')), has_names => true);
-END;
-$$;
-COMMENT ON FUNCTION member_words(text, text, text[]) IS
-$$Returns the words by which `search_members` finds a member.
-Arguments:
-- display_name, bio, achievements: The member's values in the directory.
-Errors: None.
-Example:
--- As the service:
-SELECT member_words('Ada', 'Clinics without queues', '{}');$$;
-GRANT EXECUTE ON FUNCTION member_words(text, text, text[]) TO service_role;
-CREATE INDEX directory_entries_search_idx ON directory_entries USING gin (member_words(display_name, bio, achievements));
-
--- As the owner, because a policy forbids the index to operators that are not leakproof.
-CREATE OR REPLACE FUNCTION search_members(query text, page_size integer DEFAULT 20) RETURNS SETOF community_directory
-LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-    SELECT d.user_id, d.display_name, d.avatar_url, d.stage, d.industry, d.bio, d.achievements, d.hides_nothing
-    FROM @schema@.directory_entries d
-    WHERE (SELECT @schema@.may_act_as() AND NOT community_core.is_anonymous_guest())
-      AND (d.is_listed OR NOT (SELECT community_core.consent_gated('directory')))
-      AND @schema@.member_words(d.display_name, d.bio, d.achievements)
-          @@ (SELECT community_core.search_query('simple', search_members.query, has_names => true))
-    ORDER BY d.display_name, d.user_id LIMIT LEAST(search_members.page_size, 100);
-$$;
-COMMENT ON FUNCTION search_members(text, integer) IS
-$$Finds members of the directory by name, bio and achievements, and returns them ordered by name.
-
-The start of a name is enough.
-Arguments:
-- query: The words to find, with `"a phrase"`, `or` and `-without`. Only the first 500 characters count. NULL finds nothing.
-- page_size: The most rows to return, up to 100.
-Errors:
-- 2201W: `page_size` is negative.
-Example:
--- As Ben:
-SELECT display_name, bio FROM search_members('clinics -policy');$$;
-GRANT EXECUTE ON FUNCTION search_members(text, integer) TO authenticated, service_role;
