@@ -87,7 +87,7 @@ COMMENT ON COLUMN comments.answer_id IS 'The answer commented on; NULL: the post
 COMMENT ON COLUMN comments.parent_id IS 'The comment this one answers; NULL: it begins a thread.';
 COMMENT ON COLUMN comments.thread_root_id IS 'The comment that began the thread; set by the database.';
 COMMENT ON COLUMN comments.path IS
-    'The ids from the root to the comment. Sorting by it lists threads one after the other, with each answer below its comment, by time. Set by the database.';
+    'The ids from the root to the comment. Sorting by it lists threads one after the other, with each answer below its comment, by id. comment_thread orders by time. Set by the database.';
 COMMENT ON COLUMN comments.author_id IS 'The author; NULL after the account is deleted.';
 COMMENT ON COLUMN comments.body IS 'Not blank, at most 10,000 characters; <@id> mentions a person.';
 COMMENT ON COLUMN comments.mentions IS 'The people that body mentions and that may read the space, at most 50; set by the database.';
