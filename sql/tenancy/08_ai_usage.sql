@@ -73,6 +73,27 @@ CREATE OR REPLACE TRIGGER ai_usage_log_open_month
     BEFORE INSERT OR UPDATE OF organization_id, date, month_id ON ai_usage_log
     FOR EACH ROW EXECUTE FUNCTION open_ai_usage_month();
 
+CREATE OR REPLACE FUNCTION @private@.derive_usage_months() RETURNS void
+LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+    resume text;
+BEGIN
+    IF NOT EXISTS (SELECT FROM @schema@.ai_usage_log l WHERE l.month_id IS NULL) THEN
+        RETURN;
+    END IF;
+    resume := @private@.pause_triggers($name$@schema@.ai_usage_log$name$, '{}');
+    INSERT INTO @schema@.ai_usage_months (organization_id, month)
+    SELECT DISTINCT l.organization_id, date_trunc('month', l.date::timestamp)::date FROM @schema@.ai_usage_log l WHERE l.month_id IS NULL
+    ON CONFLICT DO NOTHING;
+    UPDATE @schema@.ai_usage_log l SET month_id = m.id FROM @schema@.ai_usage_months m
+    WHERE l.month_id IS NULL AND m.organization_id = l.organization_id AND m.month = date_trunc('month', l.date::timestamp)::date;
+    EXECUTE resume;
+END
+$$;
+COMMENT ON FUNCTION @private@.derive_usage_months() IS 'Internal. Gives the rows of an adopted ai_usage_log their months. Volatile.';
+-- Runs before the budget's trigger exists, because past months may have cost more.
+SELECT @private@.derive_usage_months();
+
 SELECT community_core.create_sum('@schema@.ai_usage_log', 'month_id', 'cost_usd',
                                  '@schema@.ai_usage_months', 'cost_usd');
 

@@ -105,6 +105,7 @@ COMMENT ON FUNCTION move_event_links() IS 'Trigger: moves meeting_link and recor
 CREATE OR REPLACE TRIGGER events_move_links
     AFTER INSERT OR UPDATE OF meeting_link, recording_url ON events FOR EACH ROW
     WHEN (NEW.meeting_link IS NOT NULL OR NEW.recording_url IS NOT NULL) EXECUTE FUNCTION move_event_links();
+SELECT @private@.finish_adopted_rows('{events}');
 
 CREATE OR REPLACE FUNCTION event_links(event_id uuid) RETURNS TABLE (meeting_link text, recording_url text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$

@@ -68,6 +68,7 @@ COMMENT ON FUNCTION move_kyc_metadata() IS 'Trigger: moves kyc_metadata to payou
 CREATE OR REPLACE TRIGGER payout_accounts_move_kyc_metadata
     AFTER INSERT OR UPDATE OF kyc_metadata ON payout_accounts FOR EACH ROW
     WHEN (NEW.kyc_metadata IS NOT NULL) EXECUTE FUNCTION move_kyc_metadata();
+SELECT @private@.finish_adopted_rows('{payout_accounts}');
 
 CREATE TABLE payout_jobs (
     id                uuid          NOT NULL DEFAULT uuid_v7(),

@@ -176,6 +176,7 @@ $$;
 COMMENT ON FUNCTION make_question() IS 'Trigger: a post that is a question has its row in questions.';
 CREATE OR REPLACE TRIGGER posts_make_question
     AFTER INSERT ON posts FOR EACH ROW WHEN (NEW.post_type = 'question') EXECUTE FUNCTION make_question();
+SELECT @private@.finish_adopted_rows('{posts}');
 
 -- A server may insert the post and then the question. The new row takes the place of the one that came with the post.
 CREATE OR REPLACE FUNCTION take_question() RETURNS trigger

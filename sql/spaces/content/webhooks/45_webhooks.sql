@@ -116,6 +116,7 @@ CREATE OR REPLACE TRIGGER webhooks_move_new_secret
     AFTER INSERT ON webhooks FOR EACH ROW EXECUTE FUNCTION move_webhook_secret();
 CREATE OR REPLACE TRIGGER webhooks_move_secret
     AFTER UPDATE OF secret ON webhooks FOR EACH ROW WHEN (NEW.secret IS NOT NULL) EXECUTE FUNCTION move_webhook_secret();
+SELECT @private@.finish_adopted_rows('{webhooks}');
 CREATE OR REPLACE TRIGGER webhooks_record_staff_action
     AFTER INSERT OR DELETE OR UPDATE OF space_id, target_url, event_types, secret, status ON webhooks
     FOR EACH ROW EXECUTE FUNCTION record_staff_action('webhook', 'secret');

@@ -165,6 +165,7 @@ COMMENT ON FUNCTION move_session_link() IS 'Trigger: moves the link of a session
 CREATE OR REPLACE TRIGGER workshop_sessions_move_link
     AFTER INSERT OR UPDATE OF meeting_link ON workshop_sessions FOR EACH ROW
     WHEN (NEW.meeting_link IS NOT NULL) EXECUTE FUNCTION move_session_link();
+SELECT @private@.finish_adopted_rows('{workshop_sessions}');
 
 CREATE OR REPLACE FUNCTION workshop_links(workshop_id uuid) RETURNS TABLE (session_number int, meeting_link text)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$

@@ -1,0 +1,3 @@
+-- Further checks of status(): the name, and the function that returns the other columns.
+VALUES
+    ('adopted_rows', 'check_adopted_rows')
