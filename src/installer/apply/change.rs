@@ -177,7 +177,7 @@ impl ModuleChange {
             record_objects(schema, Origin::Module, record);
         }
         defaults::apply(module, schema, &self.found);
-        record_objects(schema, Origin::Kept, &Description::default());
+        record_objects(schema, Origin::Kept, &still_kept(goal));
     }
 
     fn drop_obsolete(&self, schema: &str, kinds: &[ObjectKind], look: impl Fn() -> Description) {
@@ -205,6 +205,16 @@ impl ModuleChange {
             }
         });
     }
+}
+
+/// Returns the objects of a removed part that stays removed. The defaults of the other tables are in force again.
+fn still_kept(goal: Goal) -> Description {
+    let mut kept = objects(goal.schema, Origin::Kept).without(goal.expected);
+    kept.facts.retain(|(key, _)| {
+        let table = FactKey::of(ObjectKind::Table, &key.relation, "");
+        key.kind != ObjectKind::Trigger || goal.expected.get(&table).is_none()
+    });
+    kept
 }
 
 /// Returns the objects that the version before defined and this one does not. The application's objects on adopted tables stay.
