@@ -10,6 +10,9 @@ errors! {
     no_transaction(log: &str, entry: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "entry {entry} of audit log {log} has no transaction_id",
         "Put single rows back with community_core.restore_row.";
+    undated(log: &str, column: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "an entry of audit log {log} has no time, and two columns of its table have had the name \"{column}\"",
+        "Read the entry in the log, and write the values that should return.";
     other_mapping(log: &str, table: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot tell which entries of audit log {log} a transaction wrote about table {table}",
         "Map transaction, table, schema, operation, old and new to the same columns for each table of the log. Until then, use community_core.restore_row.";
@@ -27,7 +30,7 @@ errors! {
         "Put single rows of recorded tables with a primary key back with community_core.restore_row.";
     changed_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
-        "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row.";
+        "Undo any later transaction first, or overwrite the row with one of its versions by community_core.restore_row. If the table is a queue or a cache, the argument skip of community_core.audit_tables keeps it from blocking the undo of later requests.";
     referred_row(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
         "Delete or change these rows first, or undo the transaction that wrote them.";
@@ -40,6 +43,9 @@ errors! {
     lost_value(action: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "cannot {action}: {reason}",
         "Call community_core.restore_row, and write the values that the log lacks into its argument overrides.";
+    converted(action: &str, column: &str, reason: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "cannot {action}, whose value of column \"{column}\" lies before a gap: {reason}",
+        "Call community_core.restore_row, and write the converted value into its argument overrides.";
     required_value(action: &str, column: &str) ERRCODE_NOT_NULL_VIOLATION,
         "cannot {action}: the log has no value for column \"{column}\", which is NOT NULL and has no default",
         "Call community_core.restore_row, and write the values that the log lacks into its argument overrides.";
@@ -98,6 +104,15 @@ errors! {
     live_value_kept(table: &str, reason: &str) ERRCODE_WARNING,
         "a column of the restored row of {table} keeps its present value, because {reason}",
         "Pass the former value in the argument overrides.";
+    version_before_pause(row: &str, reason: &str) ERRCODE_WARNING,
+        "{row} returns as it was deleted, and the log may lack later versions: {reason}",
+        "Check that the row still fits what was written while the triggers were disabled.";
+    secrets_kept(table: &str, columns: &str) ERRCODE_WARNING,
+        "the updated rows of {table} keep their present secrets, which are excluded from the recording: {columns}",
+        "If an intruder may have changed them, set new ones.";
+    uncommitted_version(table: &str, key: &str) ERRCODE_WARNING,
+        "this version of row {key} of {table} was never committed, because its transaction changed the row again",
+        "Restore the transaction's last entry for this row. If that is a DELETE, restore its first one with before => true.";
     json_normalized(table: &str, column: &str) ERRCODE_WARNING,
         "the json in column \"{column}\" of {table} returns as jsonb prints it, without its spacing, its order of keys and any repeated key",
         "If these matter, set the values with an UPDATE. Otherwise give the column the type jsonb.";
