@@ -44,11 +44,8 @@ pub mod tests {
              WHERE p.prosecdef AND has_function_privilege('anon', p.oid, 'EXECUTE')
                AND (p.pronamespace IN (SELECT oid FROM module) OR p.pronamespace = 'community_core'::regnamespace)",
             &[
-                // Guests look for resources and download the free ones, against an e-mail address.
+                // The policy of resources asks this, for guests too.
                 "forum.is_staff()",
-                "forum.search_resources(text,integer)",
-                "forum.search_forum(text,integer)",
-                "forum.download_resource(uuid,text)",
                 // The policies of what is public in a space ask these, for guests too.
                 "spaces.is_staff()",
                 "spaces.may_see_space(uuid)",

@@ -26,8 +26,9 @@ SELECT test.equal(count(*), 0) FROM community_core.status() WHERE check_name = '
 
 -- The log has every column of customers.
 SELECT test.be(1);
-SELECT create_organization('Acme', 'acme');
+SELECT test.fails($$SELECT create_organization('Acme', 'acme')$$, '42501');
 RESET ROLE;
+SELECT create_organization('Acme', 'acme');
 INSERT INTO customers (organization_id, name, status, margin) SELECT id, 'Globex', 'active', 40 FROM organizations;
 SELECT test.be(1);
 SELECT test.equal(count(*), 0) FROM audit_logs;
