@@ -23,7 +23,13 @@ use pgrx::pg_sys::{self, TransactionId};
 use pgrx::{PgMemoryContexts, pg_guard};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
-use std::ffi::c_void;
+use std::ffi::{CStr, c_void};
+
+/// Raises 25006 in a read-only transaction. `work` completes "cannot execute …".
+pub fn require_writable(work: &CStr) {
+    // SAFETY: the text is NUL-terminated, and the function only prints it.
+    unsafe { pg_sys::PreventCommandIfReadOnly(work.as_ptr()) }
+}
 
 /// Returns the subtransaction that is writing: the one of the innermost savepoint.
 pub fn current() -> TransactionId {

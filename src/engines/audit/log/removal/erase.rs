@@ -49,6 +49,7 @@ impl ErasedEntry {
 
 /// Erases the subjects from sealed and unsealed entries, and returns the number of these.
 pub fn erase_subjects(log: &Log, subjects: &Subjects) -> i64 {
+    transaction::require_writable(c"an erasure");
     // Statements can lock rows only in a transaction that has an id.
     transaction::current();
     seal::changing(log, || {
