@@ -33,3 +33,8 @@ INSERT INTO tasks VALUES (2, 1, 'hers'), (1, 2, 'his');
 INSERT INTO steps VALUES (1, 2, 'hers'), (2, 1, 'his');
 DELETE FROM auth.users WHERE id = test.id(1);
 SELECT test.equal(string_agg(coalesce(old_data, new_data) ->> 'body', ' '), 'his his') FROM public_audit.audit_log;
+
+-- The map remembers a dropped table, although the owner of the accounts does not own the log.
+DROP TABLE steps;
+DELETE FROM auth.users;
+SELECT test.equal(string_agg(coalesce(old_data, new_data) ->> 'body', ' '), NULL) FROM public_audit.audit_log;

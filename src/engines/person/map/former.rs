@@ -9,7 +9,7 @@ use crate::attachment::argument;
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::{EntryNames, LoggedTable};
 use crate::engines::person::spec::{Entry, Holds, Role};
-use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, Required, written};
 use crate::state;
 use pgrx::Uuid;
@@ -130,7 +130,7 @@ impl FormerLink {
             .chain(logs)
     }
 
-    /// `owner` owns the people. A former link reaches only into the logs of that role.
+    /// A former link reaches only into the logs of `owner`.
     fn into_link(self, at: i64, owner: Oid) -> Option<Link> {
         let logs = self.logs.iter().filter_map(|(log, names)| {
             let log = log
@@ -208,16 +208,22 @@ fn read() -> Vec<StoredLink> {
 
 /// Returns the former links of a table of people, or of the accounts.
 pub fn of_people(people: Option<Oid>) -> Vec<Link> {
-    let table = people
-        .or_else(|| catalog::find("auth", "users"))
-        .and_then(Table::of);
+    // On Supabase, the owner of the accounts owns no log. The role that can write the former links reaches its own logs anyway.
+    let tables = match people {
+        Some(_) => vec![people],
+        None => vec![
+            catalog::find("auth", "users"),
+            catalog::find("community_state", TABLE),
+        ],
+    };
+    let owners = Vec::from_iter(tables.into_iter().flatten().filter_map(lookup::owner));
     let own = read()
         .into_iter()
         .filter(|stored| stored.link.serves(people));
     own.filter_map(|stored| {
-        stored
-            .link
-            .into_link(stored.ended_at, table.as_ref()?.owner)
+        owners
+            .iter()
+            .find_map(|owner| stored.link.clone().into_link(stored.ended_at, *owner))
     })
     .collect()
 }
