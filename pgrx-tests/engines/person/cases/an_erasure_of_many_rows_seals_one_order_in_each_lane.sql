@@ -13,6 +13,9 @@ CREATE TABLE test.model AS TABLE test.entries;
 -- The unsealed entries go to a temporary file.
 SET work_mem = '64kB';
 DELETE FROM users WHERE id = 1;
+SELECT pg_stat_force_next_flush();
+SELECT test.holds(seq_tup_read + idx_tup_fetch < 26000, format('no portion scans the log: %s', seq_tup_read + idx_tup_fetch))
+FROM pg_stat_user_tables WHERE relname = 'audit_log';
 RESET work_mem;
 SELECT test.equal(ARRAY(SELECT id FROM test.entries ORDER BY 1), ARRAY(SELECT id FROM test.model WHERE person <> '1' ORDER BY 1));
 SELECT test.equal(count(*), 1) FROM audit_log_seal WHERE erasure -> 'erased' IS NOT NULL GROUP BY chain;

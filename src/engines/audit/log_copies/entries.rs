@@ -69,12 +69,13 @@ impl Entry {
 pub fn read(logged: &LoggedTable, keys: &[String]) -> HashMap<String, Vec<Entry>> {
     let mut found = HashMap::<String, Vec<Entry>>::new();
     let layout = &logged.layout;
+    let select = layout.sql("SELECT <facts>, <old>, <new> FROM ONLY <log> l");
+    let [has_key, had_key] = [Source::Key, Source::OldKey].map(|key| layout.is_among(key));
+    let is_own = &logged.is_own;
+    // With an OR, or without the CASE, a log that lacks statistics is searched by the table's name alone.
     let sql = format!(
-        "{} WHERE ({} OR {}) AND {}",
-        layout.sql("SELECT <facts>, <old>, <new> FROM ONLY <log> l"),
-        layout.is_among(Source::Key),
-        layout.is_among(Source::OldKey),
-        logged.is_own
+        "{select} WHERE {has_key} AND {is_own}
+         UNION ALL {select} WHERE {had_key} AND CASE WHEN {has_key} THEN false ELSE {is_own} END"
     );
     let add = |row: &Record| {
         let entry = Entry::read(layout, row, image::parse);

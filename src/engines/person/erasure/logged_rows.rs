@@ -217,9 +217,13 @@ impl LoggedRows {
                 .filter(|key| !self.histories.borrow().contains_key(*key))
                 .cloned(),
         );
+        if missing.is_empty() {
+            return;
+        }
+        // This query may scan the table, so it serves all portions.
+        let mut live = entries::live_rows(&self.table, &missing, &self.columns);
         for keys in missing.chunks(PORTION) {
             let mut logged = Vec::from_iter(self.logs.iter().map(|log| entries::read(log, keys)));
-            let mut live = entries::live_rows(&self.table, keys, &self.columns);
             let mut earlier = self
                 .logs
                 .first()
