@@ -1,0 +1,71 @@
+#!/usr/bin/env bash
+# The commit that erases a person with many rows, against the recorded DELETE before it, and against a tenth of the rows. Each
+# row has one sealed INSERT. Then 8 workers delete people who share no row, but whose rows have equal keys in different tables.
+# usage: benches/erasure_size.sh        PG_CONFIG says which PostgreSQL; ROUNDS, ROWS and PEOPLE scale it
+set -euo pipefail
+cd "$(dirname "$0")/.."
+rounds=${ROUNDS:-5} rows=${ROWS:-5000} people=$((${PEOPLE:-160} / 8 * 8)) failed=0
+bin=$("${PG_CONFIG:-pg_config}" --bindir)
+# shellcheck source=scripts/cluster.sh
+. scripts/cluster.sh
+# shellcheck source=scripts/report.sh
+. scripts/report.sh
+trap stop_cluster EXIT
+start_cluster "$bin" autovacuum=off synchronous_commit=off client_min_messages=warning
+export PGDATABASE=bench
+psql() { "$bin/psql" -qXAt -v ON_ERROR_STOP=1 "$@"; }
+
+# create_site PEOPLE ORDERS REVIEWS
+create_site() {
+    psql -d postgres -c 'DROP DATABASE IF EXISTS bench' -c 'CREATE DATABASE bench'
+    psql -o /dev/null -v people="$1" -v orders="$2" -v reviews="$3" <<'SQL'
+SET community_core.modules = 'none';
+CREATE EXTENSION community_core;
+CREATE TABLE members (id bigint PRIMARY KEY);
+CREATE TABLE orders (id bigint PRIMARY KEY, member_id bigint NOT NULL REFERENCES members ON DELETE CASCADE, body text);
+CREATE TABLE reviews (id bigint PRIMARY KEY, member_id bigint NOT NULL REFERENCES members ON DELETE CASCADE, body text);
+CREATE INDEX ON orders (member_id);
+CREATE INDEX ON reviews (member_id);
+SELECT community_core.audit_tables();
+SELECT community_core.declare_people('members');
+INSERT INTO members SELECT generate_series(-1, :people - 1);
+INSERT INTO orders SELECT n, n % :people, md5(n::text) FROM generate_series(1, :orders) n;
+INSERT INTO reviews SELECT n, (n # 1) % :people, md5(n::text) FROM generate_series(1, :reviews) n;
+ANALYZE;
+SQL
+}
+
+check_log() {
+    local left='SELECT count(*) FROM public_audit.audit_log WHERE coalesce(old_data, new_data) IS NOT NULL'
+    if [ "$(psql -c "SELECT ($left) + count(*) FROM community_core.verify_audit()")" != 0 ]; then
+        echo 'the log keeps values of erased people, or does not verify'
+        failed=1
+    fi
+}
+
+# Member -1 has no rows. Deleting it fills the caches of the connection, which would otherwise slow down the DELETE.
+warm_up='DELETE FROM members WHERE id = -1'
+for _ in $(seq "$rounds"); do
+    for size in "$rows" $((10 * rows)); do
+        create_site 1 "$size" 0
+        psql -c "$warm_up" -c BEGIN -c '\timing on' -c 'DELETE FROM members' -c COMMIT | awk '/^Time/ { print $2 }' >"$cluster/times"
+        head -1 "$cluster/times" >>"$cluster/delete.$size"
+        tail -1 "$cluster/times" >>"$cluster/commit.$size"
+        check_log
+    done
+done
+
+create_site "$people" $((100 * people)) $((100 * people))
+psql -c "$warm_up" -c 'CREATE SEQUENCE next_member MINVALUE 0'
+deadlocks=$("$bin/pgbench" -n -c 8 -t $((people / 8)) --failures-detailed -f - \
+    <<<"DELETE FROM members WHERE id = (SELECT nextval('next_member'))" | awk '/^number of deadlock failures/ { print $5 }')
+check_log
+
+report_heading
+report_rounds erasure_size "the commit that erases $rows rows" 'the recorded DELETE' ms \
+    "$cluster/commit.$rows" "$cluster/delete.$rows" '<= 15' '<= 8' || failed=1
+report_rounds erasure_size "the commit that erases $((10 * rows)) rows" "$rows rows" ms \
+    "$cluster/commit.$((10 * rows))" "$cluster/commit.$rows" '<= 16' '<= 11' || failed=1
+report_row erasure_size '8 workers delete unrelated people: deadlocked' 'all deletions' transactions \
+    "$deadlocks" "$people" '' '<= 0' || failed=1
+exit "$failed"
