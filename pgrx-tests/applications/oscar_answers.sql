@@ -26,3 +26,8 @@ SELECT community_core.declare_personal_data('order_shippingeventtype', 'id', hol
 SELECT community_core.declare_personal_data('communication_communicationeventtype', 'id', holds => 'nobody');
 SELECT community_core.declare_personal_data('payment_sourcetype', 'id', holds => 'nobody');
 SELECT community_core.declare_personal_data('thumbnail_kvstore', 'key', holds => 'nobody');
+
+-- Users share these rows through link tables.
+SELECT community_core.declare_personal_data('auth_group', 'id', holds => 'nobody');
+SELECT community_core.declare_personal_data('auth_permission', 'id', holds => 'nobody');
+SELECT community_core.declare_personal_data('partner_partner', 'id', holds => 'nobody');

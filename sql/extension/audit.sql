@@ -197,7 +197,7 @@ COMMENT ON FUNCTION erase_audit_actor(text, regclass) IS
 $$Erases a person whose id is a number or a text, as `erase_audit_subject` does for a uuid.
 
 Arguments:
-- actor: The person's id, as text.
+- actor: The id that the entries have as their actor, as text. If a person has a separate login, it is the login's id.
 - log: A log of the caller. NULL means all of them.
 
 Returns: Each log that had entries about the person, and their number.

@@ -60,6 +60,9 @@ warns of each table that the caller may not read or that row security filters. A
 even under FORCE ROW LEVEL SECURITY. Rows behind deleted parents are found only in the
 30 days after the erasure; without that note it warns.
 
+One warning names the tables whose rows were deleted in the person's transaction and keep their values in the log.
+These rows may be other people's.
+
 Arguments:
 - people: A table of `declare_people`.
 - id: The person's primary key, as text.
