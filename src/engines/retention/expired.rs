@@ -101,12 +101,13 @@ fn keys(policies: &[&Policy], table: &Table, logged: &LoggedTable, sample: &str)
         .filter_map(|policy| is_due(policy, table, logged, &live));
     let tests = Vec::from_iter(tests.chain(was_removed(table, logged, &live)));
     Some(format!(
-        "SELECT DISTINCT {} FROM {} l{sample}, {} WHERE CASE WHEN {} AND jsonb_typeof(image) = 'object' \
+        "SELECT DISTINCT {} FROM {} l{sample}, {} WHERE CASE WHEN {} AND {} AND jsonb_typeof(image) = 'object' \
          THEN CASE WHEN {} THEN {} END END",
         logged.logged_key()?,
         logged.log().name,
         logged.images(),
         logged.is_own,
+        logged.has_present_key(),
         tests
             .into_iter()
             .reduce(|all, one| format!("{all} OR {one}"))?,
@@ -124,8 +125,9 @@ fn was_removed(table: &Table, logged: &LoggedTable, live: &str) -> Option<String
     let key = Vec::from_iter(table.primary_key().iter().map(|name| quote_literal(name))).join(", ");
     Some(format!(
         "NOT EXISTS ({live}) AND EXISTS (SELECT FROM (SELECT {id}, image) own (id, image), {log} l, jsonb_each(own.image) v \
-         WHERE {id} = own.id AND {is_named} AND v.value <> 'null' AND NOT {old} ? v.key \
+         WHERE {id} = own.id AND {is_named} AND {} AND v.value <> 'null' AND NOT {old} ? v.key \
          AND CASE WHEN {new} IS NULL THEN {old} - ARRAY[{key}] = '{{}}' ELSE {new} -> v.key <> v.value END)",
+        logged.has_present_key(),
         id = logged.layout.find(&[Source::Key])?,
         log = logged.log().name,
         is_named = logged.is_own

@@ -3,11 +3,13 @@
 use super::reader::Reader;
 use super::record::Record;
 use super::{former_logs, spelling};
+use crate::attachment::table::Table;
 use crate::engines::audit::log::removal::subjects::Subjects;
 use crate::engines::audit::log::removal::{erase::erase_subjects, postponed};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, personal};
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::{earlier, entries};
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::{access, recording};
 use crate::ordering::set_of;
@@ -49,12 +51,22 @@ pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
         let records = records
             .map(spelling::as_in_table)
             .flat_map(spelling::as_in_log);
+        let records = Vec::from_iter(records);
+        let logged = LoggedTable::of(reader.clone());
+        let earlier = earlier_entries(&logged, reader.table, &records);
         if postponed::must_wait(&reader.log) {
-            records.for_each(|record| postpone(&record));
+            records.iter().for_each(postpone);
+            for (key, entries) in &earlier {
+                postponed::add(&reader.log, &personal::record(key), Some(entries));
+            }
             continue;
         }
-        let (erased, kept) = erase(reader, &Vec::from_iter(records));
+        let (erased, kept) = erase(reader, &records);
         sum = (sum.0 + erased, sum.1 + kept);
+        if !earlier.is_empty() {
+            let (erased, kept) = entries::erase(&logged, &earlier);
+            sum = (sum.0 + erased, sum.1 + kept);
+        }
     }
     sum
 }
@@ -96,6 +108,26 @@ fn own_entries(record: &Record) -> BTreeSet<String> {
         .into_iter()
         .map(|change| change.id)
         .collect()
+}
+
+/// Returns the entries that the rows have under former primary keys, by those keys.
+fn earlier_entries(
+    logged: &LoggedTable,
+    table: Oid,
+    rows: &[Record],
+) -> BTreeMap<String, BTreeSet<String>> {
+    let keys = Vec::from_iter(rows.iter().flat_map(|row| row.key.ids.clone()));
+    let mut by_key = BTreeMap::<_, BTreeSet<_>>::new();
+    for entry in earlier::entries(logged, &Table::existing(table), &keys)
+        .into_values()
+        .flatten()
+    {
+        by_key
+            .entry(entry.key.unwrap_or_default())
+            .or_default()
+            .insert(entry.id);
+    }
+    by_key
 }
 
 fn postpone(record: &Record) {

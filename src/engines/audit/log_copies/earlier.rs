@@ -5,7 +5,8 @@ use super::logged_table::{LoggedTable, NOW};
 use super::{entries, live};
 use crate::attachment::table::Table;
 use crate::engines::audit::reading::entry::Entry;
-use crate::engines::audit::reading::image::{self, Image};
+use crate::engines::audit::reading::image::Image;
+use crate::engines::audit::reading::key;
 use crate::engines::audit::reading::timeline::{FormerKey, Timeline};
 use std::collections::HashMap;
 
@@ -35,7 +36,7 @@ impl FollowedRow {
                 None => values.clear(),
             }
         }
-        image::key(&values, &former.columns).filter(|_| !self.has_gap)
+        key::in_image(&values, &former.columns).filter(|_| !self.has_gap)
     }
 }
 

@@ -58,10 +58,14 @@ impl Entry {
             let names = name.iter().chain([&column.name]);
             let values = names
                 .filter_map(|name| image.as_ref()?.get(name))
-                .map(|json| image::text(json));
+                .map(|json| text(json));
             values.reduce(Option::or)
         })
     }
+}
+
+fn text(json: &str) -> Option<String> {
+    (json != "null").then(|| image::plain_text(json))
 }
 
 /// Returns the entries of each key, the oldest first. An entry that changes the key appears under both keys. Bulk entries
@@ -120,7 +124,7 @@ pub fn live_rows(
         let values = columns
             .iter()
             .map(|column| row.get(&column.name).filter(|_| column.at == NOW));
-        rows.insert(key, values.map(|json| Some(image::text(json?))).collect());
+        rows.insert(key, values.map(|json| Some(text(json?))).collect());
     }
     rows
 }

@@ -178,6 +178,18 @@ impl LoggedTable {
             .map_or_else(|| vec![key.to_owned()], |reader| reader.key.read(key).ids)
     }
 
+    /// Returns SQL that is true if entry `l` names its row by the present primary key.
+    pub fn has_present_key(&self) -> String {
+        match self.timeline().former_keys.last() {
+            Some(former) => format!(
+                "{} > '{}'",
+                self.layout.sql("<happened_at>"),
+                note::moment(former.until)
+            ),
+            None => "true".to_owned(),
+        }
+    }
+
     /// Returns SQL for the id of entry `l`, as text.
     pub fn entry_id(&self) -> String {
         format!("{}::text", self.layout.log.key())

@@ -40,25 +40,6 @@ fn length(text: &str) -> Option<usize> {
     })
 }
 
-/// Returns a value as `->>` does.
-pub fn text(json: &str) -> Option<String> {
-    match json {
-        "null" => None,
-        _ if json.starts_with('"') => serde_json::from_str(json).ok(),
-        _ => Some(json.to_owned()),
-    }
-}
-
-/// Returns the key of these columns as entries spell it, if the image has them all.
-pub fn key(image: &Image, columns: &[String]) -> Option<String> {
-    let values = columns.iter().map(|name| Some(image.get(name)?.as_str()));
-    match &values.collect::<Option<Vec<_>>>()?[..] {
-        [] => None,
-        [one] => text(one),
-        values => Some(format!("[{}]", values.join(", "))),
-    }
-}
-
 /// Returns the image as a JSON object.
 pub fn json(image: &Image) -> String {
     let pairs = image
@@ -69,7 +50,12 @@ pub fn json(image: &Image) -> String {
 
 /// Returns a JSON value as the operator `->>` does.
 pub fn plain_text(value: &str) -> String {
-    serde_json::from_str(value).unwrap_or_else(|_| value.to_owned())
+    if value.starts_with('"')
+        && let Ok(text) = serde_json::from_str(value)
+    {
+        return text;
+    }
+    value.to_owned()
 }
 
 #[cfg(test)]

@@ -184,6 +184,18 @@ pub fn text_of<S: Borrow<str>>(values: &[S]) -> String {
     }
 }
 
+/// Spells the key of these columns, if the image has a value for each.
+pub fn in_image(values: &image::Image, columns: &[String]) -> Option<String> {
+    let parts = columns.iter().map(|name| {
+        values
+            .get(name)
+            .map(String::as_str)
+            .filter(|json| *json != "null")
+    });
+    let parts = Option::<Vec<_>>::from_iter(parts)?;
+    (!parts.is_empty()).then(|| text_of(&parts))
+}
+
 /// Returns the texts that entries can have for an actor. A recording writes a uuid in lower case.
 pub fn actor_spellings(actor: &str) -> Vec<String> {
     let mut texts = vec![actor.to_owned()];

@@ -2,7 +2,7 @@
 
 use super::columns::{ColumnHistory, Migration};
 use super::entry::Entry;
-use super::image;
+use super::key;
 use super::names::{Alias, NameTrail};
 use super::notes;
 use crate::attachment::table::Table;
@@ -104,7 +104,7 @@ impl Timeline {
                 return false;
             };
             if let Some(key) =
-                image::key(&self.columns.translate(values, moment, i64::MAX), columns)
+                key::in_image(&self.columns.translate(values, moment, i64::MAX), columns)
             {
                 return entry.key == Some(key) && !self.is_key_rewritten_since(moment);
             }

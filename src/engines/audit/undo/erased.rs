@@ -197,6 +197,7 @@ fn look_up(
     if let Some(place) = place.filter(|_| !gone.is_empty()) {
         for entry in entries::deletions(layout, gone.keys().cloned().collect()) {
             if bearer(tables, &entry.origin) == Some(place)
+                && !tables[place].timeline().has_former_key(entry.moment)
                 && let Some(one) = entry.key.and_then(|id| gone.get_mut(&id))
             {
                 one.is_lost = entry.old.is_none();
