@@ -237,6 +237,7 @@ NOTES_BY_KIND = {
     "remark": {"text": TEXT},
     "entries_sealed": {"entries": NUMBER},
     "gap": {"table": OBJECT, "detail": TEXT},
+    "key_ended": {"table": OBJECT},
     "partition_left": {"table": OBJECT, "partition": OBJECT},
     **dict.fromkeys(["recording_started", "recording_stopped", "record_switched", "table_truncated"], {"table": OBJECT}),
 }
@@ -580,6 +581,8 @@ class Verifier:
             said = "columns: in table %s, %s (by %s)" % (table, note["detail"], by)
         elif kind == "gap":
             said = "gap: in table %s, %s (by %s)" % (table, note["detail"], by)
+        elif kind == "key_ended":
+            said = "gap: in table %s, the primary key was changed (by %s)" % (table, by)
         elif kind == "partition_left":
             said = "gap: %s took partition %s out of table %s" % (by, note["partition"].get("name"), table)
         elif kind == "recording_stopped":

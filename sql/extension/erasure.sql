@@ -79,6 +79,36 @@ INSERT INTO members (id) VALUES (77);
 SELECT * FROM community_core.verify_erasure('members', '77', '{jo@example.org}');
 $$;
 
+COMMENT ON FUNCTION settle_leftovers(text, text) IS
+$$Erases or accepts the leftover entries of a table, which `status()` reports as `personal_data_in_log`.
+
+A leftover entry keeps values of a row that is gone, and no erasure will take it. The call searches the log anew. Do not
+call it during a reload: people who are still missing count as departed, and an erasure cannot be undone.
+
+Arguments:
+- table_name: The name of a table on the map of personal data. The table may have been dropped.
+- action: `erase_departed` erases the entries that lead to a person who is gone. `erase_unknown` erases those whose
+  person nothing tells, and who may be living. `accept_unknown` keeps these, and later searches leave them out.
+
+Returns: The number of erased or accepted entries.
+
+Errors:
+- 22004: An argument is NULL.
+- 22023: The action is unknown, or the table is not on the map with an erasable recording.
+- 42501: The caller does not own the log.
+- 55000: The action erases, and the log is on hold.
+
+Example:
+SELECT community_core.audit_changes('members', erasable => true);
+INSERT INTO members (id) VALUES (77);
+BEGIN;
+ALTER TABLE members DISABLE TRIGGER USER;
+DELETE FROM members WHERE id = 77;
+ALTER TABLE members ENABLE TRIGGER USER;
+COMMIT;
+SELECT community_core.settle_leftovers('members', 'erase_departed');
+$$;
+
 COMMENT ON FUNCTION has_due_erasures() IS
 'Internal. Checks whether maintain() has to search for erased people.';
 

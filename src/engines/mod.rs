@@ -55,6 +55,7 @@ pub fn daily_checks() -> Vec<&'static DailyCheck> {
     vec![
         &benchmark::publish::daily::CHECK,
         &pair::missing::CHECK,
+        &person::leftovers::CHECK,
         &NEW_RULES,
     ]
 }

@@ -37,6 +37,12 @@ errors! {
     new_default(table: &str, column: &str, change: &str, call: &str) ERRCODE_WARNING,
         "the default for column \"{column}\" of {table} has changed: {change}",
         "To restore it, call community_core.{call}.";
+    no_mapped_entries(table: &str) ERRCODE_INVALID_PARAMETER_VALUE,
+        "\"{table}\" names no table of people's rows that has or had an erasable recording",
+        "Pass the object of a row personal_data_in_log of community_core.status().";
+    outdated_state() ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
+        "schema community_state is that of an earlier release",
+        "SELECT community_core.migrate_modules()";
     held(log: &str) ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE,
         "audit log {log} is on hold, so no person can be erased from it",
         "Call this again after the option hold of {log} is reset.";

@@ -54,6 +54,9 @@ pub fn create() {
     if !has("postponed_erasure") {
         catalog::run(include_str!("postponed_erasure.sql"));
     }
+    if !has("leftover_entry") {
+        catalog::run(include_str!("leftover_entry.sql"));
+    }
     if !has("daily_check") {
         catalog::run(include_str!("daily_check.sql"));
     }

@@ -80,6 +80,7 @@ fn status() -> TableIterator<
                 crate::engines::person::questions::unerasable::all(),
             )
         }));
+        rows.extend(guarded("personal_data_in_log", personal_data::leftovers));
         rows.extend(guarded("erasure_index", personal_data::indexes));
         rows.extend(guarded("rule_lost", lapses::lost_rules));
         rows.extend(guarded("match_missing", lapses::missing_matches));

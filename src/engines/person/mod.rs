@@ -11,6 +11,7 @@ pub mod compat;
 pub mod erasure;
 mod export;
 mod kind;
+pub mod leftovers;
 pub mod map;
 pub mod questions;
 pub mod spec;
@@ -148,6 +149,12 @@ fn verify_erasure(
     TableIterator::new(searching(|| {
         verification::verify(people, id, &required(texts, "texts").0)
     }))
+}
+
+#[pg_extern]
+fn settle_leftovers(table_name: Option<&str>, action: Option<&str>) -> i64 {
+    let settlement = leftovers::Settlement::named(required(action, "action"));
+    leftovers::settle(required(table_name, "table_name"), settlement)
 }
 
 #[pg_extern(stable)]
@@ -362,6 +369,7 @@ extension_sql_file!(
         declare_parent,
         erase_person,
         verify_erasure,
+        settle_leftovers,
         has_due_erasures,
         repeat_erasures
     ]

@@ -71,7 +71,7 @@ pub fn find_all(table: Oid, write: Write) -> Vec<Unpinned> {
 }
 
 /// Returns the schemas of the present search path.
-fn search_path() -> Vec<String> {
+pub fn search_path() -> Vec<String> {
     // SAFETY: fetch_search_path returns a list of OIDs, and get_namespace_name NULL or a NUL-terminated string.
     unsafe {
         let schemas = PgList::<Oid>::from_pg(pg_sys::fetch_search_path(false));

@@ -118,10 +118,9 @@ fn earlier_entries(
 ) -> BTreeMap<String, BTreeSet<String>> {
     let keys = Vec::from_iter(rows.iter().flat_map(|row| row.key.ids.clone()));
     let mut by_key = BTreeMap::<_, BTreeSet<_>>::new();
-    for entry in earlier::entries(logged, &Table::existing(table), &keys)
-        .into_values()
-        .flatten()
-    {
+    let present = logged.timeline().former_keys.len();
+    let found = earlier::entries(logged, &Table::existing(table), &keys).into_values();
+    for entry in found.flat_map(|mut periods| periods.remove(&present).unwrap_or_default()) {
         by_key
             .entry(entry.key.unwrap_or_default())
             .or_default()

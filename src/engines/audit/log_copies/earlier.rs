@@ -8,11 +8,13 @@ use crate::engines::audit::reading::entry::Entry;
 use crate::engines::audit::reading::image::Image;
 use crate::engines::audit::reading::key;
 use crate::engines::audit::reading::timeline::{FormerKey, Timeline};
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 /// A row, as far back as it has been followed.
 struct FollowedRow {
     key: String,
+    /// The period in which it had this key.
+    period: usize,
     /// The oldest first.
     entries: Vec<Entry>,
     live: Option<Image>,
@@ -40,12 +42,15 @@ impl FollowedRow {
     }
 }
 
-/// Returns, for each present key, the entries that its first row had in earlier periods, the oldest first.
+/// The entries that the first row of a key had before a period, by that period. The oldest come first.
+pub type EarlierEntries = BTreeMap<usize, Vec<Entry>>;
+
+/// Follows the rows of the present period, and those that were deleted in a former one.
 pub fn entries(
     logged: &LoggedTable,
     table: &Table,
     keys: &[String],
-) -> HashMap<String, Vec<Entry>> {
+) -> HashMap<String, EarlierEntries> {
     let timeline = logged.timeline();
     if timeline.former_keys.is_empty() {
         return HashMap::new();
@@ -55,6 +60,7 @@ pub fn entries(
         if former.is_rewritten {
             break;
         }
+        let mut rows = Vec::from_iter(rows.iter_mut().filter(|row| row.period > period));
         let mut former_keys = Vec::new();
         for row in &mut rows {
             let key = row.key_at(timeline, former);
@@ -68,22 +74,28 @@ pub fn entries(
             own.drain(..own.iter().rposition(|entry| !entry.existed).unwrap_or(0));
             let is_continued = own.iter().all(|entry| entry.exists)
                 && row.entries.first().is_none_or(|first| first.existed);
-            if is_continued && (!row.has_gap || timeline.kept_key(&own, logged.key_columns())) {
+            let is_present = row.period == timeline.former_keys.len();
+            if is_continued
+                && (!row.has_gap || is_present && timeline.kept_key(&own, logged.key_columns()))
+            {
                 row.entries.splice(..0, own);
                 row.has_gap = false;
             }
         }
     }
-    let mut earlier = HashMap::new();
+    let mut earlier = HashMap::<_, EarlierEntries>::new();
     for mut row in rows {
         row.entries
-            .retain(|entry| timeline.has_former_key(entry.moment));
-        earlier.insert(row.key, row.entries);
+            .retain(|entry| timeline.key_period(entry.moment) < row.period);
+        earlier
+            .entry(row.key)
+            .or_default()
+            .insert(row.period, row.entries);
     }
     earlier
 }
 
-/// Reads the first row that each key has had in the present period.
+/// Reads the first row that each key has had in each period.
 fn first_rows(logged: &LoggedTable, table: &Table, keys: &[String]) -> Vec<FollowedRow> {
     let timeline = logged.timeline();
     let columns = &timeline.columns;
@@ -101,16 +113,22 @@ fn first_rows(logged: &LoggedTable, table: &Table, keys: &[String]) -> Vec<Follo
     let mut found = entries::read(logged, keys);
     let mut rows = Vec::new();
     for key in keys {
-        let mut entries = found.remove(key).unwrap_or_default();
-        entries.retain(|entry| !timeline.has_former_key(entry.moment));
-        let live = live.remove(key);
-        if live.is_some() || !entries.is_empty() {
-            rows.push(FollowedRow {
-                key: key.clone(),
-                entries,
-                live,
-                has_gap: false,
-            });
+        let mut all = found.remove(key).unwrap_or_default();
+        let mut live = live.remove(key);
+        for period in (1..=timeline.former_keys.len()).rev() {
+            let entries = Vec::from_iter(
+                all.extract_if(.., |entry| timeline.key_period(entry.moment) == period),
+            );
+            let is_last = |entry: &Entry| !entry.exists || !timeline.has_former_key(entry.moment);
+            if live.is_some() || entries.iter().any(is_last) {
+                rows.push(FollowedRow {
+                    key: key.clone(),
+                    period,
+                    entries,
+                    live: live.take(),
+                    has_gap: false,
+                });
+            }
         }
     }
     rows

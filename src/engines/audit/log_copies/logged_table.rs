@@ -10,7 +10,7 @@ use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::reading::layout::{EntryLayout, of_log};
 use crate::engines::audit::reading::names::Alias;
 use crate::engines::audit::reading::notes;
-use crate::engines::audit::reading::timeline::Timeline;
+use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
 use crate::engines::audit::recording;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
@@ -162,6 +162,13 @@ impl LoggedTable {
             access::warn_of_erasure(self.layout.log.table);
         }
         is_in_reach
+    }
+
+    /// Checks whether one recording has had the column of this present name ever since a time.
+    pub fn has_recorded(&self, column: &str, since: i64) -> bool {
+        let timeline = self.timeline();
+        let mut later = timeline.breaks.iter().filter(|one| one.at > since);
+        timeline.columns.existed(column, since) && later.all(|one| one.kind != ChangeKind::Start)
     }
 
     /// Returns the latest names of the primary key's columns.

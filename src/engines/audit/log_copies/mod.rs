@@ -2,9 +2,11 @@
 //!
 //! This file describes a recording. [`logged_table`] describes the entries of one table in one log, also after the table or
 //! its recording is gone. [`search`] finds their keys by values, and [`entries`] reads and erases them by keys.
+//! [`live`] looks keys up in their table, [`earlier`] follows rows to their former keys, and [`gone`] scans a log for deleted rows.
 
 pub mod earlier;
 pub mod entries;
+pub mod gone;
 pub mod live;
 pub mod logged_table;
 pub mod search;
@@ -36,6 +38,14 @@ pub const TRIGGER: &str = "audit_record_insert";
 /// Checks whether a table has a recording that is not erasable, although no call has asked for that.
 pub fn is_unerasable_by_default(table: Oid) -> bool {
     store::read::<Recording>(table).is_some_and(|spec| !spec.erasable && !spec.is_permanent)
+}
+
+/// Returns all audit logs. Reads only the catalog.
+pub fn logs() -> Vec<Table> {
+    super::log::find::all()
+        .into_iter()
+        .filter_map(Table::of)
+        .collect()
 }
 
 /// A recorded table. The methods run with the current user's rights.

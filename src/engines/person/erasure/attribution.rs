@@ -2,7 +2,7 @@
 //! who still exists. A child follows its parent of that time.
 
 use super::discovery::Discovery;
-use super::logged_rows::{LoggedRows, RowHistory, RowVersion};
+use super::logged_rows::{LoggedRows, RowHistory, RowVersion, history_at};
 use crate::attachment::argument;
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
@@ -206,10 +206,7 @@ impl<'a> Attribution<'a> {
             .iter()
             .find(|logged| is_dropped || moment <= logged.until)?;
         let histories = rows.histories(&key_of(rows, link, value)?);
-        let history = histories
-            .iter()
-            .rfind(|history| history.versions[0].moment <= moment)
-            .or(histories.first())?;
+        let history = history_at(&histories, moment)?;
         let last_end = self.links_of(rows).map(|(_, link)| link.until()).max()?;
         let mut leading = Vec::new();
         let mut others = Vec::new();

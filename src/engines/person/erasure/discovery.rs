@@ -245,18 +245,20 @@ fn live_keys(Visit { link, values, .. }: &Visit, rows: &LoggedRows) -> BTreeSet<
         .collect()
 }
 
+/// Evaluates a condition over the last values of a row.
+pub fn meets(link: &Link, history: &RowHistory, condition: &str) -> bool {
+    let table = &link.table;
+    let sql = format!(
+        "SELECT true FROM jsonb_populate_record(NULL::{}, $1::jsonb) t WHERE {condition}",
+        table.name
+    );
+    let row = [history.last.json().into()];
+    !as_owner(table.owner, || catalog::values::<bool>(&sql, &row)).is_empty()
+}
+
 /// Checks whether a row's last value is one of `wanted`, and the row meets the link's condition.
 fn is_wanted(link: &Link, wanted: &BTreeSet<Value>, last: &Value, history: &RowHistory) -> bool {
-    let meets = |condition: &String| {
-        let sql = format!(
-            "SELECT true FROM jsonb_populate_record(NULL::{}, $1::jsonb) t WHERE {condition}",
-            link.table.name
-        );
-        !as_owner(link.table.owner, || {
-            catalog::values::<bool>(&sql, &[history.last.json().into()])
-        })
-        .is_empty()
-    };
+    let meets = |condition: &String| meets(link, history, condition);
     // A time in a key of several columns has another text in an entry than in its table.
     let is_equal = || {
         let near = wanted

@@ -7,7 +7,7 @@ use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, 
 use crate::engines::audit::log_copies::{Entry, earlier};
 use crate::engines::person::map::link::Link;
 use crate::engines::person::map::search::Value;
-use crate::ordering::OrderBy;
+use crate::ordering::{OrderBy, set_of};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::rc::Rc;
@@ -43,6 +43,13 @@ impl RowVersion {
         self.earlier_key.as_deref().unwrap_or(key)
     }
 
+    /// Checks whether the values of some columns after the change are known, even as NULL.
+    pub fn knows(&self, indexes: &[usize]) -> bool {
+        indexes
+            .iter()
+            .all(|index| self.columns[*index][1].is_some())
+    }
+
     pub fn keeps_values(&self) -> bool {
         self.entry.is_some() && !self.is_erased
     }
@@ -67,11 +74,18 @@ pub struct RowHistory {
     pub status: RowStatus,
     /// The key that the row had before the first entry changed it.
     former_key: Option<String>,
+    /// The key that the last entry gave to a moved row.
+    next_key: Option<String>,
     /// Is filled only for a table with a condition or a foreign key of several columns.
     pub last: LastValues,
 }
 
 impl RowHistory {
+    /// Returns the next key of a moved row, and the entry that gave it.
+    fn departure(&self) -> Option<(String, (usize, String))> {
+        Some((self.next_key.clone()?, self.versions.last()?.entry.clone()?))
+    }
+
     /// Returns the time of the last version.
     pub fn end(&self) -> i64 {
         self.versions.last().map_or(NOW, |last| last.moment)
@@ -124,6 +138,14 @@ impl RowHistory {
             }
         }
     }
+}
+
+/// Returns the row that had a key at a time, among the key's histories.
+pub fn history_at(histories: &[RowHistory], moment: i64) -> Option<&RowHistory> {
+    let begun = histories
+        .iter()
+        .rfind(|history| history.versions[0].moment <= moment);
+    begun.or(histories.first())
 }
 
 /// The rows of one table that a search has read from its logs.
@@ -210,13 +232,56 @@ impl LoggedRows {
         ))
     }
 
+    /// Checks whether the row is live, under this key or one that it got later.
+    pub fn lives_on(&self, history: &RowHistory) -> bool {
+        let mut status = history.status;
+        let mut next = history.departure();
+        while let Some((key, entry)) = next.take() {
+            for later in self.histories(&key).iter() {
+                if later.former_key.is_some() && later.versions[0].entry.as_ref() == Some(&entry) {
+                    status = later.status;
+                    next = later.departure();
+                }
+            }
+        }
+        status == RowStatus::Live
+    }
+
+    /// Returns each value that some columns have had in these rows, with the keys of the rows that had it.
+    pub fn values_of(
+        &self,
+        keys: &[String],
+        columns: &[DatedColumn],
+    ) -> HashMap<Value, Vec<String>> {
+        self.read(keys);
+        let indexes = self.column_indexes(columns);
+        let mut found = HashMap::<Value, Vec<String>>::new();
+        for key in keys {
+            for (value, _) in self
+                .histories(key)
+                .iter()
+                .flat_map(|history| history.values(&indexes))
+            {
+                let holders = found.entry(value).or_default();
+                if holders.last() != Some(key) {
+                    holders.push(key.clone());
+                }
+            }
+        }
+        found
+    }
+
+    /// Frees the histories that were read.
+    pub fn forget(&self) {
+        self.histories.take();
+    }
+
     /// Reads many keys together, so that [`LoggedRows::histories`] needs no query for them.
     pub fn read<'a>(&self, keys: impl IntoIterator<Item = &'a String>) {
-        let missing = Vec::from_iter(
-            keys.into_iter()
-                .filter(|key| !self.histories.borrow().contains_key(*key))
-                .cloned(),
-        );
+        let missing = keys
+            .into_iter()
+            .filter(|key| !self.histories.borrow().contains_key(*key));
+        let missing = Vec::from_iter(set_of(missing.cloned()));
         for keys in missing.chunks(PORTION) {
             let mut logged = Vec::from_iter(self.logs.iter().map(|log| entries::read(log, keys)));
             let mut live = entries::live_rows(&self.table, keys, &self.columns);
@@ -251,7 +316,7 @@ impl LoggedRows {
             .any(|log| log.timeline().has_former_key(Some(moment)))
     }
 
-    /// Returns the entries from under former primary keys that the rows of these present keys continue.
+    /// Returns the entries from under former primary keys that the rows of these keys continue.
     pub fn continued<'a>(
         &self,
         keys: impl IntoIterator<Item = &'a String>,
@@ -264,7 +329,7 @@ impl LoggedRows {
             for history in self
                 .histories(key)
                 .iter()
-                .filter(|one| !self.has_new_key_since(one.end()))
+                .filter(|one| one.status != RowStatus::Unpaired)
             {
                 let earlier = history
                     .versions
@@ -296,16 +361,23 @@ impl LoggedRows {
         !is_kept && (is_new || !older.is_empty())
     }
 
-    /// Keeps the periods of the table's primary keys apart. The present one begins with the row's `earlier` entries.
+    /// Keeps the periods of the table's primary keys apart. Each begins with its first row's `earlier` entries.
     fn split_periods(
         &self,
         entries_by_log: Vec<(usize, Vec<Entry>)>,
-        earlier: Vec<Entry>,
+        earlier: earlier::EarlierEntries,
         live: Option<Vec<LoggedValue>>,
     ) -> Vec<RowHistory> {
-        let continued = HashSet::<&String>::from_iter(earlier.iter().map(|entry| &entry.id));
-        let mut present = Vec::from_iter(earlier.iter().map(|entry| (0, entry.clone())));
+        let continued = set_of(earlier.values().flatten().map(|entry| entry.id.clone()));
+        let mut present = Vec::new();
         let mut periods = BTreeMap::<_, Vec<_>>::new();
+        for (period, entries) in earlier {
+            let list = match period == self.logs[0].timeline().former_keys.len() {
+                true => &mut present,
+                false => periods.entry((0, period)).or_default(),
+            };
+            list.extend(entries.into_iter().map(|entry| (0, entry)));
+        }
         for (log, entries) in entries_by_log {
             for entry in entries {
                 if !self.has_new_key_since(entry.moment.unwrap_or(NOW)) {
@@ -357,6 +429,7 @@ impl LoggedRows {
             });
             if !entry.exists {
                 history.status = if entry.former_key.is_some() {
+                    history.next_key = entry.key;
                     RowStatus::Moved
                 } else {
                     RowStatus::Deleted

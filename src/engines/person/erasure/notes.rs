@@ -29,6 +29,8 @@ pub struct ErasureNote {
     pub shared: FoundKeys,
     /// The time from which the next search reads entries. It is `-infinity` while the first search waits.
     pub since: TimestampWithTimeZone,
+    /// The start of the last search, in microseconds.
+    pub searched_at: i64,
 }
 
 /// An element of column `keys`. Its table lies in `tables` as a `regclass`, which survives both a rename and a dump.
@@ -40,7 +42,8 @@ struct StoredKeys {
 }
 
 const READ: &str = "
-SELECT people::oid, id, row_stays, coalesce(searched_at, erased_at) - interval '1 day', tables::oid[], keys::text, erased_at
+SELECT people::oid, id, row_stays, coalesce(searched_at, erased_at) - interval '1 day', tables::oid[], keys::text, erased_at,
+       coalesce(searched_at, erased_at)
 FROM community_state.erasure WHERE $1::oid IS NULL OR (people::oid, id) = ($1, $2) ORDER BY 1, 4";
 
 const WRITE: &str = "
@@ -137,6 +140,7 @@ pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
                 id: row.required(2)?,
                 row_stays: row.required(3)?,
                 since: row.required(4)?,
+                searched_at: row.required::<TimestampWithTimeZone>(8)?.into_inner(),
                 erased_at: row.required(7)?,
                 parents,
                 shared,

@@ -42,6 +42,12 @@ pub fn add(log: &Log, subject: &str, only: Option<&BTreeSet<String>>) {
     state::as_owner_of(TABLE, insert).unwrap_or_else(|| refuse(log));
 }
 
+/// Returns the entries of expired rows that wait for their erasure.
+pub fn entries(log: Oid) -> BTreeSet<String> {
+    let sql = "SELECT unnest(entries) FROM community_state.postponed_erasure WHERE log::oid = $1";
+    set_of(state::as_owner_of(TABLE, || catalog::values(sql, &[log.into()])).unwrap_or_default())
+}
+
 /// Returns the logs that have postponed erasures and no longer wait.
 pub fn due() -> Vec<Oid> {
     let mut logs =

@@ -1,0 +1,17 @@
+\ir ../../support/hints.sql
+SET search_path = public, community_core;
+
+-- Runs the daily search, and returns each table with its departed and its unknown entries.
+CREATE FUNCTION test.leftovers() RETURNS text LANGUAGE sql AS $$
+    CALL test.let_a_day_pass();
+    SELECT run_maintenance_task('find_leftovers public_audit.audit_log');
+    SELECT coalesce(string_agg(substr(object, 8) || regexp_replace(detail, '.*: (\d+)\D+(\d+).*', ' \1/\2'), ', ' ORDER BY object COLLATE "C"), '')
+    FROM status() WHERE check_name = 'personal_data_in_log';
+$$;
+
+CREATE PROCEDURE test.delete_unnoticed(person bigint) LANGUAGE plpgsql AS $$
+BEGIN
+    ALTER TABLE users DISABLE TRIGGER "Person_deleted";
+    DELETE FROM users WHERE id = person;
+    ALTER TABLE users ENABLE TRIGGER "Person_deleted";
+END $$;

@@ -1,0 +1,120 @@
+//! Reads a whole log for the keys of rows that may be gone. One scan serves all tables, and memory holds a portion of keys.
+
+use super::live;
+use super::logged_table::LoggedTable;
+use crate::attachment::table::Table;
+use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::spec::key_columns;
+use crate::ordering::OrderBy;
+use crate::pg::catalog;
+use crate::pg::cursor::Cursor;
+use crate::pg::owner_rights::as_owner;
+use crate::pg::role_switch::RoleSwitch;
+use crate::pg::rows::record::Record;
+use pgrx::pg_sys::Oid;
+
+const PORTION: u32 = 200_000;
+
+/// True if a row of the key has ended, even if another has the key now.
+const HAS_ENDED: &str = "
+bool_or(<new> IS NULL) OR max(<happened_at>) FILTER (WHERE <old> IS NULL) > min(<happened_at>)";
+
+/// The tables that have entries in one log.
+pub struct LogScan<'a>(pub Vec<(&'a Table, &'a LoggedTable)>);
+
+impl LogScan<'_> {
+    /// Returns SQL for the index of the table of entry `l`. A table that has given up a name had it before its successor.
+    fn table_index(&self) -> String {
+        let mut tables = Vec::from_iter(self.0.iter().map(|(_, logged)| logged).enumerate());
+        tables.order_by_key(|(_, logged)| logged.timeline().aliases.first().map(|name| name.until));
+        let cases = tables
+            .iter()
+            .map(|(index, logged)| format!("WHEN {} THEN {index} ", logged.is_own));
+        format!("CASE {}END", String::from_iter(cases))
+    }
+
+    /// Passes the index of a table to `visit`, with some of the keys whose entries have values of a row that may be gone.
+    pub fn each_portion(&self, mut visit: impl FnMut(usize, &[String])) {
+        let Some((_, first)) = self.0.first() else {
+            return;
+        };
+        let mut layout = first.layout.clone();
+        layout.mappings = self
+            .0
+            .iter()
+            .flat_map(|(_, logged)| logged.layout.mappings.clone())
+            .collect();
+        let table_index = self.table_index();
+        let mut has_ended = layout.sql(HAS_ENDED);
+        for (index, (_, logged)) in self.0.iter().enumerate() {
+            if !logged.timeline().former_keys.is_empty() {
+                has_ended += &format!(
+                    " OR t.index = {index} AND NOT bool_and({})",
+                    logged.has_present_key()
+                );
+            }
+        }
+        let sql = format!(
+            "SELECT t.index, {key} COLLATE \"C\", {has_ended} FROM ONLY {} l, LATERAL (SELECT {table_index}) t (index)
+             WHERE t.index IS NOT NULL AND {key} IS NOT NULL AND {} GROUP BY 1, 2",
+            layout.log.name(),
+            layout.sql("coalesce(<old>, <new>) IS NOT NULL"),
+            key = layout.sql("<key>"),
+        );
+        let mut cursor = as_owner(first.role, || Cursor::open(&sql, &[]));
+        while !cursor.is_over() {
+            let mut keys = vec![[Vec::new(), Vec::new()]; self.0.len()];
+            fetch(&mut cursor, first.role, |row| {
+                keys[row.required::<i32>(1) as usize][usize::from(row.value::<bool>(3))]
+                    .extend(row.text(2));
+            });
+            for (index, [open, mut ended]) in keys.into_iter().enumerate() {
+                let (table, _) = self.0[index];
+                let is_live = live::has_keys(table, &key_columns(table.oid), &open);
+                ended.extend(
+                    open.into_iter()
+                        .zip(is_live)
+                        .filter_map(|(key, is_live)| (!is_live).then_some(key)),
+                );
+                visit(index, &ended);
+            }
+        }
+    }
+
+    /// Returns those of the entries that are the table's, and whose seals allow their erasure.
+    pub fn erasable(&self, index: usize, entries: Vec<String>) -> Vec<String> {
+        let (_, logged) = self.0[index];
+        let Some(is_erasable) = logged.is_erasable().filter(|_| !entries.is_empty()) else {
+            return Vec::new();
+        };
+        let listed = logged.layout.sql(
+            "SELECT <entry_id>::text FROM ONLY <log> l WHERE <entry_id> = ANY ($1::<id_type>[])",
+        );
+        let sql = format!(
+            "{listed} AND {} = {index} AND {is_erasable}",
+            self.table_index()
+        );
+        as_owner(logged.role, || catalog::values(&sql, &[entries.into()]))
+    }
+}
+
+/// Passes the keys of a table's rows to `visit`, a portion at a time.
+pub fn each_live_portion(table: &Table, mut visit: impl FnMut(&[String])) {
+    let columns = key_columns(table.oid);
+    if columns.is_empty() {
+        return;
+    }
+    let sql = format!("SELECT {} FROM {} t", live::spelled(&columns), table.name);
+    let mut cursor = as_owner(table.owner, || Cursor::open(&sql, &[]));
+    while !cursor.is_over() {
+        let mut keys = Vec::new();
+        fetch(&mut cursor, table.owner, |row| keys.extend(row.text(1)));
+        visit(&keys);
+    }
+}
+
+fn fetch(cursor: &mut Cursor, role: Oid, read: impl FnMut(&Record)) {
+    RoleSwitch::restricted(role)
+        .under(&ENTRY_SETTINGS)
+        .run(|| cursor.fetch(PORTION, read));
+}

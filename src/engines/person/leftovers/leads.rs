@@ -1,0 +1,409 @@
+//! Follows the links of rows that are gone up to their people, through parents that only the logs still have.
+
+use crate::attachment::argument;
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::logged_table::{LoggedTable, NOW};
+use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
+use crate::engines::audit::log_copies::{Recorded, key_columns, live};
+use crate::engines::person::erasure::attribution::key_of;
+use crate::engines::person::erasure::discovery::{self, Discovery, Reason};
+use crate::engines::person::erasure::logged_rows::{self, LoggedRows, RowHistory, RowVersion};
+use crate::engines::person::erasure::{job, notes};
+use crate::engines::person::map::defaults;
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::search::{self, Person, Value};
+use crate::engines::person::spec::Id;
+use crate::pg::catalog;
+use crate::pg::context::{SAFE_SEARCH_PATH, with_settings};
+use crate::pg::owner_rights::as_owner;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+/// The place to which a link leads. Of several, the greatest counts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Lead {
+    /// No entry has the link. The row is unknown unless another link says more.
+    Untold,
+    Nobody,
+    /// A person or a parent that exists.
+    Living,
+    /// A parent that is gone, and tells nothing.
+    Unknown,
+    Departed,
+    /// A person whose next search is still to read the entry.
+    Pending,
+}
+
+/// The index of a link, and a row's value in it.
+type Reference = (usize, Value);
+
+/// The erasing links of all tables of people.
+pub struct Trails<'a> {
+    pub discovery: Discovery<'a>,
+    /// For each link, the key of its people.
+    pub people: Vec<ColumnRef>,
+    /// The time of the last search for each value of a noted person.
+    searched: FxHashMap<Reference, i64>,
+}
+
+pub fn with_trails<T>(work: impl FnOnce(&Trails) -> T) -> T {
+    let settings = [
+        SAFE_SEARCH_PATH,
+        (c"jit", "off"),
+        (c"cursor_tuple_fraction", "1"),
+    ];
+    with_settings(&settings, || {
+        let accounts = ColumnRef::new(catalog::find("auth", "users").unwrap_or_default(), "id");
+        let mut links = Vec::new();
+        let mut people = Vec::new();
+        for table in defaults::all_people() {
+            links.extend(job::links(table));
+            people.resize(
+                links.len(),
+                table.and_then(defaults::key_of).unwrap_or(accounts.clone()),
+            );
+        }
+        resume_links(&mut links);
+        work(&Trails {
+            discovery: Discovery::new(&links, Reason::Verification, logs_of),
+            searched: searched_values(&links, &people),
+            people,
+        })
+    })
+}
+
+/// Returns the logs of a table, for their owners to read. Without the columns of its key, all rows would seem to be gone.
+fn logs_of(table: &Table) -> Vec<LoggedTable> {
+    let Some(recorded) =
+        Recorded::erasable(table.oid).filter(|_| !key_columns(table.oid).is_empty())
+    else {
+        return Vec::new();
+    };
+    let mut logs = as_owner(table.owner, || recorded.searchable());
+    for logged in &mut logs {
+        logged.role = logged.log().owner;
+    }
+    logs
+}
+
+/// Lets a column that has only lost its foreign key, or the one above it, speak of its later entries too. No erasure takes them.
+fn resume_links(links: &mut [Link]) {
+    let keys = ForeignKeys::read();
+    let present = Vec::from_iter(
+        links
+            .iter()
+            .filter(|link| link.ended.is_none())
+            .map(|link| link.column.clone()),
+    );
+    for link in links {
+        let (Some(ended), column) = (&mut link.ended, &link.column) else {
+            continue;
+        };
+        let has_same_meaning = match keys.parent(column) {
+            None => !present.contains(column),
+            Some(now) => {
+                link.parent
+                    .as_ref()
+                    .is_some_and(|then| then.table == now.table)
+                    && present.iter().all(|other| other.table != column.table)
+            }
+        };
+        if has_same_meaning
+            && link.table.column(&column.name).is_some()
+            && logs_of(&link.table)
+                .first()
+                .is_some_and(|logged| logged.has_recorded(&column.name, ended.at))
+        {
+            ended.at = NOW;
+        }
+    }
+}
+
+fn searched_values(links: &[Link], people: &[ColumnRef]) -> FxHashMap<Reference, i64> {
+    let mut searched = FxHashMap::default();
+    for note in notes::read(None) {
+        let mut values = search::start(
+            links,
+            &Person {
+                ids: vec![note.id],
+                ..Person::default()
+            },
+        );
+        note.parents.with(&note.shared).pass_to(links, &mut values);
+        for (index, values) in values.into_iter().enumerate() {
+            if people[index].table == note.people {
+                searched.extend(
+                    values
+                        .into_iter()
+                        .map(|value| ((index, value), note.searched_at)),
+                );
+            }
+        }
+    }
+    searched
+}
+
+impl Trails<'_> {
+    fn links_of<'l>(&'l self, rows: &'l LoggedRows) -> impl Iterator<Item = (usize, &'l Link)> {
+        let links = self.discovery.links.iter().enumerate();
+        links.filter(|(_, link)| link.table.name == rows.table.name)
+    }
+
+    fn rows_above(&self, index: usize) -> Option<&LoggedRows> {
+        self.discovery
+            .rows_above(&self.discovery.links[index], self.people[index].table)
+    }
+
+    /// Reads some rows, and level by level the people and parents that they have named.
+    pub fn read_parents(&self, rows: &LoggedRows, keys: &[String]) -> GoneParents<'_> {
+        let mut gone = FxHashMap::default();
+        let mut seen = FxHashSet::default();
+        let mut open = vec![(rows, keys.to_vec())];
+        while let Some((rows, keys)) = open.pop() {
+            for (index, link) in self.links_of(rows) {
+                let mut values = Vec::from_iter(rows.values_of(&keys, &link.columns()).into_keys());
+                values.retain(|value| seen.insert((index, value.clone())));
+                let mut parent_keys = Vec::new();
+                for (value, keys) in self.find_gone(index, values) {
+                    parent_keys.extend(keys.iter().cloned());
+                    gone.insert((index, value), keys);
+                }
+                let above = self.rows_above(index).filter(|_| !parent_keys.is_empty());
+                open.extend(above.map(|rows| (rows, parent_keys)));
+            }
+        }
+        GoneParents { trails: self, gone }
+    }
+
+    /// Returns the values of a link that no live row has, each with the keys under which the logs may have its row.
+    fn find_gone(&self, index: usize, values: Vec<Value>) -> Vec<(Value, Vec<String>)> {
+        let link = &self.discovery.links[index];
+        let (table, columns) = match &link.parent {
+            Some(parent) => (parent.table, parent.referenced.clone()),
+            None => (
+                self.people[index].table,
+                vec![self.people[index].name.clone()],
+            ),
+        };
+        let texts = Vec::from_iter(values.iter().map(|value| match &value[..] {
+            [one] => one.clone(),
+            _ => argument::write(value),
+        }));
+        let is_live = Table::of(table).map_or(vec![false; texts.len()], |table| {
+            live::has_keys(&table, &columns, &texts)
+        });
+        let missing = values
+            .into_iter()
+            .zip(is_live)
+            .filter(|(_, is_live)| !is_live);
+        let mut gone = Vec::from_iter(missing.map(|(value, _)| (value, Vec::new())));
+        let Some(rows) = self.rows_above(index) else {
+            return gone;
+        };
+        if rows.has_new_key_since(i64::MIN) {
+            rows.read(&texts);
+        }
+        let mut unkeyed = Vec::new();
+        for (value, keys) in &mut gone {
+            match key_of(rows, link, value) {
+                Some(key) => keys.push(key),
+                None => unkeyed.push(value[0].clone()),
+            }
+        }
+        if !unkeyed.is_empty() {
+            let columns = logged_rows::referenced(link);
+            let wanted = EntrySearch {
+                logs: &rows.logs,
+                column: columns.first().cloned(),
+                values: unkeyed,
+            };
+            let found = Vec::from_iter(log_search::keys(&[wanted], None).remove(0));
+            let mut by_value = rows.values_of(&found, &columns);
+            for (value, keys) in &mut gone {
+                keys.extend(by_value.remove(value).into_iter().flatten());
+            }
+        }
+        gone
+    }
+}
+
+/// The values by which a parent row is followed.
+#[derive(Clone, Copy)]
+enum Basis {
+    Last,
+    /// Those at the time of the child's entry.
+    Contemporary,
+}
+
+pub struct GoneParents<'a> {
+    trails: &'a Trails<'a>,
+    /// The references that no live row answers, with the keys of their rows in the logs.
+    gone: FxHashMap<Reference, Vec<String>>,
+}
+
+impl GoneParents<'_> {
+    /// Returns a row's leftover versions. As in an erasure, those from the time of another, living person are left out.
+    pub fn leftovers<'h>(
+        &self,
+        rows: &LoggedRows,
+        history: &'h RowHistory,
+    ) -> Vec<(&'h RowVersion, Lead)> {
+        let mut leads = Vec::new();
+        for (index, link) in self.trails.links_of(rows) {
+            let lead = match self.last_value(rows, history, link) {
+                Ok(value) => self.follow(vec![(index, value)], history.end(), Basis::Last),
+                Err(lead) => lead,
+            };
+            leads.push((lead, index));
+        }
+        let lead = leads
+            .iter()
+            .map(|(lead, _)| *lead)
+            .max()
+            .unwrap_or(Lead::Nobody);
+        if matches!(lead, Lead::Nobody | Lead::Living | Lead::Pending) || rows.lives_on(history) {
+            return Vec::new();
+        }
+        let mut leftovers = Vec::new();
+        for (_, index) in leads.into_iter().filter(|(own, _)| *own == lead) {
+            let link = &self.trails.discovery.links[index];
+            let indexes = rows.column_indexes(&link.columns());
+            for version in history
+                .versions
+                .iter()
+                .filter(|one| one.keeps_values() && one.moment <= link.until())
+            {
+                let values = version.values(&indexes).into_iter().flatten();
+                match self.follow(
+                    values.map(|value| (index, value)).collect(),
+                    version.moment,
+                    Basis::Contemporary,
+                ) {
+                    Lead::Living => (),
+                    Lead::Unknown => leftovers.push((version, Lead::Unknown)),
+                    _ => leftovers.push((version, lead)),
+                }
+            }
+        }
+        leftovers
+    }
+
+    /// Returns the last value of a link, or else the lead that its absence gives.
+    fn last_value(
+        &self,
+        rows: &LoggedRows,
+        history: &RowHistory,
+        link: &Link,
+    ) -> Result<Value, Lead> {
+        let indexes = rows.column_indexes(&link.columns());
+        let last = history
+            .versions
+            .iter()
+            .rfind(|version| version.knows(&indexes));
+        let [_, value] = last.ok_or(Lead::Untold)?.values(&indexes);
+        let value = value.ok_or(Lead::Nobody)?;
+        // A column that has taken over the value says whose the row was afterwards.
+        let mut later = self
+            .trails
+            .links_of(rows)
+            .filter(|(_, other)| other.until() > link.until());
+        let is_replaced = later.any(|(_, other)| {
+            history
+                .values(&rows.column_indexes(&other.columns()))
+                .any(|(one, _)| one == value)
+        });
+        let mut conditions = link.entry.condition.iter();
+        match is_replaced || conditions.any(|sql| !discovery::meets(link, history, sql)) {
+            true => Err(Lead::Nobody),
+            false => Ok(value),
+        }
+    }
+
+    /// Follows the references of an entry to any depth, and around any circle.
+    fn follow(&self, mut open: Vec<Reference>, moment: i64, basis: Basis) -> Lead {
+        let mut lead = Lead::Untold;
+        let mut seen = FxHashSet::default();
+        while let Some(reference) = open.pop() {
+            pgrx::check_for_interrupts!();
+            if !seen.contains(&reference) {
+                lead = lead.max(self.step(&reference, moment, basis, &mut open));
+                seen.insert(reference);
+            }
+        }
+        lead
+    }
+
+    /// Judges one reference, and adds those of a parent that is gone to `open`.
+    fn step(
+        &self,
+        reference: &Reference,
+        moment: i64,
+        basis: Basis,
+        open: &mut Vec<Reference>,
+    ) -> Lead {
+        let (index, value) = reference;
+        let link = &self.trails.discovery.links[*index];
+        let above = self.trails.rows_above(*index);
+        let rekeyed = above.filter(|rows| rows.has_new_key_since(moment));
+        if rekeyed.is_some_and(|rows| {
+            key_of(rows, link, value).is_some_and(|key| rows.was_another_rows(&key, moment))
+        }) {
+            return Lead::Unknown;
+        }
+        let Some(keys) = self.gone.get(reference) else {
+            return Lead::Living;
+        };
+        if self
+            .trails
+            .searched
+            .get(reference)
+            .is_some_and(|searched| *searched <= moment)
+        {
+            return Lead::Pending;
+        }
+        let mut lead = Lead::Untold;
+        let mut references = Vec::new();
+        for (rows, key) in above.into_iter().cycle().zip(keys) {
+            let histories = rows.histories(key);
+            let Some(history) = logged_rows::history_at(&histories, moment) else {
+                continue;
+            };
+            if rows.lives_on(history) {
+                return Lead::Living;
+            }
+            for (index, link) in self.trails.links_of(rows) {
+                let then = match basis {
+                    Basis::Last => Vec::new(),
+                    Basis::Contemporary => {
+                        history.values_at(&rows.column_indexes(&link.columns()), moment)
+                    }
+                };
+                match self.last_value(rows, history, link) {
+                    Ok(last) if then.is_empty() => references.push((index, last)),
+                    Ok(_) => references.extend(then.into_iter().map(|value| (index, value))),
+                    Err(other) => lead = lead.max(other),
+                }
+            }
+        }
+        match link.parent {
+            // The person may live on under the new key.
+            None if rekeyed.is_some() => Lead::Unknown,
+            None if is_id(&self.trails.people[*index], &value[0]) => Lead::Departed,
+            None => Lead::Nobody,
+            Some(_) if references.is_empty() && lead == Lead::Untold && !link.is_owned() => {
+                Lead::Unknown
+            }
+            Some(_) => {
+                open.extend(references);
+                lead
+            }
+        }
+    }
+}
+
+/// A declared column may also hold texts such as `system`, which are no person's id.
+fn is_id(people: &ColumnRef, text: &str) -> bool {
+    let column = catalog::columns::named(people.table, &people.name);
+    let kind = column.and_then(|column| Id::of(catalog::base_type(column.type_oid)));
+    kind.is_some_and(|kind| kind.accepts(text))
+}
