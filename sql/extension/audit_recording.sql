@@ -10,7 +10,8 @@ Entries are written with the rights of the table's owner. An UPDATE that changes
 of more than 1,000,000 bytes is recorded as its SHA-256 and its length. Virtual columns are left out.
 
 Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` keeps its
-setting. The end of an exclusion raises a warning.
+setting. The end of an exclusion raises a warning. So does a further exclusion if the table has entries, which keep their
+values. After `stop_audit_changes`, this call starts without the former exclusions.
 
 Arguments:
 - target: A table of the caller. Its owner needs INSERT on the log. Its partitions are recorded too.

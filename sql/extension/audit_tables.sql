@@ -13,7 +13,11 @@ confirmation, also in the plural. A named table without a primary key is recorde
 
 Repeat the call after each migration. It records new tables, and excludes new rollups and secrets. An existing recording
 keeps its log and every other choice, including the columns that you accepted by calling `audit_changes`. With nothing to
-do, the call blocks no writer and seals nothing.
+do, the call blocks no writer and seals nothing. After a call without `tables`, `status()` warns of the schema's new tables,
+and of those without a primary key, until they are recorded or in `skip`.
+
+A restarted recording keeps its exclusions. A new table takes those of a recorded table that had its name, or whose columns
+it all has. Older entries keep their values, so a further exclusion raises a warning if the table has entries.
 
 Arguments:
 - tables: The tables to record. NULL means all tables of the schema. Only naming a table here restarts a stopped
@@ -26,7 +30,8 @@ Arguments:
   and `on_hold` set to `wait`.
 
 Returns: One row for each table, ordered by name: the qualified `table_name`, whether it is `recorded`, its `log`, and its
-`excluded` columns. The `note` says why it was skipped, or what an undo or an erasure cannot do for it.
+`excluded` columns. The `note` says why it was skipped, or what an undo or an erasure cannot do for it. It also names
+another log to which a foreign key leads, and points out a table that is named like `verification` or a cache.
 
 Errors:
 - 22004: `skip` or `exclude` is NULL, or an array contains NULL.

@@ -23,6 +23,8 @@ pub enum Cause {
         sentence: String,
         remedy: String,
     },
+    /// A guess, which `status()` reports as a warning and not as an error.
+    Doubt(String),
     /// A cause without a remedy of its own, as a sentence.
     Other(String),
 }
@@ -64,7 +66,7 @@ impl fmt::Display for Cause {
             }
             Cause::Unpinned(trigger) => trigger.fmt(out),
             Cause::Flaw { sentence, remedy } => write!(out, "{sentence}: {remedy}"),
-            Cause::Other(sentence) => out.write_str(sentence),
+            Cause::Doubt(sentence) | Cause::Other(sentence) => out.write_str(sentence),
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Looks for columns that may be secrets, for the engines that copy whole rows. A create call accepts those that exist,
 //! and a later one is a reported problem until the call is repeated.
 
+use super::cause::Cause;
 use super::kind::Engine;
 use super::names::Names;
 use super::problem::{Check, Level};
@@ -11,12 +12,40 @@ use crate::pg::catalog::defaults;
 use crate::pg::catalog::types::PgType;
 use crate::pg::catalog::{self, lookup};
 use crate::state::module_tables;
-use crate::text::secret::{is_name_of_secret_table, looks_like_copy, looks_secret};
-use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
+use crate::text::secret::{
+    is_name_of_secret_table, looks_like_copy, looks_like_secret_text, looks_secret,
+};
+use pgrx::pg_sys::{BYTEAOID, LOCKMODE, Oid, ShareRowExclusiveLock};
+
+/// The lists of names that a search uses.
+#[derive(Clone, Copy, PartialEq)]
+pub enum NameLists {
+    /// Those of release 0.6.0. Older attachments have accepted no other name, so any other is only a warning in `status()`.
+    First,
+    All,
+}
+
+/// Returns those of a table's columns that are named like secrets.
+fn named_like_secrets(columns: &[columns::Column], lists: NameLists) -> Vec<String> {
+    let names = Vec::from_iter(columns.iter().map(|column| column.name.as_str()));
+    let is_text = |oid| PgType::of(oid).category == b'S' || catalog::base_type(oid) == BYTEAOID;
+    let secrets = columns.iter().filter(|column| {
+        looks_secret(&column.name)
+            || lists == NameLists::All
+                && is_text(column.type_oid)
+                && looks_like_secret_text(&column.name, &names)
+    });
+    secrets.map(|column| column.name.clone()).collect()
+}
 
 /// Returns the columns outside `excluded` that are named like secrets, or that copy a secret or an excluded column.
 pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
+    suspects_by(NameLists::All, table, excluded)
+}
+
+pub fn suspects_by(lists: NameLists, table: Oid, excluded: &[String]) -> Vec<String> {
     let mut columns = columns::all(table);
+    let named = named_like_secrets(&columns, lists);
     // A flag or a time is no secret, whatever its name.
     columns.retain(|column| !b"BD".contains(&PgType::of(column.type_oid).category));
     // A table such as api_keys says what its column `key` holds.
@@ -25,11 +54,11 @@ pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
     };
     let is_suspect = |column: &columns::Column| {
         let name = &column.name;
-        looks_secret(name)
+        named.contains(name)
             || is_secret_key(name)
             || defaults::inputs(table, column)
                 .iter()
-                .any(|source| excluded.contains(source) || looks_secret(source))
+                .any(|source| excluded.contains(source) || named.contains(source))
             || excluded.iter().any(|source| looks_like_copy(name, source))
     };
     let names = columns
@@ -41,11 +70,12 @@ pub fn suspects(table: Oid, excluded: &[String]) -> Vec<String> {
 
 /// Checks whether the table's name or its primary key suggests that its rows are secrets as a whole.
 pub fn table_looks_secret(table: &Table) -> bool {
+    let named = named_like_secrets(&columns::all(table.oid), NameLists::All);
     is_name_of_secret_table(&table.name.relation)
         || table
             .primary_key()
             .iter()
-            .any(|column| looks_secret(column))
+            .any(|column| named.contains(column))
 }
 
 /// Returns those of the suspects that an argument has to accept. The arguments on a module's table are the module's.
@@ -90,34 +120,34 @@ pub fn follow(names: &mut Names, accepted: &mut Vec<String>) {
     names.uses.dropped = dropped;
 }
 
-/// Describes each suspect that is not accepted. Before the upgrade has accepted the existing ones, none counts.
-pub fn unaccepted(
-    table: &Table,
-    mut suspects: Vec<String>,
-    accepted: &[String],
-    target: &str,
-) -> Vec<String> {
+/// Returns the suspects that are not accepted. Before the upgrade has accepted the existing ones, none counts.
+pub fn unaccepted(table: &Table, mut suspects: Vec<String>, accepted: &[String]) -> Vec<String> {
     suspects.retain(|name| !accepted.contains(name) && crate::state::has("erasure"));
-    let text = |name| {
-        format!(
-            "column \"{name}\" of {} looks like a secret, and reaches {target}: repeat the create call to exclude or accept it",
-            table.name
-        )
-    };
-    to_accept(table, suspects).into_iter().map(text).collect()
+    to_accept(table, suspects)
 }
 
-/// Notes the texts of [`unaccepted`] as problems that refuse nothing.
-pub fn report(check: &mut Check, texts: impl FnOnce(&Table) -> Vec<String>) {
+fn describe(table: &Table, column: &str, target: &str) -> String {
+    format!(
+        "column \"{column}\" of {} looks like a secret, and reaches {target}: repeat the create call to exclude or accept it",
+        table.name
+    )
+}
+
+/// Notes the columns that `unaccepted` finds as problems that refuse nothing.
+pub fn report(check: &mut Check, target: &str, unaccepted: impl Fn(NameLists) -> Vec<String>) {
     if check.wants_warnings {
-        for text in texts(check.table) {
-            check.note(text, Level::Warns);
+        for column in unaccepted(NameLists::All) {
+            let text = describe(check.table, &column, target);
+            match unaccepted(NameLists::First).contains(&column) {
+                true => check.note(text, Level::Warns),
+                false => check.add(Cause::Doubt(text), Level::Warns),
+            }
         }
     }
 }
 
-pub fn warn(texts: Vec<String>) {
-    for text in texts {
-        pgrx::warning!("{text}");
+pub fn warn(table: &Table, target: &str, columns: Vec<String>) {
+    for column in columns {
+        pgrx::warning!("{}", describe(table, &column, target));
     }
 }

@@ -23,6 +23,7 @@ use crate::pg::limited::{MB, Short};
 use crate::pg::rows::changed_rows::Side;
 use crate::pg::rows::jsonb_argument::JsonbArgument;
 use crate::pg::rows::jsonb_text::JsonbText;
+use audit::recording::leaks;
 use audit::recording::setup::{self, RecordingRequest};
 use audit::tables::selection::TablesRequest;
 use audit::undo::restore::{self, RestoreRequest};
@@ -53,6 +54,7 @@ pub fn daily_checks() -> Vec<&'static DailyCheck> {
     vec![
         &benchmark::publish::daily::CHECK,
         &pair::missing::CHECK,
+        &audit::exposure::secrets::CHECK,
         &NEW_RULES,
     ]
 }
@@ -105,8 +107,9 @@ fn audit_changes(
         mapping: mapping.map(|mapping| mapping.0),
         exclude: required(exclude, "exclude").0,
         erasable: erasable.0,
+        planned: None,
     };
-    setup::attach(target.oid, request);
+    setup::attach(target.oid, request, &leaks::rollup_test(&all()));
     setup::warn_of_choices(&target);
     person::unerasable::warn_of_table(target.oid);
 }

@@ -205,6 +205,12 @@ errors! {
     exclusion_ended(table: &str, column: &str) ERRCODE_WARNING,
         "column \"{column}\" of {table} is no longer excluded: its values now reach the audit log",
         "To keep it out, call community_core.audit_changes again with the column in exclude.";
+    late_exclusion(table: &str, columns: &str) ERRCODE_WARNING,
+        "older entries of {table} keep any recorded values of {columns}",
+        "If these are secrets, follow \"A secret is in the log\" in the runbook.";
+    excluded_column_gone(table: &str, column: &str) ERRCODE_WARNING,
+        "an earlier recording of {table} excluded column \"{column}\", which does not exist",
+        "If the column was renamed, repeat the call with its new name in exclude.";
     still_recording(log: &str, table: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "audit log {log} still records table {table}",
         "Call community_core.stop_audit_changes('{table}') first.";

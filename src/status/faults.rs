@@ -1,6 +1,7 @@
 //! The checks whose rows carry the causes of an engine's problems.
 
 use super::row::{self, Row, Severity, Subject};
+use crate::attachment::cause::Cause;
 use crate::attachment::store::Attachment;
 use crate::attachment::{cause, listing};
 use crate::engines;
@@ -19,7 +20,10 @@ pub fn attachments() -> Vec<Row> {
             problems.into(),
             one.detach_call.into(),
         ];
-        let row = row::query(include_str!("attachments.sql"), &arguments).pop()?;
+        let mut row = row::query(include_str!("attachments.sql"), &arguments).pop()?;
+        if one.causes.iter().all(|one| matches!(one, Cause::Doubt(_))) {
+            row.level = Severity::Warn;
+        }
         Some(Row {
             causes: one.causes,
             subject: one.part.as_ref().and_then(subject),

@@ -3,6 +3,7 @@
 use super::row::Row;
 use crate::attachment::lapse::Lapse;
 use crate::attachment::lost;
+use crate::engines::audit::recording::{OwnRecording, leaks};
 use crate::engines::{self, audit, benchmark, input, pair, protect};
 
 type Find = fn() -> Vec<Lapse>;
@@ -13,6 +14,18 @@ pub const CHECKS: [(&str, Find); 5] = [
     ("column_unprotected", protect::lapses::columns),
     ("column_without_rule", input::lapses::columns),
     ("benchmark_rest", benchmark::setup::checks::resting),
+];
+
+type FindAmong = fn(&[OwnRecording]) -> Vec<Lapse>;
+
+/// These run as the caller, and read a log as its owner.
+pub const OF_RECORDINGS: [(&str, FindAmong); 4] = [
+    ("audit_secret", audit::exposure::secrets::lapses),
+    ("audit_reader", audit::exposure::readers::lapses),
+    ("audit_exclusion", |all| leaks::lapses(all, &engines::all())),
+    ("audit_new_table", |all| {
+        audit::tables::new_tables::lapses(all, &engines::all())
+    }),
 ];
 
 pub fn rows(check: &str, lapses: Vec<Lapse>) -> Vec<Row> {

@@ -77,6 +77,10 @@ fn status() -> TableIterator<
         rows.extend(guarded("audit_erasable", || {
             lapses::rows("audit_erasable", crate::engines::person::unerasable::all())
         }));
+        let recordings = crate::engines::audit::recording::of_caller();
+        for (name, check) in lapses::OF_RECORDINGS {
+            rows.extend(guarded(name, || lapses::rows(name, check(&recordings))));
+        }
         rows.extend(guarded("erasure_index", personal_data::indexes));
         rows.extend(guarded("rule_lost", lapses::lost_rules));
         rows.extend(guarded("match_missing", lapses::missing_matches));

@@ -1,4 +1,6 @@
 //! Recognizes the names of columns that usually hold a password, a token or a key.
+//!
+//! These lists decide what logs and exports leave out, so they are frozen. A new guess may only ask the owner.
 
 const SECRETS: [&str; 16] = [
     "password",
@@ -53,15 +55,46 @@ const FACTS: [&str; 14] = [
 pub fn looks_secret(column: &str) -> bool {
     let words = words(column);
     let words = Vec::from_iter(words.iter().map(String::as_str));
-    let is_fact = matches!(words[..], ["is" | "has", ..])
-        || words.last().is_some_and(|last| FACTS.contains(last));
     let is_secret_pair = |pair: &[&str]| match pair[1] {
         "key" | "keys" => KEYS.contains(&pair[0]),
         "code" | "codes" => CODES.contains(&pair[0]),
         _ => false,
     };
-    !is_fact
+    !is_fact(&words)
         && (words.iter().any(|word| SECRETS.contains(word)) || words.windows(2).any(is_secret_pair))
+}
+
+fn is_fact(words: &[&str]) -> bool {
+    matches!(words, ["is" | "has", ..]) || words.last().is_some_and(|last| FACTS.contains(last))
+}
+
+/// PostgreSQL folds an unquoted `resetToken` to one word.
+const ENDINGS: [&str; 5] = ["token", "tokenhash", "secret", "secretkey", "privatekey"];
+
+/// Checks for the further names that suggest a secret only in a text or bytea column. `others` are the table's columns.
+pub fn looks_like_secret_text(column: &str, others: &[&str]) -> bool {
+    let own = words(column);
+    let own = Vec::from_iter(own.iter().map(String::as_str));
+    let is_secret =
+        |word: &&str| word.contains("password") || ENDINGS.iter().any(|end| word.ends_with(end));
+    match &own[..] {
+        [stem @ .., "hash"]
+            if others
+                .iter()
+                .any(|other| words(other) == [stem, &["salt"]].concat()) =>
+        {
+            true
+        }
+        _ if ["passhash", "passcrypt", "rememberdigest"].contains(&own.concat().as_str()) => true,
+        _ => !is_fact(&own) && own.iter().any(is_secret),
+    }
+}
+
+/// Checks whether a table is named like one that often keeps live tokens in columns with plain names.
+pub fn may_hold_tokens(table: &str) -> bool {
+    let words = words(table);
+    let mut nouns = words.iter().map(|word| word.trim_end_matches('s'));
+    nouns.any(|noun| noun.contains("verification") || noun.ends_with("cache"))
 }
 
 /// Endings of the names of tables whose rows sign a person in.

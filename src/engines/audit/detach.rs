@@ -18,7 +18,7 @@ pub fn stop_recording(table: Oid) {
     let Some(found) = store::read::<Recording>(table) else {
         error::raise(error::audit::not_recorded(&table_name(table)))
     };
-    setup::note_stop(&catalog::open(table), &found);
+    setup::note_stop(&catalog::open(table), &found, Some(found.privacy()));
     gap::quietly(|| store::remove(table, &found));
 }
 

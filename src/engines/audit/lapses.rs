@@ -1,11 +1,11 @@
 //! Finds recordings that have lost all their triggers, and auditors whose role is gone.
 
 use super::access;
-use super::log::note::{self, Event, Note, Privacy};
+use super::log::note::{self, Event, Note};
 use super::log::setup::{auditor, create};
 use super::log::{Log, OpenLog, table_name};
 use super::reading::names;
-use super::spec::Recording;
+use super::spec::{Privacy, Recording};
 use crate::attachment::lapse::Lapse;
 use crate::attachment::store;
 use crate::ordering::OrderBy;
@@ -57,10 +57,11 @@ pub fn was_ended(log: &str) -> bool {
     table.is_some_and(|table| create::dropped_definition(&catalog::open(table)).is_some())
 }
 
-fn arguments(Privacy { exclude, erasable }: &Privacy) -> String {
-    let names = Vec::from_iter(exclude.iter().map(|name| quote_literal(name))).join(", ");
+fn arguments(privacy: &Privacy) -> String {
+    let names = Vec::from_iter(privacy.exclude.iter().map(|name| quote_literal(name))).join(", ");
     let exclude = (!names.is_empty()).then(|| format!(", exclude => ARRAY[{names}]"));
-    exclude.unwrap_or_default() + if *erasable { ", erasable => true" } else { "" }
+    let erasable = privacy.erasable.then_some(", erasable => true");
+    exclude.unwrap_or_default() + erasable.unwrap_or_default()
 }
 
 /// Finds the roles that have an auditor's grant, but own no table, create no logs, and are none of the auditors $1.

@@ -17,7 +17,7 @@
 //!
 //! `recording` writes an entry when a recorded table changes. `log` seals, verifies, exports and erases entries. `history`
 //! reads the past of a row from them, and `undo` takes a transaction back. `log_copies` serves the engines that remove data.
-//! These three share the reader in `reading`. `tables` sets up the recordings of a whole schema.
+//! These three share the reader in `reading`. `tables` sets up the recordings of a whole schema, and `exposure` finds the secrets and tenants that a log shows.
 //!
 //! # How one write goes through
 //!
@@ -39,6 +39,7 @@
 mod access;
 mod compat;
 mod detach;
+pub mod exposure;
 mod history;
 pub mod lapses;
 pub mod log;

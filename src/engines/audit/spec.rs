@@ -55,9 +55,57 @@ pub struct Recording {
     /// The option `record` is `changes`: the images of an UPDATE that keeps the key hold the key and the changed columns.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changes_only: bool,
+    /// Excluded columns whose values reached the log through a copy. `status()` names them until `audit_changes` is repeated.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub leaked: Vec<String>,
+    /// `audit_tables` started it for a whole schema, so `status()` names the schema's unrecorded tables.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub covers_schema: bool,
+}
+
+/// The fields of a [`Recording`] that outlast it in a note.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Privacy {
+    pub exclude: Vec<String>,
+    pub erasable: bool,
+    pub absent: Vec<String>,
+    pub leaked: Vec<String>,
+    pub covers_schema: bool,
+}
+
+impl Privacy {
+    pub fn add(&mut self, other: &Privacy) {
+        add_missing(&mut self.exclude, &other.exclude);
+        add_missing(&mut self.absent, &other.absent);
+        add_missing(&mut self.leaked, &other.leaked);
+        self.covers_schema |= other.covers_schema;
+    }
+
+    pub fn excludes(&self, column: &String) -> bool {
+        self.exclude.contains(column) || self.absent.contains(column)
+    }
+}
+
+pub fn add_missing(list: &mut Vec<String>, names: &[String]) {
+    for name in names {
+        if !list.contains(name) {
+            list.push(name.clone());
+        }
+    }
 }
 
 impl Recording {
+    pub fn privacy(&self) -> Privacy {
+        Privacy {
+            exclude: self.exclude.clone(),
+            erasable: self.erasable,
+            absent: self.absent.clone(),
+            leaked: self.leaked.clone(),
+            covers_schema: self.covers_schema,
+        }
+    }
+
     /// Returns the first log column that one of the sources fills.
     pub fn column_of(&self, sources: &[Source]) -> Option<&String> {
         column_of(&self.mapping, sources)

@@ -38,7 +38,10 @@ pub fn declare(table: Oid, mut entry: Entry) {
             former::forget(table, (!link.frees_table).then_some(&entry.key()));
         }
     }
-    let (target, suspects) = (Table::existing(table), entry.suspects(table));
+    let (target, suspects) = (
+        Table::existing(table),
+        entry.suspects(table, secrets::NameLists::All),
+    );
     if !suspects.is_empty() {
         errors::secrets_exported(&target.name.to_string(), &suspects.join(", "))
             .report(PgLogLevel::WARNING);

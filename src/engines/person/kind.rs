@@ -9,7 +9,7 @@ use crate::attachment::kind::{Engine, Hooks, Kind};
 use crate::attachment::lapse::{nullable, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level, are_comparable};
-use crate::attachment::secrets;
+use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::trigger::Definition;
 use crate::error::person as errors;
@@ -52,12 +52,10 @@ impl Kind for Entry {
     }
 
     fn problems(&self, check: &mut Check) -> Option<()> {
-        secrets::report(check, |table| self.unaccepted(table));
+        let table = check.table;
+        secrets::report(check, "the export", |lists| self.unaccepted(table, lists));
         let key = check.table.column(&self.key()).filter(|_| self.exported)?;
-        let (table, title) = (
-            check.table,
-            format!("column \"{}\" of {}", key.name, key.table),
-        );
+        let title = format!("column \"{}\" of {}", key.name, key.table);
         let (id, is_stored) = (Id::of(key.base_type), || {
             map::declared(table.oid, &key.name).is_some()
         });
@@ -113,13 +111,8 @@ impl Kind for Entry {
 }
 
 impl Entry {
-    fn unaccepted(&self, table: &Table) -> Vec<String> {
-        secrets::unaccepted(
-            table,
-            self.suspects(table.oid),
-            &self.accepted,
-            "the export",
-        )
+    fn unaccepted(&self, table: &Table, lists: NameLists) -> Vec<String> {
+        secrets::unaccepted(table, self.suspects(table.oid, lists), &self.accepted)
     }
 }
 
@@ -163,11 +156,11 @@ impl Hooks for Entry {
     }
 
     fn after_ddl(&self, table: &Table) {
-        secrets::warn(self.unaccepted(table));
+        secrets::warn(table, "the export", self.unaccepted(table, NameLists::All));
     }
 
     fn accept_secrets(&mut self, table: &Table) {
-        self.accepted = secrets::to_accept(table, self.suspects(table.oid));
+        self.accepted = secrets::to_accept(table, self.suspects(table.oid, NameLists::First));
     }
 
     fn read_name(&mut self, trigger: &str) {

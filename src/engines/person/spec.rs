@@ -120,11 +120,11 @@ impl Entry {
     }
 
     /// Returns the exported columns that may be secrets.
-    pub fn suspects(&self, table: Oid) -> Vec<String> {
+    pub fn suspects(&self, table: Oid, lists: secrets::NameLists) -> Vec<String> {
         if !self.exported || self.holds == Holds::Owned {
             return Vec::new();
         }
-        let mut names = secrets::suspects(table, &self.columns_with(Role::Excluded));
+        let mut names = secrets::suspects_by(lists, table, &self.columns_with(Role::Excluded));
         names.retain(|name| *name != self.key());
         names
     }

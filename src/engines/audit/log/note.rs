@@ -2,7 +2,7 @@
 
 use super::Log;
 use crate::attachment::options;
-use crate::engines::audit::spec::{AuditLog, Mapping};
+use crate::engines::audit::spec::{AuditLog, Mapping, Privacy};
 use crate::pg::catalog;
 use crate::pg::catalog::constraints;
 use crate::pg::statement::each_row;
@@ -81,6 +81,9 @@ pub enum Event {
         mapping: Option<Mapping>,
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         changes_only: bool,
+        /// Lets `audit_tables` restart the recording as it was. Release 0.6.0 sealed none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        privacy: Option<Privacy>,
     },
     /// The option `record` was changed.
     RecordSwitched {
@@ -134,11 +137,16 @@ pub enum Cause {
     KeyChanged,
 }
 
-/// The arguments of `audit_changes` that keep values out of the log.
-#[derive(Default, Serialize, Deserialize)]
-pub struct Privacy {
-    pub exclude: Vec<String>,
-    pub erasable: bool,
+impl Event {
+    /// Returns the table and the choices of a recording that ended or lost a trigger.
+    pub fn privacy(&self) -> Option<(&Identity, &Privacy)> {
+        match self {
+            Event::RecordingStopped { table, privacy, .. } | Event::Gap { table, privacy, .. } => {
+                Some((table, privacy.as_ref()?))
+            }
+            _ => None,
+        }
+    }
 }
 
 /// The recorded columns of a table before and after a migration. A number pairs a column's two names within this note only,

@@ -6,6 +6,7 @@ use super::sealing::{lane, seal};
 use super::setup::auditor;
 use super::{LANES, Log};
 use crate::attachment::options::{self, Known};
+use crate::engines::audit::exposure::accepted;
 use crate::error;
 use crate::pg::catalog;
 use crate::pg::context::with_settings;
@@ -26,7 +27,7 @@ pub const ON_HOLD: Known = Known {
     changed: |_, _| (),
 };
 
-pub const OPTIONS: [Known; 5] = [
+pub const OPTIONS: [Known; 6] = [
     Known {
         name: LANES,
         accepts: "a whole number from 1 to 64",
@@ -72,6 +73,7 @@ pub const OPTIONS: [Known; 5] = [
         parse: |text| auditor::role(text).map(|_| text.to_owned()),
         changed: auditor::replace,
     },
+    accepted::OPTION,
 ];
 
 fn is_log(table: Oid) -> bool {

@@ -4,6 +4,7 @@
 //! [`layout`] fills the holes of these statements, and [`entry`] reads their rows. [`notes`] reads a log's notes once. They
 //! give each table of a [`scope`] its [`timeline`], with its former [`names`] and [`columns`]. [`key`] spells keys and actors.
 
+pub mod column_name;
 pub mod columns;
 pub mod entry;
 pub mod image;

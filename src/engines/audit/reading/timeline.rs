@@ -163,6 +163,7 @@ impl Timeline {
                     table,
                     mapping,
                     changes_only,
+                    ..
                 } if is_own(table) => {
                     let mut sources = mapping.iter().flat_map(Mapping::values);
                     if *changes_only || sources.any(|source| *source == Source::NewChanged) {

@@ -106,7 +106,7 @@ impl Description {
         self.columns.iter().find(|column| column.number == number)
     }
 
-    fn names(&self) -> Vec<(i16, String)> {
+    pub fn names(&self) -> Vec<(i16, String)> {
         let named = |column: &Column| (column.number, column.name.clone());
         self.columns.iter().map(named).collect()
     }

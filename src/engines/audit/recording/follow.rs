@@ -2,7 +2,7 @@
 //! could not be recorded.
 
 use super::description::Description;
-use super::{bounds, gap, mapping, setup};
+use super::{bounds, gap, leaks, mapping, setup};
 use crate::attachment::kind::Step;
 use crate::attachment::partitions::is_empty;
 use crate::attachment::store;
@@ -132,6 +132,8 @@ pub fn after(table: Oid) {
     let now = Description::of(table, &found);
     follow_recording(&relation, &found, &before, &now.key);
     now.note(table, &found, &before.description, &before.rewritten);
+    let recorded = before.description.names();
+    leaks::follow(&Table::existing(table), &before.identity, &recorded);
 }
 
 pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {

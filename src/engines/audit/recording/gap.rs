@@ -2,7 +2,7 @@
 
 use crate::attachment::table::Table;
 use crate::engines::audit::log::Log;
-use crate::engines::audit::log::note::{self, Cause, Event, Identity, Privacy};
+use crate::engines::audit::log::note::{self, Cause, Event, Identity};
 use crate::engines::audit::log::sealing::{seal, unsealed};
 use crate::engines::audit::reading::names::{self, Alias};
 use crate::engines::audit::source::Source;
@@ -42,10 +42,8 @@ pub fn seal(table: &Table, recording: &Recording, cause: Cause, detail: &str) {
         cause,
         detail: detail.to_owned(),
         columns: None,
-        privacy: matches!(cause, Cause::TriggersOff).then(|| Privacy {
-            exclude: recording.exclude.clone(),
-            erasable: recording.erasable,
-        }),
+        privacy: matches!(cause, Cause::TriggersOff | Cause::TableDropped)
+            .then(|| recording.privacy()),
     };
     try_to_seal(table, recording, event, detail);
 }

@@ -5,7 +5,7 @@ use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Step, Unseen};
 use crate::attachment::lapse::{document, nullable, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, are_comparable};
-use crate::attachment::secrets;
+use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::engines::audit::log::note::Cause;
@@ -45,6 +45,12 @@ impl Kind for Recording {
             }
         }
         secrets::follow(names, &mut self.accepted);
+        // The values of a dropped column stay in the log, so its name stays too.
+        for name in &mut self.leaked {
+            let mut heirs = vec![name.clone()];
+            secrets::follow(names, &mut heirs);
+            *name = heirs.pop().unwrap_or(name.clone());
+        }
         // An excluded name waits in `absent` while no column has it.
         let all = [&self.exclude[..], &self.absent].concat();
         let returned = self.absent.iter().filter(|name| names.has_known(name));
@@ -92,7 +98,10 @@ impl Kind for Recording {
             }
         }
         check.writes(&log, Write::Insert);
-        secrets::report(check, |table| super::secrets::unaccepted(table, self));
+        // The check `audit_secret` reports the other names.
+        secrets::report(check, "the audit log", |_| {
+            super::secrets::unaccepted(table, self, NameLists::First)
+        });
         Some(())
     }
 
@@ -141,11 +150,13 @@ impl Hooks for Recording {
 
     fn after_ddl(&self, table: &Table) {
         follow::after(table.oid);
-        secrets::warn(super::secrets::unaccepted(table, self));
+        let columns = super::secrets::unaccepted(table, self, NameLists::All);
+        secrets::warn(table, "the audit log", columns);
     }
 
     fn accept_secrets(&mut self, table: &Table) {
-        self.accepted = secrets::to_accept(table, super::secrets::suspects(table.oid, self));
+        let suspects = super::secrets::suspects(table.oid, self, NameLists::First);
+        self.accepted = secrets::to_accept(table, suspects);
     }
 
     fn before_switch(&self, table: &Table, triggers: &[&str], is_on: bool) {

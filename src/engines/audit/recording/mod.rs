@@ -6,11 +6,13 @@ pub mod bounds;
 pub mod capture;
 pub mod description;
 pub mod entry_sql;
+pub mod exclusions;
 pub mod follow;
 pub mod gap;
 pub mod geometry;
 pub mod images;
 mod kind;
+pub mod leaks;
 pub mod mapping;
 pub mod operation;
 pub mod options;
@@ -30,6 +32,23 @@ use crate::error;
 use crate::pg::catalog;
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
+
+pub struct OwnRecording {
+    pub table: Table,
+    pub spec: Recording,
+    pub log: Oid,
+}
+
+/// Returns the recordings of the caller's tables, unless they have lost their log.
+pub fn of_caller() -> Vec<OwnRecording> {
+    let all = store::all::<Recording>().into_iter().filter_map(|one| {
+        let spec = one.typed::<Recording>()?.clone();
+        let table = one.table;
+        let log = table.beside(&spec.schema, &spec.log).find()?;
+        Some(OwnRecording { table, spec, log })
+    });
+    all.filter(|one| one.table.is_callers()).collect()
+}
 
 /// Returns the table that has the name of the recording's log.
 pub fn log_of(table: &PgRelation, recording: &Recording) -> Option<Oid> {

@@ -1,15 +1,18 @@
 //! Finds the recorded columns that may be secrets.
 
+use crate::attachment::secrets::NameLists;
 use crate::attachment::table::Table;
 use crate::attachment::{secrets, store};
+use crate::engines::audit::exposure::accepted;
 use crate::engines::audit::spec::Recording;
 use crate::error;
 use crate::pg::catalog::{Column, columns};
 use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 
-pub fn suspects(table: Oid, recording: &Recording) -> Vec<String> {
-    let mut names = secrets::suspects(table, &[&recording.exclude[..], &recording.absent].concat());
+pub fn suspects(table: Oid, recording: &Recording, lists: NameLists) -> Vec<String> {
+    let excluded = [&recording.exclude[..], &recording.absent].concat();
+    let mut names = secrets::suspects_by(lists, table, &excluded);
     names.retain(|name| {
         recording.records(name)
             && columns::named(table, name).is_some_and(|column| !column.is_virtual())
@@ -17,18 +20,22 @@ pub fn suspects(table: Oid, recording: &Recording) -> Vec<String> {
     names
 }
 
-pub fn unaccepted(table: &Table, recording: &Recording) -> Vec<String> {
-    secrets::unaccepted(
-        table,
-        suspects(table.oid, recording),
-        &recording.accepted,
-        "the audit log",
-    )
+pub fn unaccepted(table: &Table, recording: &Recording, lists: NameLists) -> Vec<String> {
+    let mut names = suspects(table.oid, recording, lists);
+    names.retain(|name| !is_accepted(table, recording, name));
+    secrets::unaccepted(table, names, &[])
+}
+
+/// Checks whether a create call or the log's option has accepted a column.
+pub fn is_accepted(table: &Table, recording: &Recording, column: &String) -> bool {
+    let log = table.beside(&recording.schema, &recording.log).find();
+    recording.accepted.contains(column)
+        || log.is_some_and(|log| accepted::columns(log, table).contains(column))
 }
 
 /// Returns the columns that a create call accepts: the suspects, and those that the owner has taken out of `exclude`.
 pub fn to_accept(table: &Table, recording: &Recording, before: Option<&Recording>) -> Vec<String> {
-    let suspects = suspects(table.oid, recording);
+    let suspects = suspects(table.oid, recording, NameLists::All);
     let was_chosen = |name: &String| {
         before.is_some_and(|before| before.exclude.contains(name) || before.accepted.contains(name))
     };
@@ -44,7 +51,7 @@ pub fn to_accept(table: &Table, recording: &Recording, before: Option<&Recording
 /// Warns of each recorded column that is a suspect, or that has a name for which `is_doubtful` is true.
 pub fn warn(table: &Table, is_doubtful: fn(&str) -> bool) {
     let recording = store::read::<Recording>(table.oid).unwrap_or_default();
-    let suspects = suspects(table.oid, &recording);
+    let suspects = suspects(table.oid, &recording, NameLists::All);
     for Column { name, .. } in recording.image_columns(table.oid) {
         if suspects.contains(&name) || is_doubtful(&name) && recording.records(&name) {
             error::audit::recorded_secret(&table.name.to_string(), &name)

@@ -2,7 +2,7 @@
 
 use super::entry_sql::{Entries, Variant, arguments};
 use super::operation::Operation;
-use super::{description, gap, mapping};
+use super::{description, gap, leaks, mapping};
 use crate::attachment::table::Table;
 use crate::attachment::{module_script, side_tables, store};
 use crate::engines::audit::log::Log;
@@ -10,7 +10,7 @@ use crate::engines::audit::log::note::{Cause, Event, Identity};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::setup::create;
 use crate::engines::audit::source::Source;
-use crate::engines::audit::spec::Recording;
+use crate::engines::audit::spec::{Privacy, Recording};
 use crate::error;
 use crate::pg::catalog::invalidation;
 use crate::pg::catalog::quote_qualified;
@@ -38,14 +38,17 @@ pub struct RecordingRequest {
     pub mapping: Option<Value>,
     pub exclude: Vec<String>,
     pub erasable: Option<bool>,
+    /// The choices that `audit_tables` has made or remembered.
+    pub planned: Option<Privacy>,
 }
 
-pub fn attach(table: Oid, request: RecordingRequest) {
+pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTest) {
     let RecordingRequest {
         log,
         mapping,
         mut exclude,
         erasable,
+        planned,
     } = request;
     catalog::require_owner(&catalog::open(table));
     table_lock::lock_all(&[(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE)]);
@@ -55,6 +58,14 @@ pub fn attach(table: Oid, request: RecordingRequest) {
         .as_ref()
         .and_then(|before| super::log_of(&relation, before));
     let mut mapping = mapping::parse(mapping);
+    let mut carried = before.as_ref().map(Recording::privacy).unwrap_or_default();
+    // A call of `audit_changes` that states the exclusions ends the warning of a leak.
+    if log.is_some() || !exclude.is_empty() || carried.exclude.is_empty() {
+        carried.leaked.clear();
+    }
+    let carried = planned.unwrap_or(carried);
+    let mut absent = [carried.absent, carried.exclude].concat();
+    absent.retain(|name| !catalog::has_column(&relation, name));
     if let Some(before) = &before {
         let exists = |name: &&String| catalog::has_column(&relation, name);
         let excluded = before
@@ -88,7 +99,9 @@ pub fn attach(table: Oid, request: RecordingRequest) {
         log: log.relation.clone(),
         mapping: mapping.unwrap_or_else(|| mapping::usual(&relation, &log, &exclude)),
         exclude,
-        absent: Vec::new(),
+        absent,
+        leaked: carried.leaked,
+        covers_schema: carried.covers_schema,
         accepted: Vec::new(),
         erasable: erasable.unwrap_or(before.as_ref().is_some_and(|before| before.erasable)),
         is_permanent: erasable.map_or(
@@ -102,10 +115,6 @@ pub fn attach(table: Oid, request: RecordingRequest) {
         .filter(|_| log_before == Some(log.table))
         .map(|before| before.mapping.clone());
     if let Some(before) = before.clone() {
-        let excluded = before.absent.into_iter().chain(before.exclude);
-        recording.absent = excluded
-            .filter(|name| !catalog::has_column(&relation, name))
-            .collect();
         for (column, source) in before.mapping {
             if matches!(source, Source::Default(_))
                 && log_before == Some(log.table)
@@ -123,7 +132,9 @@ pub fn attach(table: Oid, request: RecordingRequest) {
         super::secrets::to_accept(&Table::existing(table), &recording, before.as_ref());
     let is_continued = log_before == Some(log.table);
     if !is_continued {
-        before.inspect(|before| note_stop(&relation, before));
+        if let Some(before) = &before {
+            note_stop(&relation, before, Some(before.privacy()));
+        }
         note_start(&relation, &log);
     } else if !super::is_on(table) {
         let detail = "the triggers of the recording were restored";
@@ -144,6 +155,7 @@ pub fn attach(table: Oid, request: RecordingRequest) {
         true => description::noting(table, write),
         false => gap::quietly(write),
     }
+    leaks::warn_of_late_exclusions(&Table::existing(table), before, is_rollup);
 }
 
 /// Warns of what `audit_changes` has accepted, and `audit_tables` would have left out.
@@ -176,7 +188,7 @@ fn note_start(table: &PgRelation, log: &Log) {
 }
 
 /// Seals into its log that a recording ends.
-pub fn note_stop(table: &PgRelation, recording: &Recording) {
+pub fn note_stop(table: &PgRelation, recording: &Recording, privacy: Option<Privacy>) {
     if let Some(Ok(log)) = super::log_of(table, recording).map(Log::look_up)
         && gap::may_note(&log, catalog::owner(table), &Identity::of(table), recording)
     {
@@ -184,6 +196,7 @@ pub fn note_stop(table: &PgRelation, recording: &Recording) {
             table: Identity::of(table),
             mapping: Some(recording.mapping.clone()),
             changes_only: recording.changes_only,
+            privacy,
         };
         seal::note(&log, event);
     }

@@ -4,6 +4,7 @@
 //! all at once, so that no writer deadlocks with the call. It then plans again, because another call may have come first,
 //! and carries the steps out as `audit_changes` and `stop_audit_changes` do.
 
+pub mod new_tables;
 mod plan;
 pub mod selection;
 mod shared_log;
@@ -11,16 +12,19 @@ mod skip;
 pub mod stopped;
 
 use super::detach;
-use super::log::Log;
+use super::log::{Log, find};
 use super::recording::setup::{self, RecordingRequest};
 use super::recording::{self, mapping};
-use super::spec::Recording;
+use super::spec::{Privacy, Recording};
 use crate::attachment::kind::Engine;
-use crate::attachment::store;
 use crate::attachment::table::Table;
-use crate::pg::catalog::{self, lookup};
+use crate::attachment::{remembered, store};
+use crate::error;
+use crate::ordering::set_of;
+use crate::pg::catalog::{self, constraints, lookup};
 use crate::pg::transaction::table_lock;
-use crate::text::secret::words;
+use crate::text::secret::{may_hold_tokens, words};
+use pgrx::PgLogLevel;
 use pgrx::pg_sys::Oid;
 use plan::{Planner, TableStep};
 use selection::{Selection, TablesRequest};
@@ -62,11 +66,7 @@ pub fn record(request: &TablesRequest, engines: &[&'static Engine]) -> Vec<Table
         steps = planner.steps();
     }
     for (table, step) in &steps {
-        carry_out(
-            table,
-            step,
-            step.needs_log(table).then(|| planner.log()).flatten(),
-        );
+        carry_out(table, step, &planner);
     }
     steps
         .iter()
@@ -74,24 +74,30 @@ pub fn record(request: &TablesRequest, engines: &[&'static Engine]) -> Vec<Table
         .collect()
 }
 
-/// `log` is `None` for a table that keeps its log.
-fn carry_out(table: &Table, step: &TableStep, log: Option<Oid>) {
-    let attach = |exclude: &[String], erasable| {
+fn carry_out(table: &Table, step: &TableStep, planner: &Planner) {
+    let log = step.needs_log(table).then(|| planner.log()).flatten();
+    let attach = |choices: &Privacy, erasable| {
+        let mut exclude = choices.exclude.clone();
+        for gone in exclude.extract_if(.., |name| table.column(name).is_none()) {
+            error::audit::excluded_column_gone(&table.name.to_string(), &gone)
+                .report(PgLogLevel::WARNING);
+        }
         let request = RecordingRequest {
             log,
             mapping: None,
-            exclude: exclude.to_vec(),
+            exclude,
+            planned: Some(choices.clone()),
             erasable,
         };
-        setup::attach(table.oid, request);
+        setup::attach(table.oid, request, &*planner.is_rollup);
     };
     match (step, log) {
-        (TableStep::Start(exclude), _) => {
+        (TableStep::Start(choices), _) => {
             recording::options::preset_changes_only(table.oid);
-            attach(exclude, table.primary_key().first().map(|_| true));
+            attach(choices, table.primary_key().first().map(|_| true));
             recording::secrets::warn(table, |_| false);
         }
-        (TableStep::Renew(exclude), _) => attach(exclude, None),
+        (TableStep::Renew(choices), _) => attach(choices, None),
         (TableStep::Stop, _) => detach::stop_recording(table.oid),
         (TableStep::NoteStop, Some(log)) => {
             let relation = catalog::open(table.oid);
@@ -102,7 +108,10 @@ fn carry_out(table: &Table, step: &TableStep, log: Option<Oid>) {
                 mapping: mapping::usual(&relation, &log, &[]),
                 ..Recording::default()
             };
-            setup::note_stop(&relation, &unstarted);
+            // The table may have lost a recording, whose exclusions the note keeps from now on.
+            let lost = remembered::definitions::<Recording>(&table.name);
+            setup::note_stop(&relation, &unstarted, lost.first().map(Recording::privacy));
+            remembered::forget(table, &unstarted);
         }
         (TableStep::NoteStop | TableStep::Leave(_), _) => (),
     }
@@ -141,7 +150,7 @@ fn report(
     report
 }
 
-/// Describes what an erasure or an undo cannot do for a recorded table.
+/// Describes what an erasure or an undo cannot do for a recorded table, and what its entries may reveal.
 fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String> {
     let mut limits = Vec::new();
     if table.primary_key().is_empty() {
@@ -158,13 +167,24 @@ fn limits(table: &Table, recording: &Recording, planner: &Planner) -> Vec<String
     }));
     let mut lost = recording.exclude.clone();
     lost.retain(|name| {
-        !planner.is_rollup(table, name)
+        !(planner.is_rollup)(table, name)
             && table
                 .column(name)
                 .is_some_and(|column| !column.is_generated)
     });
     if !lost.is_empty() {
         limits.push(format!("an undo cannot restore {}", lost.join(", ")));
+    }
+    let linked = constraints::linked_tables(table.oid).into_iter();
+    let mut logs = set_of(linked.filter_map(find::of_recorded));
+    logs.remove(&table.beside(&recording.schema, &recording.log).to_string());
+    for log in logs {
+        limits.push(format!(
+            "a foreign key joins it to a table recorded in {log}, and an undo covers one log"
+        ));
+    }
+    if may_hold_tokens(&table.name.relation) {
+        limits.push("may hold live tokens, so consider skipping it".to_owned());
     }
     limits
 }

@@ -3,26 +3,27 @@
 use super::selection::{NamedIn, Selected, Selection};
 use super::shared_log;
 use super::skip::SkipReason;
-use crate::attachment::kind::{Derived, Engine};
+use crate::attachment::kind::Engine;
 use crate::attachment::table::Table;
-use crate::attachment::{secrets, store, trigger};
+use crate::attachment::{secrets, store};
 use crate::engines::audit::lapses;
-use crate::engines::audit::log::note::{Event, Note};
-use crate::engines::audit::reading::names;
-use crate::engines::audit::recording;
-use crate::engines::audit::spec::Recording;
+use crate::engines::audit::log::note::Event;
+use crate::engines::audit::recording::exclusions::Precedents;
+use crate::engines::audit::recording::{self, leaks};
+use crate::engines::audit::spec::{Privacy, Recording, add_missing};
 use crate::error::{self, audit as errors};
 use crate::pg::catalog::{self, lookup};
+use crate::text::secret::looks_like_copy;
 use pgrx::pg_sys::{self, LOCKMODE, Oid};
 use std::cell::OnceCell;
 
 pub enum TableStep {
     /// The table stays as it is. Without a reason, it is recorded already.
     Leave(Option<SkipReason>),
-    /// Starts a recording that excludes these columns.
-    Start(Vec<String>),
-    /// Writes the triggers of a recording again, which then excludes these columns.
-    Renew(Vec<String>),
+    /// Starts a recording with these choices. A remembered exclusion can lack its column.
+    Start(Privacy),
+    /// Writes the triggers of a recording again, with these choices.
+    Renew(Privacy),
     Stop,
     /// Seals the note of a stop for a table without a recording, so that later calls skip it too.
     NoteStop,
@@ -52,10 +53,9 @@ impl TableStep {
 pub struct Planner<'a> {
     selection: &'a Selection,
     engines: &'a [&'static Engine],
-    derived: Vec<Derived>,
+    pub is_rollup: Box<leaks::RollupTest<'a>>,
     log: OnceCell<Option<Oid>>,
-    /// The notes of each of the caller's logs.
-    notes: OnceCell<Vec<Vec<Note>>>,
+    precedents: OnceCell<Precedents>,
 }
 
 impl<'a> Planner<'a> {
@@ -64,16 +64,12 @@ impl<'a> Planner<'a> {
         engines: &'a [&'static Engine],
         log: Option<Oid>,
     ) -> Planner<'a> {
-        let attachments = store::on(engines, &trigger::tables());
         Planner {
             selection,
             engines,
-            derived: attachments
-                .iter()
-                .flat_map(|one| one.spec.derives(&one.table))
-                .collect(),
+            is_rollup: Box::new(leaks::rollup_test(engines)),
             log: log.map_or_else(OnceCell::new, |log| Some(log).into()),
-            notes: OnceCell::new(),
+            precedents: OnceCell::new(),
         }
     }
 
@@ -84,9 +80,9 @@ impl<'a> Planner<'a> {
             .get_or_init(|| shared_log::existing(&self.selection.schema))
     }
 
-    pub fn is_rollup(&self, table: &Table, column: &str) -> bool {
-        self.derived
-            .contains(&Derived::Column(table.oid, column.to_owned()))
+    fn precedents(&self) -> &Precedents {
+        self.precedents
+            .get_or_init(|| Precedents::of(lapses::notes_of_own_logs()))
     }
 
     pub fn steps(&self) -> Vec<(&'a Table, TableStep)> {
@@ -140,41 +136,42 @@ impl<'a> Planner<'a> {
             // A bulk load may have disabled the triggers.
             None if !is_on => TableStep::Leave(Some(SkipReason::TriggersOff)),
             _ if is_on && excluded == recording.exclude => TableStep::Leave(None),
-            _ => TableStep::Renew(excluded),
+            _ => TableStep::Renew(renewed(&one.table, recording, excluded)),
         }
     }
 
     fn for_unrecorded(&self, one: &Selected) -> TableStep {
         let table = &one.table;
-        let logs = self.notes.get_or_init(|| {
-            lapses::notes_of_own_logs()
-                .map(|(_, notes)| notes)
-                .collect()
-        });
-        let last = logs
-            .iter()
-            .filter_map(|notes| names::last_switch(notes, table))
-            .max_by_key(|note| note.at);
         let is_named = one.named_in == Some(NamedIn::Tables);
-        let mut former = Recording::default();
-        match last.map(|note| &note.event) {
-            Some(Event::RecordingStopped { .. }) if !is_named => {
-                return TableStep::Leave(Some(SkipReason::Stopped));
-            }
-            // The recording has lost its triggers, and the note has kept its exclusions.
-            Some(Event::Gap {
-                privacy: Some(privacy),
-                ..
-            }) => former.exclude.clone_from(&privacy.exclude),
-            _ => (),
+        let last = self.precedents().last_switch(table);
+        if !is_named && matches!(last, Some(Event::RecordingStopped { .. })) {
+            return TableStep::Leave(Some(SkipReason::Stopped));
         }
         match one.named_in {
             _ if !is_named && self.log().is_some_and(|log| !shared_log::takes(log, table)) => {
                 TableStep::Leave(Some(SkipReason::OtherOwner))
             }
             Some(NamedIn::Skip) => TableStep::NoteStop,
-            _ => TableStep::Start(self.exclusions(one, &former)),
+            _ => TableStep::Start(self.first_choices(one)),
         }
+    }
+
+    fn first_choices(&self, one: &Selected) -> Privacy {
+        let mut choices = self.precedents().inherited(&one.table);
+        let key = one.table.primary_key();
+        let returned = choices
+            .absent
+            .extract_if(.., |name| one.table.column(name).is_some());
+        add_missing(&mut choices.exclude, &Vec::from_iter(returned));
+        choices.exclude.retain(|name| !key.contains(name));
+        let former = Recording {
+            exclude: choices.exclude.clone(),
+            absent: [&choices.exclude[..], &choices.absent].concat(),
+            ..Recording::default()
+        };
+        add_missing(&mut choices.exclude, &self.exclusions(one, &former));
+        choices.covers_schema |= self.selection.is_whole_schema;
+        choices
     }
 
     /// Returns the columns that a recording excludes, followed by those of the call, new rollups and new secrets.
@@ -182,7 +179,9 @@ impl<'a> Planner<'a> {
         let table = &one.table;
         let key = table.primary_key();
         let may_go = |name: &String| {
-            !recording.copies(name) && !key.contains(name) && !recording.accepted.contains(name)
+            !recording.copies(name)
+                && !key.contains(name)
+                && !recording::secrets::is_accepted(table, recording, name)
         };
         let columns = Vec::from_iter(
             catalog::columns::all(table.oid)
@@ -197,7 +196,10 @@ impl<'a> Planner<'a> {
                 secrets::suspects(table.oid, &[&excluded[..], &recording.absent].concat());
             let is_unwanted = |name: &&String| {
                 one.exclude.contains(name)
-                    || may_go(name) && (suspects.contains(name) || self.is_rollup(table, name))
+                    || (suspects.contains(name)
+                        || recording.leaked.contains(name)
+                        || (self.is_rollup)(table, name))
+                        && may_go(name)
             };
             let added = Vec::from_iter(
                 columns
@@ -212,4 +214,20 @@ impl<'a> Planner<'a> {
             excluded.extend(added);
         }
     }
+}
+
+/// Returns the choices of a recording that gains exclusions. A copy that was filled before its exclusion is a leak.
+fn renewed(table: &Table, recording: &Recording, exclude: Vec<String>) -> Privacy {
+    let mut choices = recording.privacy();
+    add_missing(&mut choices.exclude, &exclude);
+    for name in exclude {
+        let mut sources = recording.exclude.iter().chain(&recording.absent);
+        if !recording.excludes(&name)
+            && sources.any(|source| looks_like_copy(&name, source))
+            && leaks::may_be_logged(table, recording, Some(&name))
+        {
+            add_missing(&mut choices.leaked, &[name]);
+        }
+    }
+    choices
 }

@@ -33,6 +33,7 @@ pub struct Selection {
     pub schema: String,
     /// The tables of the call, ordered by name.
     pub tables: Vec<Selected>,
+    pub is_whole_schema: bool,
 }
 
 impl Selection {
@@ -52,7 +53,11 @@ impl Selection {
             })
         };
         let tables = members.iter().filter_map(unnamed).collect();
-        let mut selection = Selection { schema, tables };
+        let mut selection = Selection {
+            schema,
+            tables,
+            is_whole_schema: request.tables.is_none(),
+        };
         selection.mark(
             "tables",
             NamedIn::Tables,

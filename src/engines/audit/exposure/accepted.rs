@@ -1,0 +1,89 @@
+//! The option `accepted` of a log: the columns and readers that its owner has seen and wants so.
+
+use crate::attachment::options::{self, Known};
+use crate::attachment::table::Table;
+use crate::engines::audit::log::setup::auditor;
+use crate::engines::audit::log::{Log, table_name};
+use crate::engines::audit::reading::column_name::ColumnName;
+use crate::error;
+use crate::ordering::set_of;
+use crate::pg::catalog::{self, quote_ident, quote_literal};
+use crate::pg::transaction::subtransaction::attempt;
+use pgrx::pg_sys::Oid;
+
+const NAME: &str = "accepted";
+const ACCEPTS: &str =
+    "existing roles, and columns as schema.table.column, separated by commas and quoted as in SQL";
+
+pub const OPTION: Known = Known {
+    name: NAME,
+    accepts: ACCEPTS,
+    default: None,
+    description: "The columns that an audit log may hold although they look secret, and the roles that may read it without row security.",
+    applies: |table| Log::look_up(table).is_ok(),
+    parse: |text| {
+        let items = attempt(|| split(text)).ok()?;
+        Some(Vec::from_iter(set_of(items.iter().map(|item| spell(item)))).join(", "))
+    },
+    changed: require_objects,
+};
+
+/// Returns the parts of each name in a list.
+fn split(list: &str) -> Vec<Vec<String>> {
+    let mut is_quoted = false;
+    let items = list.split(|letter| {
+        is_quoted ^= letter == '"';
+        letter == ',' && !is_quoted
+    });
+    Vec::from_iter(items.flat_map(|item| catalog::values("SELECT parse_ident($1)", &[item.into()])))
+}
+
+fn spell(item: &[String]) -> String {
+    Vec::from_iter(item.iter().map(|part| quote_ident(part))).join(".")
+}
+
+fn items(log: Oid) -> Vec<Vec<String>> {
+    options::stored(log, NAME).map_or_else(Vec::new, |list| split(&list))
+}
+
+/// Refuses a new item that names nothing. The object of an earlier one may be gone.
+fn require_objects(log: Oid, former: Option<&str>) {
+    let former = former.map_or_else(Vec::new, split);
+    for item in items(log) {
+        let exists = match &item[..] {
+            [role] => role == "public" || auditor::role(role).is_some(),
+            parts => ColumnName::of(parts).is_some_and(|name| name.find().is_some()),
+        };
+        if !exists && !former.contains(&item) {
+            let name = spell(&item);
+            error::raise(error::attachment::invalid_option(NAME, &name, ACCEPTS));
+        }
+    }
+}
+
+pub fn roles(log: Oid) -> Vec<String> {
+    Vec::from_iter(
+        items(log)
+            .into_iter()
+            .filter(|item| item.len() == 1)
+            .flatten(),
+    )
+}
+
+/// Returns the present names of a table's accepted columns.
+pub fn columns(log: Oid, table: &Table) -> Vec<String> {
+    let items = items(log);
+    let all = items
+        .iter()
+        .filter_map(|item| ColumnName::of(item)?.present(log));
+    let own = all.filter(|name| name.find() == Some(table.oid));
+    own.map(|name| name.column).collect()
+}
+
+/// Returns a statement that adds an item. It reads the list when it runs, so several hints can run in any order.
+pub fn call(log: Oid, item: &str) -> String {
+    let log = quote_literal(&table_name(log));
+    let item = quote_literal(item);
+    let list = format!("SELECT value FROM community_core.options({log}) WHERE name = '{NAME}'");
+    format!("SELECT community_core.set_option({log}, '{NAME}', concat_ws(', ', ({list}), {item}))")
+}

@@ -1,0 +1,38 @@
+//! Names the roles to which a log shows rows that the row security of a recorded table hides.
+
+use super::accepted;
+use crate::attachment::lapse::{CHOOSE, Lapse, offer};
+use crate::engines::audit::log::table_name;
+use crate::engines::audit::recording::OwnRecording;
+use crate::ordering::set_of;
+use crate::pg::catalog::{self, Required};
+use pgrx::pg_sys::Oid;
+
+pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
+    let logs = set_of(recordings.iter().map(|one| one.log.to_u32()));
+    Vec::from_iter(
+        logs.into_iter()
+            .flat_map(|log| of_log(log.into(), recordings)),
+    )
+}
+
+fn of_log(log: Oid, recordings: &[OwnRecording]) -> Vec<Lapse> {
+    let recorded = recordings.iter().filter(|one| one.log == log);
+    let tables = Vec::from_iter(recorded.map(|one| one.table.oid));
+    let arguments = [log.into(), tables.into(), accepted::roles(log).into()];
+    let enable = format!("ALTER TABLE {} ENABLE ROW LEVEL SECURITY", table_name(log));
+    catalog::rows(include_str!("readers.sql"), &arguments, |row| {
+        let grantee: String = row.required(1)?;
+        let role: String = row.required(2)?;
+        let tables: String = row.required(3)?;
+        Ok(Lapse {
+            object: format!("{} {grantee}", table_name(log)),
+            detail: format!(
+                "role {role} reads all entries, but row security limits it on {tables}"
+            ),
+            hint: CHOOSE.to_owned()
+                + &offer("to show only what the log's policies allow", &enable)
+                + &offer("if it may read all", &accepted::call(log, &grantee)),
+        })
+    })
+}

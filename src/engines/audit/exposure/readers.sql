@@ -1,0 +1,19 @@
+-- Lists the grantees of a log $1 without row security, if row security limits them or a member on one of the tables $2.
+-- The roles $3 are accepted. The log's owner can lift any limit, and does not count.
+WITH log AS (SELECT * FROM pg_class WHERE oid = $1 AND NOT relrowsecurity),
+grantee (oid) AS (
+    SELECT grantee FROM log, aclexplode(relacl) WHERE privilege_type = 'SELECT' AND grantee <> relowner
+    UNION SELECT grantee FROM pg_attribute, aclexplode(attacl) WHERE attrelid = $1 AND NOT attisdropped AND privilege_type = 'SELECT'
+    UNION SELECT member FROM pg_auth_members WHERE roleid = 'pg_read_all_data'::regrole)
+SELECT quote_ident(g.name), min(r.oid::regrole::text), string_agg(DISTINCT t.oid::regclass::text, ', ')
+FROM log, (SELECT oid, coalesce(rolname::text, 'public') FROM grantee LEFT JOIN pg_roles USING (oid)) g (oid, name), pg_roles r, pg_class t
+WHERE t.oid = ANY ($2) AND t.relrowsecurity AND g.name <> ALL ($3) AND r.rolname::text <> ALL ($3)
+  AND (g.oid = 0 OR pg_has_role(r.oid, g.oid, 'USAGE')) AND r.rolname !~ '^pg_'
+  AND has_any_column_privilege(r.oid, log.oid, 'SELECT') AND has_schema_privilege(r.oid, log.relnamespace, 'USAGE')
+  AND NOT r.rolbypassrls AND NOT pg_has_role(r.oid, log.relowner, 'USAGE')
+  AND (t.relforcerowsecurity OR NOT pg_has_role(r.oid, t.relowner, 'USAGE'))
+  -- A policy USING (true) shows all rows, unless a restrictive one applies too.
+  AND (SELECT bool_and(polpermissive) AND bool_or(pg_get_expr(polqual, polrelid) = 'true') FROM pg_policy
+       WHERE polrelid = t.oid AND polcmd IN ('r', '*')
+         AND EXISTS (SELECT FROM unnest(polroles) role WHERE role = 0 OR pg_has_role(r.oid, role, 'USAGE'))) IS NOT TRUE
+GROUP BY g.name ORDER BY g.name

@@ -1,0 +1,100 @@
+//! Names the recorded columns that look secret by their values, or by a name that earlier releases let pass.
+
+use super::accepted;
+use crate::attachment::daily::DailyCheck;
+use crate::attachment::lapse::{CHOOSE, Lapse, offer, text_array};
+use crate::attachment::secrets::NameLists;
+use crate::attachment::table::Table;
+use crate::engines::audit::log::{Log, find};
+use crate::engines::audit::reading::column_name::ColumnName;
+use crate::engines::audit::recording::{OwnRecording, secrets};
+use crate::ordering::map_of;
+use crate::pg::catalog::{self, Required, columns, quote_ident, quote_literal};
+use pgrx::pg_sys::{JSONBOID, TEXTOID};
+
+pub const CHECK: DailyCheck = DailyCheck {
+    name: "audit_secret",
+    subjects: ready_made_logs,
+    run: read_values,
+};
+
+/// Columns, each with the kind of secret that one of its values looked like.
+type Sightings = Vec<(ColumnName, String)>;
+
+/// Recognizes a ready-made log under any name, by the columns that the search reads.
+fn ready_made_logs() -> Vec<Table> {
+    let mut logs = find::all();
+    for (name, type_oid) in [
+        ("table_schema", TEXTOID),
+        ("table_name", TEXTOID),
+        ("old_data", JSONBOID),
+        ("new_data", JSONBOID),
+    ] {
+        logs.retain(|log| columns::named(*log, name).is_some_and(|one| one.type_oid == type_oid));
+    }
+    logs.into_iter().filter_map(Table::of).collect()
+}
+
+/// Adds the columns of the newest entries to those that earlier searches have found.
+fn read_values(table: &Table) {
+    let log = Log::open(table.oid);
+    let mut all: Sightings = CHECK.finding(table).unwrap_or_default();
+    let found = log.owner_switch().run(|| {
+        catalog::rows(&log.sql(include_str!("secret_values.sql")), &[], |row| {
+            Ok(ColumnName::of(&row.required::<Vec<String>>(1)?).zip(row.get(2)?))
+        })
+    });
+    all.extend(found.into_iter().flatten());
+    CHECK.remember(table, &with_present_names(table, all));
+}
+
+fn with_present_names(log: &Table, all: Sightings) -> Sightings {
+    let all = all.into_iter();
+    Vec::from_iter(map_of(
+        all.filter_map(|(name, kind)| Some((name.present(log.oid)?, kind))),
+    ))
+}
+
+pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
+    let findings = CHECK.findings().into_iter();
+    let sightings = Vec::from_iter(findings.flat_map(|(log, all)| with_present_names(&log, all)));
+    let mut lapses = Vec::new();
+    for one @ OwnRecording { table, spec, .. } in recordings {
+        for (name, kind) in &sightings {
+            if name.find() == Some(table.oid)
+                && spec.records(&name.column)
+                && !secrets::is_accepted(table, spec, &name.column)
+            {
+                lapses.push(lapse(
+                    one,
+                    &name.column,
+                    &format!("has a value that looks like {kind}"),
+                ));
+            }
+        }
+        for column in secrets::unaccepted(table, spec, NameLists::All) {
+            // The check of the attachment reports the names of the first lists.
+            if !secrets::unaccepted(table, spec, NameLists::First).contains(&column) {
+                lapses.push(lapse(one, &column, "looks like a secret"));
+            }
+        }
+    }
+    lapses
+}
+
+fn lapse(OwnRecording { table, log, .. }: &OwnRecording, column: &str, reason: &str) -> Lapse {
+    let object = format!("{}.{}", table.name, quote_ident(column));
+    let exclude = format!(
+        "SELECT community_core.audit_tables({}, {}, exclude => {})",
+        text_array([&table.name.relation]),
+        quote_literal(&table.name.schema),
+        text_array([&format!("{}.{column}", table.name.relation)])
+    );
+    Lapse {
+        detail: format!("column \"{column}\" {reason}, and reaches the audit log"),
+        hint: CHOOSE.to_owned()
+            + &offer("to keep it out of new entries", &exclude)
+            + &offer("if the log may hold it", &accepted::call(*log, &object)),
+        object,
+    }
+}

@@ -1,0 +1,71 @@
+//! Follows a remembered column through the renames that a log's notes record.
+
+use super::notes;
+use crate::engines::audit::log::Log;
+use crate::engines::audit::log::note::{Event, Identity};
+use crate::pg::catalog::{self, lookup};
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::pg_sys::Oid;
+use serde::{Deserialize, Serialize};
+
+#[derive(PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct ColumnName {
+    pub schema: String,
+    pub table: String,
+    pub column: String,
+}
+
+impl ColumnName {
+    pub fn of(parts: &[String]) -> Option<ColumnName> {
+        let [schema, table, column] = parts.to_vec().try_into().ok()?;
+        Some(ColumnName {
+            schema,
+            table,
+            column,
+        })
+    }
+
+    /// Returns the table if it has the column. For a partition, returns the topmost table.
+    pub fn find(&self) -> Option<Oid> {
+        let table = catalog::find(&self.schema, &self.table)?;
+        lookup::column_number(table, &self.column)?;
+        lookup::ancestors(table).pop().or(Some(table))
+    }
+
+    /// Keeps a name that still exists, and follows any other. Returns `None` if the column was dropped.
+    pub fn present(mut self, log: Oid) -> Option<ColumnName> {
+        if self.find().is_some() {
+            return Some(self);
+        }
+        let notes = attempt_unless_locked(|| notes::of(&Log::open(log))).ok()?;
+        for note in notes.iter() {
+            match &note.event {
+                Event::TableRenamed { former, table } if self.is_in(former) => {
+                    self.schema.clone_from(&table.schema);
+                    self.table.clone_from(&table.name);
+                }
+                Event::Gap {
+                    table,
+                    columns: Some(change),
+                    ..
+                } if self.is_in(table) => {
+                    let later = counterpart(&self.column, &change.before, &change.after);
+                    self.column = later.unwrap_or(self.column);
+                }
+                _ => (),
+            }
+        }
+        self.find().map(|_| self)
+    }
+
+    fn is_in(&self, table: &Identity) -> bool {
+        self.schema == table.schema && self.table == table.name
+    }
+}
+
+/// Returns the name that a column has on the other side of a migration.
+pub fn counterpart(name: &str, from: &[(i16, String)], to: &[(i16, String)]) -> Option<String> {
+    let (number, _) = from.iter().find(|(_, other)| other == name)?;
+    let (_, found) = to.iter().find(|(other, _)| other == number)?;
+    Some(found.clone())
+}

@@ -1,0 +1,96 @@
+//! Finds the exclusions that a table takes over from an earlier recording, or from a table that it copies.
+
+use crate::attachment::table::Table;
+use crate::attachment::{remembered, store};
+use crate::engines::audit::log::OpenLog;
+use crate::engines::audit::log::note::{Event, Note};
+use crate::engines::audit::reading::names::{self, Alias};
+use crate::engines::audit::spec::{Privacy, Recording};
+use crate::pg::catalog::{Column, columns, lookup};
+use std::cell::OnceCell;
+
+pub struct Precedents {
+    /// The notes of each log.
+    logs: Vec<Vec<Note>>,
+    /// All columns and the excluded ones, of each recorded or stopped table that excludes any.
+    originals: OnceCell<Vec<(Vec<Column>, Vec<String>)>>,
+}
+
+impl Precedents {
+    pub fn of(logs: impl IntoIterator<Item = (OpenLog, Vec<Note>)>) -> Precedents {
+        Precedents {
+            logs: logs.into_iter().map(|(_, notes)| notes).collect(),
+            originals: OnceCell::new(),
+        }
+    }
+
+    pub fn last_switch(&self, table: &Table) -> Option<&Event> {
+        let logs = self.logs.iter();
+        let switches = logs.filter_map(|notes| names::last_switch(notes, table));
+        Some(&switches.max_by_key(|note| note.at)?.event)
+    }
+
+    /// Returns the choices with which the recording of a table starts.
+    pub fn inherited(&self, table: &Table) -> Privacy {
+        let mut all = under_name(self.logs.iter().map(Vec::as_slice), table);
+        if let Some((_, own)) = self.last_switch(table).and_then(Event::privacy) {
+            all.add(own);
+            return all;
+        }
+        let has = |column: &Column| lookup::column_number(table.oid, &column.name).is_some();
+        for (columns, exclude) in self.originals.get_or_init(|| self.read_originals()) {
+            if columns.iter().all(has) {
+                all.add(&Privacy {
+                    exclude: exclude.clone(),
+                    ..Privacy::default()
+                });
+            }
+        }
+        all
+    }
+
+    fn read_originals(&self) -> Vec<(Vec<Column>, Vec<String>)> {
+        let recorded = store::all::<Recording>().into_iter().map(|one| one.table);
+        let noted = self
+            .logs
+            .iter()
+            .flat_map(|notes| names::noted_tables(notes));
+        let originals = recorded.chain(noted).filter_map(|table| {
+            let exclude = match store::read::<Recording>(table.oid) {
+                Some(recording) => recording.exclude,
+                None => self.last_switch(&table)?.privacy()?.1.exclude.clone(),
+            };
+            (!exclude.is_empty()).then(|| (columns::all(table.oid), exclude))
+        });
+        originals.collect()
+    }
+}
+
+/// Returns the choices of the remembered recordings whose table has had this name, and of the last such one that ended.
+pub fn under_name<'n>(logs: impl IntoIterator<Item = &'n [Note]>, table: &Table) -> Privacy {
+    let mut all = Privacy::default();
+    let rules = remembered::definitions::<Recording>(&table.name);
+    let ends = logs.into_iter().filter_map(|notes| last_end(notes, table));
+    if let Some((_, ended)) = ends.max_by_key(|(at, _)| *at) {
+        all.add(ended);
+    }
+    for recording in rules {
+        all.add(&recording.privacy());
+    }
+    all
+}
+
+/// Returns the time and the choices of the last recording that ended, and whose table has had this name.
+pub fn last_end<'n>(notes: &'n [Note], table: &Table) -> Option<(i64, &'n Privacy)> {
+    let wanted = Alias::present(table);
+    notes.iter().enumerate().rev().find_map(|(index, note)| {
+        let (identity, privacy) = note.event.privacy()?;
+        let ended = Alias {
+            identity: identity.clone(),
+            ..wanted
+        };
+        let aliases = names::aliases(&notes[..index], vec![ended]);
+        let had_name = |alias: &Alias| alias.identity.has_name_of(&wanted.identity);
+        aliases.iter().any(had_name).then_some((note.at, privacy))
+    })
+}

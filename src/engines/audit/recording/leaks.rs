@@ -1,0 +1,198 @@
+//! Tells the owner of excluded columns whose values are in the log: a late exclusion, or a copy that was recorded.
+
+use super::{OwnRecording, exclusions};
+use crate::attachment::kind::{Derived, Engine, Kind};
+use crate::attachment::lapse::{CHOOSE, Lapse, offer, text_array};
+use crate::attachment::table::Table;
+use crate::attachment::{module_script, partitions, store, trigger};
+use crate::engines::audit::log::note::Event;
+use crate::engines::audit::log::note::{self, Note};
+use crate::engines::audit::log::sealing::lane;
+use crate::engines::audit::log::{KeyType, Log, statements};
+use crate::engines::audit::reading::column_name::counterpart;
+use crate::engines::audit::reading::layout::EntryLayout;
+use crate::engines::audit::reading::names::{self, Alias, NameTrail};
+use crate::engines::audit::reading::notes;
+use crate::engines::audit::source::Source;
+use crate::engines::audit::spec::Recording;
+use crate::error;
+use crate::pg::catalog::{self, lookup};
+use crate::pg::transaction::latest_snapshot;
+use crate::pg::transaction::subtransaction::attempt_unless_locked;
+use pgrx::PgLogLevel;
+use std::cell::LazyCell;
+use std::rc::Rc;
+
+/// Looks for an entry of the tables $1 in the schemas $2, with a value in one of the columns $3, since the time $4.
+/// The caller blocks the table's writers, so this reads the newest entries only. Returns NULL if they do not tell.
+const HAS_VALUES: &str = "
+WITH newest AS (
+    SELECT * FROM (SELECT * FROM ONLY <log> l ORDER BY <entry_id> DESC LIMIT 10000) l
+    WHERE (<happened_at> >= $4::timestamptz) IS NOT FALSE)
+SELECT CASE WHEN EXISTS (
+    SELECT FROM newest l <join_rows> WHERE (<table>::text = ANY ($1) AND <schema>::text = ANY ($2)) IS NOT FALSE
+       AND ($3 = '{}' OR EXISTS (SELECT FROM unnest($3) c (name) WHERE coalesce(r.after ->> c.name, r.before ->> c.name) IS NOT NULL)))
+    THEN true WHEN (SELECT count(*) FROM newest) < 10000 THEN false END";
+
+/// Checks whether the log may have values of a column, or any entry of the table. A damaged log may.
+pub fn may_be_logged(table: &Table, recording: &Recording, column: Option<&str>) -> bool {
+    let Some(log) = table.beside(&recording.schema, &recording.log).find() else {
+        return false;
+    };
+    let layout = || EntryLayout::new(Log::open(log), vec![recording.mapping.clone()]);
+    attempt_unless_locked(|| latest_snapshot::reading(|| search(&layout(), table, column)))
+        .unwrap_or(true)
+}
+
+fn search(layout: &EntryLayout, table: &Table, column: Option<&str>) -> bool {
+    let log = &layout.log;
+    let notes = notes::of(log);
+    let family = super::with_partitions(table.oid).into_iter();
+    let family = family.filter_map(|one| Some(Alias::present(&Table::of(one)?)));
+    let aliases = names::aliases(&notes, family.collect());
+    let tables = Vec::from_iter(aliases.iter().map(|one| one.identity.name.clone()));
+    let schemas = Vec::from_iter(aliases.iter().map(|one| one.identity.schema.clone()));
+    let (columns, added) = column
+        .map(|name| origin(&notes, table, name))
+        .unwrap_or_default();
+    // Only a number as the key puts the newest entries first.
+    let since = added
+        .filter(|_| log.key_type() == KeyType::Integer)
+        .map(note::moment);
+    let arguments = [
+        tables.clone().into(),
+        schemas.into(),
+        columns.into(),
+        since.into(),
+    ];
+    log.owner_switch().run(|| {
+        if let Some(answer) = catalog::values(&layout.sql(HAS_VALUES), &arguments).pop() {
+            return answer;
+        }
+        let chains = Vec::from_iter(tables.iter().flat_map(|name| lane::with_lanes(name)));
+        log.spec.chain_by.is_empty()
+            || log.spec.chain_by != layout.filled(&[Source::Table])
+            || catalog::values::<bool>(&log.sql(statements::HAS_CHAIN), &[chains.into()]) == [true]
+    })
+}
+
+/// Returns the names under which a column was recorded, the first one first, and the start of the migration that added it.
+fn origin(notes: &[Note], table: &Table, column: &str) -> (Vec<String>, Option<i64>) {
+    let mut names = vec![column.to_owned()];
+    let mut trail = NameTrail::new(vec![Alias::present(table)]);
+    for note in notes.iter().rev() {
+        trail.pass(note);
+        if let Event::Gap {
+            table,
+            columns: Some(change),
+            ..
+        } = &note.event
+            && trail.has(table)
+            && change.after.iter().any(|(_, name)| *name == names[0])
+        {
+            match counterpart(&names[0], &change.after, &change.before) {
+                Some(former) if former == names[0] => (),
+                Some(former) => names.insert(0, former),
+                None => return (names, note.began),
+            }
+        }
+    }
+    (names, None)
+}
+
+/// Returns the notes of a table's log, unless it is damaged.
+fn notes_of(table: &Table) -> Rc<[Note]> {
+    let read = || Some(notes::of(&Log::open(super::present_log(table.oid)?)));
+    attempt_unless_locked(|| latest_snapshot::reading(read))
+        .ok()
+        .flatten()
+        .unwrap_or_default()
+}
+
+pub type RollupTest<'a> = dyn Fn(&Table, &str) -> bool + 'a;
+
+/// Returns a test for rollups, which are excluded and no secrets. It reads the attachments at its first use.
+pub fn rollup_test(engines: &[&'static Engine]) -> impl Fn(&Table, &str) -> bool {
+    let derived = LazyCell::new(|| {
+        let all = store::on(engines, &trigger::tables());
+        Vec::from_iter(all.iter().flat_map(|one| one.spec.derives(&one.table)))
+    });
+    move |table, column| derived.contains(&Derived::Column(table.oid, column.to_owned()))
+}
+
+/// Warns if a create call has excluded further columns of a table with entries.
+pub fn warn_of_late_exclusions(table: &Table, before: Option<Recording>, is_rollup: &RollupTest) {
+    let now = store::read::<Recording>(table.oid).unwrap_or_default();
+    if now.exclude.is_empty() || module_script::is_running() {
+        return;
+    }
+    let stopped = || Some(exclusions::last_end(&notes_of(table), table)?.1.clone());
+    let Some(former) = before.as_ref().map(Recording::privacy).or_else(stopped) else {
+        return;
+    };
+    let mut late = now.exclude.clone();
+    late.retain(|name| !former.excludes(name) && !is_rollup(table, name));
+    if !late.is_empty() && may_be_logged(table, &before.unwrap_or(now), None) {
+        error::audit::late_exclusion(&table.name.to_string(), &late.join(", "))
+            .report(PgLogLevel::WARNING);
+    }
+}
+
+/// Marks each column that was `recorded` before a statement, and has taken an excluded name by its own rename or its table's.
+pub fn follow(table: &Table, former_table: &note::Identity, recorded: &[(i16, String)]) {
+    let Some(mut recording) = store::read::<Recording>(table.oid) else {
+        return;
+    };
+    let mut wanted = recording.privacy();
+    if !former_table.has_name_of(&Alias::present(table).identity) {
+        wanted.add(&exclusions::under_name([&*notes_of(table)], table));
+    }
+    for (number, former) in recorded {
+        if let Some(name) = lookup::column_name(table.oid, *number)
+            && wanted.excludes(&name)
+            && !wanted.leaked.contains(&name)
+            && !table.primary_key().contains(&name)
+            // A column that is still recorded will have values.
+            && (!recording.excludes(&name) || may_be_logged(table, &recording, Some(former)))
+        {
+            wanted.leaked.push(name);
+        }
+    }
+    if wanted.leaked != recording.leaked
+        && let Some(mut attachment) = store::on(&[Recording::engine()], &[table.oid]).pop()
+    {
+        recording.leaked = wanted.leaked;
+        attachment.spec = Box::new(recording);
+        partitions::write(&attachment);
+    }
+}
+
+pub fn lapses(recordings: &[OwnRecording], engines: &[&'static Engine]) -> Vec<Lapse> {
+    let is_rollup = rollup_test(engines);
+    let mut lapses = Vec::new();
+    for OwnRecording { table, spec, .. } in recordings {
+        let mut leaked = spec.leaked.clone();
+        leaked.retain(|name| !is_rollup(table, name));
+        if leaked.is_empty() {
+            continue;
+        }
+        let open = leaked
+            .iter()
+            .filter(|name| !spec.excludes(name) && table.column(name).is_some());
+        let exclude = text_array(spec.exclude.iter().chain(open));
+        let call = format!(
+            "SELECT community_core.audit_changes({}, exclude => {exclude})",
+            table.literal()
+        );
+        lapses.push(Lapse {
+            object: table.name.to_string(),
+            detail: format!(
+                "a copy was recorded, so entries may have excluded values: {}",
+                leaked.join(", ")
+            ),
+            hint: CHOOSE.to_owned()
+                + &offer("after you have erased or accepted those entries", &call),
+        });
+    }
+    lapses
+}
