@@ -1,0 +1,162 @@
+"""Tells PostgreSQL the actor and the context before each write.
+
+A request or an `acting` block is a scope, which a context variable carries into async views and their threads. Each
+connection has an `ActorSetter`, which sets the scope's actor for the running transaction only. So no actor outlives a
+commit, and a pooler cannot hand one to another client.
+"""
+
+import json
+import uuid
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
+from dataclasses import dataclass
+from typing import Any
+
+from django.db import Error, connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+from django.db.backends.signals import connection_created
+
+from .statements import StatementKind, kind_of
+
+SET_ACTOR = "SELECT set_config('request.jwt.claims', %s, true), set_config('community_core.audit_context', %s, true)"
+CLEAR_ACTOR = SET_ACTOR % ("NULL", "NULL")
+
+# Transaction states of libpq, which both drivers report.
+IDLE = 0
+IN_ERROR = 3
+
+
+@dataclass
+class Scope:
+    # Returns the id of the user who sends a statement of this kind, or None.
+    find_user_id: Callable[[StatementKind], object]
+    context: str
+    selects_can_write: bool
+    # A task that the scope started keeps the context variable, and may go on to work for other requests.
+    has_ended: bool = False
+
+
+current_scope: ContextVar[Scope | None] = ContextVar("community_core_scope", default=None)
+
+
+@contextmanager
+def acting(user: object, context: object = None) -> Iterator[str]:
+    """Records the writes of the block, in every PostgreSQL database, with this actor and context.
+
+    Blocks can be nested, also inside a request. A block opens no transaction around its statements.
+
+    Args:
+        user: A user, an id, or None for no actor.
+        context: A text that names the work. None means a random id, by which the admin undoes the whole block.
+
+    Yields:
+        The context, which `audit_feed` takes as a filter.
+
+    Example:
+        with acting(order.customer, "nightly renewal"):
+            order.renew()
+    """
+    user_id = getattr(user, "pk", user)
+    scope = Scope(lambda _kind: user_id, str(uuid.uuid4() if context is None else context), selects_can_write=True)
+    with entering(scope):
+        yield scope.context
+
+
+@contextmanager
+def entering(scope: Scope) -> Iterator[None]:
+    # A connection can be older than the import of this module.
+    for connection in connections.all(initialized_only=True):
+        install_setter(connection)
+    token = current_scope.set(scope)
+    try:
+        yield
+    finally:
+        scope.has_ended = True
+        current_scope.reset(token)
+
+
+class ActorSetter:
+    """The execute wrapper of one connection."""
+
+    def __init__(self, connection: BaseDatabaseWrapper) -> None:
+        self.connection = connection
+        # The open transaction has an actor now.
+        self.is_set = False
+        # It had one at some time, which a rollback to a savepoint can bring back.
+        self.was_set = False
+
+    def __call__(self, execute: Callable[..., object], sql: Any, *arguments: object) -> object:
+        scope = current_scope.get()
+        if scope and scope.has_ended:
+            scope = None
+        driver = self.connection.connection
+        if not (scope or self.was_set) or driver is None or driver.closed:
+            return execute(sql, *arguments)
+
+        state = driver.info.transaction_status
+        if state == IDLE:
+            self.is_set = False
+            self.was_set = False
+        kind = kind_of(self.text_of(sql))
+        if kind is StatementKind.ROLLBACK:
+            self.is_set = self.was_set
+        elif state == IN_ERROR:
+            pass  # The statement raises the error that the application expects.
+        elif scope and self.needs_actor(scope, kind):
+            if state != IDLE or not driver.autocommit:
+                self.send(self.sql_for(scope, kind))
+                self.is_set = True
+                self.was_set = True
+            elif kind is not StatementKind.PROCEDURE:
+                with self.own_transaction(self.sql_for(scope, kind)):
+                    return execute(sql, *arguments)
+        elif self.is_set and not scope:
+            # The transaction has outlived the scope, as that of a TestCase does.
+            self.send(CLEAR_ACTOR)
+            self.is_set = False
+        return execute(sql, *arguments)
+
+    def needs_actor(self, scope: Scope, kind: StatementKind) -> bool:
+        if kind is StatementKind.SELECT:
+            # An actor that is set already can be that of another scope.
+            return scope.selects_can_write or self.is_set
+        return kind is not StatementKind.OTHER
+
+    def text_of(self, sql: Any) -> str:
+        """Both drivers also take bytes, and the objects of their module `sql`."""
+        if isinstance(sql, bytes):
+            return sql.decode(errors="replace")
+        return str(sql.as_string(self.connection.connection) if hasattr(sql, "as_string") else sql)
+
+    def sql_for(self, scope: Scope, kind: StatementKind) -> str:
+        user_id = scope.find_user_id(kind)
+        claims = "" if user_id is None else json.dumps({"sub": str(user_id)})
+        return str(self.connection.ops.compose_sql(SET_ACTOR, [claims, scope.context]))
+
+    @contextmanager
+    def own_transaction(self, set_actor: str) -> Iterator[None]:
+        """Replaces `transaction.atomic`, whose BEGIN and COMMIT would count as the application's queries."""
+        try:
+            self.send(f"BEGIN; {set_actor}")
+            yield
+        except BaseException:
+            with suppress(Error):  # If the connection is lost, the first error says why.
+                self.send("ROLLBACK")
+            raise
+        self.send("COMMIT")
+
+    def send(self, sql: str) -> None:
+        """Uses a cursor of the driver, which bypasses Django's query log and execute wrappers."""
+        with self.connection.wrap_database_errors, self.connection.connection.cursor() as cursor:
+            cursor.execute(sql)
+
+
+def install_setter(connection: BaseDatabaseWrapper, **_signal: object) -> None:
+    wrappers = connection.execute_wrappers
+    if connection.vendor == "postgresql" and not any(isinstance(wrapper, ActorSetter) for wrapper in wrappers):
+        # A running `execute_wrapper` block removes the last wrapper when it ends.
+        wrappers.insert(0, ActorSetter(connection))
+
+
+connection_created.connect(install_setter)

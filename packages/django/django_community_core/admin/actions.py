@@ -1,0 +1,45 @@
+"""Arranges changes as a page shows them."""
+
+from dataclasses import dataclass, field
+
+from .feed import Change, is_committed_version, request_id
+from .names import Person, name_of_row, person_of
+
+# Each line costs a few queries, and one bulk entry can hold any number of rows.
+MOST_LINES = 200
+
+
+@dataclass
+class Line:
+    change: Change
+    row_name: str
+    can_restore: bool
+
+
+@dataclass
+class Action:
+    """The changes of one request. Outside a request, those of one transaction."""
+
+    # A login changes the actor in the middle of a request.
+    people: list[Person] = field(default_factory=list)
+    lines: list[Line] = field(default_factory=list)
+    lines_left_out: int = 0
+
+
+def group_by_request(using: str, changes: list[Change]) -> list[Action]:
+    people = {actor: person_of(actor) for actor in {change.actor for change in changes}}
+    row_names: dict[tuple[str, str | None], str] = {}
+    actions: dict[object, Action] = {}
+    for change in changes:
+        action = actions.setdefault(request_id(change.context) or (change.transaction_id, change.time), Action())
+        if people[change.actor] not in action.people:
+            action.people.append(people[change.actor])
+        if len(action.lines) == MOST_LINES:
+            action.lines_left_out += 1
+            continue
+        # The newest change names the row, so a DELETE also names the row's earlier updates.
+        row = (change.table, change.key)
+        if row not in row_names:
+            row_names[row] = name_of_row(using, change)
+        action.lines.append(Line(change, row_names[row], is_committed_version(using, change)))
+    return list(actions.values())

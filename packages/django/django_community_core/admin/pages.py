@@ -1,0 +1,171 @@
+# mypy: allow-subclassing-any
+"""The admin's views of the audit log."""
+
+from typing import Any
+
+from django.contrib import admin, messages
+from django.contrib.admin.utils import unquote
+from django.core.exceptions import PermissionDenied
+from django.db import DatabaseError, DataError, connections, router, transaction
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.template.defaultfilters import pluralize
+from django.template.response import TemplateResponse
+from django.urls import URLPattern, path, reverse
+
+from ..database import has_extension, is_postgres
+from .actions import group_by_request
+from .feed import log_name, read_feed
+from .filters import PersonAndModelFilter, PersonFilter
+from .names import actor_of, live_row
+from .undo import explain, take_back
+
+PAGE_SIZE = 50
+
+
+class HistoryMixin(admin.ModelAdmin):
+    """Gives superusers the recent changes, the deleted rows and each row's history, with undo.
+
+    Put it first among the bases of a ModelAdmin. The setting `AUDIT_LOG` names the log, if that is not
+    `public_audit.audit_log`. Other staff keep Django's own history, and get a 403 for the other pages.
+
+    Example:
+        class TopicAdmin(HistoryMixin, admin.ModelAdmin):
+            list_display = ("title",)
+    """
+
+    def get_urls(self) -> list[URLPattern]:
+        views = {"recent": self.recent_changes_view, "deleted": self.deleted_rows_view, "undo": self.undo_view}
+        own = [
+            path(f"log/{page}/", self.admin_site.admin_view(view), name=self._log_url_name(page))
+            for page, view in views.items()
+        ]
+        return [*own, *super().get_urls()]
+
+    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """Adds two links to the list, whichever template it has."""
+        response = super().changelist_view(request, extra_context)
+        is_list = isinstance(response, TemplateResponse) and "cl" in (response.context_data or {})
+        if is_list and request.user.is_superuser and is_postgres(self._log_database()):
+            response.context_data["list_template"] = response.resolve_template(response.template_name)
+            response.template_name = "django_community_core/change_list.html"
+        return response
+
+    def history_view(
+        self, request: HttpRequest, object_id: str, extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        key = unquote(object_id)
+        if not request.user.is_superuser or not self._is_recorded(key):
+            return super().history_view(request, object_id, extra_context)
+        title = f"History of {self.opts.verbose_name} {key}"
+        return self._show_feed(request, title, PersonFilter(request.GET), key=key)
+
+    def recent_changes_view(self, request: HttpRequest) -> HttpResponse:
+        self._require_log(request)
+        return self._show_feed(request, "Recent changes", PersonAndModelFilter(request.GET))
+
+    def deleted_rows_view(self, request: HttpRequest) -> HttpResponse:
+        self._require_log(request)
+        title = f"Deleted {self.opts.verbose_name_plural}"
+        return self._show_feed(request, title, PersonFilter(request.GET), operation="DELETE")
+
+    def undo_view(self, request: HttpRequest) -> HttpResponse:
+        """Shows a preview, unless the form is confirmed."""
+        self._require_log(request)
+        recent = reverse(f"admin:{self._log_url_name('recent')}", current_app=self.admin_site.name)
+        if request.method != "POST":
+            return redirect(recent)
+        title = "Restore this version?" if "key" in request.POST else "Undo this request?"
+        using = self._log_database()
+        try:
+            if "confirmed" not in request.POST:
+                return self._show_preview(request, title)
+            with transaction.atomic(using):
+                outcome = take_back(using, request.user, request.POST)
+        except DatabaseError as error:
+            return self._show_log(request, title, refusal=reason_of(error))
+        messages.success(request, f"Done, with {len(outcome.changes)} change{pluralize(outcome.changes)}.")
+        for warning in outcome.warnings:
+            messages.warning(request, warning)
+        return redirect(recent)
+
+    def _log_database(self) -> str:
+        return str(router.db_for_write(self.model))
+
+    def _log_url_name(self, page: str) -> str:
+        return f"{self.opts.app_label}_{self.opts.model_name}_log_{page}"
+
+    def _require_log(self, request: HttpRequest) -> None:
+        # The log shows every recorded table, and an undo can write any of them.
+        if not request.user.is_superuser:
+            raise PermissionDenied
+        if not is_postgres(self._log_database()):
+            raise Http404("The audit log needs PostgreSQL.")
+
+    def _is_recorded(self, key: str) -> bool:
+        using = self._log_database()
+        if not has_extension(using):
+            return False
+        try:
+            read_feed(using, connections[using].ops.quote_name(self.opts.db_table), key=key, page_size=1)
+        except DatabaseError as error:
+            # The page shows any other error, such as a missing grant.
+            return not isinstance(error, DataError)
+        return True
+
+    def _show_feed(self, request: HttpRequest, title: str, form: PersonFilter, **filters: str) -> HttpResponse:
+        if not form.is_valid():
+            reasons = [reason for errors in form.errors.values() for reason in errors]
+            return self._show_log(request, title, filters=form, refusal="\n".join(reasons))
+        using = self._log_database()
+        table = form.cleaned_data.get("model", self.opts.db_table)
+        target = connections[using].ops.quote_name(table) if table else log_name()
+        if person := form.cleaned_data["person"]:
+            filters["actor"] = actor_of(person)
+        if before := form.cleaned_data["before"]:
+            filters["before"] = before
+        try:
+            changes = read_feed(using, target, page_size=PAGE_SIZE, **filters)
+        except DatabaseError as error:
+            return self._show_log(request, title, filters=form, refusal=reason_of(error))
+        older = changes[-1].entry if len(changes) >= PAGE_SIZE else None
+        if filters.get("operation") == "DELETE":
+            changes = [change for change in changes if live_row(using, self.model, change.key) is None]
+        return self._show_log(request, title, filters=form, actions=group_by_request(using, changes), older=older)
+
+    def _show_preview(self, request: HttpRequest, title: str) -> HttpResponse:
+        using = self._log_database()
+        with transaction.atomic(using):
+            outcome = take_back(using, request.user, request.POST)
+            actions = group_by_request(using, outcome.changes)
+            transaction.set_rollback(True, using)
+        return self._show_log(
+            request, title, actions=actions, preview=request.POST, total=len(outcome.changes), warnings=outcome.warnings
+        )
+
+    def _show_log(self, request: HttpRequest, title: str, **page: object) -> HttpResponse:
+        request.current_app = self.admin_site.name
+        context = {**self.admin_site.each_context(request), "title": title, "opts": self.opts, **page}
+        return render(request, "django_community_core/history.html", context)
+
+
+class HistoryAdmin(HistoryMixin):
+    """The admin for a model that needs no options of its own, as in `admin.site.register(Reply, HistoryAdmin)`."""
+
+
+def add_history(site: admin.AdminSite) -> None:
+    """Adds `HistoryMixin` to every admin that `site` has so far, also those of other packages.
+
+    Example:
+        add_history(admin.site)
+    """
+    for model, model_admin in list(site._registry.items()):
+        former = type(model_admin)
+        if not issubclass(former, HistoryMixin):
+            site.unregister(model)
+            site.register(model, type(former.__name__, (HistoryMixin, former), {}))
+
+
+def reason_of(error: DatabaseError) -> str:
+    diagnostic = getattr(error.__cause__, "diag", None)
+    return (diagnostic and explain(diagnostic)) or str(error)

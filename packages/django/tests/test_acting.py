@@ -1,0 +1,116 @@
+import random
+from contextlib import suppress
+
+from django.db import DataError, IntegrityError, OperationalError, connection, transaction
+from django.db.backends.postgresql.psycopg_any import sql
+from django_community_core import acting
+from django_community_core.database import query
+
+from .models import Label, Note
+from .support import NEW_ENTRIES, Committed, run, write
+
+INSERT = "INSERT INTO tests_note (text) VALUES ('')"
+
+
+class Acting(Committed):
+    def test_a_block_inside_a_request_has_its_own_actor(self):
+        def work(_request):
+            with acting(self.bob, "job"):
+                write()
+            write()
+
+        self.request(work)
+        self.assert_actors([self.bob, self.ada])
+
+    def test_any_text_can_be_an_id_or_a_context(self):
+        text = "O'Hara \\ \"100%s\"; é"
+        with acting(text, text):
+            write()
+        with acting(0) as context:
+            write()
+        self.assertEqual(query("default", NEW_ENTRIES, self.start), [(text, text), ("0", context)])
+
+    def test_every_spelling_of_a_write_has_the_actor(self):
+        spellings = [
+            f"/* a tag */ -- select\n {INSERT.lower()}",
+            f"WITH added AS ({INSERT}) SELECT 1",
+            "MERGE INTO tests_note USING (SELECT) AS one ON false WHEN NOT MATCHED THEN INSERT (text) VALUES ('')",
+            INSERT.encode(),
+            sql.SQL("INSERT INTO {} (text) VALUES ('')").format(sql.Identifier("tests_note")),
+        ]
+        for spelling in spellings:
+            self.request(lambda _, spelling=spelling: run(spelling), "GET")
+        with acting(self.ada), connection.cursor() as cursor:
+            cursor.executemany("INSERT INTO tests_note (text) VALUES (%s)", [["a"], ["b"]])
+            with transaction.atomic():
+                run(f"DO $$ BEGIN {INSERT}; END $$")
+        self.assert_actors([self.ada] * 8)
+
+    def test_statements_that_depend_on_their_transaction_still_work(self):
+        notes = [write().pk for _ in range(3)]
+        with acting(self.ada):
+            run("VACUUM tests_note")
+            run("CALL community_core.maintain()")
+            with transaction.atomic():
+                run("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE")
+            for note in Note.objects.filter(pk__in=notes).iterator(chunk_size=1):
+                note.delete()
+        self.assert_actors([None] * 3 + [self.ada] * 3)
+
+    def test_a_failed_statement_commit_or_connection_raises_its_own_error(self):
+        with acting(self.ada):
+            with self.assertRaises(DataError):
+                run("SELECT add_note(), 1 / (random() * 0)")
+            with self.assertRaises(IntegrityError):
+                Label.objects.create(note_id=-1)
+            write()
+            with self.assertRaises(OperationalError):
+                run("SELECT pg_terminate_backend(pg_backend_pid())")
+            connection.close()
+            write()
+        self.assert_actors([self.ada, self.ada])
+
+    def test_without_autocommit_nothing_is_committed(self):
+        transaction.set_autocommit(False)
+        with acting(self.ada):
+            write()
+        transaction.rollback()
+        transaction.set_autocommit(True)
+        self.assert_actors([])
+
+    def test_a_rollback_to_a_savepoint_brings_no_actor_back(self):
+        with transaction.atomic():
+            with acting(self.ada):
+                write()
+                savepoint = transaction.savepoint()
+            write()
+            transaction.savepoint_rollback(savepoint)
+            write()
+        self.assert_actors([self.ada, None])
+
+    def test_random_blocks_and_savepoints_give_each_write_the_innermost_actor(self):
+        expected = []
+        for seed in range(40):
+            expected += self.run_steps(random.Random(seed), None, depth=4)
+        self.assertGreater(len(expected), 100)
+        self.assert_actors(expected)
+
+    def run_steps(self, chance, actor, depth):
+        """Returns the actors of the writes that were not rolled back."""
+        actors = []
+        for step in chance.choices(["write", "select", "acting", "atomic", "fail"], k=3 if depth else 0):
+            if step == "acting":
+                inner = chance.choice([self.ada, self.bob, None])
+                with acting(inner):
+                    actors += self.run_steps(chance, inner, depth - 1)
+            elif step == "atomic":
+                with transaction.atomic():
+                    actors += self.run_steps(chance, actor, depth - 1)
+            elif step == "fail":
+                with suppress(DataError), transaction.atomic():
+                    self.run_steps(chance, actor, depth - 1)
+                    run("SELECT 1 / 0")
+            else:
+                run(INSERT if step == "write" else "SELECT add_note()")
+                actors.append(actor)
+        return actors

@@ -1,0 +1,132 @@
+import html
+import re
+from types import SimpleNamespace
+from unittest.mock import patch
+
+from django.db import transaction
+from django_community_core import acting
+from django_community_core.admin.feed import read_feed
+
+from .models import Label, Note
+from .support import MIDDLEWARE, Committed, run
+
+NOTES = "/admin/tests/note"
+PAGE_SIZE = "django_community_core.admin.pages.PAGE_SIZE"
+
+
+def headings(page):
+    return [html.unescape(text) for text in re.findall(r'<th scope="row" title[^>]*>(.*?)</th>', page.content.decode())]
+
+
+def offers(page):
+    """Tells for each line whether it has the button Restore."""
+    return ["Restore this version" in line for line in page.content.decode().split('<th scope="row" title')[1:]]
+
+
+class Pages(Committed):
+    def changes_of_bob(self, page="recent", **filters):
+        return self.client.get(f"{NOTES}/log/{page}/", {"person": self.bob.username, **filters})
+
+    def undo_latest(self, using="default", **form):
+        [change] = read_feed(using, "tests_note", page_size=1)
+        return self.client.post(f"{NOTES}/log/undo/", {"table": change.table, "entry": change.entry, **form})
+
+    def notes_in(self, using):
+        def choose(model, **_hints):
+            return using if model is Note else None
+
+        return self.settings(DATABASE_ROUTERS=[SimpleNamespace(db_for_read=choose, db_for_write=choose)])
+
+    def test_the_filters_choose_a_person_and_a_model(self):
+        with acting(self.bob):
+            Label.objects.create(note=Note.objects.create(text="Tea"))
+        Note.objects.create(text="Milk")
+        both = ["Label “on Tea” added", "Note “Tea” added"]
+        self.assertEqual(headings(self.changes_of_bob()), both)
+        self.assertEqual(headings(self.changes_of_bob(person=self.bob.pk)), both)
+        self.assertEqual(headings(self.changes_of_bob(model="Odd Label")), both[:1])
+        self.assertEqual(headings(self.changes_of_bob(person="unknown")), [])
+        self.assertEqual(headings(self.changes_of_bob(person="", model=""))[0], "Note “Milk” added")
+
+    def test_a_wrong_filter_shows_an_error(self):
+        for filters in ({"model": "none"}, {"model": "django_session"}, {"person": "\0"}, {"before": "x"}):
+            self.assertContains(self.changes_of_bob(**filters), "errornote")
+
+    @patch(PAGE_SIZE, 1)
+    def test_the_next_page_keeps_the_filters(self):
+        for user, text in ((self.bob, "First"), (self.ada, "Second"), (self.bob, "Third")):
+            with acting(user):
+                Label.objects.create(note=Note.objects.create(text=text))
+        link = re.search(r'href="([^"]*)">Older', self.changes_of_bob(model="tests_note").content.decode())[1]
+        self.assertEqual(headings(self.client.get(f"{NOTES}/log/recent/{html.unescape(link)}")), ["Note “First” added"])
+
+    def test_a_deleted_row_has_its_name_or_else_its_key(self):
+        label = Label.objects.create(note=Note.objects.create(text="<b>Tea"))
+        with acting(self.bob):
+            label.note.delete()
+        page = self.changes_of_bob()
+        self.assertEqual(headings(page), ["Note “<b>Tea” deleted", f"Label {label.pk} deleted"])
+        self.assertNotContains(page, "<b>")
+
+    def test_deeply_nested_json_breaks_no_page(self):
+        document = "[" * 1000 + "0.10000000000000000001" + "]" * 1000
+        note = Note.objects.create(text="Deep")
+        with acting(self.bob):
+            run(f"UPDATE tests_note SET document = '{document}' WHERE id = {note.pk}")
+            pages = [self.changes_of_bob(), self.client.get(f"{NOTES}/{note.pk}/history/")]
+            run(f"DELETE FROM tests_note WHERE id = {note.pk}")
+        for page in [*pages, self.changes_of_bob("deleted"), self.undo_latest()]:
+            self.assertContains(page, document)
+            self.assertContains(page, "Note “Deep”")
+
+    def test_only_a_committed_version_is_offered_on_whichever_page_it_stands(self):
+        note = Note.objects.create()
+        with acting(self.bob), transaction.atomic():
+            label = Label.objects.create()
+            Label.objects.filter(pk=label.pk).update(note=note)
+        self.assertEqual(offers(self.changes_of_bob()), [True, False])
+        with patch(PAGE_SIZE, 1):
+            self.assertEqual(offers(self.changes_of_bob(before=self.changes_of_bob().context["older"])), [False])
+
+    def test_a_deleted_row_is_not_offered_if_its_transaction_changed_it_first(self):
+        notes = [Note.objects.create(), Note.objects.create()]
+        with acting(self.bob), transaction.atomic():
+            Note.objects.filter(pk=notes[0].pk).update(text="Half done")
+            for note in notes:
+                note.delete()
+        self.assertEqual(offers(self.changes_of_bob("deleted")), [True, False])
+
+    def test_a_dropped_table_is_listed_without_an_offer(self):
+        table = f"gone_{self.bob.pk}"
+        run(f"CREATE TABLE {table} (id int PRIMARY KEY); SELECT community_core.audit_tables(tables => '{{{table}}}')")
+        with acting(self.bob):
+            run(f"INSERT INTO {table} VALUES (1)")
+        run(f"DROP TABLE {table}")
+        self.assertEqual(offers(self.changes_of_bob()), [False])
+
+    def test_an_undo_without_a_context_takes_back_one_transaction(self):
+        kept = Note.objects.create()
+        for form in ({}, {"context": ""}, {"context": "None"}):
+            Note.objects.create()
+            self.undo_latest(confirmed="yes", **form)
+            self.assertEqual(Note.objects.latest("pk"), kept)
+
+    def test_an_undo_writes_to_the_database_of_its_model_in_the_name_of_the_admin(self):
+        with self.notes_in("second"), self.modify_settings(MIDDLEWARE={"remove": MIDDLEWARE}):
+            note = Note.objects.create(text="Far")
+            self.assertEqual(headings(self.undo_latest("second")), ["Note “Far” will be deleted"])
+            self.undo_latest("second", confirmed="yes")
+            self.assertFalse(Note.objects.filter(pk=note.pk).exists())
+        self.assert_actors([None, self.ada], "second")
+
+    def test_without_the_extension_a_row_keeps_the_history_of_django(self):
+        for using in ("without_extension", "sqlite"):
+            with self.notes_in(using):
+                page = self.client.get(f"{NOTES}/{Note.objects.create().pk}/history/")
+            self.assertTemplateUsed(page, "admin/object_history.html")
+
+    def test_sqlite_gets_no_links(self):
+        self.assertContains(self.client.get("/admin/auth/group/"), "Recent changes")
+        with self.notes_in("sqlite"):
+            self.assertNotContains(self.client.get(f"{NOTES}/"), "Recent changes")
+            self.assertEqual(self.changes_of_bob().status_code, 404)

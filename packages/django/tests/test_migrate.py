@@ -1,0 +1,76 @@
+import subprocess
+import sys
+from contextlib import redirect_stdout
+from io import StringIO
+from unittest.mock import patch
+
+from django.core.management import call_command
+from django.db import connections
+
+from .support import Committed, run
+
+BARE_PROJECT = """
+import sys, django
+from django.conf import settings
+from django.core.management import call_command
+from django.test import Client
+sys.modules.update(dict.fromkeys(["psycopg", "psycopg2", "django.contrib.admin"]))
+settings.configure(
+    DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}},
+    INSTALLED_APPS=["django.contrib.contenttypes", "django_community_core"],
+    MIDDLEWARE=["django_community_core.middleware.actor_middleware"],
+    ROOT_URLCONF=(),
+)
+django.setup()
+call_command("migrate", verbosity=0)
+print(Client().post("/").status_code)
+"""
+
+
+def output_of(command, using):
+    with redirect_stdout(StringIO()) as output:
+        call_command(command, database=using, interactive=False, verbosity=0)
+    return output.getvalue()
+
+
+def in_production(using):
+    connections[using].ensure_connection()
+    return patch.dict(connections[using].settings_dict, NAME="shop")
+
+
+class Migrate(Committed):
+    def disable_recording(self, using):
+        run("ALTER TABLE tests_note DISABLE TRIGGER USER", using)
+        self.addCleanup(run, "ALTER TABLE tests_note ENABLE TRIGGER USER", using)
+
+    def test_a_problem_is_printed_once_until_its_hint_is_run(self):
+        run("CALL community_core.maintain()", "second")
+        self.disable_recording("second")
+        with in_production("second"):
+            lines = output_of("migrate", "second").splitlines()
+            self.assertRegex(lines[0], "^community_core: error: .*tests_note")
+            self.assertEqual(lines.count(lines[0]), 1)
+            for hint in lines[1::2]:
+                run(hint.removeprefix("  HINT: "), "second")
+            self.assertEqual(output_of("migrate", "second"), "")
+
+    def test_a_flush_prints_nothing(self):
+        self.disable_recording("second")
+        with in_production("second"):
+            self.assertEqual(output_of("flush", "second"), "")
+
+    def test_a_test_database_prints_nothing_whatever_its_name(self):
+        for using in ("default", "second"):
+            self.disable_recording(using)
+            self.assertEqual(output_of("migrate", using), "")
+
+    def test_a_database_without_the_extension_prints_nothing(self):
+        with in_production("without_extension"):
+            self.assertEqual(output_of("migrate", "without_extension"), "")
+
+    def test_a_failure_of_status_does_not_fail_the_command(self):
+        with in_production("second"), patch("django_community_core.status.PROBLEMS", "SELECT 1 / 0"):
+            self.assertIn("cannot read status(): division by zero", output_of("migrate", "second"))
+
+    def test_a_project_on_sqlite_needs_neither_a_driver_nor_the_admin(self):
+        self.assertEqual(subprocess.check_output([sys.executable, "-c", BARE_PROJECT], text=True), "404\n")

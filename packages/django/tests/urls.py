@@ -1,0 +1,11 @@
+from django.contrib import admin
+from django.urls import path
+from django_community_core.admin import HistoryAdmin, add_history
+
+from .models import Label, Note
+
+admin.site.register(Note, HistoryAdmin)
+admin.site.register(Label)
+add_history(admin.site)
+
+urlpatterns = [path("admin/", admin.site.urls)]
