@@ -4,5 +4,5 @@ const typescript = require("typescript-eslint");
 module.exports = [
   require("@eslint/js").configs.recommended,
   { languageOptions: { globals: require("globals").node } },
-  ...typescript.configs.recommended.map((rules) => ({ ...rules, files: ["**/*.ts"] })),
+  ...typescript.configs.recommended.map((rules) => ({ ...rules, files: ["**/*.ts", "**/*.mts"] })),
 ];

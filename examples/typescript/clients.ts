@@ -1,7 +1,7 @@
 // APP_URL connects as the role for requests, and OWNER_URL as the database's owner.
 import { PrismaPg } from "@prisma/adapter-pg";
+import { ActorPool, keepActors } from "community-core";
 import { type Generated, Kysely, PostgresDialect } from "kysely";
-import { ActorPool, keepActors } from "./community.js";
 import { PrismaClient } from "./generated/client.js";
 
 interface Tables {

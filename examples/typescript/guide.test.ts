@@ -2,21 +2,32 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, test } from "node:test";
+import { type Change, actAs } from "community-core";
 import { sql } from "kysely";
 import { db, owner, pool, prisma } from "./clients.js";
-import { actAs } from "./community.js";
 import type { Post, User } from "./generated/client.js";
 
-type Change = {
-  entry: string;
-  actor: string | null;
-  context: string | null;
-  changes: Record<string, [unknown, unknown]> | null;
-};
-
 function historyOf(postId: number): Promise<Change[]> {
-  return prisma.$queryRaw`SELECT entry, actor, context, changes
+  return prisma.$queryRaw`SELECT *
     FROM community_core.audit_feed('"Post"', key => ${String(postId)})`;
+}
+
+async function restoreOldest(post: Post): Promise<void> {
+  const history = await historyOf(post.id);
+  const versions = history.filter((change, index) =>
+    change.operation !== "DELETE" &&
+    change.transaction_id !== history[index - 1]?.transaction_id);
+  await prisma.$queryRaw`SELECT community_core.restore_row(
+    '"Post"', ${String(post.id)}, ${versions.at(-1)?.entry})`;
+}
+
+async function undoRequest(requestId: string | null | undefined): Promise<void> {
+  await sql`SELECT undone.*
+    FROM community_core.audit_feed('side.audit_log',
+           context => ${requestId}, page_size => NULL) AS change,
+         community_core.undo_transaction(
+           change.table_name, change.entry) AS undone
+    WHERE change.context = ${requestId}`.execute(db);
 }
 
 async function newPost(): Promise<{ user: User; post: Post }> {
@@ -78,26 +89,39 @@ test("an undo brings back a post with its like, and a restore its first title", 
     FROM community_core.undo_transaction('"Post"', ${deletion.entry})`;
   assert.equal((await reload(post)).likeCount, 1);
 
-  const [first] = (await historyOf(post.id)).slice(-1);
-  await prisma.$queryRaw`SELECT community_core.restore_row(
-    '"Post"', ${String(post.id)}, ${first.entry})`;
+  await restoreOldest(post);
   assert.equal((await reload(post)).title, "Helo");
 });
 
-test("one query of Kysely undoes a request, although updatedAt has changed since", async () => {
+test("one query of Kysely undoes a request, although updatedAt has changed and its job has run", async () => {
   const { user, post } = await newPost();
   const requestId = randomUUID();
   const update = db.updateTable("Post").where("id", "=", post.id);
   await actAs({ userId: user.id, requestId }, async () => {
     for (const title of ["Second", "Third"]) await update.set({ title, updatedAt: new Date() }).execute();
+    await prisma.job.create({});
   });
   await update.set({ updatedAt: new Date(Date.now() + 1000) }).execute();
-  await sql`SELECT undone.*
-    FROM community_core.audit_feed('side.audit_log',
-           context => ${requestId}, page_size => NULL) AS change,
-         community_core.undo_transaction(
-           change.table_name, change.entry) AS undone`.execute(db);
+  await prisma.job.updateMany({ data: { isDone: true } });
+  await undoRequest(requestId);
   assert.equal((await reload(post)).title, "Helo");
+});
+
+test("the undo of a request without an id undoes nothing", async () => {
+  const { post } = await newPost();
+  for (const missing of [null, undefined]) await undoRequest(missing);
+  assert.equal((await historyOf(post.id)).length, 1);
+});
+
+test("a restore takes no version that its transaction replaced", async () => {
+  const { user } = await newPost();
+  const post = await prisma.$transaction(async (tx) => {
+    const { id } = await tx.post.create({ data: { title: "Half done", authorId: user.id } });
+    return tx.post.update({ where: { id }, data: { title: "Committed" } });
+  });
+  await prisma.post.update({ where: { id: post.id }, data: { title: "Later" } });
+  await restoreOldest(post);
+  assert.equal((await reload(post)).title, "Committed");
 });
 
 test("a pair is one row, and is found with the smaller id first", async () => {

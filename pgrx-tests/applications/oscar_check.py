@@ -9,9 +9,8 @@ from typing import Any
 from django.apps import apps
 from django.contrib.auth.models import User
 from django.db import connection, transaction
-from forum.community import sql
 from oscar.test import factories
-from report import Report
+from report import Report, sql
 
 MOST_DECLARATIONS = 25
 QUESTIONS = "SELECT check_name, detail FROM community_core.status() WHERE level <> 'ok'"

@@ -1,9 +1,12 @@
 """Prints each claim with its outcome, so that one run shows all faults."""
 
 import sys
+from functools import partial
 from typing import NoReturn
 
-from forum.community import sql
+from django_community_core.database import query
+
+sql = partial(query, "default")
 
 
 class Report:

@@ -1,4 +1,4 @@
-"""The settings of both applications. The middleware for the actor is the Django guide's."""
+"""The settings of Wagtail and django-oscar. The middleware for the actor is the Django guide's."""
 
 import os
 
@@ -14,7 +14,7 @@ MIDDLEWARE = [
     "django.contrib.sessions.middleware.SessionMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "django.contrib.messages.middleware.MessageMiddleware",
-    "forum.community.actor_middleware",
+    "django_community_core.middleware.actor_middleware",
 ]
 TEMPLATES = [
     {

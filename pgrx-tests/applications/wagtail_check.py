@@ -3,8 +3,7 @@
 from django.contrib.auth.models import User
 from django.db import DatabaseError, connection
 from django.test import Client
-from forum.community import sql
-from report import Report
+from report import Report, sql
 from wagtail_actions import Action, all_actions
 
 LOG = "public_audit.audit_log"

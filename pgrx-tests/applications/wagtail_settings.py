@@ -5,6 +5,7 @@ INSTALLED_APPS = [
     *(f"wagtail.{app}" for app in ("contrib.redirects", "sites", "users", "snippets", "documents", "images", "search", "admin")),
     "wagtail",
     "taggit",
+    "django_community_core",
     *(f"django.contrib.{app}" for app in ("auth", "contenttypes", "sessions", "messages", "staticfiles", "postgres")),
 ]
 # scripts/test-applications writes this package.

@@ -1,7 +1,7 @@
 # mypy: allow-subclassing-any
 from django.contrib import admin
+from django_community_core.admin import HistoryAdmin, HistoryMixin, add_history
 
-from .community import HistoryAdmin, HistoryMixin, add_history
 from .models import Reply, Topic
 
 

@@ -21,3 +21,12 @@ class Reply(models.Model):
     class Meta:
         indexes = (models.Index(fields=["topic", "created_at"], name="reply_by_topic"),)
         verbose_name_plural = "replies"
+
+    def __str__(self) -> str:
+        return str(self.body)
+
+
+class Job(models.Model):
+    """A queue of work, which the audit log skips."""
+
+    task = models.TextField()

@@ -6,12 +6,14 @@ from unittest.mock import patch
 from django.contrib.auth.models import User
 from django.contrib.staticfiles.testing import StaticLiveServerTestCase
 from django.db import connection
+from django.template.loader import render_to_string
 from django.test import TestCase, TransactionTestCase, tag
+from django_community_core import acting
 from selenium import webdriver
 from selenium.webdriver.common.by import By
 
 from .community import SET_ACTOR, feed, sql
-from .models import Reply, Topic
+from .models import Job, Reply, Topic
 
 HISTORY = "SELECT entry, operation, actor FROM community_core.audit_history(%s, %s)"
 PAGES = "/admin/forum/topic/log"
@@ -55,7 +57,7 @@ class RolledBack(TestCase):
         self.assertTemplateUsed(self.client.get("/admin/forum/topic/1/history/"), "admin/object_history.html")
         self.assertContains(self.client.get(f"{PAGES}/deleted/"), "errornote")
 
-    @patch("forum.community.PAGE_SIZE", 2)
+    @patch("django_community_core.admin.pages.PAGE_SIZE", 2)
     def test_the_next_page_goes_on_where_the_first_ended(self):
         sql(SET_ACTOR, '{"sub": "importer"}', "")
         for title in ("A", "B", "C"):
@@ -100,6 +102,32 @@ class Committed(TransactionTestCase):
             self.press(feed("forum_topic")[0], context=context, confirmed="yes")
             self.assertEqual(Topic.objects.get().title, expected)
 
+    def test_a_finished_job_does_not_stop_the_undo_of_its_request(self):
+        with acting(1) as context:
+            Topic.objects.update(title="Second")
+            Job.objects.create(task="Tell the readers")
+        Job.objects.update(task="Done")
+        self.press(feed("forum_topic")[0], context=context, confirmed="yes")
+        self.assertEqual(Topic.objects.get().title, "Hello")
+
+    def test_a_command_names_its_actor(self):
+        moderator = User.objects.get(pk=2)
+        with acting(moderator, "nightly clean-up"):
+            Reply.objects.filter(body__contains="Ada").delete()
+        change = feed("forum_reply")[0]
+        self.assertEqual((change.actor, change.context), ("2", "nightly clean-up"))
+
+    def test_the_released_files_forward_to_the_package(self):
+        released = {
+            "remove": "django_community_core.middleware.actor_middleware",
+            "append": "forum.community.actor_middleware",
+        }
+        self.client.force_login(User.objects.get(pk=1))
+        with self.modify_settings(MIDDLEWARE=released):
+            self.client.post("/topics/1/reply")
+        self.assertEqual(feed("forum_reply")[0].actor, "1")
+        self.assertIn("There is nothing to show", render_to_string("history.html", {"opts": Topic._meta}))
+
     def test_a_preview_shows_the_warnings_and_changes_nothing(self):
         with connection.cursor() as cursor:
             Topic.objects.get().delete()
@@ -118,9 +146,11 @@ class Committed(TransactionTestCase):
         self.client.force_login(User.objects.get(pk=1))
         self.client.post("/topics/1/reply", {"body": "Write to ada@example.org"})
         User.objects.get(pk=1).delete()
-        sql("SELECT community_core.erase_audit_actor(%s)", "1")
-        left = sql("SELECT * FROM community_core.verify_erasure(%s, %s, %s)",
-                   "auth_user", "1", ["ada@example.org"])
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT community_core.erase_audit_actor(%s)", ["1"])
+            cursor.execute("SELECT * FROM community_core.verify_erasure(%s, %s, %s)",
+                           ["auth_user", "1", ["ada@example.org"]])
+            left = cursor.fetchall()
         self.assertEqual(left, [])
         self.assertEqual(Topic.objects.get().reply_count, 1)
         self.assertEqual(sql("SELECT * FROM community_core.verify_audit()"), [])
@@ -132,7 +162,7 @@ class InChromium(StaticLiveServerTestCase):
         options = webdriver.ChromeOptions()
         options.binary_location = shutil.which("chromium")
         for flag in ("headless", "disable-gpu", "disable-background-networking", "disable-component-update",
-                     "disable-sync", "no-first-run", "window-size=1200,708"):
+                     "disable-sync", "no-first-run", "window-size=1200,760"):
             options.add_argument(f"--{flag}")
         if os.geteuid() == 0:
             options.add_argument("--no-sandbox")
@@ -168,14 +198,21 @@ class InChromium(StaticLiveServerTestCase):
         if picture := os.environ.get("PICTURE"):
             self.browser.save_screenshot(picture)
 
+        self.find("//a[.='Ada Okafor']").click()
+        self.find("//input[@name='person'][@value='ada']")
+        self.find("//option[.='Replies (forum)']").click()
+        self.find("//input[@value='Filter']").click()
+        self.find("//option[@selected][.='Replies (forum)']")
+        self.assertEqual(self.find("//section//th").text, "Reply “I will bring a cake.” added")
+
         self.visit("")
         self.find("//a[.='Deleted topics']").click()
         self.find("//button[.='Undo']").click()
-        self.find("//th[.='Topic 42 will be added']")
+        self.find("//th[.='Topic “Meetup on Saturday” will be added']")
         self.assertFalse(Topic.objects.exists())
         self.assertEqual(self.confirm(), "Done, with 2 changes.")
         self.visit("log/deleted/")
-        self.assertNotIn("Topic 42", self.find("//main").text)
+        self.assertNotIn("Meetup", self.find("//main").text)
 
         self.visit("42/history/")
         self.find("//tr[.//ins='Meetup on Friday']//button").click()

@@ -21,9 +21,10 @@ MIDDLEWARE = [
     "django.contrib.sessions.middleware.SessionMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
-    "forum.community.actor_middleware",
     "django.contrib.messages.middleware.MessageMiddleware",
 ]
+INSTALLED_APPS += ["django_community_core"]
+MIDDLEWARE += ["django_community_core.middleware.actor_middleware"]
 TEMPLATES = [
     {
         "BACKEND": "django.template.backends.django.DjangoTemplates",

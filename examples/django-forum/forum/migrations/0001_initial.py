@@ -30,4 +30,11 @@ class Migration(migrations.Migration):
                 "indexes": [models.Index(fields=["topic", "created_at"], name="reply_by_topic")],
             },
         ),
+        migrations.CreateModel(
+            name="Job",
+            fields=[
+                ("id", models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name="ID")),
+                ("task", models.TextField()),
+            ],
+        ),
     ]

@@ -7,7 +7,7 @@ SELECT community_core.create_rollup(
 SELECT community_core.create_rollup(
     'forum_topic', 'last_reply_at', 'max(created_at)', 'forum_reply');
 SELECT community_core.audit_tables(
-    skip => '{django_admin_log,django_content_type,auth_permission}',
+    skip => '{forum_job,django_admin_log,django_content_type,auth_permission}',
     exclude => '{auth_user.last_login}');
 SELECT community_core.declare_people('auth_user');
 SELECT community_core.declare_personal_data(

@@ -33,3 +33,8 @@ CREATE TABLE "Salary" (
     "jobTitle" TEXT NOT NULL,
     "updatedAt" TIMESTAMP(3) NOT NULL
 );
+
+CREATE TABLE "Job" (
+    "id" SERIAL PRIMARY KEY,
+    "isDone" BOOLEAN NOT NULL DEFAULT false
+);

@@ -1,3 +1,5 @@
+BEGIN;
+
 DO $$ BEGIN
     IF NOT EXISTS (SELECT FROM "User") THEN
         DROP SCHEMA IF EXISTS side CASCADE;
@@ -9,7 +11,7 @@ SET community_core.side_schema = 'side';
 SELECT community_core.create_rollup(
     parent => '"Post"', "column" => 'likeCount',
     aggregate => 'count(*)', child => '"Like"');
-SELECT * FROM community_core.audit_tables();
+SELECT * FROM community_core.audit_tables(skip => '{Job}');
 
 GRANT USAGE ON SCHEMA public, side TO app;
 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO app;
@@ -34,3 +36,5 @@ SELECT community_core.declare_personal_data('"Friendship"', 'lowId');
 SELECT community_core.declare_personal_data('"Friendship"', 'highId');
 SELECT community_core.declare_personal_data(
     '"Like"', 'postId', holds => 'nobody');
+
+COMMIT;
