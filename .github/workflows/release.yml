@@ -51,8 +51,22 @@ jobs:
           name: files-${{ matrix.major }}
           path: ${{ runner.temp }}/files
 
+  clients:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Build the wheel for Django and the tarball for Node.js
+        run: scripts/build-packages
+      - uses: actions/upload-artifact@v4
+        with:
+          name: files-clients
+          path: target/packages
+
   draft:
-    needs: build
+    needs: [build, clients]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -64,5 +78,5 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          sha256sum -- *.deb *.tar >SHA256SUMS
+          sha256sum -- *.deb *.tar *.whl *.tgz >SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --draft --verify-tag --notes "See CHANGELOG.md." ./*

@@ -78,6 +78,7 @@ class Pages(Committed):
         for page in [*pages, self.changes_of_bob("deleted"), self.undo_latest()]:
             self.assertContains(page, document)
             self.assertContains(page, "Note “Deep”")
+        self.assertContains(pages[1], "History of note “Deep”")
 
     def test_only_a_committed_version_is_offered_on_whichever_page_it_stands(self):
         note = Note.objects.create()

@@ -40,6 +40,6 @@ def group_by_request(using: str, changes: list[Change]) -> list[Action]:
         # The newest change names the row, so a DELETE also names the row's earlier updates.
         row = (change.table, change.key)
         if row not in row_names:
-            row_names[row] = name_of_row(using, change)
+            row_names[row] = name_of_row(using, change.table, change.key, change)
         action.lines.append(Line(change, row_names[row], is_committed_version(using, change)))
     return list(actions.values())

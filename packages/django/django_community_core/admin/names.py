@@ -47,7 +47,7 @@ def models_with_tables() -> list[type[Model]]:
 
 
 def model_of(table: str) -> type[Model] | None:
-    """Takes a qualified and quoted name. A model's `db_table` can have a schema and quotes too."""
+    """Both `table` and a model's `db_table` can have a schema and quotes."""
     models = {model._meta.db_table.replace('"', ""): model for model in models_with_tables()}
     qualified = table.replace('"', "")
     return models.get(qualified) or models.get(qualified.partition(".")[2])
@@ -77,16 +77,18 @@ def logged_row(using: str, model: type[Model], change: Change) -> Model | None:
     return model.from_db(using, list(values), list(values.values()))
 
 
-def name_of_row(using: str, change: Change) -> str:
-    """Returns a name such as `topic “Hello”`, or `topic 42` if the row cannot name itself."""
-    model = model_of(change.table)
-    label = change.table if model is None else str(model._meta.verbose_name)
-    if change.key is None:
+def name_of_row(using: str, table: str, key: str | None, change: Change | None = None) -> str:
+    """Returns a name such as `topic “Hello”`, or else `topic 42`. A deleted row takes its values from `change`."""
+    model = model_of(table)
+    label = table if model is None else str(model._meta.verbose_name)
+    if key is None:
         return label
     if model is not None:
         # `__str__` is the application's code, and can fail in any way for a row whose relations are gone.
         with suppress(Exception), transaction.atomic(using):
-            row = live_row(using, model, change.key) or logged_row(using, model, change)
+            row = live_row(using, model, key)
+            if row is None and change is not None:
+                row = logged_row(using, model, change)
             if row is not None:
                 return f"{label} “{Truncator(str(row)).chars(LONGEST_NAME)}”"
-    return f"{label} {change.key}"
+    return f"{label} {key}"

@@ -17,7 +17,7 @@ from ..database import has_extension, is_postgres
 from .actions import group_by_request
 from .feed import log_name, read_feed
 from .filters import PersonAndModelFilter, PersonFilter
-from .names import actor_of, live_row
+from .names import actor_of, live_row, name_of_row
 from .undo import explain, take_back
 
 PAGE_SIZE = 50
@@ -57,7 +57,7 @@ class HistoryMixin(admin.ModelAdmin):
         key = unquote(object_id)
         if not request.user.is_superuser or not self._is_recorded(key):
             return super().history_view(request, object_id, extra_context)
-        title = f"History of {self.opts.verbose_name} {key}"
+        title = f"History of {name_of_row(self._log_database(), self.opts.db_table, key)}"
         return self._show_feed(request, title, PersonFilter(request.GET), key=key)
 
     def recent_changes_view(self, request: HttpRequest) -> HttpResponse:
