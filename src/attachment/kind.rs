@@ -161,13 +161,13 @@ pub trait Hooks: Argument {
         Vec::new()
     }
 
-    /// Checks whether the person whom a column names must not learn of the row. No hint offers an export by that column.
-    fn hides_rows_from(&self, _column: &str) -> bool {
+    /// Checks whether deleting a row of the table erases a person. An undo deletes no such row.
+    fn has_people(&self) -> bool {
         false
     }
 
-    /// Checks whether deleting a row of the table erases a person. An undo deletes no such row.
-    fn has_people(&self) -> bool {
+    /// Checks whether the person whom a column names must not learn of the row. No hint offers an export by that column.
+    fn hides_rows_from(&self, _column: &str) -> bool {
         false
     }
 

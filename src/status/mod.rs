@@ -81,6 +81,10 @@ fn status() -> TableIterator<
             )
         }));
         rows.extend(guarded("personal_data_in_log", personal_data::leftovers));
+        let recordings = crate::engines::audit::recording::of_caller();
+        for (name, check) in lapses::OF_RECORDINGS {
+            rows.extend(guarded(name, || lapses::rows(name, check(&recordings))));
+        }
         rows.extend(guarded("erasure_index", personal_data::indexes));
         rows.extend(guarded("rule_lost", lapses::lost_rules));
         rows.extend(guarded("match_missing", lapses::missing_matches));

@@ -2,7 +2,7 @@
 //! could not be recorded.
 
 use super::description::Description;
-use super::{bounds, gap, key, mapping, setup};
+use super::{bounds, gap, key, leaks, mapping, setup};
 use crate::attachment::kind::Step;
 use crate::attachment::partitions::is_empty;
 use crate::attachment::store;
@@ -138,6 +138,8 @@ pub fn after(table: Oid) {
     }
     follow_recording(&relation, &found, &before, &now);
     now.note(table, &found, &before.description, &before.rewritten);
+    let recorded = before.description.names();
+    leaks::follow(&Table::existing(table), &before.identity, &recorded);
 }
 
 pub fn is_retyped(before: &[Oid], now: &[Oid]) -> bool {

@@ -3,14 +3,14 @@
 //! A dropped key stays in force: the recording remembers its columns. A key ends when one of them is dropped or rewritten, or
 //! another key is added. The recording's description then seals a note, from which readers learn the former columns.
 
-use super::mapping;
+use super::{OwnRecording, mapping};
 use crate::attachment::lapse::Lapse;
 use crate::attachment::{partitions, store};
 use crate::engines::audit::log::Log;
 use crate::engines::audit::reading::layout::EntryLayout;
 use crate::engines::audit::spec::{Recording, key_columns};
 use crate::error::{self, audit as errors};
-use crate::pg::catalog::{self, constraints, lookup, qualified_name, quote_ident};
+use crate::pg::catalog::{constraints, lookup, qualified_name, quote_ident};
 use pgrx::PgRelation;
 use pgrx::pg_sys::Oid;
 
@@ -56,15 +56,12 @@ pub fn require_erasable(table: &PgRelation, recording: &Recording) {
     }
 }
 
-/// Returns the current user's recorded tables that have lost their primary key.
-pub fn lapses() -> Vec<Lapse> {
+/// Returns the recorded tables that have lost their primary key.
+pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
     let mut lapses = Vec::new();
-    for attachment in store::all::<Recording>() {
-        let table = &attachment.table;
-        let had_key = attachment
-            .typed::<Recording>()
-            .is_some_and(|one| one.erasable || !one.dropped_key.is_empty());
-        if !had_key || table.owner != catalog::current_user() || !table.primary_key().is_empty() {
+    for OwnRecording { table, spec, .. } in recordings {
+        let had_key = spec.erasable || !spec.dropped_key.is_empty();
+        if !had_key || !table.primary_key().is_empty() {
             continue;
         }
         let columns =
