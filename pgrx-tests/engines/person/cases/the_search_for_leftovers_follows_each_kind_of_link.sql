@@ -45,6 +45,16 @@ SELECT test.equal(test.leftovers(), 'addresses 1/0, flags 1/0, labels 1/0, lines
 SELECT test.equal(sum(settle_leftovers(object, 'erase_departed')), 9) FROM status() WHERE check_name = 'personal_data_in_log';
 SELECT test.equal(test.leftovers(), '');
 
+-- An ordinary deletion misses the column that lost its foreign key. The search names it before the erasure's own task has run.
+BEGIN;
+INSERT INTO users VALUES (4);
+INSERT INTO unlinked VALUES (4, 4);
+DELETE FROM unlinked;
+DELETE FROM users WHERE id = 4;
+COMMIT;
+SELECT test.equal(test.leftovers(), 'unlinked 2/0');
+SELECT settle_leftovers('unlinked', 'erase_departed');
+
 -- An entry without a person counts as soon as no row has the columns of its former key.
 CREATE TABLE notes (id int PRIMARY KEY, user_id int REFERENCES users, body text);
 INSERT INTO notes VALUES (7, 20);

@@ -371,6 +371,15 @@ impl GoneParents<'_> {
             if rows.lives_on(history) {
                 return Lead::Living;
             }
+            // The entries that an erasure has left are from an earlier person's time.
+            let erased = history
+                .versions
+                .iter()
+                .rev()
+                .take_while(|one| one.is_erased);
+            if erased.last().is_some_and(|first| first.moment <= moment) {
+                continue;
+            }
             for (index, link) in self.trails.links_of(rows) {
                 let then = match basis {
                     Basis::Last => Vec::new(),

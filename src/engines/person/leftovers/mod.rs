@@ -10,6 +10,7 @@ mod search;
 use self::leads::{Lead, Trails};
 use self::search::Leftover;
 use super::erasure::logged_rows::LoggedRows;
+use super::erasure::{notes, request};
 use super::map::defaults;
 use crate::attachment::daily::DailyCheck;
 use crate::attachment::lapse::{self, Lapse};
@@ -18,6 +19,7 @@ use crate::engines::audit::log_copies::{self, entries};
 use crate::error::{self, person as errors};
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_ident, quote_literal, unpinned, written};
+use crate::pg::context::with_settings;
 use crate::state;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +37,7 @@ pub static CHECK: DailyCheck = DailyCheck {
         true => Vec::new(),
         false => log_copies::logs(),
     },
-    run: |log| leads::with_trails(|trails| remember(log, &search::leftovers(trails, log))),
+    run: count,
 };
 
 #[derive(Clone, Copy, PartialEq)]
@@ -65,6 +67,17 @@ impl Settlement {
 struct LeftoverCounts {
     departed: i64,
     unknown: i64,
+}
+
+fn count(log: &Table) {
+    // The search leaves recent entries to the repeated erasures, whose own task may come later in this call.
+    if notes::is_due() {
+        with_settings(
+            &[(c"timezone", "UTC"), (c"jit", "off")],
+            request::search_again,
+        );
+    }
+    leads::with_trails(|trails| remember(log, &search::leftovers(trails, log)));
 }
 
 fn remember(log: &Table, leftovers: &[Leftover]) {
