@@ -69,8 +69,10 @@ mod claims {
         pub mod exit;
         pub mod faults;
         pub mod installation;
+        pub mod lives;
         pub mod monitoring;
         pub mod replication;
+        pub mod switching;
     }
     pub mod releases;
     pub mod security {
@@ -80,9 +82,11 @@ mod claims {
     }
     pub mod sql_cases;
     pub mod support {
+        pub mod blocks;
         pub mod client;
         pub mod cluster;
         pub mod installation;
+        pub mod long;
         pub mod pages;
         pub mod pool;
         pub mod populated;

@@ -1,0 +1,304 @@
+//! One erasure of people's rows from the erasable recordings. The commit of a deletion, `erase_person` and `maintain()`
+//! all run it.
+
+use super::attribution::{Attribution, Holder};
+use super::discovery::{Discovery, Reason};
+use super::found::{FoundKeys, KeyOrigin};
+use super::logged_rows::{LoggedRows, RowStatus, RowVersion};
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};
+use crate::engines::audit::log_copies::{Recorded, entries, warn_of_kept};
+use crate::engines::person::map;
+use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
+use crate::engines::person::map::former;
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::search::{self, Person};
+use crate::engines::person::spec::Holds;
+use crate::ordering::{OrderBy, map_of, set_of};
+use crate::pg::owner_rights::as_owner;
+use pgrx::pg_sys::Oid;
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+
+/// Checks whether the deletion of a person follows a link. `None` stands for the accounts.
+pub fn follows(link: &Link, people: Option<Oid>) -> bool {
+    // A table's owner has to put it on the map before another owner's deletion reads it.
+    let has_same_owner = || {
+        people
+            .and_then(Table::of)
+            .is_some_and(|people| people.owner == link.table.owner)
+    };
+    link.serves(people)
+        && (!link.is_default() || has_same_owner())
+        && match link.entry.holds {
+            Holds::Person => people.is_some() || search::holds_uuids(link),
+            holds => holds == Holds::Parent,
+        }
+}
+
+/// Returns the links that lead to a recorded table, and of which an erasure takes rows.
+pub fn links(people: Option<Oid>) -> Vec<Link> {
+    let remembered = former::of_people(people);
+    if remembered.is_empty() && Recorded::tables().is_empty() {
+        return Vec::new();
+    }
+    let mut links = map::links();
+    links.retain(|link| follows(link, people));
+    former::add_to(&mut links, remembered);
+    links.retain(|link| link.takes() != Takes::Nothing);
+    let has_entries =
+        |link: &&Link| link.ended.is_some() || Recorded::erasable(link.table.oid).is_some();
+    let mut needed =
+        HashSet::<Oid>::from_iter(links.iter().filter(has_entries).map(|link| link.table.oid));
+    // Another person's row in any table keeps the entries of an owned row that it refers to.
+    for owned in links
+        .iter()
+        .filter(|link| link.is_owned())
+        .filter(has_entries)
+    {
+        needed.extend(
+            ForeignKeys::read()
+                .iter()
+                .filter(|key| key.parent == owned.column)
+                .map(|key| key.child.table),
+        );
+    }
+    // `verify_erasure` needs the keys that lead to entries and rows which the erasure leaves.
+    if people.is_some() && !needed.is_empty() {
+        let can_stay =
+            |link: &&Link| link.action.is_none() || Recorded::of(link.table.oid).is_some();
+        let children = links.iter().filter(|link| link.parent.is_some());
+        needed.extend(children.filter(can_stay).map(|link| link.table.oid));
+    }
+    let missing = |needed: &HashSet<Oid>| {
+        let children = links.iter().filter(|link| needed.contains(&link.table.oid));
+        children
+            .filter_map(|link| Some(link.parent.as_ref()?.table))
+            .find(|parent| !needed.contains(parent))
+    };
+    while let Some(parent) = missing(&needed) {
+        needed.insert(parent);
+    }
+    links.retain(|link| needed.contains(&link.table.oid));
+    // Beside a foreign key, a condition only narrows the export. Without one, it says which rows are meant.
+    for link in links.iter_mut().filter(|link| link.action.is_some()) {
+        link.entry.condition = None;
+    }
+    links
+}
+
+/// Returns the logs of a table's erasable recording, which its owner reads.
+pub fn erasable_logs(table: &Table, reason: Reason) -> Vec<LoggedTable> {
+    let read = |recorded: Recorded| {
+        Vec::from_iter(
+            recorded
+                .in_each_log()
+                .into_iter()
+                .filter(LoggedTable::is_in_reach),
+        )
+    };
+    let recorded = Recorded::erasable(table.oid);
+    recorded.map_or_else(Vec::new, |recorded| {
+        reason.guard(table, || as_owner(table.owner, || read(recorded)))
+    })
+}
+
+/// The entries to erase from one table, by the index of their log and by the key of their row.
+#[derive(Default)]
+struct ChosenEntries(BTreeMap<usize, BTreeMap<String, BTreeSet<String>>>);
+
+impl ChosenEntries {
+    fn add<'a>(&mut self, key: &str, versions: impl IntoIterator<Item = &'a RowVersion>) {
+        for (log, id) in versions.into_iter().flat_map(|version| &version.entry) {
+            self.0
+                .entry(*log)
+                .or_default()
+                .entry(key.to_owned())
+                .or_default()
+                .insert(id.clone());
+        }
+    }
+
+    /// Counts the versions that keep their values.
+    fn left_out(&self, key: &str, versions: &[RowVersion]) -> i64 {
+        let is_chosen = |(log, id): &(usize, String)| {
+            self.0
+                .get(log)
+                .and_then(|rows| rows.get(key))
+                .is_some_and(|ids| ids.contains(id))
+        };
+        versions
+            .iter()
+            .filter(|version| version.keeps_values() && !version.entry.iter().any(is_chosen))
+            .count() as i64
+    }
+}
+
+pub struct Job<'a> {
+    discovery: Discovery<'a>,
+    /// The key of the table of people.
+    people: ColumnRef,
+    /// For each table, the numbers of entries that lost their values and that keep them.
+    pub counts: BTreeMap<String, (i64, i64)>,
+}
+
+impl<'a> Job<'a> {
+    pub fn new(links: &'a [Link], people: ColumnRef, reason: Reason) -> Job<'a> {
+        Job {
+            discovery: Discovery::new(links, reason, |table| erasable_logs(table, reason)),
+            people,
+            counts: BTreeMap::new(),
+        }
+    }
+
+    /// Returns the keys of the person's present rows. A live row that is not the person's own leads nowhere.
+    pub fn in_tables(&self, person: &Person) -> FoundKeys {
+        let links = self.discovery.links;
+        let mut values = search::start(links, person);
+        search::descend(links, &mut values, |visit| {
+            let link = visit.link;
+            let only_mentions =
+                link.action.is_some() && link.parent.is_none() && link.takes() == Takes::Deleted;
+            match link.is_acting() || only_mentions {
+                true => Vec::new(),
+                false => search::read_table(visit, person),
+            }
+        });
+        FoundKeys::of(links, values)
+    }
+
+    /// Returns the name of a log of the job that passes a test.
+    pub fn log_that(&self, test: fn(&LoggedTable) -> bool) -> Option<String> {
+        let logs = self.discovery.tables.values().flat_map(|rows| &rows.logs);
+        let logs = map_of(logs.map(|one| (one.log().name.to_string(), one)));
+        logs.into_iter()
+            .find_map(|(log, one)| test(one).then_some(log))
+    }
+
+    /// Erases the rows that the ids and the known keys lead to. Returns these keys, with those that the logs added.
+    pub fn run(&mut self, person: &Person, mut known: FoundKeys) -> FoundKeys {
+        let links = self.discovery.links;
+        let mut values = search::start(links, person);
+        known.pass_to(links, &mut values);
+        self.discovery.descend(&mut values);
+        let attribution = Attribution::new(&self.discovery, &values, &self.people);
+        let reason = self.discovery.reason;
+        // The entries of a parent say whose its children were, so nothing is erased before all are chosen.
+        let mut chosen = HashMap::<_, ChosenEntries>::new();
+        for (link_index, link, rows) in self.discovery.logged_links() {
+            let chosen = chosen.entry(&link.table.name).or_default();
+            if reason.since().is_some() && link.takes() == Takes::All {
+                self.choose_outliving(&attribution, link_index, rows, &known, chosen);
+            }
+            if !self.discovery.found[link_index].going.is_empty() {
+                self.counts.entry(link.table.name.to_string()).or_default();
+                reason.guard(&link.table, || {
+                    self.choose(&attribution, link_index, rows, &mut known, chosen)
+                });
+            }
+        }
+        // Two erasures lock their seals in the same order.
+        let mut chosen = Vec::from_iter(chosen);
+        chosen.order_by_key(|(name, _)| name.to_string());
+        for (name, chosen) in chosen {
+            let rows = &self.discovery.tables[name];
+            let mut sum = (0, self.withheld_entries(rows, &chosen));
+            for (log, keys) in &chosen.0 {
+                let (erased, kept) =
+                    reason.guard(&rows.table, || entries::erase(&rows.logs[*log], keys));
+                warn_of_kept(&rows.table, kept);
+                sum = (sum.0 + erased, sum.1 + kept);
+            }
+            if sum != (0, 0) {
+                self.counts.insert(name.to_string(), sum);
+            }
+        }
+        known.with(&FoundKeys::of(links, values))
+    }
+
+    /// Chooses the entries that a link takes, and notes the rows that outlive the person or keep entries.
+    fn choose(
+        &self,
+        attribution: &Attribution,
+        link_index: usize,
+        rows: &LoggedRows,
+        known: &mut FoundKeys,
+        chosen: &mut ChosenEntries,
+    ) {
+        let found = &self.discovery.found[link_index];
+        for (key, history_index) in &found.going {
+            let history = &rows.histories(key)[*history_index];
+            let taken = attribution.taken(link_index, rows, history);
+            if taken.is_empty() {
+                continue;
+            }
+            chosen.add(key, taken);
+            let origin = match history.status {
+                RowStatus::Live if !found.live.contains(key) => KeyOrigin::Outliving,
+                _ if chosen.left_out(key, &history.versions) > 0 => KeyOrigin::PartlyKept,
+                _ => continue,
+            };
+            known.add((rows.table.oid, origin), [vec![key.clone()]]);
+        }
+    }
+
+    /// Chooses the later entries of the rows that outlived the person, and were deleted since the last search.
+    fn choose_outliving(
+        &self,
+        attribution: &Attribution,
+        link_index: usize,
+        rows: &LoggedRows,
+        known: &FoundKeys,
+        chosen: &mut ChosenEntries,
+    ) {
+        let values = known.rows(rows.table.oid, KeyOrigin::Outliving);
+        if values.is_empty() {
+            return;
+        }
+        let wanted = EntrySearch {
+            logs: &rows.logs,
+            column: None,
+            values,
+        };
+        let keys = log_search::keys(&[wanted], self.discovery.reason.since()).remove(0);
+        rows.read(&keys);
+        for key in &keys {
+            for history in rows
+                .histories(key)
+                .iter()
+                .filter(|history| history.status == RowStatus::Deleted)
+            {
+                let Some(erased) = history
+                    .versions
+                    .iter()
+                    .rposition(|version| version.is_erased)
+                else {
+                    continue;
+                };
+                let later = &history.versions[erased + 1..];
+                if later.iter().all(|version| {
+                    attribution.holder_of(link_index, rows, version) != Holder::Other
+                }) {
+                    chosen.add(key, later);
+                }
+            }
+        }
+    }
+
+    /// Counts the entries of a table's live rows that belong to the person's rows, but that no link takes while they live.
+    fn withheld_entries(&self, rows: &LoggedRows, chosen: &ChosenEntries) -> i64 {
+        let own = self
+            .discovery
+            .logged_links()
+            .filter(|(_, link, _)| link.table.name == rows.table.name);
+        let withheld = own.filter(|(_, link, _)| {
+            link.parent.is_some() && link.takes() == Takes::Deleted && !link.is_acting()
+        });
+        let keys =
+            set_of(withheld.flat_map(|(link_index, ..)| &self.discovery.found[link_index].live));
+        keys.into_iter()
+            .filter_map(|key| Some(chosen.left_out(key, &rows.histories(key).last()?.versions)))
+            .sum()
+    }
+}

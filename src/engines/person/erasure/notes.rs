@@ -1,0 +1,156 @@
+//! Remembers erased people in `community_state.erasure`, because applications delete the rest of their rows later.
+
+use super::found::{FoundKeys, KeyOrigin};
+use crate::attachment::argument;
+use crate::engines::person::map::as_modules_owner;
+use crate::engines::person::map::search::Value;
+use crate::pg::catalog::{self, Required, written};
+use pgrx::datum::TimestampWithTimeZone;
+use pgrx::pg_sys::Oid;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum NoteKind {
+    Deleted,
+    /// The person was deleted, and the first search waits for the end of a hold.
+    Waiting,
+    RowStays,
+}
+
+pub struct ErasureNote {
+    pub people: Oid,
+    pub id: String,
+    pub row_stays: bool,
+    /// The start of the transaction that wrote the note last.
+    pub erased_at: TimestampWithTimeZone,
+    pub parents: FoundKeys,
+    /// Keys that belong to one of several people who shared a search.
+    pub shared: FoundKeys,
+    /// The time from which the next search reads entries. It is `-infinity` while the first search waits.
+    pub since: TimestampWithTimeZone,
+}
+
+/// An element of column `keys`. Its table lies in `tables` as a `regclass`, which survives both a rename and a dump.
+#[derive(Serialize, Deserialize)]
+struct StoredKeys {
+    origin: KeyOrigin,
+    values: BTreeSet<Value>,
+    is_shared: bool,
+}
+
+const READ: &str = "
+SELECT people::oid, id, row_stays, coalesce(searched_at, erased_at) - interval '1 day', tables::oid[], keys::text, erased_at
+FROM community_state.erasure WHERE $1::oid IS NULL OR (people::oid, id) = ($1, $2) ORDER BY 1, 4";
+
+const WRITE: &str = "
+INSERT INTO community_state.erasure AS e (people, id, tables, keys, row_stays, searched_at)
+VALUES ($1::regclass, $2, $3::regclass[], $4::jsonb, $5, CASE WHEN $6 THEN timestamptz '-infinity' END)
+ON CONFLICT (people, id) DO UPDATE
+SET row_stays = $5, erased_at = now(), searched_at = excluded.searched_at,
+    tables = e.tables || excluded.tables, keys = e.keys || excluded.keys";
+
+const ADD: &str = "
+UPDATE community_state.erasure SET tables = tables || $3::regclass[], keys = keys || $4::jsonb WHERE people::oid = $1 AND id = (
+    SELECT id FROM community_state.erasure WHERE people::oid = $1 AND id = ANY ($2) ORDER BY erased_at DESC, id LIMIT 1)";
+
+const IS_DUE: &str = "
+SELECT true FROM community_state.erasure WHERE searched_at IS NULL OR searched_at < now() - interval '1 day' LIMIT 1";
+
+const SEARCHED: &str = "
+WITH ended AS (DELETE FROM community_state.erasure
+               WHERE people::oid = $1 AND id = ANY ($2) AND erased_at < now() - interval '30 days' RETURNING id)
+UPDATE community_state.erasure SET searched_at = now() WHERE people::oid = $1 AND id = ANY ($2) AND id NOT IN (TABLE ended)";
+
+/// The table is missing before ALTER EXTENSION UPDATE, and in a restored dump of an earlier release.
+pub fn exists() -> bool {
+    crate::state::has("erasure")
+}
+
+pub fn is_due() -> bool {
+    exists() && !as_modules_owner(|| catalog::values::<bool>(IS_DUE, &[])).is_empty()
+}
+
+/// Notes a person with the keys of their parent rows. An earlier note keeps its keys, and its 30 days begin anew.
+pub fn write(people: Oid, id: &str, parents: FoundKeys, kind: NoteKind) {
+    if exists() {
+        let (tables, keys) = stored(parents, false);
+        let arguments = [
+            people.into(),
+            id.into(),
+            tables.into(),
+            keys.into(),
+            (kind == NoteKind::RowStays).into(),
+            (kind == NoteKind::Waiting).into(),
+        ];
+        as_modules_owner(|| written::<bool>(WRITE, &arguments));
+    }
+}
+
+/// Adds the keys that a search for these people has found. It cannot tell them apart, so the youngest note gets all.
+pub fn add(people: Oid, ids: Vec<String>, found: FoundKeys) {
+    if exists() && !found.0.is_empty() {
+        let (tables, keys) = stored(found, ids.len() > 1);
+        let arguments = [people.into(), ids.into(), tables.into(), keys.into()];
+        as_modules_owner(|| written::<bool>(ADD, &arguments));
+    }
+}
+
+fn stored(found: FoundKeys, is_shared: bool) -> (Vec<Oid>, String) {
+    let split = |((table, origin), values)| {
+        (
+            table,
+            StoredKeys {
+                origin,
+                values,
+                is_shared,
+            },
+        )
+    };
+    let (tables, keys): (Vec<Oid>, Vec<_>) = found.0.into_iter().map(split).unzip();
+    (tables, argument::write(&keys))
+}
+
+/// Returns the note of one person, or all notes by table, the earliest first.
+pub fn read(person: Option<(Oid, &str)>) -> Vec<ErasureNote> {
+    if !exists() {
+        return Vec::new();
+    }
+    let (people, id) = person.unzip();
+    as_modules_owner(|| {
+        catalog::rows(READ, &[people.into(), id.into()], |row| {
+            let (mut parents, mut shared) = (FoundKeys::default(), FoundKeys::default());
+            let keys: Vec<StoredKeys> =
+                serde_json::from_str(&row.required::<String>(6)?).unwrap_or_default();
+            // A table that was dropped before the erasure is NULL.
+            let tables = row.required::<Vec<Option<Oid>>>(5)?;
+            for (table, keys) in tables.into_iter().map(Option::unwrap_or_default).zip(keys) {
+                let found = if keys.is_shared {
+                    &mut shared
+                } else {
+                    &mut parents
+                };
+                found.add((table, keys.origin), keys.values);
+            }
+            Ok(ErasureNote {
+                people: row.required(1)?,
+                id: row.required(2)?,
+                row_stays: row.required(3)?,
+                since: row.required(4)?,
+                erased_at: row.required(7)?,
+                parents,
+                shared,
+            })
+        })
+    })
+}
+
+/// Records a finished search, which ends the notes that are older than 30 days.
+pub fn finish(people: Oid, ids: Vec<String>) {
+    as_modules_owner(|| written::<bool>(SEARCHED, &[people.into(), ids.into()]));
+}
+
+pub fn forget(people: Oid, ids: Vec<String>) {
+    let delete = "DELETE FROM community_state.erasure WHERE people::oid = $1 AND id = ANY ($2)";
+    as_modules_owner(|| written::<bool>(delete, &[people.into(), ids.into()]));
+}
