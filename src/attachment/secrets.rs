@@ -106,8 +106,7 @@ fn accepting(engines: &[&'static Engine]) -> Vec<store::Attachment> {
     all.retain_mut(|one| {
         let before = one.spec.text();
         one.spec.accept_secrets(&one.table);
-        one.spec.text() != before
-            && catalog::has_privileges_of(catalog::current_user(), one.table.owner)
+        one.spec.text() != before && one.table.is_callers()
     });
     all
 }

@@ -1,5 +1,6 @@
 -- Makes the session an owner who is no superuser, and gives it the warnings of status() and a way to follow their hints.
 SELECT 'owner_' || pg_backend_pid() AS owner \gset
+\ir ../../support/hints.sql
 CREATE ROLE :"owner";
 ALTER DATABASE :"DBNAME" OWNER TO :"owner";
 CREATE VIEW test.warnings AS SELECT * FROM community_core.status() WHERE level <> 'ok' AND check_name !~ '^maint';

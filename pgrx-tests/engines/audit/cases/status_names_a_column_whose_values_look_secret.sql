@@ -19,7 +19,7 @@ SELECT hint FROM test.warnings \gexec
 INSERT INTO "Sites" (id) SELECT generate_series(2, 40);
 ALTER TABLE "Sites" RENAME mail TO smtp;
 ALTER TABLE "Sites" RENAME TO sites;
-UPDATE community_state.daily_check SET checked_at = checked_at - interval '1 day';
+CALL test.let_a_day_pass();
 CALL maintain();
 SELECT test.equal(count(*), 5) FROM test.warnings WHERE (check_name, level) = ('audit_secret', 'warn');
 

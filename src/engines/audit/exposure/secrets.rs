@@ -65,11 +65,8 @@ pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
                 && spec.records(&name.column)
                 && !secrets::is_accepted(table, spec, &name.column)
             {
-                lapses.push(lapse(
-                    one,
-                    &name.column,
-                    &format!("has a value that looks like {kind}"),
-                ));
+                let reason = format!("has a value that looks like {kind}");
+                lapses.push(lapse(one, &name.column, &reason));
             }
         }
         for column in secrets::unaccepted(table, spec, NameLists::All) {

@@ -38,10 +38,7 @@ pub fn in_use(schema: &str) -> Vec<Oid> {
         &[Recording::engine()],
         &lookup::members_of(schema, "pg_class"),
     );
-    recordings.retain(|one| {
-        catalog::has_privileges_of(catalog::current_user(), one.table.owner)
-            && !module_tables::has(&one.table.name)
-    });
+    recordings.retain(|one| one.table.is_callers() && !module_tables::has(&one.table.name));
     let mut logs = Vec::from_iter(recordings.iter().filter_map(|one| {
         let recording = one.typed::<Recording>()?;
         one.table.beside(&recording.schema, &recording.log).find()

@@ -78,7 +78,7 @@ impl SkipReason {
             || shapes.any(|shape| shape.fits(name, &columns))
         {
             SkipReason::Engine
-        } else if !catalog::has_privileges_of(catalog::current_user(), table.owner) {
+        } else if !table.is_callers() {
             SkipReason::OtherOwner
         } else if table.is_part() {
             SkipReason::Heir
