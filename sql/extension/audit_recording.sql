@@ -101,7 +101,7 @@ Returns: The row, or NULL if it did not exist then, was erased, or has no entry 
 Errors:
 - 22004: A required argument is NULL.
 - 22023: The table is not recorded, or the key is invalid.
-- 42501: The caller lacks SELECT on the log.
+- 42501: The caller lacks SELECT on the log, or row security hides some of the row's entries.
 - 55000: The entries hold only changed columns, and neither a whole entry nor the live row supplies the others.
 
 Example:
