@@ -279,20 +279,11 @@ impl Kind for People {
 }
 
 impl Hooks for People {
-<<<<<<< HEAD
-    fn has_people(&self) -> bool {
-        true
-    }
-
-    fn create_call(&self, table: &Table) -> Option<String> {
-        Some(format!("declare_people({})", table.literal()))
-=======
     fn create_call(&self, table: &Table) -> Option<String> {
         Some(format!("declare_people({})", table.literal()))
     }
 
     fn has_people(&self) -> bool {
         true
->>>>>>> main
     }
 }
