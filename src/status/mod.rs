@@ -75,8 +75,15 @@ fn status() -> TableIterator<
         }
         rows.extend(guarded("personal_data", personal_data::gaps));
         rows.extend(guarded("audit_erasable", || {
-            lapses::rows("audit_erasable", crate::engines::person::unerasable::all())
+            lapses::rows(
+                "audit_erasable",
+                crate::engines::person::questions::unerasable::all(),
+            )
         }));
+        let recordings = crate::engines::audit::recording::of_caller();
+        for (name, check) in lapses::OF_RECORDINGS {
+            rows.extend(guarded(name, || lapses::rows(name, check(&recordings))));
+        }
         rows.extend(guarded("erasure_index", personal_data::indexes));
         rows.extend(guarded("rule_lost", lapses::lost_rules));
         rows.extend(guarded("match_missing", lapses::missing_matches));

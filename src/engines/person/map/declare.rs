@@ -1,0 +1,105 @@
+//! Checks and stores an entry that an owner declares.
+
+use super::foreign_keys::ForeignKeys;
+use super::link::Link;
+use super::{defaults, former};
+use crate::attachment::table::Table;
+use crate::attachment::{module_script, secrets};
+use crate::engines::person::spec::{Entry, Holds, Role};
+use crate::engines::person::{export, map};
+use crate::error::{self, person as errors};
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+
+pub fn declare(table: Oid, mut entry: Entry) {
+    let link = link_of(table, &entry);
+    if entry.exported || link.is_owned() {
+        export::rehearse(&link);
+    }
+    if !module_script::is_running() {
+        if link.may_hold_values() {
+            entry.confirmed =
+                map::declared(table, &entry.key()).is_some_and(|old| old.holds == Holds::Person);
+            if !entry.confirmed {
+                errors::not_an_id(&link.table.name.to_string(), &entry.key())
+                    .report(PgLogLevel::WARNING);
+            }
+        }
+        warn_of_replaced(&link);
+        if link.frees_table() {
+            entry.known_keys = Some(
+                ForeignKeys::of_table(table)
+                    .iter()
+                    .map(|key| key.child.name.clone())
+                    .collect(),
+            );
+        }
+        if entry.stays || entry.holds == Holds::Nobody {
+            former::forget(table, (!link.frees_table()).then_some(&entry.key()));
+        }
+    }
+    let (target, suspects) = (
+        Table::existing(table),
+        entry.suspects(table, secrets::NameLists::All),
+    );
+    if !suspects.is_empty() {
+        errors::secrets_exported(&target.name.to_string(), &suspects.join(", "))
+            .report(PgLogLevel::WARNING);
+    }
+    entry.accepted = secrets::to_accept(&target, suspects);
+    map::store(table, entry);
+}
+
+/// Warns if the owner may have meant to add a second meaning to a polymorphic key.
+fn warn_of_replaced(link: &Link) {
+    let Some(old) =
+        map::declared(link.table.oid, &link.column.name).filter(|_| link.action.is_none())
+    else {
+        return;
+    };
+    let replaced = |old: Option<String>, new: &Option<String>| {
+        old.filter(|old| new.as_ref().is_some_and(|new| new != old))
+    };
+    let condition =
+        replaced(old.condition, &link.entry.condition).filter(|_| defaults::declared().len() > 1);
+    if let Some(former) = replaced(old.parent, &link.entry.parent).or(condition) {
+        errors::declaration_replaced(&link.table.name.to_string(), &link.column.name, &former)
+            .report(PgLogLevel::WARNING);
+    }
+}
+
+/// Returns the link by which an export would read the entry's rows.
+fn link_of(table: Oid, entry: &Entry) -> Link {
+    // A module's entries are about accounts, so their check needs none of the application's foreign keys.
+    let people = match module_script::is_running() {
+        true => Vec::new(),
+        false => defaults::declared(),
+    };
+    let keys = match people.is_empty() {
+        true => ForeignKeys::of_table(table),
+        false => ForeignKeys::read(),
+    };
+    let mut link = Link::new(Table::existing(table), entry.clone(), &keys);
+    if entry.holds == Holds::Owned {
+        if entry.condition.is_some() || !entry.columns_with(Role::Excluded).is_empty() {
+            error::raise(errors::owned_takes_whole_rows());
+        }
+        let is_no_person = |owned: &Link| people.iter().all(|one| one.table.oid != owned.table.oid);
+        let needed = "a foreign key to a table other than one of people";
+        let refuse = || {
+            error::raise(errors::unfit_column(
+                &link.table.name.to_string(),
+                &link.column.name,
+                needed,
+            ))
+        };
+        return link
+            .to_owned_rows(&keys)
+            .filter(is_no_person)
+            .unwrap_or_else(refuse);
+    }
+    if !people.is_empty() {
+        defaults::assign(std::slice::from_mut(&mut link), &people, &keys);
+    }
+    link
+}

@@ -1,0 +1,341 @@
+//! Works out the entries that a declared table of people implies. They are never stored, so they follow each migration.
+
+use super::case::{Declaration, LinkCase};
+use super::column_names::{model_of, only_acts, refers_to};
+use super::foreign_keys::{self, ColumnRef, ForeignKeys};
+use super::link::{Link, Withheld};
+use crate::attachment::secrets::table_looks_secret;
+use crate::attachment::store;
+use crate::attachment::table::Table;
+use crate::engines::person::spec::{Holds, Id, People};
+use crate::pg::catalog;
+use crate::pg::catalog::constraints::KeyAction;
+use pgrx::pg_sys::Oid;
+use std::collections::HashSet;
+
+/// A declared table of people.
+pub struct Declared {
+    pub table: Table,
+    pub key: String,
+    pub id: Option<Id>,
+}
+
+pub fn declared() -> Vec<Declared> {
+    let all = store::all::<People>().into_iter();
+    let declared = all.filter_map(|one| {
+        let key = one.typed::<People>()?.key.clone();
+        Some(Declared {
+            id: Id::of(one.table.column(&key)?.base_type),
+            table: one.table,
+            key,
+        })
+    });
+    declared.collect()
+}
+
+/// Returns the declared tables of people, and `None` for the accounts if the database has them.
+pub fn all_people() -> Vec<Option<Oid>> {
+    let declared = declared().into_iter().map(|people| Some(people.table.oid));
+    declared
+        .chain(catalog::find("auth", "users").map(|_| None))
+        .collect()
+}
+
+/// Returns the key column of a declared table of people.
+pub fn key_of(people: Oid) -> Option<ColumnRef> {
+    store::read(people).map(|People { key }| ColumnRef::new(people, &key))
+}
+
+/// Returns the columns that hold the ids of each declared table, and those that hold the ids of accounts.
+fn holders(all: &[Declared], keys: &ForeignKeys) -> (Vec<HashSet<ColumnRef>>, HashSet<ColumnRef>) {
+    let holders = |people: &Declared| keys.holders(ColumnRef::new(people.table.oid, &people.key));
+    let accounts =
+        catalog::find("auth", "users").map(|table| keys.holders(ColumnRef::new(table, "id")));
+    (
+        all.iter().map(holders).collect(),
+        accounts.unwrap_or_default(),
+    )
+}
+
+/// Notes in each link that holds ids whose ids they are.
+pub fn assign(links: &mut [Link], all: &[Declared], keys: &ForeignKeys) {
+    let (holders, accounts) = holders(all, keys);
+    for link in links
+        .iter_mut()
+        .filter(|link| link.entry.holds == Holds::Person)
+    {
+        let referring = all
+            .iter()
+            .zip(&holders)
+            .filter(|(_, ids)| ids.contains(&link.column));
+        link.people = referring.map(|(people, _)| people.table.oid).collect();
+        link.is_of_accounts = link.people.is_empty() || accounts.contains(&link.column);
+        if let Some(action) = link.action.filter(|_| !link.people.is_empty()) {
+            link.entry
+                .erasure
+                .get_or_insert(foreign_keys::sentence(action));
+        }
+        if link.people.is_empty() && link.action.is_none() {
+            link.people = by_type(link, all, &holders);
+        }
+    }
+}
+
+/// Completes the declared links with the defaults.
+pub fn add(links: &mut Vec<Link>, all: &[Declared], keys: &ForeignKeys) {
+    assign(links, all, keys);
+    let (holders, accounts) = holders(all, keys);
+    let mut parties: HashSet<_> = holders.iter().flatten().chain(&accounts).cloned().collect();
+    // A foreign key may refer to a person by another unique column, such as the name.
+    let is_people = |table: Oid| all.iter().any(|people| people.table.oid == table);
+    let by_name = keys
+        .iter()
+        .filter(|one| one.is_alone && is_people(one.parent.table));
+    parties.extend(by_name.map(|one| one.child.clone()));
+    // A table stops being nobody's when it gains a key to people.
+    for link in links.iter_mut() {
+        if let Some(known) = &link.entry.known_keys {
+            let is_new = |column: &ColumnRef| {
+                column.table == link.table.oid
+                    && *column != link.column
+                    && !known.contains(&column.name)
+            };
+            if link.frees_table() && parties.iter().any(is_new) {
+                link.case = LinkCase::Declared(Declaration::Kept);
+            }
+        }
+    }
+    let freed = Vec::from_iter(
+        links
+            .iter()
+            .filter(|link| link.frees_table())
+            .map(|link| link.table.oid),
+    );
+    for link in links
+        .iter()
+        .filter(|link| link.entry.holds == Holds::Nobody)
+    {
+        parties.remove(&link.column);
+    }
+    for (people, holders) in all.iter().zip(&holders) {
+        let mut defaults = Defaults {
+            links,
+            people,
+            keys,
+            parties: &parties,
+            freed: &freed,
+        };
+        defaults.add_parties(holders);
+        while defaults.add_children() {}
+    }
+}
+
+/// Finds the people of a column without a foreign key. Only a uuid is unique across several tables of people.
+/// Otherwise the name decides, or else the model in a condition, or else a foreign key of the same name.
+fn by_type(link: &Link, all: &[Declared], holders: &[HashSet<ColumnRef>]) -> Vec<Oid> {
+    let own = link
+        .table
+        .column(&link.column.name)
+        .and_then(|column| Id::of(column.base_type));
+    let fits = |people: &&Declared| {
+        people.table.owner == link.table.owner && (own == Some(Id::Text) || own == people.id)
+    };
+    let mut fitting = Vec::from_iter(all.iter().filter(fits));
+    if fitting
+        .iter()
+        .filter(|people| people.id != Some(Id::Uuid))
+        .count()
+        > 1
+    {
+        let condition = link.entry.condition.as_deref().unwrap_or_default();
+        let has_namesake = |people: &Declared| {
+            let own = all
+                .iter()
+                .zip(holders)
+                .filter(|(one, _)| one.table.oid == people.table.oid);
+            own.flat_map(|(_, columns)| columns)
+                .any(|column| column.name == link.column.name)
+        };
+        let tests: [&dyn Fn(&Declared) -> bool; 3] = [
+            &|people| refers_to(&link.column.name, &people.table.name.relation),
+            &|people| condition.contains(&format!("'{}'", model_of(&people.table.name.relation))),
+            &has_namesake,
+        ];
+        let named = tests.iter().find_map(|test| {
+            match Vec::from_iter(fitting.iter().filter(|people| test(people)))[..] {
+                [people] => Some(people.table.oid),
+                _ => None,
+            }
+        });
+        fitting.retain(|people| people.id == Some(Id::Uuid) || Some(people.table.oid) == named);
+    }
+    fitting.iter().map(|people| people.table.oid).collect()
+}
+
+/// Adds the defaults of one table of people.
+struct Defaults<'a> {
+    links: &'a mut Vec<Link>,
+    people: &'a Declared,
+    keys: &'a ForeignKeys,
+    /// The columns that refer to a person of any table.
+    parties: &'a HashSet<ColumnRef>,
+    /// The tables that are declared to have nobody's rows.
+    freed: &'a [Oid],
+}
+
+impl Defaults<'_> {
+    fn add_parties(&mut self, holders: &HashSet<ColumnRef>) {
+        let people = self.people.table.oid;
+        let indirect = self.through_second_identity(holders);
+        for column in self.parties {
+            let holds = match self.keys.parent(column) {
+                _ if holders.contains(column) => Holds::Person,
+                Some(parent) if parent.table == people => Holds::Parent,
+                _ => continue,
+            };
+            let is_own_row = || {
+                Table::of(column.table)
+                    .is_some_and(|table| table.primary_key() == [column.name.clone()])
+            };
+            let others = indirect
+                .iter()
+                .filter(|other| other.table == column.table)
+                .count();
+            let is_shared = self.parties_of(column.table) + others > 1 && !is_own_row();
+            match is_shared {
+                true => self.add(column, holds, LinkCase::OneOfSeveral),
+                false => self.add(column, holds, LinkCase::LoneKey),
+            };
+        }
+        for column in &indirect {
+            if self.parties_of(column.table) > 0 {
+                self.add(column, Holds::Parent, LinkCase::OneOfSeveral);
+            }
+        }
+    }
+
+    /// Finds the foreign keys to tables with at most one row for each person, such as logins. They name a person too.
+    fn through_second_identity(&self, holders: &HashSet<ColumnRef>) -> Vec<ColumnRef> {
+        let is_unique = |column: &&ColumnRef| {
+            let keys = Table::of(column.table).map(|table| table.unique_keys(None));
+            keys.is_some_and(|keys| keys.iter().any(|key| key.iter().eq([&column.name])))
+        };
+        let identities =
+            Vec::from_iter(holders.iter().filter(is_unique).map(|column| column.table));
+        let keys = self
+            .keys
+            .iter()
+            .filter(|key| key.is_alone && identities.contains(&key.parent.table));
+        keys.map(|key| key.child.clone())
+            .filter(|column| !self.parties.contains(column))
+            .collect()
+    }
+
+    /// Goes one step down from the tables that lead to the people. Returns whether it found anything.
+    fn add_children(&mut self) -> bool {
+        let (people, mut has_grown) = (self.people.table.oid, false);
+        let reached = self.links.iter().filter(|link| link.serves(Some(people)));
+        let is_deleted = |link: &Link| link.takes_children() || link.table.oid == people;
+        let reached = Vec::from_iter(reached.map(|link| (link.table.oid, is_deleted(link))));
+        for link in self
+            .links
+            .iter_mut()
+            .filter(|link| !link.serves(Some(people)))
+        {
+            if link
+                .parent
+                .as_ref()
+                .is_some_and(|parent| reached.iter().any(|(table, _)| *table == parent.table))
+            {
+                link.people.push(people);
+                has_grown = true;
+            }
+        }
+        for key in self
+            .keys
+            .iter()
+            .filter(|key| key.action != KeyAction::Reset && !key.is_temporal)
+        {
+            // The rows of a table that names people itself are those people's.
+            let is_named = |link: &Link| {
+                link.column == key.child
+                    || link.table.oid == key.child.table
+                        && link.entry.holds == Holds::Person
+                        && !link.is_acting()
+            };
+            if reached.contains(&(key.parent.table, true))
+                && !self.has_party_that_owns(key.child.table)
+                && self.keys.leads(key)
+                && !self.links.iter().any(is_named)
+            {
+                has_grown |= self.add(&key.child, Holds::Parent, LinkCase::Child);
+            }
+        }
+        has_grown
+    }
+
+    /// Checks whether the table names a person otherwise than by acting keys.
+    fn has_party_that_owns(&self, table: Oid) -> bool {
+        let acts = |column: &ColumnRef| match self.links.iter().find(|link| link.column == *column)
+        {
+            Some(link) => link.is_acting(),
+            None => only_acts(&column.name) && self.keys.action(column) != Some(KeyAction::Cascade),
+        };
+        self.parties
+            .iter()
+            .any(|column| column.table == table && !acts(column))
+    }
+
+    fn parties_of(&self, table: Oid) -> usize {
+        self.parties
+            .iter()
+            .filter(|column| column.table == table)
+            .count()
+    }
+
+    /// Returns false if the column has an entry already.
+    fn add(&mut self, column: &ColumnRef, holds: Holds, mut case: LinkCase) -> bool {
+        let people = &self.people.table;
+        if let Some(link) = self
+            .links
+            .iter_mut()
+            .find(|link| link.column == *column && !link.is_owned())
+        {
+            if link.is_default() && !link.serves(Some(people.oid)) {
+                link.people.push(people.oid);
+            }
+            return false;
+        }
+        let Some(table) = Table::of(column.table).filter(|table| !self.freed.contains(&table.oid))
+        else {
+            return false;
+        };
+        if table.owner != people.owner {
+            case = LinkCase::OtherOwner;
+        }
+        let mut link = Link::of_default(table, &column.name, holds, self.keys);
+        let is_key = *column == ColumnRef::new(people.oid, &self.people.key);
+        let action = link
+            .action
+            .filter(|_| !is_key)
+            .unwrap_or(KeyAction::Cascade);
+        link.case = match case.with_name(&column.name, link.action) {
+            // A person does not merely act on their own row, whatever its key is called.
+            named if is_key && named.is_actor() => case,
+            named => named,
+        };
+        link.withheld = match link.case {
+            _ if case == LinkCase::OtherOwner => Some(Withheld::OtherOwner),
+            LinkCase::LoneActor | LinkCase::FurtherActor => Some(Withheld::Acting),
+            LinkCase::OneOfSeveral => Some(Withheld::Several),
+            LinkCase::Child => Some(Withheld::Indirect),
+            _ if !is_key && table_looks_secret(&link.table) => Some(Withheld::Secret),
+            _ => None,
+        };
+        link.entry.exported = link.withheld.is_none();
+        link.entry.erasure = Some(foreign_keys::sentence(action));
+        link.people = vec![people.oid];
+        self.links.push(link);
+        true
+    }
+}
