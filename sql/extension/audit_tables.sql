@@ -65,7 +65,8 @@ without a time are left out.
 Arguments:
 - target: A recorded table, or a log. A log also lists the tables that were dropped or are no longer recorded.
 - key: A row's primary key as text, or a JSON array for a key of several columns. It needs a table as `target`.
-- actor, context, transaction_id: Keep the entries with exactly this value.
+- actor, context, transaction_id: Keep the entries with exactly this value. An actor's uuid may be in capitals. An empty
+  text raises a warning, and never means all entries.
 - operation: `INSERT`, `UPDATE`, `DELETE` or `TRUNCATE`.
 - since: Keeps the entries whose `changed_at` is this time or later.
 - before: The last `entry` of the previous page.
