@@ -183,14 +183,18 @@ fn with_engines<'a>(
     pairs
 }
 
-/// Returns a warning for each table of the caller that lacks rules.
-pub fn lapses(engines: &[&'static Engine]) -> Vec<Lapse> {
+/// Returns a warning for each table of the caller that lacks rules. `is_named` accepts the losses that another check reports.
+pub fn lapses(
+    engines: &[&'static Engine],
+    is_named: impl Fn(&Engine, &Table) -> bool,
+) -> Vec<Lapse> {
     let mut by_table = BTreeMap::<String, Vec<LostRule>>::new();
     for (engine, rule) in with_engines(engines, &remembered::all()) {
         let namesakes = Namesakes::of(engine, rule);
         let mut losses = lost_on_tables(engine, rule, &namesakes).unwrap_or_default();
         losses.extend(namesakes.bare_columns(rule).into_iter().map(lost_on_column));
         losses.retain(|lost| lost.table.is_callers() && remembered::covers(&lost.table));
+        losses.retain(|lost| !is_named(engine, &lost.table));
         for lost in losses {
             by_table
                 .entry(lost.table.name.to_string())

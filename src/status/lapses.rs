@@ -1,8 +1,10 @@
 //! The checks for rules that have ended, although no call ended them.
 
 use super::row::Row;
+use crate::attachment::kind::{Engine, Kind};
 use crate::attachment::lapse::Lapse;
 use crate::attachment::lost;
+use crate::attachment::table::Table;
 use crate::engines::audit::recording::{OwnRecording, leaks};
 use crate::engines::{self, audit, benchmark, input, pair, protect};
 
@@ -37,8 +39,16 @@ pub fn rows(check: &str, lapses: Vec<Lapse>) -> Vec<Row> {
     lapses.into_iter().map(row).collect()
 }
 
-pub fn lost_rules() -> Vec<Row> {
-    rows("rule_lost", lost::lapses(&engines::all()))
+/// Leaves out the recordings that `recording_lost` names among the `known` rows, so that one fault has one hint.
+pub fn lost_rules(known: &[Row]) -> Vec<Row> {
+    let is_named = |engine: &Engine, table: &Table| {
+        let object = Some(table.name.to_string());
+        std::ptr::eq(engine, audit::spec::Recording::engine())
+            && known
+                .iter()
+                .any(|row| row.check == "recording_lost" && row.object == object)
+    };
+    rows("rule_lost", lost::lapses(&engines::all(), is_named))
 }
 
 pub fn missing_matches() -> Vec<Row> {

@@ -85,7 +85,6 @@ fn status() -> TableIterator<
             rows.extend(guarded(name, || lapses::rows(name, check(&recordings))));
         }
         rows.extend(guarded("erasure_index", personal_data::indexes));
-        rows.extend(guarded("rule_lost", lapses::lost_rules));
         rows.extend(guarded("match_missing", lapses::missing_matches));
         for owner in engine_owners() {
             rows.extend(as_owner(owner, || {
@@ -128,6 +127,7 @@ fn status() -> TableIterator<
                 }
             }
         }
+        rows.extend(guarded("rule_lost", || lapses::lost_rules(&rows)));
     });
     let mut lost = Vec::from_iter(rows.extract_if(.., |row| row.check == "triggers_lost"));
     rows.extend(guarded("triggers_lost", || {

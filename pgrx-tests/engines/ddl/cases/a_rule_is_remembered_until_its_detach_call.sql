@@ -53,6 +53,17 @@ DROP TABLE drafts;
 CREATE TABLE drafts (kind text);
 SELECT test.equal(array_agg(object), '{public.drafts}') FROM lost;
 
+-- A recording returns with its exclusions, and still notices new tables.
+CREATE SCHEMA clinic CREATE TABLE visits (id int PRIMARY KEY, finding text);
+SELECT community_core.audit_tables(schema => 'clinic', exclude => '{visits.finding}');
+DROP TABLE clinic.visits;
+CREATE TABLE clinic.visits (id int PRIMARY KEY, finding text);
+CREATE TABLE clinic.bills (id int PRIMARY KEY);
+SELECT test.offered(hint, 1) FROM lost WHERE object = 'clinic.visits' \gexec
+INSERT INTO clinic.visits VALUES (1, 'flu');
+SELECT test.equal(jsonb_agg(new_data), '[{"id": 1}]') FROM clinic_audit.audit_log;
+SELECT test.equal(array_agg(check_name), '{audit_new_table}') FROM community_core.status() WHERE level <> 'ok' AND object ~ '^clinic';
+
 SELECT test.fails('SELECT community_core.forget_rules(NULL)', '22004');
 SELECT test.fails($$SELECT community_core.forget_rules('lost')$$, '42809');
 GRANT EXECUTE ON FUNCTION community_core.forget_rules TO anon;

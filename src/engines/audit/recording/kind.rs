@@ -2,7 +2,7 @@
 
 use super::{follow, gap, mapping};
 use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Step, Unseen};
-use crate::attachment::lapse::{document, nullable, text_array};
+use crate::attachment::lapse::{document, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, are_comparable};
 use crate::attachment::secrets::{self, NameLists};
@@ -14,6 +14,7 @@ use crate::engines::audit::spec::Recording;
 use crate::error::audit as errors;
 use crate::pg::catalog::latest;
 use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::quote_literal;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::trees::ddl_command::Command;
 
@@ -113,17 +114,26 @@ impl Kind for Recording {
 impl Hooks for Recording {
     fn create_call(&self, table: &Table) -> Option<String> {
         let target = table.literal();
-        let excluded = self.exclude.iter().chain(&self.absent);
+        let log = quote_literal(&self.label(table)?);
+        let mut excluded = [&self.exclude[..], &self.absent].concat();
+        excluded.retain(|name| table.column(name).is_some());
+        // Only this call hands on the mark of the schema.
+        if self.covers_schema && self.erasable && self.changes_only {
+            let name = &table.name.relation;
+            let excluded = Vec::from_iter(excluded.iter().map(|column| format!("{name}.{column}")));
+            return Some(format!(
+                "audit_tables({}, {}, exclude => {}, log => {log})",
+                text_array([name]),
+                quote_literal(&table.name.schema),
+                text_array(&excluded)
+            ));
+        }
+        let erasable = self.erasable.then_some(", erasable => true");
         let mut call = format!(
-            "audit_changes({target}, {}, {}, exclude => {}{})",
-            nullable(self.label(table).as_ref()),
+            "audit_changes({target}, {log}, {}, exclude => {}{})",
             document(&self.mapping),
-            text_array(excluded.filter(|name| table.column(name).is_some())),
-            if self.erasable {
-                ", erasable => true"
-            } else {
-                ""
-            }
+            text_array(&excluded),
+            erasable.unwrap_or_default()
         );
         if self.changes_only {
             call += &format!("; SELECT community_core.set_option({target}, 'record', 'changes')");
