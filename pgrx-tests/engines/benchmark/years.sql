@@ -1,5 +1,5 @@
 -- Simulates three years of a community. Every three days, 0.3 % of the people leave and others come, and 0.3 % move to
--- another stage. Each round commits, so that the old versions of rows can go.
+-- another stage. Each round commits, so that the old versions of rows can go. The short form ends after one year.
 BEGIN;
 \ir by_stage.sql
 COMMIT;
@@ -25,7 +25,7 @@ DECLARE
 BEGIN
     PERFORM setseed(0.2);
     PERFORM arrive() FROM generate_series(1, size);
-    FOR round IN 1 .. 365 LOOP
+    FOR round IN 1 .. test.short_or_long(120, 365) LOOP
         DELETE FROM people WHERE random() < 0.003;
         GET DIAGNOSTICS leavers = ROW_COUNT;
         PERFORM arrive() FROM generate_series(1, leavers);

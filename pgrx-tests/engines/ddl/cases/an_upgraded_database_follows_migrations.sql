@@ -1,4 +1,6 @@
 -- release: 0.2.0
+\set modules spaces
+\ir ../../../support/fewer_modules.sql
 \ir ../blog.sql
 CREATE TABLE old_pairs (a int, b int, CHECK (a < b), UNIQUE (a, b));
 CREATE TRIGGER zz_canonicalize_pair BEFORE INSERT OR UPDATE ON old_pairs FOR EACH ROW WHEN (NEW.b < NEW.a)

@@ -51,7 +51,9 @@ CREATE TABLE test.matrix AS
 SELECT e.name, m.statements, test.cell(e, m) AS outcome, CASE WHEN e.name = ANY (m.refused) THEN 'refused' ELSE 'follows' END AS expected
 FROM test.engine e JOIN test.migration m ON CASE m.needs WHEN 'other' THEN e.other IS NOT NULL WHEN 'partitions' THEN e.can_partition ELSE true END
 -- This engine has nothing left to do without its only column.
-WHERE NOT (e.name = 'rules' AND m.statements LIKE '%DROP note CASCADE');
+WHERE NOT (e.name = 'rules' AND m.statements LIKE '%DROP note CASCADE')
+  -- The short form tries each migration with a third of the engines.
+  AND ((SELECT count(*) FROM test.engine WHERE name < e.name) + length(m.statements)) % test.short_or_long(3, 1) = 0;
 
 SELECT test.equal(string_agg(format(E'\n%s, %s: %s', name, left(statements, 70), outcome), ''), NULL) FROM test.matrix WHERE outcome <> expected;
 SELECT test.holds(avg((outcome = 'follows')::int) >= 0.75, 'three in four follow') FROM test.matrix;

@@ -15,7 +15,7 @@ DECLARE
     chosen text;
     value  text;
 BEGIN
-    FOR step IN 1..12 LOOP
+    FOR step IN 1..test.short_or_long(6, 12) LOOP
         IF step % 6 = 3 THEN
             PERFORM community_core.install_module('forum');
         ELSIF step % 6 = 0 THEN

@@ -1,4 +1,6 @@
 -- release: 0.2.0
+\set modules spaces
+\ir ../../../support/fewer_modules.sql
 SELECT id AS sanction FROM spaces.sanction(test.id(7), 'site_ban', 'Spam') \gset
 SELECT test.be(8);
 SELECT spaces.send_message(test.id(7), 'Still here');

@@ -51,7 +51,7 @@ BEGIN
                  (4, 'author', 'given', 'count(*)', 'vote', 'author'), (8, 'author', 'karma', 'sum(votes)', 'note', 'author'),
                  (16, 'author', 'best', 'max(votes)', 'note', 'author'), (32, 'guild', 'karma', 'sum(karma)', 'author', 'guild'),
                  (64, 'guild', 'ranks', 'count(DISTINCT karma)', 'author', 'guild')) AS v (bit, parent, figure, aggregate, child, key);
-    FOR round IN 1..30 LOOP
+    FOR round IN 1..test.short_or_long(10, 30) LOOP
         PERFORM write_at_random() FROM generate_series(1, 3);
         COMMIT;
         PERFORM test.equal(string_agg(wrong::text, ' '), NULL, format('timings %s, round %s', timings, round)) FROM wrong;
