@@ -31,6 +31,7 @@ use feed::{Feed, FeedRequest};
 use pgrx::prelude::*;
 use reader::Reader;
 use record::Record;
+use std::rc::Rc;
 
 #[pg_extern(stable)]
 fn audit_history(
@@ -57,17 +58,17 @@ fn audit_history(
         let images = [change.old, change.new];
         let columns = StoredJsonb::differing_keys(&images);
         let [old, new] = images;
-        let origin = change.origin;
+        let origin = Rc::unwrap_or_clone(change.origin);
         (
             change.id,
             timestamp(origin.time),
-            origin.actor.clone(),
+            origin.actor,
             word,
             columns,
             old,
             new,
-            origin.transaction.clone(),
-            origin.context.clone(),
+            origin.transaction,
+            origin.context,
         )
     }))
 }
@@ -111,14 +112,14 @@ fn audit_feed(
     let feed = Feed::open(required(target, "target").oid(), request);
     TableIterator::new(feed.map(|line| {
         let word = line.entry.word().to_owned();
-        let origin = line.entry.origin;
+        let origin = Rc::unwrap_or_clone(line.entry.origin);
         (
             line.entry.id,
             timestamp(origin.time),
             timestamp(line.version_at),
-            origin.actor.clone().map(Utf8),
-            origin.context.clone().map(Utf8),
-            origin.transaction.clone(),
+            origin.actor.map(Utf8),
+            origin.context.map(Utf8),
+            origin.transaction,
             line.table,
             line.entry.key.map(Utf8),
             word,

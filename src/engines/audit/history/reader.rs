@@ -5,7 +5,7 @@ use crate::attachment::store;
 use crate::attachment::table::Table;
 use crate::engines::audit::log::note;
 use crate::engines::audit::log::personal::ValueFormat;
-use crate::engines::audit::log::sealing::seal;
+use crate::engines::audit::log::sealing::{seal, stamps};
 use crate::engines::audit::log::{Log, OpenLog, table_name};
 use crate::engines::audit::reading::entry::{Entry, IMAGE_COLUMNS, OWN_COLUMNS};
 use crate::engines::audit::reading::image;
@@ -232,6 +232,11 @@ impl Reader {
                 "bulk_ids" => "NULL::pg_catalog.text[]".to_owned(),
                 "is_wanted" => self.is_wanted(),
                 "is_of_table" => layout.is_named(&self.timeline.aliases),
+                // A ready-made log has always named the former key, which spares the search in most images.
+                "may_move" if self.has(Source::OldKey) && stamps::is_ready_made(&self.log) => {
+                    layout.sql("<old_key> IS NOT NULL")
+                }
+                "may_move" => "true".to_owned(),
                 "had_key" => self.has_key("r.before", ""),
                 "has_key" => self.has_key("r.after", ""),
                 "is_in_bulk" => {

@@ -5,7 +5,7 @@
 
 /// Reads the entries that name the row.
 pub const KEYED: &str = "
-SELECT <facts>, r.before, r.after, true, <had_key>, <has_key>
+SELECT <facts>, r.before, r.after, true, <may_move> AND <had_key>, <may_move> AND <has_key>
 FROM ONLY <log> l, LATERAL (SELECT <old>, <new>) r (before, after)
 WHERE (<is_wanted>) AND <id> IS NOT NULL AND <is_of_table>";
 

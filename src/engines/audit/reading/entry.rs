@@ -13,7 +13,7 @@ pub const IMAGE_COLUMNS: [usize; 2] = [12, 13];
 pub const OWN_COLUMNS: usize = 14;
 
 /// The facts that the entries of one statement share, as far as the log records them. Times are in microseconds.
-#[derive(PartialEq, Eq, Hash)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub struct EntryOrigin {
     pub schema: Option<String>,
     pub table: Option<String>,

@@ -57,7 +57,7 @@ fn find(log: &Log) -> Vec<(Stored, Stamp)> {
 }
 
 /// Recognizes the log that `audit_changes` creates, under any name.
-fn is_ready_made(log: &Log) -> bool {
+pub fn is_ready_made(log: &Log) -> bool {
     let has_place = |(number, name): (i16, &str)| {
         let mut columns = log.columns.iter();
         columns.any(|column| column.number == number && column.name == name)
