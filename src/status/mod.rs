@@ -80,8 +80,12 @@ fn status() -> TableIterator<
                 crate::engines::person::questions::unerasable::all(),
             )
         }));
+        rows.extend(guarded("personal_data_in_log", personal_data::leftovers));
+        let recordings = crate::engines::audit::recording::of_caller();
+        for (name, check) in lapses::OF_RECORDINGS {
+            rows.extend(guarded(name, || lapses::rows(name, check(&recordings))));
+        }
         rows.extend(guarded("erasure_index", personal_data::indexes));
-        rows.extend(guarded("rule_lost", lapses::lost_rules));
         rows.extend(guarded("match_missing", lapses::missing_matches));
         for owner in engine_owners() {
             rows.extend(as_owner(owner, || {
@@ -124,6 +128,7 @@ fn status() -> TableIterator<
                 }
             }
         }
+        rows.extend(guarded("rule_lost", || lapses::lost_rules(&rows)));
     });
     let mut lost = Vec::from_iter(rows.extract_if(.., |row| row.check == "triggers_lost"));
     rows.extend(guarded("triggers_lost", || {
