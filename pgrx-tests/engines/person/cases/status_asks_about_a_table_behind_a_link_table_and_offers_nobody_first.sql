@@ -4,7 +4,9 @@ CREATE TABLE users (id int PRIMARY KEY);
 CREATE TABLE rooms (id int PRIMARY KEY);
 CREATE TABLE talks (id int PRIMARY KEY, room_id int REFERENCES rooms, body text);
 CREATE TABLE slots (id int PRIMARY KEY, talk_id int REFERENCES talks);
-CREATE TABLE speakers (id int PRIMARY KEY, talk_id int REFERENCES talks, user_id int NOT NULL REFERENCES users, created_at timestamp);
+CREATE TABLE speakers (id int PRIMARY KEY, talk_id int REFERENCES talks, user_id int NOT NULL REFERENCES users, created_at timestamp,
+                       UNIQUE (talk_id, user_id));
+CREATE TABLE visits (id int PRIMARY KEY, room_id int REFERENCES rooms, user_id int NOT NULL REFERENCES users, created_at timestamp);
 CREATE TABLE complaints (id int PRIMARY KEY, room_id int REFERENCES rooms, user_id int NOT NULL REFERENCES users, body text);
 SELECT audit_tables();
 SELECT declare_people('users');

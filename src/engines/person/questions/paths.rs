@@ -94,15 +94,18 @@ fn named_the_owner(former: &Link) -> bool {
     }
 }
 
-/// Checks whether the link names a person in a pure link table: one with only foreign keys, its primary key and times.
+/// Checks whether the link names a person in a pure link table: one with only foreign keys and its primary key. It may have
+/// times if each link is unique. Otherwise its rows are events, such as the views of a product.
 pub fn is_in_link_table(link: &Link, keys: &ForeignKeys) -> bool {
     let table = link.table.oid;
     let primary_key = link.table.primary_key();
+    let mut unique_keys = link.table.unique_keys(None).into_iter();
+    let is_unique = unique_keys.any(|key| key.contains(&link.column.name));
     link.entry.holds == Holds::Person
         && primary_key != [link.column.name.as_str()]
         && columns::all(table).iter().all(|column| {
             primary_key == [column.name.as_str()]
                 || keys.action(&ColumnRef::new(table, &column.name)).is_some()
-                || PgType::of(column.type_oid).category == b'D'
+                || is_unique && PgType::of(column.type_oid).category == b'D'
         })
 }
