@@ -32,6 +32,8 @@ SELECT test.holds(EXISTS (SELECT FROM test.plan WHERE concat_ws(' ', effect, rel
 \set said `psql -qXAt -c "SELECT community_core.install_module('founders', 'app')" 2>&1`
 SELECT test.holds(:'said' !~ 'ERROR', :'said');
 SELECT test.holds(strpos(:'said', 'WARNING:  ' || detail) > 0, detail) FROM test.plan WHERE effect IN ('warn', 'overwrite');
+SELECT test.equal(string_agg(kind || ' ' || relation, ', '), 'access social_feed_posts') FROM community_core.plan_module('founders', 'app');
+SELECT community_core.set_option('app.social_feed_posts', 'module_access', 'on');
 SELECT test.equal(count(*), 0) FROM community_core.plan_module('founders', 'app');
 
 SELECT test.equal(string_agg(object, ', '), 'read_all ON app.social_feed_posts, select_as_before ON app.cohorts')

@@ -13,6 +13,8 @@ SELECT test.holds(:'said' ~ $$WARNING[^\n]*author_ip[^\n]*'off'[^\n]*'on'$$ AND 
 SET client_min_messages = error;
 SELECT community_core.install_module('forum');
 SELECT test.holds(has_function_privilege('authenticated', 'forum.search_posts'::regproc, 'EXECUTE'));
+-- The stored database has an added column there.
+SELECT community_core.set_option('founders.cohorts', 'module_access', 'on');
 CREATE TABLE test.status AS SELECT * FROM community_core.status();
 SELECT test.equal(string_agg(level || ' ' || substring(detail FROM 'columns (\w+) of'), ', '), 'warn author_ip, warn margin')
 FROM test.status WHERE check_name = 'module_access';
