@@ -20,7 +20,7 @@ def print_status(app_config: AppConfig, using: str, **signal: Any) -> None:
         return
     if not is_postgres(using) or is_test_database(using) or not has_extension(using):
         return
-    output = signal.get("stdout", sys.stdout)
+    output = signal.get("stdout") or sys.stdout
     try:
         with transaction.atomic(using):
             problems = query(using, PROBLEMS)
