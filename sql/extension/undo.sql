@@ -12,7 +12,7 @@ as `updated_at` and `lock_version`, refuse nothing. In a restored row, a column 
 migration gave to the other rows. The rows of an erased person who is gone are left out, with the rows that refer to them.
 
 Warnings count those rows. They also name each column that may not return exactly, each unrecorded table that refers to a
-restored row, and each other log with entries of the transaction.
+restored row, the excluded secrets that updated rows keep, and each other log with entries of the transaction.
 
 Arguments:
 - target: A recorded table. The caller needs SELECT on its log, and the rights for each write on each table.
@@ -29,7 +29,7 @@ Errors:
 - 54000: The undo would need more than 4 GB of memory.
 - 55000: A column that it would write has changed since, a primary key is taken, a row that it would delete has gained
   rows that refer to it, or a trigger changed what it wrote. A person would consent to a benchmark or say yes in a mutual
-  choice again. The entry was erased, or a needed value was erased, cut or stored as a hash. A gap or a TRUNCATE lies in
+  choice again. The entry was erased, or a needed value was erased, cut, converted or stored as a hash. A gap or a TRUNCATE lies in
   between. The transaction dropped a column, changed a GENERATED ALWAYS key, inserted into a table of people, wrote a table of
   a module, or inserted or updated a row without a primary key. The log lacks `transaction_id`. A `json[]` or `jsonb[]` that it
   would write has an array as an element.
@@ -51,7 +51,11 @@ that has this version already is not written.
 
 A column that is excluded, was added since, or has only a hash in the log keeps its live value. A missing row fills such a
 column as in `undo_transaction`, and needs an override for a hash. A time such as `updated_at` becomes the present, and
-`lock_version` rises by one. The database computes rollups and generated columns again.
+`lock_version` rises by one. The database computes rollups and generated columns again. Any other column that a
+migration has converted since needs an override.
+
+It warns of a version that was never committed, of the excluded secrets that a live row keeps, and of a deleted row that
+returns although the triggers were disabled for a while.
 
 Arguments:
 - target: A recorded table with a primary key. The caller needs SELECT on its log, and the rights for the write.
@@ -64,6 +68,7 @@ Arguments:
 Returns: The row, with the recorded columns that the caller may read.
 
 Errors:
+- 22001: The text of `overrides` has more than 16 MB.
 - 22004: An argument is NULL.
 - 22023: The table is not recorded, the key is invalid, the entry is not of this row, or the row did not exist `before` it.
   `overrides` is no object, or names a column of the key or one that the database computes.
