@@ -57,3 +57,6 @@ SELECT create_audit_log('undated', erasable => '{old_data,new_data}'), audit_cha
 SELECT test.fails('ALTER TABLE cards DROP CONSTRAINT cards_pkey, ADD PRIMARY KEY (id, spare)', '22023', 'record_id');
 INSERT INTO cards VALUES (1, 2);
 SELECT test.fails('ALTER TABLE cards DROP CONSTRAINT cards_pkey, ADD PRIMARY KEY (spare)', '0A000', 'happened_at');
+ALTER TABLE undated ADD happened_at timestamptz DEFAULT clock_timestamp();
+ALTER TABLE cards DROP CONSTRAINT cards_pkey, ADD PRIMARY KEY (spare);
+SELECT test.equal(erased, 1) FROM erase_audit_record('cards', '2');

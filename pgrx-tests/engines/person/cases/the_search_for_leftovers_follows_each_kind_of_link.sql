@@ -55,6 +55,13 @@ COMMIT;
 SELECT test.equal(test.leftovers(), 'unlinked 2/0');
 SELECT settle_leftovers('unlinked', 'erase_departed');
 
+-- Retention records only the key of an older row.
+CREATE TABLE visits (id int PRIMARY KEY, user_id int REFERENCES users, day date);
+INSERT INTO visits VALUES (1, 20, '2000-01-01');
+SELECT audit_tables(), create_retention_policy('visits', 'day', '1 day', 'delete');
+CALL apply_retention();
+SELECT test.equal(test.leftovers(), ''), test.equal(count(*), 0) FROM visits;
+
 -- An entry without a person counts as soon as no row has the columns of its former key.
 CREATE TABLE notes (id int PRIMARY KEY, user_id int REFERENCES users, body text);
 INSERT INTO notes VALUES (7, 20);

@@ -6,11 +6,11 @@ use crate::attachment::table::Table;
 use crate::engines::audit::log::ENTRY_SETTINGS;
 use crate::engines::audit::spec::key_columns;
 use crate::ordering::OrderBy;
-use crate::pg::catalog;
 use crate::pg::cursor::Cursor;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;
+use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
 
 const PORTION: u32 = 200_000;
@@ -18,6 +18,9 @@ const PORTION: u32 = 200_000;
 /// True if a row of the key has ended, even if another has the key now.
 const HAS_ENDED: &str = "
 bool_or(<new> IS NULL) OR max(<happened_at>) FILTER (WHERE <old> IS NULL) > min(<happened_at>)";
+
+const LISTED: &str = "
+SELECT <entry_id>::text, <new> IS NULL AND <old> - $2 = '{}' FROM ONLY <log> l WHERE <entry_id> = ANY ($1::<id_type>[])";
 
 /// The tables that have entries in one log.
 pub struct LogScan<'a>(pub Vec<(&'a Table, &'a LoggedTable)>);
@@ -81,20 +84,20 @@ impl LogScan<'_> {
         }
     }
 
-    /// Returns those of the entries that are the table's, and whose seals allow their erasure.
-    pub fn erasable(&self, index: usize, entries: Vec<String>) -> Vec<String> {
+    /// Returns those of the entries that are the table's and erasable. Each says whether it is a DELETE with the key alone.
+    pub fn erasable(&self, index: usize, entries: Vec<String>) -> Vec<(String, bool)> {
         let (_, logged) = self.0[index];
         let Some(is_erasable) = logged.is_erasable().filter(|_| !entries.is_empty()) else {
             return Vec::new();
         };
-        let listed = logged.layout.sql(
-            "SELECT <entry_id>::text FROM ONLY <log> l WHERE <entry_id> = ANY ($1::<id_type>[])",
-        );
-        let sql = format!(
-            "{listed} AND {} = {index} AND {is_erasable}",
-            self.table_index()
-        );
-        as_owner(logged.role, || catalog::values(&sql, &[entries.into()]))
+        let listed = logged.layout.sql(LISTED);
+        let table = self.table_index();
+        let sql = format!("{listed} AND {table} = {index} AND {is_erasable}");
+        let arguments = [entries.into(), logged.key_columns().to_vec().into()];
+        let mut found = Vec::new();
+        let add = |row: &Record| found.push((row.required(1), row.value(2)));
+        as_owner(logged.role, || each_row(&sql, &arguments, add));
+        found
     }
 }
 

@@ -65,8 +65,11 @@ pub fn leftovers<'a>(trails: &'a Trails, log: &Table) -> Vec<Leftover<'a>> {
             let mut leftovers = Vec::new();
             for (index, search) in searches.into_iter().enumerate() {
                 let mut found = search.finish();
-                let erasable = scan.erasable(index, found.keys().cloned().collect());
-                leftovers.extend(erasable.iter().filter_map(|entry| found.remove(entry)));
+                for (entry, is_bare) in scan.erasable(index, found.keys().cloned().collect()) {
+                    // Retention writes such entries. They name nobody, and an erasure would leave their key.
+                    let one = found.remove(&entry);
+                    leftovers.extend(one.filter(|one| !is_bare || one.lead == Lead::Departed));
+                }
             }
             apply_marks(log.oid, &mut leftovers);
             leftovers
