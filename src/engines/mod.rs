@@ -56,6 +56,7 @@ pub fn daily_checks() -> Vec<&'static DailyCheck> {
     vec![
         &benchmark::publish::daily::CHECK,
         &pair::missing::CHECK,
+        &person::leftovers::CHECK,
         &audit::exposure::secrets::CHECK,
         &NEW_RULES,
     ]

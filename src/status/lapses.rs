@@ -21,7 +21,8 @@ pub const CHECKS: [(&str, Find); 5] = [
 type FindAmong = fn(&[OwnRecording]) -> Vec<Lapse>;
 
 /// These run as the caller, and read a log as its owner.
-pub const OF_RECORDINGS: [(&str, FindAmong); 4] = [
+pub const OF_RECORDINGS: [(&str, FindAmong); 5] = [
+    ("audit_key", audit::recording::key::lapses),
     ("audit_secret", audit::exposure::secrets::lapses),
     ("audit_reader", audit::exposure::readers::lapses),
     ("audit_exclusion", |all| leaks::lapses(all, &engines::all())),

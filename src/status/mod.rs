@@ -80,6 +80,7 @@ fn status() -> TableIterator<
                 crate::engines::person::questions::unerasable::all(),
             )
         }));
+        rows.extend(guarded("personal_data_in_log", personal_data::leftovers));
         let recordings = crate::engines::audit::recording::of_caller();
         for (name, check) in lapses::OF_RECORDINGS {
             rows.extend(guarded(name, || lapses::rows(name, check(&recordings))));

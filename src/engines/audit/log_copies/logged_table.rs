@@ -10,7 +10,7 @@ use crate::engines::audit::log::removal::postponed;
 use crate::engines::audit::reading::layout::{EntryLayout, of_log};
 use crate::engines::audit::reading::names::Alias;
 use crate::engines::audit::reading::notes;
-use crate::engines::audit::reading::timeline::Timeline;
+use crate::engines::audit::reading::timeline::{ChangeKind, Timeline};
 use crate::engines::audit::recording;
 use crate::engines::audit::source::Source;
 use crate::engines::audit::spec::{Mapping, Recording};
@@ -134,7 +134,7 @@ impl LoggedTable {
         }
     }
 
-    pub(super) fn timeline(&self) -> &Timeline {
+    pub fn timeline(&self) -> &Timeline {
         match &self.known_by {
             KnownBy::Recording(reader) => &reader.timeline,
             KnownBy::Names(timeline) => timeline,
@@ -164,6 +164,13 @@ impl LoggedTable {
         is_in_reach
     }
 
+    /// Checks whether one recording has had the column of this present name ever since a time.
+    pub fn has_recorded(&self, column: &str, since: i64) -> bool {
+        let timeline = self.timeline();
+        let mut later = timeline.breaks.iter().filter(|one| one.at > since);
+        timeline.columns.existed(column, since) && later.all(|one| one.kind != ChangeKind::Start)
+    }
+
     /// Returns the latest names of the primary key's columns.
     pub fn key_columns(&self) -> &[String] {
         self.timeline()
@@ -176,6 +183,18 @@ impl LoggedTable {
     pub fn spellings(&self, key: &str) -> Vec<String> {
         self.reader()
             .map_or_else(|| vec![key.to_owned()], |reader| reader.key.read(key).ids)
+    }
+
+    /// Returns SQL that is true if entry `l` names its row by the present primary key.
+    pub fn has_present_key(&self) -> String {
+        match self.timeline().former_keys.last() {
+            Some(former) => format!(
+                "{} > '{}'",
+                self.layout.sql("<happened_at>"),
+                note::moment(former.until)
+            ),
+            None => "true".to_owned(),
+        }
     }
 
     /// Returns SQL for the id of entry `l`, as text.
@@ -210,6 +229,7 @@ impl LoggedTable {
         let is_plain = [pg_sys::INT4OID, pg_sys::INT8OID, pg_sys::UUIDOID].contains(&key.type_oid);
         (key.name == column.name
             && is_plain
+            && self.timeline().former_keys.is_empty()
             && self.layout.log.kind(&field) == Some(ValueFormat::Text))
         .then(|| of_log(&field))
     }

@@ -11,6 +11,7 @@ pub mod follow;
 pub mod gap;
 pub mod geometry;
 pub mod images;
+pub mod key;
 mod kind;
 pub mod leaks;
 pub mod mapping;
