@@ -2,7 +2,6 @@
 //! with CASCADE. So PostgreSQL names everything that the application built on them.
 
 use super::leave;
-use crate::error;
 use crate::installer::adoption::{adopt, dangers};
 use crate::installer::apply::install::{bring_about, rehearsed, schema_exists};
 use crate::installer::apply::statements;
@@ -17,6 +16,7 @@ use crate::pg::catalog::side_table;
 use crate::pg::catalog::{self, quote_ident};
 use crate::pg::owner_rights::as_state_owner;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
+use crate::{engines, error};
 use pgrx::prelude::*;
 
 /// Removes the module in `schema`, or the parts from `part` on.
@@ -139,7 +139,7 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
             }
         }
         leave::drop_options(schema, own);
-        leave::drop_calls(own, &ours);
+        engines::person::migrations::unwatched(|| leave::drop_calls(own, &ours));
         // A function may return rows of a view or a table, and be called by a view or a default.
         let mut functions = of_kinds(&[ObjectKind::Function]);
         functions.retain(|statement| !drop_unless_needed(statement));
