@@ -1,26 +1,39 @@
 //! Claims about the loader in `examples/stackexchange`, which is built and run as a user would.
 
 use crate::claims::support::cluster::{Cluster, Database, shared_data};
+use crate::claims::support::long::short_or_long;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::sync::OnceLock;
 
+/// The long form builds the loader from its own manifest, which compiles its dependencies again.
 fn loader() -> &'static Path {
     static LOADER: OnceLock<PathBuf> = OnceLock::new();
     LOADER.get_or_init(|| {
-        let root = Path::new(env!("CHECKOUT"));
-        let target = root.join("target/examples");
-        // The flags that pgrx builds the extension with are not this program's.
-        let status = Command::new("cargo")
-            .args(["build", "--quiet", "--locked", "--manifest-path"])
-            .arg(root.join("examples/stackexchange/Cargo.toml"))
-            .env("CARGO_TARGET_DIR", &target)
-            .env_remove("RUSTFLAGS")
-            .env_remove("CARGO_ENCODED_RUSTFLAGS")
-            .status()
+        let choice = short_or_long(
+            "--example stackexchange --features client-tests/loader",
+            "--manifest-path examples/stackexchange/Cargo.toml --target-dir target/examples",
+        );
+        let output = Command::new("cargo")
+            .current_dir(env!("CHECKOUT"))
+            .args([
+                "build",
+                "--locked",
+                "--message-format=json-render-diagnostics",
+            ])
+            .args(choice.split(' '))
+            // scripts/test sets it for the harness. Cargo would build the dependencies again.
+            .env_remove("RUSTC_BOOTSTRAP")
+            .output()
             .expect("run cargo");
-        assert!(status.success(), "the loader builds");
-        target.join("debug/stackexchange")
+        let errors = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "the loader builds: {errors}");
+        let messages =
+            serde_json::Deserializer::from_slice(&output.stdout).into_iter::<serde_json::Value>();
+        let program = messages
+            .flatten()
+            .find_map(|message| message["executable"].as_str().map(PathBuf::from));
+        program.expect("the loader's path")
     })
 }
 
