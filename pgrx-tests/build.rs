@@ -18,7 +18,7 @@ fn main() {
     println!("cargo::rustc-env=EXTENSION_VERSION={}", extension_version());
     println!("cargo::rerun-if-changed=../Cargo.toml");
     println!("cargo::rerun-if-env-changed=COMMUNITY_CORE_LONG");
-    // `scripts/test` passes a checksum of the cases' names and the pages' blocks, so that other edits need no build.
+    // `scripts/test` passes a checksum of the cases' names and releases and of the pages' blocks, so that other edits need no build.
     println!("cargo::rerun-if-env-changed=COMMUNITY_CORE_TEST_FILES");
     if std::env::var_os("COMMUNITY_CORE_TEST_FILES").is_none() {
         println!("cargo::rerun-if-changed=.");
@@ -48,10 +48,29 @@ fn extension_version() -> String {
 fn sql_cases(folder: &Path) -> String {
     let inner = entries(folder).filter(|path| path.is_dir());
     let tests = inner.map(|path| match stem(&path) {
-        "cases" => test_per_file(files(&path, "sql")),
+        "cases" => files(&path, "sql").into_iter().map(sql_case).collect(),
         name => module(name, &sql_cases(&path)),
     });
     tests.collect()
+}
+
+/// The test is ignored if its case starts from a stored release that this run does not load.
+fn sql_case(path: PathBuf) -> String {
+    let case = std::fs::read_to_string(&path).expect("a case");
+    let test = test_per_file(vec![path]);
+    let Some(release) = case
+        .lines()
+        .find_map(|line| line.strip_prefix("-- release: "))
+    else {
+        return test;
+    };
+    let lists = files(Path::new("pgrx-tests/releases/api"), "txt");
+    let stored = lists.iter().map(|list| stem(list).to_owned());
+    let chosen = long::chosen_releases(stored.collect(), &extension_version());
+    if long::is_long() || chosen.iter().any(|one| one == release) {
+        return test;
+    }
+    format!("#[ignore = \"make test-long loads {release}\"]\n{test}")
 }
 
 fn pages() -> String {

@@ -1,8 +1,9 @@
 //! Programs keep working: the SQL blocks of each stored release's manual run, and print what they printed.
 //! `manual/<version>.md` is frozen. `manual/corrected/<version>.md` lists the outputs that have changed, with reasons.
+//! `manual/guides/<version>.txt` lists the pages that were written for a database without modules.
 
 use crate::claims::support::blocks::{begins_with, corrected_blocks, stored_pages};
-use crate::claims::support::pages::{blocks, run_blocks};
+use crate::claims::support::pages::{blocks, run_blocks, run_stored_guide};
 use crate::claims::support::stored::FOLDER;
 
 include!(concat!(env!("OUT_DIR"), "/stored_pages.rs"));
@@ -14,7 +15,13 @@ fn run(release: &str, page: &str) {
         env!("EXTENSION_VERSION"),
     );
     let (_, blocks) = pages.iter().find(|(path, _)| path == page).expect(page);
-    let wrong = run_blocks(&format!("{FOLDER}/manual/{release}.md"), blocks);
+    let file = format!("{FOLDER}/manual/{release}.md");
+    let guides = std::fs::read_to_string(format!("{FOLDER}/manual/guides/{release}.txt"));
+    let wrong = if guides.is_ok_and(|guides| guides.lines().any(|guide| guide == page)) {
+        run_stored_guide(&file, blocks)
+    } else {
+        run_blocks(&file, blocks)
+    };
     assert!(wrong.is_empty(), "\n{wrong}");
 }
 

@@ -93,6 +93,12 @@ pub fn owned_database() -> Database<'static> {
     database
 }
 
+/// As [`run_blocks`], in the database and with the role of a guide.
+pub fn run_stored_guide(name: &str, blocks: &[Block]) -> String {
+    let script = script(blocks).replacen(CREATE_WITHOUT_MODULES, "", 1);
+    run_script(name, blocks, &owned_database(), OWNER, &script).wrong
+}
+
 /// Runs a guide as its reader does: in a fresh session of [`OWNER`]. A notice or a warning is a fault, unless the page
 /// speaks of one. So is each complaint of `status()` after the page and one `maintain()`.
 pub fn run_guide(name: &str, page: &str) -> String {
