@@ -2,6 +2,7 @@
 //! `docs/backup.md` documents the commands.
 
 use crate::claims::support::cluster::{Cluster, Database, server_user, wait_until};
+use crate::claims::support::long::short_or_long;
 use crate::claims::support::populated::{
     Checkpoint, assert_same, commands_after, faults, live, live_on, lived_in, portrait, rules,
     texts,
@@ -152,10 +153,8 @@ fn one_schema_alone_moves_to_another_database() {
     let original = Original::new();
     let mut client = original.database.connect();
     let people = original.dump(&["--data-only", "-t", "auth.users"]);
-    for schema in texts(
-        &mut client,
-        "SELECT schema FROM community_core.modules() WHERE module <> 'identity'",
-    ) {
+    let modules = "SELECT schema FROM community_core.modules() WHERE module <> 'identity'";
+    for schema in short_or_long(vec!["founders".to_owned()], texts(&mut client, modules)) {
         let private = format!("{schema}_private");
         let dump = original.dump(&["-n", &schema, "-n", &private]);
         let copy = Database::with_modules(Cluster::shared(), &schema);

@@ -5,6 +5,7 @@ use crate::claims::releases::upgrade::{NextVersion, UPDATE, extension_version};
 use crate::claims::support::cluster::{
     Cluster, Database, PrivateCluster, send, server_user, sqlstate,
 };
+use crate::claims::support::long::short_or_long;
 use crate::claims::support::populated::{faults, live, live_on, texts};
 use postgres::{Client, NoTls};
 use std::os::unix::process::CommandExt;
@@ -130,7 +131,7 @@ fn rounds(usually: u64) -> u64 {
 fn whatever_is_killed_while_it_works_everything_is_whole_after_recovery() {
     let place = Place::new(&["fsync = off", "max_wal_size = 128MB"]);
     let mut chance = Chance(20_261_125);
-    for round in 0..rounds(10) {
+    for round in 0..rounds(short_or_long(5, 10)) {
         let (name, statements) = WORKS[(round % WORKS.len() as u64) as usize];
         let kills_server = chance.below(2) == 0;
         let delay = Duration::from_millis(chance.below(400));
@@ -192,7 +193,7 @@ fn timeouts_and_cancels_at_any_moment_leave_nothing_half_done() {
     let place = Place::new(&["fsync = off", "max_wal_size = 128MB"]);
     let mut chance = Chance(1_125);
     let mut seen = std::collections::BTreeMap::new();
-    for round in 0..rounds(30) {
+    for round in 0..rounds(short_or_long(7, 30)) {
         let (name, statements) = WORKS[(round % WORKS.len() as u64) as usize];
         let database = place.database_for(name);
         let (mut client, mut other) = (database.connect(), database.connect());

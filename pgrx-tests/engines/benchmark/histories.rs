@@ -4,6 +4,7 @@
 use super::algebra::{Sum, isolated};
 use crate::claims::support::client::run;
 use crate::claims::support::cluster::Database;
+use crate::claims::support::long::short_or_long;
 use postgres::Client;
 use std::collections::BTreeSet;
 
@@ -96,7 +97,7 @@ fn attacker_wins(histories: usize, weakening: &Weakening) -> bool {
 
 #[test]
 fn the_attacker_isolates_nobody_while_values_and_consents_change() {
-    assert!(!attacker_wins(12, &Weakening::default()));
+    assert!(!attacker_wins(short_or_long(4, 12), &Weakening::default()));
 }
 
 #[test]

@@ -2,11 +2,20 @@
 
 use crate::claims::support::client::run;
 use crate::claims::support::cluster::{Cluster, Database};
+use crate::claims::support::long::short_or_long;
 use crate::claims::support::populated::{faults, lived_in, texts};
 use postgres::Client;
 
 const LEFT: &str = "SELECT nspname::text FROM pg_namespace
     WHERE nspname NOT LIKE 'pg\\_%' AND nspname NOT IN ('information_schema', 'public', 'shop') ORDER BY 1";
+
+/// Returns the modules that a test installs again, which takes seconds for each.
+fn reinstalled() -> &'static [&'static str] {
+    short_or_long(
+        &["forum"][..],
+        &["founders", "forum", "spaces", "linkup", "tenancy"],
+    )
+}
 
 /// Runs the calls in a transaction that is rolled back, and checks the installed modules after each.
 fn try_calls(client: &mut Client, calls: &[String]) {
@@ -28,7 +37,7 @@ fn every_module_and_part_can_be_removed_right_away_and_after_use() {
         let mut client = database.connect();
         let modules = "SELECT schema FROM community_core.modules() WHERE module <> 'identity'";
         let modules = texts(&mut client, modules);
-        for (schema, data) in modules
+        for (schema, data) in reinstalled()
             .iter()
             .flat_map(|schema| [(schema, false), (schema, true)])
         {
@@ -36,7 +45,7 @@ fn every_module_and_part_can_be_removed_right_away_and_after_use() {
             let install = format!("SELECT community_core.install_module('{schema}')");
             try_calls(&mut client, &[remove, install]);
         }
-        for data in [false, true] {
+        for data in short_or_long(&[false][..], &[false, true]) {
             let parts = ["commerce", "content", "spaces"].map(|part| {
                 format!("SELECT community_core.remove_module('spaces', {data}, '{part}');")
             });
@@ -62,7 +71,7 @@ fn every_module_and_part_can_be_removed_right_away_and_after_use() {
 fn a_copy_is_removed_and_the_others_stay_whole() {
     let database = Database::with_modules(Cluster::shared(), "all");
     let mut client = database.connect();
-    for module in ["founders", "forum", "spaces", "linkup", "tenancy"] {
+    for module in reinstalled() {
         client
             .batch_execute(&format!(
                 "SELECT community_core.install_module('{module}', 'copy');

@@ -4,12 +4,10 @@
 use super::attack::{disguise, is_accident};
 use super::statement::{self, Dice};
 use super::world::{Function, Relation, World};
+use crate::claims::support::long::short_or_long;
 use postgres::Client;
 
 const HUGE: usize = 300_000;
-
-/// Random calls of each function as each role, besides those where all arguments are bad alike.
-const MIXED: usize = 12;
 
 /// Bad values of a type, as SQL.
 fn bad(kind: &str) -> Vec<String> {
@@ -120,7 +118,7 @@ fn bad(kind: &str) -> Vec<String> {
         .collect()
 }
 
-/// The calls of one function that are tried.
+/// The calls of one function that are tried: first those where all arguments are bad alike, then random mixes.
 fn calls(world: &World, function: &Function, dice: &mut Dice) -> Vec<String> {
     let mut calls = vec![
         function
@@ -142,7 +140,7 @@ fn calls(world: &World, function: &Function, dice: &mut Dice) -> Vec<String> {
     for _ in 0..if function.arguments.is_empty() {
         0
     } else {
-        MIXED
+        short_or_long(4, 12)
     } {
         let mix = function
             .arguments

@@ -8,6 +8,7 @@ mod statement;
 mod world;
 
 use crate::claims::support::cluster::{Cluster, Database};
+use crate::claims::support::long::short_or_long;
 use attack::attack;
 pub use attack::is_accident;
 use postgres::Client;
@@ -36,8 +37,9 @@ fn seed() -> u64 {
     seed.and_then(|seed| seed.parse().ok()).unwrap_or(1)
 }
 
-/// Random statements over everything; at least `succeed` of them do something.
+/// Random statements over everything; at least `succeed` of them do something. The short form takes a fifth of both.
 fn nothing_of_others(attacker: Attacker, statements: usize, succeed: usize) {
+    let [statements, succeed] = [statements, succeed].map(|long| short_or_long(long / 5, long));
     let (_database, mut client) = prepared("all");
     let world = World::read(&mut client, attacker);
     assert!(world.secrets.len() > 300, "{} secrets", world.secrets.len());
@@ -64,17 +66,17 @@ fn nothing_of_others(attacker: Attacker, statements: usize, succeed: usize) {
 }
 
 #[test]
-fn ten_thousand_statements_of_a_member_read_and_change_nothing_of_others() {
+fn random_statements_of_a_member_read_and_change_nothing_of_others() {
     nothing_of_others(Attacker::Member, 10_000, 2_000);
 }
 
 #[test]
-fn three_thousand_statements_of_who_runs_a_space_read_and_change_nothing_elsewhere() {
+fn random_statements_of_who_runs_a_space_read_and_change_nothing_elsewhere() {
     nothing_of_others(Attacker::Owner, 3_000, 600);
 }
 
 #[test]
-fn three_thousand_statements_of_a_guest_read_and_change_nothing_of_others() {
+fn random_statements_of_a_guest_read_and_change_nothing_of_others() {
     nothing_of_others(Attacker::Guest, 3_000, 300);
 }
 
@@ -126,12 +128,17 @@ fn is_noticed(client: &mut Client, world: &World, relation: usize, opened: &str)
     !outcome.faults.is_empty()
 }
 
-/// Each policy in turn lets everything through; the same attacker must notice.
+/// Each policy in turn lets everything through; the same attacker must notice. The short form opens every tenth.
 /// ATTACKER_POLICIES=spaces.pledges tries those of one module or table.
 #[test]
 fn a_policy_that_lets_everything_through_is_found() {
     let wanted = std::env::var("ATTACKER_POLICIES").unwrap_or_default();
-    let (mut tried, mut unnoticed) = (0, Vec::new());
+    let step = if wanted.is_empty() {
+        short_or_long(10, 1)
+    } else {
+        1
+    };
+    let (mut found, mut unnoticed) = (0, Vec::new());
     for module in MODULES {
         if !wanted.is_empty() && wanted.split('.').next() != Some(module) {
             continue;
@@ -140,8 +147,8 @@ fn a_policy_that_lets_everything_through_is_found() {
         let world = World::read(&mut client, Attacker::Member);
         for (name, relation, opened) in policies(&mut client, &world) {
             if name.starts_with(&wanted) && !HELD_OTHERWISE.contains(&name.as_str()) {
-                tried += 1;
-                if !is_noticed(&mut client, &world, relation, &opened) {
+                found += 1;
+                if found % step == 0 && !is_noticed(&mut client, &world, relation, &opened) {
                     unnoticed.push(name);
                 }
             }
@@ -149,7 +156,7 @@ fn a_policy_that_lets_everything_through_is_found() {
     }
     assert_eq!(unnoticed, Vec::<String>::new());
     let least = if wanted.is_empty() { 200 } else { 1 };
-    assert!(tried >= least, "{tried} policies");
+    assert!(found >= least, "{found} policies");
 }
 
 /// Deliberate holes, each of which gives a member of a space slightly too much access.

@@ -6,6 +6,7 @@ mod values;
 
 use super::attacker::{Dice, is_accident};
 use crate::claims::support::cluster::Database;
+use crate::claims::support::long::short_or_long;
 use postgres::Client;
 
 /// Another seed than the usual can be tried: FUZZER_SEED=7 scripts/test 15 fuzzer
@@ -164,14 +165,14 @@ fn every_function_answers_any_value_with_an_error_of_the_callers_and_keeps_no_me
     let (quick, slow): (Vec<_>, Vec<_>) = functions.iter().partition(|function| !is_slow(function));
     let mut accidents = Vec::new();
     for function in slow {
-        for _ in 0..5 {
+        for _ in 0..short_or_long(2, 5) {
             accidents.extend(attempt(&mut client, &function.call(&mut dice)));
         }
     }
     let (mut sizes, mut largest) = (Vec::new(), Vec::new());
     for _ in 0..3 {
         let mut dice = dice.clone();
-        for number in 0..3_500 {
+        for number in 0..short_or_long(800, 3_500) {
             let function = quick[number % quick.len()];
             accidents.extend(attempt(&mut client, &function.call(&mut dice)));
         }
