@@ -75,10 +75,16 @@ fn status() -> TableIterator<
         }
         rows.extend(guarded("personal_data", personal_data::gaps));
         rows.extend(guarded("audit_erasable", || {
-            lapses::rows("audit_erasable", crate::engines::person::unerasable::all())
+            lapses::rows(
+                "audit_erasable",
+                crate::engines::person::questions::unerasable::all(),
+            )
         }));
+        let recordings = crate::engines::audit::recording::of_caller();
+        for (name, check) in lapses::OF_RECORDINGS {
+            rows.extend(guarded(name, || lapses::rows(name, check(&recordings))));
+        }
         rows.extend(guarded("erasure_index", personal_data::indexes));
-        rows.extend(guarded("rule_lost", lapses::lost_rules));
         rows.extend(guarded("match_missing", lapses::missing_matches));
         for owner in engine_owners() {
             rows.extend(as_owner(owner, || {
@@ -121,6 +127,7 @@ fn status() -> TableIterator<
                 }
             }
         }
+        rows.extend(guarded("rule_lost", || lapses::lost_rules(&rows)));
     });
     let mut lost = Vec::from_iter(rows.extract_if(.., |row| row.check == "triggers_lost"));
     rows.extend(guarded("triggers_lost", || {

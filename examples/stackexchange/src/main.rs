@@ -40,26 +40,42 @@ fn run(folder: &Path, connection: &str) -> Result<u64, String> {
     let mut client = Client::connect(connection, NoTls).map_err(say)?;
     client.batch_execute("SET TimeZone = 'UTC'").map_err(say)?;
     let mut modules = Vec::new();
-    for (module, posts) in [("founders", "founders.social_feed_posts"), ("spaces", "spaces.posts")] {
+    for (module, posts) in [
+        ("founders", "founders.social_feed_posts"),
+        ("spaces", "spaces.posts"),
+    ] {
         let installed = format!("SELECT to_regclass('{posts}') IS NOT NULL");
-        if !client.query_one(&installed, &[]).map_err(say)?.get::<_, bool>(0) {
+        if !client
+            .query_one(&installed, &[])
+            .map_err(say)?
+            .get::<_, bool>(0)
+        {
             continue;
         }
         let occupied = format!("SELECT EXISTS (SELECT FROM {posts})");
         if client.query_one(&occupied, &[]).map_err(say)?.get(0) {
-            return Err(format!("schema {module} holds posts already; give a fresh database"));
+            return Err(format!(
+                "schema {module} holds posts already; give a fresh database"
+            ));
         }
         modules.push(module);
     }
     if modules.is_empty() {
-        return Err("the database has no module founders or spaces; run CREATE EXTENSION community_core".into());
+        return Err(
+            "the database has no module founders or spaces; run CREATE EXTENSION community_core"
+                .into(),
+        );
     }
     let mut transaction = client.transaction().map_err(say)?;
     let mut report = site::Report::default();
     let users = site::load_people(folder, &mut transaction, &mut report)?;
     let mut results = Vec::new();
     for module in modules {
-        let load = if module == "founders" { founders::load } else { spaces::load };
+        let load = if module == "founders" {
+            founders::load
+        } else {
+            spaces::load
+        };
         results.push((module, load(folder, &mut transaction, &users, &mut report)?));
     }
     transaction.commit().map_err(say)?;
@@ -71,7 +87,12 @@ fn run(folder: &Path, connection: &str) -> Result<u64, String> {
         println!("{count:>8} skipped. {why}");
     }
     for (module, (posts, differences)) in &results {
-        println!("{differences:>8} differences between the counters of {posts} posts and the dump's own, in {module}");
+        println!(
+            "{differences:>8} differences between the counters of {posts} posts and the dump's own, in {module}"
+        );
     }
-    Ok(results.iter().map(|(_, (_, differences))| differences).sum())
+    Ok(results
+        .iter()
+        .map(|(_, (_, differences))| differences)
+        .sum())
 }

@@ -2,7 +2,7 @@
 //! with CASCADE. So PostgreSQL names everything that the application built on them.
 
 use super::leave;
-use crate::installer::adoption::{adopt, dangers};
+use crate::installer::adoption::{adopt, dangers, superseded};
 use crate::installer::apply::install::{bring_about, rehearsed, schema_exists};
 use crate::installer::apply::statements;
 use crate::installer::compare::describe::{Description, FactKey, describe};
@@ -71,7 +71,7 @@ pub fn remove(schema: &str, drop_data: bool, part: Option<&str>) {
         own.facts.extend(set_aside.clone());
         drop_objects(schema, &own, drop_data);
         let left = describe(schema);
-        adopt::restore_superseded(schema);
+        superseded::restore_all(schema);
         if staying == 0 && drop_data {
             drop_schema(schema);
             registry::forget(schema);
@@ -133,13 +133,15 @@ fn drop_objects(schema: &str, own: &Description, drop_data: bool) {
         of_kinds(&[ObjectKind::Trigger, ObjectKind::Policy])
             .iter()
             .for_each(|statement| run(statement, &[]));
-        for (table, _, secrets, statement) in dangers::MOVED_COLUMNS {
-            if adopted.contains(&table) && tables.iter().any(|(key, _)| key.relation == secrets) {
-                run(statement, &[]);
+        for moved in dangers::MOVED_COLUMNS {
+            if adopted.contains(&moved.table)
+                && tables.iter().any(|(key, _)| key.relation == moved.store)
+            {
+                run(&moved.reversal(), &[]);
             }
         }
         leave::drop_options(schema, own);
-        engines::person::migrations::unwatched(|| leave::drop_calls(own, &ours));
+        engines::person::map::migrations::unwatched(|| leave::drop_calls(own, &ours));
         // A function may return rows of a view or a table, and be called by a view or a default.
         let mut functions = of_kinds(&[ObjectKind::Function]);
         functions.retain(|statement| !drop_unless_needed(statement));

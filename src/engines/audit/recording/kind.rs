@@ -2,10 +2,10 @@
 
 use super::{follow, gap, mapping};
 use crate::attachment::kind::{Engine, Hooks, Kind, Loss, Step, Unseen};
-use crate::attachment::lapse::{document, nullable, text_array};
+use crate::attachment::lapse::{document, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, are_comparable};
-use crate::attachment::secrets;
+use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::Table;
 use crate::attachment::trigger::Definition;
 use crate::engines::audit::log::note::Cause;
@@ -14,6 +14,7 @@ use crate::engines::audit::spec::Recording;
 use crate::error::audit as errors;
 use crate::pg::catalog::latest;
 use crate::pg::catalog::lookup::Name;
+use crate::pg::catalog::quote_literal;
 use crate::pg::catalog::unpinned::Write;
 use crate::pg::trees::ddl_command::Command;
 
@@ -45,6 +46,12 @@ impl Kind for Recording {
             }
         }
         secrets::follow(names, &mut self.accepted);
+        // The values of a dropped column stay in the log, so its name stays too.
+        for name in &mut self.leaked {
+            let mut heirs = vec![name.clone()];
+            secrets::follow(names, &mut heirs);
+            *name = heirs.pop().unwrap_or(name.clone());
+        }
         // An excluded name waits in `absent` while no column has it.
         let all = [&self.exclude[..], &self.absent].concat();
         let returned = self.absent.iter().filter(|name| names.has_known(name));
@@ -92,7 +99,10 @@ impl Kind for Recording {
             }
         }
         check.writes(&log, Write::Insert);
-        secrets::report(check, |table| super::secrets::unaccepted(table, self));
+        // The check `audit_secret` reports the other names.
+        secrets::report(check, "the audit log", |_| {
+            super::secrets::unaccepted(table, self, NameLists::First)
+        });
         Some(())
     }
 
@@ -104,17 +114,26 @@ impl Kind for Recording {
 impl Hooks for Recording {
     fn create_call(&self, table: &Table) -> Option<String> {
         let target = table.literal();
-        let excluded = self.exclude.iter().chain(&self.absent);
+        let log = quote_literal(&self.label(table)?);
+        let mut excluded = [&self.exclude[..], &self.absent].concat();
+        excluded.retain(|name| table.column(name).is_some());
+        // Only this call hands on the mark of the schema.
+        if self.covers_schema && self.erasable && self.changes_only {
+            let name = &table.name.relation;
+            let excluded = Vec::from_iter(excluded.iter().map(|column| format!("{name}.{column}")));
+            return Some(format!(
+                "audit_tables({}, {}, exclude => {}, log => {log})",
+                text_array([name]),
+                quote_literal(&table.name.schema),
+                text_array(&excluded)
+            ));
+        }
+        let erasable = self.erasable.then_some(", erasable => true");
         let mut call = format!(
-            "audit_changes({target}, {}, {}, exclude => {}{})",
-            nullable(self.label(table).as_ref()),
+            "audit_changes({target}, {log}, {}, exclude => {}{})",
             document(&self.mapping),
-            text_array(excluded.filter(|name| table.column(name).is_some())),
-            if self.erasable {
-                ", erasable => true"
-            } else {
-                ""
-            }
+            text_array(&excluded),
+            erasable.unwrap_or_default()
         );
         if self.changes_only {
             call += &format!("; SELECT community_core.set_option({target}, 'record', 'changes')");
@@ -141,11 +160,13 @@ impl Hooks for Recording {
 
     fn after_ddl(&self, table: &Table) {
         follow::after(table.oid);
-        secrets::warn(super::secrets::unaccepted(table, self));
+        let columns = super::secrets::unaccepted(table, self, NameLists::All);
+        secrets::warn(table, "the audit log", columns);
     }
 
     fn accept_secrets(&mut self, table: &Table) {
-        self.accepted = secrets::to_accept(table, super::secrets::suspects(table.oid, self));
+        let suspects = super::secrets::suspects(table.oid, self, NameLists::First);
+        self.accepted = secrets::to_accept(table, suspects);
     }
 
     fn before_switch(&self, table: &Table, triggers: &[&str], is_on: bool) {

@@ -1,0 +1,109 @@
+//! Reads and changes the map of personal data, which is a list of links. A `link` is a column that leads to a person.
+//!
+//! An owner stores links through `declare` and `people`, and `defaults` adds those that the `foreign_keys` imply. The `case`
+//! of a link decides which entries an erasure takes. `migrations` sees links end, and `former` remembers them.
+//! `search` passes a person's ids down the links.
+
+pub mod case;
+pub mod column_names;
+pub mod declare;
+pub mod defaults;
+pub mod foreign_keys;
+pub mod former;
+pub mod link;
+pub mod migrations;
+pub mod people;
+pub mod search;
+
+use self::foreign_keys::ForeignKeys;
+use self::link::Link;
+use super::spec::Entry;
+use crate::attachment::table::Table;
+use crate::attachment::{argument, check, store, trigger};
+use crate::ordering::OrderBy;
+use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::catalog::{self, Required};
+use crate::pg::context::with_settings;
+use crate::pg::owner_rights::as_owner;
+use pgrx::{PgRelation, pg_sys};
+
+const TRIGGER: &str = "personal_data_";
+
+/// Runs `work` as the owner of the modules, whatever privileges the caller has.
+pub fn as_modules_owner<T>(work: impl FnOnce() -> T) -> T {
+    let registry = catalog::find("community_state", "module");
+    as_owner(
+        registry.map_or_else(catalog::current_user, |table| {
+            catalog::owner(&catalog::open(table))
+        }),
+        work,
+    )
+}
+
+/// Returns all entries, ordered by table and column.
+pub fn links() -> Vec<Link> {
+    let read = || {
+        catalog::rows(include_str!("map.sql"), &[], |row| {
+            let mut entry: Entry =
+                argument::read(TRIGGER, "a table of the map", &[row.required(2)?]);
+            let action = row
+                .get::<String>(3)?
+                .and_then(|letter| letter.bytes().next())
+                .map(KeyAction::of);
+            entry.erasure = entry.erasure.or(action.map(foreign_keys::sentence));
+            Ok(Table::of(row.required(1)?).zip(Some(entry)))
+        })
+    };
+    with_settings(&[(c"jit", "off")], || {
+        let (entries, keys) = (
+            as_modules_owner(read).into_iter().flatten(),
+            ForeignKeys::read(),
+        );
+        let mut links =
+            Vec::from_iter(entries.map(|(table, entry)| Link::new(table, entry, &keys)));
+        links.extend(Vec::from_iter(
+            links.iter().filter_map(|link| link.to_owned_rows(&keys)),
+        ));
+        let people = defaults::declared();
+        if !people.is_empty() {
+            defaults::add(&mut links, &people, &keys);
+        }
+        links.order_by_key(|link| (link.table.name.to_string(), link.column.name.clone()));
+        links
+    })
+}
+
+pub fn open_own(table: pg_sys::Oid) -> PgRelation {
+    catalog::require_owner(&catalog::open(table));
+    catalog::open_table(table, pg_sys::ShareRowExclusiveLock as pg_sys::LOCKMODE)
+}
+
+/// Stores an entry, in place of the one with the same key.
+pub fn store(table: pg_sys::Oid, mut entry: Entry) {
+    let key = entry.key();
+    entry.trigger = declared(table, &key).map_or_else(|| free_name(table, &key), |old| old.trigger);
+    check::require(table, &entry);
+    store::write(table, &entry);
+}
+
+/// Drops the entry of a column, and returns whether there was one.
+pub fn remove(table: pg_sys::Oid, key: &str) -> bool {
+    let entry = declared(table, key);
+    entry.inspect(|entry| store::remove(table, entry)).is_some()
+}
+
+pub fn declared(table: pg_sys::Oid, key: &str) -> Option<Entry> {
+    let all = store::attachments::<Entry>(table);
+    let mut entries = all.iter().filter_map(|one| one.typed::<Entry>());
+    entries.find(|entry| entry.key() == key).cloned()
+}
+
+fn free_name(table: pg_sys::Oid, key: &str) -> String {
+    let stem = format!("{TRIGGER}{}", &key[..key.floor_char_boundary(40)]);
+    let (taken, mut name, mut number) = (trigger::on(&[table]), stem.clone(), 1);
+    while taken.iter().any(|trigger| trigger.name == name) {
+        number += 1;
+        name = format!("{stem}_{number}");
+    }
+    name
+}

@@ -1,0 +1,431 @@
+//! Finds what the map does not know about a table of people, for `status()` and `verify_erasure`.
+
+use super::wording::{
+    IS_CHILD, OTHERWISE, Question, about, dismissal, holds_call, parent_call, type_column,
+};
+use super::{accounts, paths};
+use crate::attachment::kind::Engine;
+use crate::attachment::table::Table;
+use crate::attachment::{store, trigger};
+use crate::engines::audit::log_copies::Recorded;
+use crate::engines::person::map::case::Takes;
+use crate::engines::person::map::column_names::{
+    has_role_of_person, is_named_after, names_a_doer, refers_to,
+};
+use crate::engines::person::map::defaults::{self, Declared};
+use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys, Reference};
+use crate::engines::person::map::link::{Link, Withheld};
+use crate::engines::person::map::{self, as_modules_owner, former};
+use crate::engines::person::spec::{Holds, Id};
+use crate::ordering::OrderBy;
+use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::catalog::{self, Required, columns};
+use pgrx::pg_sys::Oid;
+use std::collections::HashSet;
+
+/// Lists the application's tables. The map of a module is complete, and the engines' own tables belong to no person.
+const TABLES: &str = "
+SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND c.relpersistence <> 't'
+  AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'community_core', 'community_state', 'auth')
+  AND (n.nspname::text, c.relname::text) NOT IN (
+      SELECT schema || CASE WHEN is_private THEN '_private' ELSE '' END, relation
+      FROM community_state.module_object WHERE origin = 'module' AND kind = 'table')
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name IN ('audit_append', 'audit_protect'))";
+
+const WITHOUT_KEY: &str = "
+SELECT attrelid, attname::text, atttypid FROM pg_attribute a
+WHERE attrelid = ANY ($1) AND attnum > 0 AND NOT attisdropped
+  AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = a.attrelid AND contype = 'f' AND a.attnum = ANY (conkey))
+ORDER BY attrelid::regclass::text, attnum";
+
+/// The things that the owner of a table of people has yet to decide.
+pub struct Gaps {
+    pub people: String,
+    pub questions: Vec<Question>,
+    /// Sentences on the tables that the defaults leave out, and that need no answer.
+    pub left_out: Vec<String>,
+}
+
+/// Returns the application's tables, but for those that are declared to have nobody's rows.
+fn tables(links: &[Link]) -> Vec<Oid> {
+    let mut tables = as_modules_owner(|| catalog::values::<Oid>(TABLES, &[]));
+    let nobodys = Vec::from_iter(links.iter().filter(|link| link.frees_table()));
+    tables.retain(|table| nobodys.iter().all(|link| link.table.oid != *table));
+    tables
+}
+
+/// Returns the columns without a foreign key or an entry that are named like the people, a mapped column or a person's role.
+pub fn look_alikes(people: &Declared, links: &[Link]) -> Vec<Link> {
+    let is_key = |link: &Link| link.column.name == people.key || link.column.name == "id";
+    let mapped = links
+        .iter()
+        .filter(|link| link.serves(Some(people.table.oid)));
+    let mapped = mapped.filter(|link| {
+        link.entry.holds == Holds::Person && !is_key(link) && !link.may_hold_values()
+    });
+    let names = HashSet::<&String>::from_iter(mapped.map(|link| &link.column.name));
+    let columns = catalog::rows(WITHOUT_KEY, &[tables(links).into()], |row| {
+        Ok((
+            ColumnRef::new(row.required(1)?, &row.required::<String>(2)?),
+            row.required::<Oid>(3)?,
+        ))
+    });
+    // Among several tables of people, a name such as owner_id does not say which one it means.
+    let has_one_table = defaults::declared().len() == 1;
+    let fits = |(column, type_oid): &(ColumnRef, Oid)| {
+        let has_type = || {
+            Table::of(column.table).is_some_and(|table| type_column(&table, &column.name).is_some())
+        };
+        let id = Id::of(catalog::base_type(*type_oid));
+        let has_role = || {
+            has_role_of_person(&column.name) && (id == people.id || has_type())
+                || names_a_doer(&column.name) && id == people.id
+        };
+        (names.contains(&column.name)
+            || has_one_table && has_role()
+            || refers_to(&column.name, &people.table.name.relation))
+            && [people.id, Some(Id::Text)].contains(&id)
+            && links.iter().all(|link| link.column != *column)
+    };
+    let link = |(column, _): (ColumnRef, Oid)| {
+        Some(Link::of_default(
+            Table::of(column.table)?,
+            &column.name,
+            Holds::Person,
+            &ForeignKeys::default(),
+        ))
+    };
+    columns.into_iter().filter(fits).filter_map(link).collect()
+}
+
+/// Returns the gaps of each table of people that the caller owns, and those of the caller's tables behind the accounts.
+pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
+    let mut declared = defaults::declared();
+    declared
+        .retain(|people| catalog::has_privileges_of(catalog::current_user(), people.table.owner));
+    let accounts = accounts::table().filter(|_| records_own_table());
+    if declared.is_empty() && accounts.is_none() {
+        return Vec::new();
+    }
+    let links = map::links();
+    let keys = ForeignKeys::read();
+    let side_tables = side_tables(engines);
+    let mut tables = Vec::from_iter(
+        tables(&links)
+            .into_iter()
+            .filter(|table| !side_tables.contains(table))
+            .filter_map(Table::of),
+    );
+    tables.order_by_key(|table| table.name.to_string());
+    let survey = |people| MapSurvey {
+        people,
+        engines,
+        links: &links,
+        keys: &keys,
+        tables: &tables,
+    };
+    let mut all = Vec::from_iter(declared.iter().map(|people| survey(people).gaps()));
+    if let Some(accounts) = accounts {
+        let people = accounts.name.to_string();
+        let questions = accounts::questions(&accounts, tables, &links, &keys, engines);
+        match all.iter_mut().find(|gaps| gaps.people == people) {
+            Some(gaps) => gaps.questions.extend(questions),
+            None => all.push(Gaps {
+                people,
+                questions,
+                left_out: Vec::new(),
+            }),
+        }
+    }
+    all
+}
+
+/// Checks whether a table of the application has an erasable recording, without the slow reading of the map.
+fn records_own_table() -> bool {
+    let recorded = Recorded::tables();
+    crate::state::has("module_object") && tables(&[]).iter().any(|table| recorded.contains(table))
+}
+
+fn side_tables(engines: &[&'static Engine]) -> HashSet<Oid> {
+    let mut found = HashSet::new();
+    for store::Attachment { table, spec, .. } in store::on(engines, &trigger::tables()) {
+        found.extend(
+            spec.side_tables()
+                .iter()
+                .filter_map(|name| table.beside(&None, name).find()),
+        );
+        found.extend(spec.owned_relations(&table));
+    }
+    found
+}
+
+/// Looks at the map from one table of people.
+struct MapSurvey<'a> {
+    people: &'a Declared,
+    engines: &'a [&'static Engine],
+    links: &'a [Link],
+    keys: &'a ForeignKeys,
+    /// The application's tables, of any owner.
+    tables: &'a [Table],
+}
+
+impl MapSurvey<'_> {
+    fn gaps(&self) -> Gaps {
+        let mut alike = look_alikes(self.people, self.links);
+        alike.retain(|link| self.own(link.table.oid).is_some());
+        let mut questions = Vec::from_iter(alike.iter().map(|link| {
+            Question::of_look_alike(link.clone(), self.people, self.keys, self.engines)
+        }));
+        let own = || {
+            self.mapped()
+                .filter(|link| self.own(link.table.oid).is_some())
+        };
+        questions.extend(own().filter_map(|link| Question::of_link(link, self.engines)));
+        questions.extend(self.keys.iter().filter_map(|key| self.unmapped_key(key)));
+        questions.extend(
+            self.links
+                .iter()
+                .filter_map(|link| self.freed_despite_key(link)),
+        );
+        let links = Vec::from_iter(own());
+        let people = self.people.table.oid;
+        questions.extend(paths::unrecorded_parents(&links, people));
+        questions.extend(paths::lost_exports(
+            &links,
+            &former::of_people(Some(people)),
+        ));
+        let children = own().filter(|link| link.withheld == Some(Withheld::Indirect));
+        let mut left_out = Vec::from_iter(children.map(|link| {
+            about(
+                link,
+                "is not exported, and only its deleted rows are erased",
+            )
+        }));
+        left_out.extend(
+            self.keys
+                .iter()
+                .filter_map(|key| self.key_to_surviving_row(key)),
+        );
+        let recorded = Recorded::tables();
+        // An acting key says nothing on whose the rows are.
+        let reaching = self
+            .links
+            .iter()
+            .chain(&alike)
+            .filter(|link| !link.is_acting());
+        let reached = HashSet::<Oid>::from_iter(reaching.map(|link| link.table.oid));
+        let unreached = self
+            .tables
+            .iter()
+            .filter(|table| recorded.contains(&table.oid) && !reached.contains(&table.oid));
+        for table in unreached.filter_map(|table| self.own(table.oid)) {
+            let text = format!("no erasure reaches the recording of {}", table.name);
+            match self.calls_for_unreached(table, &alike) {
+                Some(calls) => questions.push(Question::choice(text, calls)),
+                None => left_out.push(text),
+            }
+        }
+        Gaps {
+            people: self.people.table.name.to_string(),
+            questions,
+            left_out,
+        }
+    }
+
+    fn own(&self, table: Oid) -> Option<&Table> {
+        self.tables
+            .iter()
+            .find(|one| one.oid == table && one.owner == self.people.table.owner)
+    }
+
+    fn mapped(&self) -> impl Iterator<Item = &Link> {
+        self.links
+            .iter()
+            .filter(|link| link.serves(Some(self.people.table.oid)))
+    }
+
+    /// Returns the links that make a table's rows a person's.
+    fn owning(&self, table: Oid) -> impl Iterator<Item = &Link> {
+        self.mapped().filter(move |link| {
+            link.table.oid == table && !link.is_acting() && link.takes() != Takes::Nothing
+        })
+    }
+
+    /// Asks about a key to a person's row that no default follows: it is temporal, or its table names a person itself.
+    fn unmapped_key(&self, key: &Reference) -> Option<Question> {
+        let parent = self
+            .owning(key.parent.table)
+            .find(|link| link.takes_children() && !link.is_owned())?;
+        let table = self
+            .own(key.child.table)
+            .filter(|table| ![key.parent.table, self.people.table.oid].contains(&table.oid))?;
+        if key.action == KeyAction::Reset
+            || !self.keys.leads(key)
+            || self.links.iter().any(|link| link.column == key.child)
+        {
+            return None;
+        }
+        let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, self.keys);
+        let parent = &parent.table.name;
+        Some(match key.is_temporal {
+            true => Question::choice(
+                about(
+                    &link,
+                    &format!(
+                        "has a temporal foreign key to {parent}, which no export or erasure follows"
+                    ),
+                ),
+                vec![(
+                    "add a plain key for a person's rows, and then",
+                    dismissal(&link.table, &link.column.name),
+                )],
+            ),
+            false => Question::choice(
+                about(
+                    &link,
+                    &format!(
+                        "refers to a person's row of {parent}, but its table names a person too"
+                    ),
+                ),
+                vec![
+                    (IS_CHILD, link.call(true)),
+                    (OTHERWISE, dismissal(&link.table, &link.column.name)),
+                ],
+            ),
+        })
+    }
+
+    /// Describes a key to a row that is a person's and outlives them. No default follows it.
+    fn key_to_surviving_row(&self, key: &Reference) -> Option<String> {
+        let parent = &self
+            .owning(key.parent.table)
+            .find(|link| link.entry.exported && !link.is_owned())?
+            .table;
+        let table = self
+            .own(key.child.table)
+            .filter(|table| table.oid != parent.oid)?;
+        let is_known = self.owning(parent.oid).any(Link::takes_children)
+            || self.links.iter().any(|link| link.column == key.child);
+        (!is_known && key.action != KeyAction::Reset && self.keys.leads(key)).then(|| {
+            let link = Link::of_default(table.clone(), &key.child.name, Holds::Parent, self.keys);
+            about(
+                &link,
+                &format!(
+                    "is neither exported nor erased, because the rows of {} outlive their person",
+                    parent.name
+                ),
+            )
+        })
+    }
+
+    /// Asks about a table of nobody's rows with a key to the people, if its entry does not say which keys it knew.
+    fn freed_despite_key(&self, link: &Link) -> Option<Question> {
+        let is_unsure = link.frees_table()
+            && link.entry.known_keys.is_none()
+            && link.table.owner == self.people.table.owner;
+        let is_to_people = |key: &Reference| {
+            key.child.table == link.table.oid && key.parent.table == self.people.table.oid
+        };
+        if !is_unsure || !self.keys.iter().any(is_to_people) {
+            return None;
+        }
+        let undeclare = format!(
+            "undeclare_personal_data({}, {})",
+            link.table.literal(),
+            catalog::quote_literal(&link.column.name)
+        );
+        Some(Question::choice(
+            format!(
+                "{} is declared to have nobody's rows, but has a key to people",
+                link.table.name
+            ),
+            vec![
+                (
+                    "if that still holds",
+                    holds_call(&link.table, &link.column.name, "nobody"),
+                ),
+                (OTHERWISE, undeclare),
+            ],
+        ))
+    }
+
+    /// Returns `None` unless a table that no link reaches may have people's rows.
+    fn calls_for_unreached(
+        &self,
+        table: &Table,
+        alike: &[Link],
+    ) -> Option<Vec<(&'static str, String)>> {
+        let mut calls = Vec::new();
+        let referring = Vec::from_iter(
+            self.keys
+                .iter()
+                .filter(|key| key.parent.table == table.oid && key.child.table != table.oid),
+        );
+        let mut joining = referring.clone();
+        joining.retain(|key| {
+            self.owning(key.child.table)
+                .any(|link| paths::is_in_link_table(link, self.keys))
+        });
+        let is_only_peoples = referring
+            .iter()
+            .all(|key| self.owning(key.child.table).next().is_some());
+        let owners = if is_only_peoples {
+            &referring
+        } else {
+            &joining
+        };
+        let keys = owners
+            .iter()
+            .filter(|key| self.keys.leads(key) && !key.is_temporal);
+        let call = |key: &&Reference| {
+            Some(holds_call(
+                self.own(key.child.table)?,
+                &key.child.name,
+                "owned",
+            ))
+        };
+        calls.extend(
+            keys.filter_map(call)
+                .map(|call| ("if each row belongs to the row that refers to it", call)),
+        );
+        let id = |table: &Table, column: &str| Id::of(table.column(column)?.base_type);
+        let parents = self.mapped().filter(|link| !link.is_acting()).chain(alike);
+        let parents = Vec::from_iter(parents.filter_map(|link| self.own(link.table.oid)));
+        for column in columns::all(table.oid)
+            .into_iter()
+            .map(|column| column.name)
+        {
+            let fits = |parent: &&&Table| {
+                parent.name.schema == table.name.schema
+                    && is_named_after(&column, &table.name.relation, &parent.name.relation)
+                    && type_column(table, &column).is_none()
+                    && self
+                        .keys
+                        .parent(&ColumnRef::new(table.oid, &column))
+                        .is_none_or(|key| key.table == parent.oid)
+                    && matches!(&parent.primary_key()[..], [key] if id(parent, key).is_some() && id(parent, key) == id(table, &column))
+            };
+            calls.extend(
+                parents
+                    .iter()
+                    .find(fits)
+                    .map(|parent| (IS_CHILD, parent_call(table, &column, parent))),
+            );
+        }
+        let is_touched = self
+            .keys
+            .iter()
+            .any(|key| key.child.table == table.oid || key.parent.table == table.oid);
+        if calls.is_empty() && is_touched {
+            return None;
+        }
+        let nobody = holds_call(table, table.primary_key().first()?, "nobody");
+        match joining.is_empty() {
+            true => calls.push(("if no row is a person's", nobody)),
+            // `owned` would export a shared row to each of its people.
+            false => calls.insert(0, ("if people share the rows", nobody)),
+        }
+        Some(calls)
+    }
+}
