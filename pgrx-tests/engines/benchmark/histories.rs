@@ -125,7 +125,7 @@ fn the_attacker_wins_if_a_withdrawal_during_a_refresh_counts_as_a_later_one() {
 #[test]
 fn the_attacker_wins_if_a_member_reads_as_the_owner_does_before_a_rollback() {
     assert!(attacker_wins(
-        80,
+        short_or_long(4, 80),
         &Weakening {
             before_rollback: "SET LOCAL ROLE NONE",
             ..Weakening::default()
