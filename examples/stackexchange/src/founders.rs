@@ -56,7 +56,9 @@ impl Limits {
                 )
                 .map_err(|error| error.to_string())?;
             let text: Option<String> = row.and_then(|row| row.get(0));
-            Ok(text.and_then(|text| text.parse().ok()).unwrap_or(usize::MAX))
+            Ok(text
+                .and_then(|text| text.parse().ok())
+                .unwrap_or(usize::MAX))
         };
         Ok(Limits {
             display_name: limit("community_profiles", "display_name")?,
@@ -76,10 +78,15 @@ fn load_profiles(
 ) -> Result<(), String> {
     let mut seen = HashSet::new();
     let mut departed = Copy::new("auth.users", "id, created_at");
-    departed.row(transaction, &[Some(&uuid(Kind::Departed, 0)), Some("2008-07-31T00:00:00")])?;
+    departed.row(
+        transaction,
+        &[Some(&uuid(Kind::Departed, 0)), Some("2008-07-31T00:00:00")],
+    )?;
     departed.finish(transaction)?;
-    let mut profiles =
-        Copy::new("founders.community_profiles", "user_id, display_name, bio, avatar_url, created_at");
+    let mut profiles = Copy::new(
+        "founders.community_profiles",
+        "user_id, display_name, bio, avatar_url, created_at",
+    );
     rows(folder, "Users.xml", |row, _| {
         let id = row.required_number("Id")?;
         if !seen.insert(id) {
@@ -125,7 +132,9 @@ fn load_posts(
             1 => "question",
             2 => "answer",
             other => {
-                report.skip(format!("Posts.xml: PostTypeId {other} is neither question nor answer"));
+                report.skip(format!(
+                    "Posts.xml: PostTypeId {other} is neither question nor answer"
+                ));
                 return Ok(());
             }
         };
@@ -143,7 +152,9 @@ fn load_posts(
             report.skip(format!("Posts.xml: a second row with Id {id}"));
             return Ok(());
         }
-        let parent = row.number("ParentId")?.map_or("null".to_owned(), |id| id.to_string());
+        let parent = row
+            .number("ParentId")?
+            .map_or("null".to_owned(), |id| id.to_string());
         let metadata = format!(r#"{{"stackexchange_id":{id},"kind":"{kind}","parent":{parent}}}"#);
         let created_at = row.moment("CreationDate")?;
         copy.row(
@@ -152,7 +163,10 @@ fn load_posts(
                 Some(&uuid(Kind::Post, id)),
                 Some(&author(&row, "OwnerUserId", users)?),
                 Some("update"),
-                Some(&shorten(row.text("Title").unwrap_or_default(), limits.title)),
+                Some(&shorten(
+                    row.text("Title").unwrap_or_default(),
+                    limits.title,
+                )),
                 Some(content),
                 Some(&metadata),
                 Some(&row.number("ViewCount")?.unwrap_or_default().to_string()),
@@ -188,7 +202,10 @@ fn load_comments(
             report.skip("Comments.xml: the post was not loaded".to_owned());
             return Ok(());
         }
-        let content = row.text("Text").filter(|text| !text.trim().is_empty()).unwrap_or("(empty)");
+        let content = row
+            .text("Text")
+            .filter(|text| !text.trim().is_empty())
+            .unwrap_or("(empty)");
         let created_at = row.moment("CreationDate")?;
         copy.row(
             transaction,
@@ -214,8 +231,10 @@ fn load_votes(
     report: &mut Report,
 ) -> Result<(), String> {
     let mut people = Copy::new("auth.users", "id, created_at");
-    let mut copy =
-        Copy::new("founders.social_feed_reactions", "post_id, user_id, reaction_type, created_at");
+    let mut copy = Copy::new(
+        "founders.social_feed_reactions",
+        "post_id, user_id, reaction_type, created_at",
+    );
     let mut stand_ins = 0;
     let mut progress = Progress::new("Votes.xml");
     rows(folder, "Votes.xml", |row, read| {
@@ -236,7 +255,10 @@ fn load_votes(
         if voter > stand_ins {
             stand_ins = voter;
             let moment = "2008-07-31T00:00:00";
-            people.row(transaction, &[Some(&uuid(Kind::StandIn, voter)), Some(moment)])?;
+            people.row(
+                transaction,
+                &[Some(&uuid(Kind::StandIn, voter)), Some(moment)],
+            )?;
             // At once: the votes may be sent before the last of the people.
             people.send(transaction)?;
         }
@@ -255,7 +277,10 @@ fn load_votes(
     copy.finish(transaction)
 }
 
-fn differences(transaction: &mut Transaction, answer_key: &AnswerKey) -> Result<u64, postgres::Error> {
+fn differences(
+    transaction: &mut Transaction,
+    answer_key: &AnswerKey,
+) -> Result<u64, postgres::Error> {
     let rows = transaction.query(
         "SELECT (metadata ->> 'stackexchange_id')::bigint, comment_count::bigint,
                 reaction_count::bigint
