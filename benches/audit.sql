@@ -1,5 +1,5 @@
--- Tables that are recorded with the one call, beside a row trigger in PL/pgSQL that writes the same columns and indexes
--- without seals. That trigger has the owner's rights, since clients must not write the log themselves.
+-- Tables that are recorded with the one call, beside a row trigger in PL/pgSQL that writes the same columns, without seals and
+-- without the indexes for undo. That trigger has the owner's rights, since clients must not write the log themselves.
 
 CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
@@ -30,6 +30,7 @@ BEGIN
     CALL make_table('plain', rows);
     PERFORM community_core.set_option('laned.audit_log', 'lanes', '16');
     CREATE TABLE plain.audit_log (LIKE chained.audit_log INCLUDING ALL);
+    DROP INDEX plain.audit_log_context_id_idx, plain.audit_log_table_name_id_idx;
     CREATE TRIGGER note AFTER INSERT OR UPDATE OR DELETE ON plain.accounts FOR EACH ROW EXECUTE FUNCTION note();
 END $$;
 

@@ -54,9 +54,10 @@ $$Lists the changes of a recorded table or of a whole log, the newest first.
 It reads the log with the caller's grants and policies. The order is that in which the entries were written. If a trigger
 writes the same row again, its entry can be the older one; `audit_history` orders such changes by their values.
 
-The ready-made log has the indexes for a page of the whole log, for `key` and for `since`. Each other filter reads the log
+The ready-made log has the indexes for a page of the whole log, for `key`, for `since`, for a `context` of up to 1000
+bytes, and for a table's deleted rows. `status()` offers the last two to a large log that lacks them. Each other filter reads the log
 backwards until the page is full. For a rare value in a large log, create the matching index: `(table_name, id)` for one
-table, `(actor_id, id)`, `(context, id)`, `(operation, id)` or `(transaction_id, id)`. A row with many entries needs
+table, `(actor_id, id)`, `(operation, id)` or `(transaction_id, id)`. A row with many entries needs
 `(record_id, table_name, id)`.
 
 A log whose key is no number is ordered by its time column. It needs an index that begins with that column, and entries
@@ -65,7 +66,7 @@ without a time are left out.
 Arguments:
 - target: A recorded table, or a log. A log also lists the tables that were dropped or are no longer recorded.
 - key: A row's primary key as text, or a JSON array for a key of several columns. It needs a table as `target`.
-- actor, context, transaction_id: Keep the entries with exactly this value.
+- actor, context, transaction_id: Keep the entries with exactly this value. NULL keeps all entries.
 - operation: `INSERT`, `UPDATE`, `DELETE` or `TRUNCATE`.
 - since: Keeps the entries whose `changed_at` is this time or later.
 - before: The last `entry` of the previous page.

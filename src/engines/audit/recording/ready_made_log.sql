@@ -29,3 +29,6 @@ CREATE INDEX ON <log> USING gin (bulk_record_ids) WITH (fastupdate = off) WHERE 
 CREATE INDEX ON <log> (record_id, table_name);
 CREATE INDEX ON <log> (old_record_id) WHERE old_record_id IS NOT NULL;
 CREATE INDEX ON <log> (created_at, happened_at);
+CREATE INDEX ON <log> (table_name, id) WHERE operation = 'DELETE';
+-- A B-tree refuses a long value, which would fail the recorded write.
+CREATE INDEX ON <log> (context, id) WHERE octet_length(context) <= 1000;

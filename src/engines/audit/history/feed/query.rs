@@ -25,6 +25,9 @@ const LEADS_INDEX: &str = "
 SELECT true FROM pg_index WHERE indrelid = $1 AND indkey[0] = $2 AND indisvalid AND indpred IS NULL
    AND pg_index_column_has_property(indexrelid, 1, 'orderable')";
 
+/// The longest context in the log's partial index. `ready_made_log.sql` and `audit_index.sql` have this number too.
+const INDEXED_CONTEXT_BYTES: usize = 1000;
+
 /// Reads the images of all but bulk entries, which [`BULK_ROWS`] reads one at a time.
 const COLUMNS: &str = "<facts>, CASE WHEN NOT b.is_bulk THEN <old> END, CASE WHEN NOT b.is_bulk THEN <new> END, b.is_bulk";
 const IS_BULK: &str = "(<lacks_key> AND coalesce(<old_is_array>, <new_is_array>)) IS TRUE";
@@ -91,6 +94,7 @@ impl FeedQuery {
             Source::User => key::actor_spellings(value),
             _ => vec![value.to_owned()],
         };
+        let is_indexed_context = source == Source::Context && value.len() <= INDEXED_CONTEXT_BYTES;
         let columns = scope.layout.names(&[source]);
         if columns.is_empty() {
             error::raise(errors::unrecorded_filter(
@@ -100,7 +104,17 @@ impl FeedQuery {
         }
         let mut tests = Vec::new();
         for column in columns {
-            tests.extend(spellings.iter().map(|text| self.equals(column, text)));
+            for text in &spellings {
+                let mut test = self.equals(column, text);
+                // The planner cannot derive the index's predicate from the equality.
+                if is_indexed_context {
+                    test += &format!(
+                        " AND pg_catalog.octet_length({}::pg_catalog.text) OPERATOR(pg_catalog.<=) {INDEXED_CONTEXT_BYTES}",
+                        of_log(column)
+                    );
+                }
+                tests.push(test);
+            }
         }
         self.conditions.push(format!("({})", tests.join(" OR ")));
     }

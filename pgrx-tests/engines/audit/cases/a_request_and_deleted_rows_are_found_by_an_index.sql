@@ -1,0 +1,45 @@
+-- modules: none
+SET search_path = public, community_core;
+SET community_core.side_schema = 'Odd side';
+CREATE TABLE parcels (id int PRIMARY KEY, grams int);
+SELECT audit_tables();
+\set log '"Odd side".audit_log'
+INSERT INTO parcels VALUES (-1), (0);
+DELETE FROM parcels WHERE id = -1;
+CREATE TABLE contexts AS
+SELECT * FROM (VALUES (1, 'request 1'), (2, repeat('ä', 500)), (3, repeat('ä', 500) || 'a'),
+                      (4, (SELECT string_agg(md5(n::text), '') FROM generate_series(1, 300) n))) c (number, context);
+SELECT format('SET community_core.audit_context = %L; UPDATE parcels SET grams = %s', context, number) FROM contexts \gexec
+SET community_core.audit_context = 'import';
+INSERT INTO parcels SELECT generate_series(1, 1500);
+ANALYZE :log;
+SELECT test.equal((SELECT changes #>> '{grams,1}' FROM audit_feed(:'log', context => c.context)), number::text,
+                  'a context of any length is written and found')
+FROM contexts c;
+
+CREATE VIEW rows_read AS SELECT seq_tup_read + idx_tup_fetch AS n FROM pg_stat_xact_user_tables WHERE relname = 'audit_log';
+CREATE PROCEDURE reads_few_entries(log regclass) LANGUAGE plpgsql AS $$
+DECLARE
+    before CONSTANT bigint := (TABLE rows_read);
+BEGIN
+    PERFORM test.equal(count(*), 1) FROM audit_feed(log, context => 'request 1', page_size => NULL);
+    PERFORM test.equal(count(*), 1) FROM audit_feed('parcels', context => repeat('ä', 500));
+    PERFORM test.equal(array_agg(key), '{-1}') FROM audit_feed('parcels', operation => 'DELETE');
+    PERFORM test.equal(array_agg(key), '{-1}') FROM audit_feed(log, operation => 'DELETE');
+    PERFORM test.holds(n - before < 50, format('read %s entries', n - before)) FROM rows_read;
+END $$;
+CALL reads_few_entries(:'log');
+
+-- An older log has neither index.
+DROP INDEX "Odd side".audit_log_context_id_idx, "Odd side".audit_log_table_name_id_idx;
+CREATE INDEX ON :log (happened_at);
+CREATE VIEW offers AS SELECT object, hint FROM status() WHERE check_name = 'index';
+SELECT test.equal(count(*), 0, 'a small log needs none') FROM offers;
+CREATE TABLE remarks (name text PRIMARY KEY, table_name text, context text);
+SELECT create_audit_log('remarks');
+UPDATE pg_class SET reltuples = 200000 WHERE oid IN (:'log'::regclass, 'remarks'::regclass);
+SELECT test.equal(array_agg(object ORDER BY object), ARRAY[:'log' || ' contexts', :'log' || ' deletions']) FROM offers;
+SELECT hint FROM offers \gexec
+CALL reads_few_entries(:'log');
+UPDATE pg_class SET reltuples = 200000 WHERE oid = :'log'::regclass;
+SELECT test.equal(count(*), 0, 'the hints end the warnings') FROM offers;
