@@ -4,7 +4,8 @@ COMMENT ON FUNCTION set_option(regclass, text, text) IS
 $$Sets an option of an audit log, of a recorded table, of a benchmark, of an adopted table, or of a table's retention policies.
 
 A dump carries the option, and a repeated create call keeps it. The undo call removes it. The call waits for the
-transactions that are writing the relation.
+transactions that are writing the relation. New writers wait behind it for a little longer than `deadlock_timeout`.
+It then lets them pass and tries again, except for `module_access`.
 
 Arguments:
 - relation: A log, a benchmark's view, an adopted table, or a table with a recording or a retention policy. It must belong to the caller.
@@ -15,6 +16,7 @@ Errors:
 - 22004: The relation or the name is NULL.
 - 22023: The relation has no such option, or the value is invalid. The message lists the valid ones.
 - 42501: The caller does not own the relation, or `module_access` would show the addresses of accounts to strangers.
+- 55P03: The relation was not free within `lock_timeout`.
 
 Example:
 SELECT community_core.set_option('staff_actions', 'lanes', '16');

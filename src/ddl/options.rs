@@ -7,7 +7,7 @@ use crate::error::{self, attachment as errors, required};
 use crate::installer::adopted::{self, MODULE_ACCESS};
 use crate::pg::arguments::Regclass;
 use crate::pg::catalog::{self, qualified_name};
-use crate::pg::transaction::table_lock::lock_all;
+use crate::pg::transaction::table_lock::{letting_others_pass, lock_all};
 use pgrx::pg_sys::{LOCKMODE, Oid, ShareRowExclusiveLock};
 use pgrx::prelude::*;
 
@@ -39,6 +39,10 @@ fn set_option(relation: Option<Regclass>, name: Option<&str>, value: Option<&str
     if name == MODULE_ACCESS.name && adopted::takes_access(relation.oid()) {
         return adopted::set_access(relation.oid(), value);
     }
+    letting_others_pass(|| lock_and_set(&relation, name, value));
+}
+
+fn lock_and_set(relation: &Regclass, name: &str, value: Option<&str>) {
     lock_all(&[(relation.oid(), ShareRowExclusiveLock as LOCKMODE)]);
     let options = options_of(relation.oid());
     let Some(option) = options.iter().find(|option| option.name == name) else {

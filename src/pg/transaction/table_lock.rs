@@ -1,6 +1,7 @@
 //! Locks several relations at once, without deadlocks.
 
 use crate::error;
+use crate::pg::catalog;
 use crate::pg::context::with_settings;
 use crate::pg::transaction::subtransaction::{attempt, sql_error_code};
 use pgrx::PgSqlErrorCode;
@@ -10,18 +11,16 @@ use std::time::{Duration, Instant};
 /// After this many rounds, other sessions are too busy to leave all relations free at one moment.
 const POLITE_ROUNDS: usize = 3;
 
+/// PostgreSQL finds a deadlock, and cancels autovacuum, only for a session that has waited `deadlock_timeout`.
+const BEYOND_DEADLOCK_TIMEOUT: Duration = Duration::from_millis(200);
+
 /// Locks the relations until the transaction ends. `lock_timeout` bounds the whole wait.
 ///
 /// Other sessions lock a child first when they insert and a parent first when they delete, so no order suits both. Therefore
 /// this waits for one relation only while it holds none. If that fails repeatedly, it keeps its locks while it waits for the
 /// others, but gives them back before a session that it blocks would look for a deadlock.
 pub fn lock_all(relations: &[(Oid, LOCKMODE)]) {
-    // SAFETY: reads two settings of this backend.
-    let (timeout, deadlock_timeout) = unsafe { (pg_sys::LockTimeout, pg_sys::DeadlockTimeout) };
-    let after = |milliseconds: i32| {
-        Instant::now() + Duration::from_millis(milliseconds.unsigned_abs().into())
-    };
-    let deadline = (timeout > 0).then(|| after(timeout));
+    let deadline = lock_deadline();
     let (mut next, mut round) = (0, 0);
     while let Some(&awaited) = relations.get(next) {
         pgrx::check_for_interrupts!();
@@ -30,7 +29,7 @@ pub fn lock_all(relations: &[(Oid, LOCKMODE)]) {
             return;
         };
         round += 1;
-        let patience = after(deadlock_timeout / 2);
+        let patience = Instant::now() + deadlock_timeout() / 2;
         if round > POLITE_ROUNDS
             && lock_by(
                 relations,
@@ -42,6 +41,48 @@ pub fn lock_all(relations: &[(Oid, LOCKMODE)]) {
         unlock(awaited);
         next = busy;
     }
+}
+
+/// Runs `work`, whose waits for locks hold up other sessions. If one wait lasts a little longer than `deadlock_timeout`, this
+/// rolls the work back, lets those sessions pass, and tries again. `lock_timeout` bounds all rounds together.
+pub fn letting_others_pass(work: impl Fn()) {
+    let deadline = lock_deadline();
+    let left = || {
+        deadline.map_or(Duration::MAX, |end| {
+            end.saturating_duration_since(Instant::now())
+        })
+    };
+    let patience = deadlock_timeout() + BEYOND_DEADLOCK_TIMEOUT;
+    for round in 1_u32.. {
+        let milliseconds = patience.min(left()).as_millis() + 1;
+        let timeout = milliseconds.min(i32::MAX as u128).to_string();
+        let Err(failure) = attempt(|| with_settings(&[(c"lock_timeout", &timeout)], &work)) else {
+            return;
+        };
+        if sql_error_code(&failure) != PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE
+            || left().is_zero()
+        {
+            failure.rethrow();
+        }
+        // In a long wait, the others have four fifths of the time.
+        let pause = (patience * round.min(4)).min(left());
+        catalog::values::<bool>(
+            "SELECT true FROM pg_sleep($1)",
+            &[pause.as_secs_f64().into()],
+        );
+    }
+}
+
+/// Returns the time at which `lock_timeout` ends a wait that begins now.
+fn lock_deadline() -> Option<Instant> {
+    // SAFETY: reads a setting of this backend.
+    let timeout = unsafe { pg_sys::LockTimeout };
+    (timeout > 0).then(|| Instant::now() + Duration::from_millis(timeout.unsigned_abs().into()))
+}
+
+fn deadlock_timeout() -> Duration {
+    // SAFETY: reads a setting of this backend.
+    Duration::from_millis(unsafe { pg_sys::DeadlockTimeout }.unsigned_abs().into())
 }
 
 fn wait_for((relation, mode): (Oid, LOCKMODE), deadline: Option<Instant>) {
