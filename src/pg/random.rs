@@ -12,7 +12,7 @@ backend_state! {
 pub fn bytes() -> [u8; 16] {
     UNUSED.with_borrow_mut(|unused| {
         if unused.is_empty() {
-            let mut drawn = [[0; 16]; 32];
+            let mut drawn = [[0; 16]; 256];
             // SAFETY: fills the array, whose size it gets.
             if unsafe { pg_sys::pg_strong_random(drawn.as_mut_ptr().cast(), size_of_val(&drawn)) } {
                 unused.extend(drawn);

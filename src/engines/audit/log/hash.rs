@@ -13,11 +13,9 @@ pub fn hash_of<'a, const PIECES: usize>(
     parts: impl ExactSizeIterator<Item = [&'a [u8]; PIECES]>,
 ) -> Hash {
     const BYTEA: u32 = 17;
-    let mut hasher = Sha256::new();
     // Dimensions, no NULLs, the type of the elements, their number, and the first subscript.
-    for number in [1, 0, BYTEA, parts.len() as u32, 1] {
-        hasher.update(number.to_be_bytes());
-    }
+    let header = [1, 0, BYTEA, parts.len() as u32, 1].map(u32::to_be_bytes);
+    let mut hasher = Sha256::new_with_prefix(header.as_flattened());
     for part in parts {
         let length: usize = part.iter().map(|piece| piece.len()).sum();
         hasher.update((length as u32).to_be_bytes());

@@ -72,7 +72,7 @@ pub fn person(id: &str) -> String {
 
 /// Returns the name under which secrets belong to the record with this key.
 pub fn record(key: &str) -> String {
-    format!("record:{key}")
+    ["record:", key].concat()
 }
 
 /// The parts of an entry that can be erased.
@@ -152,10 +152,11 @@ impl Secret {
 
     /// Returns sha256(salt || value).
     fn commit(&self, value: &[u8]) -> Hash {
-        let (text, mut usual) = (self.salt.as_deref().unwrap_or_default(), [0; 16]);
-        let salted = match hex::decode_to_slice(text, &mut usual) {
-            Ok(()) => Sha256::new_with_prefix(usual),
-            Err(_) => Sha256::new_with_prefix(hex::decode(text).unwrap_or_default()),
+        let text = self.salt.as_deref().unwrap_or_default();
+        // The parser of uuids reads 32 hex digits faster than the general one.
+        let salted = match uuid::Uuid::try_parse(text) {
+            Ok(salt) if text.len() == 32 => Sha256::new_with_prefix(salt.as_bytes()),
+            _ => Sha256::new_with_prefix(hex::decode(text).unwrap_or_default()),
         };
         salted.chain_update(value).finalize().into()
     }
@@ -196,6 +197,7 @@ fn personal_secrets(
     let mut owner = None;
     // The document whose keys tell its owner.
     let mut told_by: Option<&str> = None;
+    let mut has_repeated_column = false;
     for (number, item) in erasable.iter().enumerate() {
         let position = |name: &str| columns.iter().position(|column| column.name == name);
         let (place, key) = match (position(item), item.split_once('.')) {
@@ -219,6 +221,7 @@ fn personal_secrets(
         let Some(value) = value else {
             continue;
         };
+        has_repeated_column |= secrets.iter().any(|secret| secret.column == *name);
         if let ValueFormat::Document(start) = kind {
             let text = String::from_utf8_lossy(&value[*start..]);
             let mut ids: Vec<Uuid> = ids(&text, key).map(|(_, id)| id).collect();
@@ -236,7 +239,7 @@ fn personal_secrets(
             secrets.push(Secret::new(name, false, owner.clone()));
         }
     }
-    if secrets.len() < 2 {
+    if !has_repeated_column {
         return secrets;
     }
     // A column that is listed twice has one secret of a kind.

@@ -230,19 +230,26 @@ fn images_of_row(operation: Operation) -> i64 {
 /// Returns the settings that make a row convert to the same jsonb in every session. Each setting slows every
 /// statement, so a table with only common column types skips `TEXT_SETTINGS`. It needs the safe search path only for SQL.
 fn settings(table: &PgRelation) -> Vec<(&'static CStr, &'static str)> {
-    const COMMON: [Oid; 13] = [
+    const COMMON: [Oid; 20] = [
         pg_sys::BOOLOID,
         pg_sys::INT2OID,
         pg_sys::INT4OID,
         pg_sys::INT8OID,
+        pg_sys::INT4ARRAYOID,
+        pg_sys::INT8ARRAYOID,
         pg_sys::NUMERICOID,
         pg_sys::TEXTOID,
         pg_sys::TEXTARRAYOID,
         pg_sys::VARCHAROID,
+        pg_sys::VARCHARARRAYOID,
+        pg_sys::BPCHAROID,
+        pg_sys::INETOID,
         pg_sys::UUIDOID,
         pg_sys::UUIDARRAYOID,
         pg_sys::JSONBOID,
         pg_sys::DATEOID,
+        pg_sys::TIMEOID,
+        pg_sys::TIMESTAMPOID,
         pg_sys::TIMESTAMPTZOID,
     ];
     match columns::all(table.oid())
