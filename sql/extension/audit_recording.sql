@@ -10,7 +10,8 @@ Entries are written with the rights of the table's owner. An UPDATE that changes
 of more than 1,000,000 bytes is recorded as its SHA-256 and its length. Virtual columns are left out.
 
 Calling it again with `log` replaces `mapping` and `exclude`. Without `log`, an empty `mapping` or `exclude` keeps its
-setting. The end of an exclusion raises a warning.
+setting. The end of an exclusion raises a warning. So does a further exclusion if the table has entries, which keep their
+values. After `stop_audit_changes`, this call starts without the former exclusions.
 
 Arguments:
 - target: A table of the caller. Its owner needs INSERT on the log. Its partitions are recorded too.
@@ -101,7 +102,7 @@ Returns: The row, or NULL if it did not exist then, was erased, or has no entry 
 Errors:
 - 22004: A required argument is NULL.
 - 22023: The table is not recorded, or the key is invalid.
-- 42501: The caller lacks SELECT on the log.
+- 42501: The caller lacks SELECT on the log, or row security hides some of the row's entries.
 - 55000: The entries hold only changed columns, and neither a whole entry nor the live row supplies the others.
 
 Example:

@@ -13,7 +13,11 @@ confirmation, also in the plural. A named table without a primary key is recorde
 
 Repeat the call after each migration. It records new tables, and excludes new rollups and secrets. An existing recording
 keeps its log and every other choice, including the columns that you accepted by calling `audit_changes`. With nothing to
-do, the call blocks no writer and seals nothing.
+do, the call blocks no writer and seals nothing. After a call without `tables`, `status()` warns of the schema's new tables,
+and of those without a primary key, until they are recorded or in `skip`.
+
+A restarted recording keeps its exclusions. A new table takes those of a recorded table that had its name, or whose columns
+it all has. Older entries keep their values, so a further exclusion raises a warning if the table has entries.
 
 Arguments:
 - tables: The tables to record. NULL means all tables of the schema. Only naming a table here restarts a stopped
@@ -26,7 +30,8 @@ Arguments:
   and `on_hold` set to `wait`.
 
 Returns: One row for each table, ordered by name: the qualified `table_name`, whether it is `recorded`, its `log`, and its
-`excluded` columns. The `note` says why it was skipped, or what an undo or an erasure cannot do for it.
+`excluded` columns. The `note` says why it was skipped, or what an undo or an erasure cannot do for it. It also names
+another log to which a foreign key leads, and points out a table that is named like `verification` or a cache.
 
 Errors:
 - 22004: `skip` or `exclude` is NULL, or an array contains NULL.
@@ -49,9 +54,10 @@ $$Lists the changes of a recorded table or of a whole log, the newest first.
 It reads the log with the caller's grants and policies. The order is that in which the entries were written. If a trigger
 writes the same row again, its entry can be the older one; `audit_history` orders such changes by their values.
 
-The ready-made log has the indexes for a page of the whole log, for `key` and for `since`. Each other filter reads the log
+The ready-made log has the indexes for a page of the whole log, for `key`, for `since`, for a `context` of up to 1000
+bytes, and for a table's deleted rows. `status()` offers the last two to a large log that lacks them. Each other filter reads the log
 backwards until the page is full. For a rare value in a large log, create the matching index: `(table_name, id)` for one
-table, `(actor_id, id)`, `(context, id)`, `(operation, id)` or `(transaction_id, id)`. A row with many entries needs
+table, `(actor_id, id)`, `(operation, id)` or `(transaction_id, id)`. A row with many entries needs
 `(record_id, table_name, id)`.
 
 A log whose key is no number is ordered by its time column. It needs an index that begins with that column, and entries
@@ -60,7 +66,8 @@ without a time are left out.
 Arguments:
 - target: A recorded table, or a log. A log also lists the tables that were dropped or are no longer recorded.
 - key: A row's primary key as text, or a JSON array for a key of several columns. It needs a table as `target`.
-- actor, context, transaction_id: Keep the entries with exactly this value.
+- actor, context, transaction_id: Keep the entries with exactly this value. An actor's uuid may be in capitals. An empty
+  text raises a warning. Only NULL means all entries.
 - operation: `INSERT`, `UPDATE`, `DELETE` or `TRUNCATE`.
 - since: Keeps the entries whose `changed_at` is this time or later.
 - before: The last `entry` of the previous page.

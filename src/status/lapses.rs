@@ -1,8 +1,11 @@
 //! The checks for rules that have ended, although no call ended them.
 
 use super::row::Row;
+use crate::attachment::kind::{Engine, Kind};
 use crate::attachment::lapse::Lapse;
 use crate::attachment::lost;
+use crate::attachment::table::Table;
+use crate::engines::audit::recording::{OwnRecording, leaks};
 use crate::engines::{self, audit, benchmark, input, pair, protect};
 
 type Find = fn() -> Vec<Lapse>;
@@ -15,6 +18,19 @@ pub const CHECKS: [(&str, Find); 5] = [
     ("benchmark_rest", benchmark::setup::checks::resting),
 ];
 
+type FindAmong = fn(&[OwnRecording]) -> Vec<Lapse>;
+
+/// These run as the caller, and read a log as its owner.
+pub const OF_RECORDINGS: [(&str, FindAmong); 5] = [
+    ("audit_key", audit::recording::key::lapses),
+    ("audit_secret", audit::exposure::secrets::lapses),
+    ("audit_reader", audit::exposure::readers::lapses),
+    ("audit_exclusion", |all| leaks::lapses(all, &engines::all())),
+    ("audit_new_table", |all| {
+        audit::tables::new_tables::lapses(all, &engines::all())
+    }),
+];
+
 pub fn rows(check: &str, lapses: Vec<Lapse>) -> Vec<Row> {
     let row = |lapse: Lapse| {
         Row::warning(check, lapse.object, lapse.detail)
@@ -24,8 +40,16 @@ pub fn rows(check: &str, lapses: Vec<Lapse>) -> Vec<Row> {
     lapses.into_iter().map(row).collect()
 }
 
-pub fn lost_rules() -> Vec<Row> {
-    rows("rule_lost", lost::lapses(&engines::all()))
+/// Leaves out the recordings that `recording_lost` names among the `known` rows, so that one fault has one hint.
+pub fn lost_rules(known: &[Row]) -> Vec<Row> {
+    let is_named = |engine: &Engine, table: &Table| {
+        let object = Some(table.name.to_string());
+        std::ptr::eq(engine, audit::spec::Recording::engine())
+            && known
+                .iter()
+                .any(|row| row.check == "recording_lost" && row.object == object)
+    };
+    rows("rule_lost", lost::lapses(&engines::all(), is_named))
 }
 
 pub fn missing_matches() -> Vec<Row> {

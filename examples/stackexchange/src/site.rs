@@ -38,7 +38,12 @@ pub enum Kind {
 
 pub fn uuid(kind: Kind, id: i64) -> String {
     let id = id as u64;
-    format!("{:08x}-0000-8000-{:04x}-{:012x}", kind as u8, 0x8000 | (id >> 48 & 0x3fff), id & 0xffff_ffff_ffff)
+    format!(
+        "{:08x}-0000-8000-{:04x}-{:012x}",
+        kind as u8,
+        0x8000 | (id >> 48 & 0x3fff),
+        id & 0xffff_ffff_ffff
+    )
 }
 
 /// Everybody who has an account, into auth.users, before anything that refers to them.
@@ -57,7 +62,13 @@ pub fn load_people(
             report.skip(format!("Users.xml: a second row with Id {id}"));
             return Ok(());
         }
-        people.row(transaction, &[Some(&uuid(Kind::User, id)), Some(row.moment("CreationDate")?)])
+        people.row(
+            transaction,
+            &[
+                Some(&uuid(Kind::User, id)),
+                Some(row.moment("CreationDate")?),
+            ],
+        )
     })?;
     people.finish(transaction)?;
     Ok(users)
@@ -65,7 +76,10 @@ pub fn load_people(
 
 /// How a person is called.
 pub fn display_name(row: &Row) -> Result<String, String> {
-    let name = row.text("DisplayName").map(str::trim).filter(|name| !name.is_empty());
+    let name = row
+        .text("DisplayName")
+        .map(str::trim)
+        .filter(|name| !name.is_empty());
     Ok(match name {
         Some(name) => name.to_owned(),
         None => format!("user {}", row.required_number("Id")?),

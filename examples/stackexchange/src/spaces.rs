@@ -70,8 +70,15 @@ fn load_members(
             }
             let created_at = row.moment("CreationDate")?;
             let name = display_name(&row)?;
-            let second = if table == "spaces.profiles" { name.as_str() } else { space };
-            copy.row(transaction, &[Some(&uuid(Kind::User, id)), Some(second), Some(created_at)])?;
+            let second = if table == "spaces.profiles" {
+                name.as_str()
+            } else {
+                space
+            };
+            copy.row(
+                transaction,
+                &[Some(&uuid(Kind::User, id)), Some(second), Some(created_at)],
+            )?;
             if table == "spaces.space_members" {
                 report.count("members of the space");
             }
@@ -83,7 +90,10 @@ fn load_members(
 }
 
 fn author(row: &Row, name: &str, users: &HashSet<i64>) -> Result<Option<String>, String> {
-    Ok(row.number(name)?.filter(|id| users.contains(id)).map(|id| uuid(Kind::User, id)))
+    Ok(row
+        .number(name)?
+        .filter(|id| users.contains(id))
+        .map(|id| uuid(Kind::User, id)))
 }
 
 /// A body that the tables take, or why not.
@@ -118,14 +128,21 @@ fn load_questions(
         let kind = row.required_number("PostTypeId")?;
         if kind != 1 {
             if kind != 2 {
-                report.skip(format!("Posts.xml: PostTypeId {kind} is neither question nor answer, for spaces"));
+                report.skip(format!(
+                    "Posts.xml: PostTypeId {kind} is neither question nor answer, for spaces"
+                ));
             }
             return Ok(());
         }
-        let Some(body) = body(&row, report) else { return Ok(()) };
+        let Some(body) = body(&row, report) else {
+            return Ok(());
+        };
         let created_at = row.moment("CreationDate")?;
         let question = timed(created_at, Kind::Post, id)?;
-        let title = row.text("Title").map(str::trim).filter(|title| !title.is_empty());
+        let title = row
+            .text("Title")
+            .map(str::trim)
+            .filter(|title| !title.is_empty());
         copy.row(
             transaction,
             &[
@@ -140,7 +157,9 @@ fn load_questions(
             ],
         )?;
         let tags = row.text("Tags").unwrap_or_default().split(['<', '>', '|']);
-        let tags = tags.filter(|tag| !tag.is_empty()).map(|tag| (question.clone(), tag.to_lowercase()));
+        let tags = tags
+            .filter(|tag| !tag.is_empty())
+            .map(|tag| (question.clone(), tag.to_lowercase()));
         tagged.extend(tags);
         let post = Post {
             id: question.clone(),
@@ -180,7 +199,10 @@ fn load_tags(
     tags.finish(transaction)?;
     let mut copy = Copy::new("spaces.post_tags", "post_id, tag_id, space_id");
     for (question, tag) in tagged {
-        copy.row(transaction, &[Some(question), Some(&ids[tag.as_str()]), Some(space)])?;
+        copy.row(
+            transaction,
+            &[Some(question), Some(&ids[tag.as_str()]), Some(space)],
+        )?;
     }
     copy.finish(transaction)
 }
@@ -204,9 +226,15 @@ fn load_answers(
             return Ok(());
         }
         let id = row.required_number("Id")?;
-        let Some(body) = body(&row, report) else { return Ok(()) };
-        let Some(question) = row.number("ParentId")?.and_then(|parent| posts.get(&parent)) else {
-            report.skip("Posts.xml: the question of an answer was not loaded, for spaces".to_owned());
+        let Some(body) = body(&row, report) else {
+            return Ok(());
+        };
+        let Some(question) = row
+            .number("ParentId")?
+            .and_then(|parent| posts.get(&parent))
+        else {
+            report
+                .skip("Posts.xml: the question of an answer was not loaded, for spaces".to_owned());
             return Ok(());
         };
         let question = question.question.clone();
@@ -260,12 +288,19 @@ fn load_comments(
             report.skip("Comments.xml: the post was not loaded, for spaces".to_owned());
             return Ok(());
         };
-        let text = row.text("Text").filter(|text| !text.trim().is_empty()).unwrap_or("(empty)");
+        let text = row
+            .text("Text")
+            .filter(|text| !text.trim().is_empty())
+            .unwrap_or("(empty)");
         let created_at = row.moment("CreationDate")?;
         copy.row(
             transaction,
             &[
-                Some(&timed(created_at, Kind::Comment, row.required_number("Id")?)?),
+                Some(&timed(
+                    created_at,
+                    Kind::Comment,
+                    row.required_number("Id")?,
+                )?),
                 Some(space),
                 Some(&post.question),
                 Some(post.id.as_str()).filter(|_| post.is_answer),
@@ -289,7 +324,10 @@ fn load_votes(
     posts: &Posts,
     report: &mut Report,
 ) -> Result<(), String> {
-    let mut copy = Copy::new("spaces.votes", "space_id, post_id, answer_id, value, created_at");
+    let mut copy = Copy::new(
+        "spaces.votes",
+        "space_id, post_id, answer_id, value, created_at",
+    );
     let mut progress = Progress::new("Votes.xml");
     rows(folder, "Votes.xml", |row, read| {
         progress.show(read);
@@ -333,10 +371,15 @@ fn accept_answers(
         .map_err(|error| error.to_string())?;
     let mut copy = Copy::new("verdicts", "question, answer, closed_at");
     rows(folder, "Posts.xml", |row, _| {
-        let Some(post) = posts.get(&row.required_number("Id")?).filter(|post| !post.is_answer) else {
+        let Some(post) = posts
+            .get(&row.required_number("Id")?)
+            .filter(|post| !post.is_answer)
+        else {
             return Ok(());
         };
-        let accepted = row.number("AcceptedAnswerId")?.and_then(|id| posts.get(&id));
+        let accepted = row
+            .number("AcceptedAnswerId")?
+            .and_then(|id| posts.get(&id));
         let closed_at = match row.text("ClosedDate") {
             Some(_) => Some(row.moment("ClosedDate")?),
             None => None,
@@ -344,7 +387,14 @@ fn accept_answers(
         if accepted.is_some() {
             report.count("accepted answers");
         }
-        copy.row(transaction, &[Some(&post.id), accepted.map(|answer| answer.id.as_str()), closed_at])
+        copy.row(
+            transaction,
+            &[
+                Some(&post.id),
+                accepted.map(|answer| answer.id.as_str()),
+                closed_at,
+            ],
+        )
     })?;
     copy.finish(transaction)?;
     transaction
@@ -370,15 +420,20 @@ fn load_badges(
         report.skip("Badges.xml: the dump has none".to_owned());
         return Ok(());
     }
-    let mut copy =
-        Copy::new("spaces.reputation_events", "profile_id, space_id, event_type, points, metadata, created_at");
+    let mut copy = Copy::new(
+        "spaces.reputation_events",
+        "profile_id, space_id, event_type, points, metadata, created_at",
+    );
     rows(folder, "Badges.xml", |row, _| {
         let user = row.required_number("UserId")?;
         if !users.contains(&user) {
             report.skip("Badges.xml: the person was not loaded".to_owned());
             return Ok(());
         }
-        let name = row.required("Name")?.replace('\\', "\\\\").replace('"', "\\\"");
+        let name = row
+            .required("Name")?
+            .replace('\\', "\\\\")
+            .replace('"', "\\\"");
         let class = row.number("Class")?.unwrap_or_default();
         copy.row(
             transaction,
@@ -405,13 +460,18 @@ fn differences(transaction: &mut Transaction, posts: &Posts) -> Result<u64, post
          SELECT a.id::text, 0::bigint, a.comment_count::bigint, a.score::bigint FROM spaces.answers a",
         &[],
     )?;
-    let stored: HashMap<String, (i64, i64, i64)> =
-        rows.iter().map(|row| (row.get(0), (row.get(1), row.get(2), row.get(3)))).collect();
+    let stored: HashMap<String, (i64, i64, i64)> = rows
+        .iter()
+        .map(|row| (row.get(0), (row.get(1), row.get(2), row.get(3))))
+        .collect();
     let mut differences = posts.len().abs_diff(stored.len()) as u64;
     for (id, post) in posts {
         let own = (post.answers, post.comments, post.score);
         if stored.get(&post.id) != Some(&own) {
-            eprintln!("post {id}: {:?} answers, comments and score are stored, not {own:?}", stored.get(&post.id));
+            eprintln!(
+                "post {id}: {:?} answers, comments and score are stored, not {own:?}",
+                stored.get(&post.id)
+            );
             differences += 1;
         }
     }
@@ -422,15 +482,23 @@ fn differences(transaction: &mut Transaction, posts: &Posts) -> Result<u64, post
 /// behind.
 fn timed(moment: &str, kind: Kind, id: i64) -> Result<String, String> {
     let digits = |from: usize, to: usize| -> i64 {
-        moment.get(from..to).and_then(|text| text.parse().ok()).unwrap_or_default()
+        moment
+            .get(from..to)
+            .and_then(|text| text.parse().ok())
+            .unwrap_or_default()
     };
     let (year, month, day) = (digits(0, 4), digits(5, 7), digits(8, 10));
     if !(1970..=9999).contains(&year) || !(1..=12).contains(&month) {
         return Err(format!("{moment} is not a time after 1970"));
     }
     // Years that begin in March end with the day that leap years add.
-    let (year, month) = if month > 2 { (year, month - 3) } else { (year - 1, month + 9) };
-    let days = 365 * year + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day - 719_469;
+    let (year, month) = if month > 2 {
+        (year, month - 3)
+    } else {
+        (year - 1, month + 9)
+    };
+    let days =
+        365 * year + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day - 719_469;
     let seconds = ((days * 24 + digits(11, 13)) * 60 + digits(14, 16)) * 60 + digits(17, 19);
     let fraction = format!("{:0<3}", moment.get(20..).unwrap_or_default());
     let milliseconds = seconds * 1000 + fraction.parse::<i64>().unwrap_or_default();
@@ -454,8 +522,12 @@ mod tests {
         assert_eq!(id, "017f22e2-79b0-7001-8000-000000000007");
         let leap = timed("2024-02-29T00:00:00.5", Kind::Comment, 1).expect("a moment");
         let next = timed("2024-03-01T00:00:00", Kind::Comment, 1).expect("a moment");
-        let milliseconds = |id: &str| i64::from_str_radix(&id[..13].replace('-', ""), 16).expect("digits");
+        let milliseconds =
+            |id: &str| i64::from_str_radix(&id[..13].replace('-', ""), 16).expect("digits");
         assert_eq!(milliseconds(&next) - milliseconds(&leap), 86_400_000 - 500);
-        assert_eq!(milliseconds(&timed("1970-01-01T00:00:00", Kind::Post, 1).expect("a moment")), 0);
+        assert_eq!(
+            milliseconds(&timed("1970-01-01T00:00:00", Kind::Post, 1).expect("a moment")),
+            0
+        );
     }
 }

@@ -1,15 +1,16 @@
 //! Describes an entry of the map of personal data, and a table of people.
 
-use super::foreign_keys::ForeignKeys;
-use super::link::Link;
+use super::map;
+use super::map::defaults;
+use super::map::foreign_keys::{ColumnRef, ForeignKeys};
+use super::map::link::Link;
 use super::spec::Role;
 use super::spec::{Entry, Holds, Id, People};
-use super::{defaults, map};
 use crate::attachment::kind::{Engine, Hooks, Kind};
 use crate::attachment::lapse::{nullable, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level, are_comparable};
-use crate::attachment::secrets;
+use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::trigger::Definition;
 use crate::error::person as errors;
@@ -52,12 +53,10 @@ impl Kind for Entry {
     }
 
     fn problems(&self, check: &mut Check) -> Option<()> {
-        secrets::report(check, |table| self.unaccepted(table));
+        let table = check.table;
+        secrets::report(check, "the export", |lists| self.unaccepted(table, lists));
         let key = check.table.column(&self.key()).filter(|_| self.exported)?;
-        let (table, title) = (
-            check.table,
-            format!("column \"{}\" of {}", key.name, key.table),
-        );
+        let title = format!("column \"{}\" of {}", key.name, key.table);
         let (id, is_stored) = (Id::of(key.base_type), || {
             map::declared(table.oid, &key.name).is_some()
         });
@@ -76,7 +75,7 @@ impl Kind for Entry {
             // These refuse no migration, because `pg_restore --clean` drops foreign keys before triggers.
             Holds::Parent | Holds::Owned => {
                 let parent = ForeignKeys::of_table(table.oid)
-                    .parent(&(table.oid, key.name.clone()))
+                    .parent(&ColumnRef::new(table.oid, &key.name))
                     .map(|parent| parent.table);
                 let declared = self.parent.as_deref().and_then(Table::parse);
                 if let Some(parent) = &declared {
@@ -113,13 +112,8 @@ impl Kind for Entry {
 }
 
 impl Entry {
-    fn unaccepted(&self, table: &Table) -> Vec<String> {
-        secrets::unaccepted(
-            table,
-            self.suspects(table.oid),
-            &self.accepted,
-            "the export",
-        )
+    fn unaccepted(&self, table: &Table, lists: NameLists) -> Vec<String> {
+        secrets::unaccepted(table, self.suspects(table.oid, lists), &self.accepted)
     }
 }
 
@@ -163,11 +157,11 @@ impl Hooks for Entry {
     }
 
     fn after_ddl(&self, table: &Table) {
-        secrets::warn(self.unaccepted(table));
+        secrets::warn(table, "the export", self.unaccepted(table, NameLists::All));
     }
 
     fn accept_secrets(&mut self, table: &Table) {
-        self.accepted = secrets::to_accept(table, self.suspects(table.oid));
+        self.accepted = secrets::to_accept(table, self.suspects(table.oid, NameLists::First));
     }
 
     fn read_name(&mut self, trigger: &str) {
@@ -206,7 +200,7 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
         Holds::Person => {
             let id = link
                 .table
-                .column(&link.place.1)
+                .column(&link.column.name)
                 .and_then(|key| Id::of(key.base_type));
             !link.people.is_empty() || matches!(id, Some(Id::Uuid | Id::Text))
         }
@@ -216,7 +210,7 @@ fn reaches_a_person(table: Oid, column: &str) -> bool {
     let mut open = Vec::from_iter(
         links
             .iter()
-            .filter(|link| link.place == (table, column.to_owned())),
+            .filter(|link| link.column == ColumnRef::new(table, column)),
     );
     let mut seen = Vec::new();
     while let Some(link) = open.pop() {

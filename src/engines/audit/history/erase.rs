@@ -3,16 +3,20 @@
 use super::reader::Reader;
 use super::record::Record;
 use super::{former_logs, spelling};
-use crate::engines::audit::log::removal::{erase::erase_subject, postponed};
+use crate::attachment::table::Table;
+use crate::engines::audit::log::removal::subjects::Subjects;
+use crate::engines::audit::log::removal::{erase::erase_subjects, postponed};
 use crate::engines::audit::log::sealing::seal;
 use crate::engines::audit::log::{Log, personal};
+use crate::engines::audit::log_copies::logged_table::LoggedTable;
+use crate::engines::audit::log_copies::{earlier, entries};
 use crate::engines::audit::reading::timeline::Timeline;
 use crate::engines::audit::{access, recording};
 use crate::ordering::set_of;
 use crate::pg::catalog;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// Returns the number of entries that lost their values, and of those that keep them. `log` limits this to one log.
@@ -43,17 +47,24 @@ pub fn erase_records(readers: &[Rc<Reader>], keys: &[String]) -> (i64, i64) {
             access::warn_of_erasure(reader.log.table);
             continue;
         }
-        let waits = postponed::must_wait(&reader.log);
         let records = keys.iter().map(|key| Record::new(reader.clone(), key));
-        for record in records
+        let records = records
             .map(spelling::as_in_table)
-            .flat_map(spelling::as_in_log)
-        {
-            if waits {
-                postpone(&record);
-                continue;
+            .flat_map(spelling::as_in_log);
+        let records = Vec::from_iter(records);
+        let logged = LoggedTable::of(reader.clone());
+        let earlier = earlier_entries(&logged, reader.table, &records);
+        if postponed::must_wait(&reader.log) {
+            records.iter().for_each(postpone);
+            for (key, entries) in &earlier {
+                postponed::add(&reader.log, &personal::record(key), Some(entries));
             }
-            let (erased, kept) = erase(&record);
+            continue;
+        }
+        let (erased, kept) = erase(reader, &records);
+        sum = (sum.0 + erased, sum.1 + kept);
+        if !earlier.is_empty() {
+            let (erased, kept) = entries::erase(&logged, &earlier);
             sum = (sum.0 + erased, sum.1 + kept);
         }
     }
@@ -99,6 +110,25 @@ fn own_entries(record: &Record) -> BTreeSet<String> {
         .collect()
 }
 
+/// Returns the entries that the rows have under former primary keys, by those keys.
+fn earlier_entries(
+    logged: &LoggedTable,
+    table: Oid,
+    rows: &[Record],
+) -> BTreeMap<String, BTreeSet<String>> {
+    let keys = Vec::from_iter(rows.iter().flat_map(|row| row.key.ids.clone()));
+    let mut by_key = BTreeMap::<_, BTreeSet<_>>::new();
+    let present = logged.timeline().former_keys.len();
+    let found = earlier::entries(logged, &Table::existing(table), &keys).into_values();
+    for entry in found.flat_map(|mut periods| periods.remove(&present).unwrap_or_default()) {
+        by_key
+            .entry(entry.key.unwrap_or_default())
+            .or_default()
+            .insert(entry.id);
+    }
+    by_key
+}
+
 fn postpone(record: &Record) {
     let own = own_entries(record);
     for id in &record.key.ids {
@@ -106,17 +136,26 @@ fn postpone(record: &Record) {
     }
 }
 
-fn erase(record: &Record) -> (i64, i64) {
-    let log = &record.reader.log;
+fn erase(reader: &Rc<Reader>, rows: &[Record]) -> (i64, i64) {
+    let log = &reader.log;
     seal::changing(log, || {
-        let own = own_entries(record);
-        let subjects = record.key.ids.iter().map(|id| personal::record(id));
-        let erased = subjects.map(|subject| erase_subject(log, &subject, Some(&own)));
-        let erased = erased.sum();
-        let kept = record
-            .changes()
-            .into_iter()
-            .filter(|change| change.old.is_some() || change.new.is_some());
+        let mut records = BTreeMap::new();
+        for row in rows {
+            let own = own_entries(row);
+            for id in &row.key.ids {
+                records.insert(personal::record(id), own.clone());
+            }
+        }
+        let is_of_table = &LoggedTable::of(reader.clone()).is_own;
+        let erased = erase_subjects(
+            log,
+            &Subjects::Chosen {
+                records,
+                is_of_table,
+            },
+        );
+        let changes = rows.iter().flat_map(Record::changes);
+        let kept = changes.filter(|change| change.old.is_some() || change.new.is_some());
         (erased, set_of(kept.map(|change| change.id)).len() as i64)
     })
 }

@@ -2,9 +2,8 @@
 
 use super::Log;
 use crate::attachment::options;
-use crate::engines::audit::spec::{AuditLog, Mapping};
+use crate::engines::audit::spec::{AuditLog, Mapping, Privacy, key_columns};
 use crate::pg::catalog;
-use crate::pg::catalog::constraints;
 use crate::pg::statement::each_row;
 use crate::pg::transaction::latest_snapshot;
 use pgrx::PgRelation;
@@ -81,6 +80,16 @@ pub enum Event {
         mapping: Option<Mapping>,
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         changes_only: bool,
+        /// Lets `audit_tables` restart the recording as it was. Release 0.6.0 sealed none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        privacy: Option<Privacy>,
+    },
+    /// Later entries name their rows by another primary key. `table` has the former columns.
+    KeyEnded {
+        table: Identity,
+        /// The statement computed one of them anew.
+        is_rewritten: bool,
+        changes_only: bool,
     },
     /// The option `record` was changed.
     RecordSwitched {
@@ -134,14 +143,20 @@ pub enum Cause {
     TableDropped,
     MappingChanged,
     InheritanceChanged,
+    /// Releases up to 0.6.0 sealed this in the place of [`Event::KeyEnded`].
     KeyChanged,
 }
 
-/// The arguments of `audit_changes` that keep values out of the log.
-#[derive(Default, Serialize, Deserialize)]
-pub struct Privacy {
-    pub exclude: Vec<String>,
-    pub erasable: bool,
+impl Event {
+    /// Returns the table and the choices of a recording that ended or lost a trigger.
+    pub fn privacy(&self) -> Option<(&Identity, &Privacy)> {
+        match self {
+            Event::RecordingStopped { table, privacy, .. } | Event::Gap { table, privacy, .. } => {
+                Some((table, privacy.as_ref()?))
+            }
+            _ => None,
+        }
+    }
 }
 
 /// The recorded columns of a table before and after a migration. A number pairs a column's two names within this note only,
@@ -185,7 +200,7 @@ impl Identity {
         Identity {
             schema: table.namespace().to_owned(),
             name: table.name().to_owned(),
-            key: constraints::key_columns(table.oid()),
+            key: key_columns(table.oid()),
         }
     }
 }

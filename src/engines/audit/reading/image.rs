@@ -50,7 +50,12 @@ pub fn json(image: &Image) -> String {
 
 /// Returns a JSON value as the operator `->>` does.
 pub fn plain_text(value: &str) -> String {
-    serde_json::from_str(value).unwrap_or_else(|_| value.to_owned())
+    if value.starts_with('"')
+        && let Ok(text) = serde_json::from_str(value)
+    {
+        return text;
+    }
+    value.to_owned()
 }
 
 #[cfg(test)]

@@ -1,0 +1,466 @@
+//! Groups the entries of a key into the histories of its rows, and works out the values that each entry's row had in the columns
+//! of the map. An INSERT begins a history, even under a key that an earlier row had.
+
+use crate::attachment::table::Table;
+use crate::engines::audit::log_copies::entries::{self, LastValues, LoggedValue};
+use crate::engines::audit::log_copies::logged_table::{DatedColumn, LoggedTable, NOW};
+use crate::engines::audit::log_copies::{Entry, earlier};
+use crate::engines::person::map::link::Link;
+use crate::engines::person::map::search::Value;
+use crate::ordering::{OrderBy, set_of};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, HashMap, HashSet};
+use std::rc::Rc;
+
+/// The whole images of this many rows are in memory at a time.
+const PORTION: usize = 200;
+
+/// One entry of a row, or the live row after its last entry.
+pub struct RowVersion {
+    /// The index of the entry's log among those of the table, and the entry's id.
+    pub entry: Option<(usize, String)>,
+    /// The key that the entry has, if that is one of a former primary key.
+    pub earlier_key: Option<String>,
+    pub moment: i64,
+    pub is_erased: bool,
+    /// For each column of [`LoggedRows`], its value before and after the change.
+    columns: Vec<[LoggedValue; 2]>,
+}
+
+impl RowVersion {
+    /// Returns the value of some columns before and after the change, where all are known and none is NULL.
+    pub fn values(&self, indexes: &[usize]) -> [Option<Value>; 2] {
+        [0, 1].map(|side| {
+            indexes
+                .iter()
+                .map(|index| self.columns[*index][side].clone().flatten())
+                .collect()
+        })
+    }
+
+    /// Returns the key under which the entry is sealed, given that of its history.
+    pub fn key_or<'a>(&'a self, key: &'a str) -> &'a str {
+        self.earlier_key.as_deref().unwrap_or(key)
+    }
+
+    /// Checks whether the values of some columns after the change are known, even as NULL.
+    pub fn knows(&self, indexes: &[usize]) -> bool {
+        indexes
+            .iter()
+            .all(|index| self.columns[*index][1].is_some())
+    }
+
+    pub fn keeps_values(&self) -> bool {
+        self.entry.is_some() && !self.is_erased
+    }
+}
+
+/// The state of a row after its last entry under a key.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub enum RowStatus {
+    #[default]
+    Deleted,
+    /// The last entry gave the row another key.
+    Moved,
+    /// The table got another primary key. The history of one of its rows may repeat these versions, and continue them.
+    Unpaired,
+    Live,
+}
+
+/// The versions of one row, for the time in which it had one key.
+#[derive(Default)]
+pub struct RowHistory {
+    pub versions: Vec<RowVersion>,
+    pub status: RowStatus,
+    /// The key that the row had before the first entry changed it.
+    former_key: Option<String>,
+    /// The key that the last entry gave to a moved row.
+    next_key: Option<String>,
+    /// Is filled only for a table with a condition or a foreign key of several columns.
+    pub last: LastValues,
+}
+
+impl RowHistory {
+    /// Returns the next key of a moved row, and the entry that gave it.
+    fn departure(&self) -> Option<(String, (usize, String))> {
+        Some((self.next_key.clone()?, self.versions.last()?.entry.clone()?))
+    }
+
+    /// Returns the time of the last version.
+    pub fn end(&self) -> i64 {
+        self.versions.last().map_or(NOW, |last| last.moment)
+    }
+
+    /// Returns the values that some columns have had, the oldest first, each with the time of its version.
+    pub fn values(&self, indexes: &[usize]) -> impl DoubleEndedIterator<Item = (Value, i64)> {
+        self.versions.iter().flat_map(|version| {
+            version
+                .values(indexes)
+                .into_iter()
+                .flatten()
+                .map(|value| (value, version.moment))
+        })
+    }
+
+    /// Returns the values that the versions just before and after a time show. They differ only across a gap of the recording.
+    pub fn values_at(&self, indexes: &[usize], moment: i64) -> Vec<Value> {
+        let next = self
+            .versions
+            .iter()
+            .rposition(|version| version.moment <= moment)
+            .map_or(0, |last| last + 1);
+        let value =
+            |index: usize, side: usize| self.versions.get(index)?.values(indexes)[side].take();
+        let earlier = next.checked_sub(1).and_then(|last| value(last, 1));
+        earlier.into_iter().chain(value(next, 0)).collect()
+    }
+
+    /// Takes each value that an entry lacks from the entries before it, or else from those after it.
+    fn fill(&mut self, columns: usize) {
+        fn spread<'a>(values: impl Iterator<Item = &'a mut LoggedValue>) {
+            values.fold(None, |known, value| {
+                *value = value.take().or(known);
+                value.clone()
+            });
+        }
+        // An erased entry may have changed any column.
+        for run in self.versions.split_mut(|version| version.is_erased) {
+            for index in 0..columns {
+                spread(
+                    run.iter_mut()
+                        .flat_map(|version| &mut version.columns[index]),
+                );
+                spread(
+                    run.iter_mut()
+                        .flat_map(|version| &mut version.columns[index])
+                        .rev(),
+                );
+            }
+        }
+    }
+}
+
+/// Returns the row that had a key at a time, among the key's histories.
+pub fn history_at(histories: &[RowHistory], moment: i64) -> Option<&RowHistory> {
+    let begun = histories
+        .iter()
+        .rfind(|history| history.versions[0].moment <= moment);
+    begun.or(histories.first())
+}
+
+/// The rows of one table that a search has read from its logs.
+pub struct LoggedRows {
+    pub table: Table,
+    pub logs: Vec<LoggedTable>,
+    /// The columns of the table's links, and those to which its children refer.
+    columns: Vec<DatedColumn>,
+    needs_last_values: bool,
+    histories: RefCell<HashMap<String, Rc<[RowHistory]>>>,
+}
+
+/// Returns the columns of its parent to which a link refers.
+pub fn referenced(link: &Link) -> Vec<DatedColumn> {
+    let names = link
+        .parent
+        .iter()
+        .flat_map(|parent| parent.referenced.clone());
+    names.map(|name| DatedColumn { name, at: NOW }).collect()
+}
+
+impl LoggedRows {
+    /// Adds the logs that the table's former links remember to those of its recording.
+    pub fn new(table: &Table, mut logs: Vec<LoggedTable>, links: &[Link]) -> LoggedRows {
+        let own = || links.iter().filter(|link| link.table.name == table.name);
+        let mut remembered = Vec::from_iter(
+            own()
+                .flat_map(|link| &link.ended)
+                .flat_map(|ended| &ended.logs),
+        );
+        remembered.order_by_key(|logged| -logged.until);
+        for logged in remembered {
+            if logs.iter().all(|known| known.log().oid != logged.log().oid) {
+                logs.push(logged.clone());
+            }
+        }
+        let children = links.iter().filter(|link| link.is_child_of(table));
+        let mut columns = Vec::new();
+        for column in own()
+            .flat_map(Link::columns)
+            .chain(children.flat_map(referenced))
+        {
+            if !columns.contains(&column) {
+                columns.push(column);
+            }
+        }
+        LoggedRows {
+            table: table.clone(),
+            logs,
+            columns,
+            needs_last_values: own()
+                .any(|link| link.entry.condition.is_some() || link.columns().len() > 1),
+            histories: RefCell::default(),
+        }
+    }
+
+    /// Returns the indexes that columns have in each [`RowVersion`].
+    pub fn column_indexes(&self, columns: &[DatedColumn]) -> Vec<usize> {
+        columns
+            .iter()
+            .filter_map(|column| self.columns.iter().position(|known| known == column))
+            .collect()
+    }
+
+    /// Returns the histories of a key, the oldest first.
+    pub fn histories(&self, key: &String) -> Rc<[RowHistory]> {
+        self.read([key]);
+        self.histories.borrow()[key].clone()
+    }
+
+    /// Returns the key and the index of the history that the same row had before its key changed.
+    pub fn predecessor(&self, history: &RowHistory) -> Option<(String, usize)> {
+        let key = history.former_key.as_ref()?;
+        let first = &history.versions.first()?.entry;
+        let leads_here = |earlier: &RowHistory| {
+            earlier
+                .versions
+                .last()
+                .is_some_and(|last| last.entry == *first)
+        };
+        Some((
+            key.clone(),
+            self.histories(key).iter().position(leads_here)?,
+        ))
+    }
+
+    /// Checks whether the row is live, under this key or one that it got later.
+    pub fn lives_on(&self, history: &RowHistory) -> bool {
+        let mut status = history.status;
+        let mut next = history.departure();
+        while let Some((key, entry)) = next.take() {
+            for later in self.histories(&key).iter() {
+                if later.former_key.is_some() && later.versions[0].entry.as_ref() == Some(&entry) {
+                    status = later.status;
+                    next = later.departure();
+                }
+            }
+        }
+        status == RowStatus::Live
+    }
+
+    /// Returns each value that some columns have had in these rows, with the keys of the rows that had it.
+    pub fn values_of(
+        &self,
+        keys: &[String],
+        columns: &[DatedColumn],
+    ) -> HashMap<Value, Vec<String>> {
+        self.read(keys);
+        let indexes = self.column_indexes(columns);
+        let mut found = HashMap::<Value, Vec<String>>::new();
+        for key in keys {
+            for (value, _) in self
+                .histories(key)
+                .iter()
+                .flat_map(|history| history.values(&indexes))
+            {
+                let holders = found.entry(value).or_default();
+                if holders.last() != Some(key) {
+                    holders.push(key.clone());
+                }
+            }
+        }
+        found
+    }
+
+    /// Frees the histories that were read.
+    pub fn forget(&self) {
+        self.histories.take();
+    }
+
+    /// Reads many keys together, so that [`LoggedRows::histories`] needs no query for them.
+    pub fn read<'a>(&self, keys: impl IntoIterator<Item = &'a String>) {
+        let missing = keys
+            .into_iter()
+            .filter(|key| !self.histories.borrow().contains_key(*key));
+        let missing = Vec::from_iter(set_of(missing.cloned()));
+        if missing.is_empty() {
+            return;
+        }
+        // This query may scan the table, so it serves all portions.
+        let mut live = entries::live_rows(&self.table, &missing, &self.columns);
+        for keys in missing.chunks(PORTION) {
+            let mut logged = Vec::from_iter(self.logs.iter().map(|log| entries::read(log, keys)));
+            let mut earlier = self
+                .logs
+                .first()
+                .map_or_else(HashMap::new, |log| earlier::entries(log, &self.table, keys));
+            for key in keys {
+                let mut entries_by_log = Vec::from_iter(
+                    logged
+                        .iter_mut()
+                        .map(|log| log.remove(key).unwrap_or_default())
+                        .enumerate(),
+                );
+                entries_by_log.order_by_key(|(_, entries)| entries.last().map(|last| last.moment));
+                let histories = self.split_periods(
+                    entries_by_log,
+                    earlier.remove(key).unwrap_or_default(),
+                    live.remove(key),
+                );
+                self.histories
+                    .borrow_mut()
+                    .insert(key.clone(), histories.into());
+            }
+        }
+    }
+
+    /// Checks whether the table has got another primary key since a time.
+    pub fn has_new_key_since(&self, moment: i64) -> bool {
+        self.logs
+            .iter()
+            .any(|log| log.timeline().has_former_key(Some(moment)))
+    }
+
+    /// Returns the entries from under former primary keys that the rows of these keys continue.
+    pub fn continued<'a>(
+        &self,
+        keys: impl IntoIterator<Item = &'a String>,
+    ) -> HashSet<(usize, String)> {
+        let mut entries = HashSet::new();
+        for key in keys
+            .into_iter()
+            .filter(|_| self.has_new_key_since(i64::MIN))
+        {
+            for history in self
+                .histories(key)
+                .iter()
+                .filter(|one| one.status != RowStatus::Unpaired)
+            {
+                let earlier = history
+                    .versions
+                    .iter()
+                    .filter(|one| one.earlier_key.is_some());
+                entries.extend(earlier.filter_map(|version| version.entry.clone()));
+            }
+        }
+        entries
+    }
+
+    /// Checks whether a row's present key may have meant another row at a time, under a former primary key.
+    pub fn was_another_rows(&self, key: &String, moment: i64) -> bool {
+        let histories = self.histories(key);
+        let (older, newer): (Vec<_>, Vec<_>) = histories
+            .iter()
+            .partition(|history| self.has_new_key_since(history.end()));
+        let Some(first) = newer.first() else {
+            return false;
+        };
+        let timeline = self.logs[0].timeline();
+        let mut columns = self.logs[0].key_columns().iter();
+        let is_new = timeline.is_key_rewritten_since(moment)
+            || columns.any(|name| !timeline.columns.existed(name, moment));
+        let is_kept = first
+            .versions
+            .iter()
+            .any(|version| version.earlier_key.as_ref() == Some(key));
+        !is_kept && (is_new || !older.is_empty())
+    }
+
+    /// Keeps the periods of the table's primary keys apart. Each begins with its first row's `earlier` entries.
+    fn split_periods(
+        &self,
+        entries_by_log: Vec<(usize, Vec<Entry>)>,
+        earlier: earlier::EarlierEntries,
+        live: Option<Vec<LoggedValue>>,
+    ) -> Vec<RowHistory> {
+        let continued = set_of(earlier.values().flatten().map(|entry| entry.id.clone()));
+        let mut present = Vec::new();
+        let mut periods = BTreeMap::<_, Vec<_>>::new();
+        for (period, entries) in earlier {
+            let list = match period == self.logs[0].timeline().former_keys.len() {
+                true => &mut present,
+                false => periods.entry((0, period)).or_default(),
+            };
+            list.extend(entries.into_iter().map(|entry| (0, entry)));
+        }
+        for (log, entries) in entries_by_log {
+            for entry in entries {
+                if !self.has_new_key_since(entry.moment.unwrap_or(NOW)) {
+                    present.push((log, entry));
+                } else if log > 0 || !continued.contains(&entry.id) {
+                    let period = self.logs[log].timeline().key_period(entry.moment);
+                    periods.entry((log, period)).or_default().push((log, entry));
+                }
+            }
+        }
+        let older = periods
+            .into_values()
+            .flat_map(|entries| self.split(entries, None, RowStatus::Unpaired));
+        // A row counts as deleted unless the table has its key, because TRUNCATE and DROP TABLE write no entry for it.
+        older
+            .chain(self.split(present, live, RowStatus::Deleted))
+            .collect()
+    }
+
+    /// A last history that neither an entry ends nor the live row continues gets the status `open`.
+    fn split(
+        &self,
+        entries: Vec<(usize, Entry)>,
+        live: Option<Vec<LoggedValue>>,
+        open: RowStatus,
+    ) -> Vec<RowHistory> {
+        let mut histories = Vec::new();
+        let mut history = RowHistory::default();
+        for (log, entry) in entries {
+            let logged = &self.logs[log];
+            let is_earlier = entry.exists && self.has_new_key_since(entry.moment.unwrap_or(NOW));
+            if !entry.existed {
+                histories.push(std::mem::take(&mut history));
+                history.former_key = entry.former_key.clone();
+            }
+            if self.needs_last_values {
+                history.last.add(logged, &entry);
+            }
+            history.versions.push(RowVersion {
+                earlier_key: entry.key.as_ref().filter(|_| is_earlier).cloned(),
+                moment: entry.moment.unwrap_or(i64::MIN),
+                is_erased: !entry.has_values(),
+                columns: self
+                    .columns
+                    .iter()
+                    .map(|column| entry.values(logged, column))
+                    .collect(),
+                entry: Some((log, entry.id)),
+            });
+            if !entry.exists {
+                history.status = if entry.former_key.is_some() {
+                    history.next_key = entry.key;
+                    RowStatus::Moved
+                } else {
+                    RowStatus::Deleted
+                };
+                histories.push(std::mem::take(&mut history));
+            }
+        }
+        history.status = open;
+        if let Some(values) = live {
+            let columns = values
+                .into_iter()
+                .map(|value| [value.clone(), value])
+                .collect();
+            history.versions.push(RowVersion {
+                entry: None,
+                earlier_key: None,
+                moment: NOW,
+                is_erased: false,
+                columns,
+            });
+            history.status = RowStatus::Live;
+        }
+        histories.push(history);
+        histories.retain(|history| !history.versions.is_empty());
+        histories
+            .iter_mut()
+            .for_each(|history| history.fill(self.columns.len()));
+        histories
+    }
+}

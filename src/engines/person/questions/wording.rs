@@ -1,0 +1,228 @@
+//! Words what the map cannot know as questions, each with the calls that answer it.
+//!
+//! A hint is valid SQL. Run unchanged, it changes no export and no erasure: every call that would stands in a comment.
+
+use crate::attachment::kind::Engine;
+use crate::attachment::table::Table;
+use crate::attachment::{store, trigger};
+use crate::engines::person::map::case::{LinkCase, Takes};
+use crate::engines::person::map::column_names::{is_type_of, model_of, only_acts};
+use crate::engines::person::map::defaults::{self, Declared};
+use crate::engines::person::map::foreign_keys::ForeignKeys;
+use crate::engines::person::map::link::{Link, Withheld};
+use crate::pg::catalog::constraints::KeyAction;
+use crate::pg::catalog::{columns, quote_ident, quote_literal};
+
+const IS_OWN: &str = "if the rows are the person's";
+const ONLY_MENTIONS: &str = "if the rows only mention the person";
+pub(super) const IS_CHILD: &str = "if the rows belong to that parent";
+pub(super) const OTHERWISE: &str = "otherwise";
+
+pub struct Question {
+    pub text: String,
+    /// A call that only confirms the default.
+    harmless: Option<String>,
+    /// Calls of which the owner chooses one, each with its case.
+    choices: Vec<(&'static str, String)>,
+}
+
+impl Question {
+    pub(super) fn choice(text: String, choices: Vec<(&'static str, String)>) -> Question {
+        Question {
+            text,
+            harmless: None,
+            choices,
+        }
+    }
+
+    /// Returns the question about an acting key. As a table's only key to people, it may well say whose the rows are.
+    fn of_actor(link: &Link, harmless: String, engines: &[&'static Engine]) -> Question {
+        let mut choices = Vec::new();
+        if link.case == LinkCase::LoneActor && !is_hidden_from_person(link, engines) {
+            choices.push(("if the rows are the person's after all", link.call(true)));
+        }
+        Question {
+            text: about(link, "names a person who may only have acted on the row"),
+            harmless: Some(harmless),
+            choices,
+        }
+    }
+
+    /// Returns the question about a key to `auth.users` that no erasure follows.
+    pub(super) fn of_account_key(link: &Link, engines: &[&'static Engine]) -> Question {
+        if link.case.is_actor() {
+            return Question::of_actor(link, link.call_that_keeps(), engines);
+        }
+        let mut calls = vec![
+            (ONLY_MENTIONS, link.call(false)),
+            (OTHERWISE, dismissal(&link.table, &link.column.name)),
+        ];
+        if !is_hidden_from_person(link, engines) {
+            calls.insert(0, (IS_OWN, link.call(true)));
+        }
+        Question::choice(
+            about(link, "refers to an account, but is not declared"),
+            calls,
+        )
+    }
+
+    /// Returns the question about a link, unless the map is sure of it.
+    pub(super) fn of_link(link: &Link, engines: &[&'static Engine]) -> Option<Question> {
+        let doubt = match link.withheld {
+            _ if link.may_hold_values() && !link.entry.confirmed => {
+                let undeclare = format!(
+                    "undeclare_personal_data({}, {})",
+                    link.table.literal(),
+                    quote_literal(&link.column.name)
+                );
+                let calls = vec![
+                    (
+                        "if it holds ids, repeat your call",
+                        link.call(link.entry.exported),
+                    ),
+                    (OTHERWISE, undeclare),
+                ];
+                return Some(Question::choice(
+                    about(
+                        link,
+                        "is declared as a person's id, but does not look like one",
+                    ),
+                    calls,
+                ));
+            }
+            Some(Withheld::Acting) => {
+                let keeps = link.takes() == Takes::Nothing && link.action != Some(KeyAction::Reset);
+                let harmless = match keeps {
+                    true => link.call_that_keeps(),
+                    false => link.call(false),
+                };
+                return Some(Question::of_actor(link, harmless, engines));
+            }
+            Some(Withheld::Several) => "names one of several parties",
+            Some(Withheld::Secret) => {
+                "is left out of the export, because the table seems to hold secrets"
+            }
+            None if link.case == LinkCase::LoneCreator => {
+                "may name a person who only entered the row"
+            }
+            None if link.is_default() && link.is_nullable && link.can_outlive() => {
+                "has rows that can outlive the person"
+            }
+            _ => return None,
+        };
+        let case = match link.withheld {
+            Some(Withheld::Secret) => "if no exported column is secret",
+            _ => IS_OWN,
+        };
+        let calls = match is_hidden_from_person(link, engines) {
+            true => vec![("to keep each choice secret", link.call(false))],
+            false => vec![(case, link.call(true)), (OTHERWISE, link.call(false))],
+        };
+        Some(Question::choice(about(link, doubt), calls))
+    }
+
+    /// Returns the question about a column that has no foreign key, and is named like a key to the people.
+    pub(super) fn of_look_alike(
+        mut link: Link,
+        people: &Declared,
+        keys: &ForeignKeys,
+        engines: &[&'static Engine],
+    ) -> Question {
+        let text = about(&link, "looks like a person's id");
+        if only_acts(&link.column.name) {
+            return Question {
+                text,
+                harmless: Some(link.call_that_keeps()),
+                choices: Vec::new(),
+            };
+        }
+        let dismissal = (OTHERWISE, dismissal(&link.table, &link.column.name));
+        if let Some(kind) = type_column(&link.table, &link.column.name) {
+            let model = model_of(&people.table.name.relation);
+            link.entry.condition = Some(format!(
+                "{} = {}",
+                quote_ident(&kind),
+                quote_literal(&model)
+            ));
+        }
+        defaults::assign(std::slice::from_mut(&mut link), &defaults::declared(), keys);
+        let mut calls = match link.serves(Some(people.table.oid)) {
+            true => vec![(IS_OWN, link.call(true)), (ONLY_MENTIONS, link.call(false))],
+            false => vec![(
+                IS_OWN,
+                parent_call(&link.table, &link.column.name, &people.table),
+            )],
+        };
+        calls.retain(|(case, _)| *case != IS_OWN || !is_hidden_from_person(&link, engines));
+        calls.push(dismissal);
+        Question::choice(text, calls)
+    }
+}
+
+/// Returns the SQL for the hint of `status()`.
+pub fn hint(questions: &[Question]) -> String {
+    let mut statements = Vec::new();
+    let mut comments = String::new();
+    for question in questions {
+        if let Some(call) = &question.harmless {
+            statements.push(format!("SELECT community_core.{call}"));
+        }
+        if !question.choices.is_empty() {
+            let text = &question.text;
+            let calls = question
+                .choices
+                .iter()
+                .map(|(case, call)| format!(" {case}: SELECT community_core.{call};"));
+            // No name of a table or column may open or close a comment.
+            let words = format!("{text};{}", String::from_iter(calls)).replace('*', " * ");
+            comments += &format!("\n/* {words} */");
+        }
+    }
+    if statements.is_empty() {
+        statements.push("SELECT 'Run one call from each comment.'".to_owned());
+    }
+    statements.join("; ") + &comments
+}
+
+pub(super) fn about(link: &Link, doubt: &str) -> String {
+    format!("{}.{} {doubt}", link.table.name, link.column.name)
+}
+
+pub(super) fn holds_call(table: &Table, column: &str, holds: &str) -> String {
+    format!(
+        "declare_personal_data({}, {}, holds => '{holds}')",
+        table.literal(),
+        quote_literal(column)
+    )
+}
+
+pub(super) fn parent_call(table: &Table, column: &str, parent: &Table) -> String {
+    format!(
+        "declare_parent({}, {}, {})",
+        table.literal(),
+        quote_literal(column),
+        parent.literal()
+    )
+}
+
+/// Returns the call which says that a column leads to no person. `nobody` on the primary key would say so of the whole table.
+pub(super) fn dismissal(table: &Table, column: &str) -> String {
+    let is_key = table.primary_key().first().is_some_and(|key| key == column);
+    holds_call(table, column, if is_key { "copy" } else { "nobody" })
+}
+
+/// Returns the column that says to which table a polymorphic key refers.
+pub(super) fn type_column(table: &Table, column: &str) -> Option<String> {
+    columns::all(table.oid)
+        .into_iter()
+        .map(|other| other.name)
+        .find(|other| is_type_of(other, column))
+}
+
+/// Checks whether the column names a person who must not learn of the row, such as the target of a mutual choice.
+pub fn is_hidden_from_person(link: &Link, engines: &[&'static Engine]) -> bool {
+    let (attachments, _) = store::group(engines, trigger::on(&[link.table.oid]));
+    attachments
+        .iter()
+        .any(|one| one.spec.hides_rows_from(&link.column.name))
+}

@@ -1,0 +1,289 @@
+//! Searches the data for what is left of a person. It counts with the caller's rights.
+
+mod deleted_together;
+mod logs;
+
+use self::logs::{Finding, LogSearch, SearchedLog};
+use super::erasure::found::FoundKeys;
+use super::erasure::notes;
+use super::map::link::Link;
+use super::map::search::{self, Person, Values};
+use super::map::{defaults, former};
+use super::questions::gaps;
+use super::spec::Holds;
+use super::{export, map};
+use crate::attachment::table::Table;
+use crate::error::{self, person as errors};
+use crate::ordering::OrderBy;
+use crate::pg::catalog::columns;
+use crate::pg::catalog::types::PgType;
+use crate::pg::catalog::{self, Required, quote_ident, quote_literal};
+use crate::pg::owner_rights::as_owner;
+use crate::pg::transaction::rewrite;
+use pgrx::PgLogLevel;
+use pgrx::pg_sys::Oid;
+
+/// Lists the tables, the logs last. Seals repeat what their entries hold.
+const TABLES: &str = "
+SELECT c.oid, has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'), row_security_active(c.oid),
+       EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_append') AS is_log
+FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE (c.relkind IN ('r', 'p') OR c.relkind = 'm' AND c.relispopulated) AND NOT c.relispartition AND c.relpersistence <> 't'
+  AND n.nspname NOT IN ('pg_catalog', 'information_schema', 'community_core', 'community_state')
+  AND NOT EXISTS (SELECT FROM @triggers@ t WHERE table_id = c.oid AND trigger_name = 'audit_protect')
+ORDER BY is_log, 1";
+
+/// Checks whether a type holds its text in a document or an array. Returns `None` if it cannot hold text.
+fn is_nested_text(type_oid: Oid) -> Option<bool> {
+    let mut found = PgType::of(type_oid);
+    let mut is_array = false;
+    while let Some(inner) = found
+        .base
+        .or(found.element.filter(|_| found.category == b'A'))
+    {
+        is_array |= found.base.is_none();
+        found = PgType::of(inner);
+    }
+    match (found.kind, found.name.as_str()) {
+        (b'c', _) => Some(false),
+        (b'b', "json" | "jsonb") => Some(true),
+        (b'b', "xml" | "inet" | "tsvector" | "hstore") => Some(is_array),
+        (kind, _) => (kind == b'b' && found.category == b'S').then_some(is_array),
+    }
+}
+
+struct RemainsSearch {
+    person: Person,
+    /// The columns that can name the person, and for each the values that do.
+    links: Vec<Link>,
+    values: Values,
+    /// A regular expression for the texts.
+    pattern: Option<String>,
+}
+
+pub fn verify(people: Oid, id: &str, texts: &[String]) -> Vec<Finding> {
+    let person = export::person_of(people, id);
+    let pattern = pattern(texts);
+    let (logs, tables) = readable_tables();
+    let note = notes::read(Some((people, &person.ids.concat()))).pop();
+    let noted = note.as_ref().map(|note| note.parents.clone());
+    let (links, values) = columns(people, &person, noted.as_ref());
+    let mut search = RemainsSearch {
+        person,
+        links,
+        values,
+        pattern,
+    };
+    let logs = Vec::from_iter(logs.into_iter().map(|table| SearchedLog {
+        owner: is_callers(&table).then_some(table.owner),
+        text_tests: search.text_tests(&table, "l"),
+        table,
+    }));
+    let in_logs = LogSearch {
+        people: Table::existing(people),
+        id: search.person.ids.concat(),
+        links: &search.links,
+        noted: noted.unwrap_or_default(),
+        note,
+        logs: &logs,
+    };
+    let locked = Vec::from_iter(logs.iter().map(|log| log.table.oid));
+    let mut findings = rewrite::reading(&locked, || in_logs.findings(&mut search.values));
+    for table in tables {
+        findings.extend(rewrite::reading(&[table.oid], || {
+            match is_callers(&table) {
+                true => as_owner(table.owner, || search.in_table(&table)),
+                false => search.in_table(&table),
+            }
+        }));
+    }
+    findings.order_by(Ord::cmp);
+    findings
+}
+
+/// The caller's tables are read as their owner. The owner's code then never has a superuser's rights, and forced row security hides no row.
+fn is_callers(table: &Table) -> bool {
+    catalog::has_privileges_of(catalog::current_user(), table.owner)
+}
+
+/// Returns the logs and the other tables that the caller may read, and warns of the rest.
+fn readable_tables() -> (Vec<Table>, Vec<Table>) {
+    let tables = catalog::rows(TABLES, &[], |row| {
+        Ok((
+            row.required::<Oid>(1)?,
+            row.required::<bool>(2)?,
+            row.required::<bool>(3)?,
+            row.required::<bool>(4)?,
+        ))
+    });
+    let mut logs = Vec::new();
+    let mut others = Vec::new();
+    for (table, is_readable, is_filtered, is_log) in tables {
+        let Some(table) = Table::of(table) else {
+            continue;
+        };
+        if !is_readable {
+            errors::not_verified(&table.name.to_string()).report(PgLogLevel::WARNING);
+            continue;
+        }
+        if is_filtered && !is_callers(&table) {
+            errors::partly_verified(&table.name.to_string()).report(PgLogLevel::WARNING);
+        }
+        match is_log {
+            true => logs.push(table),
+            false => others.push(table),
+        }
+    }
+    (logs, others)
+}
+
+/// Returns every present and former column of the map, whatever an erasure does with it, and the look-alikes.
+fn columns(people: Oid, person: &Person, noted: Option<&FoundKeys>) -> (Vec<Link>, Values) {
+    let mut links = map::links();
+    let declared = defaults::declared()
+        .into_iter()
+        .find(|one| one.table.oid == people);
+    let alike = declared
+        .map(|people| gaps::look_alikes(&people, &links))
+        .unwrap_or_default();
+    links.retain(|link| {
+        link.serves(Some(people)) && matches!(link.entry.holds, Holds::Person | Holds::Parent)
+    });
+    former::add_to(&mut links, former::of_people(Some(people)));
+    // The children of a row that the person only acted on are not the person's.
+    let (mut links, mut others): (Vec<_>, Vec<_>) = links.into_iter().partition(Link::leads_on);
+    let mut values = search::in_tables(&links, person);
+    let id = person.ids.concat();
+    match noted {
+        Some(keys) => {
+            keys.pass_to(&links, &mut values);
+            warn_of_shared_keys(people, &links);
+        }
+        None if links.iter().any(|link| link.parent.is_some()) => {
+            errors::no_note(&id).report(PgLogLevel::WARNING)
+        }
+        None => (),
+    }
+    others.extend(alike.into_iter().map(|mut link| {
+        link.entry.stays = true;
+        link
+    }));
+    values.extend(search::start(&others, person));
+    links.extend(others);
+    for link in links.iter_mut().filter(|link| link.action.is_some()) {
+        link.entry.condition = None;
+    }
+    (links, values)
+}
+
+/// Names each table with rows behind a deleted parent that a search for several people has found. They may be this person's.
+fn warn_of_shared_keys(people: Oid, links: &[Link]) {
+    let nobody = Person::default();
+    let mut values = search::start(links, &nobody);
+    for note in notes::read(None)
+        .iter()
+        .filter(|note| note.people == people)
+    {
+        note.shared.pass_to(links, &mut values);
+    }
+    // A foreign key leaves no such row.
+    let loose = links.iter().zip(values).filter(|(link, values)| {
+        link.action.is_none() && link.ended.is_none() && !link.is_owned() && !values.is_empty()
+    });
+    for (link, values) in loose {
+        let (table, condition) = (
+            link.table.name.to_string(),
+            search::condition(link, &Vec::from_iter(values), &nobody),
+        );
+        let any = format!("SELECT true FROM {table} t WHERE {condition} LIMIT 1");
+        if as_owner(link.table.owner, || catalog::values::<bool>(&any, &[])) == [true] {
+            errors::rows_of_several(&table, &link.column.name).report(PgLogLevel::WARNING);
+        }
+    }
+}
+
+/// Spells out both cases of each letter, because PostgreSQL folds only those that the locale knows.
+fn pattern(texts: &[String]) -> Option<String> {
+    let letter = |letter: char| match letter {
+        _ if letter.is_ascii_punctuation() => format!("\\{letter}"),
+        _ if letter.is_alphabetic() => format!(
+            "(?:{letter}|{}|{})",
+            letter.to_lowercase(),
+            letter.to_uppercase()
+        ),
+        _ => letter.to_string(),
+    };
+    if texts.iter().any(|text| text.trim().is_empty()) {
+        error::raise(errors::empty_text());
+    }
+    let patterns = texts
+        .iter()
+        .map(|text| String::from_iter(text.chars().map(letter)));
+    patterns.reduce(|all, one| format!("{all}|{one}"))
+}
+
+impl RemainsSearch {
+    /// Returns each text column of row `alias`, with SQL that is true if it has one of the texts.
+    fn text_tests(&self, table: &Table, alias: &str) -> Vec<(String, String)> {
+        let Some(pattern) = self.pattern.as_deref().map(quote_literal) else {
+            return Vec::new();
+        };
+        let tests = columns::all(table.oid).into_iter().filter_map(|columns::Column { name, type_oid, .. }| {
+            let column = format!("{alias}.{}", quote_ident(&name));
+            let test = match is_nested_text(type_oid)? {
+                // `json` accepts a NUL and half a surrogate pair, which `jsonb` refuses.
+                true => format!(
+                    r#"EXISTS (SELECT FROM jsonb_path_query(regexp_replace(replace(to_json({column})::text, '\u0000', '\u0020'),
+                                   '(\\\\|\\ud[89ab]..\\ud[c-f]..)|\\ud[89a-f]..', '\1', 'gi')::jsonb, 'strict $.**') v
+                               WHERE CASE jsonb_typeof(v) WHEN 'array' THEN false
+                                     WHEN 'object' THEN EXISTS (SELECT FROM jsonb_object_keys(v) k WHERE k ~ {pattern})
+                                     ELSE v #>> '{{}}' ~ {pattern} END)"#
+                ),
+                // An output function runs no cast of another role.
+                false => format!("concat({column}) COLLATE \"C\" ~ {pattern}"),
+            };
+            Some((name, test))
+        });
+        tests.collect()
+    }
+
+    fn in_table(&self, table: &Table) -> Vec<Finding> {
+        let mut tests = self.text_tests(table, "t");
+        for (link, values) in self.links.iter().zip(&self.values) {
+            if link.table.oid != table.oid || link.ended.is_some() || values.is_empty() {
+                continue;
+            }
+            // The owner's condition must not run with the caller's rights.
+            let mut link = link.clone();
+            link.entry.condition = None;
+            let test =
+                search::condition(&link, &Vec::from_iter(values.iter().cloned()), &self.person);
+            match tests.iter_mut().find(|(name, _)| *name == link.column.name) {
+                Some((_, other)) => *other += &format!(" OR {test}"),
+                None => tests.push((link.column.name, test)),
+            }
+        }
+        if tests.is_empty() {
+            return Vec::new();
+        }
+        let counts = Vec::from_iter(
+            tests
+                .iter()
+                .map(|(_, test)| format!("count(*) FILTER (WHERE {test})")),
+        );
+        let sql = format!(
+            "SELECT ARRAY[{}] FROM {} t WHERE {}",
+            counts.join(", "),
+            table.name,
+            search::any_of(tests.iter().map(|(_, test)| test.clone()))
+        );
+        let counts = catalog::values::<Vec<i64>>(&sql, &[]);
+        let found = tests
+            .into_iter()
+            .zip(counts.concat())
+            .filter(|(_, count)| *count > 0);
+        Vec::from_iter(found.map(|((column, _), count)| {
+            (table.name.to_string(), column, "table".to_owned(), count)
+        }))
+    }
+}
