@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The benchmark engine beside the document's own SQL: consenting people with five scores each, in 160
+# The benchmark engine beside a plain materialized view: consenting people with five scores each, in 160
 # cells. The two take turns.
 # usage: PG_CONFIG=... benches/benchmark.sh        PEOPLE (1000000) and ROUNDS (3) scale it
 set -euo pipefail
@@ -16,7 +16,7 @@ start_cluster "$bin" fsync=off shared_buffers=2GB work_mem=64MB maintenance_work
 export PGDATABASE=postgres PGOPTIONS='-c client_min_messages=warning'
 psql() { "$bin/psql" -X -q -v ON_ERROR_STOP=1 "$@"; }
 psql -c "SET community_core.modules = 'none'" -c 'CREATE EXTENSION community_core'
-psql -o /dev/null -v people="${PEOPLE:-1000000}" -v rounds="${ROUNDS:-3}" -f benches/benchmark.sql
+psql -o /dev/null -v people="${PEOPLE:-1000000}" -v rounds="${ROUNDS:-3}" -v readme_only="${README_ONLY:-0}" -f benches/benchmark.sql
 
 # The samples of a work's side, in the order they were taken.
 samples() {
@@ -33,10 +33,11 @@ document=$(samples document plain)
 compare 'refresh after 1,000 changes' 'a materialized view' ms "$(samples refresh ours)" "$document" '<= 0.0125' '<= 0.001'
 compare 'the same with 1,000 blocks renewed jointly' 'a materialized view' ms \
     "$(samples renewal ours)" "$document" '<= 0.05' '<= 0.0125'
+compare 'first build' 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5' '<= 1.0'
+[ -z "${README_ONLY:-}" ] || exit "$failed"
 # The view has only one dimension to group by, which favours it.
 compare 'refresh after 1,000 changes, with four skewed dimensions' 'a materialized view' ms \
     "$(samples skewed ours)" "$document" '<= 0.05' '<= 0.0125'
-compare 'first build' 'a materialized view' ms "$(samples build ours)" "$document" '<= 1.5' '<= 1.0'
 compare '20,000 score inserts with the queue' 'without' ms \
     "$(samples insert ours)" "$(samples insert plain)" '<= 1.15' '<= 1.05'
 compare '20,000 withdrawals' 'the same UPDATEs without the engine' ms \

@@ -48,6 +48,10 @@ SELECT 'CALL outdate_blocks()', 'CALL change_scores(1000)',
        'DO $$ BEGIN ASSERT (SELECT count(*) FROM irs_by_stage_blocks JOIN irs_by_stage_benchmark ON released_at = refreshed_at) >= 990; END $$'
 FROM generate_series(1, :rounds) \gexec
 
+\if :readme_only
+    \quit
+\endif
+
 SELECT $$CALL measure('reading', 'ours', 'SELECT * FROM irs_by_stage')$$,
        $$CALL measure('reading', 'plain', 'SELECT * FROM benchmark_stage_aggregates')$$
 FROM generate_series(0, 4 * :rounds) \gexec

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The counter engine beside a PL/pgSQL row trigger and a statement trigger written by hand, on tables as communities have
+# The counter engine beside a row trigger, a statement trigger and a deferred trigger in PL/pgSQL, on tables as communities have
 # them: a key, a foreign key that cascades, and its index.
 # usage: benches/counter.sh        PG_CONFIG says which PostgreSQL; ROUNDS, CHILDREN, ATTACHED, SIBLINGS and SECONDS_EACH scale it
 # Each round measures one after the other, and gives a ratio.
@@ -21,7 +21,7 @@ psql() { "$bin/psql" -X -q -v ON_ERROR_STOP=1 -d postgres "$@"; }
 
 psql -c "SET community_core.modules = 'none'; CREATE EXTENSION community_core" 2>/dev/null
 variants='engine per_row statement'
-for variant in $variants at_commit; do
+for variant in $variants at_commit rollup deferred; do
     psql -c "CREATE SCHEMA $variant" -c "SET search_path = $variant" -f - <<'SQL'
 CREATE TABLE posts (id int PRIMARY KEY, body text, likes int NOT NULL DEFAULT 0);
 CREATE TABLE likes (id bigserial PRIMARY KEY, post_id int NOT NULL REFERENCES posts ON DELETE CASCADE);
@@ -31,12 +31,19 @@ SQL
 done
 psql -o /dev/null <<'SQL'
 SELECT community_core.create_counter('engine.likes', 'post_id', 'engine.posts', 'likes');
+SELECT community_core.create_rollup('rollup.posts', 'likes', 'count(*)', 'rollup.likes');
 SELECT community_core.create_rollup('at_commit.posts', 'likes', 'count(*)', 'at_commit.likes', at_commit => true);
 CREATE FUNCTION per_row.count() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
     UPDATE per_row.posts SET likes = likes + 1 WHERE id = NEW.post_id;
     RETURN NULL;
 END $$;
 CREATE TRIGGER count AFTER INSERT ON per_row.likes FOR EACH ROW EXECUTE FUNCTION per_row.count();
+CREATE FUNCTION deferred.count() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+    UPDATE deferred.posts SET likes = likes + 1 WHERE id = NEW.post_id;
+    RETURN NULL;
+END $$;
+CREATE CONSTRAINT TRIGGER count AFTER INSERT ON deferred.likes DEFERRABLE INITIALLY DEFERRED
+FOR EACH ROW EXECUTE FUNCTION deferred.count();
 CREATE FUNCTION statement.count() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
     PERFORM 1 FROM statement.posts WHERE id IN (SELECT post_id FROM new_rows) ORDER BY id FOR NO KEY UPDATE;
     UPDATE statement.posts AS p SET likes = p.likes + d.n
@@ -129,7 +136,24 @@ compare() {
     report_rounds counter "$4" "$5" "$6" "$cluster/$1.$2" "$cluster/$1.$3" "$7" "$8" || failed=1
 }
 
-measure bulk "$rounds" "$variants" insert "SELECT 1 + n % 10000 FROM generate_series(1, ${CHILDREN:-200000}) AS n"
+finish() {
+    differences=$(psql -At -c "SELECT count(*) FROM community_core.verify_counters()")
+    echo "differences between the counters and a recount: $differences"
+    [ "$differences" = 0 ] || exit 2
+    exit "$failed"
+}
+
+children="SELECT 1 + n % 10000 FROM generate_series(1, ${CHILDREN:-200000}) AS n"
+measure load "$rounds" 'rollup statement' insert "$children"
+measure single "$rounds" 'rollup per_row' throughput 4 'random(1, 10000)'
+measure late "$rounds" 'at_commit deferred' open_throughput
+report_heading
+compare load rollup statement "create_rollup, ${CHILDREN:-200000} children" 'statement trigger' ms '<= 1.05' '<= 0.667'
+compare single rollup per_row 'create_rollup, one child each, 4 clients' 'row trigger' tps '' '>= 1.1'
+compare late at_commit deferred '16 clients, one parent, open 5 ms, at_commit' 'deferred trigger' tps '>= 1.3' '>= 3'
+[ -z "${README_ONLY:-}" ] || finish
+
+measure bulk "$rounds" "$variants" insert "$children"
 measure spread "$rounds" 'engine per_row' throughput 4 'random(1, 10000)'
 measure hot "$rounds" 'engine per_row' throughput 16 1
 measure busy "$rounds" 'engine per_row' throughput 16 1 "$(($(nproc) / 2))"
@@ -190,7 +214,6 @@ start_counting
 measure work 1 'engine per_row' hot_instructions
 restart_cluster
 
-report_heading
 compare bulk engine statement "${CHILDREN:-200000} children, 10000 parents" 'the trigger by hand' ms '<= 1.05' '<= 0.95'
 compare bulk engine per_row "${CHILDREN:-200000} children, 10000 parents" 'PL/pgSQL row trigger' ms '<= 0.4' '<= 0.3'
 compare spread engine per_row 'one child per transaction, 4 clients' 'PL/pgSQL row trigger' tps '>= 0.8' '>= 1.1'
@@ -203,6 +226,4 @@ compare attach online locked "longest wait while attaching to $attached rows" cr
 for aggregate in "${aggregates[@]}"; do
     compare "$aggregate" many few "one insert under $aggregate, $siblings siblings" '100 siblings' us '<= 1.5' '<= 1'
 done
-differences=$(psql -At -c "SELECT count(*) FROM community_core.verify_counters()")
-echo "differences between the counters and a recount: $differences"
-[ "$differences" = 0 ] && [ "$failed" = 0 ]
+finish
