@@ -109,6 +109,10 @@ pub fn attach(table: Oid, request: RecordingRequest, is_rollup: &leaks::RollupTe
             |erasable| !erasable,
         ),
         changes_only: super::options::changes_only(table),
+        dropped_key: match &before {
+            Some(before) if erasable != Some(false) => before.dropped_key.clone(),
+            _ => Vec::new(),
+        },
     };
     let kept = before
         .as_ref()
