@@ -19,10 +19,17 @@ const BATCH: usize = 8 << 20;
 
 impl Copy {
     pub fn new(table: &str, columns: &str) -> Copy {
-        Copy { statement: format!("COPY {table} ({columns}) FROM STDIN"), batch: String::new() }
+        Copy {
+            statement: format!("COPY {table} ({columns}) FROM STDIN"),
+            batch: String::new(),
+        }
     }
 
-    pub fn row(&mut self, transaction: &mut Transaction, values: &[Option<&str>]) -> Result<(), String> {
+    pub fn row(
+        &mut self,
+        transaction: &mut Transaction,
+        values: &[Option<&str>],
+    ) -> Result<(), String> {
         for (place, value) in values.iter().enumerate() {
             if place > 0 {
                 self.batch.push('\t');
@@ -40,7 +47,11 @@ impl Copy {
             }
         }
         self.batch.push('\n');
-        if self.batch.len() > BATCH { self.send(transaction) } else { Ok(()) }
+        if self.batch.len() > BATCH {
+            self.send(transaction)
+        } else {
+            Ok(())
+        }
     }
 
     pub fn send(&mut self, transaction: &mut Transaction) -> Result<(), String> {
@@ -49,14 +60,20 @@ impl Copy {
             None => format!("{}: {error}", self.statement),
         };
         let mut writer = transaction.copy_in(&self.statement).map_err(describe)?;
-        writer.write_all(self.batch.as_bytes()).map_err(|error| error.to_string())?;
+        writer
+            .write_all(self.batch.as_bytes())
+            .map_err(|error| error.to_string())?;
         writer.finish().map_err(describe)?;
         self.batch.clear();
         Ok(())
     }
 
     pub fn finish(mut self, transaction: &mut Transaction) -> Result<(), String> {
-        if self.batch.is_empty() { Ok(()) } else { self.send(transaction) }
+        if self.batch.is_empty() {
+            Ok(())
+        } else {
+            self.send(transaction)
+        }
     }
 }
 
@@ -69,7 +86,10 @@ pub struct Progress {
 impl Progress {
     pub fn new(file: &'static str) -> Progress {
         eprintln!("reading {file}");
-        Progress { file, shown: Instant::now() }
+        Progress {
+            file,
+            shown: Instant::now(),
+        }
     }
 
     pub fn show(&mut self, read: f64) {

@@ -32,7 +32,10 @@ impl<R: BufRead> BufRead for Lines<R> {
 
     fn consume(&mut self, amount: usize) {
         if let Ok(buffer) = self.inner.fill_buf() {
-            self.line += buffer[..amount].iter().filter(|byte| **byte == b'\n').count() as u64;
+            self.line += buffer[..amount]
+                .iter()
+                .filter(|byte| **byte == b'\n')
+                .count() as u64;
         }
         self.bytes += amount as u64;
         self.inner.consume(amount);
@@ -51,11 +54,14 @@ impl Row {
     }
 
     pub fn required(&self, name: &str) -> Result<&str, String> {
-        self.text(name).ok_or_else(|| format!("{}: a row has no {name}", self.place))
+        self.text(name)
+            .ok_or_else(|| format!("{}: a row has no {name}", self.place))
     }
 
     pub fn number(&self, name: &str) -> Result<Option<i64>, String> {
-        let Some(text) = self.text(name) else { return Ok(None) };
+        let Some(text) = self.text(name) else {
+            return Ok(None);
+        };
         match text.parse() {
             Ok(number) => Ok(Some(number)),
             Err(_) => Err(format!("{}: {name}=\"{text}\" is not a number", self.place)),
@@ -73,11 +79,18 @@ impl Row {
         let shape = "0000-00-00T00:00:00.000";
         let fits = text.len() >= 19
             && text.len() <= shape.len()
-            && text.bytes().zip(shape.bytes()).all(|(byte, model)| match model {
-                b'0' => byte.is_ascii_digit(),
-                _ => byte == model,
-            });
-        if fits { Ok(text) } else { Err(format!("{}: {name}=\"{text}\" is not a time", self.place)) }
+            && text
+                .bytes()
+                .zip(shape.bytes())
+                .all(|(byte, model)| match model {
+                    b'0' => byte.is_ascii_digit(),
+                    _ => byte == model,
+                });
+        if fits {
+            Ok(text)
+        } else {
+            Err(format!("{}: {name}=\"{text}\" is not a time", self.place))
+        }
     }
 }
 
@@ -90,7 +103,11 @@ pub fn rows(
     let path = folder.join(name);
     let file = File::open(&path).map_err(|error| format!("{}: {error}", path.display()))?;
     let size = file.metadata().map_or(1, |metadata| metadata.len().max(1));
-    let lines = Lines { inner: BufReader::with_capacity(1 << 16, file), line: 1, bytes: 0 };
+    let lines = Lines {
+        inner: BufReader::with_capacity(1 << 16, file),
+        line: 1,
+        bytes: 0,
+    };
     let mut reader = Reader::from_reader(lines);
     let mut buffer = Vec::new();
     let mut open = 0usize;
@@ -123,7 +140,9 @@ fn row(element: &BytesStart, place: String) -> Result<Row, String> {
     for attribute in element.attributes() {
         let attribute = attribute.map_err(|error| format!("{place}: {error}"))?;
         let name = String::from_utf8_lossy(attribute.key.as_ref()).into_owned();
-        let value = attribute.unescape_value().map_err(|error| format!("{place}: {error}"))?;
+        let value = attribute
+            .unescape_value()
+            .map_err(|error| format!("{place}: {error}"))?;
         attributes.insert(name, value.into_owned());
     }
     Ok(Row { attributes, place })
