@@ -9,6 +9,7 @@ mod compat;
 pub mod module_run;
 pub mod module_tables;
 
+use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::{self, alter};
 use crate::pg::owner_rights::as_owner;
 use pgrx::pg_sys::Oid;
@@ -27,8 +28,8 @@ pub fn has(table: &str) -> bool {
 
 /// Runs `work` as the owner of one of the tables. Returns `None` if the table is missing.
 pub fn as_owner_of<T>(table: &str, work: impl FnOnce() -> T) -> Option<T> {
-    let owner = catalog::find("community_state", table).and_then(catalog::lookup::owner)?;
-    Some(as_owner(owner, work))
+    let table = Name::new("community_state", table).find_table()?;
+    Some(as_owner(lookup::owner(table)?, work))
 }
 
 /// Creates the tables, or brings them to the present format. The caller acts as the state's owner.
