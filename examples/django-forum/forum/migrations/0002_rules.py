@@ -14,13 +14,10 @@ SELECT community_core.declare_personal_data(
     'forum_topic', 'id', holds => 'nobody');
 SELECT community_core.declare_personal_data(
     'auth_group', 'id', holds => 'nobody');
-SELECT community_core.declare_personal_data(
-    'auth_group', 'id', holds => 'nobody');
 """
 REVERSE = """
 SELECT community_core.undeclare_personal_data('auth_group', 'id');
 SELECT community_core.undeclare_personal_data('forum_topic', 'id');
-SELECT community_core.undeclare_personal_data('auth_group', 'id');
 SELECT community_core.undeclare_people('auth_user');
 SELECT community_core.drop_rollup('forum_topic', 'last_reply_at');
 SELECT community_core.drop_rollup('forum_topic', 'reply_count');
