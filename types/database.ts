@@ -1962,7 +1962,7 @@ export namespace spaces {
      */
     parent_id: ColumnType<string | null, string | null | undefined, never>;
     /**
-     * The ids from the root to the comment. Sorting by it lists threads one after the other, with each answer below its comment, by time. Set by the database.
+     * The ids from the root to the comment. Sorting by it lists threads one after the other, with each answer below its comment, by id. comment_thread orders by time. Set by the database.
      */
     path: ColumnType<string, never, never>;
     post_id: ColumnType<string, string, never>;
