@@ -166,7 +166,8 @@ class Life:
         self.insert("comments", person, user_id=me, post_id=self.key(HOST), score=post)
         self.insert("diaries", person, user_id=me)
         for one, other in (me, host), (host, me):
-            self.insert("friendships", person, a=one, b=other)
+            if "orders_pairs" not in self.traits or (len(one), one) < (len(other), other):
+                self.insert("friendships", person, a=one, b=other)
             self.insert("choices", person, event=post, chooser=one, target=other, choice=True)
 
     def fill(self) -> None:

@@ -9,10 +9,11 @@ from schema import TABLES
 
 @event()
 def work_as_replica(life):
-    """Neither triggers nor cascades fire."""
-    life.traits.add("deletes_by_hand")
+    """Neither triggers nor cascades fire. A pair's CHECK still refuses the wrong order."""
+    life.traits.update(["deletes_by_hand", "orders_pairs"])
     life.as_superuser("SET session_replication_role = replica")
     work(life)
+    life.traits.remove("orders_pairs")
     life.as_superuser("RESET session_replication_role")
 
 

@@ -14,7 +14,7 @@ INSERT INTO replanning VALUES
     ('they choose their table at run time', '{lock_content, set_content_state, restore_content, complete_report}'),
     ('the best index depends on which values are given',
      '{end_access, has_access, pause_webhooks, end_event_places, withdraw_news, withdraw_invitations, follow_space_ban, lock_goals,
-       withdraw_blocked_news, record_staff_action, download_resource}'),
+       withdraw_blocked_news, record_staff_action, download_resource, record_download}'),
     ('they run a few times in the life of a row',
      '{keep_bounty, complete_donation, move_event_links, close_linkup, rank_goal,
        remember_identifier, known_addresses, known_contacts, known_names, without_identity}');

@@ -1,6 +1,6 @@
 CALL test.add_requests('forum', $$
-1 | SELECT * FROM feed() p LEFT JOIN author(p) ON true
-1 | SELECT * FROM feed({100})
+1 | SELECT * FROM feed() p LEFT JOIN author(p) ON true | plans: a wrapper in SQL lets the policies see the caller
+1 | SELECT * FROM feed({100}) | plans: a wrapper in SQL lets the policies see the caller
 1 | SELECT * FROM community_posts p, author(p) WHERE category = 'sales' ORDER BY created_at DESC LIMIT 20
 1 | post := INSERT INTO community_posts (title, content) VALUES ('Quinces', 'Who buys them?') RETURNING id
 2 | reply := INSERT INTO community_post_replies (post_id, content) VALUES ({1}, 'Three lines.') RETURNING id

@@ -39,8 +39,8 @@ service | SELECT fund_bounty({bounty}, 'pi_beans')
 3 | INSERT INTO comments (post_id, parent_id, body) VALUES ({1}, {comment}, 'Ask <@' || {4} || '>')
 2 | SELECT * FROM comments WHERE post_id = {1} ORDER BY path LIMIT 20
 2 | SELECT * FROM comments WHERE post_id = {1} ORDER BY path | grows: it returns the whole thread
-guest | SELECT * FROM comment_thread({1}) | grows: it returns the whole thread
-guest | SELECT * FROM comment_thread({2})
+guest | SELECT * FROM comment_thread({1}) | grows: it returns the whole thread; plans: a wrapper in SQL lets the policies see the caller
+guest | SELECT * FROM comment_thread({2}) | plans: a wrapper in SQL lets the policies see the caller
 2 | SELECT delete_comment({comment})
 2 | SELECT restore_content('comment', {comment})
 3 | SELECT * FROM unread

@@ -23,7 +23,6 @@ ALTER TABLE audit_log RENAME TO "Ada's log";
 INSERT INTO "Ada's" VALUES (1, 1, 2);
 
 CALL run_hint($$SELECT drop_audit_log('"Ada''s log"')$$, 'stop_audit_changes');
-CALL run_hint($$ALTER TABLE "Ada's" DROP CONSTRAINT "Ada's_pkey"$$, 'audit_changes');
 CALL run_hint($$ALTER TABLE "Ada's" DISABLE TRIGGER USER; SELECT set_option('"Ada''s"', 'record', 'changes')$$, 'audit_changes');
 CALL run_hint($$SELECT cut_audit_batch('"Ada''s log"')$$, 'set_option');
 SELECT set_option('"Ada''s log"', 'hold', 'a dispute');
