@@ -144,7 +144,8 @@ pub fn all(engines: &[&'static Engine]) -> Vec<Gaps> {
 /// Checks whether a table of the application has an erasable recording, without the slow reading of the map.
 fn records_own_table() -> bool {
     let recorded = Recorded::tables();
-    crate::state::has("module_object") && tables(&[]).iter().any(|table| recorded.contains(table))
+    // Before ALTER EXTENSION UPDATE, the registry may lack columns that `tables` reads.
+    crate::state::has("rule") && tables(&[]).iter().any(|table| recorded.contains(table))
 }
 
 fn side_tables(engines: &[&'static Engine]) -> HashSet<Oid> {
