@@ -143,7 +143,7 @@ fn added_columns() -> Vec<Observation> {
                 object: quote_qualified(schema, usage.table),
                 detail,
                 remedy: Some(format!(
-                    "/* Move private and server-only columns to a separate table. Then accept the others: */ {}",
+                    "SELECT 'Move private and server-only columns to a separate table.' /* Then accept the others: {} */",
                     table_access::choice(usage, Access::On)
                 )),
             }));

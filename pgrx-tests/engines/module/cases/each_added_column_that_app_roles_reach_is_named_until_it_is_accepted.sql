@@ -14,6 +14,8 @@ SELECT test.equal(count(*), 0, 'the module opens no founders.milestones') FROM t
 SELECT test.holds(every(hint ~ 'separate table' AND hint !~ 'protect_columns')) FROM test.status;
 
 SELECT hint FROM test.status \gexec
+SELECT test.holds(count(*) > 0, 'the unchanged hint accepts nothing') FROM test.status;
+SELECT substring(hint FROM 'the others: (.*) \*/') FROM test.status \gexec
 SELECT community_core.install_module('tenancy');
 SELECT test.equal(count(*), 0) FROM test.named;
 SELECT test.equal(max(value || ' ' || is_set), 'on true') FROM community_core.options('tenancy.profiles') WHERE name = 'module_access';
