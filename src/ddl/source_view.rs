@@ -81,7 +81,7 @@ impl SourceView {
 
 impl ViewColumn {
     fn is_replaced(&self) -> bool {
-        let Some(table) = self.table.find_table() else {
+        let Some(table) = self.table.find() else {
             return false;
         };
         lookup::column_number(table, &self.name)

@@ -1,4 +1,5 @@
 -- modules: none
+\ir ../../ddl/session.sql
 \ir ../staff.sql
 SELECT test.fails($$CALL define('flags', NULL)$$, '22023', 'reads no table');
 SELECT test.fails($$CALL define('flags', '{"consents": "user_id"}')$$, '22023', 'reads no table');
@@ -11,6 +12,7 @@ SET ROLE staff_owner;
 GRANT ALL ON flags TO anon;
 CALL define('flags');
 
+SELECT test.is_refused($$ALTER VIEW flags RENAME TO former; CREATE VIEW flags WITH (security_invoker) AS TABLE former$$, 'still reads the former column');
 ALTER VIEW flags RENAME TO agreed;
 ALTER VIEW agreed RENAME enabled TO yes;
 ALTER TABLE staff RENAME shares TO "sharesPay";
