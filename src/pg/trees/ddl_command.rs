@@ -217,10 +217,7 @@ unsafe fn alter_table(statement: &pg_sys::AlterTableStmt) -> Option<Command> {
                 | Alter::AT_SetUnLogged => (),
                 Alter::AT_AddConstraint
                     if (*part.def.cast::<pg_sys::Constraint>()).contype
-                        == pg_sys::ConstrType::CONSTR_PRIMARY =>
-                {
-                    ()
-                }
+                        == pg_sys::ConstrType::CONSTR_PRIMARY => {}
                 Alter::AT_ColumnDefault => command.defaulted.extend(text(part.name)),
                 Alter::AT_DropColumn | Alter::AT_DropConstraint | Alter::AT_ChangeOwner => {
                     command.action = Action::Alter
