@@ -3,7 +3,7 @@
 use super::live;
 use super::logged_table::LoggedTable;
 use crate::attachment::table::Table;
-use crate::engines::audit::log::ENTRY_SETTINGS;
+use crate::engines::audit::log::{ENTRY_SETTINGS, note};
 use crate::engines::audit::spec::key_columns;
 use crate::ordering::OrderBy;
 use crate::pg::cursor::Cursor;
@@ -50,6 +50,12 @@ impl LogScan<'_> {
         let table_index = self.table_index();
         let mut has_ended = layout.sql(HAS_ENDED);
         for (index, (_, logged)) in self.0.iter().enumerate() {
+            if let Some(removal) = logged.timeline().removals.first() {
+                let emptied = note::moment(removal.at);
+                has_ended += &layout.sql(&format!(
+                    " OR t.index = {index} AND min(<happened_at>) < '{emptied}'"
+                ));
+            }
             if !logged.timeline().former_keys.is_empty() {
                 has_ended += &format!(
                     " OR t.index = {index} AND NOT bool_and({})",

@@ -401,6 +401,41 @@ impl LoggedRows {
             .collect()
     }
 
+    /// Checks whether the table was emptied after a history, and a row with other links then had its key without an INSERT.
+    fn was_replaced(
+        &self,
+        history: &RowHistory,
+        later: &[(usize, Entry)],
+        live: Option<&[LoggedValue]>,
+    ) -> bool {
+        let next = later.first().and_then(|(_, entry)| entry.moment);
+        let between = history.end()..next.unwrap_or(NOW);
+        let mut removals = self.logs.iter().flat_map(|log| &log.timeline().removals);
+        if !removals.any(|removal| between.contains(&removal.at)) {
+            return false;
+        }
+        let readable = later
+            .iter()
+            .take_while(|(_, entry)| entry.existed && entry.has_values());
+        let live = live.filter(|_| readable.clone().count() == later.len());
+        self.columns.iter().enumerate().any(|(index, column)| {
+            let before = history
+                .versions
+                .iter()
+                .rev()
+                .take_while(|version| !version.is_erased)
+                .find_map(|version| version.columns[index][1].clone());
+            let logged = readable
+                .clone()
+                .find_map(|(log, entry)| entry.values(&self.logs[*log], column)[0].take());
+            let after = logged.or_else(|| live?[index].clone());
+            before
+                .flatten()
+                .zip(after.flatten())
+                .is_some_and(|(before, after)| before != after)
+        })
+    }
+
     /// A last history that neither an entry ends nor the live row continues gets the status `open`.
     fn split(
         &self,
@@ -410,7 +445,14 @@ impl LoggedRows {
     ) -> Vec<RowHistory> {
         let mut histories = Vec::new();
         let mut history = RowHistory::default();
-        for (log, entry) in entries {
+        let mut entries = entries.into_iter();
+        loop {
+            if self.was_replaced(&history, entries.as_slice(), live.as_deref()) {
+                histories.push(std::mem::take(&mut history));
+            }
+            let Some((log, entry)) = entries.next() else {
+                break;
+            };
             let logged = &self.logs[log];
             let is_earlier = entry.exists && self.has_new_key_since(entry.moment.unwrap_or(NOW));
             if !entry.existed {
