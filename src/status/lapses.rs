@@ -6,7 +6,7 @@ use crate::attachment::lapse::Lapse;
 use crate::attachment::lost;
 use crate::attachment::table::Table;
 use crate::engines::audit::recording::{OwnRecording, leaks};
-use crate::engines::{self, audit, benchmark, input, pair, protect};
+use crate::engines::{self, audit, benchmark, input, pair, person, protect};
 
 type Find = fn() -> Vec<Lapse>;
 
@@ -31,10 +31,26 @@ pub const OF_RECORDINGS: [(&str, FindAmong); 5] = [
     }),
 ];
 
+type FindCounted = fn() -> Vec<(Lapse, i64)>;
+
+/// The findings of the daily checks, with their units.
+pub const COUNTED: [(&str, &str, FindCounted); 2] = [
+    ("personal_data_in_log", "entries", person::leftovers::lapses),
+    ("match_missing", "pairs", pair::missing::lapses),
+];
+
 pub fn rows(check: &str, lapses: Vec<Lapse>) -> Vec<Row> {
-    let row = |lapse: Lapse| {
+    counted_rows(
+        check,
+        "objects",
+        lapses.into_iter().map(|lapse| (lapse, 1)).collect(),
+    )
+}
+
+pub fn counted_rows(check: &str, unit: &str, lapses: Vec<(Lapse, i64)>) -> Vec<Row> {
+    let row = |(lapse, count): (Lapse, i64)| {
         Row::warning(check, lapse.object, lapse.detail)
-            .with_value(1, "objects")
+            .with_value(count, unit)
             .with_hint(lapse.hint)
     };
     lapses.into_iter().map(row).collect()
@@ -50,13 +66,4 @@ pub fn lost_rules(known: &[Row]) -> Vec<Row> {
                 .any(|row| row.check == "recording_lost" && row.object == object)
     };
     rows("rule_lost", lost::lapses(&engines::all(), is_named))
-}
-
-pub fn missing_matches() -> Vec<Row> {
-    let row = |(lapse, pairs): (Lapse, i64)| {
-        Row::warning("match_missing", lapse.object, lapse.detail)
-            .with_value(pairs, "pairs")
-            .with_hint(lapse.hint)
-    };
-    pair::missing::lapses().into_iter().map(row).collect()
 }

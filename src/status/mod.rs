@@ -80,13 +80,18 @@ fn status() -> TableIterator<
                 crate::engines::person::questions::unerasable::all(),
             )
         }));
-        rows.extend(guarded("personal_data_in_log", personal_data::leftovers));
-        let recordings = crate::engines::audit::recording::of_caller();
+        for (name, unit, check) in lapses::COUNTED {
+            rows.extend(guarded(name, || lapses::counted_rows(name, unit, check())));
+        }
+        let mut recordings = Vec::new();
+        rows.extend(guarded("audit_key", || {
+            recordings = crate::engines::audit::recording::of_caller();
+            Vec::new()
+        }));
         for (name, check) in lapses::OF_RECORDINGS {
             rows.extend(guarded(name, || lapses::rows(name, check(&recordings))));
         }
         rows.extend(guarded("erasure_index", personal_data::indexes));
-        rows.extend(guarded("match_missing", lapses::missing_matches));
         for owner in engine_owners() {
             rows.extend(as_owner(owner, || {
                 guarded("audit_protection", faults::logs)

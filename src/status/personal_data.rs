@@ -33,18 +33,6 @@ pub fn gaps() -> Vec<Row> {
     rows
 }
 
-/// Returns one row for each table with leftover entries.
-pub fn leftovers() -> Vec<Row> {
-    let rows = person::leftovers::lapses()
-        .into_iter()
-        .map(|(lapse, entries)| {
-            Row::warning("personal_data_in_log", lapse.object, lapse.detail)
-                .with_value(entries, "entries")
-                .with_hint(lapse.hint)
-        });
-    rows.collect()
-}
-
 /// Returns one row for each large log that an erasure would read whole.
 pub fn indexes() -> Vec<Row> {
     let rows = person::erasure::indexes::missing_indexes()
