@@ -121,6 +121,11 @@ pub trait Hooks: Argument {
         None
     }
 
+    /// Advises an owner who is to create a lost part on `table`. It may have stayed on a `former` table.
+    fn advise_on_loss(&self, _table: &Table, _former: Option<&Table>) -> Advice {
+        Advice::default()
+    }
+
     /// Takes what the argument leaves to the name of its trigger.
     fn read_name(&mut self, _trigger: &str) {}
 
@@ -218,6 +223,16 @@ pub trait Hooks: Argument {
     fn adopt_columns(&self, _table: &Table, _former: &[(Oid, i16)]) -> Result<(), String> {
         Ok(())
     }
+}
+
+/// The additions to the warning of a lost rule.
+#[derive(Default)]
+pub struct Advice {
+    pub caution: Option<String>,
+    /// A statement that goes before the create call.
+    pub preparation: Option<String>,
+    /// The migration is half done, so the hint offers no create call.
+    pub is_too_early: bool,
 }
 
 /// Returns the texts of a column's values in some rows, given its name. `None` stands for all rows of the table.

@@ -1,5 +1,5 @@
 //! Compares the [`remembered`] rules with the triggers. A rule is lost where a table of its present or a former name lacks it,
-//! or where it leaves out a column that has the former name of one of its own.
+//! or where it leaves out a column or a source that has the former name of one of its own.
 
 use super::kind::{Engine, Kind};
 use super::lapse::{CHOOSE, Lapse, offer};
@@ -23,6 +23,14 @@ struct BareColumn {
     table: Table,
     name: String,
     title_of_rule: String,
+}
+
+/// A table or view with the former name of one that a rule still reads.
+struct BareSource {
+    relation: Table,
+    /// The relation itself, or for a view the table of the rule.
+    table: Table,
+    sentence: String,
 }
 
 /// The tables that have the names of a remembered rule now.
@@ -96,6 +104,30 @@ impl Namesakes {
         }
         bare
     }
+
+    fn bare_sources(&self, rule: &RememberedRule) -> Vec<BareSource> {
+        let bare = |(former, now): (&String, &String)| {
+            let part = self.found.iter().find(|part| part.rule_key() == rule.key)?;
+            let relation = Table::parse(former)?;
+            let sources = part.sources();
+            if sources.contains(&relation.oid) || !sources.contains(&Table::parse(now)?.oid) {
+                return None;
+            }
+            Some(BareSource {
+                sentence: format!(
+                    "the {} {} still reads {now}, so create it, and any view that it reads, for the present {former}",
+                    part.engine.noun,
+                    part.label()?
+                ),
+                table: match lookup::is_table(relation.oid) {
+                    true => relation.clone(),
+                    false => part.table.clone(),
+                },
+                relation,
+            })
+        };
+        rule.renamed_sources.iter().filter_map(bare).collect()
+    }
 }
 
 fn existing(name: &String, others: &[String]) -> Vec<Table> {
@@ -139,8 +171,11 @@ fn lost_on_table(
         sentence += &format!(", and has stayed as the {}", part.title());
     }
     let mut calls = Vec::new();
-    match spec.create_call(table) {
+    let advice = spec.advise_on_loss(table, elsewhere.map(|part| &part.table));
+    sentence.extend(advice.caution.map(|caution| format!(" ({caution})")));
+    match spec.create_call(table).filter(|_| !advice.is_too_early) {
         Some(create_call) => {
+            calls.extend(advice.preparation);
             calls.extend(elsewhere.map(Attachment::detach_call));
             calls.push(format!("SELECT community_core.{create_call}"));
         }
@@ -193,6 +228,16 @@ pub fn lapses(
         let namesakes = Namesakes::of(engine, rule);
         let mut losses = lost_on_tables(engine, rule, &namesakes).unwrap_or_default();
         losses.extend(namesakes.bare_columns(rule).into_iter().map(lost_on_column));
+        losses.extend(
+            namesakes
+                .bare_sources(rule)
+                .into_iter()
+                .map(|source| LostRule {
+                    table: source.table,
+                    sentence: source.sentence,
+                    calls: Vec::new(),
+                }),
+        );
         losses.retain(|lost| lost.table.is_callers() && remembered::covers(&lost.table));
         losses.retain(|lost| !is_named(engine, &lost.table));
         for lost in losses {
@@ -242,22 +287,24 @@ pub fn forget(engines: &[&'static Engine], target: &Table) -> i64 {
     let mut forgotten = 0;
     for (engine, rule) in with_engines(engines, &remembered::all()) {
         let namesakes = Namesakes::of(engine, rule);
-        for column in namesakes.bare_columns(rule) {
-            if column.table.oid == target.oid {
-                remembered::forget_column(rule, &column.name);
-                forgotten += 1;
-            }
+        let mut columns = namesakes.bare_columns(rule);
+        columns.retain(|column| column.table.oid == target.oid);
+        for column in &columns {
+            remembered::forget_column(rule, &column.name);
+        }
+        let mut sources = namesakes.bare_sources(rule);
+        sources.retain(|source| source.table.oid == target.oid);
+        for source in &sources {
+            rule.key.forget_source(&source.relation.name);
         }
         let bare = [namesakes.bare_tables(), namesakes.bare_partners()].concat();
-        if !bare.iter().any(|table| table.oid == target.oid) {
-            continue;
-        }
-        if rule.key.table == name || rule.key.partner == name {
+        let is_bare = bare.iter().any(|table| table.oid == target.oid);
+        if is_bare && (rule.key.table == name || rule.key.partner == name) {
             remembered::forget_row(rule);
-        } else {
+        } else if is_bare {
             remembered::forget_name(rule, &name);
         }
-        forgotten += 1;
+        forgotten += i64::from(is_bare || !columns.is_empty() || !sources.is_empty());
     }
     forgotten
 }

@@ -14,6 +14,7 @@ use crate::state;
 use pgrx::datum::DatumWithOid;
 use pgrx::{Spi, Uuid};
 use serde::de::DeserializeOwned;
+use std::collections::BTreeMap;
 
 pub const TABLE: &str = "rule";
 
@@ -36,10 +37,12 @@ pub struct RememberedRule {
     pub argument: String,
     pub former_columns: Vec<String>,
     pub former_partner_columns: Vec<String>,
+    pub renamed_sources: BTreeMap<String, String>,
 }
 
 const ALL: &str = "
-SELECT id, kind, name, table_name, partner, other_names, other_partners, trigger_name, argument, former_columns, former_partner_columns
+SELECT id, kind, name, table_name, partner, other_names, other_partners, trigger_name, argument, former_columns, former_partner_columns,
+       renamed_sources::text
 FROM community_state.rule ORDER BY table_name, name, partner";
 
 const DEFINITIONS: &str = "
@@ -64,6 +67,17 @@ UPDATE community_state.rule
 SET former_columns = former_columns || ARRAY(SELECT $6 WHERE table_name = $5),
     former_partner_columns = former_partner_columns || ARRAY(SELECT $6 WHERE partner = $5)
 WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
+
+/// Notes that the source $5 is now named $6.
+const NOTE_SOURCE: &str = "
+UPDATE community_state.rule
+SET renamed_sources = (SELECT jsonb_object_agg(key, CASE value WHEN $5 THEN $6 ELSE value END)
+                       FROM jsonb_each_text(renamed_sources - $6 || jsonb_build_object($5, $6)))
+WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
+
+/// All tables of a benchmark have the same source.
+const FORGET_SOURCE: &str = "
+UPDATE community_state.rule SET renamed_sources = renamed_sources - $5 WHERE (kind, name, partner) = ($1, $2, $4)";
 
 const DELETE: &str = "
 DELETE FROM community_state.rule WHERE (kind, name, table_name, partner) = ($1, $2, $3, $4)";
@@ -101,6 +115,15 @@ impl RuleKey {
 
     pub fn note_former_column(&self, table: &Name, column: &str) {
         self.write(NOTE_COLUMN, &[&table.to_string(), column]);
+    }
+
+    pub fn note_renamed_source(&self, former: &Name, now: &Name) {
+        self.write(NOTE_SOURCE, &[&former.to_string(), &now.to_string()]);
+    }
+
+    /// Ends the rule's claim on the former name of a source.
+    pub fn forget_source(&self, former: &Name) {
+        self.write(FORGET_SOURCE, &[&former.to_string()]);
     }
 
     /// Stores the rule as a migration has left it. The tables keep their names until [`follow_rename`].
@@ -202,6 +225,8 @@ pub fn all() -> Vec<RememberedRule> {
                 argument: row.required(9)?,
                 former_columns: row.required(10)?,
                 former_partner_columns: row.required(11)?,
+                renamed_sources: serde_json::from_str(&row.required::<String>(12)?)
+                    .unwrap_or_default(),
             })
         })
     };

@@ -7,6 +7,7 @@ use super::remembered::{self, RuleKey};
 use super::table::Table;
 use super::trigger::{self, Trigger};
 use crate::pg::catalog::{self, lookup, view_columns};
+use crate::pg::transaction::rewrite;
 use pgrx::pg_sys::Oid;
 use std::any::Any;
 
@@ -284,6 +285,12 @@ impl Attachment {
         let mut read = view.into_iter().flat_map(view_columns::of);
         uses.columns.contains(&(table, number))
             || read.any(|column| column.relation == table && column.number == number)
+    }
+
+    /// Returns the tables and views that the attachment reads through its view.
+    pub fn sources(&self) -> Vec<Oid> {
+        let view = self.spec.source_view(&self.table);
+        view.map(rewrite::under_view).unwrap_or_default()
     }
 
     /// Returns the number of names without an object.

@@ -1,6 +1,8 @@
 //! Brings the remembered rules up to date with a statement. [`super::renames`] does so for the names of tables.
 
+use super::scope::Scope;
 use crate::attachment::store::Attachment;
+use crate::attachment::table::Table;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::trees::ddl_command::{Command, Target};
 
@@ -31,5 +33,16 @@ fn note_renamed_column(former: &Attachment, part: &Attachment, command: &Command
         && part.uses_column(*table, number)
     {
         former.rule_key().note_former_column(&table_name, old_name);
+    }
+}
+
+/// A view goes on reading a renamed relation when a later transaction gives the former name to its replacement.
+pub fn note_renamed_source(former: &Table, now: &Table) {
+    for reader in Scope::around(vec![now.oid]).attachments {
+        if reader.sources().contains(&now.oid) {
+            reader
+                .rule_key()
+                .note_renamed_source(&former.name, &now.name);
+        }
     }
 }

@@ -1,5 +1,6 @@
 //! Tells the engines that a statement has renamed tables. These need no attachment: an engine may remember a table that it has left.
 
+use super::remembered_rules;
 use crate::attachment::remembered;
 use crate::attachment::table::Table;
 use crate::pg::catalog::lookup;
@@ -9,7 +10,7 @@ use std::cell::RefCell;
 use std::collections::HashMap;
 
 backend_state! {
-    /// The statements that can rename tables, and these as they were before. A side table moves within its table's statement.
+    /// The statements that can rename tables or views, and these as they were before. A side table moves within its table's statement.
     static BEFORE: RefCell<HashMap<usize, Vec<Table>>> = RefCell::default();
 }
 
@@ -26,7 +27,7 @@ pub fn start(event: &Event) {
         _ => Vec::new(),
     });
     let tables = relations
-        .filter(|relation| lookup::is_table(*relation))
+        .filter(|relation| lookup::is_table(*relation) || lookup::is_view(*relation))
         .filter_map(Table::of);
     let tables = tables.collect();
     BEFORE.with_borrow_mut(|before| before.insert(event.id(), tables));
@@ -37,9 +38,14 @@ pub fn end(event: &Event) {
         let now = Table::of(former.oid).filter(|now| now.name != former.name)?;
         Some([former, now])
     });
-    let renamed = Vec::from_iter(renamed);
+    let (renamed, views): (Vec<_>, Vec<_>) =
+        renamed.partition(|[_, now]| lookup::is_table(now.oid));
     for [former, now] in &renamed {
         remembered::follow_rename(&former.name, &now.name);
+    }
+    // A schema takes its benchmarks along, so only a single relation can leave one behind.
+    if let ([[former, now]], []) | ([], [[former, now]]) = (&renamed[..], &views[..]) {
+        remembered_rules::note_renamed_source(former, now);
     }
     if !renamed.is_empty() {
         engines::follow_renames(renamed);

@@ -4,6 +4,7 @@ use crate::attachment::store::Attachment;
 use crate::pg::catalog::lookup::{self, Name};
 use crate::pg::catalog::view_columns::{self, ReadColumn};
 use pgrx::pg_sys::Oid;
+use std::cell::LazyCell;
 use std::collections::HashSet;
 
 #[derive(Clone, Default)]
@@ -67,8 +68,8 @@ impl SourceView {
 
     /// Names a view of the application that still reads a replaced column, and that column. No create call mends this.
     pub fn outdated_view(&self, now: &Attachment) -> Option<(Name, String)> {
+        let present = LazyCell::new(|| SourceView::of(now));
         for column in self.columns.iter().filter(|column| column.is_replaced()) {
-            let present = SourceView::of(now);
             for other in &present.columns {
                 if other.object == column.object && Some(other.reader) != present.view {
                     return Some((Name::of(other.reader)?, column.title()));

@@ -265,10 +265,7 @@ impl Watch {
             && now.triggers == self.last.triggers
             && now.table.name.schema == first.table.name.schema
         {
-            refuse(
-                first,
-                &format!("its source still reads the former {column}"),
-            );
+            error::raise(errors::outdated_source(&first.title(), &column));
         }
         if let Some(now) = self.last.reload()
             && now.table.name == first.table.name

@@ -10,6 +10,7 @@ CREATE TABLE community_state.rule (
     argument               text   NOT NULL,
     former_columns         text[] NOT NULL DEFAULT '{}',
     former_partner_columns text[] NOT NULL DEFAULT '{}',
+    renamed_sources        jsonb  NOT NULL DEFAULT '{}',
     CONSTRAINT rule_pkey PRIMARY KEY (id)
 );
 CREATE INDEX rule_table_name_idx ON community_state.rule (table_name);
@@ -21,4 +22,5 @@ COMMENT ON COLUMN community_state.rule.partner IS 'The second table of the rule,
 COMMENT ON COLUMN community_state.rule.other_names IS 'The former names of the table, and the later names of the tables that took them.';
 COMMENT ON COLUMN community_state.rule.other_partners IS 'As other_names, for the partner.';
 COMMENT ON COLUMN community_state.rule.former_columns IS 'The former names of the table''s columns that the rule uses.';
+COMMENT ON COLUMN community_state.rule.renamed_sources IS 'The present name of each table or view that the rule reads through a view, by its former name.';
 ALTER TABLE community_state.rule ENABLE ROW LEVEL SECURITY;

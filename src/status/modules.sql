@@ -46,11 +46,23 @@ FROM (SELECT DISTINCT schema, module FROM place) p LEFT JOIN missing m ON m.sche
 GROUP BY p.schema, p.module ORDER BY p.schema;
 
 -- DROP EXTENSION … CASCADE leaves tables of the application's without their triggers. Side tables, and comments on counters, tell.
+WITH counter AS (
+    SELECT a.attrelid AS table_id, a.attname AS name,
+           EXISTS (SELECT FROM @triggers@ t WHERE t.table_id = a.attrelid AND t.own_function IS NOT NULL) AS has_triggers
+    FROM pg_description d JOIN pg_attribute a ON (a.attrelid, a.attnum) = (d.objoid, d.objsubid)
+    WHERE d.classoid = 'pg_class'::regclass AND d.description = 'Maintained by community_core.'
+), stopped AS (
+    -- LIKE copies the comment of a running counter to a table that is younger than the extension.
+    SELECT * FROM counter WHERE table_id < (SELECT oid FROM pg_extension WHERE extname = 'community_core')
+                             OR name NOT IN (SELECT name FROM counter WHERE has_triggers)
+)
 SELECT 'triggers_lost', c.oid::regclass::text, 'error', 1::numeric, 'tables', 'nothing is counted, logged or matched here since the extension was dropped',
-       'Call the function again that set the engine up, such as create_counter or create_average.'
+       concat($$SELECT 'Call the function again that set the engine up, such as create_counter or create_average.'$$,
+              (SELECT E'\n/* if nothing is to be counted here:' || string_agg(format(' COMMENT ON COLUMN %s.%I IS NULL;', c.oid::regclass, name), '') || ' */'
+               FROM stopped WHERE table_id = c.oid))
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 'p')
-  AND (EXISTS (SELECT FROM pg_description d WHERE d.classoid = 'pg_class'::regclass AND d.objoid = c.oid AND d.description = 'Maintained by community_core.')
+  AND (c.oid IN (SELECT table_id FROM stopped)
        OR EXISTS (SELECT FROM pg_depend d JOIN pg_class side ON side.oid = d.objid AND side.relkind IN ('r', 'p') AND side.oid <> c.oid
                   WHERE d.refclassid = 'pg_class'::regclass AND d.refobjid = c.oid AND d.refobjsubid = 0
                     AND d.classid = 'pg_class'::regclass AND d.deptype = 'i'))

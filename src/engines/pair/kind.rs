@@ -4,7 +4,7 @@ use super::mutual_choice::Matching;
 use super::spec::{CanonicalPair, MutualChoice};
 use super::{canonical, checks, mutual_choice};
 use crate::attachment::kind::{
-    ColumnTexts, Consent, Derived, Engine, Hooks, Kind, Loss, Shape, Unseen,
+    Advice, ColumnTexts, Consent, Derived, Engine, Hooks, Kind, Loss, Shape, Unseen,
 };
 use crate::attachment::lapse::text_array;
 use crate::attachment::names::Names;
@@ -142,6 +142,19 @@ impl Hooks for MutualChoice {
 
     fn label(&self, table: &Table) -> Option<String> {
         Some(table.beside(&self.schema, &self.matches).to_string())
+    }
+
+    fn advise_on_loss(&self, _table: &Table, _former: Option<&Table>) -> Advice {
+        let caution =
+            "its create call matches all pairs with two yeses, also those whose match has ended";
+        let schema = self.side_schema.as_deref().map(quote_literal);
+        Advice {
+            caution: Some(caution.to_owned()),
+            preparation: schema.map(|schema| {
+                format!("SELECT set_config('community_core.side_schema', {schema}, false)")
+            }),
+            ..Advice::default()
+        }
     }
 
     fn side_tables(&self) -> &[String] {

@@ -6,7 +6,7 @@ use super::map::foreign_keys::{ColumnRef, ForeignKeys};
 use super::map::link::Link;
 use super::spec::Role;
 use super::spec::{Entry, Holds, Id, People};
-use crate::attachment::kind::{Engine, Hooks, Kind};
+use crate::attachment::kind::{Advice, Engine, Hooks, Kind};
 use crate::attachment::lapse::{nullable, text_array};
 use crate::attachment::names::Names;
 use crate::attachment::problem::{Check, Level, are_comparable};
@@ -14,6 +14,8 @@ use crate::attachment::secrets::{self, NameLists};
 use crate::attachment::table::{Table, TableColumn};
 use crate::attachment::trigger::Definition;
 use crate::error::person as errors;
+use crate::ordering::set_of;
+use crate::pg::catalog::constraints;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, quote_literal};
 use pgrx::pg_sys::{self, Oid};
@@ -275,6 +277,29 @@ impl Kind for People {
 impl Hooks for People {
     fn create_call(&self, table: &Table) -> Option<String> {
         Some(format!("declare_people({})", table.literal()))
+    }
+
+    /// The foreign keys say whose the other rows are, and they stay with a renamed table.
+    fn advise_on_loss(&self, table: &Table, former: Option<&Table>) -> Advice {
+        let mut keys = constraints::declared_foreign_keys(None);
+        keys.retain(|key| key.table != key.referenced);
+        let has_children = keys.iter().any(|key| key.referenced == table.oid);
+        keys.retain(|key| former.is_some_and(|former| key.referenced == former.oid));
+        let children = set_of(
+            keys.iter()
+                .filter_map(|key| Some(Table::of(key.table)?.name.to_string())),
+        );
+        if children.is_empty() {
+            return Advice::default();
+        }
+        let children = Vec::from_iter(children).join(", ");
+        Advice {
+            caution: Some(format!(
+                "first move the foreign keys of {children}, or their rows leave export and erasure"
+            )),
+            is_too_early: !has_children,
+            ..Advice::default()
+        }
     }
 
     fn has_people(&self) -> bool {

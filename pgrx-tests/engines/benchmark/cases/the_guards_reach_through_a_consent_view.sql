@@ -28,3 +28,33 @@ ALTER TABLE users ADD shares boolean;
 SELECT test.equal(count(*), 1) FROM community_core.status() WHERE check_name = 'rule_lost';
 :answers;
 SELECT test.equal(count(*), 0) FROM community_core.status() WHERE check_name = 'rule_lost';
+
+-- The same holds for a view that takes the name of one that the benchmark reads.
+CREATE VIEW lost AS SELECT object, detail FROM community_core.status() WHERE check_name = 'rule_lost';
+ALTER VIEW agreed RENAME TO agreed_old;
+ALTER VIEW agreed_old RENAME TO agreed_older;
+SELECT test.equal(count(*), 0) FROM lost;
+CREATE VIEW agreed AS SELECT id AS user_id, 'benchmarks' AS category, shares AS enabled FROM answers;
+SELECT test.equal(count(*), 1) FROM lost WHERE detail ~ 'still reads public.agreed_older';
+BEGIN;
+SELECT test.equal(community_core.forget_rules(object::regclass), 1) FROM lost;
+SELECT test.equal(count(*), 0) FROM lost;
+ROLLBACK;
+:create;
+SELECT test.equal(count(*), 0) FROM lost;
+
+\set swap 'ALTER VIEW agreed RENAME TO agreed_once; CREATE VIEW agreed AS SELECT id AS user_id, ''benchmarks'' AS category, shares AS enabled FROM answers;'
+SELECT test.is_refused(:'swap', 'Repeat its create call');
+SELECT test.commits(:'swap' || :'create');
+SELECT test.equal(count(*), 0) FROM lost;
+
+-- A create call does not mend a view that reads a swapped table.
+CREATE TABLE refusals (id int);
+\set answers 'CREATE OR REPLACE VIEW answers AS SELECT id, shares AND id NOT IN (SELECT id FROM refusals) AS shares FROM users'
+:answers;
+ALTER TABLE refusals RENAME TO refusals_old;
+CREATE TABLE refusals (id int);
+:create;
+SELECT test.equal(array_agg(object), '{public.refusals}') FROM lost;
+:answers;
+SELECT test.equal(count(*), 0) FROM lost;

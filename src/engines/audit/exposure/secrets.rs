@@ -90,7 +90,10 @@ fn lapse(OwnRecording { table, log, .. }: &OwnRecording, column: &str, reason: &
     Lapse {
         detail: format!("column \"{column}\" {reason}, and reaches the audit log"),
         hint: CHOOSE.to_owned()
-            + &offer("to keep it out of new entries", &exclude)
+            + &offer(
+                "to keep it out of new entries, but not out of older ones or the export",
+                &exclude,
+            )
             + &offer("if the log may hold it", &accepted::call(*log, &object)),
         object,
     }
