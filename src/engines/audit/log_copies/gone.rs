@@ -15,9 +15,10 @@ use pgrx::pg_sys::Oid;
 
 const PORTION: u32 = 200_000;
 
-/// True if a row of the key has ended, even if another has the key now.
-const HAS_ENDED: &str = "
-bool_or(<new> IS NULL) OR max(<happened_at>) FILTER (WHERE <old> IS NULL) > min(<happened_at>)";
+/// Says for each key whether one of its rows may have ended, even if another has the key now.
+const BY_KEY: &str = "
+SELECT index, key COLLATE \"C\", bool_or(may_be_last) OR max(moment) FILTER (WHERE is_first) > min(moment)
+FROM entry WHERE index IS NOT NULL GROUP BY 1, 2";
 
 const LISTED: &str = "
 SELECT <entry_id>::text, <new> IS NULL AND <old> - $2 = '{}' FROM ONLY <log> l WHERE <entry_id> = ANY ($1::<id_type>[])";
@@ -48,27 +49,30 @@ impl LogScan<'_> {
             .flat_map(|(_, logged)| logged.layout.mappings.clone())
             .collect();
         let table_index = self.table_index();
-        let mut has_ended = layout.sql(HAS_ENDED);
+        let mut may_be_last = layout.sql("<new> IS NULL");
         for (index, (_, logged)) in self.0.iter().enumerate() {
             if let Some(removal) = logged.timeline().removals.first() {
                 let emptied = note::moment(removal.at);
-                has_ended += &layout.sql(&format!(
-                    " OR t.index = {index} AND min(<happened_at>) < '{emptied}'"
-                ));
+                may_be_last += &format!(
+                    " OR t.index = {index} AND {} < '{emptied}'",
+                    layout.sql("<happened_at>")
+                );
             }
             if !logged.timeline().former_keys.is_empty() {
-                has_ended += &format!(
-                    " OR t.index = {index} AND NOT bool_and({})",
+                may_be_last += &format!(
+                    " OR t.index = {index} AND NOT ({})",
                     logged.has_present_key()
                 );
             }
         }
+        // OFFSET keeps the entries' values out of the sort.
         let sql = format!(
-            "SELECT t.index, {key} COLLATE \"C\", {has_ended} FROM ONLY {} l, LATERAL (SELECT {table_index}) t (index)
-             WHERE t.index IS NOT NULL AND {key} IS NOT NULL AND {} GROUP BY 1, 2",
+            "WITH entry (index, may_be_last, key, moment, is_first) AS (
+                 SELECT t.index, {may_be_last}, {} FROM ONLY {} l, LATERAL (SELECT {table_index}) t (index) WHERE {} OFFSET 0)
+             {BY_KEY}",
+            layout.sql("<key>, <happened_at>, <old> IS NULL"),
             layout.log.name(),
-            layout.sql("coalesce(<old>, <new>) IS NOT NULL"),
-            key = layout.sql("<key>"),
+            layout.sql("<key> IS NOT NULL AND coalesce(<old>, <new>) IS NOT NULL"),
         );
         let mut cursor = as_owner(first.role, || Cursor::open(&sql, &[]));
         while !cursor.is_over() {
