@@ -21,9 +21,11 @@ use self::logged_table::LoggedTable;
 use super::history::erase;
 use super::history::reader::Reader;
 use super::spec::{AuditLog, Recording};
+use crate::attachment::lapse::{document, text_array};
 use crate::attachment::table::Table;
 use crate::attachment::{store, trigger};
 use crate::pg::catalog::quote_ident;
+use crate::pg::catalog::quote_literal;
 use crate::pg::transaction;
 use crate::pg::transaction::subtransaction::attempt_unless_locked;
 use pgrx::pg_sys::Oid;
@@ -85,6 +87,34 @@ impl Recorded {
             table: Table::of(table)?,
             readers: OnceCell::new(),
         })
+    }
+
+    /// Returns the call that ends the exclusion of a column, if it is excluded.
+    pub fn call_that_records(&self, column: &String) -> Option<String> {
+        let Recording {
+            exclude,
+            schema,
+            log,
+            mapping,
+            ..
+        } = &self.spec;
+        if !exclude.contains(column) {
+            return None;
+        }
+        let others = Vec::from_iter(exclude.iter().filter(|other| *other != column));
+        // Without a log, an empty list would keep the exclusions.
+        let arguments = match others.is_empty() {
+            true => format!(
+                "{}, mapping => {}",
+                quote_literal(&self.table.beside(schema, log).to_string()),
+                document(mapping)
+            ),
+            false => format!("exclude => {}", text_array(others)),
+        };
+        Some(format!(
+            "audit_changes({}, {arguments})",
+            self.table.literal()
+        ))
     }
 
     /// Returns the table's entries in its present log, and in each log that it has left. Raises an error if the log is gone,

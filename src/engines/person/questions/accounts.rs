@@ -45,6 +45,11 @@ pub fn questions(
         .filter(|link| link.withheld != Some(Withheld::OtherOwner));
     let mut known = HashSet::<&ColumnRef>::from_iter(decided.map(|link| &link.column));
     let mut questions = paths::unrecorded_parents(&followed, accounts.oid);
+    questions.extend(
+        followed
+            .iter()
+            .filter_map(|link| paths::excluded_link(link, accounts.oid)),
+    );
     for table in &tables {
         let case = match holders.iter().filter(|one| one.table == table.oid).count() {
             1 => LinkCase::LoneKey,

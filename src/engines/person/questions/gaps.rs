@@ -192,6 +192,7 @@ impl MapSurvey<'_> {
         let links = Vec::from_iter(own());
         let people = self.people.table.oid;
         questions.extend(paths::unrecorded_parents(&links, people));
+        questions.extend(own().filter_map(|link| paths::excluded_link(link, people)));
         questions.extend(paths::lost_exports(
             &links,
             &former::of_people(Some(people)),

@@ -1,6 +1,7 @@
 //! Finds the places where the path from a person to their rows breaks, although the foreign keys go on.
 
 use super::wording::{IS_CHILD, OTHERWISE, Question, about, dismissal};
+use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::{Recorded, is_unerasable_by_default};
 use crate::engines::person::map::case::{LinkCase, Takes};
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
@@ -46,9 +47,8 @@ pub fn unrecorded_parents(links: &[&Link], people: Oid) -> Vec<Question> {
                 ),
             ),
         };
-        let dismissal = match child.is_owned() {
-            true => dismissal(parent, &key.referenced[0]),
-            false => dismissal(&child.table, &child.column.name),
+        let Some(dismissal) = dismissal_of(child) else {
+            continue;
         };
         let doubt = format!(
             "leads to its person through {}, which has no erasable recording, so entries behind a deleted parent stay",
@@ -58,6 +58,40 @@ pub fn unrecorded_parents(links: &[&Link], people: Oid) -> Vec<Question> {
         questions.push(Question::choice(about(child, &doubt), calls));
     }
     questions
+}
+
+/// Asks about a recorded table's link if the log lacks one of its ends, as for a foreign key that is named like a secret.
+pub fn excluded_link(link: &Link, people: Oid) -> Option<Question> {
+    if link.takes() == Takes::Nothing || link.is_acting() {
+        return None;
+    }
+    Recorded::erasable(link.table.oid)?;
+    let mut ends = Vec::from_iter(
+        link.columns()
+            .into_iter()
+            .map(|column| (link.table.oid, column.name)),
+    );
+    // A deletion has the person's own row.
+    if let Some(key) = link.parent.as_ref().filter(|key| key.table != people) {
+        ends.extend(key.referenced.iter().map(|name| (key.table, name.clone())));
+    }
+    ends.iter().find_map(|(table, column)| {
+        let recorded = Recorded::of(*table)?;
+        let calls = vec![
+            ("if the column is no secret", recorded.call_that_records(column)?),
+            ("if the entries may stay", dismissal_of(link)?),
+        ];
+        let doubt = format!("needs \"{column}\", which the recording of {} excludes, so entries of deleted rows stay", recorded.table.name);
+        Some(Question::choice(about(link, &doubt), calls))
+    })
+}
+
+/// An owned row is declared on the column that refers to it.
+fn dismissal_of(link: &Link) -> Option<String> {
+    Some(match link.parent.as_ref().filter(|_| link.is_owned()) {
+        Some(key) => dismissal(&Table::of(key.table)?, &key.referenced[0]),
+        None => dismissal(&link.table, &link.column.name),
+    })
 }
 
 /// Asks about the children that a migration took out of the export. Each other withheld default has a question of its own.
