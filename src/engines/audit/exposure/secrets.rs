@@ -2,6 +2,7 @@
 
 use super::accepted;
 use crate::attachment::daily::DailyCheck;
+use crate::attachment::kind::Kind;
 use crate::attachment::lapse::{CHOOSE, Lapse, offer, text_array};
 use crate::attachment::secrets::NameLists;
 use crate::attachment::table::Table;
@@ -79,14 +80,18 @@ pub fn lapses(recordings: &[OwnRecording]) -> Vec<Lapse> {
     lapses
 }
 
-fn lapse(OwnRecording { table, log, .. }: &OwnRecording, column: &str, reason: &str) -> Lapse {
+fn lapse(OwnRecording { table, log, spec }: &OwnRecording, column: &str, reason: &str) -> Lapse {
     let object = format!("{}.{}", table.name, quote_ident(column));
-    let exclude = format!(
+    let mut exclude = format!(
         "SELECT community_core.audit_tables({}, {}, exclude => {})",
         text_array([&table.name.relation]),
         quote_literal(&table.name.schema),
         text_array([&format!("{}.{column}", table.name.relation)])
     );
+    // Entries cannot do without the primary key.
+    if table.primary_key().iter().any(|key| key == column) {
+        exclude = format!("SELECT community_core.{}", spec.detach_call(table));
+    }
     Lapse {
         detail: format!("column \"{column}\" {reason}, and reaches the audit log"),
         hint: CHOOSE.to_owned()

@@ -26,10 +26,14 @@ pub fn remember(table: Oid, recording: &mut Recording, former: &[(i16, String)])
     let lacks_column = columns
         .iter()
         .any(|name| lookup::column_number(table, name).is_none());
-    if constraints::primary_key(table).is_some() || lacks_column && !recording.erasable {
+    let has_key = constraints::primary_key(table).is_some();
+    // Without a key, the owner had no choice but permanent entries. So the first key reopens the question.
+    let reopens = has_key && columns.is_empty() && recording.is_permanent;
+    if has_key || lacks_column && !recording.erasable {
         columns.clear();
     }
-    if columns != recording.dropped_key {
+    if columns != recording.dropped_key || reopens {
+        recording.is_permanent &= !reopens;
         recording.dropped_key = columns;
         for mut attachment in store::attachments::<Recording>(table) {
             attachment.spec = Box::new(recording.clone());

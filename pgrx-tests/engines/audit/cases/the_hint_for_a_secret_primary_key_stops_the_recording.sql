@@ -1,0 +1,13 @@
+-- modules: none
+\ir ../../../support/hints.sql
+SET search_path = public, community_core;
+CREATE TABLE posts (id int PRIMARY KEY);
+CREATE TABLE revoked (value text PRIMARY KEY);
+SELECT audit_tables();
+INSERT INTO revoked VALUES ('$2b$12$' || repeat('a', 53));
+CALL maintain();
+SELECT test.offered(hint, 1) AS remedy FROM status() WHERE check_name = 'audit_secret' \gset
+:remedy
+INSERT INTO revoked VALUES ('$2b$12$' || repeat('b', 53));
+SELECT test.equal(count(*), 1) FROM public_audit.audit_log;
+SELECT test.equal(count(*), 0) FROM status() WHERE level <> 'ok';
