@@ -109,6 +109,11 @@ pub trait Hooks: Argument {
         String::new()
     }
 
+    /// Returns the columns to which a part gives a property, and those dropped ones for which the engine has its own check.
+    fn marked_columns(&self) -> Vec<&String> {
+        Vec::new()
+    }
+
     /// Returns the second table of a part, which can be swapped like the first.
     fn partner(&self, _table: &Table) -> Option<Name> {
         None

@@ -8,6 +8,7 @@ use super::store::{self, Attachment};
 use super::table::Table;
 use super::trigger;
 use crate::pg::catalog::lookup;
+use crate::pg::transaction::rewrite;
 use std::collections::{BTreeMap, HashSet};
 
 /// A rule that a table lacks.
@@ -93,6 +94,7 @@ impl Namesakes {
                 if let Some(table) = Table::parse(table)
                     && let Some(number) = lookup::column_number(table.oid, name)
                     && !part.uses_column(table.oid, number)
+                    && !part.spec.marked_columns().contains(&name)
                 {
                     bare.push(BareColumn {
                         table,
@@ -110,7 +112,11 @@ impl Namesakes {
             let part = self.found.iter().find(|part| part.rule_key() == rule.key)?;
             let relation = Table::parse(former)?;
             let sources = part.sources();
-            if sources.contains(&relation.oid) || !sources.contains(&Table::parse(now)?.oid) {
+            let renamed = Table::parse(now)?.oid;
+            // A view can keep the former name of a table for older clients.
+            let is_alias =
+                lookup::is_table(renamed) && rewrite::under_view(relation.oid).contains(&renamed);
+            if is_alias || sources.contains(&relation.oid) || !sources.contains(&renamed) {
                 return None;
             }
             Some(BareSource {
@@ -132,7 +138,8 @@ impl Namesakes {
 
 fn existing(name: &String, others: &[String]) -> Vec<Table> {
     let names = std::iter::once(name).chain(others);
-    names.filter_map(|name| Table::parse(name)).collect()
+    let relations = names.filter_map(|name| Table::parse(name));
+    relations.filter(|one| lookup::is_table(one.oid)).collect()
 }
 
 /// Returns the tables that lack a rule. While its table or its partner is gone, no table does.
@@ -197,7 +204,7 @@ fn lost_on_column(column: BareColumn) -> LostRule {
     LostRule {
         table,
         sentence: format!(
-            "the {title_of_rule} still uses the former column \"{name}\", so create it, and any view that it reads, for the present one"
+            "the {title_of_rule} was made for the former column \"{name}\", so create it, and any view that it reads, for the present one"
         ),
         calls: Vec::new(),
     }
@@ -262,7 +269,7 @@ fn lapse(table: &Table, lost: &[LostRule]) -> Lapse {
     }
     if !calls.is_empty() {
         hint += &offer(
-            "to create the rules here, or move them here",
+            "to create the rules here, or move them here, in one transaction",
             &joined(calls),
         );
     }

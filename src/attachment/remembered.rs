@@ -4,6 +4,7 @@
 //! The store reports each create and detach call here, and the event triggers report renames. [`super::lost`] then compares
 //! these rows with the triggers. The registry describes the rules of modules, so those are left out.
 
+use super::argument;
 use super::kind::{Engine, Kind};
 use super::module_script;
 use super::table::Table;
@@ -88,6 +89,11 @@ UPDATE community_state.rule SET other_names = array_remove(other_names, $3), oth
 WHERE (kind, name) = ($1, $2) AND other_names || other_partners <> '{}' AND (table_name, partner) <> ($3, $4)
   AND $3 = ANY (other_names || table_name) AND $4 = ANY (other_partners || partner)";
 
+/// A call has decided about the columns $5, also for the rule of the column that this rule's column has replaced.
+const SETTLE_COLUMNS: &str = "
+UPDATE community_state.rule SET former_columns = ARRAY(SELECT unnest(former_columns) EXCEPT SELECT jsonb_array_elements_text($5::jsonb))
+WHERE (kind, table_name, partner) = ($1, $3, $4) AND former_columns <> '{}' AND $2 = ANY (former_columns || name)";
+
 impl RuleKey {
     pub fn of(engine: &Engine, table: &Table, part: &dyn Kind) -> RuleKey {
         let partner = part.partner(table).map(|name| name.to_string());
@@ -151,6 +157,10 @@ pub fn keep(engine: &Engine, table: &Table, part: &dyn Kind) {
         let key = RuleKey::of(engine, table, part);
         key.write(KEEP, &[&trigger.name, &part.text()]);
         key.write(SETTLE, &[]);
+        let marked = part.marked_columns();
+        if !marked.is_empty() {
+            key.write(SETTLE_COLUMNS, &[&argument::write(&marked)]);
+        }
     }
 }
 

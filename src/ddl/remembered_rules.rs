@@ -18,6 +18,15 @@ pub fn follow(before: &Attachment, command: &Command) {
     }
     for (former, part) in former_parts.iter().zip(parts) {
         note_renamed_column(former, &part, command);
+        let marked = part.spec.marked_columns();
+        for column in former.spec.marked_columns() {
+            // In the middle of a swap, the replaced column loses its mark and stays.
+            if !marked.contains(&column) && part.table.column(column).is_none() {
+                former
+                    .rule_key()
+                    .note_former_column(&former.table.name, column);
+            }
+        }
         if former.spec.text() != part.spec.text() {
             former.rule_key().rewrite(&*part.spec);
         }

@@ -64,6 +64,10 @@ impl Kind for ValueRules {
 }
 
 impl Hooks for ValueRules {
+    fn marked_columns(&self) -> Vec<&String> {
+        self.columns.keys().chain(&self.dropped).collect()
+    }
+
     fn create_call(&self, table: &Table) -> Option<String> {
         Some(create_call(table))
     }

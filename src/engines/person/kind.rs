@@ -41,7 +41,11 @@ impl Kind for Entry {
     }
 
     fn names(&mut self, names: &mut Names) {
+        let single = [Role::Key, Role::Date].map(|role| (role, self.columns_with(role)));
         names.marked_keys(&mut self.columns);
+        for (role, former) in single {
+            self.keep_one_column_with(role, &former);
+        }
         secrets::follow(names, &mut self.accepted);
         if let Some(known) = &mut self.known_keys {
             secrets::follow(names, known);
@@ -114,12 +118,31 @@ impl Kind for Entry {
 }
 
 impl Entry {
+    /// A replaced column and its replacement have both inherited the role. It stays with the `former` name.
+    fn keep_one_column_with(&mut self, role: Role, former: &[String]) {
+        let heirs = self.columns_with(role);
+        let kept = heirs
+            .iter()
+            .find(|name| former.contains(name))
+            .or(heirs.first());
+        self.columns.retain(|name, roles| {
+            roles.retain(|own| *own != role || Some(name) == kept);
+            !roles.is_empty()
+        });
+    }
+
     fn unaccepted(&self, table: &Table, lists: NameLists) -> Vec<String> {
         secrets::unaccepted(table, self.suspects(table.oid, lists), &self.accepted)
     }
 }
 
 impl Hooks for Entry {
+    /// An entry whose key was dropped has no effect.
+    fn marked_columns(&self) -> Vec<&String> {
+        let has_key = !self.key().is_empty();
+        self.columns.keys().filter(|_| has_key).collect()
+    }
+
     fn rule_name(&self) -> String {
         self.key()
     }

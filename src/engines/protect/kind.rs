@@ -79,6 +79,11 @@ impl Kind for Protection {
 }
 
 impl Hooks for Protection {
+    fn marked_columns(&self) -> Vec<&String> {
+        let dropped = self.dropped.iter().flat_map(|dropped| dropped.columns());
+        self.columns().chain(dropped).collect()
+    }
+
     fn create_call(&self, table: &Table) -> Option<String> {
         let lists = [
             &self.maintained,
