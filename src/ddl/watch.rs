@@ -265,7 +265,12 @@ impl Watch {
             && now.triggers == self.last.triggers
             && now.table.name.schema == first.table.name.schema
         {
-            error::raise(errors::outdated_source(&first.title(), &column));
+            refuse(
+                first,
+                &format!(
+                    "its source still reads the former {column}, unless the same transaction repeats its create call"
+                ),
+            );
         }
         if let Some(now) = self.last.reload()
             && now.table.name == first.table.name

@@ -13,9 +13,6 @@ errors! {
     detach_concurrently(engine: &str) ERRCODE_FEATURE_NOT_SUPPORTED,
         "the {engine} cannot follow DETACH PARTITION CONCURRENTLY",
         "Detach the partition without CONCURRENTLY.";
-    outdated_source(title: &str, column: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
-        "this migration breaks the {title}: its source still reads the former {column}",
-        "Repeat its create call at the end of the same transaction.";
     outdated_view(title: &str, view: &str, column: &str) ERRCODE_DEPENDENT_OBJECTS_STILL_EXIST,
         "this migration breaks the {title}: view {view} still reads the former {column}",
         "Run CREATE OR REPLACE VIEW {view} with its definition again, at the end of the same transaction.";

@@ -44,7 +44,7 @@ ROLLBACK;
 SELECT test.equal(count(*), 0) FROM lost;
 
 \set swap 'ALTER VIEW agreed RENAME TO agreed_once; CREATE VIEW agreed AS SELECT id AS user_id, ''benchmarks'' AS category, shares AS enabled FROM answers;'
-SELECT test.is_refused(:'swap', 'Repeat its create call');
+SELECT test.is_refused(:'swap', 'repeats its create call');
 SELECT test.commits(:'swap' || :'create');
 SELECT test.equal(count(*), 0) FROM lost;
 
