@@ -3,15 +3,18 @@
 use super::live;
 use super::logged_table::LoggedTable;
 use crate::attachment::table::Table;
-use crate::engines::audit::log::{ENTRY_SETTINGS, note};
+use crate::engines::audit::log::removal::subjects::Subjects;
+use crate::engines::audit::log::{ENTRY_SETTINGS, note, personal};
 use crate::engines::audit::spec::key_columns;
 use crate::ordering::OrderBy;
+use crate::pg::context::preferring_indexes;
 use crate::pg::cursor::Cursor;
 use crate::pg::owner_rights::as_owner;
 use crate::pg::role_switch::RoleSwitch;
 use crate::pg::rows::record::Record;
 use crate::pg::statement::each_row;
 use pgrx::pg_sys::Oid;
+use std::collections::{BTreeMap, BTreeSet};
 
 const PORTION: u32 = 200_000;
 
@@ -94,15 +97,35 @@ impl LogScan<'_> {
         }
     }
 
-    /// Returns those of the entries that are the table's and erasable. Each says whether it is a DELETE with the key alone.
-    pub fn erasable(&self, index: usize, entries: Vec<String>) -> Vec<(String, bool)> {
+    /// Takes keys with the ids of their entries, and returns those entries that are the table's and erasable. Each says
+    /// whether it is a DELETE with the key alone.
+    pub fn erasable<'e>(
+        &self,
+        index: usize,
+        entries: impl Iterator<Item = (&'e str, &'e str)>,
+    ) -> Vec<(String, bool)> {
         let (_, logged) = self.0[index];
-        let Some(is_erasable) = logged.is_erasable().filter(|_| !entries.is_empty()) else {
+        let mut records = BTreeMap::<_, BTreeSet<_>>::new();
+        for (key, entry) in entries {
+            records
+                .entry(personal::record(key))
+                .or_default()
+                .insert(entry.to_owned());
+        }
+        if records.is_empty() {
             return Vec::new();
+        }
+        let is_of_table = &format!("{} = {index}", self.table_index());
+        let subjects = Subjects::Chosen {
+            records,
+            is_of_table,
         };
-        let listed = logged.layout.sql(LISTED);
-        let table = self.table_index();
-        let sql = format!("{listed} AND {table} = {index} AND {is_erasable}");
+        let mut seals = as_owner(logged.role, || {
+            preferring_indexes(|| subjects.seals(&logged.layout.log))
+        });
+        seals.retain(|seal| subjects.includes(&seal.subject, &seal.entry));
+        let entries = Vec::from_iter(seals.into_iter().map(|seal| seal.entry));
+        let sql = format!("{} AND {is_of_table}", logged.layout.sql(LISTED));
         let arguments = [entries.into(), logged.key_columns().to_vec().into()];
         let mut found = Vec::new();
         let add = |row: &Record| found.push((row.required(1), row.value(2)));

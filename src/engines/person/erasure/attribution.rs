@@ -2,7 +2,8 @@
 //! who still exists. A child follows its parent of that time.
 
 use super::discovery::Discovery;
-use super::logged_rows::{LoggedRows, RowHistory, RowVersion, history_at};
+use super::logged_rows::LoggedRows;
+use super::row_history::{RowHistory, RowVersion, history_at};
 use crate::attachment::argument;
 use crate::engines::person::map::case::Takes;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};

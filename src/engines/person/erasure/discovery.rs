@@ -1,7 +1,8 @@
 //! Finds the rows whose last person is the one to erase. It passes the person's ids down the links, and searches the logs
 //! once for each level of parents that only the logs still have.
 
-use super::logged_rows::{self, LoggedRows, RowHistory, RowStatus};
+use super::logged_rows::{self, LoggedRows};
+use super::row_history::{RowHistory, RowStatus};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::row_key;

@@ -4,7 +4,8 @@
 use super::attribution::{Attribution, Holder};
 use super::discovery::{Discovery, Reason};
 use super::found::{FoundKeys, KeyOrigin};
-use super::logged_rows::{LoggedRows, RowStatus, RowVersion};
+use super::logged_rows::LoggedRows;
+use super::row_history::{RowStatus, RowVersion};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::logged_table::LoggedTable;
 use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch};

@@ -17,3 +17,4 @@ pub mod job;
 pub mod logged_rows;
 pub mod notes;
 pub mod request;
+pub mod row_history;

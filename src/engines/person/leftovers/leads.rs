@@ -7,7 +7,8 @@ use crate::engines::audit::log_copies::search::{self as log_search, EntrySearch}
 use crate::engines::audit::log_copies::{Recorded, key_columns, live};
 use crate::engines::person::erasure::attribution::key_of;
 use crate::engines::person::erasure::discovery::{self, Discovery, Reason};
-use crate::engines::person::erasure::logged_rows::{self, LoggedRows, RowHistory, RowVersion};
+use crate::engines::person::erasure::logged_rows::{self, LoggedRows};
+use crate::engines::person::erasure::row_history::{RowHistory, RowVersion, history_at};
 use crate::engines::person::erasure::{job, notes};
 use crate::engines::person::map::defaults;
 use crate::engines::person::map::foreign_keys::{ColumnRef, ForeignKeys};
@@ -365,7 +366,7 @@ impl GoneParents<'_> {
         let mut references = Vec::new();
         for (rows, key) in above.into_iter().cycle().zip(keys) {
             let histories = rows.histories(key);
-            let Some(history) = logged_rows::history_at(&histories, moment) else {
+            let Some(history) = history_at(&histories, moment) else {
                 continue;
             };
             if rows.lives_on(history) {

@@ -4,7 +4,8 @@ use super::leads::{Lead, Trails};
 use crate::attachment::table::Table;
 use crate::engines::audit::log_copies::gone::{self, LogScan};
 use crate::engines::audit::log_copies::postponed;
-use crate::engines::person::erasure::logged_rows::{LoggedRows, RowStatus};
+use crate::engines::person::erasure::logged_rows::LoggedRows;
+use crate::engines::person::erasure::row_history::RowStatus;
 use crate::pg::catalog::lookup::Name;
 use crate::pg::catalog::{self, Required};
 use crate::pg::transaction::{latest_snapshot, rewrite};
@@ -65,7 +66,8 @@ pub fn leftovers<'a>(trails: &'a Trails, log: &Table) -> Vec<Leftover<'a>> {
             let mut leftovers = Vec::new();
             for (index, search) in searches.into_iter().enumerate() {
                 let mut found = search.finish();
-                for (entry, is_bare) in scan.erasable(index, found.keys().cloned().collect()) {
+                let entries = found.values().map(|one| (&*one.key, &*one.entry));
+                for (entry, is_bare) in scan.erasable(index, entries) {
                     // Retention writes such entries. They name nobody, and an erasure would leave their key.
                     let one = found.remove(&entry);
                     leftovers.extend(one.filter(|one| !is_bare || one.lead == Lead::Departed));
