@@ -82,7 +82,12 @@ impl SourceView {
 
 impl ViewColumn {
     fn is_replaced(&self) -> bool {
-        let Some(table) = self.table.find() else {
+        // A view can keep the former name of a table for older clients.
+        let namesake = match lookup::is_view(self.object.0) {
+            true => self.table.find(),
+            false => self.table.find_table(),
+        };
+        let Some(table) = namesake else {
             return false;
         };
         lookup::column_number(table, &self.name)
