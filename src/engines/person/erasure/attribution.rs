@@ -52,7 +52,7 @@ impl<'a> Attribution<'a> {
             values,
             people,
             existing: RefCell::default(),
-            shared: vec![OnceCell::new(); values.len()],
+            shared: values.iter().map(|_| OnceCell::new()).collect(),
         }
     }
 
