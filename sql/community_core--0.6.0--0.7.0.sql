@@ -433,6 +433,20 @@ Errors:
 Example:
 SELECT community_core.audit_row_at('customers', '42', now());
 $$;
+COMMENT ON FUNCTION redact_document(jsonb, text[], text[], text, text) IS
+$$Redacts the values of a JSON document as `redact` does.
+
+Keys stay. A value that is the person's uuid becomes null.
+
+Arguments:
+- content: The document. PostgreSQL writes out its numbers before the limit on its length applies, so huge exponents take much memory.
+- names, contacts, kind, mark: As for `redact`.
+
+Errors: Those of `redact`.
+
+Example:
+SELECT community_core.redact_document('{"by": "Jo"}', '{Jo}');
+$$;
 COMMENT ON FUNCTION set_option(regclass, text, text) IS
 $$Sets an option of an audit log, of a recorded table, of a benchmark, of an adopted table, or of a table's retention policies.
 

@@ -187,7 +187,7 @@ $$Redacts the values of a JSON document as `redact` does.
 Keys stay. A value that is the person's uuid becomes null.
 
 Arguments:
-- content: The document.
+- content: The document. PostgreSQL writes out its numbers before the limit on its length applies, so huge exponents take much memory.
 - names, contacts, kind, mark: As for `redact`.
 
 Errors: Those of `redact`.
