@@ -52,6 +52,24 @@ COMMENT ON COLUMN profiles.role IS 'admin or member of the current organization;
 SELECT community_core.create_value_rules('profiles', '{"full_name": "name", "avatar_url": "link"}');
 -- A table that was there before may lack the addresses.
 UPDATE profiles AS p SET email = u.email FROM auth.users AS u WHERE u.id = p.id AND p.email IS NULL;
+-- It may also have other roles. The first installation adds them to the list, unless the table has a CHECK in this one's place.
+DO $$
+DECLARE
+    others text;
+BEGIN
+    IF to_regprocedure('current_organization_id()') IS NOT NULL OR EXISTS (
+        SELECT FROM pg_constraint c
+        WHERE c.conrelid = to_regclass('profiles')
+          AND (c.conname = 'profiles_role_check' OR pg_get_constraintdef(c.oid) ~ '^CHECK \(\(role = ANY (?=.*''admin'')(?=.*''member'')')
+    ) THEN
+        RETURN;
+    END IF;
+    SELECT string_agg(DISTINCT quote_literal(role), ', ') INTO others FROM profiles WHERE role NOT IN ('admin', 'member');
+    IF others IS NOT NULL THEN
+        EXECUTE format('ALTER TABLE profiles ADD CONSTRAINT profiles_role_check CHECK (role IN (''admin'', ''member'', %s))', others);
+    END IF;
+END
+$$;
 CREATE INDEX idx_profiles_user_org ON profiles (organization_id, id);
 
 CREATE TABLE organization_members (

@@ -138,7 +138,7 @@ pub fn in_rows(
             ObjectKind::NotNull => &key.name,
             _ => difference.expected.as_ref()?,
         };
-        if is_rewritten(table, rule) || rule.ends_with(" NOT VALID") {
+        if is_rewritten(table, rule) || is_widened(key, found) || rule.ends_with(" NOT VALID") {
             return None;
         }
         let (code, breaking) = breaking_rows(key, rule, expected, found)?;
@@ -157,6 +157,12 @@ pub fn in_rows(
         Some(Effect::Stop(code).of(key, detail))
     };
     new.iter().filter_map(obstacle).collect()
+}
+
+/// Tenancy's topic file adds the stored roles to its CHECK. Roles outside of any organization are the site's own, and stay an obstacle.
+fn is_widened(rule: &FactKey, found: &Description) -> bool {
+    let organization = FactKey::of(ObjectKind::Column, "profiles", "organization_id");
+    rule.name == "profiles_role_check" && found.get(&organization).is_some()
 }
 
 /// Counts the rows of a query. Returns None if it has none, or cannot run yet.
