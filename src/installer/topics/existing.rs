@@ -115,8 +115,10 @@ impl Existing<'_> {
                 .repairs
                 .iter()
                 .any(|key| key.kind == ObjectKind::EnumType),
-            StatementKind::Other if !code.starts_with("UPDATE ") => false,
-            // These fill and publish tables that the module adopts or creates.
+            StatementKind::Other if !code.starts_with("UPDATE ") && !code.starts_with("DO ") => {
+                false
+            }
+            // These fill, prepare and publish tables that the module adopts or creates.
             StatementKind::Call | StatementKind::Other => {
                 self.scope.is_brief && !self.creates_table_of(code)
             }
