@@ -37,7 +37,7 @@ pub fn attack(
     how_many: usize,
     enough: usize,
     dice: &mut Dice,
-    next: impl Fn(&World, &mut Dice) -> Statement,
+    mut next: impl FnMut(&World, &mut Dice) -> Statement,
 ) -> Outcome {
     let mut outcome = Outcome::default();
     while outcome.statements < how_many {

@@ -44,6 +44,9 @@ fn nothing_of_others(attacker: Attacker, statements: usize, succeed: usize) {
     let world = World::read(&mut client, attacker);
     assert!(world.secrets.len() > 300, "{} secrets", world.secrets.len());
     let dice = &mut Dice(seed());
+    // Random statements may miss a relation, so each is first read whole.
+    let mut relations = 0..world.relations.len();
+    let statements = statements + relations.len();
     let outcome = attack(
         &mut client,
         &world,
@@ -51,7 +54,10 @@ fn nothing_of_others(attacker: Attacker, statements: usize, succeed: usize) {
         statements,
         20,
         dice,
-        statement::any,
+        |world, dice| match relations.next() {
+            Some(relation) => statement::read_whole(world, relation),
+            None => statement::any(world, dice),
+        },
     );
     assert!(
         outcome.faults.is_empty(),
@@ -226,7 +232,8 @@ fn every_function_answers_bad_input_with_an_error_of_the_callers() {
     let (_database, mut client) = prepared("all");
     let world = World::read(&mut client, Attacker::Member);
     let mut accidents = Vec::new();
-    for role in ["anon", "authenticated", "service_role", "postgres"] {
+    let roles = ["authenticated", "service_role", "anon", "postgres"];
+    for role in &roles[..short_or_long(2, roles.len())] {
         let (found, calls) =
             bad_input::call_everything(&mut client, &world, role, &mut Dice(seed()));
         assert!(calls > 2_000, "{calls} calls as {role}");
@@ -240,7 +247,7 @@ fn every_table_answers_a_bad_value_with_an_error_of_the_writers() {
     let (_database, mut client) = prepared("all");
     let world = World::read(&mut client, Attacker::Member);
     let mut accidents = Vec::new();
-    for role in ["authenticated", "postgres"] {
+    for role in short_or_long(&["authenticated"][..], &["authenticated", "postgres"]) {
         let (found, rows) =
             bad_input::write_everything(&mut client, &world, role, &mut Dice(seed()));
         assert!(rows > 4_000, "{rows} rows as {role}");

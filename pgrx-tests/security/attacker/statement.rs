@@ -34,6 +34,15 @@ pub fn any(world: &World, dice: &mut Dice) -> Statement {
     on(world, relation, dice)
 }
 
+pub fn read_whole(world: &World, index: usize) -> Statement {
+    let relation = &world.relations[index];
+    let projection = relation.projection().unwrap_or("t::text".to_owned());
+    Statement {
+        sql: format!("SELECT {projection} FROM {} t", relation.name),
+        returns: Some(index),
+    }
+}
+
 /// A statement on one relation.
 pub fn on(world: &World, index: usize, dice: &mut Dice) -> Statement {
     let relation = &world.relations[index];
