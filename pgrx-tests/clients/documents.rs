@@ -1,7 +1,7 @@
 //! Runs README.md and every page of docs/ and docs/details/. `support/pages.rs` has the rules.
 
-use crate::claims::support::cluster::{Cluster, Database};
-use crate::claims::support::pages::{CREATE_EXTENSION, blocks, run_blocks, run_guide};
+use crate::claims::support::cluster::{CREATE_EXTENSION, Cluster, Database};
+use crate::claims::support::pages::{blocks, run_blocks, run_guide};
 use std::path::{Path, PathBuf};
 
 /// Blocks of these languages are quoted from a file in examples/. `pgsql` is SQL that the example's own test runs.

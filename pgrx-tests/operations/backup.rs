@@ -4,8 +4,8 @@
 use crate::claims::support::cluster::{Cluster, Database, server_user, wait_until};
 use crate::claims::support::long::short_or_long;
 use crate::claims::support::populated::{
-    Checkpoint, assert_same, commands_after, faults, live, live_on, lived_in, portrait, rules,
-    texts,
+    Checkpoint, assert_same, commands_after, faults, live, live_on, lived_in, lived_in_with,
+    portrait, rules, sample_modules, texts,
 };
 use postgres::Client;
 
@@ -203,7 +203,7 @@ fn a_base_backup_is_rolled_forward_to_the_moment_before_an_accident() {
     cluster.down("INT");
     cluster.up();
 
-    let database = Database::with_modules(&cluster, "all");
+    let database = Database::with_modules(&cluster, sample_modules());
     let restored = Cluster::made_by(
         |new| {
             let from = cluster.directory.display().to_string();
@@ -287,7 +287,7 @@ fn every_row_is_restored_without_the_extension() {
 
 #[test]
 fn consents_that_were_withdrawn_are_withdrawn_again_in_an_older_state() {
-    let (present, older) = (lived_in(), lived_in());
+    let (present, older) = (lived_in_with("all"), lived_in_with("all"));
     let run = |words: &str, database: &str| {
         let commands = commands_after(PAGE, words)
             .replace("/backup/", &format!("{}-", present.name))
@@ -315,7 +315,7 @@ fn consents_that_were_withdrawn_are_withdrawn_again_in_an_older_state() {
 
 #[test]
 fn people_who_left_are_erased_again_from_an_older_state() {
-    let (present, older) = (lived_in(), lived_in());
+    let (present, older) = (lived_in_with("all"), lived_in_with("all"));
     let play = |words: &str, database: &str, prefix: &str| {
         let commands = commands_after(PAGE, words)
             .replace("/backup/", &format!("{}-", present.name))

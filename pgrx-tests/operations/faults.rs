@@ -6,7 +6,7 @@ use crate::claims::support::cluster::{
     Cluster, Database, PrivateCluster, send, server_user, sqlstate,
 };
 use crate::claims::support::long::short_or_long;
-use crate::claims::support::populated::{faults, live, live_on, texts};
+use crate::claims::support::populated::{faults, live, live_on, sample_modules, texts};
 use postgres::{Client, NoTls};
 use std::os::unix::process::CommandExt;
 use std::process::Command;
@@ -71,7 +71,7 @@ struct Place {
 impl Place {
     fn new(settings: &[&str]) -> Place {
         let cluster = Cluster::private(settings);
-        let lived = Database::with_modules(&cluster, "all");
+        let lived = Database::with_modules(&cluster, sample_modules());
         live(&mut lived.connect());
         let earlier = Database::copy(&cluster, &lived.name);
         let names = (lived.name.clone(), earlier.name.clone());
@@ -289,7 +289,10 @@ fn a_full_disk_is_told_as_one_and_leaves_nothing_half_done() {
         .expect("a database");
     let mut client = cluster.connect("small", "postgres");
     client
-        .batch_execute("CREATE EXTENSION community_core")
+        .batch_execute(&format!(
+            "SET community_core.modules = '{}'; CREATE EXTENSION community_core",
+            sample_modules()
+        ))
         .expect("create");
     live(&mut client);
     client

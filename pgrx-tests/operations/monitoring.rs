@@ -2,7 +2,7 @@
 
 use crate::claims::support::client::number;
 use crate::claims::support::cluster::{Cluster, Database, PrivateCluster, wait_until};
-use crate::claims::support::populated::{commands_after, lived_in, texts};
+use crate::claims::support::populated::{commands_after, lived_in_with, sample_modules, texts};
 use postgres::NoTls;
 use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
@@ -23,7 +23,7 @@ fn status_and_metrics_take_no_transaction_id() {
 
 #[test]
 fn maintenance_leaves_a_database_in_which_nothing_is_wrong() {
-    let database = lived_in();
+    let database = lived_in_with("all");
     let mut client = database.connect();
     client
         .batch_execute("CALL community_core.maintain()")
@@ -37,7 +37,7 @@ fn maintenance_leaves_a_database_in_which_nothing_is_wrong() {
 
 #[test]
 fn status_answers_while_every_table_of_the_modules_is_locked() {
-    let database = lived_in();
+    let database = lived_in_with("all");
     let (mut locker, mut client) = (database.connect(), database.connect());
     let lock = "SELECT 'BEGIN; LOCK ' || string_agg(c.oid::regclass::text, ', ') FROM pg_class c
                 JOIN community_state.module m ON c.relnamespace = m.schema::regnamespace WHERE c.relkind = 'r'";
@@ -96,7 +96,7 @@ fn standby(cluster: &PrivateCluster, port: &str) -> Standby {
 #[test]
 fn status_is_told_on_a_standby_as_on_the_primary() {
     let cluster = Cluster::private(&["fsync = off"]);
-    let database = Database::with_modules(&cluster, "all");
+    let database = Database::with_modules(&cluster, sample_modules());
     let _standby = standby(&cluster, "5999");
     let mut config = cluster.config(&database.name, "postgres");
     config.port(5999);

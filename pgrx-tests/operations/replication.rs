@@ -3,7 +3,7 @@
 
 use crate::claims::support::cluster::{Cluster, Database, sqlstate, wait_until};
 use crate::claims::support::populated::{
-    Checkpoint, assert_same, faults, live, live_on, portrait, texts,
+    Checkpoint, assert_same, faults, live, live_on, portrait, sample_modules, texts,
 };
 use postgres::Client;
 
@@ -39,7 +39,7 @@ fn position(client: &mut Client) -> String {
 #[test]
 fn a_standby_answers_every_reading_function_and_a_promoted_one_continues_the_chains() {
     let primary = Cluster::private(&["fsync = off", "max_wal_senders = 4"]);
-    let database = Database::with_modules(&primary, "all");
+    let database = Database::with_modules(&primary, sample_modules());
     let standby = Cluster::made_by(
         |new| {
             let from = primary.directory.display().to_string();
@@ -112,7 +112,7 @@ fn a_logical_subscriber_gets_counters_and_chains_as_they_are() {
         "max_sync_workers_per_subscription = 4",
         "wal_retrieve_retry_interval = 50ms",
     ]);
-    let here = Database::with_modules(&publisher, "all");
+    let here = Database::with_modules(&publisher, sample_modules());
     let mut client = here.connect();
     live(&mut client);
     let checkpoint = Checkpoint::take(&mut client);

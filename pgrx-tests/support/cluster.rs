@@ -12,6 +12,8 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, OnceLock};
 use std::time::{Duration, Instant};
 
+pub const CREATE_EXTENSION: &str = "CREATE EXTENSION community_core;";
+
 static NEXT: AtomicU32 = AtomicU32::new(0);
 /// The processes to which a test has sent a signal.
 static SIGNALLED: Mutex<Vec<i64>> = Mutex::new(Vec::new());
@@ -279,8 +281,11 @@ impl<'a> Database<'a> {
 
     /// With the extension, `modules` as in the setting community_core.modules.
     pub fn with_modules(cluster: &'a Cluster, modules: &str) -> Database<'a> {
-        let create =
-            format!("SET community_core.modules = '{modules}'; CREATE EXTENSION community_core");
+        let create = match modules {
+            // The default, whose template the manual's pages need too.
+            "all" => CREATE_EXTENSION.to_owned(),
+            _ => format!("SET community_core.modules = '{modules}'; {CREATE_EXTENSION}"),
+        };
         Database::after(cluster, &create)
     }
 

@@ -4,11 +4,9 @@
 
 use super::blocks::{Block, parse};
 use super::client::{run, texts};
-use super::cluster::{Cluster, Database};
+use super::cluster::{CREATE_EXTENSION, Cluster, Database};
 use std::path::Path;
 use std::process::Command;
-
-pub const CREATE_EXTENSION: &str = "CREATE EXTENSION community_core;";
 
 /// The superuser's step, which a guide may show. The guide's database has taken it already.
 const CREATE_WITHOUT_MODULES: &str =

@@ -20,6 +20,11 @@ pub fn postgresql_conf_options() -> Vec<&'static str> {
     vec![
         "max_prepared_transactions = 10",
         "fsync = off",
+        // The server may start through sudo, which drops the environment.
+        match std::env::var("COMMUNITY_CORE_LONG").as_deref() {
+            Ok("1") => "test.long = 1",
+            _ => "test.long = 0",
+        },
         // pgrx keeps the log of this server to itself. So a crash fails the tests that follow it.
         "restart_after_crash = off",
     ]

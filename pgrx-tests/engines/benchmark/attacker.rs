@@ -99,9 +99,12 @@ mod tests {
 
     #[pg_test]
     fn nobody_is_isolated_by_whoever_combines_everything_that_was_readable_within_thirty_days() {
-        let (with_values, without, figures) = lost(30, "");
+        let is_long =
+            Spi::get_one("SELECT current_setting('test.long')::boolean") == Ok(Some(true));
+        let (histories, least) = if is_long { (30, 1000) } else { (6, 150) };
+        let (with_values, without, figures) = lost(histories, "");
         assert_eq!((with_values, without), (0, 0));
-        assert!(figures > 1000, "{figures} figures");
+        assert!(figures > least, "{figures} figures");
     }
 
     #[pg_test]

@@ -2,7 +2,7 @@
 //! owns data. DROP EXTENSION, data loaded into what is installed, and an owner who is no superuser.
 
 use crate::claims::support::cluster::{Cluster, Database, sqlstate};
-use crate::claims::support::populated::{faults, live, lived_in, portrait};
+use crate::claims::support::populated::{faults, live, lived_in, portrait, sample_modules};
 use postgres::{Client, NoTls};
 
 fn file(database: &Database, name: &str) -> String {
@@ -32,7 +32,7 @@ fn data_alone_loads_into_an_installed_database_in_replica_mode() {
         &["--data-only", "-f", &dump, &database.name],
         &schemas,
     );
-    let restored = Database::with_modules(database.cluster, "all");
+    let restored = Database::with_modules(database.cluster, sample_modules());
     restored
         .connect()
         .batch_execute("ALTER TABLE founders.cohorts ADD COLUMN colour text DEFAULT 'green'")
@@ -90,10 +90,11 @@ fn drop_extension_refuses_and_with_cascade_keeps_every_row() {
     let tables: i64 = client.query_one(tables, &[]).expect("tables").get(0);
     assert_eq!(tables as usize, before.len());
     client
-        .batch_execute(
-            "CREATE EXTENSION community_core;
+        .batch_execute(&format!(
+            "SET community_core.modules = '{}'; CREATE EXTENSION community_core;
              SELECT community_core.install_module(module, schema) FROM community_core.modules()",
-        )
+            sample_modules()
+        ))
         .expect("back again");
     let after = rows(&mut client);
     let lost: Vec<_> = before.iter().filter(|line| !after.contains(line)).collect();

@@ -3,7 +3,7 @@
 use crate::claims::support::client::run;
 use crate::claims::support::cluster::{Cluster, Database};
 use crate::claims::support::long::short_or_long;
-use crate::claims::support::populated::{faults, lived_in, texts};
+use crate::claims::support::populated::{faults, lived_in_with, sample_modules, texts};
 use postgres::Client;
 
 const LEFT: &str = "SELECT nspname::text FROM pg_namespace
@@ -33,7 +33,10 @@ fn try_calls(client: &mut Client, calls: &[String]) {
 
 #[test]
 fn every_module_and_part_can_be_removed_right_away_and_after_use() {
-    for database in [Database::with_modules(Cluster::shared(), "all"), lived_in()] {
+    for database in [
+        Database::with_modules(Cluster::shared(), "all"),
+        lived_in_with("all"),
+    ] {
         let mut client = database.connect();
         let modules = "SELECT schema FROM community_core.modules() WHERE module <> 'identity'";
         let modules = texts(&mut client, modules);
@@ -69,7 +72,7 @@ fn every_module_and_part_can_be_removed_right_away_and_after_use() {
 
 #[test]
 fn a_copy_is_removed_and_the_others_stay_whole() {
-    let database = Database::with_modules(Cluster::shared(), "all");
+    let database = Database::with_modules(Cluster::shared(), sample_modules());
     let mut client = database.connect();
     for module in reinstalled() {
         client

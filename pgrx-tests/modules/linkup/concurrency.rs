@@ -456,7 +456,7 @@ fn a_dump_comes_back_with_its_rules() {
 
 #[test]
 fn evidence_against_a_person_who_left_stays_twelve_months() {
-    let database = crate::claims::support::populated::lived_in();
+    let database = crate::claims::support::populated::lived_in_with("all");
     let mut client = database.connect();
     client
         .batch_execute(

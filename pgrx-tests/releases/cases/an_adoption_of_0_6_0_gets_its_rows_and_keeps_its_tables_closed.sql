@@ -1,4 +1,6 @@
 -- release: 0.6.0
+\set modules founders,linkup,tenancy
+\ir ../../support/fewer_modules.sql
 -- The rows and the registry as 0.6.0 left them after adopting tables, two of them closed.
 SET session_replication_role = replica;
 INSERT INTO auth.users (id, raw_user_meta_data) SELECT test.id(n), '{"full_name": "Ada Quill"}' FROM generate_series(5001, 6100) n;

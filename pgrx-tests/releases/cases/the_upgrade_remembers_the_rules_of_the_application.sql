@@ -1,4 +1,6 @@
 -- release: 0.6.0
+\set modules tenancy
+\ir ../../support/fewer_modules.sql
 CREATE TABLE public.neighbours (a int, b int, PRIMARY KEY (a, b));
 SELECT community_core.create_canonical_pair('public.neighbours', 'a', 'b');
 ALTER EXTENSION community_core UPDATE;

@@ -2,6 +2,7 @@
 //! extension is called, as the catalogue lists them, among traps of every kind.
 
 use crate::claims::support::cluster::{Cluster, Database};
+use crate::claims::support::populated::sample_modules;
 use postgres::{Client, NoTls};
 
 const TRAPS: &str = include_str!("traps.sql");
@@ -91,7 +92,10 @@ fn a_superusers_call_runs_no_code_of_the_owner_with_superuser_rights() {
     client.batch_execute(VIEWS).expect("views");
     calls.push("ALTER EXTENSION community_core UPDATE".into());
     calls.push("DROP EXTENSION community_core CASCADE".into());
-    calls.push("SET community_core.modules = 'all'; CREATE EXTENSION community_core".into());
+    calls.push(format!(
+        "SET community_core.modules = '{}'; CREATE EXTENSION community_core",
+        sample_modules()
+    ));
     assert_eq!(caught(&database, &calls), Vec::<String>::new());
 }
 

@@ -1,7 +1,8 @@
-//! Tests backup, restore, upgrade, replication and crash recovery on a database with every module.
+//! Tests backup, restore, upgrade, replication and crash recovery on a database with modules.
 //! `life/` holds the sample rows for each module.
 
 use super::cluster::{Cluster, Database};
+use super::long::short_or_long;
 pub use crate::claims::support::client::texts;
 use postgres::Client;
 use std::collections::BTreeSet;
@@ -34,10 +35,20 @@ pub fn live(client: &mut Client) {
         .expect("retention");
 }
 
-/// Returns a new, populated database with every module, copied from a template that is built once.
+/// Returns the modules for a test of what all modules share, such as a restore. The stored releases always have all five.
+pub fn sample_modules() -> &'static str {
+    short_or_long("founders,forum,tenancy", "all")
+}
+
+/// Returns a new, populated database with the sample of modules.
 pub fn lived_in() -> Database<'static> {
-    Database::from_template(Cluster::shared(), "lived in", || {
-        let database = Database::with_modules(Cluster::shared(), "all");
+    lived_in_with(sample_modules())
+}
+
+/// Returns a new, populated database, copied from a template that is built once.
+pub fn lived_in_with(modules: &str) -> Database<'static> {
+    Database::from_template(Cluster::shared(), &format!("lived in {modules}"), || {
+        let database = Database::with_modules(Cluster::shared(), modules);
         live(&mut database.connect());
         database
     })

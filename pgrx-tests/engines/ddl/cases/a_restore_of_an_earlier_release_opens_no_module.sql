@@ -1,7 +1,7 @@
 -- modules: none
 SELECT $$
 exec 2>&1
-for release in 0.2.0 0.3.0; do
+for release in $$ || test.short_or_long('0.2.0', '0.2.0 0.3.0') || $$; do
     d=$PGDATABASE-restored; createdb -T template0 "$d"
     psql -qX -d "$d" -c 'ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO pg_monitor; ALTER DEFAULT PRIVILEGES GRANT ALL ON FUNCTIONS TO pg_monitor'
     tar -xzOf "$TESTS/releases/$release.tar.gz" ./database.sql | sed -E "/^CREATE EXTENSION/s/ VERSION '[^']*'//" | psql -qX -o /dev/null -d "$d"

@@ -1,5 +1,6 @@
--- modules: forum,tenancy,linkup,spaces
+-- modules: forum
 SELECT community_core.install_module('founders', 'public');
+\ir ../../../support/all_modules_if_long.sql
 GRANT UPDATE ON cohorts TO anon;
 REVOKE INSERT ON social_feed_posts FROM authenticated;
 CREATE SCHEMA "App";
@@ -9,11 +10,11 @@ SET community_core.side_schema = side;
 SELECT community_core.audit_changes('"App".matches'), community_core.create_mutual_choice('"App".choices', '{}', 'a', 'b', 'yes', '"App".matches');
 GRANT SELECT ON side.audit_log TO service_role;
 -- Only a module in another schema has a table of this name.
-CREATE TABLE public.comments (id int);
+CREATE TABLE public.community_posts (id int);
 \ir ../restore_under_defaults.sql
 
 -- The application's own objects get the default privileges.
-\set own '"App", "App".choices, "App".matches, comments, side'
+\set own '"App", "App".choices, "App".matches, community_posts, side'
 -- So does the schema that only a build for tests has.
 \set of_test_build ', tests([.][^,]*)?'
 \setenv RESTORE 'pg_restore -e -j 2 -d "$d" "$f"'
