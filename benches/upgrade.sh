@@ -51,6 +51,8 @@ UPDATE auth.users SET updated_at = now() WHERE id = test.id(:person);
 SELECT count(*) FROM spaces.post_tags JOIN spaces.posts p ON p.id = post_id WHERE p.id = test.id(:person);
 SELECT FROM spaces.spaces, linkup.linkups LIMIT 1;
 INSERT INTO forum.community_posts (author_id, content) VALUES (test.id(:person), 'Hello');
+UPDATE tenancy.customers SET company = md5(random()::text) WHERE id = test.id(:person) RETURNING id \gset
+SELECT FROM spaces.payment_methods, spaces.payout_accounts LIMIT 1;
 \sleep 10 ms
 SQL
 
