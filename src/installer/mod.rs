@@ -242,7 +242,7 @@ fn migrate_modules() -> TableIterator<
     let planned = upgrades
         .iter()
         .filter_map(|(_, upgrade)| upgrade.as_ref().ok());
-    upgrade::lock(planned, is_earlier, &mut budget);
+    budget.lock(&upgrade::all_locks(planned, is_earlier));
     budget.within(|| {
         migration::migrate_engines();
         let rows = as_state_owner(|| Vec::from_iter(upgrades.into_iter().map(migrate)));

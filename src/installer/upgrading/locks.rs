@@ -23,6 +23,10 @@ const COMMENT: u32 = pg_sys::ShareUpdateExclusiveLock;
 const ATTACH: u32 = pg_sys::ShareRowExclusiveLock;
 const ALTER: u32 = pg_sys::AccessExclusiveLock;
 
+pub fn stops_requests(mode: LOCKMODE) -> bool {
+    mode > COMMENT as LOCKMODE
+}
+
 /// The strongest lock that each relation needs, by the name that a description gives it.
 #[derive(Default)]
 pub struct Locks(BTreeMap<String, u32>);
@@ -56,6 +60,15 @@ impl Locks {
         }
         for table in migration::tables(schema) {
             locks.add(&table, ALTER);
+        }
+        locks
+    }
+
+    /// Returns the locks of CREATE INDEX. Readers go on.
+    pub fn of_indexes(indexes: &[FactKey]) -> Locks {
+        let mut locks = Locks::default();
+        for key in indexes {
+            locks.add_object(key, pg_sys::ShareLock);
         }
         locks
     }

@@ -48,16 +48,21 @@ FROM pg_locks l WHERE l.pid = pg_backend_pid() AND l.locktype = 'relation' AND l
 /// way long before a deadlock is detected. If a table stays busy, the steps will wait for it themselves.
 pub fn locks_of_engines() -> Vec<(Oid, LOCKMODE)> {
     let briefly = [(c"lock_timeout", "50ms"), (c"client_min_messages", "error")];
-    let find = || {
-        run("SELECT", &[]);
-        with_settings(&briefly, run_steps_of_engines);
+    let held = || {
         catalog::rows(HELD_LOCKS, &[], |row| {
             Ok((row.required(1)?, row.required(2)?))
         })
     };
+    let held_before: Vec<(Oid, LOCKMODE)> = held();
+    let find = || {
+        run("SELECT", &[]);
+        with_settings(&briefly, run_steps_of_engines);
+        held()
+    };
     let found = (0..10).find_map(|_| attempt(|| rehearse(find)).ok());
     let mut locks: Vec<(Oid, LOCKMODE)> = found.unwrap_or_default();
     locks.retain(|(relation, _)| lookup::owner(*relation).is_some());
+    locks.retain(|lock| !held_before.contains(lock));
     locks
 }
 

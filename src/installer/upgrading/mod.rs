@@ -1,6 +1,7 @@
 //! Brings installed modules to this release, under short locks and without touching the owner's changes.
 
 pub mod catch_up;
+pub mod last_indexes;
 pub mod lock_budget;
 pub mod locks;
 pub mod migration;

@@ -26,6 +26,8 @@ pub struct Scope {
     pub own: OwnChanges,
     /// New indexes of large tables, which `status()` recommends.
     unbuilt: HashSet<FactKey>,
+    /// New indexes that are built after all modules have changed.
+    pub built_last: Vec<FactKey>,
     /// New or changed constraints of large tables, which `catch_up` validates.
     unvalidated: Vec<FactKey>,
 }
@@ -73,6 +75,7 @@ impl Scope {
         differences.retain(|Difference { key, what, .. }| {
             !(self.own.kept.contains(key)
                 || self.unbuilt.contains(key)
+                || self.built_last.contains(key)
                 || self.is_upgrade && *what == Deviation::Extra)
         });
         differences

@@ -1,7 +1,9 @@
-//! Brings installed modules to this version. All rehearsals, plans and locks come before the first change.
+//! Brings installed modules to this version. All rehearsals, plans and locks come before the first change,
+//! except for the locks of [`LastIndexes`].
 
+use super::last_indexes::LastIndexes;
 use super::lock_budget::LockBudget;
-use super::locks::Locks;
+use super::locks::{Locks, stops_requests};
 use super::own_changes::{Gap, OwnChanges};
 use super::scope::Scope;
 use super::{migration, old_sessions};
@@ -73,6 +75,22 @@ impl Upgrade {
         }
     }
 
+    /// Plans again without these indexes.
+    fn leave_out(&mut self, indexes: &LastIndexes) {
+        self.scope.built_last = indexes.keys.clone();
+        let goal = Goal {
+            module: self.module,
+            schema: &self.schema,
+            parts: self.parts,
+            expected: &self.expected,
+            scope: &self.scope,
+        };
+        self.change = ModuleChange::plan(goal, self.change.found.clone());
+        let locks = Locks::of(&self.schema, &self.change);
+        self.touched = locks.touched(&self.change);
+        self.locks = locks.resolve(&self.schema);
+    }
+
     /// Changes this schema alone, without the engines' steps.
     pub fn lock_and_run(self) {
         let mut budget = LockBudget::of_caller();
@@ -107,19 +125,40 @@ impl Upgrade {
     }
 }
 
-/// Locks all relations that the upgrades and the engines' steps change. `is_earlier` is [`compat::are_due`].
-pub fn lock<'a>(
+/// Returns the locks of all relations that the upgrades and the engines' steps change. `is_earlier` is [`compat::are_due`].
+pub fn all_locks<'a>(
     upgrades: impl Iterator<Item = &'a Upgrade>,
     is_earlier: bool,
-    budget: &mut LockBudget,
-) {
+) -> Vec<(Oid, LOCKMODE)> {
     let mut locks = Vec::from_iter(upgrades.flat_map(|upgrade| &upgrade.locks).copied());
     locks.extend(later_trigger_locks(&engines::all()));
     locks.extend(migration::locks_of_engines());
     if is_earlier {
         locks.extend(secrets::locks(&engines::all()));
     }
-    budget.lock(&locks);
+    locks
+}
+
+/// Takes the new indexes out of the plans, if only their `locks` would stop requests. No request waits for the upgrade
+/// when it then takes these, so the late locks cannot deadlock.
+fn put_off_indexes(upgrades: &mut [Upgrade], locks: &[(Oid, LOCKMODE)]) -> Vec<LastIndexes> {
+    let indexes = Vec::from_iter(
+        upgrades
+            .iter()
+            .map(|upgrade| LastIndexes::of(&upgrade.schema, &upgrade.change)),
+    );
+    let stops_for_more = locks.iter().any(|(table, mode)| {
+        stops_requests(*mode) && !indexes.iter().any(|of_module| of_module.has_table(*table))
+    });
+    if stops_for_more || upgrades.iter().any(|upgrade| upgrade.has_steps) {
+        return Vec::new();
+    }
+    for (upgrade, of_module) in upgrades.iter_mut().zip(&indexes) {
+        if !of_module.keys.is_empty() {
+            upgrade.leave_out(of_module);
+        }
+    }
+    indexes
 }
 
 /// Brings the engines and every installed module to this version.
@@ -128,7 +167,7 @@ pub fn upgrade() {
     let is_earlier = compat::are_due();
     let had_wider_defaults = !state::has("former_link");
     as_state_owner(state::create);
-    let upgrades = as_state_owner(|| {
+    let mut upgrades = as_state_owner(|| {
         state::follow_modules();
         Vec::from_iter(
             registry::schemas()
@@ -137,7 +176,12 @@ pub fn upgrade() {
         )
     });
     old_sessions::warn();
-    lock(upgrades.iter(), is_earlier, &mut budget);
+    let mut locks = all_locks(upgrades.iter(), is_earlier);
+    let indexes = as_state_owner(|| put_off_indexes(&mut upgrades, &locks));
+    if !indexes.is_empty() {
+        locks = all_locks(upgrades.iter(), is_earlier);
+    }
+    budget.lock(&locks);
     budget.within(|| {
         migration::migrate_engines();
         as_state_owner(|| upgrades.into_iter().for_each(Upgrade::run));
@@ -145,4 +189,7 @@ pub fn upgrade() {
         is_earlier.then(compat::run);
         had_wider_defaults.then(engines::person::compat::warn_of_narrower_defaults);
     });
+    let late_locks = indexes.iter().flat_map(|of_module| &of_module.locks);
+    budget.lock(&Vec::from_iter(late_locks.copied()));
+    budget.within(|| as_state_owner(|| indexes.iter().for_each(LastIndexes::build)));
 }

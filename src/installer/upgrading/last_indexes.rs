@@ -1,0 +1,52 @@
+//! Builds the new indexes of small tables at the end of an upgrade that stops requests for nothing else.
+
+use super::locks::Locks;
+use crate::installer::apply::change::ModuleChange;
+use crate::installer::compare::describe::FactKey;
+use crate::installer::compare::kind::ObjectKind;
+use crate::installer::registry::run;
+use crate::installer::topics::placeholders::in_schema;
+use pgrx::pg_sys::{LOCKMODE, Oid};
+
+pub struct LastIndexes {
+    schema: String,
+    pub keys: Vec<FactKey>,
+    statements: Vec<String>,
+    pub locks: Vec<(Oid, LOCKMODE)>,
+}
+
+impl LastIndexes {
+    /// Finds the new indexes that enforce nothing, on the tables that have no other change.
+    pub fn of(schema: &str, change: &ModuleChange) -> LastIndexes {
+        let statement = |key: &FactKey| {
+            let is_new = key.kind == ObjectKind::Index && change.found.get(key).is_none();
+            let definition = change.ours.get(key).unwrap_or_default();
+            (is_new && definition.starts_with("CREATE INDEX")).then(|| definition.to_owned())
+        };
+        let (mut keys, mut others): (Vec<FactKey>, Vec<FactKey>) = change
+            .repairs
+            .iter()
+            .cloned()
+            .partition(|key| statement(key).is_some());
+        others.extend(change.obsolete.iter().map(|(key, _)| key.clone()));
+        keys.retain(|key| others.iter().all(|other| other.relation != key.relation));
+        LastIndexes {
+            schema: schema.to_owned(),
+            statements: keys.iter().filter_map(statement).collect(),
+            locks: Locks::of_indexes(&keys).resolve(schema),
+            keys,
+        }
+    }
+
+    pub fn has_table(&self, table: Oid) -> bool {
+        self.locks.iter().any(|(locked, _)| *locked == table)
+    }
+
+    pub fn build(&self) {
+        for statement in &self.statements {
+            // The owner may have built it since the plan.
+            let statement = statement.replacen("CREATE INDEX", "CREATE INDEX IF NOT EXISTS", 1);
+            in_schema(&self.schema, || run(&statement, &[]));
+        }
+    }
+}
