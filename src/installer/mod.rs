@@ -312,7 +312,6 @@ fn upgrade_modules() {
         compat::pass_on_extension_grants();
         if is_last {
             upgrade::upgrade();
-            lost::remember_existing(&engines::all());
         }
     });
 }

@@ -4,10 +4,12 @@ use super::as_owner_of;
 use crate::pg::catalog::latest;
 use crate::pg::catalog::lookup::Name;
 
+/// The modules have thousands of objects, so this reads only those of the table's schema.
 const MODULE: &str = "
-SELECT m.module FROM community_state.module m JOIN community_state.module_object o USING (schema)
-WHERE (o.origin, o.kind, o.relation) = ('module', 'table', $2) AND $1 = schema || CASE WHEN is_private THEN '_private' ELSE '' END
-  AND (m.removed_at IS NULL OR $3)";
+SELECT m.module FROM community_state.module m, LATERAL (
+    SELECT FROM community_state.module_object o
+    WHERE (o.schema, o.origin, o.kind, o.relation) = (m.schema, 'module', 'table', $2) AND o.is_private = (m.schema <> $1) LIMIT 1) o
+WHERE $1 IN (m.schema, m.schema || '_private') AND (m.removed_at IS NULL OR $3)";
 
 fn module(table: &Name, may_be_removed: bool) -> Option<String> {
     let arguments = [

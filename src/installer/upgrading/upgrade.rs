@@ -8,7 +8,7 @@ use super::own_changes::{Gap, OwnChanges};
 use super::scope::Scope;
 use super::{migration, old_sessions};
 use crate::attachment::compat::{add_later_triggers, later_trigger_locks};
-use crate::attachment::secrets;
+use crate::attachment::{lost, secrets};
 use crate::installer::adoption::adopt::Former;
 use crate::installer::apply::change::{Goal, ModuleChange};
 use crate::installer::apply::install::{defined, prepare};
@@ -188,6 +188,7 @@ pub fn upgrade() {
         add_later_triggers(&engines::all());
         is_earlier.then(compat::run);
         had_wider_defaults.then(engines::person::compat::warn_of_narrower_defaults);
+        lost::remember_existing(&engines::all());
     });
     let late_locks = indexes.iter().flat_map(|of_module| &of_module.locks);
     budget.lock(&Vec::from_iter(late_locks.copied()));
