@@ -3,7 +3,7 @@
 use super::upgrade::{definitions, queries_of_rows, rows};
 use crate::claims::support::client::run;
 use crate::claims::support::cluster::{Cluster, Database};
-use crate::claims::support::long::{chosen_releases, short_or_long};
+use crate::claims::support::long::chosen_releases;
 use crate::claims::support::populated::{ADDITIONS, assert_same, faults, live_on, texts};
 use crate::claims::support::stored::{FOLDER, loaded, not_updated, unpacked};
 
@@ -79,7 +79,7 @@ fn an_update_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation(
 
 #[test]
 fn a_restored_dump_of_a_stored_release_keeps_the_rows_and_equals_a_fresh_installation() {
-    for version in versions().into_iter().take(short_or_long(2, usize::MAX)) {
+    for version in versions() {
         let dump = unpacked(&version, "./database.sql");
         let database = loaded(&dump.replacen(&format!(" VERSION '{version}'"), "", 1));
         let migrate = "SELECT error FROM community_core.migrate_modules() WHERE error IS NOT NULL";
