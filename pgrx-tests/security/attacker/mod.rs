@@ -46,7 +46,16 @@ fn nothing_of_others(attacker: Attacker, statements: usize, succeed: usize) {
     let dice = &mut Dice(seed());
     // Random statements may miss a relation, so each is first read whole.
     let mut relations = 0..world.relations.len();
-    let statements = statements + relations.len();
+    let reads = attack(
+        &mut client,
+        &world,
+        "",
+        relations.len(),
+        20,
+        dice,
+        |world, _| statement::read_whole(world, relations.next().expect("a relation")),
+    );
+    assert!(reads.faults.is_empty(), "\n{}", reads.faults.join("\n\n"));
     let outcome = attack(
         &mut client,
         &world,
@@ -54,10 +63,7 @@ fn nothing_of_others(attacker: Attacker, statements: usize, succeed: usize) {
         statements,
         20,
         dice,
-        |world, dice| match relations.next() {
-            Some(relation) => statement::read_whole(world, relation),
-            None => statement::any(world, dice),
-        },
+        statement::any,
     );
     assert!(
         outcome.faults.is_empty(),
