@@ -242,7 +242,8 @@ fn migrate_modules() -> TableIterator<
     let planned = upgrades
         .iter()
         .filter_map(|(_, upgrade)| upgrade.as_ref().ok());
-    budget.lock(&upgrade::all_locks(planned, is_earlier));
+    let of_engines = upgrade::engine_locks(is_earlier);
+    budget.lock(&upgrade::all_locks(planned, &of_engines));
     budget.within(|| {
         migration::migrate_engines();
         let rows = as_state_owner(|| Vec::from_iter(upgrades.into_iter().map(migrate)));

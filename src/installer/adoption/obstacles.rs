@@ -159,7 +159,7 @@ pub fn in_rows(
     new.iter().filter_map(obstacle).collect()
 }
 
-/// Tenancy's topic file adds the stored roles to its CHECK. Roles outside of any organization are the site's own, and stay an obstacle.
+/// Tenancy's topic file adds the stored roles to its CHECK. In a table without `organization_id` they are the site's own, and stay an obstacle.
 fn is_widened(rule: &FactKey, found: &Description) -> bool {
     let organization = FactKey::of(ObjectKind::Column, "profiles", "organization_id");
     rule.name == "profiles_role_check" && found.get(&organization).is_some()

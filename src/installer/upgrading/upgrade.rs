@@ -125,13 +125,18 @@ impl Upgrade {
     }
 }
 
-/// Returns the locks of all relations that the upgrades and the engines' steps change. `is_earlier` is [`compat::are_due`].
+/// Returns the locks of all relations that the upgrades change, and then those of the engines.
 pub fn all_locks<'a>(
     upgrades: impl Iterator<Item = &'a Upgrade>,
-    is_earlier: bool,
+    of_engines: &'a [(Oid, LOCKMODE)],
 ) -> Vec<(Oid, LOCKMODE)> {
-    let mut locks = Vec::from_iter(upgrades.flat_map(|upgrade| &upgrade.locks).copied());
-    locks.extend(later_trigger_locks(&engines::all()));
+    let of_modules = upgrades.flat_map(|upgrade| &upgrade.locks);
+    of_modules.chain(of_engines).copied().collect()
+}
+
+/// Returns the locks of the engines' steps and new triggers. `is_earlier` is [`compat::are_due`].
+pub fn engine_locks(is_earlier: bool) -> Vec<(Oid, LOCKMODE)> {
+    let mut locks = later_trigger_locks(&engines::all());
     locks.extend(migration::locks_of_engines());
     if is_earlier {
         locks.extend(secrets::locks(&engines::all()));
@@ -176,12 +181,10 @@ pub fn upgrade() {
         )
     });
     old_sessions::warn();
-    let mut locks = all_locks(upgrades.iter(), is_earlier);
+    let of_engines = engine_locks(is_earlier);
+    let locks = all_locks(upgrades.iter(), &of_engines);
     let indexes = as_state_owner(|| put_off_indexes(&mut upgrades, &locks));
-    if !indexes.is_empty() {
-        locks = all_locks(upgrades.iter(), is_earlier);
-    }
-    budget.lock(&locks);
+    budget.lock(&all_locks(upgrades.iter(), &of_engines));
     budget.within(|| {
         migration::migrate_engines();
         as_state_owner(|| upgrades.into_iter().for_each(Upgrade::run));
