@@ -158,6 +158,22 @@ LANGUAGE c
 AS 'MODULE_PATHNAME', 'settle_leftovers_wrapper';
 REVOKE EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture FROM PUBLIC, anon;
 GRANT EXECUTE ON FUNCTION signup_field, signup_name_field, signup_name, signup_picture TO pg_database_owner, authenticated, service_role;
+COMMENT ON FUNCTION status() IS
+$$Lists the checks that an administrator watches, one row each.
+
+They cover versions, missing or disabled rules, publications that stop writes, queues, audit logs, benchmarks,
+retention, counters and the last maintenance. Objects that the caller does not own are left out. It runs on a standby,
+and skips a check whose table stays locked for 250 ms. After that, the other checks wait only 5 ms for a lock.
+
+Returns: `check_name` and `object` name the subject. `level` is `ok`, `warn` or `error`. `value` and `unit` give the
+figure, and `detail` gives it in words. `hint` is one thing to do.
+
+Errors: None.
+
+Example:
+ALTER TABLE likes DISABLE TRIGGER USER;
+SELECT check_name, object, level FROM community_core.status() WHERE level = 'error';
+$$;
 CREATE UNLOGGED TABLE IF NOT EXISTS @extschema@.deferred_work (relation oid, key bigint, PRIMARY KEY (relation, key));
 DO $$
 DECLARE

@@ -54,6 +54,33 @@ fn status_answers_while_every_table_of_the_modules_is_locked() {
 }
 
 #[test]
+fn a_lock_as_brief_as_autovacuums_hides_no_fault() {
+    let database = Database::engines();
+    let (mut locker, mut client) = (database.connect(), database.connect());
+    let drifted = "CREATE TABLE posts (id int PRIMARY KEY, likes int NOT NULL DEFAULT 0);
+                   CREATE TABLE likes (post_id int REFERENCES posts);
+                   SELECT community_core.create_counter('likes', 'post_id', 'posts', 'likes');
+                   INSERT INTO posts VALUES (1);
+                   UPDATE posts SET likes = 99";
+    client.batch_execute(drifted).expect(drifted);
+    let told = "SELECT check_name || ' ' || level FROM community_core.status()
+                WHERE level = 'error' OR object = 'not checked'";
+    let waiters = "SELECT count(*) FROM pg_locks
+                   WHERE relation = 'likes'::regclass AND waitstart < clock_timestamp() - interval '50 ms'";
+    let mut finds_only_the_drift = || {
+        locker.batch_execute("BEGIN; LOCK likes").expect("lock");
+        std::thread::scope(|scope| {
+            let status = scope.spawn(|| texts(&mut client, told));
+            while !status.is_finished() && number(&mut locker, waiters) == 0 {}
+            locker.batch_execute("COMMIT").expect("unlock");
+            status.join().expect("status") == ["counter_drift error"]
+        })
+    };
+    // On a busy machine, the locker can be too late.
+    assert!((0..10).any(|_| finds_only_the_drift()));
+}
+
+#[test]
 fn a_database_of_another_owner_than_its_modules_is_an_error_that_the_hint_ends() {
     let database = Database::with_modules(Cluster::shared(), "tenancy");
     let (mut client, name) = (database.connect(), &database.name);

@@ -112,8 +112,8 @@ COMMENT ON FUNCTION status() IS
 $$Lists the checks that an administrator watches, one row each.
 
 They cover versions, missing or disabled rules, publications that stop writes, queues, audit logs, benchmarks,
-retention, counters and the last maintenance. Objects that the caller does not own are left out. It never waits for a
-lock, and runs on a standby.
+retention, counters and the last maintenance. Objects that the caller does not own are left out. It runs on a standby,
+and skips a check whose table stays locked for 250 ms. After that, the other checks wait only 5 ms for a lock.
 
 Returns: `check_name` and `object` name the subject. `level` is `ok`, `warn` or `error`. `value` and `unit` give the
 figure, and `detail` gives it in words. `hint` is one thing to do.

@@ -1,5 +1,5 @@
 //! Checks for administrators, as rows (`status`) and as Prometheus text (`metrics`), and the recurring work
-//! (`maintain`). Each check is a query. It runs as the owner of the objects that it reads, and never waits for a lock.
+//! (`maintain`). Each check is a query. It runs as the owner of the objects that it reads, and waits only briefly for a lock.
 
 mod faults;
 mod lapses;
@@ -25,10 +25,18 @@ use crate::pg::trees::parser;
 use pgrx::AnyNumeric;
 use pgrx::prelude::*;
 use row::{Row, Severity};
+use std::cell::Cell;
 use std::collections::HashSet;
 
-/// A check that would wait for another session gives up after this time, and its row says so.
-const LOCK_TIMEOUT: &str = "5ms";
+/// A check gives up after waiting this long for a lock, and its row says so. Autovacuum locks a table or a catalog to
+/// truncate it, and looks for waiting sessions only every 20 ms.
+const FIRST_WAIT: &str = "250ms";
+/// A lock that outlasted one check would probably hold up many of the following ones too.
+const LATER_WAIT: &str = "5ms";
+
+backend_state! {
+    static LOCK_TIMEOUT: Cell<&'static str> = const { Cell::new(FIRST_WAIT) };
+}
 
 #[pg_extern(stable)]
 fn status() -> TableIterator<
@@ -44,6 +52,7 @@ fn status() -> TableIterator<
     ),
 > {
     let mut rows = Vec::new();
+    LOCK_TIMEOUT.set(FIRST_WAIT);
     with_settings(&[(c"jit", "off")], || {
         // These read PostgreSQL's catalog alone.
         rows.extend(run_all(include_str!("database.sql")));
@@ -223,12 +232,13 @@ fn run(check: &String) -> Vec<Row> {
 /// Returns the rows of a check, or one row with the error that it ended with. The rollback gives its locks back.
 fn guarded(name: &str, check: impl FnOnce() -> Vec<Row>) -> Vec<Row> {
     let rows = subtransaction::attempt(|| {
-        subtransaction::rehearse(|| with_settings(&[(c"lock_timeout", LOCK_TIMEOUT)], check))
+        subtransaction::rehearse(|| with_settings(&[(c"lock_timeout", LOCK_TIMEOUT.get())], check))
     });
     rows.unwrap_or_else(|failure| {
         let code = subtransaction::sql_error_code(&failure);
         let object = "not checked".to_owned();
         if code == PgSqlErrorCode::ERRCODE_LOCK_NOT_AVAILABLE {
+            LOCK_TIMEOUT.set(LATER_WAIT);
             let detail = "not checked: another session has locked a table".to_owned();
             return vec![Row::new(Severity::Ok, name, object, detail)];
         }
