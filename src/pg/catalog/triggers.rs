@@ -207,9 +207,13 @@ pub fn tables_calling(functions: &[&str]) -> Vec<Oid> {
     reachable(super::latest(CALLING, &[functions.to_vec().into()]))
 }
 
-/// Returns the tables with a trigger of one of the functions whose argument `is_wanted` accepts.
-pub fn tables_whose(functions: &[&str], is_wanted: impl Fn(&str) -> bool) -> Vec<Oid> {
-    let mut triggers = originals_on(&tables_calling(functions), &[]);
+/// Returns those of `tables` with a trigger of one of the functions whose argument `is_wanted` accepts.
+pub fn tables_whose(
+    tables: &[Oid],
+    functions: &[&str],
+    is_wanted: impl Fn(&str) -> bool,
+) -> Vec<Oid> {
+    let mut triggers = originals_on(tables, &[]);
     triggers.retain(|one| functions.contains(&one.function.as_str()));
     triggers.dedup_by(|one, other| (one.table, &one.argument) == (other.table, &other.argument));
     triggers.retain(|one| is_wanted(&one.argument));

@@ -42,6 +42,10 @@ pub fn is_unerasable_by_default(table: Oid) -> bool {
     store::read::<Recording>(table).is_some_and(|spec| !spec.erasable && !spec.is_permanent)
 }
 
+fn is_erasable(argument: &str) -> bool {
+    serde_json::from_str::<Recording>(argument).is_ok_and(|spec| spec.erasable)
+}
+
 /// Returns all audit logs. Reads only the catalog.
 pub fn logs() -> Vec<Table> {
     super::log::find::all()
@@ -62,9 +66,15 @@ pub struct Recorded {
 impl Recorded {
     /// Returns the tables with an erasable recording, and their partitions.
     pub fn tables() -> Vec<Oid> {
-        trigger::tables_whose(&[FUNCTION], |argument| {
-            serde_json::from_str::<Recording>(argument).is_ok_and(|spec| spec.erasable)
-        })
+        let recorded = trigger::tables_calling(&[FUNCTION]);
+        trigger::tables_whose(&recorded, &[FUNCTION], is_erasable)
+    }
+
+    /// Checks whether any table has an erasable recording, and stops at the first.
+    pub fn any_is_erasable() -> bool {
+        trigger::tables_calling(&[FUNCTION])
+            .into_iter()
+            .any(|table| !trigger::tables_whose(&[table], &[FUNCTION], is_erasable).is_empty())
     }
 
     /// Returns `None` unless the table has an erasable recording.

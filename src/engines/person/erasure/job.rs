@@ -41,7 +41,7 @@ pub fn follows(link: &Link, people: Option<Oid>) -> bool {
 /// Returns the links that lead to a recorded table, and of which an erasure takes rows.
 pub fn links(people: Option<Oid>) -> Vec<Link> {
     let remembered = former::of_people(people);
-    if remembered.is_empty() && Recorded::tables().is_empty() {
+    if remembered.is_empty() && !Recorded::any_is_erasable() {
         return Vec::new();
     }
     let mut links = map::links();
