@@ -10,12 +10,11 @@ pub fn short_or_long<T>(short: T, long: T) -> T {
 }
 
 /// Returns the releases to load, newest first. A short run takes the previous one and the oldest.
-/// It also takes this `version`, once that is stored.
+/// A long run takes all, and so also this `version` once that is stored.
 pub fn chosen_releases(mut stored: Vec<String>, version: &str) -> Vec<String> {
     stored.sort_by_key(|release| Vec::from_iter(release.split('.').flat_map(str::parse::<u32>)));
     stored.reverse();
-    let previous = stored.iter().position(|release| release != version);
-    let between = previous.expect("an earlier release") + 1..stored.len() - 1;
-    stored.drain(short_or_long(between, 0..0));
+    stored.retain(|release| is_long() || release != version);
+    stored.drain(short_or_long(1..stored.len() - 1, 0..0));
     stored
 }
