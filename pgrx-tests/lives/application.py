@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 import psycopg2
 from schema import PARENTS, PARTIES, TABLES
-from server import DATABASE, OWNER, on_server
+from server import DATABASE, OWNER, TEMPLATE, on_server
 
 CITIES, HOST = 12, 100  # Person n lives in city n // 5, so one withdrawal must hide the city's figure. The host never leaves.
 
@@ -32,11 +32,11 @@ class Life:
         self.consenting, self.deleted, self.logged = set(range(5 * CITIES)), set[int](), set[str]()
         self.breaches: list[Breach] = []
         self.declares_people, self.is_recorded = True, False
-        self.open_new_database()
-        self.as_superuser("SET community_core.modules = 'none'; CREATE EXTENSION community_core")
+        self.open_new_database(TEMPLATE)
 
-    def open_new_database(self) -> None:
-        on_server(f"DROP DATABASE IF EXISTS {DATABASE} WITH (FORCE)", f"CREATE DATABASE {DATABASE} OWNER {self.owner} TEMPLATE template0")
+    def open_new_database(self, template: str) -> None:
+        on_server(f"DROP DATABASE IF EXISTS {DATABASE} WITH (FORCE)",
+                  f"CREATE DATABASE {DATABASE} OWNER {self.owner} TEMPLATE {template} STRATEGY FILE_COPY")
         self.connection = psycopg2.connect(dbname=DATABASE)
         self.connection.autocommit = True
         self.run(f"SET SESSION AUTHORIZATION {self.owner}; SET community_core.side_schema = 'side'; SET jit = off")

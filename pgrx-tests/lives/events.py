@@ -142,7 +142,7 @@ def truncate(life: Life, table: str) -> None:
 def dump_and_restore(life: Life) -> None:
     dump = client("pg_dump")
     life.close()
-    life.open_new_database()
+    life.open_new_database("template0")
     client("pg_restore", dump=dump)
 
 

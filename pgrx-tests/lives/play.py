@@ -16,7 +16,7 @@ import psycopg2
 from application import Breach, Life
 from events import EVENTS, work
 from promises import check, is_named
-from server import DATABASE, HEIR, OWNER, on_server
+from server import DATABASE, HEIR, OWNER, TEMPLATE, on_server
 
 
 class Outcome(NamedTuple):
@@ -85,8 +85,9 @@ def main() -> int:
     parser.add_argument("--no-shrink", action="store_true")
     options, counts = parser.parse_args(), Counter[str]()
     seeds = range(*map(int, options.seeds.split(":")))
-    on_server(f"CREATE ROLE {OWNER}", f"CREATE ROLE {HEIR}")
+    on_server(f"CREATE ROLE {OWNER}", f"CREATE ROLE {HEIR}", f"CREATE DATABASE {TEMPLATE} OWNER {OWNER} TEMPLATE template0")
     try:
+        on_server("SET community_core.modules = 'none'; CREATE EXTENSION community_core", database=TEMPLATE)
         play(seeds.start, [])
         for seed in seeds:
             outcome = play(seed, [step.strip() for step in options.play.split(";")] if options.play else draw(seed))
@@ -100,7 +101,7 @@ def main() -> int:
             for line in outcome.silent + [("refused", text) for text in outcome.refusals] + (outcome.warnings if options.play else []):
                 print("    " + ": ".join(line))
     finally:
-        on_server(f"DROP DATABASE IF EXISTS {DATABASE} WITH (FORCE)", f"DROP ROLE {OWNER}, {HEIR}")
+        on_server(f"DROP DATABASE IF EXISTS {DATABASE} WITH (FORCE)", f"DROP DATABASE {TEMPLATE}", f"DROP ROLE {OWNER}, {HEIR}")
     print(f"{counts['played']} events were played, and {counts['refused']} refused")
     print(f"{len(seeds)} lives: {counts['kept']} kept, {counts['named']} named, {counts['SILENT']} silent")
     print(f"{counts['ordinary and kept']} of the {counts['ordinary']} lives without a harsh event kept every promise")

@@ -5,11 +5,11 @@ from contextlib import closing
 
 import psycopg2
 
-DATABASE, OWNER, HEIR = (f"lives_{os.getpid()}{suffix}" for suffix in ("", "_owner", "_heir"))
+DATABASE, TEMPLATE, OWNER, HEIR = (f"lives_{os.getpid()}{suffix}" for suffix in ("", "_template", "_owner", "_heir"))
 
 
-def on_server(*statements: str) -> None:
-    with closing(psycopg2.connect(dbname=os.environ.get("PGDATABASE", "postgres"))) as connection:
+def on_server(*statements: str, database: str = "") -> None:
+    with closing(psycopg2.connect(dbname=database or os.environ.get("PGDATABASE", "postgres"))) as connection:
         connection.autocommit = True
         for statement in statements:
             connection.cursor().execute(statement)
